@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/json_text.h"
 
 namespace quorate::backup {
 namespace {
@@ -82,7 +83,7 @@ std::optional<ArchiveLine> ReadLineFolder(const std::string& path) {
 std::optional<Confirmed> ReadConfirmed(objectstore::ObjectStore& store, const std::string& key) {
   const auto text = objectstore::Get(store, key, kConfirmedBytesMax);
   if (!text.ok()) return std::nullopt;
-  const Json json = Json::parse(*text, nullptr, false);
+  const nlohmann::json json = ParseJson(*text);
   if (!json.is_object() || !json.contains("revision") || !json.contains("time")) {
     return std::nullopt;
   }
@@ -301,7 +302,7 @@ bool IsConfirmed(std::string_view key) {
 std::string ToJson(const Confirmed& confirmed) {
   Json json{{"revision", confirmed.revision}, {"time", ToText(confirmed.at)}};
   if (confirmed.since) json["since"] = ToText(*confirmed.since);
-  return json.dump() + "\n";
+  return DumpJson(json) + "\n";
 }
 
 Result<std::vector<ArchiveLine>> ListArchive(objectstore::ObjectStore& store,

@@ -4,6 +4,8 @@
 #include <nlohmann/json.hpp>
 #include <optional>
 
+#include "base/json_text.h"
+
 namespace quorate::backup {
 namespace {
 
@@ -21,13 +23,13 @@ void AddReach(Json& json, const std::optional<ArchiveTime>& complete_until, Arch
 }
 
 std::string PrintReport(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return DumpJson(json) + "\n";
 }
 
 void AddMetric(std::string& text, const std::string& name, const std::string& type,
                const std::string& help, const Json& value) {
   text += "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n" + name + " " +
-          value.dump() + "\n";
+          DumpJson(value) + "\n";
 }
 
 }  // namespace

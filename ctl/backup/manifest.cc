@@ -4,6 +4,7 @@
 
 #include "backup/hex_text.h"
 #include "base/bytes.h"
+#include "base/json_text.h"
 
 namespace quorate::backup {
 namespace {
@@ -180,7 +181,7 @@ Json OpenPart(const Manifest& manifest) {
 }
 
 std::string Print(const Json& json) {
-  return json.dump(2, ' ', false, Json::error_handler_t::replace) + "\n";
+  return DumpJson(json, 2) + "\n";
 }
 
 }  // namespace
@@ -202,8 +203,10 @@ std::string ToJson(const Manifest& manifest) {
 }
 
 Result<Manifest> ParseManifest(std::string_view text) {
+  const Result<Json> parsed = ParseOrderedJson(text);
+  if (!parsed.ok()) return NotAManifest(parsed.error().message);
   try {
-    const Json json = Json::parse(text);
+    const Json& json = *parsed;
     const std::string format = json.value("format", "");
     if (format != kFormat && format != kEncryptedFormat) {
       if (format.starts_with("quorate.dev/backup/")) {
@@ -230,7 +233,7 @@ std::string SealManifest(Manifest manifest, const SealKey& key) {
   const std::string open(text, 0, text.rfind(kSealedLine));
   Json secret = {{"databaseSha256", manifest.database_sha256}, {"hashKV", HashesOf(manifest)}};
   if (!manifest.inventory.empty()) secret["inventory"] = ToJson(manifest.inventory);
-  manifest.sealed = ToHex(std::string_view(Seal(key, open, secret.dump())));
+  manifest.sealed = ToHex(std::string_view(Seal(key, open, DumpJson(secret))));
   return ToJson(manifest);
 }
 
@@ -247,8 +250,10 @@ Result<Manifest> OpenManifest(std::string_view text, const SealKey& key) {
     return Error{Code::kDataLoss, std::string(kManifestName) + " was changed after it was written"};
   }
   if (!secret.ok()) return secret.error();
+  const Result<Json> parsed = ParseOrderedJson(*secret);
+  if (!parsed.ok()) return NotAManifest(parsed.error().message);
   try {
-    const Json json = Json::parse(*secret);
+    const Json& json = *parsed;
     manifest.database_sha256 = json.at("databaseSha256").get<std::string>();
     ReadHashes(json.at("hashKV"), manifest);
     const Json nothing = Json::object();

@@ -8,6 +8,7 @@
 #include "backup/report.h"
 #include "base/digest.h"
 #include "base/etcd_errors.h"
+#include "base/json_text.h"
 
 namespace quorate::backup {
 namespace {
@@ -331,7 +332,7 @@ std::string ToText(const NamedKey& key) {
 
 std::string ToReport(const std::string& location, const Manifest& manifest,
                      const PutBackResult& result) {
-  auto json = nlohmann::ordered_json::parse(SuccessReport(location, manifest));
+  auto json = *ParseOrderedJson(SuccessReport(location, manifest));
   auto names = nlohmann::ordered_json::array();
   std::size_t bytes = 0;
   for (const NamedKey& key : result.names) {
@@ -344,7 +345,7 @@ std::string ToReport(const std::string& location, const Manifest& manifest,
                   {"changed", result.changed},      {"deleted", result.deleted},
                   {"leased", result.leased},        {"conflicts", result.conflicts},
                   {"revision", result.revision},    {"names", std::move(names)}};
-  return json.dump() + "\n";
+  return DumpJson(json) + "\n";
 }
 
 }  // namespace quorate::backup

@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
+
 namespace quorate::backup {
 namespace {
 
@@ -11,7 +13,7 @@ using Json = nlohmann::ordered_json;
 constexpr std::size_t kMessageBytesMax = 2000;
 
 std::string Line(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return DumpJson(json) + "\n";
 }
 
 std::string StoreReason(Code code) {

@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 
 #include "base/json_nesting.h"
+#include "base/json_text.h"
 
 namespace quorate::objectstore {
 namespace {
@@ -17,7 +18,7 @@ void Collect(const Json& value, const std::string& name, std::map<std::string, s
   } else if (value.is_string()) {
     out[name] = value.get_ref<const std::string&>();
   } else if (!value.is_null()) {
-    out[name] = value.dump();
+    out[name] = DumpJson(value);
   }
 }
 
@@ -25,7 +26,7 @@ void Collect(const Json& value, const std::string& name, std::map<std::string, s
 
 Result<JsonAnswer> JsonAnswer::Parse(std::string_view json) {
   TRY(CheckNesting(json));
-  const Json value = Json::parse(json, nullptr, /*allow_exceptions=*/false);
+  const Json value = ParseJson(json);
   if (!value.is_object()) return Error{Code::kInvalidArgument, "the text is no JSON object"};
   JsonAnswer answer;
   Collect(value, "", answer.fields_);
@@ -38,7 +39,7 @@ std::string JsonAnswer::Text(const std::string& name) const {
 }
 
 std::string JsonText(const std::string& text) {
-  return Json(text).dump(-1, ' ', false, Json::error_handler_t::replace);
+  return DumpJson(Json(text));
 }
 
 }  // namespace quorate::objectstore

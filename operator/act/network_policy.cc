@@ -1,5 +1,6 @@
 #include "act/steps.h"
 #include "api/names.h"
+#include "base/json_text.h"
 #include "kube/resource.h"
 
 namespace quorate::act {
@@ -32,7 +33,7 @@ Status Do(const Context& context, const plan::EnsureNetworkPolicy&) {
     return OutOfDate("networkpolicy " + name + " belongs to somebody else");
   TRY(RecordPolicy(context, "true"));
   Json policy = context.MakeOwned(resources::kNetworkPolicies, name);
-  policy["spec"] = Json::parse(asked, nullptr, /*allow_exceptions=*/false);
+  policy["spec"] = ParseJson(asked);
   const auto applied = context.kube.Apply(resources::kNetworkPolicies, policy, {});
   if (!applied.ok()) return applied.error();
   return {};

@@ -5,6 +5,7 @@
 
 #include "api/names.h"
 #include "api/pod_piece.h"
+#include "base/json_text.h"
 
 namespace quorate::act {
 namespace {
@@ -39,7 +40,7 @@ void SpreadMembers(Json& pod) {
 void AddPodTemplate(const api::ClusterSpec& spec, Json& pod) {
   const api::PodPiece piece = api::MemberPodPiece(spec.pod.spec);
   if (piece.usable.json.empty()) return;
-  MergeInto(pod["spec"], Json::parse(piece.usable.json));
+  MergeInto(pod["spec"], ParseJson(piece.usable.json));
   SpreadMembers(pod);
 }
 
@@ -51,7 +52,7 @@ void AddPodTemplate(const api::BackupStoreSpec& store, Json& pod) {
   add("annotations", store.pod.annotations);
   const api::PodPiece piece = api::StorePodPiece(store.pod.spec);
   if (piece.usable.json.empty()) return;
-  Json more = Json::parse(piece.usable.json);
+  Json more = ParseJson(piece.usable.json);
   const auto containers = more.find("containers");
   if (containers != more.end() && containers->is_array() && !containers->empty()) {
     containers->front()["name"] = pod["spec"]["containers"][0]["name"];  // only quoratectl is left

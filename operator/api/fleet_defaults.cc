@@ -8,6 +8,7 @@
 #include "api/json.h"
 #include "api/pod_piece.h"
 #include "api/release.h"
+#include "base/json_text.h"
 
 namespace quorate::api {
 namespace {
@@ -113,7 +114,7 @@ Result<CompletedCluster> Complete(const EtcdCluster& cluster, const RawObject& d
   CompletedCluster out{cluster, {}, ""};
   if (defaults.json.empty()) return out;
   static const Json kUsual = ToJson(EtcdCluster())["spec"];
-  Json more = Json::parse(defaults.json);
+  Json more = ParseJson(defaults.json);
   Json object = ToJson(cluster);
   Json& own = object["spec"];
   // What belongs to one mode of TLS says nothing to a cluster that has chosen another one.
@@ -129,14 +130,14 @@ Result<CompletedCluster> Complete(const EtcdCluster& cluster, const RawObject& d
   if (!pod.is_null()) taken["pod"]["spec"] = pod;
   if (!version.empty()) out.problem = TakeVersion(cluster, version, own, taken);
   out.cluster = TRY(FromJson<EtcdCluster>(object));
-  if (!taken.empty()) out.defaults.json = taken.dump();
+  if (!taken.empty()) out.defaults.json = DumpJson(taken);
   return out;
 }
 
 std::vector<Violation> Validate(const EtcdFleet& fleet) {
   std::vector<Violation> violations;
   if (fleet.spec.defaults.json.empty()) return violations;
-  const Json defaults = Json::parse(fleet.spec.defaults.json);
+  const Json defaults = ParseJson(fleet.spec.defaults.json);
   for (const char* field : {"replicas", "server", "bootstrap", "deletionProtection"}) {
     if (!defaults.contains(field)) continue;
     violations.push_back({std::string("spec.defaults.") + field,

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 
 #include "api/etcd_cluster.h"
+#include "base/json_text.h"
 
 namespace quorate::api {
 namespace {
@@ -45,7 +46,7 @@ bool FormerMembers::Has(std::string_view uid) const {
 FormerMembers FormerMembersOf(const EtcdCluster& cluster) {
   const auto found = cluster.meta.annotations.find(std::string(kAnnotationFormerMembers));
   if (found == cluster.meta.annotations.end()) return {};
-  const FormerJson json = FormerJson::parse(found->second, nullptr, /*allow_exceptions=*/false);
+  const FormerJson json = ParseJson(found->second);
   if (!json.is_object()) return {};
   try {
     return ReadFormerMembers(json);
@@ -59,7 +60,7 @@ std::string RecordOfFormerMembers(const FormerMembers& former) {
   if (former.since) json["since"] = FormatTime(*former.since);
   if (former.undone) json["undone"] = true;
   if (!former.returning.empty()) json["returning"] = WriteVolumes(former.returning);
-  return json.dump();
+  return DumpJson(json);
 }
 
 }  // namespace quorate::api

@@ -15,6 +15,7 @@
 #include "api/restore_fields.h"
 #include "api/store_fields.h"
 #include "api/task_fields.h"
+#include "base/json_text.h"
 
 namespace quorate::api {
 namespace {
@@ -62,7 +63,7 @@ class Reader {
   static Status Wrong(const Json& value, const Place& place, std::string_view want) {
     const std::string have = value.is_array()    ? "a list"
                              : value.is_object() ? "an object"
-                                                 : value.dump();
+                                                 : DumpJson(value);
     return Error{Code::kInvalidArgument,
                  place.Text() + ": want " + std::string(want) + ", have " + have};
   }
@@ -102,7 +103,7 @@ class Reader {
   }
   static Status Read(const Json& value, const Place& place, RawObject& out) {
     if (!value.is_object()) return Wrong(value, place, "an object");
-    out.json = value.dump();
+    out.json = DumpJson(value);
     return {};
   }
   static Status Read(const Json& value, const Place& place, Duration& out) {
@@ -192,7 +193,7 @@ class Writer {
   static Json Write(std::int32_t number) { return number; }
   static Json Write(const Quantity& quantity) { return Write(quantity.text); }
   static Json Write(const RawObject& object) {
-    return object.json.empty() ? Json() : Json::parse(object.json);
+    return object.json.empty() ? Json() : ParseJson(object.json);
   }
   static Json Write(Duration duration) { return FormatDuration(duration); }
   static Json Write(Time time) { return FormatTime(time); }

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "api/names.h"
+#include "base/json_text.h"
 
 namespace quorate::api {
 namespace {
@@ -61,7 +62,7 @@ void MergeItems(Json& base, const Json& more, const std::string& list, const std
 class Sieve {
  public:
   Sieve(const RawObject& spec, std::string path) : path_(std::move(path)) {
-    json_ = spec.json.empty() ? Json::object() : Json::parse(spec.json);
+    json_ = spec.json.empty() ? Json::object() : ParseJson(spec.json);
   }
 
   Json& json() { return json_; }
@@ -81,7 +82,7 @@ class Sieve {
       if (advice == nullptr) {
         rest.push_back(std::move(item));
       } else {
-        const std::string name = item.contains(key) ? item[key].dump() : "?";
+        const std::string name = item.contains(key) ? DumpJson(item[key]) : "?";
         std::string where = place;
         where.append(".").append(list).append("[").append(name).append("]");
         Note(where, advice);
@@ -93,7 +94,7 @@ class Sieve {
 
   PodPiece Take() {
     PodPiece piece;
-    if (!json_.empty()) piece.usable.json = json_.dump();
+    if (!json_.empty()) piece.usable.json = DumpJson(json_);
     piece.refused = std::move(refused_);
     return piece;
   }

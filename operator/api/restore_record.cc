@@ -5,6 +5,7 @@
 
 #include "api/encryption.h"
 #include "api/names.h"
+#include "base/json_text.h"
 
 namespace quorate::api {
 namespace {
@@ -38,7 +39,7 @@ std::vector<std::string> TextsOf(const Json& json, const char* key) {
 Json RecordOf(const EtcdCluster& cluster, std::string_view annotation) {
   const auto found = cluster.meta.annotations.find(std::string(annotation));
   if (found == cluster.meta.annotations.end()) return {};
-  Json json = Json::parse(found->second, nullptr, /*allow_exceptions=*/false);
+  Json json = ParseJson(found->second);
   return json.is_object() ? json : Json();
 }
 
@@ -78,7 +79,7 @@ std::string Write(const Incarnation& incarnation) {
   if (!incarnation.content_hash.empty()) json["contentHash"] = incarnation.content_hash;
   if (!incarnation.difference.empty()) json["difference"] = incarnation.difference;
   if (incarnation.source) json["source"] = WriteSource(*incarnation.source);
-  return json.dump();
+  return DumpJson(json);
 }
 
 // No client has seen a revision above this one. A backup is never newer than its cluster, so data
@@ -146,7 +147,7 @@ AnnotationChanges MakeOrder(const ReturnOrder& order) {
   Json json = {{"restore", order.restore}, {"name", order.name}, {"revision", order.revision}};
   if (order.source) json["source"] = WriteSource(*order.source);
   if (!order.content_hash.empty()) json["contentHash"] = order.content_hash;
-  return {{std::string(kAnnotationRestore), json.dump()}};
+  return {{std::string(kAnnotationRestore), DumpJson(json)}};
 }
 
 AnnotationChanges GiveUpPast(const EtcdCluster& cluster, const std::string& cluster_id) {

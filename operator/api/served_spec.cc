@@ -7,6 +7,7 @@
 
 #include "api/cluster_defaults.h"
 #include "api/json.h"
+#include "base/json_text.h"
 
 namespace quorate::api {
 namespace {
@@ -33,12 +34,12 @@ std::string WritePodParts(const ClusterSpec& spec) {
   for (const char* name : kParts) {
     if (all.contains(name)) parts[name] = all[name];
   }
-  std::string text = parts.dump();
+  std::string text = DumpJson(parts);
   return text.size() <= kTextBytesMax ? text : "";
 }
 
 bool ReadPodParts(const std::string& text, ClusterSpec& spec) {
-  Json parts = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  Json parts = ParseJson(text);
   if (!parts.is_object()) return false;
   Json object = ToJson(EtcdCluster());
   object["spec"] = std::move(parts);

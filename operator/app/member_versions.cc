@@ -9,6 +9,7 @@
 #include "api/names.h"
 #include "app/etcd_metrics.h"
 #include "base/bytes.h"
+#include "base/json_text.h"
 #include "kube/object.h"
 #include "net/endpoint.h"
 #include "plan/space.h"
@@ -90,7 +91,7 @@ plan::ServerFacts FactsIn(const nlohmann::json& json) {
 MemberAnswer AnswerIn(const Result<net::HttpResponse>& response) {
   MemberAnswer answer;
   if (!response.ok() || response->status != 200) return answer;
-  const auto json = nlohmann::json::parse(response->body, nullptr, /*allow_exceptions=*/false);
+  const auto json = ParseJson(response->body);
   if (!json.is_object()) return answer;
   answer.server = FactsIn(json);
   answer.version = answer.server.version;

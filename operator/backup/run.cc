@@ -4,6 +4,8 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
+
 namespace quorate::backup {
 namespace {
 
@@ -145,7 +147,7 @@ RunDecision DecideRun(const RunInput& input) {
 
 RunReport ParseReport(std::string_view text) {
   RunReport report;
-  const nlohmann::json json = nlohmann::json::parse(text, nullptr, false);
+  const nlohmann::json json = ParseJson(text);
   if (!json.is_object()) return report;
   const auto string = [&](const char* key) {
     const auto found = json.find(key);

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/json_text.h"
 #include "controllers/archive_pod.h"
 
 namespace quorate::controllers {
@@ -30,8 +31,8 @@ void ArchiveAnswers::BringUpToDate(Json& pod) const {
 }
 
 bool SaysNews(const std::string& before, const std::string& text) {
-  const Json old = Json::parse(before, nullptr, /*allow_exceptions=*/false);
-  const Json now = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Json old = ParseJson(before);
+  const Json now = ParseJson(text);
   if (!old.is_object() || !now.is_object()) return before != text;
   for (const char* field : {"/clusterId", "/gap", "/problem", "/copy/problem", "/copy/damaged"}) {
     if (kube::Text(old, field) != kube::Text(now, field)) return true;

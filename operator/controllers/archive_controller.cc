@@ -7,6 +7,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "api/validate.h"
+#include "base/json_text.h"
 #include "controllers/archive_pod.h"
 #include "controllers/backup_pod.h"
 #include "controllers/fleet_part.h"
@@ -49,7 +50,7 @@ std::string ArchiveFailure(const Json& pod) {
 
 // Up to when the archive is complete, as its pod has answered.
 std::string EndIn(const std::string& answer) {
-  const Json json = Json::parse(answer, nullptr, /*allow_exceptions=*/false);
+  const Json json = ParseJson(answer);
   return json.is_object() ? kube::Text(json, "/completeUntil") : "";
 }
 

@@ -15,6 +15,7 @@
 #include "base/check.h"
 #include "base/digest.h"
 #include "base/duration.h"
+#include "base/json_text.h"
 
 namespace quorate::controllers {
 namespace {
@@ -94,7 +95,7 @@ Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore&
   }
   pod["spec"]["containers"] = Json::array({std::move(container)});
   act::AddPodTemplate(store.spec, pod);
-  std::string settings = kube::Dump(pod["spec"]);
+  std::string settings = DumpJson(pod["spec"]);
   if (const auto& second = cluster.spec.archive->copy_store_ref) {
     meta["annotations"][kAnnotationArchiveCopy] = second->name;
     settings += second->name;

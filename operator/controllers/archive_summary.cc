@@ -4,6 +4,7 @@
 
 #include "api/restore_record.h"
 #include "base/check.h"
+#include "base/json_text.h"
 #include "controllers/archive_pod.h"
 
 namespace quorate::controllers {
@@ -115,7 +116,7 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
   // Until a new pod has answered, the status keeps what the one before it told.
   const api::LastBackupStatus& before = cluster.status.backup;
   const std::string text = pod == nullptr ? "" : kube::Annotation(*pod, kAnnotationArchive);
-  const Json answer = Json::parse(text, nullptr, /*allow_exceptions=*/false);
+  const Json answer = ParseJson(text);
   if (!answer.is_object()) {
     summary.first = before.first_recoverable_time;
     summary.latest = before.latest_recoverable_time;

@@ -9,6 +9,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "api/pod_piece.h"
+#include "base/json_text.h"
 
 namespace quorate::controllers {
 namespace {
@@ -97,7 +98,7 @@ void LimitScratch(std::int64_t bytes, Json& pod_spec, Json& container) {
 void AddPlaceOfMembers(const api::RawObject& spec, Json& placement) {
   const api::RawObject usable = api::MemberPodPiece(spec).usable;
   if (usable.json.empty()) return;
-  const Json members = Json::parse(usable.json);
+  const Json members = ParseJson(usable.json);
   Json piece = Json::object();
   for (const char* field :
        {"nodeSelector", "tolerations", "priorityClassName", "imagePullSecrets", "schedulerName",

@@ -6,6 +6,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "backup/copy.h"
+#include "base/json_text.h"
 #include "base/log.h"
 #include "io/clock.h"
 #include "kube/find_object.h"
@@ -67,7 +68,7 @@ Status BackupRemoval::Claim(const api::EtcdBackup& backup, const std::string& im
   if (placement.is_object()) {
     Json lasting = placement;
     lasting.erase("priorityClassName");  // it may be gone by then
-    annotations[kAnnotationPlacement] = lasting.dump();
+    annotations[kAnnotationPlacement] = DumpJson(lasting);
   }
   if (store) annotations[kAnnotationStore] = act::AddressOf(store->spec);
   TRY(live_.Patch(resources::kEtcdBackups, {backup.meta.namespace_name, backup.meta.name},

@@ -6,6 +6,7 @@
 #include "api/cluster_defaults.h"
 #include "api/json.h"
 #include "api/names.h"
+#include "base/json_text.h"
 #include "controllers/fleet_part.h"
 
 namespace quorate::controllers {
@@ -84,7 +85,7 @@ Result<BackupPodRequest> OwnedPods::ForStored(const api::EtcdBackup& backup) {
   if (!kube::IsNotFound(object.error())) return object.error();
   request.image = AnnotationOf(backup, kAnnotationImage);
   if (request.image.empty()) request.image = default_repository_ + ":" + QUORATE_VERSION;
-  request.placement = Json::parse(AnnotationOf(backup, kAnnotationPlacement), nullptr, false);
+  request.placement = ParseJson(AnnotationOf(backup, kAnnotationPlacement));
   return request;
 }
 

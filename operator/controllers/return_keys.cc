@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/names.h"
+#include "base/json_text.h"
 #include "base/signature.h"
 #include "controllers/return_steps.h"
 #include "etcdclient/key_range.h"
@@ -23,7 +24,7 @@ bool IsBeingWritten(const api::EtcdRestore& restore) {
 }
 
 api::KeysStatus ReadKeys(const std::string& report) {
-  const Json json = Json::parse(report, nullptr, /*allow_exceptions=*/false);
+  const Json json = ParseJson(report);
   const auto number = [&](const char* name) {
     return json.is_object() ? kube::Number(json, std::string("/keys/") + name) : 0;
   };

@@ -7,6 +7,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "backup/run.h"
+#include "base/json_text.h"
 #include "controllers/backup_pod.h"
 
 namespace quorate::controllers {
@@ -96,7 +97,7 @@ bool IsCheckOf(const Json& pod, const api::EtcdBackupStore& store) {
 StoreFindings ReadFindings(const Json& pod) {
   const backup::RunPod run = ReadRunPod(pod);
   if (run.phase == backup::RunPodPhase::kSucceeded) {
-    const Json report = Json::parse(run.report, nullptr, /*allow_exceptions=*/false);
+    const Json report = ParseJson(run.report);
     return ReadSuccess(report.is_object() ? report : Json::object());
   }
   const backup::RunReport report = backup::ParseReport(run.report);

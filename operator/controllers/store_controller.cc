@@ -5,6 +5,7 @@
 
 #include "api/json.h"
 #include "api/validate.h"
+#include "base/json_text.h"
 #include "controllers/archive_pod.h"
 #include "controllers/backup_pod.h"
 #include "controllers/backup_summary.h"
@@ -175,8 +176,7 @@ Result<bool> StoreController::HasTroubledArchive(const api::EtcdBackupStore& sto
     const auto pod =
         TRY(kube::FindObject(cached_, resources::kPods, {ns, ArchivePodName(cluster.meta.name)}));
     if (!pod) continue;
-    const Json answer = Json::parse(kube::Annotation(*pod, kAnnotationArchive), nullptr,
-                                    /*allow_exceptions=*/false);
+    const Json answer = ParseJson(kube::Annotation(*pod, kAnnotationArchive));
     if (answer.is_object() && !kube::Text(answer, problem).empty()) return true;
   }
   return false;

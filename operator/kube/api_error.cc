@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "base/json_text.h"
 #include "kube/object.h"
 
 namespace quorate::kube {
@@ -118,7 +119,7 @@ Reason ReasonOf(const Error& error) {
 }
 
 Error MakeApiError(const HttpResponse& response, std::string_view what) {
-  const Json body = Json::parse(response.body, nullptr, /*allow_exceptions=*/false);
+  const Json body = ParseJson(response.body);
   if (body.is_object() && Text(body, "/kind") == "Status") {
     return FromStatus(body, response.status, what);
   }
@@ -132,7 +133,7 @@ Error MakeApiError(const HttpResponse& response, std::string_view what) {
 }
 
 Error MakeStatusError(std::string_view status_json, std::string_view what) {
-  const Json body = Json::parse(status_json, nullptr, /*allow_exceptions=*/false);
+  const Json body = ParseJson(status_json);
   if (!body.is_object()) {
     return Annotate(Error{Code::kInternal, "an error that is not a Status object"}, what);
   }

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/json_text.h"
 #include "io/clock.h"
 
 namespace quorate::kube {
@@ -150,7 +151,7 @@ Result<Json> Client::Create(const Resource& resource, const Json& object,
                               : resource.Path(Namespace(object));
   AddQuery(target, "fieldManager", options_.field_manager);
   if (options.dry_run) AddQuery(target, "dryRun", "All");
-  return Call({"POST", std::move(target), "application/json", Dump(object)}, what);
+  return Call({"POST", std::move(target), "application/json", DumpJson(object)}, what);
 }
 
 Result<Json> Client::Update(const Resource& resource, const Json& object) {
@@ -158,7 +159,7 @@ Result<Json> Client::Update(const Resource& resource, const Json& object) {
   TRY(MayWrite(what));
   std::string target = resource.Path(Namespace(object), Name(object));
   AddQuery(target, "fieldManager", options_.field_manager);
-  return Call({"PUT", std::move(target), "application/json", Dump(object)}, what);
+  return Call({"PUT", std::move(target), "application/json", DumpJson(object)}, what);
 }
 
 Result<Json> Client::UpdateStatus(const Resource& resource, const Json& object) {
@@ -166,7 +167,7 @@ Result<Json> Client::UpdateStatus(const Resource& resource, const Json& object) 
   TRY(MayWrite(what));
   std::string target = resource.Path(Namespace(object), Name(object), "status");
   AddQuery(target, "fieldManager", options_.field_manager);
-  return Call({"PUT", std::move(target), "application/json", Dump(object)}, what);
+  return Call({"PUT", std::move(target), "application/json", DumpJson(object)}, what);
 }
 
 Result<Json> Client::Patch(const Resource& resource, const ObjectRef& ref, PatchType type,
@@ -178,7 +179,7 @@ Result<Json> Client::Patch(const Resource& resource, const ObjectRef& ref, Patch
            options.field_manager.empty() ? options_.field_manager : options.field_manager);
   if (type == PatchType::kApply) AddQuery(target, "force", options.force ? "true" : "false");
   if (options.dry_run) AddQuery(target, "dryRun", "All");
-  return Call({"PATCH", std::move(target), std::string(ContentType(type)), Dump(patch)}, what);
+  return Call({"PATCH", std::move(target), std::string(ContentType(type)), DumpJson(patch)}, what);
 }
 
 Result<Json> Client::Apply(const Resource& resource, const Json& object,
@@ -219,7 +220,7 @@ Status Client::Delete(const Resource& resource, const ObjectRef& ref,
     body["preconditions"]["resourceVersion"] = options.resource_version;
   }
   if (options.grace_seconds) body["gracePeriodSeconds"] = *options.grace_seconds;
-  TRY(Call({"DELETE", resource.Path(ref.ns, ref.name), "application/json", Dump(body)}, what));
+  TRY(Call({"DELETE", resource.Path(ref.ns, ref.name), "application/json", DumpJson(body)}, what));
   return {};
 }
 
@@ -244,7 +245,7 @@ Result<std::string> Client::GetRaw(std::string_view target) {
 
 Result<Json> Client::Call(HttpRequest request, std::string_view what) {
   const HttpResponse response = TRY(Exchange(request, what));
-  Json body = Json::parse(response.body, nullptr, /*allow_exceptions=*/false);
+  Json body = ParseJson(response.body);
   if (!body.is_object()) {
     return Annotate(Error{Code::kInternal, "the answer is not a JSON object"}, what);
   }

@@ -218,10 +218,6 @@ Json MakeObject(const Resource& resource, const ObjectRef& ref) {
   return object;
 }
 
-std::string Dump(const Json& value) {
-  return value.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
-
 std::string FormatTime(std::chrono::system_clock::time_point time) {
   const std::string micro = FormatMicroTime(time);
   return micro.substr(0, micro.find('.')) + "Z";

@@ -46,9 +46,6 @@ Json OwnerReference(const Resource& resource, const Json& owner);
 // {"apiVersion", "kind", "metadata": {"namespace", "name"}}: the beginning of every object.
 Json MakeObject(const Resource& resource, const ObjectRef& ref);
 
-// Compact JSON text. Bytes that are not UTF-8 become U+FFFD; there is no exception.
-std::string Dump(const Json& value);
-
 // RFC 3339 as Kubernetes writes it: "2026-11-21T07:30:00Z"; FormatMicroTime has six decimals.
 // ParseTime accepts any number of decimals, but only UTC.
 std::string FormatTime(std::chrono::system_clock::time_point time);

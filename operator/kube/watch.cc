@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/json_text.h"
 #include "kube/api_error.h"
 
 namespace quorate::kube {
@@ -33,14 +34,14 @@ void WatchStream::Cancel() {
 }
 
 Result<WatchEvent> WatchStream::Parse(const std::string& line) const {
-  Json event = Json::parse(line, nullptr, /*allow_exceptions=*/false);
+  Json event = ParseJson(line);
   const std::string type = Text(event, "/type");
   const Json* object = Find(event, "/object");
   if (object == nullptr) {
     return Error{Code::kInternal,
                  what_ + ": a line that is no watch event: " + line.substr(0, 200)};
   }
-  if (type == "ERROR") return MakeStatusError(Dump(*object), what_);
+  if (type == "ERROR") return MakeStatusError(DumpJson(*object), what_);
   WatchEvent out;
   out.resource_version = ResourceVersion(*object);
   if (type == "BOOKMARK") {

@@ -5,6 +5,7 @@
 
 #include "api/cluster_defaults.h"
 #include "api/names.h"
+#include "base/json_text.h"
 #include "observe/server_facts.h"
 
 namespace quorate::observe {
@@ -48,7 +49,7 @@ const Json* ServerStatus(const Json& pod) {
 // The message in the JSON line that a server writes when it ends. Any other text is cut to a
 // readable length.
 std::string TerminationText(const std::string& raw) {
-  const Json told = Json::parse(raw, nullptr, /*allow_exceptions=*/false);
+  const Json told = ParseJson(raw);
   std::string text = told.is_object() ? kube::Text(told, "/message") : "";
   if (text.empty()) text = LastWordsOfEtcd(raw);
   if (text.empty()) text = raw;
@@ -136,8 +137,7 @@ std::string CopyRestoredBy(const Json& pod) {
   if (statuses == nullptr || !statuses->is_array()) return "";
   for (const Json& status : *statuses) {
     if (kube::Text(status, "/name") != "restore") continue;
-    const Json told = Json::parse(kube::Text(status, "/state/terminated/message"), nullptr,
-                                  /*allow_exceptions=*/false);
+    const Json told = ParseJson(kube::Text(status, "/state/terminated/message"));
     return told.is_object() ? kube::Text(told, "/copy") : "";
   }
   return "";

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/names.h"
+#include "base/json_text.h"
 #include "kube/find_object.h"
 #include "observe/facts.h"
 #include "plan/view.h"
@@ -106,7 +107,7 @@ Result<plan::NetworkPolicyFacts> NetworkPolicies::Look(const plan::Desired& desi
   };
   const bool open_peers = HasForeignPeers(desired, observed, view);
   const Json asked = spec_if(open_peers);
-  facts.asked = kube::Dump(asked);
+  facts.asked = DumpJson(asked);
   const auto is_right = [&](const Seen& seen) {
     if (!IsPolicyRecorded(desired)) return false;
     // As long as nobody can tell who is a member, either one stays.

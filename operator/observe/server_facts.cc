@@ -6,6 +6,7 @@
 
 #include "api/names.h"
 #include "base/exit_code.h"
+#include "base/json_text.h"
 #include "plan/server_kind.h"
 
 namespace quorate::observe {
@@ -51,7 +52,7 @@ std::string LastWordsOfEtcd(std::string_view log) {
     const std::string_view line = log.substr(0, log.find('\n'));
     log.remove_prefix(std::min(line.size() + 1, log.size()));
     if (line.starts_with("panic: ") || line.starts_with("flag provided")) words = line;
-    const Json entry = Json::parse(line, nullptr, /*allow_exceptions=*/false);
+    const Json entry = ParseJson(line);
     const std::string level = entry.is_object() ? kube::Text(entry, "/level") : "";
     const std::string message = entry.is_object() ? kube::Text(entry, "/msg") : "";
     if (level != "fatal" && level != "panic" && message != kWrongFlags) continue;

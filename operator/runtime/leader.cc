@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/json_text.h"
 #include "base/log.h"
 
 namespace quorate::runtime {
@@ -76,7 +77,7 @@ bool LeaderElection::TryOnce() {
     log::Warn("cannot read the leader lease", {{"error", lease.error().message}});
     return false;
   }
-  const std::string record = kube::Dump((*lease)["spec"]);
+  const std::string record = DumpJson((*lease)["spec"]);
   if (record != seen_record_) {
     seen_record_ = record;
     seen_at_ = clock_.Now();
@@ -98,7 +99,7 @@ bool LeaderElection::Seize(const Json& lease) {
     return false;
   }
   holder_ = options_.identity;
-  seen_record_ = kube::Dump((*updated)["spec"]);
+  seen_record_ = DumpJson((*updated)["spec"]);
   seen_at_ = clock_.Now();
   return true;
 }

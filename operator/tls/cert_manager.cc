@@ -6,6 +6,7 @@
 #include "api/names.h"
 #include "base/bytes.h"
 #include "base/digest.h"
+#include "base/json_text.h"
 #include "kube/find_object.h"
 #include "net/resolver.h"
 
@@ -67,7 +68,7 @@ Json CertificateOf(const api::EtcdCluster& cluster, const Wish& wish, Leaf leaf)
   certificate["metadata"]["ownerReferences"] =
       Json::array({kube::OwnerReference(resources::kEtcdClusters, api::ToJson(cluster))});
   certificate["spec"] = SpecOf(cluster, wish, leaf);
-  const std::string digest = Sha256::Of(kube::Dump(certificate["spec"]));
+  const std::string digest = Sha256::Of(DumpJson(certificate["spec"]));
   certificate["metadata"]["annotations"][kAnnotationRequest] =
       ToHex(std::string_view(digest)).substr(0, 16);
   return certificate;

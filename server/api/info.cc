@@ -6,6 +6,7 @@
 
 #include "base/bytes.h"
 #include "base/crc32c.h"
+#include "base/json_text.h"
 #include "membership/version.h"
 #include "proto/rpc.pb.h"
 
@@ -66,7 +67,7 @@ std::string StateOf(const State& state) {
                       roster->version ? roster->version->ToString() : "",
                       AlarmsOf(state),
                       members};
-  const std::string text = facts.dump(-1, ' ', false, Json::error_handler_t::replace);
+  const std::string text = DumpJson(facts);
   return ToHex(Crc32c(0, AsBytes(text)));
 }
 
@@ -106,7 +107,7 @@ std::string StatusJson(const State& state) {
                {"clusterVersion", roster->version ? roster->version->ToString() : "not_decided"},
                {"alarms", AlarmsOf(state)},
                {"members", MembersOf(state, status)}};
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return DumpJson(json) + "\n";
 }
 
 // LongPolls: requests that wait for a change of the state.
@@ -156,7 +157,7 @@ std::string VersionJson(const membership::Cluster& cluster, const membership::Ve
                      {"etcdcluster", decided ? roster->version->ToString() : "not_decided"},
                      {"storage", decided ? std::string(membership::kStorageVersion) : "unknown"},
                      {"quorate", kQuorateVersion}};
-  return json.dump();
+  return DumpJson(json);
 }
 
 void RegisterInfo(rpc::Router& router, const Context& context) {

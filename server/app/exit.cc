@@ -3,6 +3,7 @@
 #include <fstream>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
 #include "base/log.h"
 
 namespace quorate::app {
@@ -18,7 +19,7 @@ void WriteTerminationLine(const Ending& ending) {
   const nlohmann::ordered_json line = {{"exit", static_cast<int>(ending.code)},
                                        {"class", std::string(ToString(ending.code))},
                                        {"message", ending.message.substr(0, kMessageBytesMax)}};
-  file << line.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace) << "\n";
+  file << DumpJson(line) << "\n";
 }
 
 }  // namespace

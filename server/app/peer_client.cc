@@ -7,6 +7,7 @@
 #include "app/peer_port.h"
 #include "base/bytes.h"
 #include "base/etcd_errors.h"
+#include "base/json_text.h"
 #include "base/mutex.h"
 #include "net/endpoint.h"
 
@@ -66,7 +67,7 @@ Result<membership::MemberVersion> ParseVersionAnswer(const net::HttpResponse& an
   if (answer.status != 200) {
     return Error{Code::kUnavailable, "HTTP " + std::to_string(answer.status)};
   }
-  const auto json = nlohmann::json::parse(answer.body, nullptr, false);
+  const auto json = ParseJson(answer.body);
   if (!json.is_object()) return Error{Code::kUnavailable, "the answer is not a version"};
   const auto field = json.find("etcdserver");
   const bool is_text = field != json.end() && field->is_string();

@@ -10,6 +10,7 @@
 #include "api/maintenance_service.h"
 #include "base/bytes.h"
 #include "base/etcd_errors.h"
+#include "base/json_text.h"
 #include "guard/peer_json.h"
 #include "membership/downgrade.h"
 #include "peer/headers.h"
@@ -145,7 +146,7 @@ void AnswerHashKv(const api::Context& context, const ExchangePtr& exchange) {
                                                {"hash", hash->hash},
                                                {"compact_revision", hash->compact_revision.value},
                                                {"hash_revision", hash->revision.value}};
-        Respond(context, exchange, net::HttpResponse::Json(200, answer.dump()));
+        Respond(context, exchange, net::HttpResponse::Json(200, DumpJson(answer)));
       });
     });
   });

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "api/exposition.h"
+#include "base/json_text.h"
 
 namespace quorate::app {
 namespace {
@@ -91,8 +92,9 @@ Json ClientsOf(ClientCensus& census) {
 }
 
 std::string CompleteStatus(const MemberTls& tls, ClientCensus& census, const std::string& page) {
-  Json status = Json::parse(page, nullptr, false);
-  if (!status.is_object()) return page;
+  Result<Json> parsed = ParseOrderedJson(page);
+  if (!parsed.ok() || !parsed->is_object()) return page;
+  Json& status = *parsed;
   Json uses = Json::array();
   for (const Use& use : UsesOf(tls)) {
     Json json = {{"use", use.name}, {"reloads", use.files.reloads}, {"refused", use.files.refused}};
@@ -103,7 +105,7 @@ std::string CompleteStatus(const MemberTls& tls, ClientCensus& census, const std
   }
   status["tls"] = std::move(uses);
   status["clients"] = ClientsOf(census);
-  return status.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return DumpJson(status) + "\n";
 }
 
 std::string CompleteMetrics(const MemberTls& tls, const std::string& page) {

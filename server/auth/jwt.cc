@@ -6,6 +6,7 @@
 #include <nlohmann/json.hpp>
 
 #include "auth/base64.h"
+#include "base/json_text.h"
 
 namespace quorate::auth {
 namespace {
@@ -31,7 +32,7 @@ std::optional<std::array<std::string_view, 3>> Split(std::string_view token) {
 Json Decode(std::string_view part) {
   const auto text = DecodeBase64(part, Base64::kUrl);
   if (!text) return nullptr;
-  Json object = Json::parse(*text, nullptr, /*allow_exceptions=*/false);
+  Json object = ParseJson(*text);
   if (!object.is_object()) return nullptr;
   return object;
 }
@@ -55,7 +56,7 @@ bool IsValidAt(const Json& claims, WallTime now) {
 }
 
 std::string Encode(const Json& object) {
-  return EncodeBase64(object.dump(), Base64::kUrl);
+  return EncodeBase64(DumpJson(object), Base64::kUrl);
 }
 
 }  // namespace
@@ -63,13 +64,14 @@ std::string Encode(const Json& object) {
 Result<std::string> MakeJwt(const SigningKey& key, const Caller& caller, WallTime expiry) {
   const auto seconds =
       std::chrono::duration_cast<std::chrono::seconds>(expiry.time_since_epoch()).count();
-  std::string token;
-  try {
-    token = Encode({{"alg", key.method()}, {"typ", "JWT"}}) + '.' +
-            Encode({{"exp", seconds}, {"revision", caller.revision}, {"username", caller.user}});
-  } catch (const Json::exception&) {
+  // JSON replaces bytes that are not UTF-8, and the token would then name another user.
+  const Json name = caller.user;
+  if (ParseJson(DumpJson(name)) != name) {
     return Error{Code::kInvalidArgument, "a user whose name is not UTF-8 cannot have a token"};
   }
+  const std::string token =
+      Encode({{"alg", key.method()}, {"typ", "JWT"}}) + '.' +
+      Encode({{"exp", seconds}, {"revision", caller.revision}, {"username", name}});
   const std::string signature = TRY(key.Sign(token));
   return token + '.' + EncodeBase64(signature, Base64::kUrl);
 }

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/json_nesting.h"
+#include "base/json_text.h"
 #include "base/log.h"
 #include "net/endpoint.h"
 #include "net/http_client.h"
@@ -133,7 +134,7 @@ class UrlRegistry final : public Registry {
                                            std::string(net::ReasonPhrase(answer.status)) + "]"};
     }
     if (!CheckNesting(answer.body).ok()) return NoRegistry(answer.status);
-    const auto json = nlohmann::json::parse(answer.body, nullptr, false);
+    const auto json = ParseJson(answer.body);
     const auto node = json.is_object() ? json.find("node") : json.end();
     if (json.is_object() && node != json.end() && node->is_object()) return *node;
     switch (json.is_object() ? NumberField(json, "errorCode") : 0) {

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/etcd_errors.h"
+#include "base/json_text.h"
 
 namespace quorate::etcd2 {
 namespace {
@@ -13,8 +14,7 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 net::HttpResponse Respond(int status, const Json& json, std::int64_t index) {
-  net::HttpResponse response = net::HttpResponse::Json(
-      status, json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n");
+  net::HttpResponse response = net::HttpResponse::Json(status, DumpJson(json) + "\n");
   response.headers.Set("X-Etcd-Index", std::to_string(index));
   return response;
 }

@@ -6,6 +6,7 @@
 #include <string_view>
 
 #include "base/bytes.h"
+#include "base/json_text.h"
 #include "membership/cluster.h"
 #include "net/http_server.h"
 
@@ -24,14 +25,13 @@ Json JsonOf(const membership::Member& member) {
 }
 
 net::HttpResponse Page(const Json& json) {
-  return net::HttpResponse::Json(200,
-                                 json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n");
+  return net::HttpResponse::Json(200, DumpJson(json) + "\n");
 }
 
 net::HttpResponse Fault(int status, const char* why) {
   Json json;
   json["message"] = why;
-  return net::HttpResponse::Json(status, json.dump());
+  return net::HttpResponse::Json(status, DumpJson(json));
 }
 
 net::HttpResponse AnswerTo(const net::HttpRequest& request, const api::Context& context) {

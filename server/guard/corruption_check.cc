@@ -3,6 +3,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "base/json_text.h"
 #include "base/log.h"
 #include "guard/peer_json.h"
 
@@ -99,7 +100,7 @@ void CorruptionCheck::AskOthers(const HashKv& own, Done done) {
   for (const auto& [id, member] : context_.cluster->roster()->members) {
     if (id == context_.self) continue;
     ++round->waiting;
-    context_.environment->GetFrom(member.peer_urls, "/members/hashkv", question.dump(),
+    context_.environment->GetFrom(member.peer_urls, "/members/hashkv", DumpJson(question),
                                   [this, round, id = id, alive = std::weak_ptr<int>(alive_)](
                                       const Result<std::string>& answer) {
                                     if (alive.expired()) return;

@@ -5,6 +5,7 @@
 
 #include "apply/request.h"
 #include "base/bytes.h"
+#include "base/json_text.h"
 #include "base/log.h"
 #include "guard/peer_json.h"
 #include "proto/rpc.pb.h"
@@ -61,7 +62,7 @@ void DivergenceResponse::Blame(MemberId member, const Question& question, std::u
       {"hash", ToHex(value)},
       {"majority", ToHex(right)}};
   context_.environment->PostTo(
-      found->peer_urls, "/quorate/verdict", body.dump(),
+      found->peer_urls, "/quorate/verdict", DumpJson(body),
       [this, id = member, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& done) {
         if (alive.expired()) return;
         // A member that stops at once may not answer. A member that does not know the path runs

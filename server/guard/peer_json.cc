@@ -7,6 +7,7 @@
 
 #include "base/bytes.h"
 #include "base/json_nesting.h"
+#include "base/json_text.h"
 
 namespace quorate::guard {
 namespace {
@@ -19,7 +20,7 @@ Error Malformed() {
 
 Result<Message> ParseMessage(std::string_view text) {
   if (!CheckNesting(text).ok()) return Malformed();
-  Message json = Message::parse(text, nullptr, false);
+  Message json = ParseJson(text);
   if (!json.is_object()) return Malformed();
   return json;
 }

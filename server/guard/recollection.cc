@@ -7,6 +7,7 @@
 #include "base/bytes.h"
 #include "base/crc32c.h"
 #include "base/json_nesting.h"
+#include "base/json_text.h"
 #include "base/log.h"
 
 namespace quorate::guard {
@@ -39,8 +40,8 @@ Known ToKnown(const Json& object) {
 
 Result<Json> ParseObject(std::string_view text) {
   TRY(CheckNesting(text));
-  Json json = Json::parse(text, nullptr, false);
-  if (!json.is_object()) return Error{Code::kInvalidArgument, "not a JSON object"};
+  Result<Json> json = ParseOrderedJson(text);
+  if (!json.ok() || !json->is_object()) return Error{Code::kInvalidArgument, "not a JSON object"};
   return json;
 }
 
@@ -90,7 +91,7 @@ std::string WhyWentBack(const Claim& claim, const Known& known) {
 }
 
 std::string ToJson(const Known& known) {
-  return ToObject(known).dump();
+  return DumpJson(ToObject(known));
 }
 
 Result<Known> ParseKnown(std::string_view json) {
@@ -103,7 +104,7 @@ std::string ToJson(const Claim& claim) {
                      {"nonce", ToHex(claim.nonce)},
                      {"last", claim.last.value},
                      {"term", claim.term.value}};
-  return json.dump();
+  return DumpJson(json);
 }
 
 Result<Claim> ParseClaim(std::string_view json) {
@@ -158,7 +159,7 @@ std::string Recollection::ToText() const {
   Json members = Json::object();
   for (const auto& [id, known] : members_) members[ToHex(id.value)] = ToObject(known);
   json["members"] = std::move(members);
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace) + "\n";
+  return DumpJson(json) + "\n";
 }
 
 Status Recollection::Save() {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/json_text.h"
 #include "base/log.h"
 #include "guard/hello.h"
 #include "guard/peer_json.h"
@@ -89,7 +90,7 @@ std::string StateCheck::MakeQuestion() const {
   }
   const Json question = {{"from", ToHex(context_.self.value)},
                          {"acknowledged", std::move(acknowledged)}};
-  return question.dump();
+  return DumpJson(question);
 }
 
 Result<std::string> StateCheck::Answer(std::string_view body) {
@@ -105,7 +106,7 @@ Result<std::string> StateCheck::Answer(std::string_view body) {
   }
   const Json answer = {{"applied", context_.applier->position().index.value},
                        {"windows", std::move(windows)}};
-  return answer.dump();
+  return DumpJson(answer);
 }
 
 void StateCheck::Take(MemberId member, const std::string& answer) {

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
+
 namespace quorate::membership {
 namespace {
 
@@ -32,7 +34,7 @@ std::string DowngradeRow(std::optional<Version> target) {
 }
 
 std::optional<Version> ParseDowngradeRow(std::string_view json) {
-  const auto row = nlohmann::json::parse(json, nullptr, false);
+  const auto row = ParseJson(json);
   if (!row.is_object()) return std::nullopt;
   const auto enabled = row.find("enabled");
   const auto target = row.find("target-version");

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
+
 namespace quorate::membership {
 namespace {
 
@@ -27,7 +29,7 @@ std::string EscapeAsGo(std::string text) {
 }
 
 std::string DumpAsGo(const Json& json) {
-  return EscapeAsGo(json.dump(-1, ' ', false, Json::error_handler_t::replace));
+  return EscapeAsGo(DumpJson(json));
 }
 
 Json UrlsOrNull(const std::vector<std::string>& urls) {
@@ -65,8 +67,10 @@ Member FromObject(const Json& json) {
 template <typename Parse>
 auto Parsed(std::string_view text, std::string_view what, Parse parse)
     -> Result<decltype(parse(Json()))> {
+  const Result<Json> json = ParseOrderedJson(text);
+  if (!json.ok()) return Annotate(json.error(), what);
   try {
-    return parse(Json::parse(text));
+    return parse(*json);
   } catch (const Json::exception& e) {
     return Error{Code::kInvalidArgument, std::string(what) + ": " + e.what()};
   }

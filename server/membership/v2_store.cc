@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/bytes.h"
+#include "base/json_text.h"
 
 namespace quorate::membership {
 namespace {
@@ -12,11 +13,6 @@ using Json = nlohmann::ordered_json;
 
 constexpr const char* kNever = "0001-01-01T00:00:00Z";
 constexpr std::size_t kEventsMax = 1000;  // a ring buffer, of which every slot must be written
-
-// A name may contain bytes that are not UTF-8, so they are replaced.
-std::string Dump(const Json& json) {
-  return json.dump(-1, ' ', false, Json::error_handler_t::replace);
-}
 
 // Tree: nodes as etcd marshals them. A directory has Children, a file has none.
 class Tree {
@@ -52,10 +48,10 @@ Json MembersOf(const Roster& roster, Tree& tree) {
     const std::string path = "/0/members/" + ToHex(id.value);
     Json raft = {{"peerURLs", member.peer_urls}};
     if (member.is_learner) raft["isLearner"] = true;
-    Json children = {{"raftAttributes", tree.File(path + "/raftAttributes", Dump(raft))}};
+    Json children = {{"raftAttributes", tree.File(path + "/raftAttributes", DumpJson(raft))}};
     if (member.started()) {
       const Json attributes = {{"name", member.name}, {"clientURLs", member.client_urls}};
-      children["attributes"] = tree.File(path + "/attributes", Dump(attributes));
+      children["attributes"] = tree.File(path + "/attributes", DumpJson(attributes));
     }
     members[ToHex(id.value)] = tree.Directory(path, std::move(children));
   }
@@ -87,7 +83,7 @@ std::string ToV2Store(const Roster& roster) {
   store["CurrentIndex"] = tree.index();
   store["Stats"] = Json::object();
   store["CurrentVersion"] = 2;
-  return Dump(store);
+  return DumpJson(store);
 }
 
 }  // namespace quorate::membership

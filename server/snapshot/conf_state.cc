@@ -2,6 +2,8 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/json_text.h"
+
 namespace quorate::snapshot {
 namespace {
 
@@ -42,7 +44,7 @@ std::string ToJson(const raft::ConfState& state) {
 
 Result<raft::ConfState> ParseConfState(std::string_view json) {
   const Error malformed{Code::kDataLoss, "confState is not what etcd writes: " + std::string(json)};
-  const auto object = nlohmann::json::parse(json, nullptr, false);
+  const auto object = ParseJson(json);
   raft::ConfState state;
   if (!object.is_object() || !ReadIds(object, "voters", state.voters) ||
       !ReadIds(object, "learners", state.learners) ||

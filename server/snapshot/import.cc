@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/bytes.h"
+#include "base/json_text.h"
 #include "base/site.h"
 #include "bolt/reader.h"
 #include "snapshot/buckets.h"
@@ -104,7 +105,7 @@ class Copier {
 
   Status CheckMember(std::string_view key, std::string_view value) {
     const auto id = ParseHex(key);
-    const auto object = nlohmann::json::parse(value, nullptr, false);
+    const auto object = ParseJson(value);
     if (!id || !object.is_object()) return Damaged("members", key);
     const auto learner = object.find("isLearner");
     const bool is_learner =

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/check.h"
+#include "base/json_text.h"
 #include "sim/kube_eviction.h"
 
 namespace quorate::sim {
@@ -60,7 +61,7 @@ HttpResponse ToHttp(const KubeAnswer& answer) {
   HttpResponse response;
   response.status = answer.code;
   response.content_type = "application/json";
-  response.body = answer.object ? answer.object->text() : kube::Dump(answer.body);
+  response.body = answer.object ? answer.object->text() : DumpJson(answer.body);
   return response;
 }
 
@@ -207,10 +208,10 @@ std::unique_ptr<HttpStream> KubeApi::Open(const HttpRequest& request,
     }
   } else if (std::stoull(version) < store_.compacted()) {
     stream->lines.push_back(
-        WatchLine("ERROR", kube::Dump(Refuse(410, "Expired",
-                                             "too old resource version: " + version + " (" +
-                                                 std::to_string(store_.compacted()) + ")")
-                                          .body)));
+        WatchLine("ERROR", DumpJson(Refuse(410, "Expired",
+                                           "too old resource version: " + version + " (" +
+                                               std::to_string(store_.compacted()) + ")")
+                                        .body)));
     stream->ended = true;
   } else {
     stream->cursor = std::stoull(version);
@@ -348,7 +349,7 @@ HttpResponse KubeApi::HandleList(const Request& request) {
     meta["continue"] = next;
   }
   std::string text = R"({"apiVersion":")" + resource.ApiVersion() + R"(","kind":")" +
-                     std::string(resource.kind) + R"(List","metadata":)" + kube::Dump(meta) +
+                     std::string(resource.kind) + R"(List","metadata":)" + DumpJson(meta) +
                      R"(,"items":[)";
   for (const KubeObjectPtr& item : items) {
     if (item != items.front()) text += ',';
@@ -572,7 +573,7 @@ void KubeApi::SendBookmarks() {
     Json object{{"apiVersion", stream->request.kind->resource.ApiVersion()},
                 {"kind", std::string(stream->request.kind->resource.kind)},
                 {"metadata", {{"resourceVersion", std::to_string(store_.revision())}}}};
-    stream->lines.push_back(WatchLine("BOOKMARK", kube::Dump(object)));
+    stream->lines.push_back(WatchLine("BOOKMARK", DumpJson(object)));
   }
   changed_.notify_all();
 }
@@ -584,7 +585,7 @@ void KubeApi::Compact() {
     const auto stream = weak.lock();
     if (!stream || stream->cursor >= store_.compacted()) continue;
     stream->lines.push_back(
-        WatchLine("ERROR", kube::Dump(Refuse(410, "Expired", "too old resource version").body)));
+        WatchLine("ERROR", DumpJson(Refuse(410, "Expired", "too old resource version").body)));
     stream->ended = true;
   }
   changed_.notify_all();

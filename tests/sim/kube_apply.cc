@@ -5,6 +5,8 @@
 #include <optional>
 #include <utility>
 
+#include "base/json_text.h"
+
 namespace quorate::sim {
 namespace {
 
@@ -56,7 +58,7 @@ std::optional<std::string> KeyOf(std::string_view field, const Json& element) {
   std::string key = "k:";
   for (const std::string& part : it->second) {
     const auto value = element.find(part);
-    if (value != element.end()) key.append(part).append("=").append(kube::Dump(*value)).append(",");
+    if (value != element.end()) key.append(part).append("=").append(DumpJson(*value)).append(",");
   }
   if (key == "k:") return std::nullopt;
   return key;
@@ -86,7 +88,7 @@ void Collect(const Json& value, std::string& path, std::string_view field, Leave
   }
   if (value.is_array() && IsSetList(field)) {
     for (const Json& element : value) {
-      const Below below(path, "v:", kube::Dump(element));
+      const Below below(path, "v:", DumpJson(element));
       out[path] = &element;
     }
     return;
@@ -250,7 +252,7 @@ void RemovePath(Json& value, std::string_view path, std::string_view field) {
   }
   if (!value.is_array()) return;
   for (std::size_t i = 0; i < value.size(); ++i) {
-    const bool hit = segment.starts_with("v:") ? "v:" + kube::Dump(value[i]) == segment
+    const bool hit = segment.starts_with("v:") ? "v:" + DumpJson(value[i]) == segment
                                                : KeyOf(field, value[i]) == segment;
     if (!hit) continue;
     if (!last) RemovePath(value[i], rest, {});

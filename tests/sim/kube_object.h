@@ -10,6 +10,7 @@
 #include <string>
 #include <utility>
 
+#include "base/json_text.h"
 #include "kube/object.h"
 
 namespace quorate::sim {
@@ -20,7 +21,7 @@ class KubeObject {
 
   const kube::Json& json() const { return json_; }
   const std::string& text() const {
-    if (text_.empty()) text_ = kube::Dump(json_);
+    if (text_.empty()) text_ = DumpJson(json_);
     return text_;
   }
   // As an item of a list of a built-in kind: the real server leaves apiVersion and kind out.
@@ -29,7 +30,7 @@ class KubeObject {
       kube::Json item = json_;
       item.erase("apiVersion");
       item.erase("kind");
-      item_text_ = kube::Dump(item);
+      item_text_ = DumpJson(item);
     }
     return item_text_;
   }

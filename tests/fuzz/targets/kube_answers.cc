@@ -1,6 +1,7 @@
 // What an API server, or something in its place, answers: watch events line by line, refusals, any
 // objects; and the kubeconfig that names it.
 #include "base/check.h"
+#include "base/json_text.h"
 #include "fuzz/feed.h"
 #include "fuzz/target.h"
 #include "kube/api_error.h"
@@ -52,7 +53,7 @@ void Read(const Json& object) {
   (void)ControllerUid(object);
   (void)TextMap(object, "/metadata/labels");
   (void)Number(object, "/spec/replicas");
-  (void)Dump(object);
+  (void)DumpJson(object);
 }
 
 // Says the same to every question, twice at most: no listing goes on for ever.

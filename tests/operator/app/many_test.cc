@@ -14,6 +14,7 @@
 #include <string>
 #include <vector>
 
+#include "base/json_text.h"
 #include "operator/app/scene.h"
 #include "support/asked.h"
 
@@ -211,7 +212,7 @@ class Fleet {
  private:
   void Copy(const kube::Resource& resource, const Json& object, int number) {
     if (kube::Name(object).find(kFirst) == std::string::npos) return;
-    std::string text = kube::Dump(object);
+    std::string text = DumpJson(object);
     Replace(text, kFirst, NameOf(number));
     // UIDs have four digits of the number at their ends.
     Json copy = Json::parse(text);

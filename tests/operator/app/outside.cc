@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "access/connection.h"
+#include "base/json_text.h"
 
 namespace quorate::app {
 namespace {
@@ -40,7 +41,7 @@ kube::HttpResponse AnswerOf(const Failure& failure) {
   const kube::Json status = {{"kind", "Status"},         {"apiVersion", "v1"},
                              {"status", "Failure"},      {"message", failure.name},
                              {"reason", failure.reason}, {"code", failure.status}};
-  return {failure.status, "application/json", {}, kube::Dump(status)};
+  return {failure.status, "application/json", {}, DumpJson(status)};
 }
 
 Error ErrorOf(const Failure& failure) {

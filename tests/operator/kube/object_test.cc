@@ -57,10 +57,6 @@ TEST(KubeObjectTest, SelectorsMatchAsTheApiMeansThem) {
   }
 }
 
-TEST(KubeObjectTest, BrokenTextIsReplacedNotThrown) {
-  EXPECT_EQ(Dump(Json("a\xff")), "\"a\xEF\xBF\xBD\"");
-}
-
 TEST(KubeResourceTest, PathsFollowTheApi) {
   using namespace resources;
   EXPECT_EQ(kPods.Path("default", "a"), "/api/v1/namespaces/default/pods/a");
