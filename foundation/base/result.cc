@@ -1,5 +1,7 @@
 #include "base/result.h"
 
+#include <stdexcept>
+
 namespace quorate {
 
 std::string_view ToString(Code code) {
@@ -45,6 +47,14 @@ Error Annotate(Error error, std::string_view context) {
   message += ": ";
   message += error.message;
   return Error{error.code, std::move(message)};
+}
+
+void internal::ResultHasNoValue(const Error& error) {
+  throw std::logic_error("the value of a failed result was read: " + error.message);
+}
+
+void internal::ResultHasNoError() {
+  throw std::logic_error("the error of a successful result was read");
 }
 
 }  // namespace quorate
