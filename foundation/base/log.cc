@@ -89,25 +89,17 @@ void AppendQuoted(fmt::memory_buffer& out, std::string_view text) {
   out.push_back('"');
 }
 
-void AppendValue(fmt::memory_buffer& out, const Field::Value& value) {
-  std::visit(
-      [&out](const auto& v) {
-        if constexpr (std::is_same_v<std::decay_t<decltype(v)>, std::string>) {
-          AppendQuoted(out, v);
-        } else {
-          fmt::format_to(std::back_inserter(out), "{}", v);
-        }
-      },
-      value);
-}
-
 void AppendFields(fmt::memory_buffer& out, const std::vector<Field>& fields, bool leading_comma) {
   for (const Field& field : fields) {
     if (leading_comma) out.push_back(',');
     leading_comma = true;
     AppendQuoted(out, field.key);
     out.push_back(':');
-    AppendValue(out, field.value);
+    if (field.is_text) {
+      AppendQuoted(out, field.value);
+    } else {
+      out.append(field.value);
+    }
   }
 }
 
@@ -132,6 +124,18 @@ void FormatConsole(fmt::memory_buffer& out, Level level, std::string_view messag
 }
 
 }  // namespace
+
+Field::Field(std::string_view name, std::string_view text)
+    : key(name), value(text), is_text(true) {}
+Field::Field(std::string_view name, const char* text) : Field(name, std::string_view(text)) {}
+Field::Field(std::string_view name, const std::string& text)
+    : Field(name, std::string_view(text)) {}
+Field::Field(std::string_view name, bool flag) : key(name), value(flag ? "true" : "false") {}
+Field::Field(std::string_view name, double number) : key(name), value(fmt::to_string(number)) {}
+Field::Field(std::string_view name, std::int64_t number)
+    : key(name), value(fmt::to_string(number)) {}
+Field::Field(std::string_view name, std::uint64_t number)
+    : key(name), value(fmt::to_string(number)) {}
 
 bool Configure(const Options& options) {
   std::vector<spdlog::sink_ptr> sinks;
@@ -182,6 +186,22 @@ void Write(Level level, std::string_view message, const std::vector<Field>& fiel
     FormatConsole(line, level, message, fields);
   }
   logger.log(ToVendor(level), std::string_view(line.data(), line.size()));
+}
+
+void Debug(std::string_view message, std::initializer_list<Field> fields) {
+  Write(Level::kDebug, message, fields);
+}
+
+void Info(std::string_view message, std::initializer_list<Field> fields) {
+  Write(Level::kInfo, message, fields);
+}
+
+void Warn(std::string_view message, std::initializer_list<Field> fields) {
+  Write(Level::kWarn, message, fields);
+}
+
+void Error(std::string_view message, std::initializer_list<Field> fields) {
+  Write(Level::kError, message, fields);
 }
 
 }  // namespace quorate::log

@@ -19,7 +19,6 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
-#include <variant>
 #include <vector>
 
 #include "base/strong_id.h"
@@ -30,27 +29,22 @@ enum class Level { kDebug, kInfo, kWarn, kError };
 
 // Field: one key with its value, which is written as a JSON string, number or boolean.
 struct Field {
-  using Value = std::variant<std::string, std::int64_t, std::uint64_t, double, bool>;
-
-  Field(std::string_view name, std::string_view text) : key(name), value(std::string(text)) {}
-  Field(std::string_view name, const char* text) : key(name), value(std::string(text)) {}
-  Field(std::string_view name, const std::string& text) : key(name), value(text) {}
-  Field(std::string_view name, bool flag) : key(name), value(flag) {}
-  Field(std::string_view name, double number) : key(name), value(number) {}
+  Field(std::string_view name, std::string_view text);
+  Field(std::string_view name, const char* text);
+  Field(std::string_view name, const std::string& text);
+  Field(std::string_view name, bool flag);
+  Field(std::string_view name, double number);
+  Field(std::string_view name, std::int64_t number);
+  Field(std::string_view name, std::uint64_t number);
   template <typename T>
   requires(std::is_integral_v<T> && !std::is_same_v<T, bool>) Field(std::string_view name, T number)
-      : key(name) {
-    if constexpr (std::is_signed_v<T>) {
-      value = static_cast<std::int64_t>(number);
-    } else {
-      value = static_cast<std::uint64_t>(number);
-    }
-  }
+      : Field(name, std::conditional_t<std::is_signed_v<T>, std::int64_t, std::uint64_t>{number}) {}
   template <typename Tag, typename Rep>
   Field(std::string_view name, Ordinal<Tag, Rep> number) : Field(name, number.value) {}
 
   std::string key;
-  Value value;
+  std::string value;  // as it is written, but without the quotes and escapes of a text
+  bool is_text = false;
 };
 
 enum class Format { kJson, kConsole };
@@ -71,17 +65,9 @@ bool ParseLevel(std::string_view text, Level* level);
 
 void Write(Level level, std::string_view message, const std::vector<Field>& fields);
 
-inline void Debug(std::string_view message, std::initializer_list<Field> fields = {}) {
-  Write(Level::kDebug, message, fields);
-}
-inline void Info(std::string_view message, std::initializer_list<Field> fields = {}) {
-  Write(Level::kInfo, message, fields);
-}
-inline void Warn(std::string_view message, std::initializer_list<Field> fields = {}) {
-  Write(Level::kWarn, message, fields);
-}
-inline void Error(std::string_view message, std::initializer_list<Field> fields = {}) {
-  Write(Level::kError, message, fields);
-}
+void Debug(std::string_view message, std::initializer_list<Field> fields = {});
+void Info(std::string_view message, std::initializer_list<Field> fields = {});
+void Warn(std::string_view message, std::initializer_list<Field> fields = {});
+void Error(std::string_view message, std::initializer_list<Field> fields = {});
 
 }  // namespace quorate::log
