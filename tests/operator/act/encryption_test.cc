@@ -25,6 +25,8 @@ namespace {
 using kube::Json;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
+
+constexpr int kIdleSpeed = 1000;  // of Kubernetes' clock, while nothing but time is waited for
 using ::testing::HasSubstr;
 using SharedClient = std::shared_ptr<etcdclient::Client>;
 namespace resources = kube::resources;
@@ -152,8 +154,8 @@ class EncryptionTest : public testing::Test {
       if (!slot.server->serves_both) continue;
       for (const Json& client : status["clients"]) {
         const seconds last(client["lastUnixSeconds"].get<std::int64_t>());
-        callers.push_back(
-            {client["address"], client["encrypted"], now - (theirs - api::Time(last))});
+        const seconds ago = std::max(theirs - api::Time(last), seconds(0));
+        callers.push_back({client["address"], client["encrypted"], now - kIdleSpeed * ago});
       }
     }
     kube::Client nobody(cluster_.api, cluster_.clock, {});
@@ -172,7 +174,7 @@ class EncryptionTest : public testing::Test {
           const auto now = std::chrono::steady_clock::now();
           const bool idle =
               kube::Text(cluster_.Status(), "/encryption/waitingFor").starts_with("no client");
-          cluster_.clock.JumpWall((idle ? 1000 : 30) * (now - before));
+          cluster_.clock.JumpWall((idle ? kIdleSpeed : 30) * (now - before));
           before = now;
           std::this_thread::sleep_for(milliseconds(20));  // the servers need the processor too
           return condition();
