@@ -1,13 +1,12 @@
 cmake_minimum_required(VERSION 3.25)
 project(quorate VERSION 0.2.0 LANGUAGES C CXX)
 
-option(QUORATE_JOINED "Compile up to twenty sources of a room as one" OFF)
-
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/foundation/cmake")
 include(QuorateOptions)   # warnings, sanitizers, ccache: one INTERFACE target, quorate::options
 include(QuorateVendors)   # vendor::* targets for the Debian packages of DESIGN chapter 7
 include(QuoratePrecompiled)  # headers that are parsed once
-include(QuorateRooms)     # quorate_room(), quorate_program(), quorate_test() and the table of allowed edges
+include(QuorateJoined)    # the sources of a target are compiled as one
+include(QuorateRooms)     # quorate_room(), quorate_program() and the table of allowed edges
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 

@@ -1,18 +1,12 @@
 # tests/ mirrors the trees: tests/<tree>/<room>/CMakeLists.txt holds one quorate_test() call.
-find_package(GTest REQUIRED)
-include(GoogleTest)
+include(QuorateTests)  # quorate_test() and quorate_test_library()
 
-add_library(quorate_test_support STATIC support/name_server.cc support/network.cc support/root.cc support/wait.cc)
-target_include_directories(quorate_test_support PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
-set_source_files_properties(support/root.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON
-  COMPILE_DEFINITIONS "QUORATE_ROOT=\"${PROJECT_SOURCE_DIR}\";QUORATE_BIN=\"${PROJECT_BINARY_DIR}/bin\"")
-target_link_libraries(quorate_test_support PUBLIC GTest::gmock PRIVATE quorate::options quorate::proto)
-# The headers that tests begin with, for those that are not optimised and for those that are.
-target_compile_options(quorate_test_support PRIVATE -O0)
-target_precompile_headers(quorate_test_support PRIVATE <gmock/gmock.h> <gtest/gtest.h> ${QUORATE_STD_HEADERS} <proto/rpc.pb.h>)
-quorate_precompile(test <gmock/gmock.h> <gtest/gtest.h> <proto/rpc.pb.h>)
-target_link_libraries(quorate_precompiled_test PRIVATE GTest::gmock quorate::proto)
-add_library(quorate::test_support ALIAS quorate_test_support)
+# Only this file differs between checkouts; the others share ccache's results.
+add_library(quorate_test_root STATIC support/root.cc)
+target_include_directories(quorate_test_root PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
+target_compile_definitions(quorate_test_root PRIVATE QUORATE_ROOT="${PROJECT_SOURCE_DIR}" QUORATE_BIN="${PROJECT_BINARY_DIR}/bin")
+target_link_libraries(quorate_test_root PRIVATE quorate::options)
+quorate_test_library(test_support SOURCES support/name_server.cc support/network.cc support/wait.cc LINKS quorate_test_root GTest::gtest)
 
 foreach(folder
     peers

@@ -159,7 +159,7 @@ Exit Archive(Session& session, const BackupFlags& flags, const ArchiveFlags& own
   return done.ok() ? run.Done(backup::SuccessReport("", {})) : run.Failed(done.error());
 }
 
-std::vector<std::string> RowOf(const backup::Range& range) {
+std::vector<std::string> RowOfRange(const backup::Range& range) {
   return {range.folder,
           backup::ToText(range.from),
           backup::ToText(range.until),
@@ -172,7 +172,7 @@ Result<std::string> PrintRanges(const output::Style& style,
                                 const std::vector<backup::Range>& ranges) {
   std::vector<std::vector<std::string>> rows;
   rows.reserve(ranges.size());
-  for (const backup::Range& range : ranges) rows.push_back(RowOf(range));
+  for (const backup::Range& range : ranges) rows.push_back(RowOfRange(range));
   return output::PrintRows(
       style, {"Folder", "From", "Until", "First revision", "Last revision", "Backups"}, rows,
       backup::ToJson(ranges));

@@ -3,11 +3,11 @@
 
 BUILD=${ROOT:?}/build/release
 
-# jobs: as many compilers as there are cores, and no more than memory carries (1.5 GB each).
+# jobs: as many compilers as there are cores, and no more than memory carries (2 GB each).
 build_jobs() {
   local cores memory
   cores=$(nproc)
-  memory=$(awk '/^MemAvailable/ {print int($2 / 1500000)}' /proc/meminfo)
+  memory=$(awk '/^MemAvailable/ {print int($2 / 2000000)}' /proc/meminfo)
   ((memory >= 1)) || memory=1
   printf '%d' "$((cores < memory ? cores : memory))"
 }

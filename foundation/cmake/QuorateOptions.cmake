@@ -11,10 +11,10 @@ set(CMAKE_C_FLAGS_RELEASE "-O2 -g1")
 set(CMAKE_CXX_FLAGS_FUZZ "-O1 -g1 -fno-sanitize-recover=all")
 set(CMAKE_C_FLAGS_FUZZ "-O1 -g1 -fno-sanitize-recover=all")
 
-# g++ collects garbage in its own memory all the time, which takes an eighth of the compile time. Without it, it needs up to
-# 1.3 GB for a file.
-add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-expand=1000>
-  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=4000000>)
+# g++ collects garbage in its own memory all the time, which takes an eighth of the compile time. With this it waits until it has
+# 1.5 GB, which few files reach.
+add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-expand=25>
+  $<$<COMPILE_LANG_AND_ID:CXX,GNU>:--param=ggc-min-heapsize=1200000>)
 
 add_library(quorate_options INTERFACE)
 add_library(quorate::options ALIAS quorate_options)
@@ -26,6 +26,8 @@ target_compile_options(quorate_options INTERFACE
   # g++ 12 raises these falsely on std::string at -O2 (GCC bugs 105329, 105651).
   $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds -Wno-restrict -Wno-stringop-overflow -Wno-stringop-overread
     -Wno-maybe-uninitialized>
+  # g++ takes a joined source for a header, and then warns of its anonymous namespace.
+  $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>
   $<$<CXX_COMPILER_ID:Clang>:-Wthread-safety>
   $<$<BOOL:${QUORATE_WERROR}>:-Werror>)
 if(QUORATE_SANITIZE)
@@ -48,4 +50,5 @@ endif()
 find_program(QUORATE_MOLD mold)
 if(QUORATE_MOLD AND NOT QUORATE_SANITIZE)
   add_link_options(-fuse-ld=mold)
+  set(QUORATE_LINKS_WITH_MOLD ON)
 endif()

@@ -1,34 +1,45 @@
 # Precompiled headers: the headers that nearly every source includes are parsed only once. They would otherwise take half of
 # a source's compile time. There is one family of such headers for each kind of room:
 #
-#   std    the standard library's usual headers
-#   proto  the headers of std, and etcd's messages with protobuf's headers
-#   json   the headers of std, and nlohmann's JSON
+#   std         the standard library's usual headers
+#   proto       the headers of std, and etcd's messages with protobuf's headers
+#   json        the headers of std, and nlohmann's JSON
+#   proto_json  all of these
 #
 # They only save time: each source must still include the headers that it uses. tests/tidy/lint.py checks this, because it
 # reads each changed source on its own and without precompiled headers.
 set(QUORATE_STD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cstdint> <deque> <functional> <map> <memory>
   <optional> <set> <span> <string> <string_view> <unordered_map> <utility> <variant> <vector>)
 
+# quorate_precompile(<family> header...): it is built only when a target that uses it is built.
 function(quorate_precompile family)
+  set(target quorate_precompiled_${family})
   file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/precompiled/${family}.cc" CONTENT "// Only its headers matter.\n")
-  add_library(quorate_precompiled_${family} OBJECT "${PROJECT_BINARY_DIR}/precompiled/${family}.cc")
-  target_link_libraries(quorate_precompiled_${family} PRIVATE quorate::options)  # -Wpedantic changes what g++ defines
-  target_precompile_headers(quorate_precompiled_${family} PRIVATE ${QUORATE_STD_HEADERS} ${ARGN})
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL "${PROJECT_BINARY_DIR}/precompiled/${family}.cc")
+  target_link_libraries(${target} PRIVATE quorate::options vendor::json)  # -Wpedantic changes what g++ defines
+  if("<proto/rpc.pb.h>" IN_LIST ARGN)
+    target_link_libraries(${target} PRIVATE quorate::proto)
+  endif()
+  target_precompile_headers(${target} PRIVATE ${QUORATE_STD_HEADERS} ${ARGN})
 endfunction()
 
 quorate_precompile(std)
 quorate_precompile(json <nlohmann/json.hpp>)
 quorate_precompile(proto <proto/rpc.pb.h>)
-target_link_libraries(quorate_precompiled_json PRIVATE vendor::json)
+quorate_precompile(proto_json <proto/rpc.pb.h> <nlohmann/json.hpp>)
 
 # quorate_use_precompiled(TARGET USES LINKS): gives a room the family that fits its USES and LINKS.
 function(quorate_use_precompiled target uses links)
-  set(family std)
-  if("vendor::json" IN_LIST links)
-    set(family json)
-  elseif("proto" IN_LIST uses)
-    set(family proto)
+  set(family)
+  if("proto" IN_LIST uses)
+    list(APPEND family proto)
   endif()
+  if("vendor::json" IN_LIST links)
+    list(APPEND family json)
+  endif()
+  if(NOT family)
+    set(family std)
+  endif()
+  list(JOIN family _ family)
   target_precompile_headers(${target} REUSE_FROM quorate_precompiled_${family})
 endfunction()

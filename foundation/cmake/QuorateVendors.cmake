@@ -63,3 +63,10 @@ quorate_header_vendor(asio boost/asio.hpp)
 quorate_header_vendor(json nlohmann/json.hpp)
 quorate_header_vendor(cli11 CLI/CLI.hpp)
 quorate_header_vendor(resolv resolv.h resolv)
+
+# For simulations, which spend a third of their time in malloc. Nothing that ships uses it, and sanitizers bring their own.
+if(QUORATE_SANITIZE)
+  quorate_header_vendor(mimalloc stdlib.h)
+else()
+  quorate_header_vendor(mimalloc mimalloc.h mimalloc)
+endif()

@@ -5,6 +5,7 @@ find_program(QUORATE_PROTOC protoc REQUIRED)
 file(MAKE_DIRECTORY "${QUORATE_PROTO_OUT}/proto")
 
 set(generated)
+set(joined "")
 foreach(name mvcc auth rpc raft_internal membership lease lock election health)
   set(output "${QUORATE_PROTO_OUT}/proto/${name}.pb.cc" "${QUORATE_PROTO_OUT}/proto/${name}.pb.h")
   set(source "${CMAKE_CURRENT_SOURCE_DIR}/${name}.proto")
@@ -12,12 +13,19 @@ foreach(name mvcc auth rpc raft_internal membership lease lock election health)
     COMMAND ${QUORATE_PROTOC} "--proto_path=${PROJECT_SOURCE_DIR}/foundation" "--cpp_out=${QUORATE_PROTO_OUT}" "${source}"
     DEPENDS ${source} VERBATIM)
   list(APPEND generated ${output})
+  string(APPEND joined "#define schemas ${name}_schemas\n#define file_default_instances ${name}_instances\n"
+    "#include \"proto/${name}.pb.cc\"\n#undef schemas\n#undef file_default_instances\n")
 endforeach()
 
-add_library(quorate_proto STATIC ${generated} queue.cc refusals.cc)
+# The generated sources are compiled as one. All of them have two static tables of the same names, which are renamed for that.
+file(CONFIGURE OUTPUT "${QUORATE_PROTO_OUT}/proto/all.pb.cc" CONTENT "${joined}")
+set_source_files_properties(${generated} PROPERTIES HEADER_FILE_ONLY ON)
+set(sources "${QUORATE_PROTO_OUT}/proto/all.pb.cc" queue.cc refusals.cc)
+quorate_join(proto "${PROJECT_SOURCE_DIR}/foundation" sources)
+
+add_library(quorate_proto STATIC ${generated} ${sources})
 target_include_directories(quorate_proto SYSTEM PUBLIC "${QUORATE_PROTO_OUT}")
 target_include_directories(quorate_proto PUBLIC "${PROJECT_SOURCE_DIR}/foundation")
 target_link_libraries(quorate_proto PUBLIC vendor::protobuf)
 target_compile_options(quorate_proto PRIVATE -w)
 add_library(quorate::proto ALIAS quorate_proto)
-target_link_libraries(quorate_precompiled_proto PRIVATE quorate::proto)

@@ -7,11 +7,15 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 
 #include "api/backup_kinds.h"
 #include "backup/run.h"
 
 namespace quorate::backup {
+
+// The condition in which backups and returns report their trial.
+inline constexpr std::string_view kVerified = "Verified";
 
 struct TrialInput {
   api::EtcdBackup backup;     // REQUIRES: it is completed

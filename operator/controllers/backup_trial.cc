@@ -12,13 +12,11 @@ namespace {
 using api::VerificationPhase;
 using runtime::EventType;
 
-constexpr std::string_view kVerified = "Verified";
-
 // The condition that `kubectl wait` looks at. It exists only for backups that are to be proven.
 void SetVerified(api::BackupStatus& status, std::int64_t generation, api::Time now) {
   status::Conditions conditions(std::move(status.conditions), generation, now);
   if (!status.verification) {
-    conditions.Remove(kVerified);
+    conditions.Remove(backup::kVerified);
   } else {
     const api::VerificationStatus& proof = *status.verification;
     const bool over =
@@ -28,7 +26,7 @@ void SetVerified(api::BackupStatus& status, std::int64_t generation, api::Time n
                                                                    : api::ConditionStatus::kFalse;
     const std::string reason =
         over && !proof.reason.empty() ? proof.reason : std::string(api::Word(proof.phase));
-    conditions.Set(kVerified, holds, reason, proof.message);
+    conditions.Set(backup::kVerified, holds, reason, proof.message);
   }
   status.conditions = conditions.Take();
 }

@@ -14,7 +14,6 @@ namespace {
 using api::ConditionStatus;
 using api::ReturnPhase;
 
-constexpr std::string_view kVerified = "Verified";
 constexpr const char* kTrying = "Trying";
 constexpr const char* kNotTried = "NotTried";
 // A broken connection or disk can look like damage once, so only the second time counts.
@@ -25,7 +24,7 @@ constexpr const char* kFromCopy = ", from its copy in ";
 constexpr std::chrono::minutes kStartPatience{5};
 
 const api::Condition* FindVerified(const api::ReturnStatus& status) {
-  return status::FindCondition(status.conditions, kVerified);
+  return status::FindCondition(status.conditions, backup::kVerified);
 }
 
 // The decision, with the outcome so far in its status.
@@ -33,7 +32,7 @@ ReturnDecision Note(const ReturnInput& input, ReturnDecision decision, Condition
                     const std::string& reason, const std::string& message) {
   status::Conditions conditions(std::move(decision.status.conditions),
                                 input.restore.meta.generation, input.now);
-  conditions.Set(kVerified, verified, reason, message);
+  conditions.Set(backup::kVerified, verified, reason, message);
   decision.status.conditions = conditions.Take();
   return decision;
 }

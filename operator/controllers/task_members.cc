@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::chrono::seconds kStatusPatience{3};
 
-std::string NamesOf(const std::vector<TaskMember>& members) {
+std::string NamesOfMembers(const std::vector<TaskMember>& members) {
   std::vector<std::string> names;
   names.reserve(members.size());
   for (const TaskMember& member : members) {
@@ -25,7 +25,7 @@ std::string NamesOf(const std::vector<TaskMember>& members) {
 Turn NoSuchMember(const TaskScene& scene, const TaskMembers& members, const std::string& name) {
   if (IsOnRecord(scene.cluster, name)) return Turn::Wait(name + " has not joined yet");
   return Turn::Failed(scene.ClusterName() + " has no member " + name + "; it has " +
-                      NamesOf(members.all) + ". Make a task that names one of them");
+                      NamesOfMembers(members.all) + ". Make a task that names one of them");
 }
 
 // --- moveLeader ---

@@ -13,7 +13,7 @@ namespace {
 
 using Urls = std::vector<std::string>;
 
-bool Contains(const Urls& urls, const std::string& url) {
+bool HasUrl(const Urls& urls, const std::string& url) {
   return std::ranges::find(urls, url) != urls.end();
 }
 
@@ -141,7 +141,7 @@ class OutsideLook {
           [&](const plan::OutsideServer& server) { return server.facts.id == member.id; });
       if (answered || IsOurs(desired_, observed_, member.peer_urls)) continue;
       for (const std::string& url : member.client_urls) {
-        if (!Contains(asked, url) && !Contains(urls, url)) urls.push_back(url);
+        if (!HasUrl(asked, url) && !HasUrl(urls, url)) urls.push_back(url);
       }
     }
     return urls;

@@ -5,7 +5,7 @@
 namespace quorate::plan {
 namespace {
 
-std::string WayOut(const View& view) {
+std::string WayOutOfDrain(const View& view) {
   if (view.spec().paused) return "spec.paused to be false";
   const bool off = view.spec().scheduling.rebalance != api::Automation::kAuto;
   return std::string(off ? "" : "another node that takes members, or ") +
@@ -26,7 +26,7 @@ HeldDrain DrainOf(const View& view, const MemberView& member) {
   const std::string all =
       view.voters() == 1 ? "it is the only member of this cluster"
                          : std::to_string(view.voters()) + " members of this cluster must all run";
-  return {member.name, start + all, WayOut(view)};
+  return {member.name, start + all, WayOutOfDrain(view)};
 }
 
 }  // namespace

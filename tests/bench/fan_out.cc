@@ -16,7 +16,7 @@ namespace quorate::bench {
 namespace {
 
 constexpr const char* kKey = "fan-out";
-constexpr auto kPatience = std::chrono::milliseconds(20000);
+constexpr auto kEventPatience = std::chrono::milliseconds(20000);
 
 class FanOut {
  public:
@@ -69,7 +69,7 @@ class FanOut {
     for (int i = 0; i < flags_.watchers; ++i) TRY(stream->Write(request));
     for (int i = 0; i < flags_.watchers; ++i) {
       etcdserverpb::WatchResponse response;
-      const etcdclient::Stream::Read read = TRY(stream->Next(response, kPatience));
+      const etcdclient::Stream::Read read = TRY(stream->Next(response, kEventPatience));
       if (read != etcdclient::Stream::Read::kMessage || !response.created()) {
         return Error{Code::kUnavailable, "a watch was not created"};
       }
@@ -83,7 +83,7 @@ class FanOut {
     int missing = flags_.watchers;
     while (missing > 0) {
       etcdserverpb::WatchResponse response;
-      const etcdclient::Stream::Read read = TRY(stream.Next(response, kPatience));
+      const etcdclient::Stream::Read read = TRY(stream.Next(response, kEventPatience));
       if (read != etcdclient::Stream::Read::kMessage || response.canceled()) {
         return Error{Code::kDataLoss, "a watcher got no event"};
       }

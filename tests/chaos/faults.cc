@@ -5,6 +5,7 @@
 #include <thread>
 #include <utility>
 
+#include "chaos/say.h"
 #include "etcdclient/snapshot.h"
 #include "support/wait.h"
 
@@ -13,11 +14,6 @@ namespace {
 
 using std::chrono::milliseconds;
 using std::chrono::seconds;
-
-void Say(const std::string& text) {
-  std::printf("  %s\n", text.c_str());
-  std::fflush(stdout);
-}
 
 }  // namespace
 

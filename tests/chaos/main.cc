@@ -128,12 +128,12 @@ void Print(const std::string& title, const RoundReport& report) {
   std::fflush(stdout);
 }
 
-RoundReport RunRound(const Settings& settings, std::uint64_t seed, int seconds,
+RoundReport RunRound(const Settings& settings, std::uint64_t seed, int round_seconds,
                      const std::string& scratch) {
   RoundOptions options;
   options.seed = seed;
   options.members = settings.members != 0 ? settings.members : (seed % 2 == 0 ? 5 : 3);
-  options.seconds = seconds;
+  options.seconds = round_seconds;
   options.faults = settings.faults;
   options.kill_all = settings.kill_all;
   options.kinds = settings.kinds;

@@ -12,6 +12,7 @@
 #include "chaos/cluster.h"
 #include "chaos/faults.h"
 #include "chaos/network.h"
+#include "chaos/say.h"
 #include "check/leases.h"
 #include "check/linearizable.h"
 #include "check/registers.h"
@@ -29,11 +30,6 @@ constexpr check::Instant kSecond = 1'000'000'000;
 // leader and the election timeout, half a second until the leader looks, 3 s when the revocation
 // has to be asked for again, and a machine that has other things to do.
 constexpr check::Instant kLeaseLateMax = 12 * kSecond;
-
-void Say(const std::string& text) {
-  std::printf("  %s\n", text.c_str());
-  std::fflush(stdout);
-}
 
 class Round {
  public:

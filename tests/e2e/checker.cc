@@ -29,6 +29,7 @@
 
 #include "base/result.h"
 #include "etcdclient/client.h"
+#include "support/files.h"
 
 namespace quorate {
 namespace {
@@ -67,16 +68,11 @@ struct Tally {
   }
 };
 
-std::string ContentOf(const std::string& file) {
-  std::ifstream in(file);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
-
 // What an application finds in a mounted connection Secret; nullopt: an empty folder.
 std::optional<etcdclient::TlsOptions> ReadCertificates(const std::string& folder) {
-  etcdclient::TlsOptions tls{.ca = ContentOf(folder + "/ca.crt"),
-                             .certificate = ContentOf(folder + "/tls.crt"),
-                             .key = ContentOf(folder + "/tls.key")};
+  etcdclient::TlsOptions tls{.ca = test::ContentOf(folder + "/ca.crt"),
+                             .certificate = test::ContentOf(folder + "/tls.crt"),
+                             .key = test::ContentOf(folder + "/tls.key")};
   if (tls.key.empty()) return std::nullopt;
   return tls;
 }

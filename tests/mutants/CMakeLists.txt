@@ -1,5 +1,7 @@
 # The bug bank: each room's tests once more, linked to the variant of the room in which the planted bugs can be switched
 # on. The tests' objects are those of the ordinary test programs.
+quorate_test_library(mutants_main SOURCES main.cc USES base LINKS GTest::gmock)
+target_compile_definitions(quorate_mutants_main PRIVATE QUORATE_SIMULATED)
 function(quorate_mutants name)
   cmake_parse_arguments(M "" "" "TESTS;USES;LINKS" ${ARGN})
   list(TRANSFORM M_USES PREPEND "quorate::")
@@ -7,12 +9,13 @@ function(quorate_mutants name)
   foreach(test IN LISTS M_TESTS)
     list(APPEND objects $<TARGET_OBJECTS:${test}_test>)
   endforeach()
-  add_executable(mutants_${name} main.cc ${objects})
+  add_executable(mutants_${name} ${objects})
   set_target_properties(mutants_${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
-  target_link_libraries(mutants_${name} PRIVATE ${M_USES} quorate::base quorate::test_support quorate::options GTest::gmock)
+  target_link_libraries(mutants_${name} PRIVATE quorate::mutants_main ${M_USES} quorate::test_support GTest::gmock)
 endfunction()
 
 quorate_mutants(raft TESTS raft model USES raft_sim wire_sim)
+target_sources(mutants_raft PRIVATE $<TARGET_OBJECTS:quorate_raft_model>)
 quorate_mutants(wal TESTS wal USES wal_sim raft_sim io sim)
 quorate_mutants(mvcc TESTS mvcc USES mvcc_sim proto storage_sim)
 quorate_mutants(lease TESTS lease USES lease_sim storage_sim sim)

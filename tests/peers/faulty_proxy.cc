@@ -20,7 +20,7 @@ namespace {
 constexpr std::string_view kEndOfHead = "\r\n\r\n";
 constexpr std::size_t kCrawlBytes = 100;  // in a tenth of a second
 
-[[noreturn]] void Fail(const char* what) {
+[[noreturn]] void FailInProxy(const char* what) {
   std::perror(what);
   std::abort();
 }
@@ -114,7 +114,7 @@ FaultyProxy::FaultyProxy(const std::string& server, Choose choose)
   if (listener_ < 0 || bind(listener_, reinterpret_cast<sockaddr*>(&address), size) != 0 ||
       listen(listener_, 64) != 0 ||
       getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size) != 0) {
-    Fail("listen");
+    FailInProxy("listen");
   }
   port_ = ntohs(address.sin_port);
   accepting_ = std::thread([this] { Accept(); });

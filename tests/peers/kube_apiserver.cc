@@ -1,19 +1,11 @@
 #include "peers/kube_apiserver.h"
 
 #include <fstream>
-#include <iterator>
 
+#include "support/files.h"
 #include "support/wait.h"
 
 namespace quorate::test {
-namespace {
-
-std::string Slurp(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-}
-
-}  // namespace
 
 KubeApiServer::KubeApiServer() : etcd_(Part("etcd")), port_(FreePort()) {
   WriteFiles();
@@ -62,7 +54,7 @@ std::string KubeApiServer::ca_file() const {
 }
 
 std::string KubeApiServer::Log() const {
-  const std::string log = Slurp(scratch_.path() + "/apiserver.log");
+  const std::string log = ContentOf(scratch_.path() + "/apiserver.log");
   return log.substr(log.size() > 4000 ? log.size() - 4000 : 0);
 }
 
@@ -71,7 +63,7 @@ std::string KubeApiServer::OtherAuthority() const {
   RunCommand({"/usr/bin/openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt",
               "ec_paramgen_curve:prime256v1", "-nodes", "-days", "1", "-subj", "/CN=other",
               "-keyout", dir + "/other.key", "-out", dir + "/other.crt"});
-  return Slurp(dir + "/other.crt");
+  return ContentOf(dir + "/other.crt");
 }
 
 void KubeApiServer::WriteFiles() const {

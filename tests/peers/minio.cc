@@ -6,11 +6,11 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <utility>
 #include <vector>
 
 #include "peers/etcd.h"
+#include "support/files.h"
 #include "support/wait.h"
 
 namespace quorate::test {
@@ -18,11 +18,6 @@ namespace {
 
 // The name that encrypted objects refer to, and 32 bytes.
 constexpr const char* kKmsKey = "test-key:cXVvcmF0ZS10ZXN0LWtleS1vZi0zMi1ieXRlcyEhISE=";
-
-std::string Slurp(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-}
 
 void OpenSsl(std::vector<std::string> arguments) {
   arguments.insert(arguments.begin(), "/usr/bin/openssl");
@@ -47,14 +42,14 @@ TestCertificates::TestCertificates() {
 }
 
 std::string TestCertificates::ca() const {
-  return Slurp(scratch_.path() + "/ca.crt");
+  return ContentOf(scratch_.path() + "/ca.crt");
 }
 
 std::string TestCertificates::certificate() const {
-  return Slurp(scratch_.path() + "/public.crt");
+  return ContentOf(scratch_.path() + "/public.crt");
 }
 std::string TestCertificates::key() const {
-  return Slurp(scratch_.path() + "/private.key");
+  return ContentOf(scratch_.path() + "/private.key");
 }
 
 MinioServer::MinioServer(std::string program, const TestCertificates* certificates)
@@ -107,7 +102,7 @@ std::string MinioServer::endpoint() const {
 }
 
 std::string MinioServer::Log() const {
-  return Slurp(scratch_.path() + "/log");
+  return ContentOf(scratch_.path() + "/log");
 }
 
 }  // namespace quorate::test

@@ -15,8 +15,9 @@
 #include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 #include <random>
+
+#include "support/files.h"
 
 namespace quorate::test {
 namespace {
@@ -76,11 +77,6 @@ pid_t Start(std::vector<std::string> command, const std::map<std::string, std::s
   return pid;
 }
 
-std::string Slurp(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-}
-
 int ExitOf(int status) {
   return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
@@ -129,7 +125,7 @@ CommandResult RunCommand(const std::vector<std::string>& command, const std::str
   int status = 0;
   while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
   }
-  return {ExitOf(status), Slurp(out), Slurp(err)};
+  return {ExitOf(status), ContentOf(out), ContentOf(err)};
 }
 
 namespace {

@@ -1,4 +1,4 @@
-quorate_test(tidy APART SOURCES classes_test.cc comments_test.cc sources.cc tidy_test.cc LABELS unit)
+quorate_test(tidy SOURCES classes_test.cc comments_test.cc joined_test.cc sources.cc tidy_test.cc LABELS unit)
 
 # The whole tree is in the house's format; clang-format names the line that is not. `tests/tidy/format.sh` mends it.
 add_test(NAME tidy.format COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/format.sh --check)

@@ -64,14 +64,12 @@ def changed_lines(base: str) -> dict[str, Lines]:
     return changed
 
 
-def joined_in(file: str, words: list[str]) -> list[str]:
-    """The sources that a generated file of quorate_join() includes. Any other source is compiled on its own."""
+def joined_in(file: str) -> list[str]:
+    """The sources of the project that a generated file of quorate_join() includes. Any other source is compiled on its own."""
     path = Path(file)
     if path.parent != BUILD / "joined":
         return [file]
-    folders = [Path(word[2:]) for word in words if word.startswith("-I")]
-    names = re.findall(r'^#include "(.+)"$', path.read_text(), re.MULTILINE)
-    return [str(next(folder / name for folder in folders if (folder / name).is_file())) for name in names]
+    return [str(ROOT / name) for name in re.findall(r"// (.+)$", path.read_text(), re.MULTILINE)]
 
 
 def clang_commands() -> dict[str, dict[str, object]]:
@@ -82,13 +80,13 @@ def clang_commands() -> dict[str, dict[str, object]]:
     folder.mkdir(exist_ok=True)
     commands: dict[str, dict[str, object]] = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
-        words = [word for word in shlex.split(entry["command"]) if not word.startswith("-W")]
+        words = [word for word in shlex.split(entry["command"]) if not word.startswith(("-W", "-ffold-"))]
         output = words.index("-o")
         del words[output : output + 2]
         precompiled = next((i for i, word in enumerate(words) if word.endswith("/cmake_pch.hxx")), None)
         if precompiled:  # left out with its -include: each source must include the headers that it uses
             del words[precompiled - 1 : precompiled + 1]
-        for source in joined_in(entry["file"], words):
+        for source in joined_in(entry["file"]):
             if "-DQUORATE_SIMULATED" in words and source in commands:
                 continue
             own = [source if word == entry["file"] else word for word in words[1:]]

@@ -48,7 +48,7 @@ std::string NamesOf(const Volumes& volumes) {
 }
 
 // Why these volumes cannot become one cluster again; "": they can.
-std::string Obstacle(const View& view, const Volumes& volumes) {
+std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
   const bool encrypted = api::IsEncrypted(view.spec());
   for (const VolumeFacts* volume : volumes) {
     if (volume->cluster_id != volumes.front()->cluster_id) {
@@ -68,7 +68,7 @@ std::string Obstacle(const View& view, const Volumes& volumes) {
 }
 
 Verdict TakeOver(const View& view, const Volumes& volumes) {
-  if (const std::string obstacle = Obstacle(view, volumes); !obstacle.empty()) {
+  if (const std::string obstacle = ObstacleToAdoption(view, volumes); !obstacle.empty()) {
     return kAdopt.Stop("spec.bootstrap.adopt is true", obstacle);
   }
   if (!volumes.empty()) {

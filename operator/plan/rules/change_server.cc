@@ -23,7 +23,7 @@ constexpr const char* kServerRule = "change the server";
 constexpr PlanMaker kChange{kServerRule, api::Operation::kMove};
 constexpr PlanMaker kChangeLater{kServerRule, api::Operation::kNone};  // nothing is under way
 
-bool Counts(const MemberView& member) {
+bool CountsForChange(const MemberView& member) {
   return member.slot && !member.leaving && member.successor == nullptr;
 }
 
@@ -31,7 +31,7 @@ std::string ChangeSoFar(const View& view) {
   int done = 0;
   int all = 0;
   for (const MemberView& member : view.members()) {
-    if (!Counts(member)) continue;
+    if (!CountsForChange(member)) continue;
     ++all;
     if (!HasOtherServer(view, member)) ++done;
   }
@@ -45,7 +45,7 @@ std::optional<Time> FirstOneWatchedUntil(const View& view) {
   const auto trial = std::chrono::ceil<std::chrono::seconds>(view.spec().update.canary);
   std::optional<Time> first;
   for (const MemberView& member : view.members()) {
-    if (!Counts(member) || !member.voter() || HasOtherServer(view, member)) continue;
+    if (!CountsForChange(member) || !member.voter() || HasOtherServer(view, member)) continue;
     const PodFacts* pod = member.pod();
     const Time since = pod && pod->ready && pod->ready_changed ? *pod->ready_changed : view.now();
     if (!first || since < *first) first = since;
@@ -110,7 +110,7 @@ Verdict ChangeServer(const View& view) {
   }
   const MemberView* next = nullptr;
   for (const MemberView& member : view.members()) {
-    if (!Counts(member) || !HasOtherServer(view, member)) continue;
+    if (!CountsForChange(member) || !HasOtherServer(view, member)) continue;
     if (!member.voter() || !member.healthy || member.doomed) continue;
     if (next == nullptr || next->leader) next = &member;
   }

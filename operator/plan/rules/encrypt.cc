@@ -79,7 +79,7 @@ Verdict AwaitServers(const View& view, const std::string& why) {
   return std::nullopt;
 }
 
-Verdict Begin(const View& view, Encryption phase, const std::string& why) {
+Verdict BeginPhase(const View& view, Encryption phase, const std::string& why) {
   if (view.spec().server == api::ServerKind::kEtcd) {
     Plan wait = kEncryptLater.Wait(
         "", why,
@@ -210,7 +210,7 @@ Verdict Encrypt(const View& view) {
   if (open && on_the_way) why = "spec.tls.plaintextClients is Allow";
   if (Verdict address = ChangeAddress(view, why)) return WaitIfRefused(view, address);
   if (settled) return std::nullopt;
-  if (!api::AcceptsBoth(phase)) return WaitIfRefused(view, Begin(view, phase, why));
+  if (!api::AcceptsBoth(phase)) return WaitIfRefused(view, BeginPhase(view, phase, why));
   return WaitIfRefused(view, on_the_way ? Close(view, wanted, why) : TurnOver(view, wanted, why));
 }
 

@@ -77,7 +77,7 @@ bool StopsARoll(const View& view, const MemberView& member) {
 
 // Whether the present spec may be the cause: another image may start, or read the data. A successor
 // would have the same spec, and would fail as well.
-bool MayBeTheSpecs(Cause cause) {
+bool SpecMayCause(Cause cause) {
   return cause == Cause::kNone || cause == Cause::kCrashes || cause == Cause::kDataUnusable;
 }
 
@@ -120,7 +120,7 @@ Verdict ReplaceUnhealthy(const View& view, const MemberView& member) {
   const bool may_be_cured = cause == Cause::kCrashes || cause == Cause::kDataUnusable;
   if (may_be_cured && IsOddOneOut(view, member)) return std::nullopt;
   const bool is_damage = cause == Cause::kDataUnusable && ServesElsewhere(view, member);
-  if (MayBeTheSpecs(cause) && !is_damage && StopsARoll(view, member)) {
+  if (SpecMayCause(cause) && !is_damage && StopsARoll(view, member)) {
     constexpr PlanMaker kStoppedRoll{"10 replace a failed member", api::Operation::kRoll};
     Plan wait = kStoppedRoll.Wait(member.name,
                                   member.name + " does not start with the present spec: " +

@@ -65,7 +65,7 @@ const MemberView* WithDataAtRisk(const View& view) {
 }
 
 // The obstacle to ending the first pod, as something to wait for; "": none.
-std::string ObstacleTo(const View& view, const api::ReturnOrder& order) {
+std::string ObstacleToReturn(const View& view, const api::ReturnOrder& order) {
   if (view.spec().replicas == 0) return "spec.replicas to rise";
   if (view.MovesIn()) {
     return "spec.repair.foreignMembers to have removed the members of the old cluster, which need "
@@ -146,7 +146,7 @@ Verdict CarryOut(const View& view, const api::ReturnOrder& order) {
   const std::string why =
       "EtcdRestore " + order.name +
       (order.source ? " returns the cluster to a backup" : " takes the last return back");
-  const std::string obstacle = ObstacleTo(view, order);
+  const std::string obstacle = ObstacleToReturn(view, order);
   if (!obstacle.empty()) {
     if (Verdict back = Reinstate(view, "the return cannot go on")) return back;
     constexpr PlanMaker kIdle{kReturnRule, api::Operation::kNone};

@@ -87,7 +87,7 @@ const UsableBackup* Chosen(const View& view) {
   return proven == backups.end() || !proven->doubt.empty() ? nullptr : &*proven;
 }
 
-std::string TextOf(const UsableBackup& backup) {
+std::string TextOfBackup(const UsableBackup& backup) {
   std::string text = backup.name + " of " + api::FormatTime(backup.time) + ", revision " +
                      std::to_string(backup.revision) + (backup.proven ? ", proven" : "");
   if (backup.leads_on_to) {
@@ -107,7 +107,8 @@ std::string WaysOutOf(const View& view) {
            view.desired().name();
   }
   std::string list;
-  for (const UsableBackup& backup : backups) list += (list.empty() ? "" : "; ") + TextOf(backup);
+  for (const UsableBackup& backup : backups)
+    list += (list.empty() ? "" : "; ") + TextOfBackup(backup);
   const std::string machines = OutlookOf(view).machines;
   return "a person to choose a backup (" + list + "). " +
          (machines.empty()
@@ -135,7 +136,7 @@ Verdict TotalLoss(const View& view) {
     constexpr PlanMaker kReturn{kLossRule, api::Operation::kRestore};
     return WaitIfRefused(
         view, kReturn.Act(StartRestore{comeback.restore, backup->name, backup->leads_on_to}, "",
-                          why + "; the cluster returns to EtcdBackup " + TextOf(*backup),
+                          why + "; the cluster returns to EtcdBackup " + TextOfBackup(*backup),
                           {"BeginAnew", "CreateSlot for the first member"}));
   }
   if (comeback.phase && !IsOver(comeback)) {

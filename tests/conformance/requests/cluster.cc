@@ -17,7 +17,7 @@
 namespace quorate::test {
 namespace {
 
-constexpr auto kPatience = std::chrono::seconds(20);
+constexpr auto kStartPatience = std::chrono::seconds(20);
 
 // Elections would answer requests with errors whenever this machine is busy. No token ends by
 // itself.
@@ -144,14 +144,14 @@ etcdclient::Options Cluster::Access(int member, const std::string& holder) const
   etcdclient::Options options;
   options.endpoints = {Url(ports_[static_cast<std::size_t>(member)].client)};
   if (shape_.secure) options.tls = ThePapers().Of(holder);
-  options.dial_timeout = kPatience;  // a port that is open serves in a moment
-  options.call_timeout = kPatience;
+  options.dial_timeout = kStartPatience;  // a port that is open serves in a moment
+  options.call_timeout = kStartPatience;
   return options;
 }
 
 bool Cluster::AwaitPort(int member) const {
   const int port = ports_[static_cast<std::size_t>(member)].client;
-  return WaitFor([port] { return TakesConnections(port); }, kPatience);
+  return WaitFor([port] { return TakesConnections(port); }, kStartPatience);
 }
 
 std::string Cluster::Logs() const {

@@ -6,6 +6,8 @@
 #include <array>
 #include <limits>
 
+#include "conformance/requests/boxed.h"
+
 namespace quorate::test {
 namespace {
 
@@ -16,12 +18,6 @@ using google::protobuf::Message;
 const std::array<const char*, 8> kUrls = {
     "http://127.0.0.1:9", "http://127.0.0.1:7",   " http://127.0.0.1:9 ", "http://localhost",
     "ftp://127.0.0.1:9",  "http://127.0.0.1:9/a", "127.0.0.1:9",          ""};
-constexpr std::int64_t kLongTtl = 1000;  // seconds: no lease ends by itself while a test runs
-
-template <typename T>
-std::unique_ptr<Message> Boxed(T message) {
-  return std::make_unique<T>(std::move(message));
-}
 
 // A transaction that reads a revision which it makes itself, or one that is compacted, fails on the
 // member that was asked and succeeds on the others: etcd's members differ from then on.

@@ -15,6 +15,8 @@
 
 namespace quorate::test {
 
+inline constexpr std::int64_t kLongTtl = 1000;  // seconds: no lease ends by itself during a test
+
 class RequestMaker {
  public:
   explicit RequestMaker(unsigned seed) : random_(seed) {}

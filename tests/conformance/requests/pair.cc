@@ -14,8 +14,7 @@ using google::protobuf::Message;
 using std::chrono::milliseconds;
 
 constexpr int kStreams = 3;
-constexpr int kObserver = kStreams;      // the stream that hears everything
-constexpr std::int64_t kLongTtl = 1000;  // seconds
+constexpr int kObserver = kStreams;  // the stream that hears everything
 constexpr auto kPatience = std::chrono::seconds(10);
 // etcd looks after watchers that catch up each 100 ms.
 constexpr auto kCaughtUpAfter = std::chrono::seconds(2);

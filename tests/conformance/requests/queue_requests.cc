@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "conformance/requests/boxed.h"
 #include "proto/lock.pb.h"
 #include "proto/queue.h"
 #include "proto/rpc.pb.h"
@@ -12,11 +13,6 @@ namespace {
 constexpr std::int64_t kFirstLease = 200;  // the other requests use 100 to 103
 constexpr std::int64_t kUnknownLease = 999;
 constexpr std::int64_t kTtl = 1000;  // seconds: no lease ends by itself while a test runs
-
-template <typename T>
-std::unique_ptr<google::protobuf::Message> Boxed(T message) {
-  return std::make_unique<T>(std::move(message));
-}
 
 }  // namespace
 

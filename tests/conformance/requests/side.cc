@@ -14,7 +14,7 @@ namespace {
 using namespace etcdserverpb;  // NOLINT(google-build-using-namespace): for the messages about users
 using google::protobuf::Message;
 
-constexpr auto kPatience = std::chrono::seconds(20);
+constexpr auto kCallPatience = std::chrono::seconds(20);
 constexpr const char* kRoot = "root";
 
 std::string Shown(const Status& status, const Message& answer) {
@@ -46,7 +46,7 @@ std::string Side::Begin(int streams) {
           members = Ask<MemberListResponse>(i, etcdclient::kMemberList.path, all);
           return members.ok();
         },
-        kPatience);
+        kCallPatience);
     if (!serves) return Logs() + members.error().message;
   }
   // Until there is a cluster version, some answers depend on the moment.
@@ -64,7 +64,7 @@ std::string Side::Begin(int streams) {
           const auto status = Ask<StatusResponse>(i, etcdclient::kStatus.path, StatusRequest());
           return status.ok() && status->storageversion() == membership::kStorageVersion;
         },
-        kPatience);
+        kCallPatience);
     if (!stored) return Logs() + "the store of member " + std::to_string(i) + " stays old";
   }
   for (int i = 0; i < size; ++i) {
@@ -169,7 +169,7 @@ std::string Side::Lead(int member) {
     }
     return all;
   };
-  return WaitFor(leads, kPatience) ? "" : name_ + ": member does not lead: " + why;
+  return WaitFor(leads, kCallPatience) ? "" : name_ + ": member does not lead: " + why;
 }
 
 std::vector<std::string> Side::Contents(std::int64_t revision) {

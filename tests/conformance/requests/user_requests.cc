@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "conformance/requests/boxed.h"
 #include "conformance/requests/cluster.h"
 #include "etcdclient/method.h"
 #include "proto/rpc.pb.h"
@@ -12,9 +13,9 @@ namespace {
 
 using google::protobuf::Message;
 
-const std::string kRoot = "root";
-const std::array<std::string, 4> kUsers = {kRoot, "u1", "u2", "u3"};
-const std::array<std::string, 4> kRoles = {kRoot, "r1", "r2", "r3"};
+const std::string kRootName = "root";
+const std::array<std::string, 4> kUsers = {kRootName, "u1", "u2", "u3"};
+const std::array<std::string, 4> kRoles = {kRootName, "r1", "r2", "r3"};
 const std::string kZero(1, '\0');  // as an end: everything from the key on
 
 using Keys = std::pair<std::string, std::string>;
@@ -27,11 +28,6 @@ const std::array<Keys, 11> kRanges = {Keys("a0", ""),    Keys("a1", "a3"),    Ke
 constexpr std::int64_t kOfOwnKey = 9;
 constexpr int kSharedGrantsMax = 3;
 
-template <typename T>
-std::unique_ptr<Message> Boxed(T message) {
-  return std::make_unique<T>(std::move(message));
-}
-
 template <typename List>
 const auto& Pick(RandomRequests& random, const List& list) {
   return list[static_cast<std::size_t>(random.Draw(std::ssize(list)))];
@@ -39,7 +35,7 @@ const auto& Pick(RandomRequests& random, const List& list) {
 
 // A zero byte is refused by ours alone.
 void TamePassword(const std::string& user, std::string* password) {
-  if (user == kRoot) *password = user;
+  if (user == kRootName) *password = user;
   password->erase(std::remove(password->begin(), password->end(), '\0'), password->end());
 }
 
@@ -77,7 +73,7 @@ bool MayBeGranted(const authpb::Permission& permission) {
 void UserRequests::Tame(Message& message) {
   if (auto* add = dynamic_cast<etcdserverpb::AuthUserAddRequest*>(&message)) {
     TameName(add->mutable_name());
-    if (add->name() == kRoot) add->clear_options();
+    if (add->name() == kRootName) add->clear_options();
     TamePassword(add->name(), add->mutable_password());
   } else if (auto* change = dynamic_cast<etcdserverpb::AuthUserChangePasswordRequest*>(&message)) {
     TamePassword(change->name(), change->mutable_password());
@@ -117,8 +113,8 @@ void UserRequests::LogIn(const std::string& user, const std::string& password, S
 
 void UserRequests::SignAsRoot(const Known& known, Step& step) {
   if (!known.auth) return;
-  const auto login = known.logins.find(kRoot);
-  if (login == known.logins.end() || login->second == 0) return LogIn(kRoot, kRoot, step);
+  const auto login = known.logins.find(kRootName);
+  if (login == known.logins.end() || login->second == 0) return LogIn(kRootName, kRootName, step);
   step.metadata = {{"token", "#" + std::to_string(login->second)}};
 }
 
@@ -133,11 +129,11 @@ bool UserRequests::Sign(RandomRequests& random, const Known& known, Step& step) 
   if (!known.auth) return false;
   // Of the usual requests most are root's, so that they still do something.
   const bool root = random.Draw(10) < (known.shape.users ? 4 : 6);
-  const std::string& user = root ? kRoot : Pick(random, kUsers);
+  const std::string& user = root ? kRootName : Pick(random, kUsers);
   const auto login = known.logins.find(user);
   const bool again = login != known.logins.end() && login->second == 0 && random.Draw(10) == 0;
   if (login == known.logins.end() || again) {
-    LogIn(user, user != kRoot && random.Draw(4) == 0 ? "x" : user, step);
+    LogIn(user, user != kRootName && random.Draw(4) == 0 ? "x" : user, step);
     return false;
   }
   if (login->second == 0) {
@@ -146,7 +142,7 @@ bool UserRequests::Sign(RandomRequests& random, const Known& known, Step& step) 
   }
   const std::string token = "#" + std::to_string(login->second);
   step.metadata = {{"token", random.Draw(20) == 0 ? "Bearer " + token : token}};
-  return user == kRoot;
+  return user == kRootName;
 }
 
 // Wrong ones, and those of a login that may be outdated.
@@ -179,7 +175,7 @@ UserRequests::MessagePtr UserRequests::Make(RandomRequests& random, const Known&
     path += "UserGrantRole";
     etcdserverpb::AuthUserGrantRoleRequest grant;
     grant.set_user(user);
-    grant.set_role(user == kRoot ? kRoot : Pick(random, kRoles));
+    grant.set_role(user == kRootName ? kRootName : Pick(random, kRoles));
     return Boxed(grant);
   }
   if (dice < 18) {
@@ -206,15 +202,15 @@ UserRequests::MessagePtr UserRequests::Enable(RandomRequests& random, std::strin
   if (dice == 0) {
     path += "UserAdd";
     etcdserverpb::AuthUserAddRequest add;
-    add.set_name(kRoot);
-    add.set_password(kRoot);
+    add.set_name(kRootName);
+    add.set_password(kRootName);
     return Boxed(add);
   }
   if (dice == 1) {
     path += "UserGrantRole";
     etcdserverpb::AuthUserGrantRoleRequest grant;
-    grant.set_user(kRoot);
-    grant.set_role(kRoot);
+    grant.set_user(kRootName);
+    grant.set_role(kRootName);
     return Boxed(grant);
   }
   path += "AuthEnable";

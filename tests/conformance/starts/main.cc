@@ -29,7 +29,7 @@ constexpr const char* kUsage =
     "--show      print each setup and what came of it\n\n"
     "Exit code 0: they agree, 1: they do not, 2: it could not run.\n";
 
-struct Settings {
+struct Arguments {
   std::uint64_t starts = 200;
   std::uint64_t seed = 1;
   std::uint64_t jobs = 2;
@@ -41,8 +41,8 @@ struct Settings {
   std::exit(2);
 }
 
-Settings Parse(int argc, char** argv) {
-  Settings settings;
+Arguments Parse(int argc, char** argv) {
+  Arguments settings;
   for (int i = 1; i < argc; ++i) {
     const std::string flag = argv[i];
     if (flag == "--help" || flag == "-h") {
@@ -70,7 +70,7 @@ Settings Parse(int argc, char** argv) {
 
 class Run {
  public:
-  Run(const Settings& settings, std::string etcd, std::string program)
+  Run(const Arguments& settings, std::string etcd, std::string program)
       : settings_(settings),
         etcd_(std::move(etcd)),
         ours_(test::Program("quorate-server")),
@@ -114,7 +114,7 @@ class Run {
     std::fflush(stdout);
   }
 
-  const Settings settings_;
+  const Arguments settings_;
   const std::string etcd_;
   const std::string ours_;
   const std::string program_;
@@ -125,7 +125,7 @@ class Run {
 };
 
 int Main(int argc, char** argv) {
-  const Settings settings = Parse(argc, argv);
+  const Arguments settings = Parse(argc, argv);
   const std::string etcd = test::Part("etcd");
   if (etcd.empty()) Refuse(test::kNoEtcd);
   return Run(settings, etcd, argv[0]).Go();

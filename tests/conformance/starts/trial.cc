@@ -9,11 +9,11 @@
 #include <array>
 #include <filesystem>
 #include <fstream>
-#include <iterator>
 
 #include "base/bytes.h"
 #include "membership/member.h"
 #include "peers/process.h"
+#include "support/files.h"
 #include "support/wait.h"
 
 namespace quorate::starts {
@@ -93,11 +93,6 @@ std::string ReachedAt(const Setup& setup) {
   return reached;
 }
 
-std::string ReadFile(const std::string& path) {
-  std::ifstream file(path);
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-}
-
 // The last lines of a log, without what would fill the screen.
 std::string Tail(const std::string& log) {
   constexpr std::size_t kBytes = 1500;
@@ -146,7 +141,7 @@ Outcome Start(const std::string& program, const Setup& setup) {
     process.Signal(SIGKILL);
     process.Wait();
   }
-  outcome.log = ReadFile(log);
+  outcome.log = test::ContentOf(log);
   return outcome;
 }
 

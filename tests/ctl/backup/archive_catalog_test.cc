@@ -10,12 +10,12 @@ namespace {
 using std::chrono::seconds;
 
 // Second `second` of the day.
-ArchiveTime At(int second) {
+ArchiveTime AtSecond(int second) {
   return *ParseArchiveTime("2026-12-24T00:00:00Z") + seconds(second);
 }
 
 StoredSegment Stored(std::int64_t first, std::int64_t last, int from, int until) {
-  return {"segment-" + std::to_string(first), first, last, At(from), At(until), 1};
+  return {"segment-" + std::to_string(first), first, last, AtSecond(from), AtSecond(until), 1};
 }
 
 Entry Backup(std::int64_t revision, int created) {
@@ -23,7 +23,7 @@ Entry Backup(std::int64_t revision, int created) {
   entry.location = "db/u/backup-" + std::to_string(revision);
   entry.manifest.cluster_id = "cafe";
   entry.manifest.revision = revision;
-  entry.manifest.created = ToText(At(created));
+  entry.manifest.created = ToText(AtSecond(created));
   return entry;
 }
 
@@ -46,19 +46,20 @@ std::vector<std::int64_t> Firsts(const Run& run) {
 TEST(ArchiveRunTest, GoesOnUntilTheFirstGap) {
   const ArchiveLine line =
       Line({Stored(5, 9, 0, 10), Stored(10, 20, 10, 20), Stored(22, 30, 20, 30)});
-  const auto run = RunFrom(line, 7, At(5));
+  const auto run = RunFrom(line, 7, AtSecond(5));
   EXPECT_THAT(Firsts(run), testing::ElementsAre(5, 10));
   EXPECT_EQ(run.last, 20);
-  EXPECT_EQ(run.until, At(20));
-  EXPECT_EQ(RunFrom(line, 21, At(20)).last, 30) << "the archive begins right behind the backup";
-  EXPECT_EQ(RunFrom(line, 3, At(0)).last, 3);
+  EXPECT_EQ(run.until, AtSecond(20));
+  EXPECT_EQ(RunFrom(line, 21, AtSecond(20)).last, 30)
+      << "the archive begins right behind the backup";
+  EXPECT_EQ(RunFrom(line, 3, AtSecond(0)).last, 3);
 }
 
 // Two archivers were at work.
 TEST(ArchiveRunTest, ChoosesAmongSegmentsThatOverlap) {
   const ArchiveLine line = Line({Stored(5, 9, 0, 10), Stored(5, 12, 0, 12), Stored(8, 11, 2, 11),
                                  Stored(10, 14, 10, 14), Stored(13, 30, 12, 30)});
-  const auto run = RunFrom(line, 9, At(10));
+  const auto run = RunFrom(line, 9, AtSecond(10));
   EXPECT_THAT(Firsts(run), testing::ElementsAre(5, 13));
   EXPECT_EQ(run.last, 30);
 }
@@ -68,9 +69,9 @@ TEST(ArchiveRouteTest, TakesTheNewestBackupBeforeTheMoment) {
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 9, 0, 10), Stored(10, 30, 10, 30)})};
   EXPECT_EQ(FindRoute(entries, lines, {.revision = 14})->backup.manifest.revision, 5);
   EXPECT_EQ(FindRoute(entries, lines, {.revision = 15})->backup.manifest.revision, 15);
-  EXPECT_EQ(FindRoute(entries, lines, {.time = At(11)})->backup.manifest.revision, 5);
-  EXPECT_EQ(FindRoute(entries, lines, {.time = At(30)})->backup.manifest.revision, 15);
-  const auto later = FindRoute(entries, lines, {.time = At(31)});
+  EXPECT_EQ(FindRoute(entries, lines, {.time = AtSecond(11)})->backup.manifest.revision, 5);
+  EXPECT_EQ(FindRoute(entries, lines, {.time = AtSecond(30)})->backup.manifest.revision, 15);
+  const auto later = FindRoute(entries, lines, {.time = AtSecond(31)});
   ASSERT_FALSE(later.ok());
   EXPECT_EQ(later.error().message,
             "the archive does not reach 2026-12-24T00:00:31Z: after backup db/u/backup-15 it is "
@@ -97,7 +98,7 @@ TEST(ArchiveRouteTest, ARevisionIsLookedForInOneHistory) {
 TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
   Entry other = Backup(9, 10);
   other.location = "shop/u/backup-9";
-  for (const Moment& moment : {Moment{.revision = 9}, Moment{.time = At(10)}}) {
+  for (const Moment& moment : {Moment{.revision = 9}, Moment{.time = AtSecond(10)}}) {
     const auto route = FindRoute({Backup(5, 0), other}, {}, moment);
     ASSERT_FALSE(route.ok());
     EXPECT_EQ(route.error().message,
@@ -114,16 +115,16 @@ TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
 TEST(ArchiveRouteTest, AClockThatWasSetBackLeavesNoGap) {
   const std::vector<ArchiveLine> lines = {
       Line({Stored(5, 9, 0, 50), Stored(10, 20, 50, 60), Stored(21, 30, 12, 20)})};
-  const auto route = FindRoute({Backup(5, 0)}, lines, {.time = At(15)});
+  const auto route = FindRoute({Backup(5, 0)}, lines, {.time = AtSecond(15)});
   ASSERT_TRUE(route.ok()) << route.error().message;
   EXPECT_THAT(Firsts(route->run), testing::ElementsAre(5, 10, 21));
 }
 
 TEST(ArchiveRouteTest, AQuietClusterCanReturnToTheMomentThatWasConfirmed) {
   ArchiveLine line = Line({Stored(5, 9, 0, 10)});
-  line.confirmed = Confirmed{9, At(500)};
-  EXPECT_TRUE(FindRoute({Backup(5, 0)}, {line}, {.time = At(500)}).ok());
-  EXPECT_FALSE(FindRoute({Backup(5, 0)}, {line}, {.time = At(501)}).ok());
+  line.confirmed = Confirmed{9, AtSecond(500)};
+  EXPECT_TRUE(FindRoute({Backup(5, 0)}, {line}, {.time = AtSecond(500)}).ok());
+  EXPECT_FALSE(FindRoute({Backup(5, 0)}, {line}, {.time = AtSecond(501)}).ok());
 }
 
 TEST(ArchiveRouteTest, ABackupDoesNotContinueInAnotherLine) {
@@ -136,7 +137,7 @@ TEST(ArchiveRouteTest, ABackupDoesNotContinueInAnotherLine) {
 // The cluster went back to revision 90 at 200, and was quiet until 400.
 TEST(ArchiveRouteTest, ABackupBeforeTheFirstChangeOfALineBelongsToIt) {
   ArchiveLine next = Line({Stored(91, 95, 400, 410)}, 2);
-  next.confirmed = Confirmed{95, At(500), At(200)};
+  next.confirmed = Confirmed{95, AtSecond(500), AtSecond(200)};
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 100, 0, 100)}), next};
   const auto route = FindRoute({Backup(90, 300)}, lines, {.revision = 95});
   ASSERT_TRUE(route.ok()) << route.error().message;
@@ -153,7 +154,7 @@ TEST(RecoverableTest, JoinsBackupsThatTheArchiveConnects) {
   EXPECT_EQ(ranges[0].last, 30);
   EXPECT_EQ(ranges[0].backups, 2U);
   EXPECT_EQ(ranges[1].first, 40);
-  EXPECT_EQ(ranges[1].until, At(60));
+  EXPECT_EQ(ranges[1].until, AtSecond(60));
   EXPECT_EQ(ranges[2].from, ranges[2].until) << "a backup alone";
 }
 
@@ -166,12 +167,13 @@ std::vector<std::string> UselessKeys(const std::vector<Entry>& entries,
 }
 
 TEST(UselessTest, KeepsWhatARestoreCouldNeed) {
-  const ArchiveTime later = At(0) + std::chrono::hours(48);
+  const ArchiveTime later = AtSecond(0) + std::chrono::hours(48);
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 9, 0, 10), Stored(10, 30, 10, 30)})};
   EXPECT_THAT(UselessKeys({Backup(10, 11)}, lines, later), testing::ElementsAre("segment-5"));
   EXPECT_THAT(UselessKeys({Backup(9, 9), Backup(30, 30)}, lines, later), testing::IsEmpty());
   EXPECT_THAT(UselessKeys({}, lines, later), testing::IsEmpty());
-  EXPECT_THAT(UselessKeys({Backup(10, 11)}, lines, At(60)), testing::IsEmpty()) << "too young";
+  EXPECT_THAT(UselessKeys({Backup(10, 11)}, lines, AtSecond(60)), testing::IsEmpty())
+      << "too young";
   Entry unreadable = Backup(5, 0);
   unreadable.problem = "access denied";
   EXPECT_THAT(UselessKeys({unreadable, Backup(10, 11)}, lines, later), testing::IsEmpty());
@@ -190,7 +192,7 @@ ArchiveLine Days(int begin, int end, std::uint32_t number = 1) {
     line.segments.push_back(Stored(day + 1, day + 10, day * kDay, (day + 10) * kDay));
     line.segments.back().key = std::to_string(number) + "/" + std::to_string(day + 1);
   }
-  line.confirmed = Confirmed{end, At(end * kDay), At(begin * kDay)};
+  line.confirmed = Confirmed{end, AtSecond(end * kDay), AtSecond(begin * kDay)};
   return line;
 }
 
@@ -212,7 +214,7 @@ std::vector<ArchiveLine> Without(const std::vector<std::string>& keys,
 TEST(UselessTest, OldChangesGoAlthoughOlderBackupsStay) {
   const std::vector<Entry> entries = {BackupOfDay(5), BackupOfDay(35), BackupOfDay(65)};
   const std::vector<ArchiveLine> lines = {Days(0, 100)};
-  const ArchiveTime now = At(100 * kDay);
+  const ArchiveTime now = AtSecond(100 * kDay);
   EXPECT_THAT(UselessKeys(entries, lines, now), testing::IsEmpty());
   EXPECT_THAT(UselessKeys(entries, lines, now, 7 * kTenDays), testing::IsEmpty())
       << "a return to day 30 begins at day 5";
@@ -221,7 +223,7 @@ TEST(UselessTest, OldChangesGoAlthoughOlderBackupsStay) {
   const auto ranges = Recoverable(entries, Without(useless, lines));
   ASSERT_EQ(ranges.size(), 2U);
   EXPECT_EQ(ranges[0].until, ranges[0].from) << "only the backup itself is left";
-  EXPECT_EQ(ranges[1].from, At(35 * kDay));
+  EXPECT_EQ(ranges[1].from, AtSecond(35 * kDay));
   EXPECT_EQ(ranges[1].until, now);
   EXPECT_THAT(UselessKeys(entries, lines, now, std::chrono::hours(1)),
               testing::ElementsAre("1/1", "1/11", "1/21", "1/31", "1/41", "1/51"))
@@ -232,29 +234,30 @@ TEST(UselessTest, OldChangesGoAlthoughOlderBackupsStay) {
 TEST(UselessTest, ALineKeepsTheSegmentThatTellsWhenItBegan) {
   ArchiveLine line = Days(0, 100);
   line.confirmed.reset();
-  EXPECT_THAT(UselessKeys({BackupOfDay(5), BackupOfDay(35)}, {line}, At(100 * kDay), kTenDays),
-              testing::ElementsAre("1/11", "1/21"));
+  EXPECT_THAT(
+      UselessKeys({BackupOfDay(5), BackupOfDay(35)}, {line}, AtSecond(100 * kDay), kTenDays),
+      testing::ElementsAre("1/11", "1/21"));
 }
 
 // The cluster was recovered on day 40, without its revisions 41 to 45.
 TEST(UselessTest, EveryYoungMomentKeepsItsRoute) {
   ArchiveLine lost = Days(0, 40);
-  lost.segments.push_back({"1/lost", 41, 45, At(39 * kDay), At(40 * kDay), 1});
+  lost.segments.push_back({"1/lost", 41, 45, AtSecond(39 * kDay), AtSecond(40 * kDay), 1});
   lost.confirmed->revision = 45;
   const std::vector<ArchiveLine> lines = {lost, Days(40, 100, 2)};
   const std::vector<Entry> entries = {BackupOfDay(5), BackupOfDay(35), BackupOfDay(47),
                                       BackupOfDay(65), BackupOfDay(95)};
   for (int today = 15; today <= 100; ++today) {
-    const auto left = Without(UselessKeys(entries, lines, At(today * kDay), kTenDays), lines);
+    const auto left = Without(UselessKeys(entries, lines, AtSecond(today * kDay), kTenDays), lines);
     for (int day = today - 10; day <= today; ++day) {
-      const auto before = FindRoute(entries, lines, {.time = At(day * kDay)});
-      const auto after = FindRoute(entries, left, {.time = At(day * kDay)});
+      const auto before = FindRoute(entries, lines, {.time = AtSecond(day * kDay)});
+      const auto after = FindRoute(entries, left, {.time = AtSecond(day * kDay)});
       ASSERT_EQ(after.ok(), before.ok()) << "on day " << today << ", to day " << day;
       if (!before.ok()) continue;
       EXPECT_EQ(Firsts(after->run), Firsts(before->run));
     }
   }
-  EXPECT_THAT(UselessKeys(entries, lines, At(60 * kDay), kTenDays),
+  EXPECT_THAT(UselessKeys(entries, lines, AtSecond(60 * kDay), kTenDays),
               testing::ElementsAre("1/1", "1/11", "1/21", "1/31"))
       << "of what the cluster has left, only the newest segment stays";
 }

@@ -14,7 +14,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-ArchiveTime At(std::int64_t count) {
+ArchiveTime AtCount(std::int64_t count) {
   return ArchiveTime(milliseconds(1795219200000 + count));
 }
 
@@ -35,33 +35,33 @@ std::string Deletion(const std::string& key) {
 }
 
 // Revisions 7 and 8.
-SegmentWriter Example() {
+SegmentWriter ExampleSegment() {
   SegmentWriter writer;
-  writer.Begin(7, At(100));
+  writer.Begin(7, AtCount(100));
   writer.Add({false, Put("b", 7)});
   writer.Add({true, Deletion("a")});
   writer.AddLease(-5, 60);
-  writer.Begin(8, At(90));  // the clock was set back
+  writer.Begin(8, AtCount(90));  // the clock was set back
   writer.Add({false, Put("", 8)});
   return writer;
 }
 
 SegmentHead ExampleHead() {
-  return {.cluster = 0xcafe, .line = 2, .from = At(50), .until = {}, .auth_revision = 3};
+  return {.cluster = 0xcafe, .line = 2, .from = AtCount(50), .until = {}, .auth_revision = 3};
 }
 
 TEST(SegmentTest, KeepsEveryChangeInItsOrder) {
   SegmentHead head = ExampleHead();
-  const auto segment = Segment::Parse(Example().Finish(head));
+  const auto segment = Segment::Parse(ExampleSegment().Finish(head));
   ASSERT_TRUE(segment.ok()) << segment.error().message;
   EXPECT_EQ(segment->head(), head);
   EXPECT_EQ(head.first, 7);
   EXPECT_EQ(head.last, 8);
-  EXPECT_EQ(head.until, At(100));
+  EXPECT_EQ(head.until, AtCount(100));
   EXPECT_EQ(segment->leases(), (LeaseTtls{{-5, 60}}));
   std::vector<std::string> told;
   const Status read = segment->ForEach([&](const RevisionChanges& changes) -> Status {
-    EXPECT_EQ(changes.at, At(100));
+    EXPECT_EQ(changes.at, AtCount(100));
     for (const Change& change : changes.changes) {
       told.push_back(std::to_string(changes.revision) + (change.deleted ? " deleted " : " put ") +
                      std::string(change.record));
@@ -74,12 +74,12 @@ TEST(SegmentTest, KeepsEveryChangeInItsOrder) {
 }
 
 TEST(SegmentTest, ARevisionThatDidNotComeAsAWholeCanBeTakenBack) {
-  SegmentWriter writer = Example();
+  SegmentWriter writer = ExampleSegment();
   writer.DropLast();
   SegmentHead head = ExampleHead();
   ASSERT_TRUE(Segment::Parse(writer.Finish(head)).ok());
   EXPECT_EQ(head.last, 7);
-  writer.Begin(8, At(200));
+  writer.Begin(8, AtCount(200));
   writer.Add({false, Put("again", 8)});
   const auto segment = Segment::Parse(writer.Finish(head));
   ASSERT_TRUE(segment.ok()) << segment.error().message;
@@ -88,7 +88,7 @@ TEST(SegmentTest, ARevisionThatDidNotComeAsAWholeCanBeTakenBack) {
 
 TEST(SegmentTest, RefusesEveryFlippedByteAndEveryShorterOrLongerObject) {
   SegmentHead head = ExampleHead();
-  const std::string object = Example().Finish(head);
+  const std::string object = ExampleSegment().Finish(head);
   for (std::size_t i = 0; i < object.size(); ++i) {
     std::string damaged = object;
     damaged[i] = static_cast<char>(damaged[i] ^ 0x10);
@@ -108,7 +108,7 @@ class SegmentObjectTest : public testing::Test {
  protected:
   std::string PutObject(const std::optional<SealKey>& key) {
     SegmentHead head = ExampleHead();
-    const std::string object = Example().Finish(head);
+    const std::string object = ExampleSegment().Finish(head);
     const std::string name = KeyOf("ns/db/u", head);
     EXPECT_TRUE(store_.Put(name, SealSegment(object, name, key)).ok());
     return name;

@@ -7,6 +7,7 @@
 
 #include "peers/etcd.h"
 #include "peers/minio.h"
+#include "support/files.h"
 #include "support/root.h"
 
 namespace quorate {
@@ -16,11 +17,6 @@ using test::CommandResult;
 using test::EtcdServer;
 using test::MinioServer;
 using test::Part;
-
-std::string Slurp(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), std::istreambuf_iterator<char>()};
-}
 
 class BackupTest : public testing::Test {
  protected:
@@ -61,7 +57,7 @@ class BackupTest : public testing::Test {
             .exit,
         0);
   }
-  std::string Report() const { return Slurp(report_); }
+  std::string Report() const { return test::ContentOf(report_); }
 
   test::ScratchDirectory scratch_;
   std::string report_ = scratch_.path() + "/report";
@@ -80,7 +76,7 @@ TEST(VerifyTest, TheReportOnAnEtcdctlSnapshotTellsItsRevision) {
         "", {{"TMPDIR", scratch.path()}});
     EXPECT_EQ(verified.exit, 0) << verified.err;
     EXPECT_THAT(verified.out, testing::HasSubstr("up to revision 45"));
-    EXPECT_THAT(Slurp(report), testing::HasSubstr("\"revision\":45,"));
+    EXPECT_THAT(test::ContentOf(report), testing::HasSubstr("\"revision\":45,"));
   }
 }
 

@@ -132,16 +132,17 @@ TEST_F(CatalogTest, DeletesABackupAndNothingElse) {
   EXPECT_EQ(Locations("").size(), 1U);
 }
 
-Entry At(const std::string& name, const std::string& created, const std::string& problem = "") {
+Entry EntryAt(const std::string& name, const std::string& created,
+              const std::string& problem = "") {
   Entry entry{"f/" + name, {}, problem};
   entry.manifest.created = created;
   return entry;
 }
 
 TEST(ExpiredTest, KeepsWhatAnyRuleKeepsAndAlwaysTheNewestGoodOne) {
-  const std::vector<Entry> entries = {At("1", "2026-11-01T00:00:00Z"),
-                                      At("2", "2026-11-10T00:00:00Z"),
-                                      At("3", "2026-11-20T00:00:00Z")};
+  const std::vector<Entry> entries = {EntryAt("1", "2026-11-01T00:00:00Z"),
+                                      EntryAt("2", "2026-11-10T00:00:00Z"),
+                                      EntryAt("3", "2026-11-20T00:00:00Z")};
   EXPECT_TRUE(Expired(entries, {}, kNow).empty());
   EXPECT_EQ(Expired(entries, {.keep_last = 2, .max_age = {}}, kNow),
             (std::vector<std::string>{"f/1"}));
@@ -152,8 +153,8 @@ TEST(ExpiredTest, KeepsWhatAnyRuleKeepsAndAlwaysTheNewestGoodOne) {
 }
 
 TEST(ExpiredTest, AnUnreadableManifestNeitherGoesNorCounts) {
-  const std::vector<Entry> entries = {At("1", "2026-11-01T00:00:00Z"),
-                                      At("2", "", "manifest.json cannot be read")};
+  const std::vector<Entry> entries = {EntryAt("1", "2026-11-01T00:00:00Z"),
+                                      EntryAt("2", "", "manifest.json cannot be read")};
   EXPECT_TRUE(Expired(entries, {.keep_last = 1, .max_age = {}}, kNow).empty());
 }
 
@@ -161,7 +162,7 @@ TEST(ExpiredTest, AnUnreadableManifestNeitherGoesNorCounts) {
 // of one cluster and kept one of another.
 TEST(ExpiredTest, EachClusterBelowTheFolderKeepsItsOwn) {
   const auto at = [](const std::string& location, int day) {
-    Entry entry = At("", "2026-11-1" + std::to_string(day) + "T00:00:00Z");
+    Entry entry = EntryAt("", "2026-11-1" + std::to_string(day) + "T00:00:00Z");
     entry.location = location;
     return entry;
   };
@@ -178,7 +179,7 @@ class DatedTest : public testing::Test {
  protected:
   // day: of November 2026; the 21st begins now.
   void Add(const std::string& name, int day, std::int64_t revision, const std::string& id = "a") {
-    entries_.push_back(At(name, "2026-11-" + std::to_string(day) + "T00:00:00Z"));
+    entries_.push_back(EntryAt(name, "2026-11-" + std::to_string(day) + "T00:00:00Z"));
     entries_.back().manifest.revision = revision;
     entries_.back().manifest.cluster_id = id;
     entries_.back().manifest.cluster_uid = "u";
@@ -223,8 +224,9 @@ TEST_F(DatedTest, TheLastBackupBeforeARestoreInPlaceStaysUntilTheNextRestore) {
 
 // Somebody has collected them there by hand.
 TEST(ExpiredTest, ClustersInOneFolderAreToldApartByTheirManifests) {
-  std::vector<Entry> entries = {At("1", "2026-11-01T00:00:00Z"), At("2", "2026-11-02T00:00:00Z"),
-                                At("3", "2026-11-03T00:00:00Z")};
+  std::vector<Entry> entries = {EntryAt("1", "2026-11-01T00:00:00Z"),
+                                EntryAt("2", "2026-11-02T00:00:00Z"),
+                                EntryAt("3", "2026-11-03T00:00:00Z")};
   entries[0].manifest.cluster_name = "orders";
   EXPECT_EQ(Expired(entries, {.keep_last = 1, .max_age = {}}, kNow),
             (std::vector<std::string>{"f/2"}));

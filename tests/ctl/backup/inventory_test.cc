@@ -12,6 +12,7 @@
 #include "base/signature.h"
 #include "bolt/reader.h"
 #include "bolt/writer.h"
+#include "ctl/backup/no_progress.h"
 #include "ctl/backup/played_member.h"
 #include "ctl/backup/whole_member.h"
 #include "objectstore/directory_store.h"
@@ -26,8 +27,6 @@ using testing::HasSubstr;
 
 constexpr std::int64_t kWithKey = 0x7a;
 constexpr std::int64_t kWithoutKey = 0x7b;
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 // MeddlingClient: passes on what the member answers, and does things in between.
 class MeddlingClient final : public etcdclient::Client {

@@ -10,6 +10,7 @@
 #include "backup/catalog.h"
 #include "backup/fetch.h"
 #include "backup/leftovers.h"
+#include "ctl/backup/no_progress.h"
 #include "io/real_clock.h"
 #include "io/real_disk.h"
 #include "objectstore/s3_store.h"
@@ -27,8 +28,6 @@ using test::MinioServer;
 using Kind = FaultyProxy::Kind;
 
 constexpr int kCalls = 10;  // at least as many as any of the commands makes
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 class KilledTest : public testing::Test {
  protected:

@@ -6,6 +6,7 @@
 
 #include "backup/restore.h"
 #include "backup/save.h"
+#include "ctl/backup/no_progress.h"
 #include "io/real_disk.h"
 #include "objectstore/directory_store.h"
 #include "peers/etcd.h"
@@ -13,8 +14,6 @@
 
 namespace quorate::backup {
 namespace {
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 class LiveInventoryTest : public testing::TestWithParam<const char*> {
  protected:

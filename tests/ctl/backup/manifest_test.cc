@@ -81,14 +81,14 @@ TEST(ManifestTest, WithoutEncryptionTheTextIsThatOfTheFirstFormat) {
 )");
 }
 
-SealKey Key(char byte) {
+SealKey ManifestKey(char byte) {
   return {"2027-01", std::string(kSealKeyBytes, byte)};
 }
 
 TEST(ManifestTest, OnlyTheKeyRevealsWhatDependsOnTheContent) {
   Manifest example = Example();
   example.database_sha256 = "0123456789abcdef";
-  const std::string text = SealManifest(example, Key('a'));
+  const std::string text = SealManifest(example, ManifestKey('a'));
   EXPECT_THAT(text, testing::HasSubstr("\"format\": \"quorate.dev/backup/v2\""));
   EXPECT_THAT(text, testing::HasSubstr("\"key\": \"2027-01\""));
   EXPECT_THAT(text, testing::Not(testing::HasSubstr("0123456789abcdef")));
@@ -96,27 +96,27 @@ TEST(ManifestTest, OnlyTheKeyRevealsWhatDependsOnTheContent) {
 
   const Manifest closed = ParseManifest(text).value();
   EXPECT_EQ(closed.revision, example.revision);
-  EXPECT_EQ(closed.key_id, Key('a').Id());
+  EXPECT_EQ(closed.key_id, ManifestKey('a').Id());
   EXPECT_EQ(closed.database_sha256, "");
   EXPECT_EQ(ToJson(closed), text);
-  const Manifest open = OpenManifest(text, Key('a')).value();
+  const Manifest open = OpenManifest(text, ManifestKey('a')).value();
   EXPECT_EQ(open.database_sha256, example.database_sha256);
   EXPECT_EQ(open.hashes, example.hashes);
-  EXPECT_EQ(OpenManifest(text, Key('b')).error().code, Code::kFailedPrecondition);
+  EXPECT_EQ(OpenManifest(text, ManifestKey('b')).error().code, Code::kFailedPrecondition);
 }
 
 TEST(ManifestTest, NoByteOfAnEncryptedBackupsManifestCanBeChanged) {
-  const std::string text = SealManifest(Example(), Key('a'));
+  const std::string text = SealManifest(Example(), ManifestKey('a'));
   for (std::size_t i = 0; i < text.size(); ++i) {
     std::string changed = text;
     changed[i] = static_cast<char>(changed[i] ^ 1);
-    EXPECT_FALSE(OpenManifest(changed, Key('a')).ok()) << i << " " << changed;
+    EXPECT_FALSE(OpenManifest(changed, ManifestKey('a')).ok()) << i << " " << changed;
   }
   std::string older = text;
   older.replace(older.find("\"revision\": 42"), 14, "\"revision\": 41");
-  EXPECT_EQ(OpenManifest(older, Key('a')).error().message,
+  EXPECT_EQ(OpenManifest(older, ManifestKey('a')).error().message,
             "manifest.json was changed after it was written");
-  EXPECT_FALSE(OpenManifest(text + " ", Key('a')).ok());
+  EXPECT_FALSE(OpenManifest(text + " ", ManifestKey('a')).ok());
 }
 
 TEST(ManifestTest, SaysWhyATextIsNone) {

@@ -11,6 +11,7 @@
 #include "backup/restore.h"
 #include "backup/save.h"
 #include "base/restored_hash.h"
+#include "ctl/backup/no_progress.h"
 #include "ctl/backup/whole_member.h"
 #include "objectstore/directory_store.h"
 #include "offline/hash_kv.h"
@@ -35,8 +36,6 @@ class StepClock final : public io::Clock {
 
   mutable std::chrono::nanoseconds now_{0};
 };
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 // A restore drops the alarm NOSPACE, which would block the new cluster.
 std::string WithoutNoSpace(const std::string& rows) {

@@ -5,6 +5,7 @@
 
 #include "backup/restore.h"
 #include "backup/save.h"
+#include "ctl/backup/no_progress.h"
 #include "ctl/backup/whole_member.h"
 #include "objectstore/directory_store.h"
 #include "sim/disk.h"
@@ -13,8 +14,6 @@ namespace quorate::backup {
 namespace {
 
 constexpr std::uint64_t kMebibyte = 1U << 20U;
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 class RoomTest : public testing::Test {
  protected:

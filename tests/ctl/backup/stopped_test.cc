@@ -7,14 +7,13 @@
 #include "backup/leftovers.h"
 #include "backup/restore.h"
 #include "backup/save.h"
+#include "ctl/backup/no_progress.h"
 #include "ctl/backup/whole_member.h"
 #include "objectstore/directory_store.h"
 #include "sim/disk.h"
 
 namespace quorate::backup {
 namespace {
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 class StoppedTest : public testing::TestWithParam<bool> {
  protected:

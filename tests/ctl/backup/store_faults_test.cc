@@ -12,6 +12,7 @@
 #include "backup/copy.h"
 #include "backup/leftovers.h"
 #include "backup/restore.h"
+#include "ctl/backup/no_progress.h"
 #include "ctl/backup/whole_member.h"
 #include "io/real_clock.h"
 #include "objectstore/directory_store.h"
@@ -58,8 +59,6 @@ const std::vector<NamedFault>& Faults() {
   };
   return faults;
 }
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 std::unique_ptr<ObjectStore> OpenAt(const std::string& endpoint, const std::string& prefix) {
   objectstore::S3Options options;

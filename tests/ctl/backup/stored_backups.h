@@ -8,6 +8,7 @@
 #include "backup/catalog.h"
 #include "backup/fetch.h"
 #include "backup/save.h"
+#include "ctl/backup/no_progress.h"
 #include "ctl/backup/played_member.h"
 #include "io/real_disk.h"
 #include "objectstore/directory_store.h"
@@ -17,8 +18,6 @@ namespace quorate::backup {
 
 class StoredBackups : public testing::Test {
  protected:
-  static void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
-
   void SetUp() override {
     ASSERT_TRUE(disk_.MakeDirectories(scratch_.path() + "/keys").ok());
     ASSERT_TRUE(io::WriteFile(disk_, scratch_.path() + "/keys/k", AsBytes(key_.bytes)).ok());

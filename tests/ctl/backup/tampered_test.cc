@@ -6,6 +6,7 @@
 #include "backup/archiver.h"
 #include "backup/restore.h"
 #include "backup/save.h"
+#include "ctl/backup/no_progress.h"
 #include "ctl/backup/whole_member.h"
 #include "objectstore/directory_store.h"
 #include "sim/disk.h"
@@ -14,8 +15,6 @@ namespace quorate::backup {
 namespace {
 
 constexpr std::size_t kBlock = 16UL * 1024;
-
-void Ignore(std::uint64_t /*done*/, std::uint64_t /*total*/) {}
 
 // A damaged copy of the bytes, and how it was made.
 struct Tampered {

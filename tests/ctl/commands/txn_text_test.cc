@@ -7,6 +7,8 @@
 namespace quorate::commands {
 namespace {
 
+using Words = std::vector<std::string>;
+
 using etcdserverpb::Compare;
 
 TEST(TxnTextTest, ReadsEveryKindOfCondition) {
@@ -29,7 +31,6 @@ TEST(TxnTextTest, NamesTheLineItCannotRead) {
 }
 
 TEST(TxnTextTest, WordsMayBeQuoted) {
-  using Words = std::vector<std::string>;
   EXPECT_EQ(SplitWords("put  \"key 1\" 'a \"b\"' --lease=3 \"tab\\there\"").value(),
             (Words{"put", "key 1", "a \"b\"", "--lease=3", "tab\there"}));
   EXPECT_EQ(SplitWords("put k \"\"").value(), (Words{"put", "k", ""}));

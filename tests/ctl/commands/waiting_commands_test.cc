@@ -6,10 +6,10 @@
 
 #include <algorithm>
 #include <fstream>
-#include <iterator>
 #include <memory>
 
 #include "peers/etcd.h"
+#include "support/files.h"
 #include "support/root.h"
 #include "support/wait.h"
 
@@ -20,11 +20,6 @@ using test::ChildProcess;
 using test::EtcdServer;
 using test::Part;
 using test::RunCommand;
-
-std::string ReadAll(const std::string& path) {
-  std::ifstream in(path);
-  return {std::istreambuf_iterator<char>(in), {}};
-}
 
 // Real etcd on purpose: these are claims about a client.
 class WaitingCommandsTest : public testing::Test {
@@ -42,7 +37,7 @@ class WaitingCommandsTest : public testing::Test {
     return std::make_unique<ChildProcess>(words, PathOf(name));
   }
   std::string PathOf(const std::string& name) const { return scratch_.path() + "/" + name; }
-  std::string Output(const std::string& name) const { return ReadAll(PathOf(name)); }
+  std::string Output(const std::string& name) const { return test::ContentOf(PathOf(name)); }
   bool AwaitOutput(const std::string& name, const std::string& part) const {
     return test::WaitFor([&] { return Output(name).find(part) != std::string::npos; });
   }

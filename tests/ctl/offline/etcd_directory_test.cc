@@ -13,10 +13,10 @@
 namespace quorate::offline {
 namespace {
 
-using Rows = std::map<std::string, std::string>;
+using RowsByKey = std::map<std::string, std::string>;
 
 constexpr const char* kDatabase = "data/member/snap/db";
-const Rows kHistory = {{"r1", "a"}, {"r2", "b"}};
+const RowsByKey kHistory = {{"r1", "a"}, {"r2", "b"}};
 
 std::string Number(char number) {
   return std::string(7, '\0') + number;
@@ -25,7 +25,7 @@ std::string Number(char number) {
 class EtcdDirectoryTest : public testing::Test {
  protected:
   // A directory of etcd whose log has an entry with this request.
-  void Make(const Rows& meta, const std::string& request = "") {
+  void Make(const RowsByKey& meta, const std::string& request = "") {
     ASSERT_TRUE(disk_.MakeDirectories("data/member/snap").ok());
     const auto written = bolt::WriteFile(disk_, kDatabase, [&](bolt::Writer& out) -> Status {
       TRY(out.BeginBucket("key"));
@@ -44,9 +44,9 @@ class EtcdDirectoryTest : public testing::Test {
     ASSERT_TRUE(log->Sync().ok());
   }
 
-  Rows Read(const char* bucket) {
+  RowsByKey Read(const char* bucket) {
     const auto reader = bolt::Reader::Open(disk_, kDatabase).value();
-    Rows rows;
+    RowsByKey rows;
     bolt::Cursor cursor(*reader, *reader->Find(bucket));
     while (cursor.Next().value()) rows.emplace(cursor.key(), cursor.value());
     return rows;
@@ -65,7 +65,7 @@ class EtcdDirectoryTest : public testing::Test {
 };
 
 TEST_F(EtcdDirectoryTest, DefragmentingKeepsEveryRow) {
-  const Rows meta = {{"storageVersion", "3.6.0"}, {"term", Number(1)}};
+  const RowsByKey meta = {{"storageVersion", "3.6.0"}, {"term", Number(1)}};
   Make(meta);
   const auto done = DefragmentDirectory(disk_, "data", kAtOnce);
   ASSERT_TRUE(done.ok()) << done.error().message;

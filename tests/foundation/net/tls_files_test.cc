@@ -5,12 +5,12 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
-#include <iterator>
 
 #include "foundation/net/fixture.h"
 #include "net/openssl_objects.h"
 #include "net/tls.h"
 #include "net/tls_session.h"
+#include "support/files.h"
 #include "support/wait.h"
 
 namespace quorate::net {
@@ -23,11 +23,6 @@ std::string TextOf(BIO* bio) {
   char* data = nullptr;
   const long size = BIO_get_mem_data(bio, &data);
   return {data, static_cast<std::size_t>(size)};
-}
-
-std::string Read(const std::string& file) {
-  std::ifstream in(file, std::ios::binary);
-  return {std::istreambuf_iterator<char>(in), {}};
 }
 
 KeyHandle NewKey(const std::string& kind) {
@@ -110,7 +105,7 @@ std::string RevocationListOf(const std::string& certificate_pem, bool der) {
   return TextOf(out.get());
 }
 
-HttpClientOptions ClientOf(const TlsClientOptions& options) {
+HttpClientOptions ClientWithFiles(const TlsClientOptions& options) {
   HttpClientOptions client;
   client.tls = TlsClient::Make(options).value();
   client.idle_connections_max = 0;
@@ -127,7 +122,7 @@ std::string Try(const TlsServerOptions& server, const std::string& ca_file) {
   if (!made.ok()) return made.error().message;
   TlsClientOptions client;
   client.trusted_ca_file = ca_file;
-  HttpHarness harness(Greet, {}, *made, ClientOf(client));
+  HttpHarness harness(Greet, {}, *made, ClientWithFiles(client));
   const auto answer = harness.Get("/");
   return answer.ok() ? "ok" : answer.error().message;
 }
@@ -147,7 +142,8 @@ TEST(TlsFilesTest, AnyKindOfKeyServes) {
     for (const Form form : {Form::kPkcs8, Form::kTraditional}) {
       if (form == Form::kTraditional && std::string(kind) == "ED25519") continue;
       const std::string file = folder.Write("key.pem", KeyText(key.get(), form));
-      EXPECT_EQ(Try(ServerOf(certificate, file), certificate), "ok") << Read(file).substr(0, 30);
+      EXPECT_EQ(Try(ServerOf(certificate, file), certificate), "ok")
+          << test::ContentOf(file).substr(0, 30);
     }
   }
 }
@@ -168,9 +164,9 @@ std::string Utf16(const std::string& text) {
 TEST(TlsFilesTest, FilesMayBeSavedAsPeopleSaveThem) {
   const Certificates files;
   const TempFolder& folder = files.folder();
-  const std::string certificate = Read(folder.File("server.pem"));
-  const std::string key = Read(folder.File("server.key"));
-  const std::string authority = Read(folder.File("ca.pem"));
+  const std::string certificate = test::ContentOf(folder.File("server.pem"));
+  const std::string key = test::ContentOf(folder.File("server.key"));
+  const std::string authority = test::ContentOf(folder.File("ca.pem"));
   const std::string no_end = certificate.substr(0, certificate.size() - 1);
   const std::vector<std::string> variants = {
       Replaced(certificate, "\n", "\r\n"),
@@ -202,7 +198,7 @@ TEST(TlsFilesTest, AnErrorNamesTheFileTheReasonAndTheCure) {
   const TempFolder& folder = files.folder();
   const std::string certificate = folder.File("server.pem");
   const std::string key = folder.File("server.key");
-  const std::string text = Read(certificate);
+  const std::string text = test::ContentOf(certificate);
   const auto error_of = [&](const std::string& certificate_file, const std::string& key_file) {
     const auto made = TlsServer::Make(ServerOf(certificate_file, key_file));
     return made.ok() ? "ok" : made.error().message;
@@ -269,12 +265,13 @@ TEST(TlsFilesTest, ClientsOfEveryCaInTheBundleAreAdmitted) {
   const Certificates ours;
   const Certificates theirs;
   TlsServerOptions server = ours.MutualServer();
-  server.trusted_ca_file = ours.folder().Write(
-      "bundle.pem", Read(theirs.folder().File("ca.pem")) + Read(ours.folder().File("ca.pem")));
+  server.trusted_ca_file =
+      ours.folder().Write("bundle.pem", test::ContentOf(theirs.folder().File("ca.pem")) +
+                                            test::ContentOf(ours.folder().File("ca.pem")));
   for (const Certificates* each : {&ours, &theirs}) {
     TlsClientOptions client = each->Client(true);
     client.trusted_ca_file = ours.folder().File("ca.pem");
-    HttpHarness harness(Greet, {}, TlsServer::Make(server).value(), ClientOf(client));
+    HttpHarness harness(Greet, {}, TlsServer::Make(server).value(), ClientWithFiles(client));
     EXPECT_TRUE(harness.Get("/").ok());
   }
 }
@@ -285,8 +282,8 @@ TEST(TlsFilesTest, ASecretThatIsReplacedByItsLinkIsServed) {
   const TempFolder mount;
   const auto put = [&](const std::string& version) {
     std::filesystem::create_directory(mount.File(version));
-    mount.Write(version + "/tls.crt", Read(files.folder().File("server.pem")));
-    mount.Write(version + "/tls.key", Read(files.folder().File("server.key")));
+    mount.Write(version + "/tls.crt", test::ContentOf(files.folder().File("server.pem")));
+    mount.Write(version + "/tls.key", test::ContentOf(files.folder().File("server.key")));
     std::filesystem::create_symlink(version, mount.File("..data_tmp"));
     std::filesystem::rename(mount.File("..data_tmp"), mount.File("..data"));
   };
@@ -297,7 +294,7 @@ TEST(TlsFilesTest, ASecretThatIsReplacedByItsLinkIsServed) {
       TlsServer::Make(ServerOf(mount.File("tls.crt"), mount.File("tls.key"))).value();
   TlsClientOptions client = files.Client(false);
   client.server_name = "renewed.example";
-  HttpHarness harness(Greet, {}, server, ClientOf(client));
+  HttpHarness harness(Greet, {}, server, ClientWithFiles(client));
   EXPECT_FALSE(harness.Get("/").ok());
   files.Issue("server", "server", {"renewed.example"});
   put("..second");
@@ -309,8 +306,8 @@ TEST(TlsFilesTest, ASecretThatIsReplacedByItsLinkIsServed) {
 TEST(TlsFilesTest, ADamagedRenewalLeavesTheFormerFilesInUseAndIsToldOf) {
   const Certificates files;
   const auto server = TlsServer::Make(files.Server()).value();
-  HttpHarness harness(Greet, {}, server, ClientOf(files.Client(false)));
-  const std::string whole = Read(files.folder().File("server.pem"));
+  HttpHarness harness(Greet, {}, server, ClientWithFiles(files.Client(false)));
+  const std::string whole = test::ContentOf(files.folder().File("server.pem"));
   files.folder().Write("server.pem", whole.substr(0, 200));
   EXPECT_TRUE(test::WaitFor([&] { return !server->files().refused.empty(); }));
   EXPECT_THAT(server->files().refused, HasSubstr("server.pem: the CERTIFICATE in it is cut off"));
@@ -347,12 +344,13 @@ TEST(TlsFilesTest, ACertificateThatHasExpiredReplacesNoneThatIsValid) {
 TEST(TlsFilesTest, ARevokedClientIsRefusedFromItsNextConnectionOn) {
   const Certificates files;
   const Certificates others;
-  const std::string innocent = Read(others.folder().File("client.pem"));
-  const std::string client = Read(files.folder().File("client.pem"));
+  const std::string innocent = test::ContentOf(others.folder().File("client.pem"));
+  const std::string client = test::ContentOf(files.folder().File("client.pem"));
   for (const bool der : {false, true}) {
     TlsServerOptions options = files.MutualServer();
     options.crl_file = files.folder().Write("revoked.crl", RevocationListOf(innocent, der));
-    HttpHarness harness(Greet, {}, TlsServer::Make(options).value(), ClientOf(files.Client(true)));
+    HttpHarness harness(Greet, {}, TlsServer::Make(options).value(),
+                        ClientWithFiles(files.Client(true)));
     ASSERT_TRUE(harness.Get("/").ok());
     files.folder().Write("revoked.crl", RevocationListOf(client, der));
     ASSERT_TRUE(test::WaitFor([&] { return !harness.Get("/").ok(); }));
@@ -367,9 +365,9 @@ TEST(TlsFilesTest, ASelfSignedCertificateIsMadeOnceAndReplacedWhenItHasExpired) 
   const std::string certificate = SelfSignedCertificate(directory);
   ASSERT_TRUE(KeepSelfSigned(directory, {"127.0.0.1", "localhost"}, std::chrono::hours(24)).ok());
   EXPECT_EQ(Try(ServerOf(certificate, SelfSignedKey(directory)), certificate), "ok");
-  const std::string first = Read(certificate);
+  const std::string first = test::ContentOf(certificate);
   ASSERT_TRUE(KeepSelfSigned(directory, {"127.0.0.1"}, std::chrono::hours(24)).ok());
-  EXPECT_EQ(Read(certificate), first);
+  EXPECT_EQ(test::ContentOf(certificate), first);
   folder.Write("fixtures/client/cert.pem", MakeCertificate({.common_name = "",
                                                             .organization = "etcd",
                                                             .hosts = {},

@@ -40,8 +40,8 @@ bool Until(OperatedCluster& cluster, const std::function<bool()>& condition, int
   return condition();
 }
 
-std::string ConditionOf(const OperatedCluster& cluster, const std::string& type,
-                        const char* field) {
+std::string FieldOfCondition(const OperatedCluster& cluster, const std::string& type,
+                             const char* field) {
   const Json status = cluster.Status();
   for (const Json& condition : status.value("conditions", Json::array())) {
     if (condition["type"] == type) return kube::Text(condition, std::string("/") + field);
@@ -136,10 +136,11 @@ TEST_F(AutoGrowTest, VolumesGrowBeforeTheyAreFull) {
   ASSERT_TRUE(Get("18Gi")) << cluster_.Trouble();
   used_gi_ = 15;
   ASSERT_TRUE(Get("20Gi")) << cluster_.Trouble();
-  EXPECT_EQ(ConditionOf(cluster_, "VolumesNearlyFull", "message"), "");
+  EXPECT_EQ(FieldOfCondition(cluster_, "VolumesNearlyFull", "message"), "");
   used_gi_ = 18;
   for (int i = 0; i < 5; ++i) cluster_.Pass();
-  EXPECT_THAT(ConditionOf(cluster_, "VolumesNearlyFull", "message"), HasSubstr("raise the limit"));
+  EXPECT_THAT(FieldOfCondition(cluster_, "VolumesNearlyFull", "message"),
+              HasSubstr("raise the limit"));
   EXPECT_EQ(PodUidsOf(cluster_), pods);
   const Json object = cluster_.api.Peek(resources::kEtcdClusters, kCluster);
   EXPECT_FALSE(object["spec"]["storage"].contains("size")) << "the spec is the user's";
@@ -165,7 +166,7 @@ class RollbackTest : public testing::Test {
   }
   static bool HasGivenUp(OperatedCluster& cluster) {
     return Until(cluster, [&] {
-      return ConditionOf(cluster, "Ready", "reason") == "UpdateFailed" &&
+      return FieldOfCondition(cluster, "Ready", "reason") == "UpdateFailed" &&
              kube::Number(cluster.Status(), "/readyReplicas") ==
                  static_cast<std::int64_t>(cluster.MemberNames().size());
     });
@@ -186,8 +187,10 @@ TEST_F(RollbackTest, TheFirstMemberThatFailsGoesBackAlone) {
     EXPECT_EQ(same, replicas - 1) << "only one was made again, under its own name";
     EXPECT_EQ(PodsWith(cluster, "quorate:0.1.0"), replicas);
     EXPECT_EQ(kube::Text(cluster.Status(), "/phase"), "UpdateFailed");
-    EXPECT_THAT(ConditionOf(cluster, "Stalled", "message"), HasSubstr("this version is broken"));
-    EXPECT_THAT(ConditionOf(cluster, "Stalled", "message"), HasSubstr("\"rollback\":\"Manual\""));
+    EXPECT_THAT(FieldOfCondition(cluster, "Stalled", "message"),
+                HasSubstr("this version is broken"));
+    EXPECT_THAT(FieldOfCondition(cluster, "Stalled", "message"),
+                HasSubstr("\"rollback\":\"Manual\""));
     EXPECT_EQ(kube::Number(cluster.Status(), "/updatedReplicas"), 0);
 
     cluster.clock.Advance(std::chrono::hours(1));

@@ -37,7 +37,7 @@ OutsideCall CallOf(const kube::HttpRequest& request) {
   return {std::move(site), !reads && !dry, false};
 }
 
-kube::HttpResponse AnswerOf(const Failure& failure) {
+kube::HttpResponse ResponseTo(const Failure& failure) {
   const kube::Json status = {{"kind", "Status"},         {"apiVersion", "v1"},
                              {"status", "Failure"},      {"message", failure.name},
                              {"reason", failure.reason}, {"code", failure.status}};
@@ -54,7 +54,7 @@ class BrokenStream final : public kube::HttpStream {
   Result<Event> Next(std::chrono::milliseconds) override {
     if (failure_.status == 0) return ErrorOf(failure_);
     if (std::exchange(told_, true)) return Event{Event::Kind::kEnd, {}, {}};
-    return Event{Event::Kind::kHead, AnswerOf(failure_), {}};
+    return Event{Event::Kind::kHead, ResponseTo(failure_), {}};
   }
   void Cancel() override {}
 
@@ -112,7 +112,7 @@ Result<kube::HttpResponse> Outside::Send(const kube::HttpRequest& request,
   const Failure* failure = Begin(call);
   if (failure != nullptr && !failure->after) {
     if (failure->status == 0) return ErrorOf(*failure);
-    return AnswerOf(*failure);
+    return ResponseTo(*failure);
   }
   auto answer = api_.Send(request, quiet_max);
   if (failure != nullptr) return ErrorOf(*failure);

@@ -15,7 +15,8 @@ api::EtcdBackupSchedule Hourly() {
   return schedule;
 }
 
-ScheduleDecision At(const api::EtcdBackupSchedule& schedule, const char* now, bool active = false) {
+ScheduleDecision DecisionAt(const api::EtcdBackupSchedule& schedule, const char* now,
+                            bool active = false) {
   const auto decision = Decide(schedule, TimeZone::Utc(), active, backup::At(now));
   EXPECT_TRUE(decision) << decision.error().message;
   return decision ? *decision : ScheduleDecision();
@@ -26,30 +27,30 @@ std::string Text(const std::optional<Time>& time) {
 }
 
 TEST(ScheduleTest, NothingIsDueBeforeItsTimeAndTheNextTimeIsKnown) {
-  const ScheduleDecision decision = At(Hourly(), "2026-11-21T00:59:59Z");
+  const ScheduleDecision decision = DecisionAt(Hourly(), "2026-11-21T00:59:59Z");
   EXPECT_EQ(Text(decision.start), "-");
   EXPECT_EQ(Text(decision.next), "2026-11-21T01:00:00Z");
 }
 
 TEST(ScheduleTest, ARunStartsWhenItIsDueAndOnlyOnce) {
   api::EtcdBackupSchedule schedule = Hourly();
-  const ScheduleDecision first = At(schedule, "2026-11-21T01:00:05Z");
+  const ScheduleDecision first = DecisionAt(schedule, "2026-11-21T01:00:05Z");
   EXPECT_EQ(Text(first.start), "2026-11-21T01:00:00Z");
   EXPECT_EQ(first.missed, 0);
   schedule.status.last_schedule_time = first.last_schedule;
-  EXPECT_EQ(Text(At(schedule, "2026-11-21T01:00:10Z").start), "-");
+  EXPECT_EQ(Text(DecisionAt(schedule, "2026-11-21T01:00:10Z").start), "-");
 }
 
 TEST(ScheduleTest, AfterALongSleepOneRunIsMadeAndTheOthersAreCountedAsMissed) {
   api::EtcdBackupSchedule schedule = Hourly();
   schedule.status.last_schedule_time = backup::At("2026-11-21T01:00:00Z");
-  const ScheduleDecision decision = At(schedule, "2026-11-21T05:01:00Z");
+  const ScheduleDecision decision = DecisionAt(schedule, "2026-11-21T05:01:00Z");
   EXPECT_EQ(Text(decision.start), "2026-11-21T05:00:00Z");
   EXPECT_EQ(decision.missed, 3);
 }
 
 TEST(ScheduleTest, ARunThatCouldNotStartInTimeIsMissed) {
-  const ScheduleDecision decision = At(Hourly(), "2026-11-21T01:10:01Z");
+  const ScheduleDecision decision = DecisionAt(Hourly(), "2026-11-21T01:10:01Z");
   EXPECT_EQ(Text(decision.start), "-");
   EXPECT_EQ(decision.missed, 1);
   EXPECT_EQ(Text(decision.last_schedule), "2026-11-21T01:00:00Z");
@@ -57,18 +58,18 @@ TEST(ScheduleTest, ARunThatCouldNotStartInTimeIsMissed) {
 }
 
 TEST(ScheduleTest, ForbidWaitsForTheRunBeforeUntilTheDeadline) {
-  const ScheduleDecision held = At(Hourly(), "2026-11-21T01:00:05Z", true);
+  const ScheduleDecision held = DecisionAt(Hourly(), "2026-11-21T01:00:05Z", true);
   EXPECT_TRUE(held.held_back);
   EXPECT_EQ(Text(held.start), "-");
   EXPECT_EQ(Text(held.last_schedule), "-") << "it may still start when the other one ends";
   EXPECT_EQ(Text(held.next), "2026-11-21T01:10:01Z");
-  EXPECT_EQ(At(Hourly(), "2026-11-21T01:10:01Z", true).missed, 1);
+  EXPECT_EQ(DecisionAt(Hourly(), "2026-11-21T01:10:01Z", true).missed, 1);
 }
 
 TEST(ScheduleTest, ReplaceGivesTheRunBeforeUp) {
   api::EtcdBackupSchedule schedule = Hourly();
   schedule.spec.concurrency_policy = api::ConcurrencyPolicy::kReplace;
-  const ScheduleDecision decision = At(schedule, "2026-11-21T01:00:05Z", true);
+  const ScheduleDecision decision = DecisionAt(schedule, "2026-11-21T01:00:05Z", true);
   EXPECT_TRUE(decision.replace_active);
   EXPECT_EQ(Text(decision.start), "2026-11-21T01:00:00Z");
 }
@@ -76,19 +77,19 @@ TEST(ScheduleTest, ReplaceGivesTheRunBeforeUp) {
 TEST(ScheduleTest, ASuspendedScheduleNeitherRunsNorCatchesUp) {
   api::EtcdBackupSchedule schedule = Hourly();
   schedule.spec.suspend = true;
-  const ScheduleDecision decision = At(schedule, "2026-11-21T09:00:05Z");
+  const ScheduleDecision decision = DecisionAt(schedule, "2026-11-21T09:00:05Z");
   EXPECT_EQ(Text(decision.start), "-");
   EXPECT_EQ(decision.missed, 0);
   EXPECT_EQ(Text(decision.next), "-");
   schedule.spec.suspend = false;
   schedule.status.last_schedule_time = decision.last_schedule;
-  EXPECT_EQ(Text(At(schedule, "2026-11-21T09:00:10Z").start), "-");
+  EXPECT_EQ(Text(DecisionAt(schedule, "2026-11-21T09:00:10Z").start), "-");
 }
 
 TEST(ScheduleTest, YearsOfSleepDoNotTakeYearsToCount) {
   api::EtcdBackupSchedule schedule = Hourly();
   schedule.spec.schedule = "* * * * *";
-  const ScheduleDecision decision = At(schedule, "2029-11-21T01:00:05Z");
+  const ScheduleDecision decision = DecisionAt(schedule, "2029-11-21T01:00:05Z");
   EXPECT_EQ(Text(decision.start), "2029-11-21T01:00:00Z");
   EXPECT_GE(decision.missed, 1000);
 }

@@ -7,10 +7,8 @@ quorate_test(operator_users SOURCES access_test.cc
   USES operator_controllers operator_access operator_tls operator_api operator_runtime operator_kube net etcdclient
     sim_cluster sim_kube sim io base
   LINKS vendor::json LABELS unit)
-quorate_test(operator_tasks APART SOURCES fleet_test.cc task_steps_test.cc task_test.cc ../act/operated_cluster.cc
-  USES operator_act operator_controllers operator_runtime operator_observe operator_status operator_plan operator_tls
-    operator_api operator_kube etcdclient sim_cluster sim_kube sim io base
-  LINKS vendor::json LABELS unit sim)
+quorate_test(operator_tasks SOURCES fleet_test.cc task_steps_test.cc task_test.cc
+  USES operated_cluster operator_tls LINKS vendor::json LABELS unit sim)
 quorate_test(operator_archive SOURCES archive_test.cc fleet_size_test.cc return_keys_test.cc
   USES operator_controllers operator_backup operator_status operator_plan operator_api
     operator_runtime operator_kube sim_kube sim io base

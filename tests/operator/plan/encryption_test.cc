@@ -21,7 +21,7 @@ using api::Encryption;
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-constexpr std::uint64_t kCluster = 0xcafe;
+constexpr std::uint64_t kClusterId = 0xcafe;
 
 class SwitchedCluster {
  public:
@@ -29,11 +29,11 @@ class SwitchedCluster {
     cluster_.meta.name = "a";
     cluster_.meta.namespace_name = "db";
     cluster_.meta.uid = "uid-of-a";
-    cluster_.meta.annotations[std::string(api::kAnnotationClusterId)] = ToHex(kCluster);
+    cluster_.meta.annotations[std::string(api::kAnnotationClusterId)] = ToHex(kClusterId);
     cluster_.spec.version = "0.1.0";
     cluster_.spec.replicas = members;
     cluster_.spec.tls.ca_overlap = api::Duration(0);
-    cluster_.status.cluster_id = ToHex(kCluster);
+    cluster_.status.cluster_id = ToHex(kClusterId);
     Ask(false);
     cluster_.status.endpoints.client = api::ServiceUrl(cluster_);
     for (int i = 0; i < members; ++i) members_["a-" + std::to_string(i)] = {};
@@ -113,7 +113,7 @@ class SwitchedCluster {
   Observed Look(const Desired& desired) const {
     Observed seen;
     seen.has_finalizer = seen.peer_service = seen.client_service = true;
-    seen.annotated_cluster_id = ToHex(kCluster);
+    seen.annotated_cluster_id = ToHex(kClusterId);
     seen.budget = budget_;
     seen.members.emplace();
     std::uint64_t id = 0;
@@ -128,7 +128,7 @@ class SwitchedCluster {
       volume.name = api::VolumeName(name);
       volume.uid = "v-" + name;
       volume.bound = true;
-      volume.cluster_id = ToHex(kCluster);
+      volume.cluster_id = ToHex(kClusterId);
       volume.member_id = ToHex(own.value);
       volume.asked = volume.present = desired.spec().storage.size;
       if (!member.running) continue;
@@ -142,7 +142,7 @@ class SwitchedCluster {
       pod.revision = member.revision;
       pod.role = member.role;
       slot.server.emplace(ServerFacts{.id = own,
-                                      .cluster_id = ClusterId{kCluster},
+                                      .cluster_id = ClusterId{kClusterId},
                                       .leader = leader_,
                                       .term = Term{2},
                                       .applied = LogIndex{5000},

@@ -27,14 +27,14 @@ class ProposalsTest : public testing::Test {
   WholeMember member_;
 };
 
-struct Row {
+struct Proposed {
   const char* path;
   RequestField field;
   std::shared_ptr<google::protobuf::Message> request;
 };
 
 template <typename Request>
-Row Make(const char* path, RequestField field, const std::string& text = "") {
+Proposed MakeProposed(const char* path, RequestField field, const std::string& text = "") {
   const auto request = std::make_shared<Request>();
   EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(text, request.get())) << text;
   return {path, field, request};
@@ -43,17 +43,20 @@ Row Make(const char* path, RequestField field, const std::string& text = "") {
 // A client sent a number where a text belongs. Protobuf takes such a field for one that it does not
 // know, but Go's code for etcd refuses the whole message.
 TEST_F(ProposalsTest, HaveNoFieldOfAnotherType) {
-  for (const Row& row :
-       {Make<PutRequest>("KV/Put", RequestField::kPut, "key: 'a' value: 'v' prev_kv: true"),
-        Make<DeleteRangeRequest>("KV/DeleteRange", RequestField::kDeleteRange, "key: 'b'"),
-        Make<TxnRequest>("KV/Txn", RequestField::kTxn, "success { request_put { key: 'a' } }"),
-        Make<CompactionRequest>("KV/Compact", RequestField::kCompaction, "revision: 1"),
-        Make<LeaseGrantRequest>("Lease/LeaseGrant", RequestField::kLeaseGrant, "ID: 2 TTL: 60"),
-        Make<LeaseRevokeRequest>("Lease/LeaseRevoke", RequestField::kLeaseRevoke, "ID: 2"),
-        Make<AlarmRequest>("Maintenance/Alarm", RequestField::kAlarm, "action: ACTIVATE alarm: 1"),
-        Make<AuthRoleAddRequest>("Auth/RoleAdd", RequestField::kAuthRoleAdd, "name: 'r'"),
-        Make<AuthUserAddRequest>("Auth/UserAdd", RequestField::kAuthUserAdd,
-                                 "name: 'u' options { no_password: true }")}) {
+  for (const Proposed& row :
+       {MakeProposed<PutRequest>("KV/Put", RequestField::kPut, "key: 'a' value: 'v' prev_kv: true"),
+        MakeProposed<DeleteRangeRequest>("KV/DeleteRange", RequestField::kDeleteRange, "key: 'b'"),
+        MakeProposed<TxnRequest>("KV/Txn", RequestField::kTxn,
+                                 "success { request_put { key: 'a' } }"),
+        MakeProposed<CompactionRequest>("KV/Compact", RequestField::kCompaction, "revision: 1"),
+        MakeProposed<LeaseGrantRequest>("Lease/LeaseGrant", RequestField::kLeaseGrant,
+                                        "ID: 2 TTL: 60"),
+        MakeProposed<LeaseRevokeRequest>("Lease/LeaseRevoke", RequestField::kLeaseRevoke, "ID: 2"),
+        MakeProposed<AlarmRequest>("Maintenance/Alarm", RequestField::kAlarm,
+                                   "action: ACTIVATE alarm: 1"),
+        MakeProposed<AuthRoleAddRequest>("Auth/RoleAdd", RequestField::kAuthRoleAdd, "name: 'r'"),
+        MakeProposed<AuthUserAddRequest>("Auth/UserAdd", RequestField::kAuthUserAdd,
+                                         "name: 'u' options { no_password: true }")}) {
     constexpr std::string_view kFixedNumber("\x0d\0\0\0\0", 5);  // of the first field
     const std::string good = row.request->SerializeAsString();
     EXPECT_EQ(Logged(row.path, row.field, good), good) << row.path;
@@ -62,7 +65,7 @@ TEST_F(ProposalsTest, HaveNoFieldOfAnotherType) {
 }
 
 TEST_F(ProposalsTest, HaveNoneInsideATransactionEither) {
-  const Row good = Make<TxnRequest>(
+  const Proposed good = MakeProposed<TxnRequest>(
       "KV/Txn", RequestField::kTxn,
       "compare { key: 'a' } failure { request_txn { success { request_put { key: 'a' } } } }");
   const std::string bytes = good.request->SerializeAsString();
@@ -86,8 +89,8 @@ TEST_F(ProposalsTest, HaveOneRequestForEachOperation) {
                      "v");
   std::string txn;
   fields::AppendText(txn, 2, operation);
-  const Row joined = Make<TxnRequest>("KV/Txn", RequestField::kTxn,
-                                      "success { request_put { key: 'a' value: 'v' } }");
+  const Proposed joined = MakeProposed<TxnRequest>(
+      "KV/Txn", RequestField::kTxn, "success { request_put { key: 'a' value: 'v' } }");
   EXPECT_EQ(Logged(joined.path, joined.field, txn), joined.request->SerializeAsString());
 }
 

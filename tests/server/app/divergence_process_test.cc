@@ -14,7 +14,6 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr int kDataUnusable = 11;
 const std::vector<std::string> kAll = {"a", "b", "c"};
 
 class DivergenceTest : public testing::Test {

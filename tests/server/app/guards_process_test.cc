@@ -15,13 +15,6 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr int kRemoved = 10;
-constexpr int kDataUnusable = 11;
-constexpr int kWrongIdentity = 12;
-constexpr int kBadConfiguration = 14;
-constexpr int kBootstrapForbidden = 15;
-constexpr int kWentBack = 16;
-
 TEST(GuardsTest, TheClusteringGuidesMistakesEndInItsWords) {
   Members members({"a", "b"});
   EXPECT_EQ(members.Run("a", {"b"}), kBadConfiguration);

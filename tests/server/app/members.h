@@ -14,6 +14,14 @@
 
 namespace quorate::test {
 
+// The exit codes that server/README.md promises.
+inline constexpr int kRemoved = 10;
+inline constexpr int kDataUnusable = 11;
+inline constexpr int kWrongIdentity = 12;
+inline constexpr int kBadConfiguration = 14;
+inline constexpr int kBootstrapForbidden = 15;
+inline constexpr int kWentBack = 16;
+
 class Members {
  public:
   // Chooses ports for `names`; nothing runs yet.

@@ -14,8 +14,6 @@ namespace {
 
 using testing::HasSubstr;
 
-constexpr int kWentBack = 16;
-
 class TimeTravelTest : public testing::Test {
  protected:
   void StartThree() {

@@ -7,7 +7,7 @@
 namespace quorate::config {
 namespace {
 
-std::string ErrorOf(const std::string& text) {
+std::string ErrorOfFile(const std::string& text) {
   const auto options = ParseConfigFile(text);
   return options.ok() ? "ok" : options.error().message;
 }
@@ -38,17 +38,18 @@ TEST(ConfigFileTest, MayBeJsonAndMayBeEmpty) {
 }
 
 TEST(ConfigFileTest, RefusesWhatItDoesNotKnow) {
-  EXPECT_THAT(ErrorOf("nmae: a"), testing::HasSubstr("unknown key \"nmae\""));
-  EXPECT_THAT(ErrorOf("discovery-config: {tokn: x}"),
+  EXPECT_THAT(ErrorOfFile("nmae: a"), testing::HasSubstr("unknown key \"nmae\""));
+  EXPECT_THAT(ErrorOfFile("discovery-config: {tokn: x}"),
               testing::HasSubstr("unknown key \"discovery-tokn\""));
   EXPECT_THAT(
-      ErrorOf("client-transport-securty: {cert-file: x}"),
+      ErrorOfFile("client-transport-securty: {cert-file: x}"),
       testing::HasSubstr("unknown section \"client-transport-securty\"; there are client-"));
-  EXPECT_THAT(ErrorOf("name: {a: b}"), testing::HasSubstr("expected a text, number or boolean"));
-  EXPECT_THAT(ErrorOf("{experimental-corrupt-check-time: 0, corrupt-check-time: 0}"),
+  EXPECT_THAT(ErrorOfFile("name: {a: b}"),
+              testing::HasSubstr("expected a text, number or boolean"));
+  EXPECT_THAT(ErrorOfFile("{experimental-corrupt-check-time: 0, corrupt-check-time: 0}"),
               testing::HasSubstr("please use --corrupt-check-time only"));
-  EXPECT_THAT(ErrorOf("peer-transport-security: {skip-client-san-verification: false}\n"
-                      "experimental-peer-skip-client-san-verification: true"),
+  EXPECT_THAT(ErrorOfFile("peer-transport-security: {skip-client-san-verification: false}\n"
+                          "experimental-peer-skip-client-san-verification: true"),
               testing::HasSubstr("please use --peer-skip-client-san-verification only"));
 }
 
@@ -108,9 +109,9 @@ TEST(ConfigFileTest, TheSectionsOfTlsHaveTheirOwnKeys) {
   EXPECT_EQ(options->cipher_suites.size(), 2U);
   EXPECT_EQ(options->tls_max_version, "TLS1.3");
   EXPECT_EQ(options->self_signed_cert_validity, 3U);
-  EXPECT_THAT(ErrorOf("peer-transport-security: {skip-client-san-verification: maybe}"),
+  EXPECT_THAT(ErrorOfFile("peer-transport-security: {skip-client-san-verification: maybe}"),
               testing::HasSubstr("skip-client-san-verification"));
-  EXPECT_THAT(ErrorOf("client-transport-security: {cert: /x}"),
+  EXPECT_THAT(ErrorOfFile("client-transport-security: {cert: /x}"),
               testing::HasSubstr("unknown key \"cert\""));
 }
 
@@ -206,7 +207,7 @@ TEST(ConfigFileTest, AnEmptyFileIsWarnedOf) {
 TEST(ConfigFileTest, GarbageIsAnErrorAndNeverACrash) {
   for (const char* text : {"[", "a", "- a\n- b", "name: {x: 1}", "\x01\x02", "name: [[1]]", "? ? ?",
                            "heartbeat-interval: many", "pre-vote: maybe", "&a [*a]"}) {
-    EXPECT_NE(ErrorOf(text), "ok") << text;
+    EXPECT_NE(ErrorOfFile(text), "ok") << text;
   }
 }
 

@@ -16,7 +16,7 @@ using testing::HasSubstr;
 using testing::IsEmpty;
 using testing::UnorderedElementsAre;
 
-std::string ErrorOf(Options options) {
+std::string TlsErrorOf(Options options) {
   const Status status = Complete(options);
   return status.ok() ? "ok" : status.error().message;
 }
@@ -80,7 +80,7 @@ TEST(TlsTest, EachSideGetsItsOwnFilesAndRules) {
 TEST(TlsTest, AnotherCertificateMayBeUsedTowardsPeers) {
   Options options = Secured();
   options.peer_tls.client_cert_file = "/pc.crt";
-  EXPECT_EQ(ErrorOf(options),
+  EXPECT_EQ(TlsErrorOf(options),
             "ClientKeyFile and ClientCertFile must both be present or both absent: key: , cert: "
             "/pc.crt]");
   options.peer_tls.client_key_file = "/pc.key";
@@ -103,27 +103,27 @@ TEST(TlsTest, OnlyUrlsThatAskForTlsNeedIt) {
 TEST(TlsTest, AnHttpsUrlWithoutACertificateIsRefusedAsInEtcd) {
   Options options = Secured();
   options.client_tls = {};
-  EXPECT_EQ(ErrorOf(options),
+  EXPECT_EQ(TlsErrorOf(options),
             "TLS key/cert (--cert-file, --key-file) must be provided for client url "
             "https://127.0.0.1:2379 with HTTPS scheme");
   options.listen_client_urls = {"http://127.0.0.1:2379"};
   options.listen_metrics_urls = {"https://127.0.0.1:2381"};
   EXPECT_EQ(
-      ErrorOf(options),
+      TlsErrorOf(options),
       "client TLS key/cert (--cert-file, --key-file) must be provided for metrics secure url");
   options.peer_tls = {};
-  EXPECT_THAT(ErrorOf(options), testing::StartsWith("cannot listen on TLS for 127.0.0.1:2380: "
-                                                    "KeyFile and CertFile are not presented"));
+  EXPECT_THAT(TlsErrorOf(options), testing::StartsWith("cannot listen on TLS for 127.0.0.1:2380: "
+                                                       "KeyFile and CertFile are not presented"));
 }
 
 TEST(TlsTest, FlagsThatContradictEachOtherAreRefusedAsInEtcd) {
   Options options = Secured();
   options.client_tls.key_file = "";
-  EXPECT_EQ(ErrorOf(options), "KeyFile and CertFile must both be present[key: , cert: /c.crt]");
+  EXPECT_EQ(TlsErrorOf(options), "KeyFile and CertFile must both be present[key: , cert: /c.crt]");
   options = Secured();
   options.peer_tls.allowed_cns = {"a", "b"};
   options.peer_tls.allowed_hostnames = {"c"};
-  EXPECT_EQ(ErrorOf(options),
+  EXPECT_EQ(TlsErrorOf(options),
             "AllowedCNs and AllowedHostnames are mutually exclusive (cns=[\"a\" \"b\"], "
             "hostnames=[\"c\"])");
 }
@@ -164,15 +164,16 @@ TEST(TlsTest, RulesForCertificatesThatNobodyMustShowAreWarnedOf) {
 TEST(TlsTest, VersionsAndCipherSuitesAreCheckedEvenWithoutTls) {
   Options options;
   options.tls_min_version = "TLS1.1";
-  EXPECT_EQ(ErrorOf(options), "unexpected TLS version \"TLS1.1\" (must be one of: TLS1.2, TLS1.3)");
+  EXPECT_EQ(TlsErrorOf(options),
+            "unexpected TLS version \"TLS1.1\" (must be one of: TLS1.2, TLS1.3)");
   options.tls_min_version = "TLS1.3";
   options.tls_max_version = "TLS1.2";
-  EXPECT_EQ(ErrorOf(options), "min version (TLS1.3) is greater than max version (TLS1.2)");
+  EXPECT_EQ(TlsErrorOf(options), "min version (TLS1.3) is greater than max version (TLS1.2)");
   options.tls_max_version = "";
   options.cipher_suites = {"x"};
-  EXPECT_EQ(ErrorOf(options), "cipher suites cannot be configured when only TLS1.3 is enabled");
+  EXPECT_EQ(TlsErrorOf(options), "cipher suites cannot be configured when only TLS1.3 is enabled");
   options.tls_min_version = "";
-  EXPECT_EQ(ErrorOf(options), "unexpected TLS cipher suite \"x\"");
+  EXPECT_EQ(TlsErrorOf(options), "unexpected TLS cipher suite \"x\"");
   options.cipher_suites = {"TLS_RSA_WITH_RC4_128_SHA", "TLS_RSA_WITH_AES_128_GCM_SHA256"};
   EXPECT_THAT(WarningsOf(options), ElementsAre(HasSubstr("TLS_RSA_WITH_RC4_128_SHA is broken")));
 }
@@ -211,9 +212,9 @@ TEST(TlsTest, AutoTlsIsCheckedAsInEtcd) {
   EXPECT_THAT(WarningsOf(options), ElementsAre(HasSubstr("a client needs no certificate")));
   EXPECT_FALSE(TlsOf(options).clients->client_cert_auth);
   options.self_signed_cert_validity = 0;
-  EXPECT_EQ(ErrorOf(options), "selfSignedCertValidity is invalid,it should be greater than 0");
+  EXPECT_EQ(TlsErrorOf(options), "selfSignedCertValidity is invalid,it should be greater than 0");
   options.self_signed_cert_validity = 1000;
-  EXPECT_THAT(ErrorOf(options), HasSubstr("expected 1 to 100 years"));
+  EXPECT_THAT(TlsErrorOf(options), HasSubstr("expected 1 to 100 years"));
 }
 
 }  // namespace

@@ -5,7 +5,7 @@
 namespace quorate::raft {
 namespace {
 
-Entry Change(std::string text) {
+Entry ChangeEntry(std::string text) {
   Entry entry;
   entry.type = EntryType::kConfChange;
   entry.data = Payload(std::move(text));
@@ -14,8 +14,8 @@ Entry Change(std::string text) {
 
 TEST(WaitingChangesTest, ComeOutInTheOrderTheyCame) {
   WaitingChanges waiting;
-  ASSERT_TRUE(waiting.Add(Change("a")));
-  ASSERT_TRUE(waiting.Add(Change("b")));
+  ASSERT_TRUE(waiting.Add(ChangeEntry("a")));
+  ASSERT_TRUE(waiting.Add(ChangeEntry("b")));
   EXPECT_EQ(waiting.first().data.view(), "a");
   waiting.RemoveFirst();
   EXPECT_EQ(waiting.first().data.view(), "b");
@@ -25,9 +25,9 @@ TEST(WaitingChangesTest, ComeOutInTheOrderTheyCame) {
 
 TEST(WaitingChangesTest, AreForgottenAfterAWholeElectionTimeout) {
   WaitingChanges waiting;
-  ASSERT_TRUE(waiting.Add(Change("early in the timeout")));
+  ASSERT_TRUE(waiting.Add(ChangeEntry("early in the timeout")));
   EXPECT_EQ(waiting.Age(), 0U);
-  ASSERT_TRUE(waiting.Add(Change("late in the timeout")));
+  ASSERT_TRUE(waiting.Add(ChangeEntry("late in the timeout")));
   EXPECT_EQ(waiting.Age(), 1U);
   EXPECT_EQ(waiting.first().data.view(), "late in the timeout");
   EXPECT_EQ(waiting.Age(), 1U);
@@ -36,8 +36,8 @@ TEST(WaitingChangesTest, AreForgottenAfterAWholeElectionTimeout) {
 
 TEST(WaitingChangesTest, AreBounded) {
   WaitingChanges waiting;
-  for (std::size_t i = 0; i < WaitingChanges::kMax; ++i) ASSERT_TRUE(waiting.Add(Change("x")));
-  EXPECT_FALSE(waiting.Add(Change("too many")));
+  for (std::size_t i = 0; i < WaitingChanges::kMax; ++i) ASSERT_TRUE(waiting.Add(ChangeEntry("x")));
+  EXPECT_FALSE(waiting.Add(ChangeEntry("too many")));
 }
 
 }  // namespace

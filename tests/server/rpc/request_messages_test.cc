@@ -17,7 +17,7 @@ std::string Packet(const std::string& message) {
 }
 
 // What a handler that takes everything gets now; an error as its text.
-std::vector<std::string> Deliver(RequestMessages& messages) {
+std::vector<std::string> DeliverMessages(RequestMessages& messages) {
   std::vector<std::string> got;
   messages.Deliver([&got](const Result<std::string>& message) {
     got.push_back(message.ok() ? *message : "error: " + message.error().message);
@@ -35,7 +35,7 @@ TEST(RequestMessagesTest, MessagesComeWholeHoweverTheirBytesArrive) {
     Got got;
     for (std::size_t at = 0; at < bytes.size(); at += step) {
       messages.Add(std::string_view(bytes).substr(at, step));
-      for (std::string& message : Deliver(messages)) got.push_back(std::move(message));
+      for (std::string& message : DeliverMessages(messages)) got.push_back(std::move(message));
     }
     EXPECT_EQ(got, (Got{"one", "", std::string(300, 'x')})) << step << " bytes at a time";
     EXPECT_TRUE(messages.empty());
@@ -56,7 +56,7 @@ TEST(RequestMessagesTest, OneWholeMessageNeedsNoBuffer) {
 TEST(RequestMessagesTest, AMessageAboveTheLimitEndsEverything) {
   RequestMessages messages(10);
   messages.Add(Packet("fits") + Packet(std::string(11, 'x')).substr(0, 5) + "more");
-  EXPECT_EQ(Deliver(messages),
+  EXPECT_EQ(DeliverMessages(messages),
             (Got{"fits", "error: grpc: received message larger than max (11 vs. 10)"}))
       << "the prefix is enough to know";
   EXPECT_TRUE(messages.empty());
@@ -68,14 +68,14 @@ TEST(RequestMessagesTest, OnlyTheEncodingThatTheHeadersNameIsUnpacked) {
     RequestMessages messages(10);
     EXPECT_TRUE(messages.SetEncoding(encoding));
     messages.Add(packed);
-    EXPECT_EQ(Deliver(messages),
+    EXPECT_EQ(DeliverMessages(messages),
               Got{"error: grpc: compressed flag set with identity or empty encoding"});
   }
   RequestMessages messages(10);
   EXPECT_FALSE(messages.SetEncoding("snappy"));
   EXPECT_TRUE(messages.SetEncoding("gzip"));
   messages.Add(Packet("plain"));
-  EXPECT_EQ(Deliver(messages), Got{"plain"}) << "a client need not compress each message";
+  EXPECT_EQ(DeliverMessages(messages), Got{"plain"}) << "a client need not compress each message";
 }
 
 TEST(RequestMessagesTest, APausedHandlerHoldsBackTheClient) {
@@ -92,11 +92,11 @@ TEST(RequestMessagesTest, APausedHandlerHoldsBackTheClient) {
   EXPECT_EQ(got, Got{"a"});
   EXPECT_EQ(messages.TakeFreed(), 0U);
   messages.Add(Packet("c"));
-  EXPECT_EQ(Deliver(messages), Got{}) << "still paused";
+  EXPECT_EQ(DeliverMessages(messages), Got{}) << "still paused";
   EXPECT_EQ(messages.TakeFreed(), 0U);
 
   EXPECT_TRUE(messages.Resume()) << "somebody must deliver the rest";
-  EXPECT_EQ(Deliver(messages), (Got{"b", "c"}));
+  EXPECT_EQ(DeliverMessages(messages), (Got{"b", "c"}));
   EXPECT_EQ(messages.TakeFreed(), two.size() + Packet("c").size());
   EXPECT_EQ(messages.TakeFreed(), 0U);
   EXPECT_FALSE(messages.Resume()) << "was not paused";
@@ -118,11 +118,11 @@ TEST(RequestMessagesTest, AHandlerMayPauseAndResumeWhileItGetsAMessage) {
 TEST(RequestMessagesTest, TellsHowMuchMoreItHolds) {
   RequestMessages messages(10);
   messages.Add(Packet("abc").substr(0, 6));
-  Deliver(messages);
+  DeliverMessages(messages);
   EXPECT_EQ(messages.TakeGrowth(), 6U);
   EXPECT_EQ(messages.TakeGrowth(), 0U);
   messages.Add("bc");
-  Deliver(messages);
+  DeliverMessages(messages);
   EXPECT_EQ(messages.TakeGrowth(), std::size_t{0} - 6) << "delivered, and not held any more";
 }
 

@@ -46,14 +46,14 @@ class Written final : public net::Connection {
   std::optional<net::TlsPeer> tls_;
 };
 
-std::string Packet(const std::string& message) {
+std::string Prefixed(const std::string& message) {
   const auto prefix = MakePrefix(message.size());
   return std::string(prefix.begin(), prefix.end()) + message;
 }
 
 TEST(SendQueueTest, MessagesLeaveInOrderHoweverFramesDivideThem) {
   const std::string large(20'000, 'x');
-  const std::string all = Packet("one") + Packet("") + Packet(large) + Packet("last");
+  const std::string all = Prefixed("one") + Prefixed("") + Prefixed(large) + Prefixed("last");
   for (const std::size_t frame : {3U, 5U, 8U, 16384U, 100000U}) {
     SendQueue queue;
     std::size_t grown = 0;

@@ -13,7 +13,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr std::uint64_t kPlenty = 1ULL << 40U;
-constexpr auto kLookPause = milliseconds(7);
+constexpr auto kInjectorPause = milliseconds(7);
 constexpr auto kRestoreTakes = seconds(1);
 constexpr std::size_t kSectorBytes = 512;
 
@@ -290,7 +290,7 @@ void Injector::BringBack(MemberId id, std::shared_ptr<const Directory> directory
     cluster_.world().Trace("old directory", id.value);
     return member->BootFrom(*directory, value % 4 != 0);
   }
-  cluster_.world().After(kLookPause, [this, id, directory = std::move(directory), value] {
+  cluster_.world().After(kInjectorPause, [this, id, directory = std::move(directory), value] {
     BringBack(id, directory, value);
   });
 }

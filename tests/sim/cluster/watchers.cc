@@ -11,7 +11,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr auto kLookPause = milliseconds(200);
+constexpr auto kWatcherPause = milliseconds(200);
 
 }  // namespace
 
@@ -25,7 +25,7 @@ Watcher::Watcher(Cluster& cluster, check::History& history, std::uint64_t seed, 
       room_(random_.Chance(300) ? 1 + random_.Below(3) : 1000) {}
 
 void Watcher::Start() {
-  cluster_.world().After(kLookPause, [this] {
+  cluster_.world().After(kWatcherPause, [this] {
     Look();
     Start();
   });
