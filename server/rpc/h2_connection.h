@@ -42,8 +42,11 @@ class H2Connection final : public net::ConnectionHandler,
   ~H2Connection() override;
 
   void Begin(std::string_view already_read);
-  // Sends GOAWAY, and closes the connection when the last stream has ended.
+  // Announces the end with a GOAWAY and a PING. The client's answer shows that all calls that it
+  // began before have arrived, and leads to FinishDrain().
   void Drain();
+  // Sends the last GOAWAY, and closes the connection when the last stream has ended.
+  void FinishDrain();
   void Close() { transport_->Close(); }
 
   void OnData(std::string_view bytes) override;
@@ -91,7 +94,6 @@ class H2Connection final : public net::ConnectionHandler,
   void KeepaliveDue();
   void WatchOutput();
   void FailForOutput();
-  void FinishDrain();
   void Submit(H2Stream& stream, const nghttp2_nv* headers, std::size_t count, bool body);
   void FailConnection(std::uint32_t code, std::string_view text);
   void CloseIfDone();

@@ -207,13 +207,19 @@ void Server::Drain(std::chrono::milliseconds patience) {
     detector->loop().RunSync([] {});
   }
   if (patience.count() > 0) {
-    for (const auto& connection : impl_->Connections()) {
-      connection->context()->loop.Post([connection] { connection->Drain(); });
-    }
-    MutexLock lock(impl_->mutex);
-    impl_->emptied.wait_for(impl_->mutex, patience, [this]() QUORATE_REQUIRES(impl_->mutex) {
-      return impl_->connections.empty();
-    });
+    const auto ask_all = [this](void (H2Connection::*step)(), std::chrono::milliseconds time) {
+      for (const auto& connection : impl_->Connections()) {
+        connection->context()->loop.Post([connection, step] { (*connection.*step)(); });
+      }
+      MutexLock lock(impl_->mutex);
+      impl_->emptied.wait_for(impl_->mutex, time, [this]() QUORATE_REQUIRES(impl_->mutex) {
+        return impl_->connections.empty();
+      });
+    };
+    // gRPC's C++ client does not read a connection while it is idle, so it answers no PING.
+    const auto for_answers = std::min(patience, std::chrono::milliseconds(250));
+    ask_all(&H2Connection::Drain, for_answers);
+    ask_all(&H2Connection::FinishDrain, patience - for_answers);
   }
   const auto left =
       std::chrono::duration_cast<std::chrono::milliseconds>(deadline - net::EventLoop::Now());

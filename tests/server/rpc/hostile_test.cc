@@ -412,6 +412,20 @@ TEST(HostileTest, DrainEndsConnectionsThatSayNothing) {
   EXPECT_EQ(undecided.ReadAll(), "");
 }
 
+// gRPC's C++ client reads an idle connection only every five seconds, so it answers no PING. Each
+// stop of a member took three seconds more because of the operator's connection.
+TEST(HostileTest, DrainDoesNotWaitForAnIdleClientThatReadsNothing) {
+  RpcHarness harness;
+  RawClient idle(harness);
+  idle.Greet();
+  ASSERT_TRUE(WaitFor([&] { return harness.server->connection_count() == 1; }));
+  const auto started = std::chrono::steady_clock::now();
+  harness.server->Drain(std::chrono::seconds(20));
+  EXPECT_LT(std::chrono::steady_clock::now() - started, std::chrono::seconds(10));
+  // The last GOAWAY tells it that none of its calls was begun.
+  EXPECT_NE(idle.ReadAll().find(Frame(kGoaway, 0, 0, std::string(8, '\0'))), std::string::npos);
+}
+
 TEST(HttpOverHttp2Test, AnswersAPlainRequest) {
   RpcHarness harness;
   RawClient client(harness);
