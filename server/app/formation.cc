@@ -161,15 +161,17 @@ std::variant<Formation, Ending> Join(const config::Options& options, const UrlsB
   // predecessor has the same URLs. If nobody has a newer list, this member itself has started
   // before, and its data is lost.
   const auto outdated = [&] { return running && HasStarted(options, local, *running, look_up); };
-  for (int asked = 0;
-       (outdated() && asked < kNewerListQuestions) || (not_added() && asked < kAdmissionQuestions);
+  // The name of a pod that was just made leads nowhere for a moment.
+  const auto unanswered = [&] { return !running && options.forbid_bootstrap; };
+  for (int asked = 0; ((outdated() || unanswered()) && asked < kNewerListQuestions) ||
+                      (not_added() && asked < kAdmissionQuestions);
        ++asked) {
     ask({.peer_urls = OtherUrls(cluster, options.name),
          .patience = kBootstrappedPatience,
          .pause = kNewerListPause},
         [&](const std::string&, Result<RemoteCluster> remote) {
           if (remote.ok()) running = std::move(*remote);
-          return !outdated() && !not_added();
+          return !outdated() && !not_added() && !unanswered();
         });
   }
   if (running) return JoinCluster(options, local, *running, look_up);

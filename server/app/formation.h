@@ -7,7 +7,7 @@
 //             GET /members. The first answer counts, unless this member has started before
 //             according to it: then it may be outdated, and the peers are asked again for a while.
 //             So they are with --quorate-forbid-bootstrap if the list lacks this member, because
-//             the operator may be about to add it.
+//             the operator may be about to add it, or if no peer answers.
 //
 // Errors: an Ending with etcd's texts. Its codes: 12 when the cluster is not the expected one, 14
 // when the flags are wrong, 15 when a new cluster must not be formed here, 1 when the peers cannot

@@ -166,6 +166,26 @@ TEST(FormationTest, AnOperatedMemberWaitsUntilItIsAdded) {
               testing::HasSubstr("member count is unequal"));
 }
 
+// The name of a pod that was just made again leads nowhere for a moment. The new member ended
+// twice over that, and then Kubernetes let it wait for ten seconds.
+TEST(FormationTest, AnOperatedMemberAsksAgainWhileNobodyAnswers) {
+  const AskMembers answering =
+      Answering(ClusterId{7}, {{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}},
+                               {.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}});
+  int questions = 0;
+  const AskMembers late = [&](const MembersQuestion& question, const TakeAnswer& take) {
+    ++questions < 4 ? Nobody(question, take) : answering(question, take);
+  };
+  config::Options options = OptionsOf("a", true);
+  EXPECT_EQ(MustEnd(options, late).code, ExitCode::kStartFailed) << "as etcd does";
+
+  options.forbid_bootstrap = true;
+  const auto formed = Form(options, late);
+  ASSERT_TRUE(std::holds_alternative<Formation>(formed));
+  EXPECT_EQ(std::get<Formation>(formed).self, MemberId{5});
+  EXPECT_THAT(MustEnd(options, Nobody).message, testing::HasSubstr("connection refused"));
+}
+
 TEST(FormationTest, JoiningFailsInEtcdsWords) {
   EXPECT_THAT(MustEnd(OptionsOf("a", true), Nobody).message,
               testing::StartsWith("cannot fetch cluster info from peer urls: could not retrieve "
