@@ -213,6 +213,23 @@ std::variant<Boot, Ending> BootMember(const config::Options& options, io::Disk& 
   return Booting(options, disk, ask, find, look_up).Run();
 }
 
+bool AwaitPredecessor(const config::Options& options, io::Disk& disk,
+                      const std::function<bool(std::chrono::milliseconds)>& pause) {
+  constexpr std::chrono::milliseconds kLookPause{100};
+  if (options.shutdown_delay.count() == 0) return true;
+  const auto looks = (options.shutdown_delay + std::chrono::seconds(10)) / kLookPause;
+  for (std::int64_t look = 0; look < looks; ++look) {
+    const auto lock = guard::LockDirectory(disk, MemberDirectory(options));
+    if (!lock.ok() || *lock != nullptr) break;  // BootMember meets an error again, and tells it
+    if (look == 0) {
+      log::Warn("waiting for the data directory, which another process still uses",
+                {{"data-dir", options.data_dir}});
+    }
+    if (!pause(kLookPause)) return false;
+  }
+  return true;
+}
+
 std::string SnapshotDirectory(const config::Options& options) {
   return MemberDirectory(options) + "/snap";
 }

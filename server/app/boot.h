@@ -16,6 +16,8 @@
 // formation.h; or the final verdict that the recollection holds.
 #pragma once
 
+#include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -51,6 +53,12 @@ struct Boot {
 std::variant<Boot, Ending> BootMember(const config::Options& options, io::Disk& disk,
                                       const AskMembers& ask, const FindMembers& find = {},
                                       const membership::LookUp& look_up = {});
+
+// With --quorate-shutdown-delay, the process that had the directory before may still serve on.
+// Waits for its end, at most for that delay and ten seconds. `pause` returns false when a signal
+// has come, and then this does too.
+bool AwaitPredecessor(const config::Options& options, io::Disk& disk,
+                      const std::function<bool(std::chrono::milliseconds)>& pause);
 
 std::string SnapshotDirectory(const config::Options& options);
 

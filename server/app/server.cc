@@ -139,16 +139,15 @@ std::optional<Ending> Server::Impl::OpenData() {
     peers->AskMembers(question, take);
   };
   const NameLookup look_up([this] { return termination.Pause(std::chrono::seconds(1)); });
+  const auto pause = [this](std::chrono::milliseconds time) { return termination.Pause(time); };
+  if (!AwaitPredecessor(options, disk, pause)) return termination.Wait();
   const FindMembers find = [&](bool again) {
-    return discovery::FindCluster(
-        options.discovery,
-        {.name = options.name,
-         .peer_urls = options.initial_advertise_peer_urls,
-         .cluster_token = options.initial_cluster_token,
-         .again = again},
-        {.loop = ports->peer_loop(),
-         .pause = [this](std::chrono::milliseconds time) { return termination.Pause(time); },
-         .look_up = look_up});
+    return discovery::FindCluster(options.discovery,
+                                  {.name = options.name,
+                                   .peer_urls = options.initial_advertise_peer_urls,
+                                   .cluster_token = options.initial_cluster_token,
+                                   .again = again},
+                                  {.loop = ports->peer_loop(), .pause = pause, .look_up = look_up});
   };
   auto booted = BootMember(options, disk, ask, find, look_up);
   if (auto* failed = std::get_if<Ending>(&booted)) {

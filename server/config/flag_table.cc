@@ -294,7 +294,7 @@ const auto kFlags = std::to_array<Flag>({
           "refuse writes when less than this is free, and keep as much in a file; 0: no",
           SetUnsigned<&O::disk_reserve_bytes>),
     Works("quorate-shutdown-delay", kGuards, "0s",
-          "serve on for this long after SIGTERM, until load balancers send nobody here any more",
+          "serve on for this long after SIGTERM, and at a start wait for a process that does so",
           SetDuration<&O::shutdown_delay>),
 
     Works("version", "Other", "false", "print the version and exit", SetBool<&O::print_version>,

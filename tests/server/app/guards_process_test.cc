@@ -154,6 +154,27 @@ TEST(GuardsTest, OneProcessADirectory) {
   EXPECT_THAT(members.Log("b"), HasSubstr("is in use by another process"));
 }
 
+// A pod that is deleted by force has a successor while its server still serves on. That successor
+// ended twice, and Kubernetes started it only 20 s after the directory had become free.
+TEST(GuardsTest, AMemberWithAShutdownDelayWaitsForItsPredecessor) {
+  Members members({"a", "b"});
+  members.Start("a", {"a"});
+  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
+  const std::vector<std::string> flags = {"--name=a", "--data-dir=" + members.DataDirectory("a"),
+                                          "--initial-cluster=a=" + members.PeerUrl("b"),
+                                          "--quorate-shutdown-delay=1m"};
+  const auto waits = [&] {
+    return members.Log("b").find("waiting for the data directory") != std::string::npos;
+  };
+  members.Start("b", {"b"}, flags);
+  ASSERT_TRUE(WaitFor(waits)) << members.Log("b");
+  EXPECT_EQ(members.Terminate("b"), 128 + 15) << "a signal ends the wait at once";
+
+  members.Start("b", {"b"}, flags);
+  EXPECT_EQ(members.Terminate("a"), 128 + 15);
+  EXPECT_TRUE(members.AwaitHealthy("b")) << members.Log("b");
+}
+
 TEST(GuardsTest, DamageInTheMiddleOfTheLogStopsTheMember) {
   Members members({"a"});
   members.Start("a", {"a"});
