@@ -144,7 +144,7 @@ Result<NetworkPolicies::Seen> NetworkPolicies::Read(const plan::Desired& desired
         "its chart, or set networkPolicy.enabled to false";
     return seen;
   }
-  if (!policy.ok()) return Annotate(policy.error(), "get networkpolicies " + name);
+  if (!policy.ok()) return policy.error();
   if (!*policy || kube::IsDeleting(**policy)) return seen;
   if (!IsOurs(desired, **policy)) {
     seen.problem = "spec.networkPolicy has no effect: networkpolicy " + name +

@@ -29,19 +29,9 @@ using kube::Json;
 using kube::ObjectRef;
 namespace resources = kube::resources;
 
-// The object; nullopt: there is none.
-Result<std::optional<Json>> Find(kube::Reader& reader, const kube::Resource& resource,
-                                 const ObjectRef& ref) {
-  auto object = kube::FindObject(reader, resource, ref);
-  if (object.ok()) return object;
-  return Annotate(object.error(), "get " + std::string(resource.plural) + " " + ToString(ref));
-}
-
 Result<std::vector<kube::ObjectPtr>> ListOf(kube::Reader& reader, const kube::Resource& resource,
                                             const plan::Desired& desired) {
-  auto list = reader.List(resource, desired.ns(), api::MemberSelector(desired.uid()));
-  if (!list.ok()) return Annotate(list.error(), "list " + std::string(resource.plural));
-  return list;
+  return reader.List(resource, desired.ns(), api::MemberSelector(desired.uid()));
 }
 
 // The slot with this name; nullptr: none.
@@ -67,7 +57,7 @@ Status ReadSlots(const plan::Desired& desired, kube::Reader& reader, plan::Obser
 // Adds the facts about the pod's node.
 Status ReadNode(kube::Reader& reader, plan::PodFacts& pod) {
   if (pod.node.empty()) return {};
-  const auto node = TRY(Find(reader, resources::kNodes, {"", pod.node}));
+  const auto node = TRY(kube::FindObject(reader, resources::kNodes, {"", pod.node}));
   pod.node_cordoned = node && kube::Flag(*node, "/spec/unschedulable");
   if (pod.ready) return {};
   pod.node_silent_since = node ? NodeSilentSince(*node) : pod.ready_changed;
@@ -107,10 +97,9 @@ Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Obse
     if (slot.pod && !slot.pod->node.empty()) shared |= !used.insert(slot.pod->node).second;
   }
   if (!shared && (used.empty() || desired.spec().replicas > kFewMembers)) return {};
-  const auto nodes = reader.List(resources::kNodes, "", "");
-  if (!nodes.ok()) return Annotate(nodes.error(), "list nodes");
+  const auto nodes = TRY(reader.List(resources::kNodes, "", ""));
   const api::SchedulingSpec& scheduling = desired.spec().scheduling;
-  for (const kube::ObjectPtr& node : *nodes) {
+  for (const kube::ObjectPtr& node : nodes) {
     if (MayRunMembers(scheduling, *node)) ++observed.member_nodes;
     if (TakesMembers(scheduling, *node) && !used.contains(kube::Name(*node))) ++observed.free_nodes;
   }
@@ -122,12 +111,11 @@ Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Obse
 Result<bool> IsNodeGone(kube::Reader& reader, const Json& claim) {
   const std::string name = kube::Text(claim, "/spec/volumeName");
   if (name.empty()) return false;
-  const auto volume = TRY(Find(reader, resources::kPersistentVolumes, {"", name}));
+  const auto volume = TRY(kube::FindObject(reader, resources::kPersistentVolumes, {"", name}));
   if (!volume || !IsKeptByANode(*volume)) return false;
-  const auto nodes = reader.List(resources::kNodes, "", "");
-  if (!nodes.ok()) return Annotate(nodes.error(), "list nodes");
+  const auto nodes = TRY(reader.List(resources::kNodes, "", ""));
   return std::ranges::none_of(
-      *nodes, [&](const kube::ObjectPtr& node) { return MayBeUsedOn(*volume, *node); });
+      nodes, [&](const kube::ObjectPtr& node) { return MayBeUsedOn(*volume, *node); });
 }
 
 bool IsFormed(const plan::Desired& desired, const plan::Observed& observed) {
@@ -189,11 +177,11 @@ Status ReadVolumes(const plan::Desired& desired, kube::Reader& reader, plan::Obs
 // The claims of earlier clusters of this name that hold the data of a member.
 Status ReadKeptVolumes(const plan::Desired& desired, kube::Reader& reader,
                        plan::Observed& observed) {
-  const auto claims = reader.List(resources::kPersistentVolumeClaims, desired.ns(),
-                                  std::string(api::kLabelCluster) + "=" + desired.name() + "," +
-                                      std::string(api::kLabelClusterUid) + "!=" + desired.uid());
-  if (!claims.ok()) return Annotate(claims.error(), "list persistentvolumeclaims");
-  for (const kube::ObjectPtr& object : *claims) {
+  const auto claims =
+      TRY(reader.List(resources::kPersistentVolumeClaims, desired.ns(),
+                      std::string(api::kLabelCluster) + "=" + desired.name() + "," +
+                          std::string(api::kLabelClusterUid) + "!=" + desired.uid()));
+  for (const kube::ObjectPtr& object : claims) {
     plan::VolumeFacts volume = VolumeFactsOf(*object);
     const bool usable = !volume.terminating && !volume.lost;
     if (usable && !volume.member_id.empty()) observed.kept_volumes.push_back(std::move(volume));
@@ -204,7 +192,7 @@ Status ReadKeptVolumes(const plan::Desired& desired, kube::Reader& reader,
 
 Status ReadServices(const plan::Desired& desired, kube::Reader& reader, plan::Observed& observed) {
   const auto look = [&](const std::string& name, auto is_right, bool& right) -> Status {
-    const auto service = TRY(Find(reader, resources::kServices, {desired.ns(), name}));
+    const auto service = TRY(kube::FindObject(reader, resources::kServices, {desired.ns(), name}));
     if (!service) return {};
     if (!IsOurs(desired, *service)) {
       observed.service_problem = "service " + name + " belongs to somebody else";
@@ -220,10 +208,9 @@ Status ReadServices(const plan::Desired& desired, kube::Reader& reader, plan::Ob
 // Some clusters have no budget. Then a list comes from the cache, but for the single object the
 // cache would make a request in each pass.
 Status ReadBudget(const plan::Desired& desired, kube::Reader& reader, plan::Observed& observed) {
-  const auto budgets = reader.List(resources::kPodDisruptionBudgets, desired.ns(),
-                                   std::string(api::kLabelClusterUid) + "=" + desired.uid());
-  if (!budgets.ok()) return Annotate(budgets.error(), "list poddisruptionbudgets");
-  for (const kube::ObjectPtr& budget : *budgets) {
+  const auto budgets = TRY(reader.List(resources::kPodDisruptionBudgets, desired.ns(),
+                                       std::string(api::kLabelClusterUid) + "=" + desired.uid()));
+  for (const kube::ObjectPtr& budget : budgets) {
     if (kube::Name(*budget) != api::DisruptionBudgetName(desired.name())) continue;
     observed.budget = static_cast<std::int32_t>(kube::Number(*budget, "/spec/minAvailable"));
   }

@@ -550,6 +550,18 @@ TEST(LoopTest, AForeignServiceOfTheSameNameIsLeftAlone) {
   EXPECT_THAT(kube::Text(cluster.Status(), "/message"), HasSubstr("belongs to somebody else"));
 }
 
+TEST(LoopTest, AnErrorNamesItsRequestOnce) {
+  for (const std::string plural : {"services", "pods", "poddisruptionbudgets"}) {
+    OperatedCluster cluster(1);
+    cluster.api.Inject({.method = "GET", .target_part = plural, .status = 403, .times = 100});
+    cluster.Pass();
+    ASSERT_THAT(cluster.errors, Not(IsEmpty())) << plural;
+    const std::string& error = cluster.errors.front();
+    EXPECT_THAT(error, HasSubstr("t " + plural));  // after "get" or "list"
+    EXPECT_EQ(error.find("t " + plural), error.rfind("t " + plural)) << error;
+  }
+}
+
 // The operator dies after its n-th write, at every n of the story, and another one takes over.
 TEST(LoopTest, AnOperatorKilledAtAnyWriteIsCarriedOnByTheNext) {
   for (std::size_t writes = 1; writes < 60; writes += 3) {
