@@ -1,5 +1,6 @@
 #include "etcdclient/connection.h"
 
+#include <absl/synchronization/mutex.h>
 #include <grpc/support/log.h>
 #include <grpc/support/time.h>
 #include <grpcpp/grpcpp.h>
@@ -63,9 +64,11 @@ std::shared_ptr<grpc::ChannelCredentials> MakeCredentials(const Endpoint& endpoi
 }
 
 // gRPC also writes its errors to stderr, which belongs to our users. So its log is switched off,
-// unless GRPC_VERBOSITY is set.
-void QuietOnce() {
+// unless GRPC_VERBOSITY is set. Debian builds Abseil with its search for deadlocks, which takes a
+// tenth of a client's processor time.
+void SetUpGrpcOnce() {
   static const bool quiet = [] {
+    absl::SetMutexDeadlockDetectionMode(absl::OnDeadlockCycle::kIgnore);
     const bool wanted = std::getenv("GRPC_VERBOSITY") != nullptr;
     if (!wanted) gpr_set_log_function([](gpr_log_func_args*) {});
     return !wanted;
@@ -135,7 +138,7 @@ grpc::ChannelArguments MakeArguments(const Options& options, const Endpoint& end
 
 Result<std::shared_ptr<grpc::Channel>> MakeChannel(const Options& options,
                                                    const std::string& text) {
-  QuietOnce();
+  SetUpGrpcOnce();
   const Endpoint endpoint = TRY(ParseEndpoint(text, options.tls.has_value()));
   const TlsOptions tls = options.tls.value_or(TlsOptions{});
   if (endpoint.tls) TRY(CheckPem(tls));
