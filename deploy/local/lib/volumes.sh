@@ -11,38 +11,18 @@ PROVISIONER=quorate.dev/local-volumes
 api() { curl -sS --cacert "$PKI/ca.crt" --cert "$PKI/admin.crt" --key "$PKI/admin.key" "$@"; }
 log() { printf '%s %s\n' "$(date -u +%FT%TZ)" "$*"; }
 
-# watch PATH: one object a line, those that exist first; returns when the stream ends.
-watch() {
-  api -N "$API_URL$1?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true" |
-    jq -c --unbuffered 'select(.type == "ADDED" or .type == "MODIFIED") | .object'
-}
-
 bytes() { numfmt --from=auto <<<"$1"; }  # of a size such as 256Mi
 
-# A class bound at once gets a volume that any node can mount; the other waits for the scheduler's choice of node.
+# provision CLAIM VOLUME CLASS SIZE OBJECT: makes the folder, and the PersistentVolume OBJECT.
 provision() {
-  local claim=$1 name answer
-  name=pvc-$(jq -r .metadata.uid <<<"$claim")
+  local claim=$1 name=$2 class=$3 size=$4 answer
   mkdir -p "$VOLUMES/$name" && chmod 0777 "$VOLUMES/$name"
-  if [ "$(jq -r .spec.storageClassName <<<"$claim")" = standard-sized ] && ! mountpoint -q "$VOLUMES/$name"; then
-    mount -t tmpfs -o "mode=0777,size=$(bytes "$(jq -r .spec.resources.requests.storage <<<"$claim")")" "$name" "$VOLUMES/$name"
+  if [ "$class" = standard-sized ] && ! mountpoint -q "$VOLUMES/$name"; then
+    mount -t tmpfs -o "mode=0777,size=$(bytes "$size")" "$name" "$VOLUMES/$name"
   fi
-  answer=$(jq --arg name "$name" --arg path "$VOLUMES/$name" --arg provisioner "$PROVISIONER" '{
-      apiVersion: "v1", kind: "PersistentVolume",
-      metadata: {name: $name, annotations: {"pv.kubernetes.io/provisioned-by": $provisioner}},
-      spec: {
-        capacity: {storage: .spec.resources.requests.storage}, accessModes: .spec.accessModes,
-        persistentVolumeReclaimPolicy: "Delete", storageClassName: .spec.storageClassName, local: {path: $path},
-        claimRef: {apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: .metadata.namespace,
-                   name: .metadata.name, uid: .metadata.uid},
-        nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [
-          (.metadata.annotations["volume.kubernetes.io/selected-node"] // null) as $node
-          | if $node then {key: "kubernetes.io/hostname", operator: "In", values: [$node]}
-            else {key: "kubernetes.io/os", operator: "In", values: ["linux"]} end]}]}}
-      }}' <<<"$claim" |
-    api -d @- -H 'Content-Type: application/json' -w '\n%{http_code}' "$API_URL/api/v1/persistentvolumes")
+  answer=$(api -d "$5" -H 'Content-Type: application/json' -w '\n%{http_code}' "$API_URL/api/v1/persistentvolumes")
   case ${answer##*$'\n'} in
-    201) log "made $name for $(jq -r '.metadata.namespace + "/" + .metadata.name' <<<"$claim")" ;;
+    201) log "made $name for $claim" ;;
     409) ;;
     *) log "cannot make $name: $answer" ;;
   esac
@@ -50,50 +30,61 @@ provision() {
 
 patch() { api -o /dev/null -X PATCH -H 'Content-Type: application/merge-patch+json' -d "$2" "$API_URL$1"; }
 
+# grow CLAIM VOLUME SIZE
 grow() {
-  local claim=$1 size volume path
-  size=$(jq -r .spec.resources.requests.storage <<<"$claim")
-  volume=$(jq -r .spec.volumeName <<<"$claim")
-  path=$(jq -r '"/api/v1/namespaces/\(.metadata.namespace)/persistentvolumeclaims/\(.metadata.name)/status"' <<<"$claim")
+  local claim=$1 volume=$2 size=$3
   ! mountpoint -q "$VOLUMES/$volume" || mount -o "remount,size=$(bytes "$size")" "$VOLUMES/$volume"
   patch "/api/v1/persistentvolumes/$volume" "{\"spec\":{\"capacity\":{\"storage\":\"$size\"}}}" &&
-    patch "$path" "{\"status\":{\"capacity\":{\"storage\":\"$size\"}}}" && log "$volume is now $size"
+    patch "/api/v1/namespaces/${claim%/*}/persistentvolumeclaims/${claim#*/}/status" \
+      "{\"status\":{\"capacity\":{\"storage\":\"$size\"}}}" && log "$volume is now $size"
 }
 
-on_claim() {
-  case $(jq -r --arg provisioner "$PROVISIONER" '
-    (.metadata.annotations // {}) as $notes
-    | if .metadata.deletionTimestamp or ($notes["volume.kubernetes.io/storage-provisioner"] != $provisioner) then "none"
-      elif (.spec.volumeName // "") == "" and .status.phase == "Pending" then
-        if .spec.storageClassName == "standard-local" and ($notes["volume.kubernetes.io/selected-node"] | not)
-        then "none" else "provision" end
-      elif .status.phase == "Bound" and .status.capacity.storage != .spec.resources.requests.storage then "grow"
-      else "none" end' <<<"$1") in
-    provision) provision "$1" ;;
-    grow) grow "$1" ;;
-  esac
+# remove VOLUME
+remove() {
+  [[ $1 == pvc-* ]] || return 0
+  ! mountpoint -q "$VOLUMES/$1" || umount -l "$VOLUMES/$1"
+  rm -rf "${VOLUMES:?}/$1"
+  api -o /dev/null -X DELETE "$API_URL/api/v1/persistentvolumes/$1" && log "deleted $1"
 }
 
-on_volume() {
-  local name
-  name=$(jq -r --arg provisioner "$PROVISIONER" '
-    select(.metadata.annotations["pv.kubernetes.io/provisioned-by"] == $provisioner and .status.phase == "Released"
-      and .spec.persistentVolumeReclaimPolicy == "Delete" and (.metadata.deletionTimestamp | not)) | .metadata.name' <<<"$1")
-  [[ $name == pvc-* ]] || return 0
-  ! mountpoint -q "$VOLUMES/$name" || umount -l "$VOLUMES/$name"
-  rm -rf "${VOLUMES:?}/$name"
-  api -o /dev/null -X DELETE "$API_URL/api/v1/persistentvolumes/$name" && log "deleted $name"
-}
+# The two filters turn an object into one of the functions above with its arguments, or into nothing.
+# A class bound at once gets a volume that any node can mount; the other waits for the scheduler's choice of node.
+FOR_CLAIMS='
+  (.metadata.annotations // {}) as $notes | $notes["volume.kubernetes.io/selected-node"] as $node
+  | "\(.metadata.namespace)/\(.metadata.name)" as $claim | "pvc-\(.metadata.uid)" as $name | .spec.resources.requests.storage as $size
+  | select($notes["volume.kubernetes.io/storage-provisioner"] == $provisioner)
+  | if (.spec.volumeName // "") == "" and .status.phase == "Pending" then
+      select(.spec.storageClassName != "standard-local" or $node)
+      | ["provision", $claim, $name, .spec.storageClassName, $size, ({
+          apiVersion: "v1", kind: "PersistentVolume",
+          metadata: {name: $name, annotations: {"pv.kubernetes.io/provisioned-by": $provisioner}},
+          spec: {
+            capacity: {storage: $size}, accessModes: .spec.accessModes, persistentVolumeReclaimPolicy: "Delete",
+            storageClassName: .spec.storageClassName, local: {path: "\(env.VOLUMES)/\($name)"},
+            claimRef: {apiVersion: "v1", kind: "PersistentVolumeClaim", namespace: .metadata.namespace,
+                       name: .metadata.name, uid: .metadata.uid},
+            nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [
+              if $node then {key: "kubernetes.io/hostname", operator: "In", values: [$node]}
+              else {key: "kubernetes.io/os", operator: "In", values: ["linux"]} end]}]}}}} | tojson)]
+    else select(.status.phase == "Bound" and .status.capacity.storage != $size) | ["grow", $claim, .spec.volumeName, $size] end'
+FOR_VOLUMES='
+  select(.metadata.annotations["pv.kubernetes.io/provisioned-by"] == $provisioner and .status.phase == "Released"
+    and .spec.persistentVolumeReclaimPolicy == "Delete") | ["remove", .metadata.name]'
 
-follow() {  # follow PATH HANDLER: a stream that ends is opened again; it begins with all objects, so nothing is missed
-  local object
+# follow PATH FILTER: one jq judges all objects, because it needs 40 ms to start. A stream that ends is opened again; it begins
+# with all objects, so nothing is missed.
+follow() {
+  local call
   while :; do
-    watch "$1" | while IFS= read -r object; do "$2" "$object"; done
+    api -N "$API_URL$1?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true" |
+      jq -r --unbuffered --arg provisioner "$PROVISIONER" '
+        select(.type == "ADDED" or .type == "MODIFIED") | .object | select(.metadata.deletionTimestamp | not) | '"$2"' | join("\t")' |
+      while IFS=$'\t' read -r -a call; do "${call[@]}"; done
     sleep 1
   done
 }
 
 log "serving storage classes of $PROVISIONER from $VOLUMES"
-follow /api/v1/persistentvolumeclaims on_claim &
-follow /api/v1/persistentvolumes on_volume &
+follow /api/v1/persistentvolumeclaims "$FOR_CLAIMS" &
+follow /api/v1/persistentvolumes "$FOR_VOLUMES" &
 wait
