@@ -41,7 +41,8 @@ kn annotate pods -l quorate.dev/cluster=c story=renewed >/dev/null
 presents() {  # presents PORT FILE: every member has this certificate on that port
   local pod
   for pod in $(member_pods c); do
-    openssl s_client -connect "$(look "pods/$pod" .status.podIP):$1" </dev/null 2>/dev/null |
+    # s_client has no certificate of its own, and fails if the member's refusal comes before it has ended.
+    { openssl s_client -connect "$(look "pods/$pod" .status.podIP):$1" </dev/null 2>/dev/null || true; } |
       openssl x509 | cmp - <(openssl x509 -in "$LOGS/$2") || return 1
   done
 }
