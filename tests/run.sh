@@ -95,7 +95,7 @@ main() {
   if [ -n "$E2E" ]; then
     step "stories on a real Kubernetes beside the fuzz targets"
     begin_fuzzing -j 2 -L fuzz "${only[@]}"
-    run_tests -j 3 -L e2e --resource-spec-file "$ROOT/tests/e2e/stage.json" "${only[@]}"
+    run_tests -j 5 -L e2e --resource-spec-file "$ROOT/tests/e2e/stage.json" "${only[@]}"
     step "fuzz targets"
     end_fuzzing
   else

@@ -3,10 +3,11 @@
 #   ctest --preset release -L e2e            all of them
 #   tests/e2e/story.sh NAME                  one by hand, on a cluster that stays up
 quorate_program(quorate-checker SOURCES checker.cc USES base etcdclient)
+quorate_program(quorate-ask SOURCES ask.cc)
 
 # quorate_story(NAME TIMEOUT seconds [COST number] [OPERATOR shares|stops] [LOCKS lock...])
-# Several run at a time (tests/run.sh); the costliest begins first. Three stories at a time share the operator of the
-# first stage (stage.json). Stories that stop, kill or install the operator take turns on a stage of their own.
+# Five run at a time (tests/run.sh); the costliest begins first. Most share the operator of the first stage
+# (stage.json). Stories that stop, kill or install the operator take turns on a stage of their own.
 # The lock second_cluster is for a story that brings up a Kubernetes of its own: one at a time, for the machine's sake.
 set(story_environment "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin;QUORATE_E2E_LOGS=${PROJECT_BINARY_DIR}/e2e")
 function(quorate_story name)
@@ -49,9 +50,9 @@ quorate_story(repair TIMEOUT 900 COST 109 OPERATOR shares)
 quorate_story(scale TIMEOUT 900 COST 108 OPERATOR shares)
 quorate_story(etcdctl TIMEOUT 900 COST 106 OPERATOR shares)
 quorate_story(mistakes TIMEOUT 900 COST 105 OPERATOR shares)
-quorate_story(volumes TIMEOUT 900 COST 110 OPERATOR shares)
+quorate_story(volumes TIMEOUT 900 COST 115 OPERATOR shares)
 quorate_story(users TIMEOUT 600 COST 104 OPERATOR shares)
-quorate_story(own_certificates TIMEOUT 600 COST 103 OPERATOR shares)
+quorate_story(own_certificates TIMEOUT 600 COST 114 OPERATOR shares)
 quorate_story(network TIMEOUT 600 COST 102 OPERATOR shares)
 quorate_story(versions TIMEOUT 900 COST 112 OPERATOR shares)
 quorate_story(broken_version TIMEOUT 900 COST 111 OPERATOR shares)

@@ -7,16 +7,9 @@ K() { "$PARTS/kubectl" --kubeconfig "$KUBECONFIG" "$@"; }
 kn() { K -n "$NS" "$@"; }
 jq() { "$PARTS/gojq" "$@"; }  # Debian's jq needs 40 ms to begin, and stories ask thousands of times
 
-# ask PATH: an object of this namespace as JSON, by a plain request: polling with kubectl would cost a core.
-ask() {
-  local pki=${KUBECONFIG%/*}/pki
-  curl -sS --fail --max-time 10 --cacert "$pki/ca.crt" --cert "$pki/admin.crt" --key "$pki/admin.key" \
-    "$(server_url)/${1/NAMESPACE/namespaces\/$NS}"
-}
-server_url() {
-  local line
-  while read -r line; do [[ $line != *'server: "'* ]] || { line=${line#*server: \"}; printf '%s' "${line%%\"*}"; return; }; done <"$KUBECONFIG"
-}
+# ask PATH: an object of this namespace as JSON. Polling with kubectl would cost a core, and a TLS handshake for each question a
+# fifth of one; so the questions go through the story's `kubectl proxy`.
+ask() { "$QUORATE_BIN/quorate-ask" "$PROXY_SOCKET" "/${1/NAMESPACE/namespaces\/$NS}"; }
 # object KIND/NAME, KIND or KIND?labelSelector=KEY%3DVALUE; kinds as in URLs: persistentvolumeclaims
 object() {
   case $1 in
@@ -36,7 +29,7 @@ tell() { printf '[%6ss] %s\n' "$(elapsed)" "$*"; }
 fail() { printf '[%6ss] FAILED: %s\n' "$(elapsed)" "$*" >&2; exit 1; }
 
 # wait_for WHAT SECONDS COMMAND... SECONDS is what a machine needs at most that tells this story alone. One that tells
-# three, and compiles beside them, may take three times as long. Each try costs processor time that other stories need,
+# five, and compiles beside them, may take three times as long. Each try costs processor time that other stories need,
 # so long waits ask less often.
 wait_for() {
   local what=$1 seconds=$(($2 * 3)) begin

@@ -24,8 +24,10 @@ STATE_ROOT=${QUORATE_STATE:-/var/lib/quorate-local}
 PARTS=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts
 VERSION=$(sed -n 's/^project(quorate VERSION \([0-9.]*\).*/\1/p' "$ROOT/CMakeLists.txt")
 CLUSTER=$ROOT/deploy/local/cluster.sh
-WRITER_PID=""
-export GOGC=400  # Kubernetes' programs collect garbage less often: memory is there, processor time is not
+WRITER_PID="" PROXY_PID=""
+# Memory is there, processor time is not: Kubernetes' programs collect garbage less often, and do not look for work on
+# processors that others use.
+export GOGC=400 GOMAXPROCS=$((($(nproc) + 1) / 2))
 E2E=${QUORATE_E2E_LOGS:-$ROOT/build/release/e2e}
 
 OWN=""  # a second cluster, of this story alone
@@ -69,7 +71,7 @@ setup() {
   "$ROOT/deploy/packages.sh" cluster
   [ -n "$(stage_clusters)" ] || host_state >"$E2E/host.txt"
   "$ROOT/deploy/local/parts.sh" tools gojq pause etcd kubernetes coredns minio >/dev/null
-  "$CLUSTER" up --name $STAGE --nodes 2
+  "$CLUSTER" up --name $STAGE --nodes 2 --storage quorate
   [ -s "$PARTS/minio.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-minio:1 "$PARTS/minio.tar" "$PARTS/minio"
   "$CLUSTER" load-image "$PARTS/minio.tar" --name $STAGE
   "$ROOT/deploy/quickstart.sh" operator --name $STAGE --skip-build
@@ -114,7 +116,17 @@ own_cluster() {
   tell "$(tail -1 "$LOGS/up.txt")"
   KUBECONFIG=$("$CLUSTER" kubeconfig --name "$OWN")
   cat "${KUBECONFIG%/*}/subnet" >>"$E2E/networks.txt"
+  open_proxy
   make_namespace
+}
+
+# open_proxy: for `ask`. The socket lies beside the cluster's keys, where only root can reach it.
+open_proxy() {
+  PROXY_SOCKET=${KUBECONFIG%/*}/pki/$$.sock
+  "$PARTS/kubectl" --kubeconfig "$KUBECONFIG" proxy --unix-socket="$PROXY_SOCKET" >"$LOGS/proxy.txt" 2>&1 &
+  PROXY_PID=$!
+  disown "$PROXY_PID"
+  wait_for "the proxy answers" 20 ask version >/dev/null
 }
 
 make_namespace() {
@@ -127,6 +139,7 @@ finish() {
   [ -z "$WRITER_PID" ] || kill "$WRITER_PID" 2>/dev/null || true
   ! declare -F tidy_up >/dev/null || tidy_up  # of a story that makes more than pods
   [ "$status" = 0 ] || [ "$KUBECONFIG" = /nowhere ] || collect_logs || true
+  [ -z "$PROXY_PID" ] || kill "$PROXY_PID" 2>/dev/null || true
   if [ -n "$OWN" ]; then
     down "$OWN" || status=1
     exit "$status"
@@ -140,6 +153,7 @@ finish() {
 
 use_stage() {
   KUBECONFIG=$("$CLUSTER" kubeconfig --name $STAGE) || fail "the stage is not up: tests/e2e/story.sh setup"
+  open_proxy
   make_namespace
 }
 
