@@ -133,7 +133,12 @@ void View::Count() {
 bool View::MovesIn() const {
   const auto& bootstrap = spec().bootstrap;
   if (!bootstrap || !bootstrap->migrate_from) return false;
-  return !formed() || strangers_ > 0 || observed_.outside.remembered.value_or(false);
+  if (!formed() || strangers_ > 0 || observed_.outside.remembered.value_or(false)) return true;
+  // A learner lists no members. But if ours are all learners, the voters are others.
+  const auto learns = [](const MemberView& member) {
+    return member.server() != nullptr && member.server()->learner;
+  };
+  return !list_known() && !members_.empty() && std::ranges::all_of(members_, learns);
 }
 
 bool View::HasQuorum() const {
