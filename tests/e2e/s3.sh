@@ -41,6 +41,7 @@ spec:
         args: [server, /data, --address, ":9000"]
         env: [{name: MINIO_ROOT_USER, value: $S3_USER}, {name: MINIO_ROOT_PASSWORD, value: $S3_PASSWORD}, {name: HOME, value: /data}]
         volumeMounts: [{name: data, mountPath: /data}]
+        resources: {requests: {cpu: 100m}}  # without it, the other stories leave it no processor
         readinessProbe: {httpGet: {path: /minio/health/ready, port: 9000}, periodSeconds: 1}
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumes: [{name: data, persistentVolumeClaim: {claimName: minio}}]

@@ -45,6 +45,7 @@ spec:
         - --advertise-client-urls=http://\$(NAME).peers.$NS.svc:2379
         - --initial-advertise-peer-urls=http://\$(NAME).peers.$NS.svc:2380
         - --initial-cluster=etcd-0=http://etcd-0.peers.$NS.svc:2380,etcd-1=http://etcd-1.peers.$NS.svc:2380,etcd-2=http://etcd-2.peers.$NS.svc:2380
+        resources: {requests: {cpu: 100m}}
         readinessProbe: {httpGet: {path: /readyz, port: 2379}, periodSeconds: 1}
         volumeMounts: [{name: data, mountPath: /data}]
         securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}

@@ -33,6 +33,7 @@ spec:
         - --listen-peer-urls=http://0.0.0.0:2380
         - --initial-advertise-peer-urls=http://\$(POD).old.$NS.svc:2380
         - --initial-cluster=old-0=http://old-0.old.$NS.svc:2380,old-1=http://old-1.old.$NS.svc:2380,old-2=http://old-2.old.$NS.svc:2380
+        resources: {requests: {cpu: 100m}}  # without it, the other stories leave them no processor
         readinessProbe: {httpGet: {path: /health, port: 2379}, periodSeconds: 1}
         volumeMounts: [{name: data, mountPath: /data}]
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
