@@ -221,8 +221,10 @@ Result<bool> Machine::Work(std::vector<node::Outcome>& finished) {
       for (apply::Outcome& outcome : TRY(applier_->Maintain(rows))) {
         finished.push_back(std::move(outcome));
       }
-      next_compaction_step_ = now + options_.compaction_pause;
-      if (applier_->maintenance_due()) services_.After(options_.compaction_pause, [] {});
+      if (applier_->maintenance_due()) {  // the next compaction does not wait for this one's pause
+        next_compaction_step_ = now + options_.compaction_pause;
+        services_.After(options_.compaction_pause, [] {});
+      }
     }
   }
   if (flush_owed_) TRY(StartFlush());

@@ -151,11 +151,9 @@ void Applier::UpdateQuota() {
 }
 
 Result<std::vector<Outcome>> Applier::Maintain(std::size_t rows_max) {
-  if (state_.compaction_hashes.running()) {
-    TRY(state_.compaction_hashes.Step(kHashRowsPerRow * rows_max));
-  } else {
-    TRY(state_.store.CompactStep(rows_max));
-  }
+  // The removal begins in the step that ends the hash, so a small compaction is one step.
+  TRY(state_.compaction_hashes.Step(kHashRowsPerRow * rows_max));
+  if (!state_.compaction_hashes.running()) TRY(state_.store.CompactStep(rows_max));
   TRY(Commit());
   std::vector<Outcome> finished;
   std::erase_if(deferred_, [&](Deferred& deferred) {

@@ -109,6 +109,10 @@ std::string Pair::Do(const Step& given) {
   if (given.path != etcdclient::kCompact.path) return DoCall(given);
   // Who still reads the past would be told that it is gone, or not, by chance.
   if (std::string difference = Settle(); !difference.empty()) return difference;
+  // A compaction that overtakes another keeps no hash, and whether it does is chance too.
+  if (known_.compacted > 0) {
+    for (Side* side : {&etcd_, &ours_}) side->AwaitCompaction(known_.compacted);
+  }
   Step step = given;
   auto request = std::make_shared<etcdserverpb::CompactionRequest>();
   request->CopyFrom(*step.request);

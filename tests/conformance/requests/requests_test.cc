@@ -5,9 +5,6 @@
 //
 // A difference is followed by the fewest requests found that show it on new servers, and by the
 // command that repeats it.
-//
-// A known fault: with QUORATE_SEED=771001 QUORATE_REQUESTS=2710, one member refuses HashKV at the
-// revision of an earlier compaction, which came right after another one. etcd answers it.
 #include <gtest/gtest.h>
 
 #include <algorithm>

@@ -182,6 +182,19 @@ std::vector<std::string> Side::Contents(std::int64_t revision) {
   return contents;
 }
 
+void Side::AwaitCompaction(std::int64_t revision) {
+  const Metadata root = AsRoot();
+  HashKVRequest at;
+  at.set_revision(revision);
+  for (int i = 0; i < static_cast<int>(cluster_.size()); ++i) {
+    CatchUp(i);
+    WaitFor([&] {
+      const auto hash = Ask<HashKVResponse>(i, etcdclient::kHashKv.path, at, root);
+      return !hash.ok() || hash->compact_revision() < revision;
+    });
+  }
+}
+
 std::string Side::ContentsOf(int member, std::int64_t revision, const Metadata& root) {
   HashKVRequest at;
   at.set_revision(revision);

@@ -56,6 +56,9 @@ class Side {
   // What each member holds: the keys' hash at this revision, users and roles. root's password is
   // his name.
   std::vector<std::string> Contents(std::int64_t revision);
+  // Waits until every member answers HashKV at this revision with the hash that its compaction
+  // took.
+  void AwaitCompaction(std::int64_t revision);
 
   // Closes the stream and opens it for the user whom the step shows.
   std::string Reopen(const Step& step);

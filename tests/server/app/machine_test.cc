@@ -18,6 +18,8 @@ namespace {
 
 using storage::Family;
 
+constexpr std::chrono::milliseconds kPause{10};
+
 class FakeServices final : public MachineServices {
  public:
   std::shared_ptr<node::SnapshotSource> MakeSnapshot(std::shared_ptr<storage::Reader>) override {
@@ -59,9 +61,9 @@ class MachineTest : public testing::Test {
  protected:
   MachineTest() { Open(); }
   void Open() {
-    auto opened = Machine::Open({.cluster = ClusterId{1}, .self = MemberId{2}},
-                                std::make_unique<BusyBackend>(storage_, flushes_refused_), clock_,
-                                services_, tokens_);
+    auto opened = Machine::Open(
+        {.cluster = ClusterId{1}, .self = MemberId{2}, .compaction_pause = kPause},
+        std::make_unique<BusyBackend>(storage_, flushes_refused_), clock_, services_, tokens_);
     ASSERT_TRUE(opened.ok()) << opened.error().message;
     machine_ = std::move(*opened);
   }
@@ -78,6 +80,12 @@ class MachineTest : public testing::Test {
     etcdserverpb::DeleteRangeRequest request;
     request.set_key(key);
     Apply(apply::RequestField::kDeleteRange, request.SerializeAsString());
+    ASSERT_TRUE(machine_->Commit().ok());
+  }
+  void Compact(std::int64_t revision) {
+    etcdserverpb::CompactionRequest request;
+    request.set_revision(revision);
+    Apply(apply::RequestField::kCompaction, request.SerializeAsString());
     ASSERT_TRUE(machine_->Commit().ok());
   }
   void Apply(apply::RequestField field, const std::string& request) {
@@ -133,6 +141,29 @@ TEST_F(MachineTest, AnIdleMemberCheckpointsItsIndexAfterManyChanges) {
   EXPECT_GT(WorkAll(), 2);  // in slices
   EXPECT_TRUE(HasCheckpoint());
   EXPECT_EQ(machine_->FlushedIndex(), LogIndex{5000});
+}
+
+// A compaction that comes while another goes on has no hash. In etcd a small one has no pause.
+TEST_F(MachineTest, SmallCompactionsDoNotPauseAndEachKeepsItsHash) {
+  PutMany(100);
+  for (const std::int64_t at : {20, 30, 40}) {
+    Compact(at);
+    WorkAll();
+    EXPECT_EQ(machine_->store().finished_compact_revision(), Revision{at});
+    EXPECT_NE(machine_->applier().compaction_hashes().Find(Revision{at}), nullptr) << at;
+  }
+}
+
+TEST_F(MachineTest, ALargeCompactionPausesBetweenItsSteps) {
+  PutMany(1500);
+  Compact(1500);
+  WorkAll();
+  WorkAll();
+  EXPECT_LT(machine_->store().finished_compact_revision(), Revision{1500});
+  EXPECT_EQ(services_.later.size(), 1U);
+  clock_.Advance(kPause);
+  WorkAll();
+  EXPECT_EQ(machine_->store().finished_compact_revision(), Revision{1500});
 }
 
 TEST_F(MachineTest, FewChangesAreNotWorthACheckpoint) {
