@@ -20,6 +20,9 @@ namespace {
 using membership::Member;
 using Step = std::optional<Ending>;  // nothing: go on
 
+constexpr std::chrono::milliseconds kLockPause{100};
+constexpr std::chrono::seconds kStopTakes{10};  // at most, after the shutdown delay
+
 std::string MemberDirectory(const config::Options& options) {
   return options.data_dir + "/member";
 }
@@ -27,8 +30,8 @@ std::string MemberDirectory(const config::Options& options) {
 class Booting {
  public:
   Booting(const config::Options& options, io::Disk& disk, const AskMembers& ask,
-          const FindMembers& find, const membership::LookUp& look_up)
-      : options_(options), disk_(disk), ask_(ask), find_(find), look_up_(look_up) {}
+          const FindMembers& find, const membership::LookUp& look_up, const Pause& pause)
+      : options_(options), disk_(disk), ask_(ask), find_(find), look_up_(look_up), pause_(pause) {}
 
   std::variant<Boot, Ending> Run() {
     Result<Step> outcome = Go();
@@ -74,12 +77,27 @@ class Booting {
 
   Result<Step> Lock() {
     TRY(disk_.MakeDirectories(SnapshotDirectory(options_)));
-    boot_.lock = TRY(guard::LockDirectory(disk_, MemberDirectory(options_)));
-    if (boot_.lock != nullptr) {
-      boot_.reserve = std::make_shared<DiskReserve>(disk_, MemberDirectory(options_),
-                                                    options_.disk_reserve_bytes);
-      TRY(boot_.reserve->Prepare());
-      return Step();
+    if (Step step = TRY(AwaitLock())) return step;
+    boot_.reserve = std::make_shared<DiskReserve>(disk_, MemberDirectory(options_),
+                                                  options_.disk_reserve_bytes);
+    TRY(boot_.reserve->Prepare());
+    return Step();
+  }
+
+  // With --quorate-shutdown-delay, the process that had the directory before may still serve on.
+  Result<Step> AwaitLock() {
+    const std::int64_t pauses = options_.shutdown_delay.count() == 0
+                                    ? 0
+                                    : (options_.shutdown_delay + kStopTakes) / kLockPause;
+    for (std::int64_t paused = 0;; ++paused) {
+      boot_.lock = TRY(guard::LockDirectory(disk_, MemberDirectory(options_)));
+      if (boot_.lock != nullptr) return Step();
+      if (paused == pauses) break;
+      if (paused == 0) {
+        log::Warn("waiting for the data directory, which another process still uses",
+                  {{"data-dir", options_.data_dir}});
+      }
+      if (!pause_(kLockPause)) return Step(Ending{ExitCode::kOk, "stopped by a signal"});
     }
     return Step(
         Ending{ExitCode::kStartFailed, "the data directory " + options_.data_dir +
@@ -199,6 +217,7 @@ class Booting {
   const AskMembers& ask_;
   const FindMembers& find_;
   const membership::LookUp& look_up_;
+  const Pause& pause_;
   std::optional<Formation> formation_;
   Replayed replayed_;
   bool blank_ = false;  // the log was created but nothing has happened in it yet
@@ -209,25 +228,8 @@ class Booting {
 
 std::variant<Boot, Ending> BootMember(const config::Options& options, io::Disk& disk,
                                       const AskMembers& ask, const FindMembers& find,
-                                      const membership::LookUp& look_up) {
-  return Booting(options, disk, ask, find, look_up).Run();
-}
-
-bool AwaitPredecessor(const config::Options& options, io::Disk& disk,
-                      const std::function<bool(std::chrono::milliseconds)>& pause) {
-  constexpr std::chrono::milliseconds kLookPause{100};
-  if (options.shutdown_delay.count() == 0) return true;
-  const auto looks = (options.shutdown_delay + std::chrono::seconds(10)) / kLookPause;
-  for (std::int64_t look = 0; look < looks; ++look) {
-    const auto lock = guard::LockDirectory(disk, MemberDirectory(options));
-    if (!lock.ok() || *lock != nullptr) break;  // BootMember meets an error again, and tells it
-    if (look == 0) {
-      log::Warn("waiting for the data directory, which another process still uses",
-                {{"data-dir", options.data_dir}});
-    }
-    if (!pause(kLookPause)) return false;
-  }
-  return true;
+                                      const membership::LookUp& look_up, const Pause& pause) {
+  return Booting(options, disk, ask, find, look_up, pause).Run();
 }
 
 std::string SnapshotDirectory(const config::Options& options) {

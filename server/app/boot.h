@@ -50,15 +50,12 @@ struct Boot {
   std::vector<membership::Member> known_members;
 };
 
-std::variant<Boot, Ending> BootMember(const config::Options& options, io::Disk& disk,
-                                      const AskMembers& ask, const FindMembers& find = {},
-                                      const membership::LookUp& look_up = {});
+// Sleeps so long. False when a signal has come; the start then ends with ExitCode::kOk.
+using Pause = std::function<bool(std::chrono::milliseconds)>;
 
-// With --quorate-shutdown-delay, the process that had the directory before may still serve on.
-// Waits for its end, at most for that delay and ten seconds. `pause` returns false when a signal
-// has come, and then this does too.
-bool AwaitPredecessor(const config::Options& options, io::Disk& disk,
-                      const std::function<bool(std::chrono::milliseconds)>& pause);
+std::variant<Boot, Ending> BootMember(const config::Options& options, io::Disk& disk,
+                                      const AskMembers& ask, const FindMembers& find,
+                                      const membership::LookUp& look_up, const Pause& pause);
 
 std::string SnapshotDirectory(const config::Options& options);
 

@@ -140,7 +140,6 @@ std::optional<Ending> Server::Impl::OpenData() {
   };
   const NameLookup look_up([this] { return termination.Pause(std::chrono::seconds(1)); });
   const auto pause = [this](std::chrono::milliseconds time) { return termination.Pause(time); };
-  if (!AwaitPredecessor(options, disk, pause)) return termination.Wait();
   const FindMembers find = [&](bool again) {
     return discovery::FindCluster(options.discovery,
                                   {.name = options.name,
@@ -149,7 +148,7 @@ std::optional<Ending> Server::Impl::OpenData() {
                                    .again = again},
                                   {.loop = ports->peer_loop(), .pause = pause, .look_up = look_up});
   };
-  auto booted = BootMember(options, disk, ask, find, look_up);
+  auto booted = BootMember(options, disk, ask, find, look_up, pause);
   if (auto* failed = std::get_if<Ending>(&booted)) {
     return failed->code == ExitCode::kOk ? termination.Wait() : *failed;  // for the signal's number
   }
