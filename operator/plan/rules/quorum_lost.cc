@@ -81,9 +81,12 @@ Verdict QuorumLost(const View& view) {
   if (Sealing(view)) return std::nullopt;      // Bootstrap stopped the pod and starts it again
   if (GoesOnAlone(view)) return std::nullopt;  // Recover tells what it does
   const Outlook outlook = OutlookOf(view);
-  std::string reason = std::to_string(outlook.answering) + " of " + Count(outlook.voters, "voter") +
-                       " run, " + std::to_string(View::Quorum(outlook.voters)) +
-                       " are needed; nothing is removed";
+  const bool alone = outlook.voters == 1 && outlook.answering == 0;
+  std::string reason = alone ? "the only voter does not run"
+                             : std::to_string(outlook.answering) + " of " +
+                                   Count(outlook.voters, "voter") + " run, " +
+                                   std::to_string(View::Quorum(outlook.voters)) + " are needed";
+  reason += "; nothing is removed";
   if (!outlook.missing.empty()) reason += " (" + outlook.missing + ")";
   Plan wait =
       kQuorumLost.Wait("", reason, "members to come back on their volumes" + WayOut(view, outlook));
