@@ -6,8 +6,10 @@ set(CMAKE_CXX_STANDARD 20)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
-set(CMAKE_CXX_FLAGS_RELEASE "-O2 -g1")  # CHECKs stay on in every build; line tables make a crash readable
-set(CMAKE_C_FLAGS_RELEASE "-O2 -g1")
+# CHECKs stay on in every build. Line tables would take a twelfth of the compile time, and no package or image has them. To read
+# a core dump, build the same commit with CXXFLAGS=-g: g++ makes the same code.
+set(CMAKE_CXX_FLAGS_RELEASE "-O2")
+set(CMAKE_C_FLAGS_RELEASE "-O2")
 set(CMAKE_CXX_FLAGS_FUZZ "-O1 -g1 -fno-sanitize-recover=all")
 set(CMAKE_C_FLAGS_FUZZ "-O1 -g1 -fno-sanitize-recover=all")
 

@@ -31,7 +31,7 @@ quorate_precompile(proto_json <proto/rpc.pb.h> <nlohmann/json.hpp>)
 # quorate_use_precompiled(TARGET USES LINKS): gives a room the family that fits its USES and LINKS.
 function(quorate_use_precompiled target uses links)
   set(family)
-  if("proto" IN_LIST uses)
+  if("proto" IN_LIST uses OR "etcdclient" IN_LIST uses)  # its headers include the messages
     list(APPEND family proto)
   endif()
   if("vendor::json" IN_LIST links)

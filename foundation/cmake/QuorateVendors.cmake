@@ -10,7 +10,6 @@ function(quorate_vendor name)  # quorate_vendor(NAME pkg-config-module...)
 endfunction()
 
 quorate_vendor(protobuf protobuf)
-quorate_vendor(grpc grpc++)
 quorate_vendor(nghttp2 libnghttp2)
 quorate_vendor(openssl openssl)
 quorate_vendor(crypt libcrypt)
@@ -18,6 +17,35 @@ quorate_vendor(zstd libzstd)
 quorate_vendor(zlib zlib)
 quorate_vendor(spdlog spdlog fmt)
 quorate_vendor(yaml yaml-cpp)
+
+# pkg-config needs a second for each question about gRPC, because it follows every path among Abseil's libraries, and
+# pkg_check_modules asks twenty. One is enough.
+if(NOT QUORATE_GRPC_FLAGS)
+  execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --cflags --libs grpc++ OUTPUT_VARIABLE flags COMMAND_ERROR_IS_FATAL ANY)
+  separate_arguments(flags UNIX_COMMAND "${flags}")
+  set(QUORATE_GRPC_FLAGS "${flags}" CACHE INTERNAL "What pkg-config says about grpc++")
+endif()
+add_library(vendor_grpc INTERFACE IMPORTED)
+add_library(vendor::grpc ALIAS vendor_grpc)
+block()
+  set(folders)
+  foreach(flag IN LISTS QUORATE_GRPC_FLAGS)
+    if(flag MATCHES "^-I(.+)")
+      target_include_directories(vendor_grpc INTERFACE "${CMAKE_MATCH_1}")
+    elseif(flag MATCHES "^-D(.+)")
+      target_compile_definitions(vendor_grpc INTERFACE "${CMAKE_MATCH_1}")
+    elseif(flag MATCHES "^-L(.+)")
+      list(APPEND folders "${CMAKE_MATCH_1}")
+    elseif(flag MATCHES "^-l(.+)")
+      set(name "${CMAKE_MATCH_1}")
+      find_library(QUORATE_${name}_LIBRARY ${name} HINTS ${folders} NO_CACHE)
+      if(NOT QUORATE_${name}_LIBRARY)  # one of the compiler's own
+        set(QUORATE_${name}_LIBRARY ${name})
+      endif()
+      target_link_libraries(vendor_grpc INTERFACE ${QUORATE_${name}_LIBRARY})
+    endif()
+  endforeach()
+endblock()
 
 # Binding the symbols of large shared libraries takes longer than most commands of a command line, and gRPC alone comes in 60.
 # A program with the property QUORATE_CARRIES_LIBRARIES has them within itself: it starts in half the time, and needs less
@@ -37,7 +65,7 @@ function(quorate_carried target pattern)  # quorate_carried(TARGET PATTERN more-
   endforeach()
   set_target_properties(${target} PROPERTIES INTERFACE_LINK_LIBRARIES "${libraries}")
 endfunction()
-quorate_carried(PkgConfig::grpc "/lib(grpc|gpr|address_sorting|upb|absl_)")
+quorate_carried(vendor_grpc "/lib(grpc|gpr|address_sorting|upb|absl_)")
 quorate_carried(PkgConfig::protobuf "/libprotobuf\\.")
 
 find_package(prometheus-cpp REQUIRED CONFIG)
