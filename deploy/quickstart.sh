@@ -13,7 +13,7 @@
 #
 # Installs packages, builds, starts Kubernetes, makes the image, installs the operator, applies deploy/examples/cluster.yaml, waits
 # until it is Ready, writes a key and reads it back. Running it again is quick and harmless. The first run compiles Kubernetes
-# and Quorate: tens of minutes on a small machine; later ones take seconds.
+# and Quorate: a quarter of an hour on two cores; later ones take seconds.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -84,20 +84,20 @@ prepare_local() {
   need_go_and_node
   note_times
   step "packages"
-  prepare_parts kubernetes coredns tools
+  prepare_parts kubernetes coredns tools  # the last needs python3, which comes with the packages
   "$HERE/packages.sh" >&2
   if [ -z "$SKIP_BUILD" ]; then
     step "Quorate"
-    prepare_base_image
     build quorate-server quoratectl quorate-operator
   fi
+  step "image"  # it needs one core, and Kubernetes compiles on the others
+  "$HERE/image.sh" --no-load
   step "Kubernetes"
   finish_parts
   local storage=(--storage quorate)  # a new cluster's own state; one that there is keeps what it has
   [ ! -e "${QUORATE_STATE:-/var/lib/quorate-local}/$NAME/storage-kind" ] || storage=()
   "$HERE/local/cluster.sh" up --name "$NAME" "${NODES[@]}" "${storage[@]}"
   use_local
-  step "image"
   "$HERE/image.sh" --load "$NAME"
 }
 

@@ -39,24 +39,32 @@ CACHE=${QUORATE_CACHE:-$HOME/.cache/quorate}
 PARTS=$CACHE/parts
 WORK=$CACHE/work
 DOWNLOAD=""
+# Kubernetes' own packages compile an eighth faster without inlining, and a local cluster can spare it.
+NO_INLINING=-gcflags='k8s.io/...=-dwarf=false -l'
 
-go_build() {  # go_build OUTPUT PACKAGE [LDFLAGS...]: static, stripped, reproducible paths; a sixth of the time would go into DWARF
-  local output=$1 package=$2 name
-  shift 2
-  name=$(basename "$output")
+# go_build OUTPUT [FLAG...] PACKAGE...: static, stripped, reproducible paths. Several packages need an OUTPUT that ends in "/".
+# A sixth of the time would go into DWARF, and a tenth into the compiler's collection of garbage.
+go_build() {
+  local output=$1 name=$GROUP
+  shift
+  [[ $output == */ ]] || name=$(basename "$output")
+  set -- -trimpath -gcflags=all=-dwarf=false -ldflags='-s -w' "$@"
+  export CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS=-mod=mod
   if [ -n "$DOWNLOAD" ]; then
-    CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS=-mod=mod go list -deps "$package" >/dev/null
+    go list -deps "$@" >/dev/null
     return
   fi
   say "building $name"
-  CGO_ENABLED=0 GOTOOLCHAIN=local GOFLAGS=-mod=mod \
-    go build -v -trimpath -p 2 -gcflags=all=-dwarf=false -ldflags "-s -w $*" -o "$output" "$package" 2>&1 | go_progress "$name"
+  {
+    go list -deps -f '{{if .Stale}}.{{end}}' "$@" | wc -l | sed 's/^/to compile: /' &&
+      GOGC=400 GOMEMLIMIT=1GiB go build -v -p 2 -o "$output" "$@"
+  } 2>&1 | go_progress "$name"
 }
 
-# go_progress PROGRAM: counts what `go build -v` names (modules and packages), shows that it is alive when it names none (the
-# linker takes its time), and passes on everything else.
+# go_progress PROGRAM: counts what Go names (modules and packages), shows that it is alive when it names none (the linker takes
+# its time), and passes on everything else.
 go_progress() {
-  local line piece="" status modules=0 packages=0
+  local line piece="" status modules=0 packages=0 total=""
   while :; do
     status=0
     IFS= read -r -t 10 line || status=$?
@@ -66,11 +74,12 @@ go_progress() {
       [ "$status" = 0 ] || [ -n "$line" ] || break
       case $line in
         'go: downloading '*) modules=$((modules + 1)) ;;
+        'to compile: '*) total=${line#*: } ;;
         *[[:space:]]*) clear_progress; printf '%s\n' "$line" >&2 ;;
         *) packages=$((packages + 1)) ;;
       esac
     fi
-    progress "$1: $modules modules downloaded, $packages packages compiled"
+    if [ -z "$total" ]; then progress "$1: $modules modules downloaded"; else progress "$1: $packages of $total packages"; fi
   done
   clear_progress
 }
@@ -172,13 +181,10 @@ group_kubernetes() {
     return
   fi
   cluster_module
-  local version program
+  local version
   version="-X k8s.io/component-base/version.gitVersion=v$KUBERNETES_VERSION -X k8s.io/component-base/version.gitMajor=1"
   version+=" -X k8s.io/component-base/version.gitMinor=$(cut -d. -f2 <<<"$KUBERNETES_VERSION") -X k8s.io/component-base/version.gitTreeState=clean"
-  for program in kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy; do
-    # shellcheck disable=SC2086  # linker flags are words
-    go_build "$OUT/$program" "k8s.io/kubernetes/cmd/$program" $version
-  done
+  go_build "$OUT/" "$NO_INLINING" -ldflags="-s -w $version" k8s.io/kubernetes/cmd/kube{-apiserver,-controller-manager,-scheduler,let,-proxy}
   finish
 }
 
@@ -201,7 +207,7 @@ import (
 
 func main() { coremain.Run() }
 GO
-  go_build "$OUT/coredns" ./coredns
+  go_build "$OUT/coredns" "$NO_INLINING" ./coredns
   finish
 }
 
