@@ -79,7 +79,7 @@ main() {
   PHASES=$BUILD/tests.phases
   : >"$PHASES"
   step "packages"
-  prepare_parts kubernetes coredns etcd minio gojq tools
+  prepare_parts azurite kubernetes coredns etcd minio gcs gojq tools
   "$ROOT/deploy/packages.sh" build cluster fuzz >&2
   step "Quorate"
   prepare_base_image

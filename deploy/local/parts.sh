@@ -160,7 +160,8 @@ MOD
 
 # cluster_module: a go.mod for Kubernetes and CoreDNS together, so that both are compiled from the same versions of what they
 # share, once. Kubernetes' own go.mod names its staging modules at v0.0.0 and replaces them by folders; here they are replaced
-# by their published versions, read from the downloaded go.mod.
+# by their published versions, read from the downloaded go.mod. They are required too: Go's cache tells packages apart by the
+# version that is required, not by the one that replaces it.
 cluster_module() {
   local staging="v0.${KUBERNETES_VERSION#1.}" kubernetes_mod
   need_go
@@ -170,7 +171,7 @@ cluster_module() {
     sed -n 's/.*"GoMod": "\(.*\)".*/\1/p')
   [ -f "$kubernetes_mod" ] || die "the Go module proxy did not deliver k8s.io/kubernetes v$KUBERNETES_VERSION; check the network and run this again"
   sed -n 's/^[[:space:]]*\(k8s\.io\/[^ ]*\) v0\.0\.0\( .*\)\{0,1\}$/\1/p' "$kubernetes_mod" | sort -u |
-    while read -r module; do printf 'replace %s => %s %s\n' "$module" "$module" "$staging"; done >> go.mod
+    sed "s/.*/require & $staging\nreplace & => & $staging/" >> go.mod
 }
 
 group_kubernetes() {
