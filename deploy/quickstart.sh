@@ -11,7 +11,7 @@
 #   --skip-build  take the programs that are in build/release/bin
 #   --image REF   an image that your cluster can pull: docker build -t REF . && docker push REF
 #
-# Installs packages, builds, starts Kubernetes, makes the image, installs the operator, applies deploy/examples/cluster.yaml, waits
+# Installs packages, builds, makes the image, starts Kubernetes, installs the operator, applies deploy/examples/cluster.yaml, waits
 # until it is Ready, writes a key and reads it back. Running it again is quick and harmless. The first run compiles Kubernetes
 # and Quorate: a quarter of an hour on two cores; later ones take seconds.
 set -euo pipefail
