@@ -42,7 +42,8 @@ spec:
         env: [{name: MINIO_ROOT_USER, value: $S3_USER}, {name: MINIO_ROOT_PASSWORD, value: $S3_PASSWORD}, {name: HOME, value: /data}]
         volumeMounts: [{name: data, mountPath: /data}]
         resources: {requests: {cpu: 100m}}  # without it, the other stories leave it no processor
-        readinessProbe: {httpGet: {path: /minio/health/ready, port: 9000}, periodSeconds: 1}
+        # Not health/ready: that says 200 while S3's requests still get 503.
+        startupProbe: {httpGet: {path: /minio/health/cluster, port: 9000}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 180}
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
       volumes: [{name: data, persistentVolumeClaim: {claimName: minio}}]
 YAML

@@ -60,13 +60,20 @@ MinioServer::MinioServer(std::string program, const TestCertificates* certificat
 }
 
 bool MinioServer::AwaitReady() {
-  const std::string scheme = certificates_ == nullptr ? "http" : "https";
-  return WaitFor(
+  // Not health/ready: that says 200 as soon as it listens, while S3's requests still get 503.
+  const std::string url = endpoint() + "/minio/health/cluster";
+  CommandResult answer;
+  WaitFor(
       [&] {
-        const std::string url = endpoint() + "/minio/health/ready";
-        return RunCommand({"/usr/bin/curl", "-sfk", "-o", "/dev/null", url}).exit == 0;
+        answer = RunCommand({"/usr/bin/curl", "-sSfk", "--max-time", "10", url});
+        return answer.exit == 0 || !process_->Running();
       },
-      std::chrono::seconds(20));
+      std::chrono::seconds(60));
+  if (answer.exit == 0) return true;
+  why_not_ready_ = process_->Running()
+                       ? "MinIO does not serve: " + answer.err
+                       : "MinIO ended with " + std::to_string(process_->Wait()) + "\n";
+  return false;
 }
 
 void MinioServer::Kill() {
@@ -102,7 +109,7 @@ std::string MinioServer::endpoint() const {
 }
 
 std::string MinioServer::Log() const {
-  return ContentOf(scratch_.path() + "/log");
+  return why_not_ready_ + ContentOf(scratch_.path() + "/log");
 }
 
 }  // namespace quorate::test

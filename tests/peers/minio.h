@@ -36,13 +36,13 @@ class MinioServer {
   // With certificates it speaks TLS; they must outlive it.
   explicit MinioServer(std::string program, const TestCertificates* certificates = nullptr);
 
-  bool AwaitReady();  // until it takes connections, or 20 s
+  bool AwaitReady();  // until it serves, has ended, or 60 s
   // SIGKILL, and a start on the same data and port.
   void Kill();
   void Restart();
 
   std::string endpoint() const;  // "http://127.0.0.1:PORT"
-  std::string Log() const;
+  std::string Log() const;       // after why AwaitReady gave up, if it did
 
  private:
   ScratchDirectory scratch_;
@@ -50,6 +50,7 @@ class MinioServer {
   const TestCertificates* certificates_;
   int port_;
   std::unique_ptr<ChildProcess> process_;
+  std::string why_not_ready_;
 };
 
 }  // namespace quorate::test

@@ -1,7 +1,8 @@
 // ChildProcess: a real program, started for a test and ended with it.
 //
 // It runs in a session of its own with stdin from /dev/null; its output goes to a file. The
-// destructor ends it by pid (SIGKILL) and reaps it; a parent that dies takes it along.
+// destructor ends it by pid (SIGKILL) and reaps it. It also dies with the thread that started it,
+// so one that several tests share is started by the main thread.
 #pragma once
 
 #include <sys/types.h>

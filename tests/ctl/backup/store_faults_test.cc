@@ -88,7 +88,7 @@ class SpoiledRun {
   }
 
   void Check() {
-    Prepare();
+    ASSERT_NO_FATAL_FAILURE(Prepare());
     // How many calls the operation makes is known only when it has run.
     const int spoiled = static_cast<int>(1 + random_.Below(12));
     const bool lasting = random_.Chance(500);

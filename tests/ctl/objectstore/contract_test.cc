@@ -2,8 +2,10 @@
 // verify signatures, and of an emulator of Google Cloud Storage.
 #include <gmock/gmock.h>
 
+#include <array>
 #include <filesystem>
 #include <memory>
+#include <thread>
 
 #include "io/real_clock.h"
 #include "io/real_disk.h"
@@ -34,11 +36,11 @@ MinioServer& Minio() {
   return minio;
 }
 
-S3Options MinioOptions(const std::string& prefix) {
+S3Options MinioOptions(const std::string& prefix, const MinioServer& minio = Minio()) {
   S3Options options;
   options.bucket = MinioServer::kBucket;
   options.prefix = prefix;
-  options.endpoint = Minio().endpoint();
+  options.endpoint = minio.endpoint();
   options.access_key_id = MinioServer::kAccessKey;
   options.secret_access_key = MinioServer::kSecretKey;
   options.part_bytes = 5ULL * 1024 * 1024;
@@ -246,6 +248,22 @@ TEST_P(ObjectStoreContract, KeysThatLeaveTheStoreAreRefused) {
   EXPECT_EQ(store_->Delete("").error().code, Code::kInvalidArgument);
 }
 
+// Other tests allow themselves few attempts. MinIO listens before it serves, and the longer the
+// busier the machine is, so several start at once.
+TEST(MinioServerTest, OnceReadyItServesTheFirstRequest) {
+  if (Part("minio").empty()) FAIL() << test::kNoMinio;
+  const auto start = [] {
+    MinioServer minio(Part("minio"));
+    S3Options options = MinioOptions("x", minio);
+    options.attempts = 1;
+    const auto store = MakeS3Store(options).value();
+    ASSERT_TRUE(minio.AwaitReady()) << minio.Log();
+    EXPECT_TRUE(Ok(store->Put("k", "v")));
+  };
+  std::array<std::jthread, 4> starts;
+  for (std::jthread& thread : starts) thread = std::jthread(start);
+}
+
 TEST(S3StoreTest, AWrongSecretIsPermissionDeniedInTheStoresWords) {
   if (Part("minio").empty()) FAIL() << test::kNoMinio;
   ASSERT_TRUE(Minio().AwaitReady()) << Minio().Log();
@@ -287,8 +305,7 @@ TEST(S3StoreTest, TlsTrustsOnlyTheGivenCa) {
   const test::TestCertificates certificates;
   MinioServer minio(Part("minio"), &certificates);
   ASSERT_TRUE(minio.AwaitReady()) << minio.Log();
-  S3Options options = MinioOptions("x");
-  options.endpoint = minio.endpoint();
+  S3Options options = MinioOptions("x", minio);
   options.attempts = 1;
   EXPECT_FALSE(MakeS3Store(options).value()->Put("k", "v").ok());
   options.ca = certificates.ca();
