@@ -4,8 +4,15 @@
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 
+function(quorate_missing library)
+  message(FATAL_ERROR "${library} is not installed. On Debian 12, 'deploy/packages.sh build' installs all that the build needs.")
+endfunction()
+
 function(quorate_vendor name)  # quorate_vendor(NAME pkg-config-module...)
-  pkg_check_modules(${name} REQUIRED IMPORTED_TARGET ${ARGN})
+  pkg_check_modules(${name} IMPORTED_TARGET ${ARGN})
+  if(NOT ${name}_FOUND)
+    quorate_missing(${name})
+  endif()
   add_library(vendor::${name} ALIAS PkgConfig::${name})
 endfunction()
 
@@ -21,7 +28,10 @@ quorate_vendor(yaml yaml-cpp)
 # pkg-config needs a second for each question about gRPC, because it follows every path among Abseil's libraries, and
 # pkg_check_modules asks twenty. One is enough.
 if(NOT QUORATE_GRPC_FLAGS)
-  execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --cflags --libs grpc++ OUTPUT_VARIABLE flags COMMAND_ERROR_IS_FATAL ANY)
+  execute_process(COMMAND ${PKG_CONFIG_EXECUTABLE} --cflags --libs grpc++ OUTPUT_VARIABLE flags RESULT_VARIABLE failed)
+  if(failed)
+    quorate_missing(gRPC)
+  endif()
   separate_arguments(flags UNIX_COMMAND "${flags}")
   set(QUORATE_GRPC_FLAGS "${flags}" CACHE INTERNAL "What pkg-config says about grpc++")
 endif()
