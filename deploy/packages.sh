@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # packages.sh: installs the Debian packages that Quorate is built, tested and run with on one machine.
 #
-# Usage: deploy/packages.sh [--check] [GROUP ...]      groups: build cluster fuzz (default: the first two)
+# Usage: deploy/packages.sh [--check] [GROUP ...]      groups: build cluster tests fuzz (default: the first two)
 #
-# build    compiler, CMake, and the libraries that our programs link
+# build    compiler, CMake, the libraries that our programs link, and what cpack needs
 # cluster  what the local Kubernetes and the image are made with: containerd, runc, CNI plugins, buildah ...
+# tests    the programs that only tests call
 # fuzz     clang with libFuzzer and the sanitizers' runtimes, and the linters: tests/fuzz/run, tests/tidy/lint.py, the lint preset
 # --check  installs nothing; says what is missing and exits 1 when something is
 #
@@ -13,7 +14,7 @@
 set -euo pipefail
 
 PACKAGES_build=(
-  build-essential pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold git=git ca-certificates
+  build-essential pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold git=git file=file ca-certificates
   protobuf-compiler=protoc protobuf-compiler-grpc=grpc_cpp_plugin
   libprotobuf-dev libgrpc++-dev libnghttp2-dev libboost-dev libssl-dev librocksdb-dev libcpprest-dev
   nlohmann-json3-dev libyaml-cpp-dev libcurl4-openssl-dev libspdlog-dev libfmt-dev prometheus-cpp-dev
@@ -24,6 +25,7 @@ PACKAGES_cluster=(
   iproute2=ip util-linux=nsenter procps=pgrep openssl=openssl
   buildah=buildah debootstrap=debootstrap jq=jq curl=curl python3=python3 ca-certificates
 )
+PACKAGES_tests=(zstd bc=bc python3-pip=pip3 tzdata)
 PACKAGES_fuzz=(clang-16=clang++-16 libclang-rt-16-dev llvm-16=llvm-symbolizer-16 clang-tidy-16=clang-tidy-16
   clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
 
@@ -63,8 +65,8 @@ main() {
     case $1 in
       --check) check=yes ;;
       -h | --help) usage; return 0 ;;
-      build | cluster | fuzz) groups+=("$1") ;;
-      *) die "no group '$1'; the groups are: build cluster fuzz" ;;
+      build | cluster | tests | fuzz) groups+=("$1") ;;
+      *) die "no group '$1'; the groups are: build cluster tests fuzz" ;;
     esac
     shift
   done

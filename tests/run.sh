@@ -80,7 +80,7 @@ main() {
   : >"$PHASES"
   step "packages"
   prepare_parts azurite kubernetes coredns etcd minio gcs gojq tools
-  "$ROOT/deploy/packages.sh" build cluster fuzz >&2
+  "$ROOT/deploy/packages.sh" build cluster tests fuzz >&2
   step "Quorate"
   prepare_base_image
   build

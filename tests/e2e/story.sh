@@ -68,7 +68,7 @@ stage_clusters() {
 
 setup() {
   mkdir -p "$E2E"
-  "$ROOT/deploy/packages.sh" cluster
+  "$ROOT/deploy/packages.sh" cluster tests
   [ -n "$(stage_clusters)" ] || host_state >"$E2E/host.txt"
   "$ROOT/deploy/local/parts.sh" tools gojq pause etcd kubernetes coredns minio >/dev/null
   "$CLUSTER" up --name $STAGE --nodes 2 --storage quorate
