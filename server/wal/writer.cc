@@ -9,6 +9,13 @@
 #include "wire/raftpb.h"
 
 namespace quorate::wal {
+namespace {
+
+// A segment is begun under one of these names. Two threads make segments, so each has its own.
+constexpr std::string_view kSpareName = "0.tmp";    // PrepareSpare's, and a new log's first segment
+constexpr std::string_view kNoSpareName = "1.tmp";  // Cut's, when no spare is ready
+
+}  // namespace
 
 Result<std::unique_ptr<Writer>> Writer::Create(io::Disk& disk, std::string directory,
                                                const Metadata& metadata, WriterOptions options) {
@@ -20,7 +27,7 @@ Result<std::unique_ptr<Writer>> Writer::Create(io::Disk& disk, std::string direc
 
   std::unique_ptr<Writer> writer(new Writer(disk, directory, metadata, options));
   const SegmentName name{0, LogIndex{}};
-  const std::string building = io::JoinPath(directory, "0.tmp");
+  const std::string building = io::JoinPath(directory, kSpareName);
   auto file = TRY(disk.Open(building, io::OpenMode::kTruncate));
   TRY(writer->Begin(std::move(file), name));
   writer->Mark(SnapshotMark{});
@@ -161,44 +168,50 @@ Status Writer::Cut() {
   TRY(full.Sync());
   QUORATE_CRASH_SITE("wal.cut.after_truncate");
   const SegmentName name{segment_sequence() + 1, last_index_ + 1};
-  std::string path;
-  auto file = TRY(TakeSpare(path));
+  // Closing a segment never waits for the background.
+  auto file = TakeSpare();
+  const bool spare = file != nullptr;
+  const std::string path = io::JoinPath(directory_, spare ? kSpareName : kNoSpareName);
+  if (!spare) file = TRY(disk_.Open(path, io::OpenMode::kTruncate));
   TRY(Begin(std::move(file), name));
   QUORATE_CRASH_SITE("wal.cut.before_rename");
   TRY(disk_.Rename(path, io::JoinPath(directory_, ToFileName(name))));
   QUORATE_CRASH_SITE("wal.cut.after_rename");
-  return disk_.SyncDirectory(directory_);
+  TRY(disk_.SyncDirectory(directory_));
+  if (spare) {
+    MutexLock lock(spare_mutex_);
+    spare_name_taken_ = false;
+  }
+  return {};
 }
 
 bool Writer::WantsSpare() const {
   if (offset_ < options_.segment_bytes / 2 || QUORATE_SITE("wal.no_spare")) return false;
   MutexLock lock(spare_mutex_);
-  return spare_ == nullptr && !preparing_;
+  return !spare_name_taken_;
 }
 
 Status Writer::PrepareSpare() {
   if (!TRY(HasRoomForSpare())) return {};
-  std::string path;
   {
     MutexLock lock(spare_mutex_);
-    if (spare_ != nullptr || preparing_) return {};
-    preparing_ = true;
-    path = io::JoinPath(directory_, std::to_string(spare_count_++ % 2) + ".tmp");
+    if (spare_name_taken_) return {};
+    spare_name_taken_ = true;
   }
+  const std::string path = io::JoinPath(directory_, kSpareName);
   auto prepared = [&]() -> Result<std::unique_ptr<io::File>> {
     auto file = TRY(disk_.Open(path, io::OpenMode::kTruncate));
     TRY(FillSpare(*file));
     return file;
   }();
   MutexLock lock(spare_mutex_);
-  preparing_ = false;
   if (!prepared.ok()) {
+    spare_name_taken_ = false;
     // The incomplete file must not keep the disk full.
     if (Status removed = disk_.Remove(path); !removed.ok()) return removed;
     return std::move(prepared).error();
   }
   spare_ = std::move(prepared).value();
-  spare_path_ = std::move(path);
   return {};
 }
 
@@ -219,18 +232,10 @@ Status Writer::FillSpare(io::File& file) const {
   return {};
 }
 
-// Takes the spare, or a new file when there is none: closing a segment never waits for the
-// background.
-Result<std::unique_ptr<io::File>> Writer::TakeSpare(std::string& path) {
-  {
-    MutexLock lock(spare_mutex_);
-    if (spare_ != nullptr) {
-      path = std::move(spare_path_);
-      return std::move(spare_);
-    }
-    path = io::JoinPath(directory_, std::to_string(spare_count_++ % 2) + ".tmp");
-  }
-  return disk_.Open(path, io::OpenMode::kTruncate);
+// nullptr: none is ready.
+std::unique_ptr<io::File> Writer::TakeSpare() {
+  MutexLock lock(spare_mutex_);
+  return std::move(spare_);
 }
 
 // Remembers the first error, which every later Write and Sync returns.

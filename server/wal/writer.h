@@ -99,7 +99,7 @@ class Writer {
   Result<bool> HasRoomForSpare() const;
   Status FillSpare(io::File& file) const;
   Status Cut();
-  Result<std::unique_ptr<io::File>> TakeSpare(std::string& path);
+  std::unique_ptr<io::File> TakeSpare();
   Status Poison(Status status);
 
   io::Disk& disk_;
@@ -120,9 +120,8 @@ class Writer {
 
   mutable Mutex spare_mutex_;
   std::unique_ptr<io::File> spare_ QUORATE_GUARDED_BY(spare_mutex_);
-  std::string spare_path_ QUORATE_GUARDED_BY(spare_mutex_);
-  std::uint64_t spare_count_ QUORATE_GUARDED_BY(spare_mutex_) = 0;
-  bool preparing_ QUORATE_GUARDED_BY(spare_mutex_) = false;
+  // From when a spare is begun until it has a segment's name.
+  bool spare_name_taken_ QUORATE_GUARDED_BY(spare_mutex_) = false;
 };
 
 }  // namespace quorate::wal

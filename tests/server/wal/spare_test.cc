@@ -1,0 +1,93 @@
+// The spare segment is made on another thread, which may be slow or early. Neither may harm the
+// log.
+#include <functional>
+#include <utility>
+
+#include "server/wal/log_fixture.h"
+
+namespace quorate::wal {
+namespace {
+
+// MeanwhileDisk: lets a test do, once, what another thread would do at that moment.
+class MeanwhileDisk final : public io::Disk {
+ public:
+  explicit MeanwhileDisk(io::Disk& disk) : disk_(disk) {}
+
+  Result<std::unique_ptr<io::File>> Open(std::string_view path, io::OpenMode mode) override {
+    auto file = disk_.Open(path, mode);
+    if (after_open) std::exchange(after_open, {})();
+    return file;
+  }
+  Status Rename(std::string_view from, std::string_view to) override {
+    if (before_rename) std::exchange(before_rename, {})();
+    return disk_.Rename(from, to);
+  }
+  Result<io::FileInfo> Stat(std::string_view path) override { return disk_.Stat(path); }
+  Result<std::vector<std::string>> List(std::string_view path) override { return disk_.List(path); }
+  Status Remove(std::string_view path) override { return disk_.Remove(path); }
+  Status MakeDirectories(std::string_view path) override { return disk_.MakeDirectories(path); }
+  Status SyncDirectory(std::string_view path) override { return disk_.SyncDirectory(path); }
+  Result<io::Space> FreeSpace(std::string_view path) override { return disk_.FreeSpace(path); }
+
+  std::function<void()> after_open;
+  std::function<void()> before_rename;
+
+ private:
+  io::Disk& disk_;
+};
+
+// The parameter: how many segments the log closes while one spare is made.
+class SlowSpareTest : public LogFixture, public testing::WithParamInterface<int> {
+ protected:
+  void SetUp() override {
+    writer_ = Writer::Create(meanwhile_, kDirectory, kOwner, {8192, 4096, 1024}).value();
+  }
+  void TearDown() override { writer_.reset(); }
+
+  void Write(std::uint64_t entries) {
+    Append(synced_ + 1, synced_ + entries, 1, 500);
+    const Status done = writer_->Sync();
+    ASSERT_TRUE(done.ok()) << done.error().message;
+    synced_ += entries;
+  }
+  void FillSegment() { Write(20); }
+  void PrepareSlowly() {
+    meanwhile_.after_open = [this] {
+      for (int i = 0; i < GetParam(); ++i) FillSegment();
+      Write(1);
+    };
+    ASSERT_TRUE(writer_->PrepareSpare().ok());
+  }
+  void ExpectAllThatWasSynced() {
+    const auto contents = Read();
+    ASSERT_TRUE(contents.ok()) << contents.error().message;
+    EXPECT_EQ(contents->entries.size(), synced_);
+  }
+
+  MeanwhileDisk meanwhile_{disk_};
+  std::uint64_t synced_ = 0;
+};
+
+// The second segment took the spare's file, and the spare's zeros went over synced entries.
+TEST_P(SlowSpareTest, ItsZerosNeverReachTheLog) {
+  PrepareSlowly();
+  ExpectAllThatWasSynced();
+  FillSegment();
+  FillSegment();
+  ExpectAllThatWasSynced();
+}
+
+TEST_P(SlowSpareTest, TheNextOneLeavesASegmentAloneThatHasNoNameYet) {
+  PrepareSlowly();
+  for (int i = 0; i < 2; ++i) {
+    meanwhile_.before_rename = [this] { EXPECT_TRUE(writer_->PrepareSpare().ok()); };
+    FillSegment();
+    Write(1);
+    ExpectAllThatWasSynced();
+  }
+}
+
+INSTANTIATE_TEST_SUITE_P(Cuts, SlowSpareTest, testing::Range(0, 5));
+
+}  // namespace
+}  // namespace quorate::wal
