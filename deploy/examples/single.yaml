@@ -5,6 +5,6 @@ metadata:
   name: single
 spec:
   replicas: 1
-  version: 0.2.0
+  version: 0.3.0
   storage:
     size: 1Gi

@@ -15,7 +15,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 ---
@@ -26,7 +26,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 rules:
@@ -112,7 +112,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
     rbac.authorization.k8s.io/aggregate-to-view: "true"
@@ -131,7 +131,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
     rbac.authorization.k8s.io/aggregate-to-edit: "true"
@@ -151,7 +151,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 roleRef:
@@ -172,7 +172,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 rules:
@@ -188,7 +188,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 roleRef:
@@ -208,7 +208,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:
@@ -228,7 +228,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:
@@ -243,7 +243,7 @@ spec:
       labels:
         app.kubernetes.io/name: quorate-operator
         app.kubernetes.io/instance: quorate-operator
-        app.kubernetes.io/version: "0.2.0"
+        app.kubernetes.io/version: "0.3.0"
         app.kubernetes.io/component: operator
         app.kubernetes.io/part-of: quorate
       annotations:
@@ -260,7 +260,7 @@ spec:
           type: RuntimeDefault
       containers:
       - name: operator
-        image: quorate.dev/quorate:0.2.0
+        image: quorate.dev/quorate:0.3.0
         imagePullPolicy: IfNotPresent
         command: [/usr/local/bin/quorate-operator]
         args:
@@ -310,7 +310,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:
@@ -333,7 +333,7 @@ metadata:
   labels:
     app.kubernetes.io/name: quorate-operator
     app.kubernetes.io/instance: quorate-operator
-    app.kubernetes.io/version: "0.2.0"
+    app.kubernetes.io/version: "0.3.0"
     app.kubernetes.io/component: operator
     app.kubernetes.io/part-of: quorate
 spec:

@@ -2,8 +2,8 @@ apiVersion: v2
 name: quorate-operator
 description: Runs etcd-compatible clusters that grow, repair and back themselves up
 type: application
-version: 0.2.0
-appVersion: "0.2.0"
+version: 0.3.0
+appVersion: "0.3.0"
 kubeVersion: ">=1.30.0-0"
 home: https://quorate.dev
 keywords: [etcd, operator, database, backup]
