@@ -77,9 +77,7 @@ ErrandDecision DecideErrand(const ErrandInput& input) {
   const Errand& errand = input.errand;
   if (errand.phase == ErrandPhase::kRunning) {
     if (!input.pod) return Attempt(input, std::max(errand.attempt, 1));  // it vanished
-    const bool ended =
-        input.pod->phase == RunPodPhase::kSucceeded || input.pod->phase == RunPodPhase::kFailed;
-    if (ended) return Conclude(*input.pod, errand, input.now);
+    if (input.pod->ended()) return Conclude(*input.pod, errand, input.now);
     ErrandDecision wait;
     wait.errand = errand;
     wait.errand.message = input.pod->problem;

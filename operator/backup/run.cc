@@ -126,9 +126,7 @@ RunDecision DecideRun(const RunInput& input) {
             Failed(status, "DeadlineExceeded", "the attempts took too long" + last, input.now),
             {}};
   }
-  const bool ended = input.pod && (input.pod->phase == RunPodPhase::kSucceeded ||
-                                   input.pod->phase == RunPodPhase::kFailed);
-  if (ended) {
+  if (input.pod && input.pod->ended()) {
     const RunReport report = ReportOf(*input.pod);
     return report.good ? Complete(report, input, std::move(status))
                        : Retry(report, input, std::move(status));

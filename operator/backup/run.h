@@ -28,6 +28,8 @@ struct RunPod {
   std::string report;   // termination message of its container
   std::string problem;  // why it does not start, or was ended; "": not known
   std::optional<Time> created{};
+
+  bool ended() const { return phase == RunPodPhase::kSucceeded || phase == RunPodPhase::kFailed; }
 };
 
 struct RunInput {

@@ -10,6 +10,7 @@
 #include "api/restore_record.h"
 #include "api/validate.h"
 #include "controllers/fleet_part.h"
+#include "controllers/outcome_record.h"
 #include "controllers/read_object.h"
 #include "controllers/usable_store.h"
 #include "io/clock.h"
@@ -103,6 +104,9 @@ Result<Requeue> BackupController::Reconcile(const ObjectRef& ref) {
   // them.
   auto backup = TRY(ReadObject<api::EtcdBackup>(live_, events_, resources::kEtcdBackups, ref));
   if (!backup) return Requeue{};
+  if (TRY(RestoreOutcome(live_, events_, resources::kEtcdBackups, api::ToJson(*backup)))) {
+    return Requeue{kAtOnce};
+  }
   if (backup->meta.deleted) return removal_.Finalize(*std::move(backup));
   return Run(*std::move(backup));
 }
@@ -118,6 +122,7 @@ Result<bool> BackupController::IsAtRest(const ObjectRef& ref) {
   const bool claimed = backup->spec.deletion_policy != api::Reclaim::kDelete ||
                        status.location.empty() || BackupRemoval::IsClaimed(*backup);
   if (!is_old || !claimed || status.observed_generation != backup->meta.generation) return false;
+  if (!IsOutcomeRecorded(api::ToJson(*backup))) return false;
   if (status.phase == BackupPhase::kFailed) return true;
   return status.phase == BackupPhase::kCompleted && backup::IsTrialOver(*backup) &&
          backup::IsCopyOver(*backup);
@@ -233,12 +238,14 @@ Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
 
 Status BackupController::WriteStatus(const api::EtcdBackup& backup,
                                      const api::BackupStatus& status) {
-  if (status == backup.status) return {};
   api::EtcdBackup told = backup;
   told.status = status;
-  const auto written = TRY(live_.ApplyStatus(resources::kEtcdBackups, api::StatusToJson(told)));
-  if (written) Announce(backup, status);
-  return {};
+  if (status != backup.status) {
+    if (!TRY(live_.ApplyStatus(resources::kEtcdBackups, api::StatusToJson(told)))) return {};
+    Announce(backup, status);
+  }
+  if (status.phase != BackupPhase::kCompleted && status.phase != BackupPhase::kFailed) return {};
+  return RecordOutcome(live_, resources::kEtcdBackups, api::ToJson(told));
 }
 
 // Records events for the changes that a person may want to know.

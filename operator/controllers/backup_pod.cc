@@ -20,11 +20,27 @@ using kube::Json;
 // added other containers.
 const Json* OwnStatus(const Json& pod) {
   const Json* statuses = kube::Find(pod, "/status/containerStatuses");
-  if (statuses == nullptr || !statuses->is_array() || statuses->empty()) return nullptr;
+  if (statuses == nullptr || !statuses->is_array()) return nullptr;
   for (const Json& status : *statuses) {
-    if (kube::Text(status, "/name") == "backup") return &status;
+    const std::string name = kube::Text(status, "/name");
+    if (name == "backup" || name == "archive") return &status;
   }
-  return &statuses->front();
+  return nullptr;
+}
+
+// An injected sidecar can keep the pod Running after quoratectl has exited, or make it fail. So the
+// pod's phase counts only while our container has no exit code.
+backup::RunPodPhase PhaseOfRun(const Json& pod, const Json* own) {
+  using backup::RunPodPhase;
+  if (own != nullptr && kube::Find(*own, "/state/terminated/exitCode") != nullptr) {
+    const bool succeeded = kube::Number(*own, "/state/terminated/exitCode") == 0;
+    return succeeded ? RunPodPhase::kSucceeded : RunPodPhase::kFailed;
+  }
+  const std::string phase = kube::Text(pod, "/status/phase");
+  if (phase == "Succeeded") return RunPodPhase::kSucceeded;
+  if (phase == "Failed") return RunPodPhase::kFailed;
+  const bool runs = own != nullptr && kube::Find(*own, "/state/running") != nullptr;
+  return runs || phase == "Running" ? RunPodPhase::kRunning : RunPodPhase::kPending;
 }
 
 // Why the containers that run before quoratectl have not ended well, such as the program that has
@@ -186,11 +202,8 @@ backup::RunPod ReadRunPod(const Json& pod) {
   backup::RunPod out;
   out.name = kube::Name(pod);
   out.created = api::ParseTime(kube::Text(pod, "/metadata/creationTimestamp"));
-  const std::string phase = kube::Text(pod, "/status/phase");
-  if (phase == "Running") out.phase = backup::RunPodPhase::kRunning;
-  if (phase == "Succeeded") out.phase = backup::RunPodPhase::kSucceeded;
-  if (phase == "Failed") out.phase = backup::RunPodPhase::kFailed;
   const Json* own = OwnStatus(pod);
+  out.phase = PhaseOfRun(pod, own);
   const Json* ended = own != nullptr ? kube::Find(*own, "/state/terminated") : nullptr;
   if (ended != nullptr) {
     out.report = kube::Text(*ended, "/message");

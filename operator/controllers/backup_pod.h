@@ -51,6 +51,8 @@ kube::Json PlacementOf(const api::EtcdCluster& cluster, api::UserIds default_ids
 kube::Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& store,
                          const BackupPodRequest& request);
 
+// The state of any pod that runs quoratectl, judged by that container and not by injected sidecars.
+// A sidecar may still run when the result has ended(), so the caller deletes the pod.
 backup::RunPod ReadRunPod(const kube::Json& pod);
 
 }  // namespace quorate::controllers

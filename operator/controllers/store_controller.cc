@@ -197,9 +197,7 @@ Result<std::chrono::milliseconds> StoreController::Check(api::EtcdBackupStore& s
   }
   if (kube::ControllerUid(*pod) != store.meta.uid) return kLookAgain;  // somebody else's pod
   const bool current = IsCheckOf(*pod, store);
-  const backup::RunPodPhase phase = ReadRunPod(*pod).phase;
-  const bool ended =
-      phase == backup::RunPodPhase::kSucceeded || phase == backup::RunPodPhase::kFailed;
+  const bool ended = ReadRunPod(*pod).ended();
   const auto created = api::ParseTime(kube::Text(*pod, "/metadata/creationTimestamp"));
   const bool late = created && Now() > *created + kPatience;  // no node has room for it
   if (current && !ended && !late) return kFollow;
