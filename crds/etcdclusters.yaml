@@ -1303,6 +1303,10 @@ spec:
                   type: string
                   description: 'One word for people. Not an API: read the conditions.'
                   maxLength: 64
+                summary:
+                  type: string
+                  description: 'The phase, the progress and the warnings, as kubectl get prints them. Not an API.'
+                  maxLength: 512
                 message:
                   type: string
                   description: One sentence for people.
@@ -1448,6 +1452,49 @@ spec:
                   description: The most that a member's volume claim asks for. spec.storage.size cannot fall below it.
                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
+                operation:
+                  type: object
+                  description: The planned work that is in progress, from its first step to its last. Absent while there is none.
+                  properties:
+                    type:
+                      type: string
+                      description: The kind of work.
+                      enum:
+                        - Create
+                        - Adopt
+                        - Restore
+                        - Migrate
+                        - ScaleUp
+                        - ScaleDown
+                        - Update
+                        - Restart
+                        - Replace
+                        - GrowVolumes
+                        - SwitchTLS
+                        - RotateCA
+                        - Hibernate
+                        - Wake
+                        - Delete
+                    done:
+                      type: integer
+                      format: int32
+                      description: How many members or phases are done.
+                    total:
+                      type: integer
+                      format: int32
+                      description: How many members or phases there are; 0 if there is nothing to count.
+                    message:
+                      type: string
+                      description: The work and its progress, as a sentence.
+                      maxLength: 4096
+                    member:
+                      type: string
+                      description: The member that is restarting or being replaced for it.
+                      maxLength: 253
+                    startTime:
+                      type: string
+                      format: date-time
+                      description: When it started.
                 plan:
                   type: object
                   description: What the operator is doing now, what it waits for, and what comes next.
@@ -1489,6 +1536,19 @@ spec:
                       type: string
                       description: What has to happen before the operator goes on, as a sentence.
                       maxLength: 4096
+                    waitReason:
+                      type: string
+                      description: What the operator waits for, for programs. Absent if it does not wait, or waits for something else.
+                      enum:
+                        - UpdateApproval
+                        - RecoveryApproval
+                        - RestoreApproval
+                        - MaintenanceWindow
+                        - Fleet
+                        - Canary
+                        - Backup
+                        - StepRefused
+                        - StepFailed
                     next:
                       type: string
                       description: The steps after this one, as a sentence.
@@ -1526,7 +1586,7 @@ spec:
                           - Unknown
                       phase:
                         type: string
-                        description: Where its slot stands.
+                        description: Its state. Absent while it is stopped for hibernation.
                         enum:
                           - Planned
                           - Provisioning

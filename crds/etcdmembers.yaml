@@ -190,7 +190,7 @@ spec:
                   description: The generation of spec this status speaks of; -1 before the first look.
                 phase:
                   type: string
-                  description: Where this member stands.
+                  description: The state of this member. Absent while it is stopped for hibernation.
                   enum:
                     - Planned
                     - Provisioning

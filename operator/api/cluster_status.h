@@ -18,17 +18,31 @@ struct PlanStatus {
   std::string member;
   std::string reason;       // sentence
   std::string waiting_for;  // sentence; "": nothing is waited for
-  std::string next;         // the steps after this one, sentence
+  // For programs. nullopt: nothing is waited for, or something that has no WaitReason.
+  std::optional<WaitReason> wait_reason;
+  std::string next;  // the steps after this one, sentence
   std::optional<Time> since;
 
   bool operator==(const PlanStatus&) const = default;
+};
+
+// The planned work that is in progress.
+struct OperationStatus {
+  OperationType type = OperationType::kCreate;
+  std::int32_t done = 0;
+  std::int32_t total = 0;  // members, or phases; 0: there is nothing to count
+  std::string message;     // "Rolling update: 1 of 3 members updated"
+  std::string member;      // that is restarting or being replaced for it; "": none
+  std::optional<Time> start_time;
+
+  bool operator==(const OperationStatus&) const = default;
 };
 
 struct MemberSummary {
   std::string name;
   std::string id;  // hex; "": not in the member list
   MemberRole role = MemberRole::kUnknown;
-  MemberPhase phase = MemberPhase::kPlanned;
+  std::optional<MemberPhase> phase;  // nullopt: stopped for hibernation
   bool ready = false;
   std::string version;
   std::string node;
@@ -128,6 +142,7 @@ struct ClusterStatus {
   std::int64_t observed_generation = -1;  // -1: not looked at yet
   std::string cluster_id;  // hex; written once the cluster is formed, and never changed
   std::string phase;       // a word for people, not an API
+  std::string summary;     // phase, progress and warnings, for the printer column
   std::string message;
   std::string ready;  // "2/3", for the printer column
   std::int32_t replicas = 0;
@@ -142,6 +157,7 @@ struct ClusterStatus {
   std::string newest_version;   // the highest version that a member has ever run
   Quantity volume_size;         // the most that a member's volume claim asks for; "": not known
   std::string defaults;         // a copy of the annotation quorate.dev/defaults (defaults_record.h)
+  std::optional<OperationStatus> operation;  // nullopt: no planned work is in progress
   PlanStatus plan;
   std::vector<MemberSummary> members;
   EndpointsStatus endpoints;

@@ -119,7 +119,7 @@ QUORATE_API_ENUM(MemberPhase, "Planned", "Provisioning", "Adding", "Syncing", "R
 enum class MemberRole { kUnstarted, kLearner, kFollower, kLeader, kUnknown };
 QUORATE_API_ENUM(MemberRole, "Unstarted", "Learner", "Follower", "Leader", "Unknown");
 
-// The change that is under way, as the status shows it.
+// The kind of work that the planner's current step belongs to (status.plan.operation).
 enum class Operation {
   kNone,
   kBootstrap,
@@ -142,6 +142,43 @@ enum class Operation {
 QUORATE_API_ENUM(Operation, "None", "Bootstrap", "ScaleUp", "ScaleDown", "Replace", "Recreate",
                  "Roll", "Hibernate", "Delete", "Blocked", "Move", "Grow", "MakeRoom", "Recover",
                  "Restore", "Migrate", "Encrypt");
+
+// What a plan waits for, where a program may need to know it.
+enum class WaitReason {
+  kUpdateApproval,    // spec.update.policy is Manual
+  kRecoveryApproval,  // the cluster can continue from one member
+  kRestoreApproval,   // the cluster can be restored from a backup
+  kMaintenanceWindow,
+  kFleet,  // its turn in the EtcdFleet
+  kCanary,
+  kBackup,       // the backup that precedes an update, a hibernation or a deletion
+  kStepRefused,  // the API server refused the step
+  kStepFailed,
+};
+QUORATE_API_ENUM(WaitReason, "UpdateApproval", "RecoveryApproval", "RestoreApproval",
+                 "MaintenanceWindow", "Fleet", "Canary", "Backup", "StepRefused", "StepFailed");
+
+// Planned work, from its first step to its last (status.operation).
+enum class OperationType {
+  kCreate,
+  kAdopt,
+  kRestore,
+  kMigrate,
+  kScaleUp,
+  kScaleDown,
+  kUpdate,
+  kRestart,
+  kReplace,  // of members that are healthy
+  kGrowVolumes,
+  kSwitchTls,
+  kRotateCa,
+  kHibernate,
+  kWake,
+  kDelete,
+};
+QUORATE_API_ENUM(OperationType, "Create", "Adopt", "Restore", "Migrate", "ScaleUp", "ScaleDown",
+                 "Update", "Restart", "Replace", "GrowVolumes", "SwitchTLS", "RotateCA",
+                 "Hibernate", "Wake", "Delete");
 
 // Whether the operator removes members of the etcd cluster that it did not add.
 enum class ForeignMembers { kKeep, kRemove };

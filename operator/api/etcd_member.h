@@ -57,7 +57,7 @@ struct MemberServer {
 
 struct MemberStatus {
   std::int64_t observed_generation = -1;  // -1: not looked at yet
-  MemberPhase phase = MemberPhase::kPlanned;
+  std::optional<MemberPhase> phase;       // nullopt: stopped for hibernation
   std::string member_id;  // hex; written once the member is added, and never changed
   std::string cluster_id;
   std::string pod_uid;

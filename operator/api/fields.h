@@ -305,8 +305,19 @@ void Fields(V& v, PlanStatus& s) {
   v("member", s.member);
   v("reason", s.reason);
   v("waitingFor", s.waiting_for);
+  v("waitReason", s.wait_reason);
   v("next", s.next);
   v("since", s.since);
+}
+
+template <typename V>
+void Fields(V& v, OperationStatus& s) {
+  v("type", s.type);
+  v("done", s.done);
+  v("total", s.total);
+  v("message", s.message);
+  v("member", s.member);
+  v("startTime", s.start_time);
 }
 
 template <typename V>
@@ -396,6 +407,7 @@ void Fields(V& v, ClusterStatus& s) {
   v("observedGeneration", s.observed_generation);
   v("clusterID", s.cluster_id);
   v("phase", s.phase);
+  v("summary", s.summary);
   v("message", s.message);
   v("ready", s.ready);
   v("replicas", s.replicas);
@@ -410,6 +422,7 @@ void Fields(V& v, ClusterStatus& s) {
   v("newestVersion", s.newest_version);
   v("volumeSize", s.volume_size);
   v("defaults", s.defaults);
+  v("operation", s.operation);
   v("plan", s.plan);
   v("members", s.members);
   v("endpoints", s.endpoints);

@@ -27,13 +27,14 @@ namespace quorate::plan {
 struct Plan {
   std::string rule;  // "10 replace"
   api::Operation operation = api::Operation::kNone;
-  std::optional<Step> next;       // nullopt: wait, or nothing to do
-  std::vector<std::string> then;  // the steps after this one, for people to read
-  std::string member;             // the slot it is about; "": the whole cluster
-  std::string reason;             // sentence
-  std::string waiting_for;        // sentence; "": nothing is waited for
-  bool stopped = false;           // a person must act; no rule does anything until then
-  bool refused = false;           // waits because the API server refused the step
+  std::optional<Step> next;                    // nullopt: wait, or nothing to do
+  std::vector<std::string> then;               // the steps after this one, for people to read
+  std::string member;                          // the slot it is about; "": the whole cluster
+  std::string reason;                          // sentence
+  std::string waiting_for;                     // sentence; "": nothing is waited for
+  std::optional<api::WaitReason> wait_reason;  // for programs, which never read waiting_for
+  bool stopped = false;    // a person must act; no rule does anything until then
+  bool refused = false;    // waits because the API server refused the step
   bool hopeless = false;   // waits for something that will not happen by itself; a person must act
   bool exclusive = false;  // no other rule does anything while this one waits
   Time since;              // since when this is the plan

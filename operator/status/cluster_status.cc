@@ -43,7 +43,11 @@ api::PlanStatus PlanStatusOf(const plan::Plan& plan, const Outcome& outcome) {
   status.member = plan.member;
   status.reason = plan.reason;
   status.waiting_for = plan.waiting_for;
-  if (outcome.error) status.waiting_for = "this step to succeed: " + outcome.error->message;
+  status.wait_reason = plan.wait_reason;
+  if (outcome.error) {
+    status.waiting_for = "this step to succeed: " + outcome.error->message;
+    status.wait_reason = api::WaitReason::kStepFailed;
+  }
   status.next = Joined(plan.then);
   status.since = plan.since;
   return status;

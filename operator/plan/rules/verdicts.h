@@ -30,13 +30,15 @@ struct PlanMaker {
     return plan;
   }
 
-  Plan Wait(std::string member, std::string reason, std::string waiting_for) const {
+  Plan Wait(std::string member, std::string reason, std::string waiting_for,
+            std::optional<api::WaitReason> wait_reason = std::nullopt) const {
     Plan plan;
     plan.rule = rule;
     plan.operation = operation;
     plan.member = std::move(member);
     plan.reason = std::move(reason);
     plan.waiting_for = std::move(waiting_for);
+    plan.wait_reason = wait_reason;
     return plan;
   }
 
@@ -103,6 +105,7 @@ inline Verdict WaitIfRefused(const View& view, Verdict verdict) {
     verdict->next.reset();
     verdict->then.clear();
     verdict->refused = true;
+    verdict->wait_reason = api::WaitReason::kStepRefused;
     verdict->waiting_for = "Kubernetes to allow this step: " + refusal.why;
     break;
   }
