@@ -9,13 +9,11 @@
 namespace quorate::commands {
 namespace {
 
-constexpr const char* kMarker = "quorate-check";
-
 Exit CheckStore(Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
-  const std::string name = flags.words.empty() ? kMarker : flags.words[0];
+  const std::string name = flags.words.empty() ? objectstore::MakeCheckName() : flags.words[0];
   if (const Status valid = objectstore::CheckKey(name); !valid.ok()) {
     return run.Failed(valid.error());
   }
@@ -53,10 +51,9 @@ Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags) {
                 .summary = "Checks that a store can take backups",
                 .words = &flags->words};
   check.details =
-      "Writes, reads, lists and deletes a small object, by default quorate-check, and compares "
-      "the\n"
-      "store's clock with this machine's. Nothing else in the store is touched. It also reads the\n"
-      "key that --encryption-key names.";
+      "Writes, reads, lists and deletes a small object, by default quorate-check-RANDOM, and\n"
+      "compares the store's clock with this machine's. Nothing else in the store is touched. It\n"
+      "also reads the key that --encryption-key names.";
   check.run = [flags](Session& s) { return CheckStore(s, *flags); };
   return check;
 }

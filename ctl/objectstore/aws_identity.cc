@@ -19,6 +19,9 @@ using KeySource = Renewed<AwsKeys>::Fetch;
 
 constexpr const char* kContainerHost = "http://169.254.170.2";
 constexpr const char* kInstanceHost = "http://169.254.169.254";
+constexpr const char* kHopLimitHint =
+    "; a pod reaches the instance metadata service only if the instance's hop limit is at least 2: "
+    "raise it, or use IRSA or EKS Pod Identity";
 // The addresses of ECS and EKS Pod Identity, which do not leave the machine.
 constexpr std::array<std::string_view, 5> kLocalHosts = {"localhost", "[::1]", "169.254.170.2",
                                                          "169.254.170.23", "[fd00:ec2::23]"};
@@ -113,9 +116,13 @@ struct InstanceIdentity {
   }
 
   Result<Keys> operator()() const {
-    const auto session =
-        TRY(Ask("PUT", "api/token", {{"x-aws-ec2-metadata-token-ttl-seconds", "300"}}));
-    const HttpHeaders headers = {{"x-aws-ec2-metadata-token", std::string(Trim(session.body))}};
+    const auto session = Ask("PUT", "api/token", {{"x-aws-ec2-metadata-token-ttl-seconds", "300"}});
+    if (!session.ok()) {
+      Error error = session.error();
+      if (error.code == Code::kUnavailable) error.message += kHopLimitHint;
+      return error;
+    }
+    const HttpHeaders headers = {{"x-aws-ec2-metadata-token", std::string(Trim(session->body))}};
     const std::string folder = "meta-data/iam/security-credentials/";
     const auto roles = TRY(Ask("GET", folder, headers));
     const std::string role(Trim(std::string_view(roles.body).substr(0, roles.body.find('\n'))));
@@ -136,7 +143,7 @@ std::string WithoutSlash(std::string url) {
 Result<KeySource> FindWebIdentity(const AwsIdentityPlaces& places) {
   const AwsSettings& settings = places.settings;
   if (settings.role_arn.empty() || settings.web_identity_token_file.empty()) return KeySource();
-  std::string endpoint = Variable(places.environment, "AWS_ENDPOINT_URL_STS");
+  std::string endpoint = settings.sts_endpoint;
   if (endpoint.empty()) endpoint = StsEndpoint(settings.region, settings.fips);
   return KeySource(WebIdentity{
       .disk = places.disk,

@@ -99,6 +99,7 @@ void FillFrom(AwsSettings& settings, std::map<std::string, std::string>& config)
   Fill(settings.region, config["region"]);
   Fill(settings.endpoint, config["s3.endpoint_url"]);
   Fill(settings.endpoint, config["endpoint_url"]);
+  Fill(settings.sts_endpoint, config["endpoint_url"]);
   Fill(settings.ca_file, config["ca_bundle"]);
   Fill(settings.addressing, config["s3.addressing_style"]);
   if (settings.role_arn.empty() && settings.web_identity_token_file.empty()) {
@@ -134,6 +135,9 @@ AwsSettings FindAwsSettings(io::Disk& disk, const Environment& environment) {
   }
   for (const char* name : {"AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"}) {
     Fill(settings.endpoint, search.Variable(name));
+  }
+  for (const char* name : {"AWS_ENDPOINT_URL_STS", "AWS_ENDPOINT_URL"}) {
+    Fill(settings.sts_endpoint, search.Variable(name));
   }
   settings.ca_file = search.Variable("AWS_CA_BUNDLE");
   settings.role_arn = search.Variable("AWS_ROLE_ARN");

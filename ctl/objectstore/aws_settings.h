@@ -29,6 +29,7 @@ struct AwsSettings {
   std::string session_token;
   std::string region;
   std::string endpoint;
+  std::string sts_endpoint;
   std::string ca_file;
   // Exchanged for temporary keys (aws_identity.h).
   std::string role_arn;

@@ -8,11 +8,15 @@
 #include "base/signature.h"
 #include "io/real_clock.h"
 #include "objectstore/azure_dialect.h"
+#include "objectstore/paged_store.h"
 #include "objectstore/part_buffer.h"
 #include "objectstore/s3_text.h"
 
 namespace quorate::objectstore {
 namespace {
+
+// Accounts with a hierarchical namespace show directories as empty blobs of this resource type.
+constexpr std::string_view kDirectory = "directory";
 
 std::uint64_t SizeOf(const std::string& text) {
   std::uint64_t size = 0;
@@ -76,10 +80,10 @@ class AzureUpload final : public Upload {
   std::size_t blocks_ = 0;  // sent
 };
 
-class AzureStore final : public ObjectStore {
+class AzureStore final : public PagedStore {
  public:
   AzureStore(AzureOptions options, std::unique_ptr<StoreHttp> http)
-      : options_(std::move(options)), http_(std::move(http)) {}
+      : PagedStore(options.prefix), options_(std::move(options)), http_(std::move(http)) {}
 
   std::string AddressOf(std::string_view key) const override {
     return "azure://" + options_.account + "/" + options_.container + "/" +
@@ -104,41 +108,17 @@ class AzureStore final : public ObjectStore {
   Result<ObjectInfo> Head(const std::string& key) override {
     TRY(CheckKey(key));
     auto response = TRY(http_->Send(RequestFor("HEAD", key)));
+    if (response.headers["x-ms-resource-type"] == kDirectory) {
+      return Error{Code::kNotFound, AddressOf(key) + ": no such object"};
+    }
     return ObjectInfo{key, SizeOf(response.headers["content-length"])};
-  }
-
-  Result<std::vector<ObjectInfo>> List(const std::string& prefix) override {
-    std::vector<ObjectInfo> found;
-    const std::size_t cut = options_.prefix.empty() ? 0 : options_.prefix.size() + 1;
-    std::string marker;
-    do {
-      StoreRequest request{.address = AddressOf(prefix)};
-      request.query = {{"restype", "container"},
-                       {"comp", "list"},
-                       {"prefix", KeyBelow(options_.prefix, prefix)}};
-      if (!marker.empty()) request.query["marker"] = marker;
-      const auto response = TRY(http_->Send(request));
-      for (const auto element : XmlElements(response.body, "Blob")) {
-        const std::string key = XmlText(element, "Name").value_or("");
-        if (key.size() <= cut) continue;
-        found.push_back({key.substr(cut), SizeOf(XmlText(element, "Content-Length").value_or(""))});
-      }
-      if (response.body.find("</EnumerationResults>") == std::string::npos) {
-        return Error{Code::kUnavailable,
-                     request.address + ": the store's list of objects was cut off"};
-      }
-      marker = XmlText(response.body, "NextMarker").value_or("");
-    } while (!marker.empty());
-    std::ranges::sort(found, {}, &ObjectInfo::key);
-    return found;
   }
 
   Status Delete(const std::string& key) override {
     TRY(CheckKey(key));
-    const auto done = http_->Send(RequestFor("DELETE", key));
-    if (!done.ok() && done.error().message.find("BlobNotFound") == std::string::npos) {
-      return done.error();
-    }
+    StoreRequest request = RequestFor("DELETE", key);
+    request.fine_code = "BlobNotFound";
+    TRY(http_->Send(request));
     return {};
   }
 
@@ -153,6 +133,29 @@ class AzureStore final : public ObjectStore {
   std::optional<std::chrono::seconds> ClockAhead() const override { return http_->ClockAhead(); }
 
  private:
+  Result<Page> ReadPage(const PageQuery& query) override {
+    StoreRequest request{.address = query.address};
+    request.query = {{"restype", "container"}, {"comp", "list"}, {"prefix", query.prefix}};
+    if (query.by_folder) request.query["delimiter"] = "/";
+    if (!query.token.empty()) request.query["marker"] = query.token;
+    const auto response = TRY(http_->Send(request));
+    if (response.body.find("</EnumerationResults>") == std::string::npos) {
+      return Error{Code::kUnavailable,
+                   request.address + ": the store's list of objects was cut off"};
+    }
+    Page page;
+    page.next = XmlText(response.body, "NextMarker").value_or("");
+    for (const auto element : XmlElements(response.body, "Blob")) {
+      if (XmlText(element, "ResourceType") == kDirectory) continue;
+      page.objects.push_back({XmlText(element, "Name").value_or(""),
+                              SizeOf(XmlText(element, "Content-Length").value_or(""))});
+    }
+    for (const auto element : XmlElements(response.body, "BlobPrefix")) {
+      page.folders.push_back(XmlText(element, "Name").value_or(""));
+    }
+    return page;
+  }
+
   Result<std::unique_ptr<Upload>> MakeUpload(const std::string& key, bool patient) {
     TRY(CheckKey(key));
     return std::unique_ptr<Upload>(std::make_unique<AzureUpload>(*http_, RequestFor("PUT", key),

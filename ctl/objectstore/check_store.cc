@@ -1,6 +1,10 @@
 #include "objectstore/check_store.h"
 
 #include <algorithm>
+#include <array>
+
+#include "base/bytes.h"
+#include "io/real_random.h"
 
 namespace quorate::objectstore {
 namespace {
@@ -53,6 +57,12 @@ Status ReadBack(ObjectStore& store, const std::string& name) {
 }
 
 }  // namespace
+
+std::string MakeCheckName() {
+  std::array<std::byte, 8> random{};
+  io::RealRandom().Fill(random);
+  return "quorate-check-" + ToHex(AsText(random));
+}
 
 Result<StoreFindings> CheckStore(ObjectStore& store, const std::string& name) {
   const Status written = store.Put(name, kContent);

@@ -18,6 +18,9 @@ struct StoreFindings {
   std::optional<std::chrono::seconds> clock_ahead;  // see ObjectStore::ClockAhead
 };
 
+// "quorate-check-" and random digits. A write-once bucket refuses a name that was used before.
+std::string MakeCheckName();
+
 // Writes, reads, lists and deletes an object with this name. Errors: those of the store, with the
 // step that failed and what to do; kFailedPrecondition when this machine's clock is the reason.
 Result<StoreFindings> CheckStore(ObjectStore& store, const std::string& name);

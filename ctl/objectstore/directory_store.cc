@@ -102,6 +102,23 @@ Result<std::vector<ObjectInfo>> DirectoryStore::List(const std::string& prefix) 
   return found;
 }
 
+Result<std::vector<std::string>> DirectoryStore::ListFolders(const std::string& folder) {
+  if (!folder.empty()) TRY(CheckKey(folder));
+  std::vector<std::string> folders;
+  const std::string path = folder.empty() ? root_ : PathOf(folder);
+  const auto is_folder = [&](const std::string& candidate) -> Result<bool> {
+    const auto info = disk_.Stat(candidate);
+    if (!info.ok() && info.error().code != Code::kNotFound) return info.error();
+    return info.ok() && info->directory;
+  };
+  if (!TRY(is_folder(path))) return folders;
+  for (const std::string& name : TRY(disk_.List(path))) {
+    if (TRY(is_folder(io::JoinPath(path, name)))) folders.push_back(name);
+  }
+  std::ranges::sort(folders);
+  return folders;
+}
+
 Status DirectoryStore::Delete(const std::string& key) {
   TRY(CheckKey(key));
   const Status removed = disk_.Remove(PathOf(key));

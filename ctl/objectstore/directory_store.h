@@ -26,6 +26,7 @@ class DirectoryStore final : public ObjectStore {
   Status Read(const std::string& key, std::uint64_t offset, const Sink& sink) override;
   Result<ObjectInfo> Head(const std::string& key) override;
   Result<std::vector<ObjectInfo>> List(const std::string& prefix) override;
+  Result<std::vector<std::string>> ListFolders(const std::string& folder) override;
   Status Delete(const std::string& key) override;
   Result<bool> IsAbandoned(const std::string& key,
                            std::chrono::system_clock::time_point now) override;

@@ -1,6 +1,5 @@
 #include "objectstore/gcs_store.h"
 
-#include <algorithm>
 #include <charconv>
 #include <utility>
 
@@ -8,6 +7,7 @@
 #include "objectstore/gcs_dialect.h"
 #include "objectstore/instant.h"
 #include "objectstore/json_answer.h"
+#include "objectstore/paged_store.h"
 #include "objectstore/part_buffer.h"
 #include "objectstore/s3_text.h"
 
@@ -121,10 +121,11 @@ class GcsUpload final : public Upload {
   std::uint64_t sent_ = 0;  // what the store has kept
 };
 
-class GcsStore final : public ObjectStore {
+class GcsStore final : public PagedStore {
  public:
   GcsStore(GcsOptions options, std::unique_ptr<StoreHttp> http)
-      : options_(std::move(options)),
+      : PagedStore(options.prefix),
+        options_(std::move(options)),
         http_(std::move(http)),
         objects_("/storage/v1/b/" + UriEncode(options_.bucket, false) + "/o") {}
 
@@ -157,31 +158,6 @@ class GcsStore final : public ObjectStore {
     return ObjectInfo{key, NumberOf(answer->Text("size"))};
   }
 
-  Result<std::vector<ObjectInfo>> List(const std::string& prefix) override {
-    std::vector<ObjectInfo> found;
-    const std::size_t cut = options_.prefix.empty() ? 0 : options_.prefix.size() + 1;
-    std::string token;
-    do {
-      StoreRequest request{.path = objects_, .address = AddressOf(prefix)};
-      request.query = {{"prefix", KeyBelow(options_.prefix, prefix)},
-                       {"fields", "items(name,size),nextPageToken"}};
-      if (!token.empty()) request.query["pageToken"] = token;
-      const auto response = TRY(http_->Send(request));
-      const auto answer = JsonAnswer::Parse(response.body);
-      if (!answer.ok()) return Annotate(answer.error(), request.address);
-      for (std::size_t i = 0;; ++i) {
-        const std::string item = "items." + std::to_string(i) + ".";
-        const std::string key = answer->Text(item + "name");
-        if (key.empty()) break;
-        if (key.size() > cut)
-          found.push_back({key.substr(cut), NumberOf(answer->Text(item + "size"))});
-      }
-      token = answer->Text("nextPageToken");
-    } while (!token.empty());
-    std::ranges::sort(found, {}, &ObjectInfo::key);
-    return found;
-  }
-
   Status Delete(const std::string& key) override {
     TRY(CheckKey(key));
     const auto done = http_->Send(RequestFor("DELETE", key));
@@ -202,6 +178,31 @@ class GcsStore final : public ObjectStore {
   std::optional<std::chrono::seconds> ClockAhead() const override { return http_->ClockAhead(); }
 
  private:
+  Result<Page> ReadPage(const PageQuery& query) override {
+    StoreRequest request{.path = objects_, .address = query.address};
+    request.query = {{"prefix", query.prefix},
+                     {"fields", "items(name,size),prefixes,nextPageToken"}};
+    if (query.by_folder) request.query["delimiter"] = "/";
+    if (!query.start_after.empty()) request.query["startOffset"] = query.start_after;
+    if (!query.token.empty()) request.query["pageToken"] = query.token;
+    const auto response = TRY(http_->Send(request));
+    const auto answer = JsonAnswer::Parse(response.body);
+    if (!answer.ok()) return Annotate(answer.error(), request.address);
+    Page page;
+    page.next = answer->Text("nextPageToken");
+    while (true) {
+      const std::string item = "items." + std::to_string(page.objects.size()) + ".";
+      std::string key = answer->Text(item + "name");
+      if (key.empty()) break;
+      page.objects.push_back({std::move(key), NumberOf(answer->Text(item + "size"))});
+    }
+    while (true) {
+      std::string folder = answer->Text("prefixes." + std::to_string(page.folders.size()));
+      if (folder.empty()) return page;
+      page.folders.push_back(std::move(folder));
+    }
+  }
+
   Result<std::unique_ptr<Upload>> MakeUpload(const std::string& key, bool patient) {
     TRY(CheckKey(key));
     StoreRequest begin{.method = "POST",

@@ -35,6 +35,7 @@ struct FileIdentity {
   io::Disk& disk;
   const io::Clock& clock;
   std::string path;
+  std::string token_file;  // "": the one that the configuration names
 
   Result<Token> operator()() const {
     const JsonAnswer file = TRY(ReadJson(disk, path));
@@ -96,6 +97,7 @@ struct FileIdentity {
 
   // The token of the other identity, which somebody writes into a file.
   Result<std::string> ReadSubject(const JsonAnswer& file) const {
+    if (!token_file.empty()) return std::string(Trim(TRY(io::ReadFile(disk, token_file))));
     const std::string from = file.Text("credential_source.file");
     if (from.empty()) {
       return Error{Code::kInvalidArgument,
@@ -116,9 +118,14 @@ struct MetadataIdentity {
   Result<Token> operator()() const {
     const std::string url =
         "http://" + host + "/computeMetadata/v1/instance/service-accounts/default/token";
+    // GKE's metadata server needs some seconds before it serves a new pod.
+    const HttpOptions http{.attempts = 3,
+                           .patience = std::chrono::seconds(30),
+                           .patient = true,
+                           .stall_seconds = 10,
+                           .direct = true};
     const auto response = TRY(AskIdentityService(
-        {.path = url, .headers = {{"metadata-flavor", "Google"}}, .address = url},
-        {.attempts = 3, .stall_seconds = 10, .direct = true}, clock));
+        {.path = url, .headers = {{"metadata-flavor", "Google"}}, .address = url}, http, clock));
     return ReadBearerToken(response, url, clock);
   }
 };
@@ -138,7 +145,8 @@ Result<TokenSource> FindGoogleIdentity(io::Disk& disk, const io::Clock& clock,
                                                "\" is neither service_account nor "
                                                "external_account"};
     }
-    return TokenSource(FileIdentity{disk, clock, std::move(path)});
+    return TokenSource(
+        FileIdentity{disk, clock, std::move(path), variable("QUORATE_GCS_TOKEN_FILE")});
   }
   std::string host = variable("GCE_METADATA_HOST");
   if (host.empty() && instance_metadata) host = kMetadataHost;

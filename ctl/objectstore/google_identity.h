@@ -3,7 +3,8 @@
 // The ways:
 //   service account   a key file (GOOGLE_APPLICATION_CREDENTIALS) signs a request for a token
 //   external account  such a file without a key says where the token of another identity, such as a
-//                     Kubernetes service account, is exchanged (workload identity federation)
+//                     Kubernetes service account, is exchanged (workload identity federation).
+//                     QUORATE_GCS_TOKEN_FILE overrides the path of that token.
 //   metadata          the metadata service of the machine or of GKE. It is asked only if
 //                     GCE_METADATA_HOST is set or the caller allows it.
 //

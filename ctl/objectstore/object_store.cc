@@ -1,6 +1,27 @@
 #include "objectstore/object_store.h"
 
+#include <set>
+
 namespace quorate::objectstore {
+
+Status ObjectStore::Scan(const std::string& prefix, const std::string& start_after,
+                         const Visitor& visit) {
+  for (const ObjectInfo& object : TRY(List(prefix))) {
+    if (object.key > start_after && !visit(object)) break;
+  }
+  return {};
+}
+
+Result<std::vector<std::string>> ObjectStore::ListFolders(const std::string& folder) {
+  const std::string prefix = folder.empty() ? "" : folder + "/";
+  std::set<std::string> names;
+  for (const ObjectInfo& object : TRY(List(prefix))) {
+    const std::size_t slash = object.key.find('/', prefix.size());
+    if (slash == std::string::npos) continue;
+    names.insert(object.key.substr(prefix.size(), slash - prefix.size()));
+  }
+  return std::vector<std::string>(names.begin(), names.end());
+}
 
 Result<std::string> Get(ObjectStore& store, const std::string& key, std::uint64_t bytes_max) {
   std::string bytes;

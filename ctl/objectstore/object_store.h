@@ -4,13 +4,13 @@
 // ("prod/main/manifest.json"), without empty names, "." or "..", and without a leading slash. An
 // object either has all its bytes or does not exist.
 //
-// The implementations are S3Store and DirectoryStore. All pass the same contract tests
-// (tests/ctl/objectstore).
+// There are implementations for S3, Google Cloud, Azure and directories. All pass the same contract
+// tests (tests/ctl/objectstore).
 //
-// Errors: kNotFound (no such object or bucket), kPermissionDenied (credentials or rights),
-//   kResourceExhausted (the store is full), kUnavailable (not reachable, after retries),
-//   kInvalidArgument (an invalid key), kDataLoss (fewer bytes came than were announced). The text
-//   contains the store's own address of the object and its own reason.
+// Errors: kNotFound (no such object or bucket), kPermissionDenied (credentials that are missing,
+//   expired or lack a right), kResourceExhausted (the store is full), kUnavailable (not reachable
+//   or a broken transfer, after retries), kInvalidArgument (an invalid key). The text contains the
+//   store's own address of the object and its own reason.
 // Thread: one at a time.
 #pragma once
 
@@ -48,6 +48,9 @@ class Upload {
 // An Error from a sink ends the reading and is returned.
 using Sink = std::function<Status(std::string_view bytes)>;
 
+// Returns false to end the scan.
+using Visitor = std::function<bool(const ObjectInfo& object)>;
+
 // Waits up to this time, and returns whether the user has interrupted the program.
 using Wait = std::function<bool(std::chrono::milliseconds)>;
 
@@ -69,6 +72,14 @@ class ObjectStore {
 
   // Every object whose key begins with the prefix, ordered by the bytes of the keys.
   virtual Result<std::vector<ObjectInfo>> List(const std::string& prefix) = 0;
+  // Visits the objects with this prefix whose keys are greater than `start_after` ("": all). Stores
+  // with pages hold one at a time, and request none after the visitor has ended the scan. The
+  // objects of one folder come in the order of their keys. The visitor may use the store.
+  virtual Status Scan(const std::string& prefix, const std::string& start_after,
+                      const Visitor& visit);
+  // The sorted names of the folders directly in `folder` ("": the root). Where folders are real,
+  // empty ones are among them.
+  virtual Result<std::vector<std::string>> ListFolders(const std::string& folder);
   // Ok when the object did not exist.
   virtual Status Delete(const std::string& key) = 0;
 

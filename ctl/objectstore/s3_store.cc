@@ -7,6 +7,7 @@
 #include "base/content_md5.h"
 #include "io/real_clock.h"
 #include "objectstore/instant.h"
+#include "objectstore/paged_store.h"
 #include "objectstore/part_buffer.h"
 #include "objectstore/s3_dialect.h"
 #include "objectstore/s3_text.h"
@@ -132,10 +133,10 @@ class S3Upload final : public Upload {
   std::vector<Part> parts_;
 };
 
-class S3Store final : public ObjectStore {
+class S3Store final : public PagedStore {
  public:
   S3Store(S3Options options, std::unique_ptr<StoreHttp> http)
-      : options_(std::move(options)), http_(std::move(http)) {}
+      : PagedStore(options.prefix), options_(std::move(options)), http_(std::move(http)) {}
 
   std::string AddressOf(std::string_view key) const override {
     return "s3://" + options_.bucket + "/" + KeyBelow(options_.prefix, key);
@@ -167,34 +168,11 @@ class S3Store final : public ObjectStore {
     return ObjectInfo{key, ParseSize(response.headers["content-length"])};
   }
 
-  Result<std::vector<ObjectInfo>> List(const std::string& prefix) override {
-    std::vector<ObjectInfo> found;
-    std::string token;
-    const std::size_t cut = options_.prefix.empty() ? 0 : options_.prefix.size() + 1;
-    do {
-      StoreRequest request;
-      request.address = AddressOf(prefix);
-      request.query = {{"list-type", "2"}, {"prefix", KeyBelow(options_.prefix, prefix)}};
-      if (!token.empty()) request.query["continuation-token"] = token;
-      const auto response = TRY(http_->Send(request));
-      for (const auto element : XmlElements(response.body, "Contents")) {
-        const std::string key = XmlText(element, "Key").value_or("");
-        if (key.size() <= cut) continue;
-        found.push_back({key.substr(cut), ParseSize(XmlText(element, "Size").value_or("0"))});
-      }
-      token = TRY(NextPage(response.body, request));
-    } while (!token.empty());
-    std::sort(found.begin(), found.end(),
-              [](const ObjectInfo& a, const ObjectInfo& b) { return a.key < b.key; });
-    return found;
-  }
-
   Status Delete(const std::string& key) override {
     TRY(CheckKey(key));
-    const auto done = http_->Send(RequestFor("DELETE", key));
-    if (!done.ok() && done.error().message.find("NoSuchKey") == std::string::npos) {
-      return done.error();
-    }
+    StoreRequest request = RequestFor("DELETE", key);
+    request.fine_code = "NoSuchKey";
+    TRY(http_->Send(request));
     return {};
   }
 
@@ -228,6 +206,29 @@ class S3Store final : public ObjectStore {
   std::optional<std::chrono::seconds> ClockAhead() const override { return http_->ClockAhead(); }
 
  private:
+  Result<Page> ReadPage(const PageQuery& query) override {
+    StoreRequest request{.address = query.address};
+    // Without max-keys, some services send only 100 keys a page.
+    request.query = {{"list-type", "2"}, {"max-keys", "1000"}, {"prefix", query.prefix}};
+    if (query.by_folder) request.query["delimiter"] = "/";
+    if (!query.token.empty()) {
+      request.query["continuation-token"] = query.token;
+    } else if (!query.start_after.empty()) {
+      request.query["start-after"] = query.start_after;
+    }
+    const auto response = TRY(http_->Send(request));
+    Page page;
+    page.next = TRY(NextPage(response.body, request));
+    for (const auto element : XmlElements(response.body, "Contents")) {
+      page.objects.push_back({XmlText(element, "Key").value_or(""),
+                              ParseSize(XmlText(element, "Size").value_or("0"))});
+    }
+    for (const auto element : XmlElements(response.body, "CommonPrefixes")) {
+      page.folders.push_back(XmlText(element, "Prefix").value_or(""));
+    }
+    return page;
+  }
+
   // Where the list goes on; empty: it is complete. If only a part of a list were taken for the
   // whole one, a deletion or a restore would go by backups that are missing in it.
   static Result<std::string> NextPage(std::string_view answer, const StoreRequest& request) {

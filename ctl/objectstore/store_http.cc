@@ -34,6 +34,9 @@ bool Passing(std::string_view code) {
   return std::ranges::find(kPassingCodes, code) != kPassingCodes.end();
 }
 
+constexpr std::array<std::string_view, 4> kThrottledCodes = {"SlowDown", "ServerBusy", "Throttling",
+                                                             "rateLimitExceeded"};
+
 // Requests with these error codes are refused with status 400 or 403, and accepted with new
 // credentials.
 constexpr std::array<std::string_view, 3> kExpiredCodes = {"ExpiredToken", "ExpiredTokenException",
@@ -42,7 +45,9 @@ constexpr std::array<std::string_view, 3> kExpiredCodes = {"ExpiredToken", "Expi
 bool Passing(CURLcode code) {
   switch (code) {
     case CURLE_COULDNT_RESOLVE_HOST:
+    case CURLE_COULDNT_RESOLVE_PROXY:
     case CURLE_COULDNT_CONNECT:
+    case CURLE_SSL_CONNECT_ERROR:  // a reset in the handshake; a bad certificate has another code
     case CURLE_OPERATION_TIMEDOUT:
     case CURLE_GOT_NOTHING:
     case CURLE_SEND_ERROR:
@@ -137,6 +142,12 @@ Error Interrupted(const std::string& why) {
   return {Code::kCancelled, "interrupted while the store was waited for: " + why};
 }
 
+// A missing token file, or a 404 of an identity service, must not pass for a missing object.
+Error AsCredentialsError(Error error) {
+  if (error.code == Code::kNotFound) error.code = Code::kPermissionDenied;
+  return error;
+}
+
 // Effort: what was done so far for one request.
 struct Effort {
   int attempt = 1;                                // the present one
@@ -150,7 +161,11 @@ class CurlHttp final : public StoreHttp {
  public:
   CurlHttp(const CurlLibrary& curl, std::unique_ptr<Dialect> dialect, HttpOptions options,
            const io::Clock& clock)
-      : curl_(curl), dialect_(std::move(dialect)), options_(std::move(options)), clock_(clock) {}
+      : curl_(curl),
+        dialect_(std::move(dialect)),
+        options_(std::move(options)),
+        clock_(clock),
+        patient_(options_.patient) {}
 
   ~CurlHttp() override {
     if (easy_ != nullptr) curl_.easy_cleanup(easy_);
@@ -218,11 +233,12 @@ class CurlHttp final : public StoreHttp {
     retry_ = false;
     expired_ = false;
     slow_ = false;
+    throttled_ = false;
     auto prepared = dialect_->Prepare(request);
     if (!prepared.ok()) {
       // The service that gives credentials was asked several times already.
       retry_ = patient_ && prepared.error().code == Code::kUnavailable;
-      return std::move(prepared).error();
+      return AsCredentialsError(std::move(prepared).error());
     }
     const Outgoing outgoing = std::move(prepared).value();
     // A first attempt may be what an archive stores at its end.
@@ -261,7 +277,9 @@ class CurlHttp final : public StoreHttp {
     const bool fine = response.status < 300 || response.status == request.also_fine;
     if (fine && !failed_late) return {};
     Refusal refusal = dialect_->Explain(request, response);
+    if (!request.fine_code.empty() && refusal.code == request.fine_code) return {};
     retry_ = refusal.passing;
+    throttled_ = refusal.throttled;
     expired_ = refusal.expired;
     if (refusal.error.code == Code::kPermissionDenied) TellClock(refusal.error.message);
     return std::move(refusal.error);
@@ -299,7 +317,8 @@ class CurlHttp final : public StoreHttp {
   bool IsLast(const Effort& effort) {
     const bool patient = patient_ && !gave_up_ && !effort.interrupted &&
                          clock_.Now() - *effort.failed_at < options_.patience;
-    if (retry_ && (patient || effort.attempt < (gave_up_ ? 1 : options_.attempts))) return false;
+    const int attempts = options_.attempts * (throttled_ && !effort.interrupted ? 2 : 1);
+    if (retry_ && (patient || effort.attempt < (gave_up_ ? 1 : attempts))) return false;
     gave_up_ = gave_up_ || slow_;
     if (retry_) patient_ = false;
     return true;
@@ -388,12 +407,17 @@ class CurlHttp final : public StoreHttp {
   char error_[CURL_ERROR_SIZE] = {};
   bool retry_ = false;
   bool expired_ = false;
+  bool throttled_ = false;
   bool slow_ = false;     // the last attempt failed because the store took too long
   bool gave_up_ = false;  // the last request failed for that reason, after all attempts
   bool patient_ = false;  // a long transfer has begun
   Wait wait_;             // empty: nobody has taken over the signals
   std::optional<std::chrono::seconds> ahead_;
 };
+
+bool IsExpired(std::string_view code) {
+  return std::ranges::find(kExpiredCodes, code) != kExpiredCodes.end();
+}
 
 Code CodeOf(long status, std::string_view code) {
   if (Passing(code)) return Code::kUnavailable;
@@ -402,7 +426,7 @@ Code CodeOf(long status, std::string_view code) {
     return Code::kResourceExhausted;
   }
   if (status == 404) return Code::kNotFound;
-  if (status == 401 || status == 403) return Code::kPermissionDenied;
+  if (status == 401 || status == 403 || IsExpired(code)) return Code::kPermissionDenied;
   if (Passing(status)) return Code::kUnavailable;
   return status == 400 ? Code::kInvalidArgument : Code::kUnknown;
 }
@@ -433,9 +457,12 @@ Refusal MakeRefusal(const StoreRequest& request, long status, const std::string&
   std::string text = request.address + ": HTTP status " + std::to_string(status);
   if (!code.empty()) text += " " + code;
   if (!message.empty()) text += ": " + message;
-  const bool expired =
-      status == 401 || std::ranges::find(kExpiredCodes, code) != kExpiredCodes.end();
-  return {{CodeOf(status, code), text}, Passing(status) || Passing(code), expired};
+  return {.error = {CodeOf(status, code), text},
+          .passing = Passing(status) || Passing(code),
+          .expired = status == 401 || IsExpired(code),
+          .throttled =
+              status == 429 || std::ranges::find(kThrottledCodes, code) != kThrottledCodes.end(),
+          .code = code};
 }
 
 }  // namespace quorate::objectstore

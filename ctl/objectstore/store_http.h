@@ -7,7 +7,7 @@
 //
 // A store that does not answer at first is soon given up, so that a wrong address is told at once.
 // When much was moved already, a failure would lose it, and so the store is waited for: it may have
-// been restarted.
+// been restarted. A store that throttles requests gets twice the attempts: half a minute.
 //
 // Only store_http.cc and http_get.cc use libcurl (curl_library.h).
 //
@@ -40,7 +40,8 @@ struct StoreRequest {
   // Whether the request completes an upload in parts. Such a request may take minutes, may fail
   // after status 200, and may have succeeded although its answer was lost.
   bool completes = false;
-  long also_fine = 0;  // a status from 300 on that is no failure of this request
+  long also_fine = 0;            // a status from 300 on that is no failure of this request
+  std::string_view fine_code{};  // the same for one of the provider's error codes
 };
 
 struct StoreResponse {
@@ -58,8 +59,10 @@ struct Outgoing {
 // Refusal: what an answer means that is no success.
 struct Refusal {
   Error error;
-  bool passing = false;  // another attempt may succeed
-  bool expired = false;  // another attempt may succeed with new credentials
+  bool passing = false;    // another attempt may succeed
+  bool expired = false;    // another attempt may succeed with new credentials
+  bool throttled = false;  // the store asks for fewer requests
+  std::string code{};      // the provider's own
 };
 
 class Dialect {
@@ -80,6 +83,7 @@ struct HttpOptions {
   int pause_ms = 200;  // before the second attempt; doubled each time, up to 32 times as long
   // How long a request is tried again during a long transfer, counted from its first failure.
   std::chrono::seconds patience{120};
+  bool patient = false;  // as if StoreHttp::BePatient had been called
   // A request fails after this many seconds without a byte, and when it is slower than the next
   // limit for twice that time (tempo.h). See also StoreRequest::completes.
   int stall_seconds = 30;

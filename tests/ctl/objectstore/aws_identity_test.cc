@@ -134,6 +134,23 @@ TEST_F(AwsIdentityTest, AnInstanceIsAskedWithASessionWhenItsServiceIsNamed) {
   EXPECT_THAT(requests[3].headers.Get("authorization"), HasSubstr("Credential=MACHINE/"));
 }
 
+TEST_F(AwsIdentityTest, AnInstanceThatDoesNotAnswerGetsAHintAboutTheHopLimit) {
+  PlayedCloud cloud([](const HttpRequest&) { return HttpResponse{504, {}, ""}; });
+  const Status put = Put(cloud, {{"AWS_EC2_METADATA_SERVICE_ENDPOINT", cloud.url()}});
+  ASSERT_FALSE(put.ok());
+  EXPECT_THAT(put.error().message, HasSubstr("hop limit"));
+}
+
+// kNotFound would make a verification report the backup as missing.
+TEST_F(AwsIdentityTest, AnInstanceWithoutARoleIsDeniedAccessAndNotAMissingObject) {
+  PlayedCloud cloud([](const HttpRequest& request) {
+    return HttpResponse{request.method == "PUT" ? 200 : 404, {}, "session"};
+  });
+  const Status put = Put(cloud, {{"AWS_EC2_METADATA_SERVICE_ENDPOINT", cloud.url()}});
+  ASSERT_FALSE(put.ok());
+  EXPECT_EQ(put.error().code, Code::kPermissionDenied);
+}
+
 // Only the URL is looked at; nothing is sent.
 TEST(ContainerCredentialsUrlTest, KeysTravelInTheClearOnlyWithinTheMachine) {
   const auto url = [](const std::string& full) {

@@ -127,6 +127,14 @@ TEST_F(AwsSettingsTest, VariablesComeFirstAndKeysAreNeverMixed) {
   EXPECT_EQ(found.region + " " + found.endpoint + " " + found.ca_file, "r http://s3 /mine.pem");
 }
 
+TEST_F(AwsSettingsTest, TheEndpointForAllServicesIsAlsoThatOfSts) {
+  EXPECT_EQ(Find({{"AWS_ENDPOINT_URL", "http://all"}}).sts_endpoint, "http://all");
+  EXPECT_EQ(Find({{"AWS_ENDPOINT_URL", "http://all"}, {"AWS_ENDPOINT_URL_STS", "http://sts"}})
+                .sts_endpoint,
+            "http://sts");
+  EXPECT_NE(Find({{"AWS_ENDPOINT_URL_S3", "http://s3"}}).sts_endpoint, "http://s3");
+}
+
 TEST_F(AwsSettingsTest, SayWhereTheyWereLookedFor) {
   const AwsSettings found =
       Find({{"AWS_PROFILE", "prod"}, {"AWS_SHARED_CREDENTIALS_FILE", "~/none"}});

@@ -18,14 +18,19 @@ using net::HttpResponse;
 using testing::HasSubstr;
 using Variables = std::map<std::string, std::string>;
 
-Status PutInto(const PlayedCloud& cloud, const Variables& variables) {
-  io::RealDisk disk;
+Result<std::unique_ptr<ObjectStore>> OpenAzureAt(const PlayedCloud& cloud,
+                                                 const Variables& variables) {
+  static io::RealDisk disk;
   const auto environment = [&](const std::string& name) {
     const auto found = variables.find(name);
     return found == variables.end() ? std::nullopt : std::optional<std::string>(found->second);
   };
-  const auto store = TRY(OpenStore(
-      {.store = "azure://acc/etcd/prod", .azure_endpoint = cloud.url()}, disk, environment));
+  return OpenStore({.store = "azure://acc/etcd/prod", .azure_endpoint = cloud.url()}, disk,
+                   environment);
+}
+
+Status PutInto(const PlayedCloud& cloud, const Variables& variables) {
+  const auto store = TRY(OpenAzureAt(cloud, variables));
   return store->Put("k", "v");
 }
 
@@ -62,6 +67,27 @@ TEST(AzureIdentityTest, ASignatureIsPartOfTheAddressAndNotOfTheError) {
   EXPECT_EQ(put.error().message,
             "azure://acc/etcd/prod/k: HTTP status 403 AuthenticationFailed: Signature not valid.");
   EXPECT_EQ(cloud.Requests().at(0).target, "/etcd/prod/k?sv=1&sig=a%2Bb");
+}
+
+TEST(AzureStoreTest, DirectoriesOfAHierarchicalNamespaceAreNotObjects) {
+  PlayedCloud cloud([](const HttpRequest& request) {
+    HttpResponse response;
+    if (request.method == "HEAD") {
+      response.headers.Add("x-ms-resource-type", "directory");
+      return response;
+    }
+    response.body =
+        "<EnumerationResults><Blobs><Blob><Name>prod/main</Name><Properties><ResourceType>"
+        "directory</ResourceType></Properties></Blob><Blob><Name>prod/main/a</Name><Properties>"
+        "<Content-Length>3</Content-Length><ResourceType>file</ResourceType></Properties></Blob>"
+        "</Blobs></EnumerationResults>";
+    return response;
+  });
+  const auto store = OpenAzureAt(cloud, {{"AZURE_STORAGE_SAS_TOKEN", "sig=a"}}).value();
+  const auto head = store->Head("main");
+  ASSERT_FALSE(head.ok());
+  EXPECT_EQ(head.error().code, Code::kNotFound);
+  EXPECT_EQ(store->List("").value(), (std::vector<ObjectInfo>{{"main/a", 3}}));
 }
 
 }  // namespace

@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+
 #include "ctl/objectstore/played_cloud.h"
 #include "objectstore/s3_store.h"
 
@@ -73,6 +75,29 @@ TEST_F(CheckStoreTest, AWrongClockIsAReasonOfItsOwn) {
   ASSERT_FALSE(findings.ok());
   EXPECT_EQ(findings.error().code, Code::kFailedPrecondition);
   EXPECT_TRUE(findings.error().message.ends_with(" behind the store's; set the clock"));
+}
+
+TEST(WriteOnceBucketTest, PassesEveryCheck) {
+  std::map<std::string, std::string> objects;
+  PlayedCloud cloud([&](const HttpRequest& request) {
+    const std::string key(request.path().substr(request.path().rfind('/') + 1));
+    if (request.method == "PUT" && objects.emplace(key, request.body).second) return HttpResponse();
+    if (request.method != "GET") return HttpResponse{403, {}, ""};
+    if (objects.contains(key)) return HttpResponse{200, {}, objects[key]};
+    std::string list = "<ListBucketResult>";
+    for (const auto& object : objects)
+      list += "<Contents><Key>" + object.first + "</Key></Contents>";
+    return HttpResponse{200, {}, list + "</ListBucketResult>"};
+  });
+  S3Options options;
+  options.bucket = "b";
+  options.endpoint = cloud.url();
+  options.anonymous = true;
+  const auto store = MakeS3Store(options).value();
+  for (int check = 1; check <= 2; ++check) {
+    const auto findings = CheckStore(*store, MakeCheckName());
+    EXPECT_TRUE(findings.ok()) << findings.error().message;
+  }
 }
 
 }  // namespace

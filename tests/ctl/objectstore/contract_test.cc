@@ -170,6 +170,35 @@ TEST_P(ObjectStoreContract, ListsEveryKeyOfAPrefixInOrder) {
   EXPECT_TRUE(store_->List("zz").value().empty());
 }
 
+TEST_P(ObjectStoreContract, AScanBeginsAfterAKeyAndEndsWhenTheVisitorSaysSo) {
+  for (const char* key : {"a", "b/1", "b/2", "b/3", "b/4", "c"}) {
+    ASSERT_TRUE(Ok(store_->Put(key, "123"))) << key;
+  }
+  const auto scan = [&](const std::string& start_after) {
+    std::string keys;
+    EXPECT_TRUE(Ok(store_->Scan("b/", start_after, [&](const ObjectInfo& object) {
+      keys += object.key + " ";
+      return object.key != "b/3";
+    })));
+    return keys;
+  };
+  EXPECT_EQ(scan("b/1"), "b/2 b/3 ");
+  EXPECT_EQ(scan(""), "b/1 b/2 b/3 ");
+  EXPECT_EQ(scan("a"), "b/1 b/2 b/3 ");
+  EXPECT_EQ(scan("c"), "");
+}
+
+TEST_P(ObjectStoreContract, ListsTheFoldersOfOneLevel) {
+  for (const char* key : {"a", "b/1/x", "b/1/y/z", "b/1-2/x", "b/3", "b-c/x"}) {
+    ASSERT_TRUE(Ok(store_->Put(key, "123"))) << key;
+  }
+  using Names = std::vector<std::string>;
+  EXPECT_EQ(store_->ListFolders("").value(), (Names{"b", "b-c"}));
+  EXPECT_EQ(store_->ListFolders("b").value(), (Names{"1", "1-2"}));
+  EXPECT_EQ(store_->ListFolders("a").value(), Names());
+  EXPECT_EQ(store_->ListFolders("none").value(), Names());
+}
+
 TEST_P(ObjectStoreContract, OddNamesSurvive) {
   const std::string key = "a b/c+d=e&f/ä.'json";
   ASSERT_TRUE(Ok(store_->Put(key, "x")));

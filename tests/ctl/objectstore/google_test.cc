@@ -108,6 +108,34 @@ TEST_F(GoogleTest, TheMetadataServiceIsAskedWhereItIsNamed) {
   EXPECT_EQ(Token("OTHER", "").error().message, "nothing is configured");
 }
 
+TEST_F(GoogleTest, AMetadataServerThatDoesNotKnowANewPodYetIsWaitedFor) {
+  int asked = 0;
+  PlayedCloud cloud([&](const HttpRequest&) {
+    return HttpResponse{++asked <= 3 ? 503 : 200, {}, R"({"access_token":"pod"})"};
+  });
+  const auto token = Token("GCE_METADATA_HOST", cloud.url().substr(7));
+  ASSERT_TRUE(token.ok()) << token.error().message;
+  EXPECT_EQ(*token, "pod");
+}
+
+// The token of a second store is mounted at another path than its configuration names.
+TEST_F(GoogleTest, AVariableOverridesTheTokenFileOfAFederation) {
+  PlayedCloud cloud([](const HttpRequest&) {
+    return HttpResponse{200, {}, R"({"access_token":"federated"})"};
+  });
+  const std::string config = R"({"type":"external_account","token_url":")" + cloud.url() +
+                             R"(","credential_source":{"file":")" + Write("first", "wrong") +
+                             "\"}}";
+  const std::map<std::string, std::string> variables = {
+      {"GOOGLE_APPLICATION_CREDENTIALS", Write("config.json", config)},
+      {"QUORATE_GCS_TOKEN_FILE", Write("second", "right\n")}};
+  const auto environment = [&](const std::string& name) {
+    return variables.contains(name) ? std::optional(variables.at(name)) : std::nullopt;
+  };
+  ASSERT_TRUE(FindGoogleIdentity(disk_, clock_, environment, false).value()().ok());
+  EXPECT_THAT(cloud.Requests().at(0).body, HasSubstr("subject_token=right&"));
+}
+
 TEST_F(GoogleTest, NoOtherHostGetsTheToken) {
   PlayedCloud elsewhere([](const HttpRequest&) { return HttpResponse{200, {}, "{}"}; });
   PlayedCloud cloud([&](const HttpRequest&) {

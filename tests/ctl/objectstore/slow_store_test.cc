@@ -144,6 +144,26 @@ TEST(SlowStoreTest, ALongDownloadWaitsForAStoreThatIsAwayForAMinute) {
   EXPECT_EQ(got, kBytes + 1);
 }
 
+TEST(ListTest, AScanRequestsNoPageAfterItsEndAndSkipsFolderMarkers) {
+  PlayedCloud cloud([&](const HttpRequest&) {
+    return HttpResponse{200,
+                        {},
+                        "<ListBucketResult><Contents><Key>a/5/</Key></Contents><Contents><Key>a/6"
+                        "</Key></Contents><IsTruncated>true</IsTruncated><NextContinuationToken>t"
+                        "</NextContinuationToken></ListBucketResult>"};
+  });
+  std::string first;
+  const Status done =
+      MakeS3Store(OptionsFor(cloud.url())).value()->Scan("a/", "a/4", [&](const ObjectInfo& one) {
+        first = one.key;
+        return false;
+      });
+  EXPECT_TRUE(done.ok());
+  EXPECT_EQ(first, "a/6");
+  ASSERT_EQ(cloud.Requests().size(), 1U);
+  EXPECT_EQ(cloud.Requests()[0].query(), "list-type=2&max-keys=1000&prefix=a%2F&start-after=a%2F4");
+}
+
 // An incomplete list counted as the whole one. Retention and restores would have gone by it.
 TEST(ListTest, APartOfAListIsNotTakenForTheWholeOne) {
   std::string answer;

@@ -183,6 +183,7 @@ class PatientUpload {
   std::chrono::milliseconds waited() const { return waited_; }
 
   std::chrono::milliseconds interrupted_after = std::chrono::hours(1);
+  std::string code = "SlowDown";
 
  private:
   const std::string kind_;
@@ -194,7 +195,7 @@ class PatientUpload {
     if (kind != kind_) return false;
     if (!up_at_) up_at_ = clock_.Now() + down_;
     if (clock_.Now() >= *up_at_) return false;
-    RespondTo(exchange, Refusal(503, "SlowDown"));
+    RespondTo(exchange, Refusal(503, code));
     return true;
   }};
   std::unique_ptr<ObjectStore> store_;
@@ -213,11 +214,19 @@ TEST(PatientUploadTest, AStoreThatIsAwayForAMinuteIsWaitedFor) {
 
 TEST(PatientUploadTest, AStoreThatRefusesFromTheBeginningIsSoonGivenUp) {
   PatientUpload upload("begin", std::chrono::hours(1));
+  upload.code = "ServiceUnavailable";
   const Status done = upload.Run();
   ASSERT_FALSE(done.ok());
-  EXPECT_EQ(done.error().message, "s3://backups/k: HTTP status 503 SlowDown: so it is");
+  EXPECT_EQ(done.error().message, "s3://backups/k: HTTP status 503 ServiceUnavailable: so it is");
   EXPECT_EQ(upload.Count("begin"), 5);
   EXPECT_EQ(upload.waited(), std::chrono::seconds(3));
+}
+
+TEST(PatientUploadTest, AStoreThatThrottlesIsWaitedForHalfAMinute) {
+  EXPECT_TRUE(PatientUpload("begin", std::chrono::seconds(25)).Run().ok());
+  PatientUpload upload("begin", std::chrono::hours(1));
+  EXPECT_EQ(upload.Run().error().code, Code::kUnavailable);
+  EXPECT_LT(upload.waited(), std::chrono::seconds(40));
 }
 
 TEST(PatientUploadTest, AStoreThatStaysAwayIsGivenUpInTheEnd) {
@@ -328,6 +337,38 @@ TEST(S3HttpTest, ARequestThatTimedOutInTheStoreIsRepeated) {
   });
   const Status put = store.Open()->Put("k", "v");
   EXPECT_TRUE(put.ok()) << put.error().message;
+}
+
+// curl has one error code for every broken handshake; here the other side does not speak TLS.
+TEST(S3HttpTest, ABrokenTlsHandshakeIsRetried) {
+  PlayedStore played(nullptr);
+  S3Options options = played.Options();
+  options.endpoint.replace(0, 4, "https");
+  const auto store = MakeS3Store(options).value();
+  std::chrono::milliseconds waited{0};
+  store->WaitBy([&](std::chrono::milliseconds time) {
+    waited += time;
+    return false;
+  });
+  EXPECT_EQ(store->Put("k", "v").error().code, Code::kUnavailable);
+  EXPECT_EQ(waited, std::chrono::seconds(3)) << "the pauses between five attempts";
+}
+
+TEST(S3HttpTest, AnExpiredTokenIsDeniedAccessAndNotAnInvalidStore) {
+  PlayedStore store([](const auto& exchange, const std::string&, int) {
+    RespondTo(exchange, Refusal(400, "ExpiredToken"));
+    return true;
+  });
+  EXPECT_EQ(store.Open()->Put("k", "v").error().code, Code::kPermissionDenied);
+}
+
+TEST(S3HttpTest, DeletingAMissingObjectSucceedsButNotInAMissingBucket) {
+  PlayedStore store([](const auto& exchange, const std::string&, int attempt) {
+    RespondTo(exchange, Refusal(404, attempt == 1 ? "NoSuchKey" : "NoSuchBucket"));
+    return true;
+  });
+  EXPECT_TRUE(store.Open()->Delete("k").ok());
+  EXPECT_FALSE(store.Open()->Delete("NoSuchKey").ok());
 }
 
 TEST(S3HttpTest, PlainHttpBehindAnHttpsEndpointIsSaid) {
