@@ -100,7 +100,7 @@ Status Do(const Context& context, const plan::BeginAnew& step) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   for (const auto* resource : {&kube::resources::kPods, &kube::resources::kEtcdMembers}) {
     const auto left = TRY(context.kube.List(*resource, context.desired.ns(),
-                                            api::MemberSelector(context.desired.uid())));
+                                            api::MemberSelector(context.desired.identity())));
     if (!left.empty()) {
       return OutOfDate(std::string(resource->kind) + " " + kube::Name(*left.front()) + " is left");
     }
@@ -118,7 +118,7 @@ Status Do(const Context& context, const plan::RecordFormerMembers& step) {
       {std::string(api::kAnnotationFormerMembers), api::RecordOfFormerMembers(step.record)}};
   if (step.takes_over) {
     const auto left = TRY(context.kube.List(kube::resources::kPods, context.desired.ns(),
-                                            api::MemberSelector(context.desired.uid())));
+                                            api::MemberSelector(context.desired.identity())));
     if (!left.empty()) return OutOfDate("pod " + kube::Name(*left.front()) + " is left");
     const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
     changes[std::string(api::kAnnotationRecovered)] = api::FormatTime(now);

@@ -26,7 +26,7 @@ Result<std::optional<api::EtcdMember>> Context::LiveSlot(const std::string& name
   if (!object.ok() && kube::IsNotFound(object.error())) return std::optional<api::EtcdMember>();
   if (!object.ok()) return object.error();
   auto slot = TRY(api::FromJson<api::EtcdMember>(*object));
-  if (slot.spec.cluster_uid != desired.uid()) {
+  if (slot.spec.cluster_uid != desired.identity()) {
     return OutOfDate("member " + name + " belongs to another cluster");
   }
   return std::optional<api::EtcdMember>(std::move(slot));
@@ -71,18 +71,21 @@ Result<etcdserverpb::MemberListResponse> Context::LiveMembers(etcdclient::Client
   return list;
 }
 
+Json Context::Owner() const {
+  Json owner = kube::MakeObject(resources::kEtcdClusters, ClusterRef());
+  owner["metadata"]["uid"] = desired.uid();
+  return kube::OwnerReference(resources::kEtcdClusters, owner);
+}
+
 Json Context::MakeLabelled(const kube::Resource& resource, const std::string& name) const {
   Json object = kube::MakeObject(resource, Ref(name));
-  object["metadata"]["labels"] = api::ClusterLabels(desired.name(), desired.uid());
+  object["metadata"]["labels"] = api::ClusterLabels(desired.name(), desired.identity());
   return object;
 }
 
 Json Context::MakeOwned(const kube::Resource& resource, const std::string& name) const {
   Json object = MakeLabelled(resource, name);
-  Json owner = kube::MakeObject(resources::kEtcdClusters, ClusterRef());
-  owner["metadata"]["uid"] = desired.uid();
-  object["metadata"]["ownerReferences"] =
-      Json::array({kube::OwnerReference(resources::kEtcdClusters, owner)});
+  object["metadata"]["ownerReferences"] = Json::array({Owner()});
   return object;
 }
 
@@ -91,7 +94,7 @@ Status Context::CreateOnce(const kube::Resource& resource, const Json& object) c
   if (created.ok()) return {};
   if (!kube::IsAlreadyExists(created.error())) return created.error();
   const Json present = TRY(kube.Get(resource, kube::RefOf(object)));
-  if (kube::Label(present, api::kLabelClusterUid) == desired.uid()) return {};
+  if (kube::Label(present, api::kLabelClusterUid) == desired.identity()) return {};
   return Error{Code::kFailedPrecondition, std::string(resource.kind) + " " + kube::Name(object) +
                                               " belongs to somebody else; remove it"};
 }

@@ -42,6 +42,8 @@ struct Context {
   // The linearizable member list, read from etcd now.
   Result<etcdserverpb::MemberListResponse> LiveMembers(etcdclient::Client& etcd) const;
 
+  // The owner reference to the EtcdCluster.
+  kube::Json Owner() const;
   // A new object of this cluster with kind, name and labels, owned by the EtcdCluster.
   kube::Json MakeOwned(const kube::Resource& resource, const std::string& name) const;
   kube::Json MakeLabelled(const kube::Resource& resource, const std::string& name) const;

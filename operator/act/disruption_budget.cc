@@ -12,7 +12,7 @@ Status Do(const Context& context, const plan::SetDisruptionBudget& step) {
   const auto present = context.kube.Get(resources::kPodDisruptionBudgets, context.Ref(name));
   if (!present.ok() && !kube::IsNotFound(present.error())) return present.error();
   const bool ours =
-      present.ok() && kube::Label(*present, api::kLabelClusterUid) == context.desired.uid();
+      present.ok() && kube::Label(*present, api::kLabelClusterUid) == context.desired.identity();
   if (present.ok() && !ours) {
     return OutOfDate("pod disruption budget " + name + " belongs to somebody else; remove it");
   }
@@ -24,7 +24,7 @@ Status Do(const Context& context, const plan::SetDisruptionBudget& step) {
   budget["spec"] = {{"minAvailable", step.min_available},
                     {"selector",
                      {{"matchLabels",
-                       {{std::string(api::kLabelClusterUid), context.desired.uid()},
+                       {{std::string(api::kLabelClusterUid), context.desired.identity()},
                         {std::string(api::kLabelComponent), "member"},
                         {std::string(api::kLabelRole), "voter"}}}}}};
   const auto applied = context.kube.Apply(resources::kPodDisruptionBudgets, budget, {});

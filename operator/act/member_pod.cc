@@ -162,7 +162,7 @@ void AddPlacement(const plan::Desired& desired, Json& pod_spec) {
   const Json term = {{"topologyKey", scheduling.topology_key},
                      {"labelSelector",
                       {{"matchLabels",
-                        {{std::string(api::kLabelClusterUid), desired.uid()},
+                        {{std::string(api::kLabelClusterUid), desired.identity()},
                          {std::string(api::kLabelComponent), "member"}}}}}};
   if (scheduling.anti_affinity == api::AntiAffinity::kRequired) {
     pod_spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] =

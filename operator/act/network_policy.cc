@@ -23,7 +23,7 @@ Status Do(const Context& context, const plan::EnsureNetworkPolicy&) {
   const auto present = context.kube.Get(resources::kNetworkPolicies, context.Ref(name));
   if (!present.ok() && !kube::IsNotFound(present.error())) return present.error();
   const bool ours =
-      present.ok() && kube::Label(*present, api::kLabelClusterUid) == context.desired.uid();
+      present.ok() && kube::Label(*present, api::kLabelClusterUid) == context.desired.identity();
   const std::string& asked = context.observed.network_policy.asked;
   if (asked.empty()) {
     if (ours) TRY(context.DeleteOnce(resources::kNetworkPolicies, name, kube::Uid(*present)));

@@ -22,7 +22,7 @@ Json PeerService(const Context& context) {
                      {"ipFamilyPolicy", api::IpFamilyPolicyOf(context.desired.cluster)},
                      {"publishNotReadyAddresses", true},
                      {"selector",
-                      {{std::string(api::kLabelClusterUid), context.desired.uid()},
+                      {{std::string(api::kLabelClusterUid), context.desired.identity()},
                        {std::string(api::kLabelComponent), "member"}}},
                      {"ports",
                       {Port("peer", api::kPeerPort), Port("client", api::kClientPort),
@@ -44,7 +44,7 @@ Json ClientService(const Context& context) {
   service["spec"] = {{"type", std::string(api::Word(spec.type))},
                      {"ipFamilyPolicy", api::IpFamilyPolicyOf(context.desired.cluster)},
                      {"selector",
-                      {{std::string(api::kLabelClusterUid), context.desired.uid()},
+                      {{std::string(api::kLabelClusterUid), context.desired.identity()},
                        {std::string(api::kLabelComponent), "member"},
                        {std::string(api::kLabelRole), "voter"}}},
                      {"ports", {Port("client", api::kClientPort)}}};
@@ -54,7 +54,7 @@ Json ClientService(const Context& context) {
 Status Ensure(const Context& context, Json service) {
   const auto present = context.kube.Get(resources::kServices, kube::RefOf(service));
   if (!present.ok() && !kube::IsNotFound(present.error())) return present.error();
-  if (present.ok() && kube::Label(*present, api::kLabelClusterUid) != context.desired.uid()) {
+  if (present.ok() && kube::Label(*present, api::kLabelClusterUid) != context.desired.identity()) {
     return OutOfDate("service " + kube::Name(service) + " belongs to somebody else");
   }
   // Addresses that clients may use already stay, whichever members answer now.

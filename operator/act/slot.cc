@@ -33,7 +33,7 @@ Status Do(const Context& context, const plan::CreateSlot& step) {
   const api::StorageSpec& storage = context.desired.spec().storage;
   Json& spec = slot["spec"];
   spec = {{"clusterName", context.desired.name()},
-          {"clusterUID", context.desired.uid()},
+          {"clusterUID", context.desired.identity()},
           {"joinMode", std::string(api::Word(step.join_mode))},
           {"reason", std::string(api::Word(step.reason))},
           {"storageSize", storage.size.text}};

@@ -11,6 +11,10 @@ namespace quorate::act {
 // finalizer.cc
 Status Do(const Context& context, const plan::AddFinalizer& step);
 Status Do(const Context& context, const plan::RemoveFinalizer& step);
+// identity.cc
+Status Do(const Context& context, const plan::RecordIdentity& step);
+Status Do(const Context& context, const plan::AdoptObjects& step);
+Status Do(const Context& context, const plan::AnnotateObjects& step);
 // services.cc
 Status Do(const Context& context, const plan::EnsureServices& step);
 // network_policy.cc

@@ -97,7 +97,7 @@ Status Do(const Context& context, const plan::AdoptVolume& step) {
   return context.MergeOnce(
       resources::kPersistentVolumeClaims, step.volume, step.uid,
       {{"metadata",
-        {{"labels", {{std::string(api::kLabelClusterUid), context.desired.uid()}}},
+        {{"labels", {{std::string(api::kLabelClusterUid), context.desired.identity()}}},
          {"annotations",
           {{std::string(api::kAnnotationRetained), nullptr},
            {std::string(api::kAnnotationKeptFor), nullptr},
@@ -112,7 +112,7 @@ Status Do(const Context& context, const plan::DeleteVolume& step) {
   if (!claim.ok() && kube::IsNotFound(claim.error())) return {};
   if (!claim.ok()) return claim.error();
   if (kube::Uid(*claim) != step.uid) return {};
-  if (kube::Label(*claim, api::kLabelClusterUid) != context.desired.uid()) {
+  if (kube::Label(*claim, api::kLabelClusterUid) != context.desired.identity()) {
     return OutOfDate("volume claim " + step.volume + " belongs to somebody else");
   }
   const api::EtcdCluster cluster = TRY(context.LiveCluster());

@@ -252,10 +252,19 @@ struct ClusterSpec {
   bool operator==(const ClusterSpec&) const = default;
 };
 
+// The fields of the spec that a user wrote, as opposed to those that the API server defaulted.
+struct WrittenFields {
+  std::vector<std::string> paths;  // sorted, such as "storage.reclaim.onDelete"
+  bool complete = false;           // every other field is known to be a default
+
+  bool operator==(const WrittenFields&) const = default;
+};
+
 struct EtcdCluster {
   ObjectMeta meta;
   ClusterSpec spec;
   ClusterStatus status;
+  WrittenFields written{};  // derived from the object's metadata when it is read; never stored
 
   bool operator==(const EtcdCluster&) const = default;
 };

@@ -89,6 +89,18 @@ Labels ClusterLabels(std::string_view cluster, std::string_view cluster_uid) {
           {std::string(kLabelInstance), std::string(cluster)}};
 }
 
+// A PVC has no owner and carries kLabelInstance, so Argo CD's tracking by label takes it for a
+// resource that was removed from Git.
+Labels VolumeAnnotations(std::string_view namespace_name) {
+  return {{"argocd.argoproj.io/compare-options", "IgnoreExtraneous"},
+          {"argocd.argoproj.io/sync-options", "Prune=false,Delete=false"},
+          {std::string(kAnnotationNamespace), std::string(namespace_name)}};
+}
+
+Labels MemberPodAnnotations() {
+  return {{"kubectl.kubernetes.io/default-container", "server"}};
+}
+
 std::string MemberSelector(std::string_view cluster_uid) {
   return Join(kLabelClusterUid, "=") + std::string(cluster_uid) + "," +
          std::string(kLabelComponent) + "=member";

@@ -15,7 +15,7 @@ namespace quorate::api {
 // Labels on pods, volumes, services and member slots.
 inline constexpr std::string_view kLabelCluster = "quorate.dev/cluster";  // cluster name
 inline constexpr std::string_view kLabelClusterUid =
-    "quorate.dev/cluster-uid";  // its UID; a later cluster may have the same name
+    "quorate.dev/cluster-uid";  // its identity (cluster_identity.h)
 inline constexpr std::string_view kLabelMember = "quorate.dev/member";  // slot name
 inline constexpr std::string_view kLabelRole = "quorate.dev/role";      // voter or learner, on pods
 inline constexpr std::string_view kLabelBackup =
@@ -29,6 +29,7 @@ inline constexpr std::string_view kLabelName = "app.kubernetes.io/name";
 inline constexpr std::string_view kLabelInstance = "app.kubernetes.io/instance";
 inline constexpr std::string_view kManagedBy = "quorate-operator";
 
+inline constexpr std::string_view kAnnotationPrefix = "quorate.dev/";
 // On the EtcdCluster, written with its id: which defaults count for it (defaults_record.h).
 inline constexpr std::string_view kAnnotationDefaults = "quorate.dev/defaults";
 // On the EtcdCluster and on every volume: the id of the etcd cluster, once it is formed.
@@ -37,6 +38,10 @@ inline constexpr std::string_view kAnnotationClusterId = "quorate.dev/cluster-id
 inline constexpr std::string_view kAnnotationMemberId = "quorate.dev/member-id";
 // On a volume that is kept after its slot is gone: since when.
 inline constexpr std::string_view kAnnotationRetained = "quorate.dev/retained";
+// On a retained volume: "true" if its member belonged to the cluster when that was deleted.
+inline constexpr std::string_view kAnnotationLastMember = "quorate.dev/last-member";
+// On a volume: the namespace in which its member ran, which is part of the peer URLs in its data.
+inline constexpr std::string_view kAnnotationNamespace = "quorate.dev/namespace";
 // On a volume that another cluster of the same name has taken over: since when it had been kept.
 inline constexpr std::string_view kAnnotationAdopted = "quorate.dev/adopted";
 // On a volume: "true" if its member speaks TLS with the others.
@@ -118,6 +123,11 @@ std::string AskedKeys(const ClientServiceSpec& spec);
 
 // The labels that every pod, volume and slot of this cluster has.
 Labels ClusterLabels(std::string_view cluster, std::string_view cluster_uid);
+// The annotations that every PVC of a member has from the start.
+Labels VolumeAnnotations(std::string_view namespace_name);
+// The annotations that every member pod has, unless the spec sets them. They are no part of the
+// pod's revision.
+Labels MemberPodAnnotations();
 // The selector for member pods: "quorate.dev/cluster-uid=...,app.kubernetes.io/component=member".
 std::string MemberSelector(std::string_view cluster_uid);
 

@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "access/accounts.h"
+#include "api/cluster_identity.h"
 #include "api/encryption.h"
 #include "api/json.h"
 #include "api/names.h"
@@ -62,7 +63,7 @@ Result<Way> MemberAccess::Connect(const api::EtcdCluster& cluster) const {
   way.tls = tls.value_or(etcdclient::TlsOptions());
   std::vector<std::string> endpoints;
   const auto pods = TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
-                                     api::MemberSelector(cluster.meta.uid)));
+                                     api::MemberSelector(api::IdentityOf(cluster))));
   for (const kube::ObjectPtr& pod : pods) {
     const plan::PodFacts facts = observe::PodFactsOf(*pod);
     if (!facts.ready || facts.terminating || facts.role == "learner") continue;

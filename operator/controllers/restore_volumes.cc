@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "api/cluster_identity.h"
 #include "api/json.h"
 #include "api/names.h"
 #include "api/restore_record.h"
@@ -88,7 +89,7 @@ Result<std::size_t> KeptVolumes::DeleteThem(const api::EtcdRestore& restore) {
   const std::string present = api::RecordedClusterId(cluster);
   std::vector<kube::ObjectPtr> claims =
       TRY(live_.List(resources::kPersistentVolumeClaims, ref.ns,
-                     std::string(api::kLabelClusterUid) + "=" + cluster.meta.uid));
+                     std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster)));
   std::erase_if(claims, [&](const kube::ObjectPtr& claim) {
     const std::string id = kube::Annotation(*claim, api::kAnnotationClusterId);
     return !IsKeptFor(*claim, restore) || id == present || !api::IsPast(incarnation, id);

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "api/cluster_identity.h"
 #include "api/names.h"
 #include "base/bytes.h"
 #include "controllers/listing.h"
@@ -114,7 +115,7 @@ Result<std::string> SlotOf(const TaskScene& scene, const TaskMember& member) {
   const auto slots = TRY(ListObjects<api::EtcdMember>(scene.live, kube::resources::kEtcdMembers,
                                                       scene.cluster.meta.namespace_name));
   for (const api::EtcdMember& slot : slots) {
-    if (slot.spec.cluster_uid != scene.cluster.meta.uid) continue;
+    if (slot.spec.cluster_uid != api::IdentityOf(scene.cluster)) continue;
     if (slot.status.member_id == ToHex(member.id.value) ||
         api::HasPeerUrl(member.peer_urls, scene.cluster, slot.meta.name)) {
       return slot.meta.name;

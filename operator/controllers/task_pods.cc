@@ -1,6 +1,7 @@
 // Tasks that take a member away: for a moment (restart), or for good (replace).
 #include <algorithm>
 
+#include "api/cluster_identity.h"
 #include "api/names.h"
 #include "controllers/listing.h"
 #include "controllers/task_work.h"
@@ -18,7 +19,7 @@ namespace resources = kube::resources;
 
 Result<std::vector<TaskPod>> PodsOf(const TaskScene& scene) {
   const auto objects = TRY(scene.live.List(resources::kPods, scene.cluster.meta.namespace_name,
-                                           api::MemberSelector(scene.cluster.meta.uid)));
+                                           api::MemberSelector(api::IdentityOf(scene.cluster))));
   std::vector<TaskPod> pods;
   for (const kube::ObjectPtr& object : objects) {
     const plan::PodFacts facts = observe::PodFactsOf(*object);
@@ -172,7 +173,7 @@ Result<Turn> PlanReplacement(const TaskScene& scene, api::TaskStatus& status) {
   }
   const kube::ObjectRef ref{scene.cluster.meta.namespace_name, member->pvc_name};
   const auto claim = TRY(kube::FindObject(scene.live, resources::kPersistentVolumeClaims, ref));
-  if (!claim || kube::Label(*claim, api::kLabelClusterUid) != scene.cluster.meta.uid) {
+  if (!claim || kube::Label(*claim, api::kLabelClusterUid) != api::IdentityOf(scene.cluster)) {
     return Turn::Wait("the operator replaces " + name + " already: its volume claim is gone");
   }
   status.steps = {{name, TaskOutcome::kPending, "", kube::Uid(*claim)}};

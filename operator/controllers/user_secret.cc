@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "access/connection.h"
+#include "api/cluster_identity.h"
 #include "api/names.h"
 #include "kube/find_object.h"
 #include "kube/secret.h"
@@ -125,7 +126,7 @@ Result<MaybeObstacle> KeepCertificate(kube::Client& live, const api::EtcdCluster
   const std::string secret_name = api::AuthoritySecretName(cluster.meta.name);
   const auto secret =
       TRY(kube::FindObject(live, resources::kSecrets, {cluster.meta.namespace_name, secret_name}));
-  if (!secret || kube::Label(*secret, api::kLabelClusterUid) != cluster.meta.uid) {
+  if (!secret || kube::Label(*secret, api::kLabelClusterUid) != api::IdentityOf(cluster)) {
     return MaybeObstacle({"NoAuthority", "Secret " + secret_name +
                                              " with the cluster's CA is missing; the operator "
                                              "makes it again in a moment"});

@@ -285,14 +285,14 @@ plan::PodOrigin OriginOf(const Json& pod) {
 }
 
 bool IsOurs(const plan::Desired& desired, const Json& object) {
-  return kube::Label(object, api::kLabelClusterUid) == desired.uid();
+  return kube::Label(object, api::kLabelClusterUid) == desired.identity();
 }
 
 bool IsPeerServiceRight(const plan::Desired& desired, const Json& service) {
   return IsOurs(desired, service) && kube::Text(service, "/spec/clusterIP") == "None" &&
          kube::Flag(service, "/spec/publishNotReadyAddresses") &&
          Contains(service, "/spec/selector",
-                  {{std::string(api::kLabelClusterUid), desired.uid()}}) &&
+                  {{std::string(api::kLabelClusterUid), desired.identity()}}) &&
          HasPort(service, api::kPeerPort) && HasFamilies(desired, service);
 }
 
@@ -300,7 +300,7 @@ bool IsClientServiceRight(const plan::Desired& desired, const Json& service) {
   const api::ClientServiceSpec& spec = desired.spec().services.client;
   return IsOurs(desired, service) && kube::Text(service, "/spec/type") == api::Word(spec.type) &&
          Contains(service, "/spec/selector",
-                  {{std::string(api::kLabelClusterUid), desired.uid()},
+                  {{std::string(api::kLabelClusterUid), desired.identity()},
                    {std::string(api::kLabelRole), "voter"}}) &&
          Contains(service, "/metadata/labels", spec.labels) &&
          Contains(service, "/metadata/annotations", spec.annotations) &&

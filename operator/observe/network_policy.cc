@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "api/cluster_identity.h"
 #include "api/names.h"
 #include "base/json_text.h"
 #include "kube/find_object.h"
@@ -22,7 +23,7 @@ Json PodsWith(const api::Labels& labels) {
 }
 
 Json MembersOf(const api::EtcdCluster& cluster) {
-  return PodsWith({{std::string(api::kLabelClusterUid), cluster.meta.uid},
+  return PodsWith({{std::string(api::kLabelClusterUid), api::IdentityOf(cluster)},
                    {std::string(api::kLabelComponent), "member"}});
 }
 

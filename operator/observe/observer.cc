@@ -31,7 +31,7 @@ namespace resources = kube::resources;
 
 Result<std::vector<kube::ObjectPtr>> ListOf(kube::Reader& reader, const kube::Resource& resource,
                                             const plan::Desired& desired) {
-  return reader.List(resource, desired.ns(), api::MemberSelector(desired.uid()));
+  return reader.List(resource, desired.ns(), api::MemberSelector(desired.identity()));
 }
 
 // The slot with this name; nullptr: none.
@@ -180,7 +180,7 @@ Status ReadKeptVolumes(const plan::Desired& desired, kube::Reader& reader,
   const auto claims =
       TRY(reader.List(resources::kPersistentVolumeClaims, desired.ns(),
                       std::string(api::kLabelCluster) + "=" + desired.name() + "," +
-                          std::string(api::kLabelClusterUid) + "!=" + desired.uid()));
+                          std::string(api::kLabelClusterUid) + "!=" + desired.identity()));
   for (const kube::ObjectPtr& object : claims) {
     plan::VolumeFacts volume = VolumeFactsOf(*object);
     const bool usable = !volume.terminating && !volume.lost;
@@ -208,8 +208,9 @@ Status ReadServices(const plan::Desired& desired, kube::Reader& reader, plan::Ob
 // Some clusters have no budget. Then a list comes from the cache, but for the single object the
 // cache would make a request in each pass.
 Status ReadBudget(const plan::Desired& desired, kube::Reader& reader, plan::Observed& observed) {
-  const auto budgets = TRY(reader.List(resources::kPodDisruptionBudgets, desired.ns(),
-                                       std::string(api::kLabelClusterUid) + "=" + desired.uid()));
+  const auto budgets =
+      TRY(reader.List(resources::kPodDisruptionBudgets, desired.ns(),
+                      std::string(api::kLabelClusterUid) + "=" + desired.identity()));
   for (const kube::ObjectPtr& budget : budgets) {
     if (kube::Name(*budget) != api::DisruptionBudgetName(desired.name())) continue;
     observed.budget = static_cast<std::int32_t>(kube::Number(*budget, "/spec/minAvailable"));

@@ -1,6 +1,6 @@
 quorate_room(plan
   HEADERS addresses.h auto_grow.h comeback_facts.h desired.h drain.h evidence.h full_store.h growth.h observed.h
-    placement.h plan.h rollback.h rules/bootstrap.h rules/defragment.h rules/encrypt.h rules/etcd_version.h
+    identity_facts.h placement.h plan.h rollback.h rules/bootstrap.h rules/defragment.h rules/encrypt.h rules/etcd_version.h
     rules/migration.h rules/planned_backup.h rules/recovery.h rules/rules.h rules/succession.h rules/verdicts.h
     server_kind.h space.h step.h undo.h update.h view.h
   SOURCES addresses.cc auto_grow.cc describe.cc desired.cc drain.cc evidence.cc full_store.cc growth.cc placement.cc

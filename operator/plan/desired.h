@@ -13,6 +13,7 @@
 #include <string>
 #include <string_view>
 
+#include "api/cluster_identity.h"
 #include "api/etcd_cluster.h"
 #include "api/etcd_member.h"
 #include "api/former_members.h"
@@ -40,6 +41,8 @@ struct Desired {
   const std::string& name() const { return cluster.meta.name; }
   const std::string& ns() const { return cluster.meta.namespace_name; }
   const std::string& uid() const { return cluster.meta.uid; }
+  // The value of kLabelClusterUid on its objects, which outlives uid().
+  std::string identity() const { return api::IdentityOf(cluster); }
   bool deleted() const { return cluster.meta.deleted.has_value(); }
 };
 

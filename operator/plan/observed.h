@@ -18,6 +18,7 @@
 #include "api/etcd_member.h"
 #include "base/ids.h"
 #include "plan/comeback_facts.h"
+#include "plan/identity_facts.h"
 
 namespace quorate::plan {
 
@@ -61,6 +62,7 @@ struct PodFacts {
   std::string authorities;       // digest of the CAs that it read when it started
   // The address of the second store from which its data was restored; "": of the first, or none.
   std::string restored_copy;
+  std::string restored_backup;  // the backup that it restored, as a phrase; "": none, or not known
 
   bool operator==(const PodFacts&) const = default;
 };
@@ -89,6 +91,9 @@ struct VolumeFacts {
   std::optional<Time> resize_pending_since;  // its file system waits for the node since then
   std::string resize_problem;                // why it does not grow; "": none known
   api::ServerKind server = api::ServerKind::kQuorate;  // which program's data it holds
+  std::string identity;                                // its label kLabelClusterUid
+  std::string origin;        // the namespace in which its member ran; "": not known
+  bool last_member = false;  // its member belonged to the cluster when that was deleted
 
   bool operator==(const VolumeFacts&) const = default;
 };
@@ -137,6 +142,7 @@ struct Slot {
   std::optional<PodFacts> pod;
   std::optional<VolumeFacts> volume;
   std::optional<ServerFacts> server;
+  std::string tls_error{};  // why the operator's TLS handshake with it failed; "": it did not
 
   bool operator==(const Slot&) const = default;
 };
@@ -186,6 +192,8 @@ struct CertificateFacts {
   std::string problem;      // sentence: why a Secret that the spec names cannot be used; "": it can
   std::string authorities;  // digest of the trusted CAs; "": none
   api::CertificatesStatus dates;
+  std::string defect{};  // sentence: what is wrong with a supplied certificate or name; "": nothing
+  std::optional<int> ca_phases_done{};  // of the three of a CA rotation; nullopt: there is none
 
   bool operator==(const CertificateFacts&) const = default;
 };
@@ -256,12 +264,15 @@ struct Observed {
   // Left by earlier clusters of this name. Read only before the cluster is formed.
   std::vector<VolumeFacts> kept_volumes;
   std::string annotated_cluster_id;  // on the EtcdCluster, hex
+  IdentityFacts identity;
   bool has_finalizer = false;
   bool peer_service = false;  // exists and is as it should be
   bool client_service = false;
   std::string service_problem;  // another object has the Service's name; "": none
   NetworkPolicyFacts network_policy;
   CertificateFacts certificates;
+  std::string tls_problem;   // sentence: failed TLS handshakes hide whether there is a quorum
+  std::string auth_problem;  // sentence: why spec.auth.enabled is not in effect; "": it is
   FormerClients former_clients;
   std::optional<std::int32_t> budget;  // minAvailable of our PodDisruptionBudget; nullopt: none
   // Read only while members wait for another image and spec.update.backupStoreRef is set.

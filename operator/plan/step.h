@@ -12,11 +12,13 @@
 #include <string>
 #include <string_view>
 #include <variant>
+#include <vector>
 
 #include "api/enums.h"
 #include "api/former_members.h"
 #include "api/values.h"
 #include "base/ids.h"
+#include "plan/identity_facts.h"
 
 namespace quorate::plan {
 
@@ -25,6 +27,21 @@ struct AddFinalizer {
 };
 struct RemoveFinalizer {
   static constexpr std::string_view kName = "RemoveFinalizer";
+};
+// Adds the current UID to the cluster's identity annotation (api/cluster_identity.h).
+struct RecordIdentity {
+  static constexpr std::string_view kName = "RecordIdentity";
+  std::string identity;  // the UID that its objects are labelled with
+};
+// Makes the EtcdCluster the owner of objects that carry its identity.
+struct AdoptObjects {
+  static constexpr std::string_view kName = "AdoptObjects";
+  std::vector<ObjectName> objects;
+};
+// Gives existing PVCs and pods the annotations that new ones get. No pod restarts for this.
+struct AnnotateObjects {
+  static constexpr std::string_view kName = "AnnotateObjects";
+  std::vector<ObjectName> objects;
 };
 // Creates the peer Service and the client Service, or corrects them.
 struct EnsureServices {
@@ -235,6 +252,6 @@ using Step =
                  BindVolume, RetainVolume, AdoptVolume, DeleteVolume, CreatePod, DeletePod,
                  LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader, CompactHistory,
                  DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate, SetEncryption,
-                 RecordFormerMembers>;
+                 RecordFormerMembers, RecordIdentity, AdoptObjects, AnnotateObjects>;
 
 }  // namespace quorate::plan

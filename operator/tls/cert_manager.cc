@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "api/cluster_identity.h"
 #include "api/json.h"
 #include "api/names.h"
 #include "base/bytes.h"
@@ -64,7 +65,8 @@ Json SpecOf(const api::EtcdCluster& cluster, const Wish& wish, Leaf leaf) {
 Json CertificateOf(const api::EtcdCluster& cluster, const Wish& wish, Leaf leaf) {
   Json certificate = kube::MakeObject(
       resources::kCertificates, {cluster.meta.namespace_name, IssuedName(cluster.meta.name, leaf)});
-  certificate["metadata"]["labels"] = api::ClusterLabels(cluster.meta.name, cluster.meta.uid);
+  certificate["metadata"]["labels"] =
+      api::ClusterLabels(cluster.meta.name, api::IdentityOf(cluster));
   certificate["metadata"]["ownerReferences"] =
       Json::array({kube::OwnerReference(resources::kEtcdClusters, api::ToJson(cluster))});
   certificate["spec"] = SpecOf(cluster, wish, leaf);
@@ -82,8 +84,9 @@ std::string IssuedName(const std::string& cluster, Leaf leaf) {
 
 Result<Issuance> LookAtIssuance(kube::Client& kube, const api::EtcdCluster& cluster,
                                 const Wish& wish) {
-  const auto present = kube.List(resources::kCertificates, cluster.meta.namespace_name,
-                                 std::string(api::kLabelClusterUid) + "=" + cluster.meta.uid);
+  const auto present =
+      kube.List(resources::kCertificates, cluster.meta.namespace_name,
+                std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster));
   if (!present.ok() && kube::IsNotFound(present.error())) {
     return Issuance{"",
                     "Kubernetes has no kind Certificate of cert-manager.io/v1; install "
@@ -115,7 +118,7 @@ Status AskForCertificates(kube::Client& kube, const api::EtcdCluster& cluster, c
   for (const Leaf leaf : kLeaves) {
     const Json wanted = CertificateOf(cluster, wish, leaf);
     const auto present = TRY(kube::FindObject(kube, resources::kCertificates, kube::RefOf(wanted)));
-    if (present && kube::Label(*present, api::kLabelClusterUid) != cluster.meta.uid) {
+    if (present && kube::Label(*present, api::kLabelClusterUid) != api::IdentityOf(cluster)) {
       return Error{Code::kFailedPrecondition, "Certificate " + kube::Name(wanted) +
                                                   " belongs to somebody else; delete it, or give "
                                                   "the cluster another name"};

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/cluster_defaults.h"
+#include "api/cluster_identity.h"
 #include "api/encryption.h"
 #include "api/names.h"
 #include "base/bytes.h"
@@ -277,7 +278,7 @@ Result<std::shared_ptr<const Keychain::Entry>> Keychain::Read(const api::EtcdClu
     }
     if (!found.ok()) return found.error();
     out = *std::move(found);
-    if (out && kube::Label(*out, api::kLabelClusterUid) != cluster.meta.uid) {
+    if (out && kube::Label(*out, api::kLabelClusterUid) != api::IdentityOf(cluster)) {
       entry->problem = "Secret " + secret +
                        " belongs to somebody else; delete it, or give the cluster another name";
     }

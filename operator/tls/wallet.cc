@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "api/cluster_identity.h"
 #include "api/json.h"
 #include "api/names.h"
 #include "kube/secret.h"
@@ -42,7 +43,7 @@ void Annotate(Json& secret, const char* key, const std::optional<api::Time>& tim
 
 Json MakeClusterSecret(const api::EtcdCluster& cluster, const std::string& name, Json values) {
   Json secret = kube::MakeObject(resources::kSecrets, {cluster.meta.namespace_name, name});
-  secret["metadata"]["labels"] = api::ClusterLabels(cluster.meta.name, cluster.meta.uid);
+  secret["metadata"]["labels"] = api::ClusterLabels(cluster.meta.name, api::IdentityOf(cluster));
   secret["metadata"]["ownerReferences"] =
       Json::array({kube::OwnerReference(resources::kEtcdClusters, api::ToJson(cluster))});
   secret["stringData"] = std::move(values);
