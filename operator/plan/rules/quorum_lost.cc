@@ -1,6 +1,8 @@
 // Rule 11: too few members answer. The operator removes no member and deletes no data. RecreatePod
 // keeps starting pods on their own volumes, and this rule waits. If the quorum is lost for good,
 // the status says how to go on from the member that is left (Recover), or how to save its data.
+#include <set>
+
 #include "plan/evidence.h"
 #include "plan/rules/bootstrap.h"
 #include "plan/rules/recovery.h"
@@ -15,9 +17,11 @@ constexpr PlanMaker kQuorumLost{"11 quorum lost", api::Operation::kBlocked};
 // The data of these members is not known to be lost.
 std::string HintFor(const View& view) {
   std::string nodes;
+  std::set<std::string> named;
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
     if (!view.IsVoter(member) || pod == nullptr || !pod->node_silent_since) continue;
+    if (!named.insert(pod->node).second) continue;
     nodes += (nodes.empty() ? "" : ", ") + pod->node;
   }
   if (nodes.empty()) return "";
@@ -92,7 +96,12 @@ Verdict QuorumLost(const View& view) {
       kQuorumLost.Wait("", reason, "members to come back on their volumes" + WayOut(view, outlook));
   // Else enough members can come back, or they serve where the operator does not reach them.
   wait.hopeless = outlook.IsHopeless() && !view.list_known();
-  if (outlook.AllowsRecovery()) wait.look_again = view.now() + std::chrono::seconds(10);
+  if (outlook.AllowsRecovery()) {
+    wait.look_again = view.now() + std::chrono::seconds(10);
+    if (view.desired().former.returning.empty()) {
+      wait.wait_reason = api::WaitReason::kRecoveryApproval;
+    }
+  }
   return wait;
 }
 
