@@ -489,6 +489,34 @@ spec:
                   type: string
                   format: date-time
                   description: When a check of the store last ended. It writes, reads, lists and deletes a small object.
+                secretsVersion:
+                  type: string
+                  description: >-
+                    Changes when one of the store's Secrets changes. The store is then checked again, and archive pods
+                    are replaced.
+                  maxLength: 64
+                keys:
+                  type: array
+                  description: >-
+                    The encryption key for new backups, and earlier keys that backups need but the Secret no longer
+                    holds.
+                  maxItems: 16
+                  items:
+                    type: object
+                    description: One encryption key.
+                    properties:
+                      name:
+                        type: string
+                        description: Name of its entry in the Secret.
+                        maxLength: 253
+                      fingerprint:
+                        type: string
+                        description: A digest of the entry's value.
+                        maxLength: 64
+                      missingSince:
+                        type: string
+                        format: date-time
+                        description: Since when no entry of the Secret has this value.
                 conditions:
                   type: array
                   description: >-

@@ -56,6 +56,8 @@ void Fields(V& v, BackupStatus& s) {
   v("serverVersion", s.server_version);
   v("quorateVersion", s.quorate_version);
   v("location", s.location);
+  v("timeline", s.timeline);
+  v("earlierClusterBackup", s.earlier_cluster_backup);
   v("reason", s.reason);
   v("message", s.message);
   v("verification", s.verification);

@@ -74,7 +74,11 @@ struct BackupStatus {
   std::string server_version;     // of etcd, whose API the member speaks
   std::string quorate_version;    // that the member ran, comparable to spec.version of a cluster
   std::string location;           // the backup's folder below the store's prefix
-  std::string reason;             // CamelCase class of the last failure
+  std::string timeline;           // of the cluster's history; "": made before 0.3.0
+  // Location of the newest backup of an earlier cluster with this name, whose data this cluster
+  // does not continue; "": the store has none.
+  std::string earlier_cluster_backup;
+  std::string reason;  // CamelCase class of the last failure
   std::string message;
   std::optional<VerificationStatus> verification;  // nullopt: never asked for
   std::optional<CopyStatus> copy;                  // "

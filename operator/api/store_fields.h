@@ -97,10 +97,19 @@ void Fields(V& v, BackupStoreSpec& s) {
 }
 
 template <typename V>
+void Fields(V& v, StoreKeyStatus& s) {
+  v("name", s.name);
+  v("fingerprint", s.fingerprint);
+  v("missingSince", s.missing_since);
+}
+
+template <typename V>
 void Fields(V& v, BackupStoreStatus& s) {
   v("observedGeneration", s.observed_generation);
   v("lastUsed", s.last_used);
   v("lastChecked", s.last_checked);
+  v("secretsVersion", s.secrets_version);
+  v("keys", s.keys);
   v("conditions", s.conditions);
 }
 

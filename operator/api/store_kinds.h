@@ -137,10 +137,21 @@ struct BackupStoreSpec {  // exactly one of s3, gcs, azure and pvc
   bool operator==(const BackupStoreSpec&) const = default;
 };
 
+// An encryption key that the store's Secret holds or held.
+struct StoreKeyStatus {
+  std::string name;
+  std::string fingerprint;
+  std::optional<Time> missing_since;  // nullopt: it is the key for new backups
+
+  bool operator==(const StoreKeyStatus&) const = default;
+};
+
 struct BackupStoreStatus {
   std::int64_t observed_generation = -1;  // -1: not looked at yet
   std::optional<Time> last_used;          // the last run that reached the store
   std::optional<Time> last_checked;       // when the check of the store last ended
+  std::string secrets_version;            // changes when one of the store's Secrets does
+  std::vector<StoreKeyStatus> keys;
   std::vector<Condition> conditions;
 
   bool operator==(const BackupStoreStatus&) const = default;

@@ -235,6 +235,16 @@ spec:
                   type: string
                   description: Folder of the backup below the store's prefix.
                   maxLength: 1024
+                timeline:
+                  type: string
+                  description: Timeline of the backup. Each restore, undo and quorum recovery starts a new one.
+                  maxLength: 63
+                earlierClusterBackup:
+                  type: string
+                  description: >-
+                    Location of the newest backup of an earlier cluster with the same name, if this cluster does not
+                    continue that cluster's data.
+                  maxLength: 1024
                 reason:
                   type: string
                   description: Class of the last failure, in CamelCase.
