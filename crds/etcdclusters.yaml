@@ -1015,7 +1015,8 @@ spec:
                     nodeLossAfter:
                       type: string
                       description: >-
-                        How long a member's node is silent before the node counts as lost. 0s, with its unit, means never.
+                        How long a member's node is silent, or no ready node can attach its volume, before the member is replaced.
+                        0s, with its unit, means never.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 15m
@@ -1092,8 +1093,8 @@ spec:
                     windows:
                       type: array
                       description: >-
-                        When members may be restarted for a changed spec. Without any, at once. Repairs never wait for a
-                        window.
+                        When healthy members may be restarted or replaced, for a changed spec, for rebalancing or by an EtcdTask.
+                        Without any, at once. Repairs never wait for a window.
                       maxItems: 16
                       items:
                         type: object
@@ -1131,7 +1132,7 @@ spec:
                     policy:
                       type: string
                       description: >-
-                        Auto restarts members as soon as the spec asks for it. Manual waits until somebody agrees; the status has
+                        Auto restarts or replaces members as soon as the spec asks for it. Manual waits for approval; the status has
                         the command. "Off" means Manual, and needs its quotes.
                       enum:
                         - Auto
@@ -1146,7 +1147,7 @@ spec:
                       default: 0s
                     backupStoreRef:
                       type: object
-                      description: An EtcdBackupStore that gets a backup before members run another version.
+                      description: An EtcdBackupStore that gets a backup before members get another image, another server or new volumes.
                       required:
                         - name
                       properties:
@@ -1423,6 +1424,33 @@ spec:
                       type: string
                       format: date-time
                       description: When it was given up.
+                    expiredApproval:
+                      type: string
+                      description: The value of the annotation quorate.dev/update, if the spec has changed since it was set. It no longer counts.
+                      maxLength: 64
+                    pendingBackup:
+                      type: string
+                      description: The EtcdBackup that precedes an update, until it starts. It is deleted if the update no longer needs it.
+                      maxLength: 253
+                    tasks:
+                      type: array
+                      description: The EtcdTasks that want to restart or replace healthy members, and whether they may do so now.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: The name of the EtcdTask.
+                            maxLength: 253
+                          admitted:
+                            type: boolean
+                            description: Whether the maintenance windows and the fleet let the task disrupt a member now.
+                          waitingFor:
+                            type: string
+                            description: What the task waits for, as a sentence.
+                            maxLength: 4096
                 defaults:
                   type: string
                   description: >-
@@ -1449,7 +1477,7 @@ spec:
                       maxLength: 32768
                 volumeSize:
                   type: string
-                  description: The most that a member's volume claim asks for. spec.storage.size cannot fall below it.
+                  description: The largest requested size that a member's volume has reached. spec.storage.size cannot fall below it.
                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                 operation:

@@ -117,7 +117,17 @@ struct GrowthStatus {
   bool operator==(const GrowthStatus&) const = default;
 };
 
-// The operator's record of changed specs; see plan/rollback.h.
+// The answer of the disruption gate to an EtcdTask that restarts or replaces healthy members.
+struct TaskAdmission {
+  std::string name;         // of the EtcdTask
+  bool admitted = false;    // it may disrupt a member now
+  std::string waiting_for;  // sentence; "": it is admitted
+
+  bool operator==(const TaskAdmission&) const = default;
+};
+
+// The operator's record of changed specs and planned disruptions; see plan/rollback.h and
+// plan/gate.h.
 struct UpdateStatus {
   std::string served;       // revision of the spec with which all members served last
   std::string served_spec;  // JSON: the parts of that spec that pods are made from
@@ -125,6 +135,10 @@ struct UpdateStatus {
   std::string member;       // that failed with it
   std::string reason;       // sentence: how
   std::optional<Time> time;
+  // The value of the annotation quorate.dev/update, if the spec has changed since it was set.
+  std::string expired_approval;
+  std::string pending_backup;  // the EtcdBackup before an update, until it starts; "": none
+  std::vector<TaskAdmission> tasks;
 
   bool operator==(const UpdateStatus&) const = default;
 };
@@ -155,7 +169,7 @@ struct ClusterStatus {
   ServerKind server = ServerKind::kQuorate;  // whose versions these are:
   std::string current_version;  // the lowest version that a member runs, comparable to spec.version
   std::string newest_version;   // the highest version that a member has ever run
-  Quantity volume_size;         // the most that a member's volume claim asks for; "": not known
+  Quantity volume_size;         // the largest request that a volume has reached; "": not known
   std::string defaults;         // a copy of the annotation quorate.dev/defaults (defaults_record.h)
   std::optional<OperationStatus> operation;  // nullopt: no planned work is in progress
   PlanStatus plan;

@@ -386,6 +386,13 @@ void Fields(V& v, GrowthStatus& s) {
 }
 
 template <typename V>
+void Fields(V& v, TaskAdmission& s) {
+  v("name", s.name);
+  v("admitted", s.admitted);
+  v("waitingFor", s.waiting_for);
+}
+
+template <typename V>
 void Fields(V& v, UpdateStatus& s) {
   v("served", s.served);
   v("servedSpec", s.served_spec);
@@ -393,6 +400,9 @@ void Fields(V& v, UpdateStatus& s) {
   v("member", s.member);
   v("reason", s.reason);
   v("time", s.time);
+  v("expiredApproval", s.expired_approval);
+  v("pendingBackup", s.pending_backup);
+  v("tasks", s.tasks);
 }
 
 template <typename V>
