@@ -11,6 +11,7 @@
 
 #include <array>
 #include <memory>
+#include <string_view>
 
 #include "base/bytes.h"
 #include "base/log.h"
@@ -63,6 +64,17 @@ void SetSubject(X509* certificate, const CertificateRequest& request) {
   };
   add("O", request.organization);
   add("CN", request.common_name);
+  if (!request.unique_subject) return;
+  add("serialNumber", ToHex(BytesOf(X509_get0_serialNumber(certificate))));
+}
+
+std::string ExtendedKeyUsages(const std::vector<KeyUsage>& usages) {
+  std::string text;
+  for (const KeyUsage usage : usages) {
+    if (!text.empty()) text += ",";
+    text += usage == KeyUsage::kServer ? "serverAuth" : "clientAuth";
+  }
+  return text;
 }
 
 Status Fill(X509* certificate, EVP_PKEY* key, const CertificateRequest& request, X509* issuer) {
@@ -86,8 +98,12 @@ Status Fill(X509* certificate, EVP_PKEY* key, const CertificateRequest& request,
   TRY(AddExtension(certificate, issuer, NID_key_usage,
                    request.is_ca ? "critical,keyCertSign,cRLSign,digitalSignature"
                                  : "critical,digitalSignature,keyEncipherment"));
-  TRY(AddExtension(certificate, issuer, NID_ext_key_usage, "serverAuth,clientAuth"));
+  TRY(AddExtension(certificate, issuer, NID_ext_key_usage, ExtendedKeyUsages(request.usages)));
   TRY(AddExtension(certificate, issuer, NID_subject_key_identifier, "hash"));
+  if (request.authority_key_id && issuer != certificate &&
+      X509_get0_subject_key_id(issuer) != nullptr) {
+    TRY(AddExtension(certificate, issuer, NID_authority_key_identifier, "keyid:always"));
+  }
   if (const std::string names = SubjectAltNames(request.hosts); !names.empty()) {
     TRY(AddExtension(certificate, issuer, NID_subject_alt_name, names));
   }
@@ -130,6 +146,18 @@ std::vector<std::string> HostsOf(const X509* certificate) {
   }
   GENERAL_NAMES_free(names);
   return hosts;
+}
+
+std::string DistinguishedName(const X509_NAME* name) {
+  const BioHandle text(BIO_new(BIO_s_mem()));
+  X509_NAME_print_ex(text.get(), name, 0, XN_FLAG_RFC2253);
+  return Drain(text.get());
+}
+
+std::string KeyIdInHex(const ASN1_OCTET_STRING* id) {
+  if (id == nullptr) return "";
+  return ToHex(std::string_view(reinterpret_cast<const char*>(ASN1_STRING_get0_data(id)),
+                                static_cast<std::size_t>(ASN1_STRING_length(id))));
 }
 
 // Whether there is a key, and a certificate that is valid now.
@@ -179,11 +207,29 @@ Result<std::string> CleanCertificates(const PemFile& file) {
 Result<std::vector<CertificateFacts>> ReadCertificateFacts(const PemFile& file) {
   std::vector<CertificateFacts> facts;
   for (const CertificateHandle& certificate : TRY(ParseCertificates(file))) {
-    facts.push_back({.dates = DatesOf(certificate.get()),
-                     .hosts = HostsOf(certificate.get()),
-                     .fingerprint = FingerprintOf(certificate.get())});
+    facts.push_back(
+        {.dates = DatesOf(certificate.get()),
+         .hosts = HostsOf(certificate.get()),
+         .fingerprint = FingerprintOf(certificate.get()),
+         .subject = DistinguishedName(X509_get_subject_name(certificate.get())),
+         .issuer = DistinguishedName(X509_get_issuer_name(certificate.get())),
+         .subject_key_id = KeyIdInHex(X509_get0_subject_key_id(certificate.get())),
+         .authority_key_id = KeyIdInHex(X509_get0_authority_key_id(certificate.get()))});
   }
   return facts;
+}
+
+std::vector<std::string> SplitCertificates(const std::string& pem) {
+  static constexpr std::string_view kBegin = "-----BEGIN CERTIFICATE-----";
+  static constexpr std::string_view kEnd = "-----END CERTIFICATE-----";
+  std::vector<std::string> parts;
+  for (std::size_t begin = pem.find(kBegin); begin != std::string::npos;) {
+    const std::size_t end = pem.find(kEnd, begin);
+    if (end == std::string::npos) break;
+    parts.push_back(pem.substr(begin, end + kEnd.size() - begin) + "\n");
+    begin = pem.find(kBegin, end);
+  }
+  return parts;
 }
 
 std::string CanonicalHost(const std::string& host) {

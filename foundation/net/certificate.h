@@ -29,14 +29,23 @@ struct PemFile {
 Result<PemPair> CleanPair(const PemFile& certificate, const PemFile& key);
 Result<std::string> CleanCertificates(const PemFile& file);
 
+// The extended key usages serverAuth and clientAuth.
+enum class KeyUsage { kServer, kClient };
+
+// A new certificate is valid from this long ago, so that clocks behind ours accept it at once.
+inline constexpr std::chrono::hours kBackdated{1};
+
 struct CertificateRequest {
   std::string common_name;
   std::string organization;        // "": left out
   std::vector<std::string> hosts;  // names and addresses for the SAN (subject alternative names)
   std::chrono::hours validity{24 * 365};
-  std::chrono::hours begins_ago{1};  // so that clocks behind ours accept it at once
+  std::chrono::hours begins_ago = kBackdated;
   bool is_ca = false;
   std::optional<std::chrono::system_clock::time_point> now{};  // nullopt: the system's time
+  std::vector<KeyUsage> usages = {KeyUsage::kServer, KeyUsage::kClient};  // at least one
+  bool unique_subject = false;   // adds a random serialNumber attribute to the subject
+  bool authority_key_id = true;  // names the issuer's key, if the issuer has a key identifier
 };
 
 // Makes an ECDSA P-256 key and its certificate; `issuer` null: self-signed.
@@ -52,9 +61,15 @@ struct CertificateFacts {
   CertificateDates dates;
   std::vector<std::string> hosts;  // names and addresses of the SAN
   std::string fingerprint;         // SHA-256 in hex
+  std::string subject;             // as in RFC 2253
+  std::string issuer;
+  std::string subject_key_id;  // hex; "": it has none
+  std::string authority_key_id;
 };
 // All certificates of the file, in its order.
 Result<std::vector<CertificateFacts>> ReadCertificateFacts(const PemFile& file);
+// The certificates of a PEM text, each as a text of its own.
+std::vector<std::string> SplitCertificates(const std::string& pem);
 // A name or address as CertificateFacts::hosts has it: "2001:db8::1" for "2001:DB8:0::1".
 std::string CanonicalHost(const std::string& host);
 // Whether one of the authorities has signed the file's first certificate.

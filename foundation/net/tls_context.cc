@@ -56,8 +56,6 @@ int FindIssuer(X509** issuer, X509_STORE_CTX* verification, X509* certificate) {
   return 1;
 }
 
-// As in Go, each certificate of the file is an anchor of trust, also one that another CA has
-// issued.
 Status Trust(LoadedTls& loaded, const std::string& file) {
   SSL_CTX* context = loaded.context.get();
   X509_STORE* store = SSL_CTX_get_cert_store(context);
@@ -67,8 +65,7 @@ Status Trust(LoadedTls& loaded, const std::string& file) {
     // A server tells its clients these names.
     if (SSL_CTX_add_client_CA(context, authority.get()) != 1) return BadFile(file, OpenSslError());
   }
-  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
-  X509_STORE_set_get_issuer(store, FindIssuer);
+  FindChainsAsGoDoes(store);
   return {};
 }
 
@@ -113,6 +110,11 @@ std::shared_ptr<SSL_CTX> NewContext(const SSL_METHOD* method) {
 }
 
 }  // namespace
+
+void FindChainsAsGoDoes(X509_STORE* store) {
+  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
+  X509_STORE_set_get_issuer(store, FindIssuer);
+}
 
 Result<std::shared_ptr<const LoadedTls>> LoadServer(const TlsServerOptions& options) {
   auto loaded = std::make_shared<LoadedTls>();

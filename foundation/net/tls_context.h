@@ -32,6 +32,12 @@ struct LoadedTls {
   std::vector<unsigned char> alpn_wire;  // protocol names, each after its length
 };
 
+// Makes the store find chains as Go does: each of its certificates is an anchor of trust, and among
+// CAs with one subject the signature decides.
+void FindChainsAsGoDoes(X509_STORE* store);
+// As Go's VerifyHostname: only the subject alternative names count, never the common name.
+bool CertificateNames(X509* certificate, const std::string& host);
+
 Result<std::shared_ptr<const LoadedTls>> LoadServer(const TlsServerOptions& options);
 Result<std::shared_ptr<const LoadedTls>> LoadClient(const TlsClientOptions& options);
 

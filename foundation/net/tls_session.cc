@@ -25,14 +25,6 @@ bool IsLiteral(const std::string& host) {
          inet_pton(AF_INET6, host.c_str(), address.data()) == 1;
 }
 
-// As Go's VerifyHostname: only the subject alternative names count, never the common name.
-bool CertificateNames(X509* certificate, const std::string& host) {
-  if (IsLiteral(host)) return X509_check_ip_asc(certificate, host.c_str(), 0) == 1;
-  // OpenSSL would take ".a" for every name below a.
-  if (host.empty() || host.front() == '.') return false;
-  return X509_check_host(certificate, host.data(), host.size(), kHostFlags, nullptr) == 1;
-}
-
 TlsSession::Names NamesOf(X509* certificate) {
   TlsSession::Names names;
   auto* list = static_cast<GENERAL_NAMES*>(
@@ -236,6 +228,13 @@ class OpenSslSession final : public TlsSession {
 };
 
 }  // namespace
+
+bool CertificateNames(X509* certificate, const std::string& host) {
+  if (IsLiteral(host)) return X509_check_ip_asc(certificate, host.c_str(), 0) == 1;
+  // OpenSSL would take ".a" for every name below a.
+  if (host.empty() || host.front() == '.') return false;
+  return X509_check_host(certificate, host.data(), host.size(), kHostFlags, nullptr) == 1;
+}
 
 Result<std::unique_ptr<TlsSession>> TlsSession::ForServer(TlsServer& server) {
   auto session = std::make_unique<OpenSslSession>(server.impl().Current());

@@ -55,11 +55,15 @@ class Certificates {
     Issue("client", "alice", {"127.0.0.1"});
   }
 
+  // Without the CA's key identifier, so that only the signature tells the CAs of two folders apart.
   void Issue(const std::string& file, const std::string& common_name,
              const std::vector<std::string>& hosts) {
-    const PemPair pair =
-        MakeCertificate({.common_name = common_name, .organization = "", .hosts = hosts}, &ca_)
-            .value();
+    const PemPair pair = MakeCertificate({.common_name = common_name,
+                                          .organization = "",
+                                          .hosts = hosts,
+                                          .authority_key_id = false},
+                                         &ca_)
+                             .value();
     folder_.Write(file + ".key", pair.key);
     folder_.Write(file + ".pem", pair.certificate);
   }

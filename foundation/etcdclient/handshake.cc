@@ -1,0 +1,19 @@
+#include "etcdclient/handshake.h"
+
+#include <string_view>
+
+namespace quorate::etcdclient {
+
+bool IsHandshakeFailure(const Error& error) {
+  const auto has = [&error](std::string_view part) {
+    return error.message.find(part) != std::string::npos;
+  };
+  if (!has("failed to connect to all addresses")) return false;
+  if (has("Ssl handshake failed") || has("is not in peer certificate")) return true;
+  // The connection ended before the server sent its certificate, as behind a proxy without backend.
+  if (has("Handshake read failed") || has("Handshake write failed")) return false;
+  // In TLS 1.3 a server rejects a client after the client has finished its part of the handshake.
+  return has("Socket closed") || has("Endpoint read failed") || has("Unwrap failed");
+}
+
+}  // namespace quorate::etcdclient
