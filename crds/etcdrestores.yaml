@@ -140,9 +140,10 @@ spec:
                     time:
                       type: string
                       format: date-time
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})$
                       description: >-
-                        Return to this moment, such as 2026-11-21T07:30:00Z. Changes after the backup come from the
-                        cluster's archive (spec.archive).
+                        Restore to this time, such as 2026-11-21T07:30:00Z or 2026-11-21T08:30:00.25+01:00, with T and Z
+                        in upper case. Changes after the backup come from the cluster's archive (spec.archive).
                     revision:
                       type: integer
                       format: int64
@@ -283,6 +284,17 @@ spec:
                   type: string
                   description: To which state the cluster returns, and what is lost. Read it before you approve.
                   maxLength: 4096
+                planID:
+                  type: string
+                  description: >-
+                    Approve the plan by setting the annotation quorate.dev/approve to this value. It changes when the
+                    plan changes, and a copy of this object has another one.
+                  maxLength: 64
+                planIDRequired:
+                  type: string
+                  description: >-
+                    Why the cluster's name does not approve this restore, for example because it has run before.
+                  maxLength: 1024
                 fromRevision:
                   type: integer
                   format: int64
@@ -307,6 +319,26 @@ spec:
                     Hash of the keys that the trial restored. The first restored member must have the same before it
                     serves. Absent if there was no trial.
                   maxLength: 32
+                testRestore:
+                  type: object
+                  description: The newest test restore that passed or could not run; see the condition Verified.
+                  properties:
+                    path:
+                      type: string
+                      description: The exact backup that was restored. The cluster is restored from the same one.
+                      maxLength: 1024
+                    copy:
+                      type: string
+                      description: The copy in the second store, if it was read instead of the backup.
+                      maxLength: 4096
+                    completionTime:
+                      type: string
+                      format: date-time
+                      description: When it ended. A result is renewed if it is older than five minutes.
+                    approval:
+                      type: string
+                      description: The approval that the restore had when this test restore started.
+                      maxLength: 253
                 keys:
                   type: object
                   description: With mode Keys, what is put back. Until phase Completed the counts are planned ones.

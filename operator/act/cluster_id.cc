@@ -10,8 +10,10 @@
 #include "api/former_members.h"
 #include "api/names.h"
 #include "api/restore_record.h"
+#include "api/timeline.h"
 #include "base/bytes.h"
 #include "base/restored_hash.h"
+#include "kube/find_object.h"
 #include "kube/resource.h"
 
 namespace quorate::act {
@@ -56,6 +58,18 @@ Result<std::string> FindDifference(const Context& context, const std::string& co
          std::to_string(expected);
 }
 
+api::Time WallSeconds(const Context& context) {
+  return std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
+}
+
+// The location of the backup that `source` names; "": its EtcdBackup is gone.
+Result<std::string> LocationOf(const Context& context, const api::RestoreSpec& source) {
+  if (!source.backup_ref) return source.path;
+  const auto backup = TRY(kube::FindObject(context.kube, kube::resources::kEtcdBackups,
+                                           context.Ref(source.backup_ref->name)));
+  return backup ? kube::Text(*backup, "/status/location") : "";
+}
+
 }  // namespace
 
 // A cluster that returned to an earlier state is compared first. Until its id is on record, no
@@ -81,10 +95,15 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
       return WriteRecord(context, cluster, api::RefuseRestored(cluster, difference));
     }
   }
-  return WriteRecord(
-      context, cluster,
-      {{key, id},
-       {std::string(api::kAnnotationDefaults), api::DefaultsRecord(cluster, step.newborn)}});
+  api::AnnotationChanges changes = {
+      {key, id},
+      {std::string(api::kAnnotationDefaults), api::DefaultsRecord(cluster, step.newborn)}};
+  const auto& bootstrap = context.desired.spec().bootstrap;
+  if (step.newborn && bootstrap && bootstrap->restore) {
+    const std::string source = TRY(LocationOf(context, *bootstrap->restore));
+    changes.merge(api::BranchForBootstrap(cluster, source, WallSeconds(context)));
+  }
+  return WriteRecord(context, cluster, changes);
 }
 
 // Only over the very object that was planned on: a phase must never be skipped.
@@ -106,6 +125,9 @@ Status Do(const Context& context, const plan::BeginAnew& step) {
     }
   }
   api::AnnotationChanges changes = TRY(api::BeginIncarnation(cluster, step.restore));
+  if (const auto order = api::OrderOf(cluster)) {
+    changes.merge(api::BranchForRestore(cluster, *order, WallSeconds(context)));
+  }
   changes[std::string(api::kAnnotationUndoRecovery)] = std::nullopt;  // it was about this cluster
   return WriteRecord(context, cluster, changes);
 }
@@ -120,7 +142,8 @@ Status Do(const Context& context, const plan::RecordFormerMembers& step) {
     const auto left = TRY(context.kube.List(kube::resources::kPods, context.desired.ns(),
                                             api::MemberSelector(context.desired.identity())));
     if (!left.empty()) return OutOfDate("pod " + kube::Name(*left.front()) + " is left");
-    const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
+    const api::Time now = WallSeconds(context);
+    changes.merge(api::BranchForUndoOfRecovery(context.desired.cluster, now));
     changes[std::string(api::kAnnotationRecovered)] = api::FormatTime(now);
     changes[std::string(api::kAnnotationRecover)] = std::nullopt;
     changes[std::string(api::kAnnotationUndoRecovery)] = std::nullopt;

@@ -113,7 +113,7 @@ Json RestoreContainer(const Context& context, const plan::CreatePod& step,
       Flag("initial-cluster-token", TokenOf(desired)),
       Flag("termination-log", "/dev/termination-log")};
   const plan::RestoreSource& source = context.observed.restore;
-  if (source.time) args.push_back(Flag("time", api::FormatTime(*source.time)));
+  if (source.time) args.push_back(Flag("time", api::FormatPreciseTime(*source.time)));
   if (source.revision != 0) args.push_back(Flag("revision", source.revision));
   for (const std::string& word : StoreArguments(store.spec)) args.push_back(word);
   Json container = {{"name", "restore"},

@@ -6,6 +6,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "api/restore_record.h"
+#include "api/timeline.h"
 #include "base/bytes.h"
 #include "kube/resource.h"
 
@@ -63,10 +64,13 @@ Status KeepsItsData(const Context& context, const std::string& member) {
 // Revisions that were lost are given again from now on. Backups must know that before any is made.
 Status RecordRecovery(const Context& context) {
   const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
+  const api::EtcdCluster cluster = TRY(context.LiveCluster());
+  Json annotations = {{std::string(api::kAnnotationRecovered), api::FormatTime(now)}};
+  for (const auto& [key, value] : api::BranchForRecovery(cluster, now)) annotations[key] = *value;
   return context.Merge(
       resources::kEtcdClusters, context.desired.name(),
       {{"metadata",
-        {{"annotations", {{std::string(api::kAnnotationRecovered), api::FormatTime(now)}}}}}});
+        {{"annotations", annotations}, {"resourceVersion", cluster.meta.resource_version}}}});
 }
 
 // The store with a copy of the backup that is restored; nullopt: there is none. Whatever is wrong

@@ -14,7 +14,12 @@ Status Do(const Context& context, const plan::StartRestore& step) {
   restore["spec"] = {{"clusterRef", {{"name", context.desired.name()}}},
                      {"source", {{"backupRef", {{"name", step.backup}}}}},
                      {"safetyBackup", {{"policy", "Skip"}}}};
-  if (step.until) restore["spec"]["source"]["time"] = api::FormatTime(*step.until);
+  if (step.until) restore["spec"]["source"]["time"] = api::FormatPreciseTime(*step.until);
+  if (step.until_revision != 0) restore["spec"]["source"]["revision"] = step.until_revision;
+  if (step.total_loss) {
+    restore["metadata"]["annotations"][std::string(api::kAnnotationTotalLoss)] =
+        context.desired.uid();
+  }
   const auto made = context.kube.Create(kube::resources::kEtcdRestores, restore);
   if (!made.ok() && !kube::IsAlreadyExists(made.error())) return made.error();
   return {};

@@ -3,6 +3,7 @@
 #include "act/steps.h"
 #include "api/encryption.h"
 #include "api/names.h"
+#include "api/restore_kinds.h"
 #include "api/restore_record.h"
 #include "base/bytes.h"
 #include "kube/resource.h"
@@ -80,7 +81,10 @@ Status Do(const Context& context, const plan::RetainVolume& step) {
   if (!step.kept_for.empty()) TRY(IsOfThePast(context, step.volume));
   const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
   Json marks = {{std::string(api::kAnnotationRetained), api::FormatTime(now)}};
-  if (!step.kept_for.empty()) marks[std::string(api::kAnnotationKeptFor)] = step.kept_for;
+  if (!step.kept_for.empty()) {
+    marks[std::string(api::kAnnotationKeptFor)] = step.kept_for;
+    marks[std::string(api::kAnnotationKeptForName)] = context.desired.incarnation.name;
+  }
   return AnnotateClaim(context, step.volume, step.uid, marks);
 }
 
@@ -101,6 +105,7 @@ Status Do(const Context& context, const plan::AdoptVolume& step) {
          {"annotations",
           {{std::string(api::kAnnotationRetained), nullptr},
            {std::string(api::kAnnotationKeptFor), nullptr},
+           {std::string(api::kAnnotationKeptForName), nullptr},
            {std::string(api::kAnnotationAdopted), since}}}}}});
 }
 

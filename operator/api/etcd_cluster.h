@@ -184,7 +184,7 @@ struct RestoreSpec {
   std::string path;
   // The moment to return to, at most one of them. What came after the backup is taken from the
   // cluster's archive.
-  std::optional<Time> time;
+  std::optional<PreciseTime> time;
   std::int64_t revision = 0;  // 0: none
 
   bool operator==(const RestoreSpec&) const = default;

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 namespace quorate::api {
-namespace {
 
 bool IsSource(const EtcdBackup& backup, const RestoreSpec& source) {
   if (source.backup_ref) return source.backup_ref->name == backup.meta.name;
@@ -11,8 +10,6 @@ bool IsSource(const EtcdBackup& backup, const RestoreSpec& source) {
                       (source.store_ref && source.store_ref == backup.spec.copy_store_ref);
   return stored && !backup.status.location.empty() && source.path == backup.status.location;
 }
-
-}  // namespace
 
 GivenUp::GivenUp(const EtcdCluster& cluster, const std::vector<EtcdBackup>& backups)
     : incarnation_(IncarnationOf(cluster)) {

@@ -21,6 +21,9 @@
 
 namespace quorate::api {
 
+// Whether `source` names exactly this backup.
+bool IsSource(const EtcdBackup& backup, const RestoreSpec& source);
+
 class GivenUp {
  public:
   // `backups` has at least the complete ones of this cluster.
@@ -30,9 +33,9 @@ class GivenUp {
 
  private:
   Incarnation incarnation_;
-  std::string line_;           // id of the cluster that had the state returned to; "": none
-  std::optional<Time> time_;   // of that state; nullopt: not known
-  std::int64_t revision_ = 0;  // the same; 0: not known
+  std::string line_;                 // id of the cluster that had the state returned to; "": none
+  std::optional<PreciseTime> time_;  // of that state; nullopt: not known
+  std::int64_t revision_ = 0;        // the same; 0: not known
 };
 
 }  // namespace quorate::api

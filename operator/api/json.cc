@@ -118,6 +118,13 @@ class Reader {
     out = *parsed;
     return {};
   }
+  static Status Read(const Json& value, const Place& place, PreciseTime& out) {
+    const auto parsed =
+        value.is_string() ? ParsePreciseTime(value.get<std::string>()) : std::nullopt;
+    if (!parsed) return Wrong(value, place, "a time such as 2026-11-21T07:30:00.5Z");
+    out = *parsed;
+    return {};
+  }
   template <typename E>
   requires std::is_enum_v<E>
   static Status Read(const Json& value, const Place& place, E& out) {
@@ -197,6 +204,7 @@ class Writer {
   }
   static Json Write(Duration duration) { return FormatDuration(duration); }
   static Json Write(Time time) { return FormatTime(time); }
+  static Json Write(PreciseTime time) { return FormatPreciseTime(time); }
   template <typename E>
   requires std::is_enum_v<E>
   static Json Write(E value) { return std::string(Word(value)); }

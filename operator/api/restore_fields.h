@@ -46,15 +46,26 @@ void Fields(V& v, KeysStatus& s) {
 }
 
 template <typename V>
+void Fields(V& v, TestRestoreStatus& s) {
+  v("path", s.path);
+  v("copy", s.copy);
+  v("completionTime", s.completion_time);
+  v("approval", s.approval);
+}
+
+template <typename V>
 void Fields(V& v, ReturnStatus& s) {
   v("observedGeneration", s.observed_generation);
   v("phase", s.phase);
   v("plan", s.plan);
+  v("planID", s.plan_id);
+  v("planIDRequired", s.plan_id_required);
   v("fromRevision", s.from_revision);
   v("toRevision", s.to_revision);
   v("toTime", s.to_time);
   v("safetyBackup", s.safety_backup);
   v("contentHash", s.content_hash);
+  v("testRestore", s.test_restore);
   v("keys", s.keys);
   v("completionTime", s.completion_time);
   v("message", s.message);

@@ -16,8 +16,13 @@
 
 namespace quorate::api {
 
-// On an EtcdRestore, from a person who has read its plan: the name of the cluster that may return.
+// The approval of an EtcdRestore or EtcdTask: the ID of its plan, or the name of the cluster.
 inline constexpr std::string_view kAnnotationApprove = "quorate.dev/approve";
+
+// On an EtcdRestore that the operator created because no member has data: the cluster's UID.
+inline constexpr std::string_view kAnnotationTotalLoss = "quorate.dev/total-loss";
+// On a PVC that is kept after a restore, beside kAnnotationKeptFor: the name of the EtcdRestore.
+inline constexpr std::string_view kAnnotationKeptForName = "quorate.dev/kept-for-name";
 
 struct SafetyBackupSpec {
   SafetyBackup policy = SafetyBackup::kRequired;
@@ -65,16 +70,31 @@ struct KeysStatus {
   bool operator==(const KeysStatus&) const = default;
 };
 
+// The newest test restore that passed or could not run. The condition Verified says which.
+struct TestRestoreStatus {
+  std::string path;  // the exact backup that was restored; "": none has been
+  std::string copy;  // the copy that was read instead of the backup; "": none
+  std::optional<Time> completion_time;
+  std::string approval;  // the value of kAnnotationApprove when its pod was created
+
+  bool operator==(const TestRestoreStatus&) const = default;
+};
+
 struct ReturnStatus {
   std::int64_t observed_generation = -1;  // -1: not looked at yet
   ReturnPhase phase = ReturnPhase::kPending;
-  std::string plan;                // sentences: to which state, and what is lost
+  std::string plan;     // sentences: to which state, and what is lost
+  std::string plan_id;  // changes with the plan, and differs between objects
+  // Why only plan_id approves it, for example because it has run before; "": the cluster's name
+  // does.
+  std::string plan_id_required;
   std::int64_t from_revision = 0;  // that the cluster had; 0: not known
   std::int64_t to_revision = 0;    // of the source; 0: not known
-  std::optional<Time> to_time;
+  std::optional<PreciseTime> to_time;
   std::string safety_backup;  // name of the EtcdBackup of the state before
   // Of the keys that the trial restored; the restored member must have the same. "": not known.
   std::string content_hash;
+  std::optional<TestRestoreStatus> test_restore;
   std::optional<KeysStatus> keys;
   std::optional<Time> completion_time;
   std::string message;  // what it does or waits for

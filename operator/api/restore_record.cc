@@ -48,7 +48,7 @@ Json WriteSource(const RestoreSpec& source) {
   if (source.backup_ref) json["backupRef"] = source.backup_ref->name;
   if (source.store_ref) json["storeRef"] = source.store_ref->name;
   if (!source.path.empty()) json["path"] = source.path;
-  if (source.time) json["time"] = FormatTime(*source.time);
+  if (source.time) json["time"] = FormatPreciseTime(*source.time);
   if (source.revision != 0) json["revision"] = source.revision;
   return json;
 }
@@ -64,7 +64,7 @@ std::optional<RestoreSpec> ReadSource(const Json& record) {
     source.store_ref = LocalRef{name};
   }
   source.path = RecordedText(*found, "path");
-  source.time = ParseTime(RecordedText(*found, "time"));
+  source.time = ParsePreciseTime(RecordedText(*found, "time"));
   source.revision = NumberOf(*found, "revision");
   return source;
 }
@@ -100,6 +100,8 @@ std::optional<ReturnOrder> OrderOf(const EtcdCluster& cluster) {
   order.source = ReadSource(json);
   order.revision = NumberOf(json, "revision");
   order.content_hash = RecordedText(json, "contentHash");
+  order.source_path = RecordedText(json, "sourcePath");
+  order.source_revision = NumberOf(json, "sourceRevision");
   if (order.restore.empty() || IsDone(IncarnationOf(cluster), order.restore)) return std::nullopt;
   return order;
 }
@@ -147,6 +149,8 @@ AnnotationChanges MakeOrder(const ReturnOrder& order) {
   Json json = {{"restore", order.restore}, {"name", order.name}, {"revision", order.revision}};
   if (order.source) json["source"] = WriteSource(*order.source);
   if (!order.content_hash.empty()) json["contentHash"] = order.content_hash;
+  if (!order.source_path.empty()) json["sourcePath"] = order.source_path;
+  if (order.source_revision != 0) json["sourceRevision"] = order.source_revision;
   return {{std::string(kAnnotationRestore), DumpJson(json)}};
 }
 

@@ -28,6 +28,9 @@ struct ReturnOrder {
   std::optional<RestoreSpec> source;
   std::int64_t revision = 0;   // the newest one that clients may know; 0: not known
   std::string content_hash{};  // of the keys that a trial of the source restored; "": not known
+  // For the record of the timeline that it starts: the backup's location and the restored revision.
+  std::string source_path{};
+  std::int64_t source_revision = 0;  // 0: not known
 
   bool operator==(const ReturnOrder&) const = default;
 };

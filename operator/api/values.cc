@@ -166,7 +166,23 @@ std::string FormatTime(Time time) {
          ":" + TwoDigits(clock.minutes().count()) + ":" + TwoDigits(clock.seconds().count()) + "Z";
 }
 
+std::string FormatPreciseTime(PreciseTime time) {
+  const Time whole = std::chrono::floor<std::chrono::seconds>(time);
+  std::string text = FormatTime(whole);
+  if (time == whole) return text;
+  std::string fraction = std::to_string((time - whole + std::chrono::seconds(1)).count());
+  fraction.front() = '.';
+  fraction.erase(fraction.find_last_not_of('0') + 1);
+  return text.insert(text.size() - 1, fraction);
+}
+
 std::optional<Time> ParseTime(std::string_view text) {
+  const auto time = ParsePreciseTime(text);
+  if (!time) return std::nullopt;
+  return std::chrono::floor<std::chrono::seconds>(*time);
+}
+
+std::optional<PreciseTime> ParsePreciseTime(std::string_view text) {
   const auto year = TakeDigits(text, 4);
   if (!year || !TakeChar(text, '-')) return std::nullopt;
   const auto month = TakeDigits(text, 2);
@@ -179,8 +195,13 @@ std::optional<Time> ParseTime(std::string_view text) {
   if (!minute || !TakeChar(text, ':')) return std::nullopt;
   const auto second = TakeDigits(text, 2);
   if (!second) return std::nullopt;
+  std::chrono::microseconds fraction{0};
   if (TakeChar(text, '.')) {
-    while (!text.empty() && IsDigit(text.front())) text.remove_prefix(1);
+    for (std::chrono::microseconds unit{100'000}; !text.empty() && IsDigit(text.front());
+         unit /= 10) {
+      fraction += unit * (text.front() - '0');
+      text.remove_prefix(1);
+    }
   }
   const auto offset = TakeOffset(text);
   if (!offset || !text.empty()) return std::nullopt;
@@ -189,7 +210,7 @@ std::optional<Time> ParseTime(std::string_view text) {
                                          std::chrono::day(static_cast<unsigned>(*day)));
   if (!date.ok() || *hour > 23 || *minute > 59 || *second > 60) return std::nullopt;
   return Days(date) + std::chrono::hours(*hour) + std::chrono::minutes(*minute) +
-         std::chrono::seconds(*second) - *offset;
+         std::chrono::seconds(*second) + fraction - *offset;
 }
 
 std::string FormatDuration(Duration duration) {

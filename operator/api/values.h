@@ -16,6 +16,7 @@
 namespace quorate::api {
 
 using Time = std::chrono::sys_seconds;
+using PreciseTime = std::chrono::sys_time<std::chrono::microseconds>;  // of a restore point
 using Duration = std::chrono::milliseconds;
 
 // An amount to the thousandth, rounded up. Kubernetes does not distinguish smaller parts in a pod's
@@ -56,6 +57,9 @@ std::string CanonicalText(const Quantity& quantity);
 // 2026-11-21T07:30:00Z. Reading also takes fractions (cut off) and offsets.
 std::string FormatTime(Time time);
 std::optional<Time> ParseTime(std::string_view text);
+// The same with the fraction of a second, if there is one: 2026-11-21T07:30:00.334Z.
+std::string FormatPreciseTime(PreciseTime time);
+std::optional<PreciseTime> ParsePreciseTime(std::string_view text);
 
 // Go's form: h, m, s and ms in this order; "0s" for zero. Reading accepts all of Go's units from ns
 // up, and cuts off parts below 1 ms.

@@ -58,12 +58,12 @@ std::string StateOf(const ReturnInput& input) {
   if (source.time) text += " of " + api::FormatTime(*source.time);
   if (spec.revision != 0)
     text += ", and from there on to revision " + std::to_string(spec.revision);
-  if (spec.time) text += ", and from there on to " + api::FormatTime(*spec.time);
+  if (spec.time) text += ", and from there on to " + api::FormatPreciseTime(*spec.time);
   return text;
 }
 
 void AddMoment(const api::RestoreSpec& source, std::vector<std::string>& command) {
-  if (source.time) command.push_back("--time=" + api::FormatTime(*source.time));
+  if (source.time) command.push_back("--time=" + api::FormatPreciseTime(*source.time));
   if (source.revision != 0) command.push_back("--revision=" + std::to_string(source.revision));
 }
 
@@ -74,7 +74,8 @@ void TellMoment(const ReturnInput& input, api::ReturnStatus& status) {
   } else if (!source.time) {  // only a restore tells the revision of a time
     status.to_revision = input.source.revision;
   }
-  status.to_time = source.time ? source.time : input.source.time;
+  status.to_time = source.time;
+  if (!source.time) status.to_time = input.source.time;
 }
 
 bool IsApproved(const api::EtcdRestore& restore) {

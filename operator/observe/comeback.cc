@@ -79,7 +79,7 @@ void LookAhead(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, S
   if (state == StoreState::kSilent && usable.leads_on_to && usable.leads_on_to != end) {
     usable.doubt = "EtcdBackupStore " + backup.spec.store_ref.name +
                    " does not answer; it has all changes up to " +
-                   api::FormatTime(*usable.leads_on_to);
+                   api::FormatPreciseTime(*usable.leads_on_to);
   }
   usable.leads_on_to = end;
 }

@@ -1,4 +1,5 @@
-// ComebackFacts: what a cluster can come back from when all its data is lost. Part of Observed.
+// ComebackFacts: the backups that a cluster without a quorum can be restored from. Part of
+// Observed.
 //
 // Thread: values.
 #pragma once
@@ -18,18 +19,20 @@ struct UsableBackup {
   std::string name;
   api::Time time;
   std::int64_t revision = 0;
-  bool proven = false;                   // it was restored in a trial
-  bool given_up = false;                 // its state gave way to an earlier one (api/given_up.h)
-  std::optional<api::Time> leads_on_to;  // the cluster's archive goes on from it up to here
+  bool proven = false;    // it was restored in a trial
+  bool given_up = false;  // its state gave way to an earlier one (api/given_up.h)
+  // How far the archive continues the backup. The revision is exact; 0: only the time is known.
+  std::optional<api::PreciseTime> leads_on_to;
+  std::int64_t leads_on_to_revision = 0;
   std::string
       doubt{};  // why only a person may choose it, as a sentence; "": nothing speaks against
 
   bool operator==(const UsableBackup&) const = default;
 };
 
-// What a cluster can come back from if no member has data. Read only while no volume has any.
+// Read only while the quorum is lost or no volume has data.
 struct ComebackFacts {
-  std::vector<UsableBackup> backups;  // the newest first, but those given up after all others
+  std::vector<UsableBackup> backups;  // the one that loses the least first
   std::string restore;                // name of the EtcdRestore that brings it back; "": not read
   std::optional<api::ReturnPhase> phase;  // nullopt: there is none yet
   std::string message;                    // of that EtcdRestore

@@ -151,10 +151,10 @@ struct Slot {
 struct RestoreSource {
   std::string problem;  // sentence; "": it can be used
   std::string store_name;
-  std::string path;                    // folder below the store's prefix
-  std::optional<Time> time;            // return to this moment
-  std::int64_t revision = 0;           // or to this revision; 0: all that the backup has
-  std::int64_t floor = 1'000'000'000;  // the data's revisions rise by so many
+  std::string path;                      // folder below the store's prefix
+  std::optional<api::PreciseTime> time;  // restore to this time
+  std::int64_t revision = 0;             // or to this revision; 0: all that the backup has
+  std::int64_t floor = 1'000'000'000;    // the data's revisions rise by so many
   // An EtcdBackupStore that has a copy of the backup, for when store_name does not have it; "":
   // none.
   std::string copy_store;

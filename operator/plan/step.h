@@ -57,12 +57,15 @@ struct StartBackup {
   std::string backup;  // its name
   std::string store;
 };
-// Creates an approved EtcdRestore, because no member has any data left.
+// Creates an approved EtcdRestore for a cluster that has lost its data or its quorum for good.
 struct StartRestore {
   static constexpr std::string_view kName = "StartRestore";
-  std::string restore;             // its name
-  std::string backup;              // the EtcdBackup to return to
-  std::optional<api::Time> until;  // and from there on to this moment of the archive
+  std::string restore;  // its name
+  std::string backup;   // the EtcdBackup to restore
+  // How far the archive is replayed after the backup: at most one of these.
+  std::optional<api::PreciseTime> until{};
+  std::int64_t until_revision = 0;
+  bool total_loss = false;  // no member has data, so there is nothing that a test restore protects
 };
 // Makes the certificates that are missing or due, and the Secret for applications.
 struct EnsureCertificates {

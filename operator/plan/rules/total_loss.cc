@@ -91,7 +91,7 @@ std::string TextOfBackup(const UsableBackup& backup) {
   std::string text = backup.name + " of " + api::FormatTime(backup.time) + ", revision " +
                      std::to_string(backup.revision) + (backup.proven ? ", proven" : "");
   if (backup.leads_on_to) {
-    text += ", and with the archive up to " + api::FormatTime(*backup.leads_on_to);
+    text += ", and with the archive up to " + api::FormatPreciseTime(*backup.leads_on_to);
   }
   if (!backup.doubt.empty()) text += ", but " + backup.doubt;
   if (backup.given_up) text += ", of a state that gave way to an earlier one";

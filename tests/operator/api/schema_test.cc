@@ -40,6 +40,7 @@ class Lister {
   void List(const std::string& path, RawObject&) { out_[path] = "raw"; }
   void List(const std::string& path, Duration&) { out_[path] = "duration"; }
   void List(const std::string& path, Time&) { out_[path] = "time"; }
+  void List(const std::string& path, PreciseTime&) { out_[path] = "time"; }
   template <typename E>
   requires std::is_enum_v<E>
   void List(const std::string& path, E&) {

@@ -70,6 +70,17 @@ TEST(TimeTest, TakesOffsetsAndFractions) {
   EXPECT_EQ(ParseTime("2026-11-21T00:30:00-07:00"), ParseTime("2026-11-21T07:30:00Z"));
 }
 
+TEST(TimeTest, APreciseTimeKeepsItsFraction) {
+  for (const char* text :
+       {"2026-11-21T07:30:00Z", "2026-11-21T07:30:00.334Z", "2026-11-21T07:30:00.000001Z"}) {
+    const auto time = ParsePreciseTime(text);
+    ASSERT_TRUE(time) << text;
+    EXPECT_EQ(FormatPreciseTime(*time), text);
+  }
+  EXPECT_EQ(ParsePreciseTime("2026-11-21T08:30:00.250000999+01:00"),
+            ParsePreciseTime("2026-11-21T07:30:00.25Z"));
+}
+
 TEST(TimeTest, RefusesImpossibleTimes) {
   for (const char* text : {"2026-02-29T00:00:00Z", "2026-11-21T24:00:00Z", "2026-11-21", "now",
                            "2026-11-21T07:30:00", "2026-11-21T07:30:00Zx"}) {
