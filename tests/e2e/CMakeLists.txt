@@ -66,7 +66,7 @@ quorate_story(local_cluster TIMEOUT 900 COST 198 LOCKS second_cluster)
 quorate_story(no_collisions TIMEOUT 900 COST 197)
 
 # Long ones, by hand: ctest --preset release -L slow -R e2e
-foreach(story drill life many times upgrade nodes second_store)
+foreach(story drill life many times upgrade upgrade_0_2 nodes second_store)
   add_test(NAME e2e.${story} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/story.sh ${story})
   set_tests_properties(e2e.${story} PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
     ENVIRONMENT "${story_environment}")

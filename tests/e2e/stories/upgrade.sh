@@ -2,62 +2,20 @@
 # Until the upgrade, the first release's own chart, image and operator do everything.
 #
 # Not in the usual run: tests/e2e/story.sh upgrade. It needs the history of the repository. QUORATE_OLD_IMAGE names a ready
-# archive of the first release's image; without it, the story builds that image once, which takes tens of minutes.
+# archive of the first release's image; without it, that image is built once, and so is the image of 0.2.0.
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
-HELM=$PARTS/helm
-OLD=3178d3e OLD_VERSION=0.1.0
-OLD_TREE=$LOGS/first-release
-GAP_MS_MAX=3000  # of raft's own elections, on a machine that others share
-
-unpack_old_tree() {
-  git -C "$ROOT" cat-file -e "$OLD^{commit}" 2>/dev/null ||
-    fail "the first release, commit $OLD, is not in this checkout; fetch the history: git fetch --unshallow"
-  mkdir -p "$OLD_TREE"
-  git -C "$ROOT" archive "$OLD" | tar -x -C "$OLD_TREE"
-}
-# old_image: the archive's name; the old tree's own scripts make it.
-old_image() {
-  local file=${QUORATE_OLD_IMAGE:-${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$OLD.tar}
-  if [ ! -s "$file" ]; then
-    [ -z "${QUORATE_OLD_IMAGE:-}" ] || fail "QUORATE_OLD_IMAGE=$file: there is no such archive"
-    tell "the first release is built; later runs take $file" >&2
-    ROOT=$OLD_TREE bash -euo pipefail -c '
-      . "$ROOT/deploy/lib/output.sh"
-      . "$ROOT/deploy/lib/build.sh"
-      build quorate-server quoratectl quorate-operator
-      "$ROOT/deploy/image.sh" --no-load --output "$0"' "$file" >"$LOGS/build.txt" 2>&1 ||
-      { tail -20 "$LOGS/build.txt" >&2; fail "the first release cannot be built"; }
-  fi
-  printf '%s' "$file"
-}
-
-unpack_old_tree
-archive=$(old_image)
-own_cluster upgrade --nodes 2
-load() {
-  "$CLUSTER" load-image "$1" --name "$OWN" 2>>"$LOGS/load.txt" ||
-    { tail -5 "$LOGS/load.txt" >&2; fail "the image $1 cannot be loaded"; }
-}
-load "$archive"
-[ -s "$PARTS/minio.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-minio:1 "$PARTS/minio.tar" "$PARTS/minio"
-load "$PARTS/minio.tar"
-"$ROOT/deploy/image.sh" --load "$OWN" 2>>"$LOGS/load.txt" ||
-  { tail -5 "$LOGS/load.txt" >&2; fail "today's image cannot be made"; }
-
-K create namespace quorate-system >/dev/null
-K label namespace quorate-system pod-security.kubernetes.io/enforce=restricted >/dev/null
-# release COMMAND...: helm, as a user calls it, until the operator is ready.
-release() {
-  "$HELM" "$@" --namespace quorate-system --wait --timeout 3m >"$LOGS/helm.txt" 2>&1 ||
-    { cat "$LOGS/helm.txt" >&2; fail "helm $1"; }
-  tell "helm $1: $(NS=quorate-system look deployments/quorate-operator '.spec.template.spec.containers[0].image') operates"
-}
+# shellcheck source=../old_release.sh
+. "$HERE/old_release.sh"
+OLD_VERSION=0.1.0
+OLD_TREE=$(release_tree 3178d3e)
+first_image=$(release_image 3178d3e "${QUORATE_OLD_IMAGE:-}")
+second_image=$(release_image b7c855ef)
 
 tell "--- the first release, with all that it can make"
-release install quorate-operator "$OLD_TREE/helm/quorate-operator"
-start_minio
-apply_store store
+install_release upgrade "$OLD_TREE" "$first_image"
+load_image "$second_image"
+load_current_image
 # Its manifests: the shipped example of three members, one with every field that it had, and one that will be deleted.
 cp "$OLD_TREE/deploy/examples/cluster.yaml" "$LOGS/demo.yaml"
 cat >"$LOGS/one.yaml" <<YAML
@@ -115,21 +73,17 @@ kind: EtcdCluster
 metadata: {name: kept}
 spec: {replicas: 1, version: $OLD_VERSION, storage: {size: 1Gi}, tls: {mode: None}}
 YAML
-apply() {  # apply NAME...
-  kn apply "${@/#/--filename=$LOGS/}" >"$LOGS/apply.txt" 2>&1 ||
-    { cat "$LOGS/apply.txt" >&2; fail "a manifest of the first release was refused"; }
-}
-apply kept.yaml
+apply_files kept.yaml
 wait_ready kept 1
 ectl kept put data/kept "since $OLD_VERSION" >/dev/null
 kn delete etcdcluster kept --timeout=60s >/dev/null
 expect_match "the volume of the deleted cluster" '^kept-' "$(look persistentvolumeclaims '.items[].metadata.name')"
-apply demo.yaml one.yaml
+apply_files demo.yaml one.yaml
 wait_ready demo 3
 wait_ready one 1
 ectl one put data/one "since $OLD_VERSION" >/dev/null
 for i in 1 2 3 4 5; do ectl demo put "data/$i" "value $i" >/dev/null; done
-apply backups.yaml
+apply_files backups.yaml
 wait_for "the backup is complete" 180 backup_is before Completed
 revision=$(look etcdbackups/before .status.revision)
 start_writer demo
@@ -140,58 +94,35 @@ scheduled() {
 has_scheduled() { [ -n "$(scheduled)" ]; }
 wait_for "the schedule has made a backup" 200 has_scheduled
 
-# What must not change: each member's pod, container and volume, and the spec of each object.
-members() {
-  object 'pods?labelSelector=app.kubernetes.io%2Fcomponent%3Dmember' |
-    jq -r '.items[] | .status.containerStatuses[0] as $server |
-      "\(.metadata.name) \(.metadata.uid) restarts \($server.restartCount) \($server.containerID)"' | sort
-  look persistentvolumeclaims '.items[] | "\(.metadata.name) \(.metadata.uid)"' | sort
-}
-generations() {
-  kn get etcdclusters,etcdbackupstores,etcdbackupschedules,etcdbackups -o json |
-    jq -r '.items[] | select(.metadata.labels["quorate.dev/schedule"] == null) |
-      "\(.kind) \(.metadata.name) \(.metadata.uid) \(.metadata.generation)"' | sort
-}
-# Both clusters and the store are Ready by the word of the operator that runs now.
-all_ready() {
-  kn get etcdclusters,etcdbackupstores -o json | jq -e '(.items | length) == 3 and all(.items[];
-    .metadata.generation == .status.observedGeneration and any(.status.conditions[]?; .type == "Ready" and .status == "True"))'
-}
-members >"$LOGS/members.txt"
+remember_objects
 expect_equal "members to watch" 4 "$(grep -c ' restarts 0 ' "$LOGS/members.txt")"
-generations >"$LOGS/generations.txt"
 
 # look_around: what a user sees after each change of the operator.
 look_around() {
   local before
   wait_for "the new operator leads" 60 operator_leads "$former"
-  wait_for "clusters and store are Ready" 120 all_ready
+  wait_for "clusters and store are Ready" 120 all_ready 3
   before=$(scheduled)
   made_another() { [ -n "$(comm -13 <(printf '%s\n' "$before") <(scheduled))" ]; }
   wait_for "the schedule goes on" 240 made_another
   expect_equal "the backup of the first release" Completed "$(backup_phase before)"
-  apply demo.yaml one.yaml backups.yaml
-  if grep -v ' unchanged$' "$LOGS/apply.txt" >&2; then fail "the manifests of the first release changed something (above)"; fi
+  expect_unchanged_files demo.yaml one.yaml backups.yaml
   nothing_changed
   (($(writer_value longest_gap_ms) <= GAP_MS_MAX)) || fail "no write was acknowledged for $(writer_value longest_gap_ms) ms"
-}
-nothing_changed() {
-  diff "$LOGS/members.txt" <(members) >&2 || fail "a member's pod, container or volume is another one (above)"
-  diff "$LOGS/generations.txt" <(generations) >&2 || fail "the spec of an object changed (above)"
 }
 
 tell "--- helm upgrade --reuse-values"
 former=$(lease_holder)
-release upgrade quorate-operator "$ROOT/helm/quorate-operator" --reuse-values
+run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator" --reuse-values
 look_around
 
 tell "--- back to the first release, and helm upgrade without the former values"
 former=$(lease_holder)
-release rollback quorate-operator
+run_helm rollback quorate-operator
 wait_for "the former operator leads again" 60 operator_leads "$former"
 nothing_changed
 former=$(lease_holder)
-release upgrade quorate-operator "$ROOT/helm/quorate-operator"
+run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator"
 look_around
 
 tell "--- backups of the first release, new backups, and the kept volume"
@@ -201,7 +132,7 @@ restored() {  # restored NAME VERSION EXTRA_SPEC_JSON
 restored old-manifest $OLD_VERSION '{"tls": {"mode": "None"}}'
 restored new-manifest "$VERSION" '{}'
 apply_backup after demo store 3m
-apply kept.yaml
+apply_files kept.yaml
 kn patch etcdcluster kept --type=merge -p '{"spec": {"bootstrap": {"adopt": true}}}' >/dev/null
 keys_at() { ectl "$1" get data/ --prefix --rev "$2" -w json | jq -e .kvs; }  # values, and everything about their revisions
 had=$(keys_at demo "$revision") || fail "demo has no keys at revision $revision"
@@ -215,14 +146,11 @@ expect_equal "the key of the deleted cluster" "since $OLD_VERSION" "$(ectl kept 
 wait_for "the new backup is complete" 200 backup_is after Completed
 kn delete etcdcluster old-manifest new-manifest kept --timeout=120s >/dev/null
 
-tell "--- the members get today's version when the spec says so"
-for name in one demo; do
-  kn patch etcdcluster $name --type=merge -p "{\"spec\": {\"version\": \"$VERSION\"}}" >/dev/null
-done
-runs_today() { status_of "$1" .status.currentVersion | grep -qx "$VERSION"; }
-for name in one demo; do
-  wait_for "all members of $name run $VERSION" 300 runs_today $name
-done
+tell "--- the members are updated when the spec says so, one minor version at a time"
+update_members 0.2.0 one demo
+wait_ready one 1
+wait_ready demo 3
+update_members "$VERSION" one demo
 wait_ready one 1
 wait_ready demo 3
 expect_equal "the key of the single member" "since $OLD_VERSION" "$(ectl one get data/one --print-value-only)"

@@ -1,0 +1,108 @@
+# old_release.sh: installs a released version of Quorate from the repository's history, and upgrades it to this one.
+# Sourced by the upgrade tests, after s3.sh.
+HELM=$PARTS/helm
+GAP_MS_MAX=3000  # of Raft's own elections, on a machine that others share
+
+# release_tree COMMIT: prints the directory that holds this commit's files.
+release_tree() {
+  local tree=$LOGS/release-$1
+  git -C "$ROOT" cat-file -e "$1^{commit}" 2>/dev/null ||
+    fail "the release $1 is not in this checkout; fetch the history: git fetch --unshallow"
+  [ -d "$tree" ] || { mkdir -p "$tree" && git -C "$ROOT" archive "$1" | tar -x -C "$tree"; }
+  printf '%s' "$tree"
+}
+
+# release_image COMMIT [ARCHIVE]: prints the name of the release's image archive. Without ARCHIVE, the release's own scripts
+# build it once, which takes up to half an hour.
+release_image() {
+  local file=${2:-${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$1.tar} tree
+  if [ ! -s "$file" ]; then
+    [ -z "${2:-}" ] || fail "there is no image archive $file"
+    tell "building the release $1; later runs take $file" >&2
+    tree=$(release_tree "$1") || return 1
+    ROOT=$tree bash -euo pipefail -c '
+      . "$ROOT/deploy/lib/output.sh"
+      . "$ROOT/deploy/lib/build.sh"
+      build quorate-server quoratectl quorate-operator
+      "$ROOT/deploy/image.sh" --no-load --output "$0"' "$file" >"$LOGS/build.txt" 2>&1 ||
+      { tail -20 "$LOGS/build.txt" >&2; fail "the release $1 cannot be built"; }
+  fi
+  printf '%s' "$file"
+}
+
+load_image() {
+  "$CLUSTER" load-image "$1" --name "$OWN" 2>>"$LOGS/load.txt" ||
+    { tail -5 "$LOGS/load.txt" >&2; fail "the image $1 cannot be loaded"; }
+}
+
+load_current_image() {
+  "$ROOT/deploy/image.sh" --bin "$QUORATE_BIN" --load "$OWN" 2>>"$LOGS/load.txt" ||
+    { tail -5 "$LOGS/load.txt" >&2; fail "the current image cannot be built"; }
+}
+
+# run_helm COMMAND...: helm, as a user calls it, until the operator is ready.
+run_helm() {
+  "$HELM" "$@" --namespace quorate-system --wait --timeout 3m >"$LOGS/helm.txt" 2>&1 ||
+    { cat "$LOGS/helm.txt" >&2; fail "helm $1"; }
+  tell "helm $1: the operator is $(NS=quorate-system look deployments/quorate-operator '.spec.template.spec.containers[0].image')"
+}
+
+# install_release SUFFIX TREE ARCHIVE: a Kubernetes of this test alone, with the release's chart and image, MinIO and the
+# EtcdBackupStore "store".
+install_release() {
+  own_cluster "$1" --nodes 2
+  load_image "$3"
+  [ -s "$PARTS/minio.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-minio:1 "$PARTS/minio.tar" "$PARTS/minio"
+  load_image "$PARTS/minio.tar"
+  K create namespace quorate-system >/dev/null
+  K label namespace quorate-system pod-security.kubernetes.io/enforce=restricted >/dev/null
+  run_helm install quorate-operator "$2/helm/quorate-operator"
+  start_minio
+  apply_store store
+}
+
+# apply_files NAME...: manifests in $LOGS. kubectl's output is in $LOGS/apply.txt.
+apply_files() {
+  kn apply "${@/#/--filename=$LOGS/}" >"$LOGS/apply.txt" 2>&1 ||
+    { cat "$LOGS/apply.txt" >&2; fail "a manifest of the old release was refused"; }
+}
+expect_unchanged_files() {
+  apply_files "$@"
+  if grep -v ' unchanged$' "$LOGS/apply.txt" >&2; then fail "the manifests of the old release changed something (above)"; fi
+}
+
+# What an upgrade must not change: each member's pod, container and PVC, and the spec of each object that a user made.
+members() {
+  object 'pods?labelSelector=app.kubernetes.io%2Fcomponent%3Dmember' |
+    jq -r '.items[] | .status.containerStatuses[0] as $server |
+      "\(.metadata.name) \(.metadata.uid) restarts \($server.restartCount) \($server.containerID)"' | sort
+  look persistentvolumeclaims '.items[] | "\(.metadata.name) \(.metadata.uid)"' | sort
+}
+generations() {
+  kn get etcdclusters,etcdbackupstores,etcdbackupschedules,etcdbackups -o json |
+    jq -r '.items[] | select(.metadata.labels["quorate.dev/schedule"] == null) |
+      "\(.kind) \(.metadata.name) \(.metadata.uid) \(.metadata.generation)"' | sort
+}
+remember_objects() {
+  members >"$LOGS/members.txt"
+  generations >"$LOGS/generations.txt"
+}
+nothing_changed() {
+  diff "$LOGS/members.txt" <(members) >&2 || fail "a member's pod, container or PVC has changed (above)"
+  diff "$LOGS/generations.txt" <(generations) >&2 || fail "the spec of an object has changed (above)"
+}
+
+# all_ready COUNT: so many clusters and stores exist, and the running operator reports each as Ready.
+all_ready() {
+  kn get etcdclusters,etcdbackupstores -o json | jq -e --argjson count "$1" '(.items | length) == $count and all(.items[];
+    .metadata.generation == .status.observedGeneration and any(.status.conditions[]?; .type == "Ready" and .status == "True"))'
+}
+
+# update_members VERSION CLUSTER...: a rolling update, until every member runs that version.
+update_members() {
+  local version=$1 name
+  shift
+  runs() { status_of "$1" .status.currentVersion | grep -qx "$version"; }
+  for name in "$@"; do kn patch etcdcluster "$name" --type=merge -p "{\"spec\": {\"version\": \"$version\"}}" >/dev/null; done
+  for name in "$@"; do wait_for "all members of $name run $version" 300 runs "$name"; done
+}
