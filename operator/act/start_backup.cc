@@ -13,4 +13,8 @@ Status Do(const Context& context, const plan::StartBackup& step) {
   return {};
 }
 
+Status Do(const Context& context, const plan::CancelBackup& step) {
+  return context.DeleteOnce(kube::resources::kEtcdBackups, step.backup, step.uid);
+}
+
 }  // namespace quorate::act

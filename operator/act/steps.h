@@ -21,6 +21,7 @@ Status Do(const Context& context, const plan::EnsureServices& step);
 Status Do(const Context& context, const plan::EnsureNetworkPolicy& step);
 // start_backup.cc
 Status Do(const Context& context, const plan::StartBackup& step);
+Status Do(const Context& context, const plan::CancelBackup& step);
 // start_restore.cc
 Status Do(const Context& context, const plan::StartRestore& step);
 // certificates.cc

@@ -1,5 +1,5 @@
 quorate_room(plan
-  HEADERS addresses.h auto_grow.h comeback_facts.h desired.h drain.h evidence.h full_store.h growth.h observed.h
+  HEADERS addresses.h auto_grow.h comeback_facts.h desired.h drain.h evidence.h full_store.h gate_facts.h growth.h observed.h
     identity_facts.h placement.h plan.h rollback.h rules/bootstrap.h rules/defragment.h rules/encrypt.h rules/etcd_version.h
     rules/migration.h rules/planned_backup.h rules/recovery.h rules/rules.h rules/succession.h rules/verdicts.h
     server_kind.h space.h step.h undo.h update.h view.h

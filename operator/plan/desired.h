@@ -36,6 +36,9 @@ struct Desired {
   std::string given_up;
   std::string default_repository;  // of the image, if the spec names none; "": it does
   api::UserIds user_ids = api::UserIds::kFixed;
+  // What the operator was installed with, also where the spec overrides it.
+  std::string installed_repository;
+  api::UserIds installed_user_ids = api::UserIds::kFixed;
 
   const api::ClusterSpec& spec() const { return cluster.spec; }
   const std::string& name() const { return cluster.meta.name; }
@@ -55,6 +58,10 @@ struct Desired {
 // Errors: kInvalidArgument, with every violation of an invalid spec.
 Result<Desired> MakeDesired(const api::EtcdCluster& cluster, std::string_view default_repository,
                             api::UserIds default_ids = api::UserIds::kFixed);
+
+// The same cluster with the pod parts of another spec (api/served_spec.h); nullopt: they cannot be
+// read.
+std::optional<Desired> WithPodParts(const Desired& desired, const std::string& parts);
 
 // What a member needs that still runs `server`, and not the program that the spec asks for.
 Desired WithServer(const Desired& desired, const api::MemberServer& server);

@@ -18,6 +18,7 @@
 #include "api/etcd_member.h"
 #include "base/ids.h"
 #include "plan/comeback_facts.h"
+#include "plan/gate_facts.h"
 #include "plan/identity_facts.h"
 
 namespace quorate::plan {
@@ -76,6 +77,7 @@ struct VolumeFacts {
   bool never_bound = false;  // no volume was ever bound to the claim, so it holds no data
   bool terminating = false;
   bool node_gone = false;          // the volume is tied to a node that no longer exists
+  bool no_usable_node = false;     // no ready node can attach it, as in a zone without nodes
   std::string cluster_id;          // annotation, hex; "": not assigned to a member yet
   std::string member_id;           // annotation, hex
   bool retained = false;           // kept on purpose after its member was removed
@@ -209,33 +211,6 @@ struct FormerClients {
   bool operator==(const FormerClients&) const = default;
 };
 
-// Whether a maintenance window of the spec is open.
-struct WindowFacts {
-  bool closed = false;        // the spec has windows, and none is open
-  std::optional<Time> opens;  // the next one, while they are closed; nullopt: none ever opens
-  std::string problem;        // sentence: what is wrong with a window of the spec; "": nothing
-
-  bool operator==(const WindowFacts&) const = default;
-};
-
-// The EtcdFleet that selects the cluster. The spec has its defaults already.
-struct FleetFacts {
-  api::FleetPartStatus part;
-  bool others_first = false;  // other clusters of the fleet are being updated
-  std::int32_t max_updating = 1;
-
-  bool operator==(const FleetFacts&) const = default;
-};
-
-// An EtcdBackup that the operator makes by itself before it changes something.
-struct PlannedBackup {
-  std::string name;                       // that it has, or will get; "": not read
-  std::optional<api::BackupPhase> phase;  // nullopt: there is none yet
-  std::string problem;                    // why it failed or does not begin; "": none known
-
-  bool operator==(const PlannedBackup&) const = default;
-};
-
 // The NetworkPolicy of the cluster.
 struct NetworkPolicyFacts {
   bool right = true;    // is as spec.networkPolicy asks
@@ -275,13 +250,15 @@ struct Observed {
   std::string auth_problem;  // sentence: why spec.auth.enabled is not in effect; "": it is
   FormerClients former_clients;
   std::optional<std::int32_t> budget;  // minAvailable of our PodDisruptionBudget; nullopt: none
-  // Read only while members wait for another image and spec.update.backupStoreRef is set.
+  // Read only while members wait for another image or volume and spec.update.backupStoreRef is set.
   PlannedBackup update_backup;
+  std::optional<UnneededBackup> unneeded_backup;
   // Read only while the cluster is to end or to sleep and spec.deletion.backupStoreRef is set.
   PlannedBackup last_backup;
   ComebackFacts comeback;
   WindowFacts window;
   FleetFacts fleet;
+  std::vector<std::string> disruptive_tasks;  // EtcdTasks that restart or replace healthy members
   // Nodes that could run members of this cluster, and those of them that take pods now and run no
   // member. They are counted only while members share a node, and for one or two members; 0: not
   // counted.

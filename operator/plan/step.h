@@ -57,6 +57,12 @@ struct StartBackup {
   std::string backup;  // its name
   std::string store;
 };
+// Deletes such a backup, which has not started.
+struct CancelBackup {
+  static constexpr std::string_view kName = "CancelBackup";
+  std::string backup;
+  std::string uid;
+};
 // Creates an approved EtcdRestore for a cluster that has lost its data or its quorum for good.
 struct StartRestore {
   static constexpr std::string_view kName = "StartRestore";
@@ -135,7 +141,8 @@ struct CreateVolume {
   static constexpr std::string_view kName = "CreateVolume";
   std::string slot;
 };
-// Asks for a larger volume, while its member serves.
+// Asks for a larger volume, or for less than a request that was not granted, while its member
+// serves.
 struct GrowVolume {
   static constexpr std::string_view kName = "GrowVolume";
   std::string volume;
@@ -176,6 +183,12 @@ enum class Start {
   kExisting,
   kRecover,  // as the only member of its cluster, after the quorum was lost
 };
+// Which spec a pod is made from (member_spec.h).
+enum class PodSource {
+  kRecorded,           // the member's own
+  kRecordedOrCurrent,  // the current one only if Kubernetes refuses a pod of the member's own
+  kCurrent,            // an update
+};
 struct CreatePod {
   static constexpr std::string_view kName = "CreatePod";
   std::string slot;
@@ -183,12 +196,14 @@ struct CreatePod {
   std::string initial_cluster;  // "a=http://...,b=http://..."
   ClusterId cluster_id;         // 0 only while the cluster is being formed
   std::string role;             // "voter" or "learner"
+  PodSource source = PodSource::kRecorded;
 };
 struct DeletePod {
   static constexpr std::string_view kName = "DeletePod";
   std::string pod;
   std::string uid;
   // The pod that will follow. The present one is ended only if Kubernetes would accept this one.
+  // With PodSource::kCurrent, the update is recorded on the member first.
   std::optional<CreatePod> successor = std::nullopt;
 };
 struct LabelPod {
@@ -250,11 +265,11 @@ struct AllowDowngrade {
 
 using Step =
     std::variant<AddFinalizer, RemoveFinalizer, EnsureServices, EnsureNetworkPolicy, StartBackup,
-                 StartRestore, EnsureCertificates, SetDisruptionBudget, LatchClusterId, BeginAnew,
-                 EndRecovery, CreateSlot, MarkLeaving, DeleteSlot, CreateVolume, GrowVolume,
-                 BindVolume, RetainVolume, AdoptVolume, DeleteVolume, CreatePod, DeletePod,
-                 LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader, CompactHistory,
-                 DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate, SetEncryption,
-                 RecordFormerMembers, RecordIdentity, AdoptObjects, AnnotateObjects>;
+                 CancelBackup, StartRestore, EnsureCertificates, SetDisruptionBudget,
+                 LatchClusterId, BeginAnew, EndRecovery, CreateSlot, MarkLeaving, DeleteSlot,
+                 CreateVolume, GrowVolume, BindVolume, RetainVolume, AdoptVolume, DeleteVolume,
+                 CreatePod, DeletePod, LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader,
+                 CompactHistory, DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate,
+                 SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects, AnnotateObjects>;
 
 }  // namespace quorate::plan
