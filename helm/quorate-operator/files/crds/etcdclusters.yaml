@@ -794,7 +794,7 @@ spec:
                     caGeneration:
                       type: integer
                       format: int32
-                      description: Raise it by one to replace the CA now.
+                      description: Raise it by one to replace the CA now. Lowering it does not stop or undo a rotation.
                       minimum: 1
                       maximum: 1000000
                       default: 1
@@ -802,20 +802,21 @@ spec:
                       type: string
                       description: >-
                         When the CA is replaced: how long both are trusted before the new one signs, and again before the
-                        former one is no longer trusted. Applications must read their Secret again within that time. When
-                        TLS is switched on or off, clients of the former kind are served until none has come for so long.
+                        former one is no longer trusted. Applications must read their Secret again within that time. At most
+                        half of certDuration counts for that, except with mode Secrets. When TLS is switched on or off,
+                        clients of the former kind are served until none has come for so long.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 24h
                     extraSANs:
                       type: array
-                      description: More names and addresses under which clients reach the members, such as etcd.example.com.
+                      description: More names and addresses under which clients reach the members, without a port, such as etcd.example.com.
                       maxItems: 32
                       items:
                         type: string
                         minLength: 1
                         maxLength: 253
-                        pattern: ^[A-Za-z0-9:*][-A-Za-z0-9.:_]*$
+                        pattern: ^([A-Za-z0-9*][-A-Za-z0-9._]*|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$
                       x-kubernetes-list-type: atomic
                     secrets:
                       type: object
@@ -1278,7 +1279,7 @@ spec:
                           maxLength: 253
                 paused:
                   type: boolean
-                  description: Stop changing anything for this cluster, repairs included. The members run on.
+                  description: Stop all changes to this cluster, repairs included. The members keep running, and certificates are still renewed.
                   default: false
                 deletionProtection:
                   type: boolean
