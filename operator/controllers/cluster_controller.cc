@@ -14,6 +14,7 @@
 #include "controllers/fleet_part.h"
 #include "controllers/listing.h"
 #include "controllers/maintenance_windows.h"
+#include "controllers/task_gate.h"
 #include "controllers/transitions.h"
 #include "io/clock.h"
 #include "plan/rules/planned_backup.h"
@@ -116,6 +117,7 @@ Status ClusterController::Look(Pass& pass, kube::Reader& reader) {
   plan::Observed observed = TRY(world_.Observe(pass.desired, reader));
   observed.fleet = std::move(pass.observed.fleet);
   observed.window = FindWindow(pass.cluster, options_.zones, Now());
+  observed.disruptive_tasks = TRY(ListDisruptiveTasks(cached_, pass.cluster));
   pass.observed = std::move(observed);
   pass.plan = plan::MakePlan(pass.desired, pass.observed, Now());
   return HoldBeginning(cached_, pass.desired, pass.observed, Now(), pass.plan);

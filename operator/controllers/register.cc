@@ -255,6 +255,7 @@ void Register(ControlLoops& loops, const Controllers& controllers) {
     loops.Watch(resource, OwnSelector(), cluster, Labelled(api::kLabelCluster));
   }
   loops.Watch(resources::kNodes, "", cluster, ClustersOnNode(cached));
+  loops.Watch(resources::kEtcdTasks, "", cluster, Named("/spec/clusterRef/name"));
 
   loops.Watch(resources::kEtcdBackups, "", backup, Itself);
   loops.Watch(resources::kPods, OwnSelector(), backup, Labelled(api::kLabelBackup));
