@@ -1,7 +1,9 @@
 #include "observe/member_nodes.h"
 
 #include <algorithm>
+#include <array>
 #include <string>
+#include <string_view>
 
 #include "observe/facts.h"
 
@@ -12,6 +14,9 @@ using kube::Json;
 
 // "node.kubernetes.io/not-ready" and its like.
 constexpr const char* kPassingTaints = "node.kubernetes.io/";
+// Karpenter since 1.0 and before it, and Cluster Autoscaler. They do not cordon.
+constexpr std::array<std::string_view, 3> kDrainTaints = {
+    "karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"};
 
 bool Tolerates(const api::Toleration& toleration, const Json& taint) {
   const std::string effect = kube::Text(taint, "/effect");
@@ -22,8 +27,12 @@ bool Tolerates(const api::Toleration& toleration, const Json& taint) {
          (exists || toleration.value == kube::Text(taint, "/value"));
 }
 
+bool AnnouncesDrain(const Json& taint) {
+  return std::ranges::count(kDrainTaints, kube::Text(taint, "/key")) > 0;
+}
+
 bool IsPassing(const Json& taint) {
-  return kube::Text(taint, "/key").starts_with(kPassingTaints);
+  return kube::Text(taint, "/key").starts_with(kPassingTaints) || AnnouncesDrain(taint);
 }
 
 bool KeepsMembersAway(const api::SchedulingSpec& scheduling, const Json& taint) {
@@ -35,6 +44,12 @@ bool KeepsMembersAway(const api::SchedulingSpec& scheduling, const Json& taint) 
 }
 
 }  // namespace
+
+bool IsCordoned(const Json& node) {
+  if (kube::Flag(node, "/spec/unschedulable") || kube::IsDeleting(node)) return true;
+  const Json* taints = kube::Find(node, "/spec/taints");
+  return taints != nullptr && taints->is_array() && std::ranges::any_of(*taints, AnnouncesDrain);
+}
 
 bool MayRunMembers(const api::SchedulingSpec& scheduling, const Json& node) {
   const auto labels = kube::TextMap(node, "/metadata/labels");
@@ -49,7 +64,7 @@ bool MayRunMembers(const api::SchedulingSpec& scheduling, const Json& node) {
 }
 
 bool TakesMembers(const api::SchedulingSpec& scheduling, const Json& node) {
-  if (!MayRunMembers(scheduling, node) || kube::Flag(node, "/spec/unschedulable")) return false;
+  if (!MayRunMembers(scheduling, node) || IsCordoned(node)) return false;
   if (NodeSilentSince(node) || !NodeProblem(node).empty()) return false;
   const Json* taints = kube::Find(node, "/spec/taints");
   return taints == nullptr || !taints->is_array() || std::ranges::none_of(*taints, IsPassing);

@@ -1,7 +1,7 @@
 // MayRunMembers, TakesMembers: tell which nodes of Kubernetes could run members of a cluster, and
 // which of them take new pods now.
 //
-// A cordon and the taints that Kubernetes itself sets while a node is unwell pass. So they keep a
+// A drain and the taints that Kubernetes itself sets while a node is unwell pass. So they keep a
 // node from taking pods now, but it still counts among those that could run members.
 //
 // Thread: pure.
@@ -11,6 +11,10 @@
 #include "kube/object.h"
 
 namespace quorate::observe {
+
+// Whether the node is cordoned, is being deleted, or has the taint with which Karpenter or Cluster
+// Autoscaler announce that they drain it.
+bool IsCordoned(const kube::Json& node);
 
 // Whether the node has the labels of scheduling.nodeSelector, and scheduling.tolerations cover its
 // taints.

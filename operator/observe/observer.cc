@@ -58,7 +58,7 @@ Status ReadSlots(const plan::Desired& desired, kube::Reader& reader, plan::Obser
 Status ReadNode(kube::Reader& reader, plan::PodFacts& pod) {
   if (pod.node.empty()) return {};
   const auto node = TRY(kube::FindObject(reader, resources::kNodes, {"", pod.node}));
-  pod.node_cordoned = node && kube::Flag(*node, "/spec/unschedulable");
+  pod.node_cordoned = node && IsCordoned(*node);
   if (pod.ready) return {};
   pod.node_silent_since = node ? NodeSilentSince(*node) : pod.ready_changed;
   if (node && pod.problem.empty()) pod.problem = NodeProblem(*node);
@@ -106,16 +106,19 @@ Status CountNodes(const plan::Desired& desired, kube::Reader& reader, plan::Obse
   return {};
 }
 
-// Whether the node that holds the claim's volume is gone: no node is left on which the volume could
-// be used. Asked only for a member whose pod has no node.
-Result<bool> IsNodeGone(kube::Reader& reader, const Json& claim) {
+// Finds out whether any node is left on which the PVC's volume could be used. Asked only for a
+// member whose pod has no node.
+Status ReadVolumeNodes(kube::Reader& reader, const Json& claim, plan::VolumeFacts& facts) {
   const std::string name = kube::Text(claim, "/spec/volumeName");
-  if (name.empty()) return false;
+  if (name.empty()) return {};
   const auto volume = TRY(kube::FindObject(reader, resources::kPersistentVolumes, {"", name}));
-  if (!volume || !IsKeptByANode(*volume)) return false;
-  const auto nodes = TRY(reader.List(resources::kNodes, "", ""));
-  return std::ranges::none_of(
-      nodes, [&](const kube::ObjectPtr& node) { return MayBeUsedOn(*volume, *node); });
+  if (!volume || kube::Find(*volume, "/spec/nodeAffinity/required") == nullptr) return {};
+  auto nodes = TRY(reader.List(resources::kNodes, "", ""));
+  std::erase_if(nodes, [&](const kube::ObjectPtr& node) { return !MayBeUsedOn(*volume, *node); });
+  facts.node_gone = nodes.empty() && IsKeptByANode(*volume);
+  facts.no_usable_node = std::ranges::all_of(
+      nodes, [](const kube::ObjectPtr& node) { return NodeSilentSince(*node).has_value(); });
+  return {};
 }
 
 bool IsFormed(const plan::Desired& desired, const plan::Observed& observed) {
@@ -155,12 +158,12 @@ Status ReadVolumes(const plan::Desired& desired, kube::Reader& reader, plan::Obs
     plan::Slot* slot = SlotOf(observed, volume.member);
     if (slot == nullptr || volume.name != api::VolumeName(volume.member)) {
       const bool may_return = volume.bound && desired.former.Has(volume.uid);
-      if (may_return) volume.node_gone = TRY(IsNodeGone(reader, *object));
+      if (may_return) TRY(ReadVolumeNodes(reader, *object, volume));
       observed.stray_volumes.push_back(std::move(volume));
       continue;
     }
     if (volume.bound && (!slot->pod || slot->pod->node.empty())) {
-      volume.node_gone = TRY(IsNodeGone(reader, *object));
+      TRY(ReadVolumeNodes(reader, *object, volume));
     }
     if (!volume.bound && !volume.lost) {
       volume.problem = ClassProblem(reader, *object, IsFormed(desired, observed));
@@ -265,6 +268,7 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   TRY(ReadBudget(desired, reader, observed));
   const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
   observed.update_backup = TRY(FindUpdateBackup(desired, observed, reader, now));
+  observed.unneeded_backup = TRY(FindUnneededBackup(desired, observed, reader));
   observed.last_backup = TRY(FindLastBackup(desired, observed, reader, now));
   const bool formed = IsFormed(desired, observed);
   if (!formed || desired.order) observed.restore = TRY(FindRestoreSource(desired, reader));

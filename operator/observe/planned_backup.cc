@@ -11,6 +11,7 @@
 #include "api/restore_record.h"
 #include "kube/find_object.h"
 #include "kube/resource.h"
+#include "plan/growth.h"
 
 namespace quorate::observe {
 namespace {
@@ -40,19 +41,20 @@ Result<plan::PlannedBackup> FindByName(const std::string& name, const plan::Desi
 }
 
 struct UpdateProgress {
-  std::optional<plan::Time> newest_old;  // when the last pod with another image was made
-  bool begun = false;                    // a member has the new image
+  std::optional<plan::Time> newest_old;  // when the last pod that waits for the change was made
+  bool begun = false;                    // a member has the new image and volume
 };
 
-UpdateProgress ProgressOf(const plan::Desired& desired, const plan::Observed& observed) {
+UpdateProgress ProgressOf(const plan::View& view) {
   UpdateProgress progress;
-  for (const plan::Slot& slot : observed.slots) {
-    if (!slot.pod || slot.pod->terminating) continue;
-    if (!slot.pod->other_image) {
-      progress.begun |= slot.pod->revision == desired.revision;
+  for (const plan::MemberView& member : view.members()) {
+    const plan::PodFacts* pod = member.pod();
+    if (pod == nullptr || pod->terminating) continue;
+    if (!pod->other_image && plan::LackOf(view, member) != plan::Lack::kNewVolume) {
+      progress.begun |= pod->revision == view.desired().revision;
       continue;
     }
-    const plan::Time created = slot.pod->created.value_or(plan::Time{});
+    const plan::Time created = pod->created.value_or(plan::Time{});
     progress.newest_old = std::max(progress.newest_old.value_or(created), created);
   }
   return progress;
@@ -60,13 +62,13 @@ UpdateProgress ProgressOf(const plan::Desired& desired, const plan::Observed& ob
 
 }  // namespace
 
-// Pods with another image are older than the change of the spec, and its backup is newer.
+// Pods that wait for the change are older than the change of the spec, and its backup is newer.
 Result<plan::PlannedBackup> FindUpdateBackup(const plan::Desired& desired,
                                              const plan::Observed& observed, kube::Reader& reader,
                                              plan::Time now) {
   const auto& store = desired.spec().update.backup_store_ref;
   if (!store) return plan::PlannedBackup();
-  const UpdateProgress progress = ProgressOf(desired, observed);
+  const UpdateProgress progress = ProgressOf(plan::View(desired, observed, now));
   if (!progress.newest_old) return plan::PlannedBackup();
   const auto belongs = [&](const api::EtcdBackup& backup) {
     const plan::Time created = backup.meta.created.value_or(now);
@@ -76,6 +78,22 @@ Result<plan::PlannedBackup> FindUpdateBackup(const plan::Desired& desired,
   };
   return FindByName(desired.name() + "-update-" + desired.revision, desired, *store, reader,
                     belongs);
+}
+
+Result<std::optional<plan::UnneededBackup>> FindUnneededBackup(const plan::Desired& desired,
+                                                               const plan::Observed& observed,
+                                                               kube::Reader& reader) {
+  std::optional<plan::UnneededBackup> unneeded;
+  const std::string& name = desired.cluster.status.update.pending_backup;
+  if (name.empty() || name == observed.update_backup.name) return unneeded;
+  const auto object =
+      TRY(kube::FindObject(reader, kube::resources::kEtcdBackups, {desired.ns(), name}));
+  if (!object) return unneeded;
+  const auto backup = TRY(api::FromJson<api::EtcdBackup>(*object));
+  if (!backup.meta.deleted && backup.status.phase == api::BackupPhase::kPending) {
+    unneeded = {name, backup.meta.uid};
+  }
+  return unneeded;
 }
 
 // The last backup of a deleted cluster is newer than the deletion. One before the cluster sleeps is
