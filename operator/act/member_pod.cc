@@ -15,7 +15,7 @@
 #include "api/names.h"
 #include "base/bytes.h"
 #include "kube/resource.h"
-#include "plan/server_kind.h"
+#include "plan/member_spec.h"
 
 namespace quorate::act {
 namespace {
@@ -156,14 +156,21 @@ Json Tolerations(const std::vector<api::Toleration>& tolerations) {
   return list;
 }
 
-// Members on the same node, or in the same zone, fail together.
-void AddPlacement(const plan::Desired& desired, Json& pod_spec) {
+// Members on the same node, or in the same zone, fail together. The member that this one replaces
+// does not count: without a free node, its node is the only one that keeps the members spread.
+void AddPlacement(const plan::Desired& desired, const std::string& predecessor, Json& pod_spec) {
   const api::SchedulingSpec& scheduling = desired.spec().scheduling;
-  const Json term = {{"topologyKey", scheduling.topology_key},
-                     {"labelSelector",
-                      {{"matchLabels",
-                        {{std::string(api::kLabelClusterUid), desired.identity()},
-                         {std::string(api::kLabelComponent), "member"}}}}}};
+  Json term = {{"topologyKey", scheduling.topology_key},
+               {"labelSelector",
+                {{"matchLabels",
+                  {{std::string(api::kLabelClusterUid), desired.identity()},
+                   {std::string(api::kLabelComponent), "member"}}}}}};
+  if (!predecessor.empty()) {
+    term["labelSelector"]["matchExpressions"] =
+        Json::array({{{"key", std::string(api::kLabelMember)},
+                      {"operator", "NotIn"},
+                      {"values", Json::array({predecessor})}}});
+  }
   if (scheduling.anti_affinity == api::AntiAffinity::kRequired) {
     pod_spec["affinity"]["podAntiAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"] =
         Json::array({term});
@@ -186,7 +193,8 @@ void AddPlacement(const plan::Desired& desired, Json& pod_spec) {
   }
 }
 
-Json PodSpec(const plan::Desired& desired, const plan::CreatePod& step) {
+Json PodSpec(const plan::Desired& desired, const plan::CreatePod& step,
+             const std::string& predecessor) {
   Json spec = {
       {"hostname", step.slot},
       {"subdomain", api::PeerServiceName(desired.name())},
@@ -202,7 +210,7 @@ Json PodSpec(const plan::Desired& desired, const plan::CreatePod& step) {
     spec["imagePullSecrets"].push_back({{"name", secret.name}});
   }
   spec["securityContext"]["fsGroupChangePolicy"] = "OnRootMismatch";
-  AddPlacement(desired, spec);
+  AddPlacement(desired, predecessor, spec);
   Json server = ServerContainer(desired, step);
   if (api::AcceptsTls(desired.cluster)) {
     AddCertificates(desired.name(), {"server", "peer"}, spec, server);
@@ -214,12 +222,15 @@ Json PodSpec(const plan::Desired& desired, const plan::CreatePod& step) {
   return spec;
 }
 
-// As the member itself needs it, which may still run another program than the spec asks for.
-plan::Desired DesiredOfMember(const Context& context, const std::string& name) {
-  for (const plan::Slot& slot : context.observed.slots) {
-    if (slot.object.meta.name == name) return plan::DesiredFor(context.desired, slot);
+// The running member whose node this one may take over; "": none. One that moves has to go
+// elsewhere.
+std::string PredecessorOf(const plan::Observed& observed, const std::string& name) {
+  for (const plan::Slot& slot : observed.slots) {
+    const api::MemberSpec& spec = slot.object.spec;
+    if (slot.object.meta.name == name && spec.reason != api::SlotReason::kMove)
+      return spec.replaces;
   }
-  return context.desired;
+  return "";
 }
 
 const char* StartWord(Start start) {
@@ -241,7 +252,7 @@ const char* StartWord(Start start) {
 Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
                    const std::optional<api::EtcdBackupStore>& store,
                    const std::optional<api::EtcdBackupStore>& second) {
-  const plan::Desired desired = DesiredOfMember(context, step.slot);
+  const plan::Desired desired = plan::DesiredForPod(context.desired, context.observed, step);
   const bool runs_etcd = desired.spec().server == api::ServerKind::kEtcd;
   Json pod = context.MakeOwned(kube::resources::kPods, step.slot);
   Json& labels = pod["metadata"]["labels"];
@@ -260,7 +271,7 @@ Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
     annotations[std::string(api::kAnnotationAuthorities)] =
         context.observed.certificates.authorities;
   }
-  pod["spec"] = PodSpec(desired, step);
+  pod["spec"] = PodSpec(desired, step, PredecessorOf(context.observed, step.slot));
   if (store) {
     Json restore = RestoreContainer(context, step, *store, pod["spec"]);
     if (second) {

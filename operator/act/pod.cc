@@ -6,9 +6,12 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "api/restore_record.h"
+#include "api/served_spec.h"
 #include "api/timeline.h"
 #include "base/bytes.h"
+#include "kube/find_object.h"
 #include "kube/resource.h"
+#include "plan/member_spec.h"
 
 namespace quorate::act {
 namespace {
@@ -88,6 +91,42 @@ std::optional<api::EtcdBackupStore> FindSecondStore(const Context& context,
   return std::move(second).value();
 }
 
+// Writes onto the EtcdMember which spec this pod and all later ones are made from.
+Status RecordPodSpec(const Context& context, const api::EtcdMember& slot,
+                     const plan::CreatePod& step) {
+  std::string parts = plan::PodPartsFor(context.desired, context.observed, step);
+  if (parts.empty()) parts = api::WritePodParts(context.desired.spec());
+  const std::string key(plan::kAnnotationPodSpec);
+  const auto recorded = slot.meta.annotations.find(key);
+  if (recorded != slot.meta.annotations.end() && recorded->second == parts) return {};
+  return context.MergeOnce(resources::kEtcdMembers, slot.meta.name, slot.meta.uid,
+                           {{"metadata", {{"annotations", {{key, parts}}}}}});
+}
+
+// A step that comes late must not change the spec of a member whose pod is another one by now.
+Status RecordUpdate(const Context& context, const plan::DeletePod& step) {
+  const auto pod = TRY(kube::FindObject(context.kube, resources::kPods, context.Ref(step.pod)));
+  const auto slot = TRY(context.LiveSlot(step.pod));
+  if (!slot || !pod || kube::Uid(*pod) != step.uid) return {};
+  return RecordPodSpec(context, *slot, *step.successor);
+}
+
+// A member whose own spec Kubernetes no longer admits would stay down, although the user has
+// corrected the spec.
+plan::CreatePod ChooseSource(const Context& context, plan::CreatePod step) {
+  const auto is_admitted = [&](const plan::CreatePod& pod) {
+    const auto made = context.kube.Create(
+        resources::kPods, MakeMemberPod(context, pod, std::nullopt), {.dry_run = true});
+    if (made.ok()) return true;
+    const kube::Reason reason = kube::ReasonOf(made.error());
+    return reason != kube::Reason::kInvalid && reason != kube::Reason::kForbidden;
+  };
+  if (step.source != plan::PodSource::kRecordedOrCurrent || is_admitted(step)) return step;
+  plan::CreatePod updated = step;
+  updated.source = plan::PodSource::kCurrent;
+  return is_admitted(updated) ? updated : step;
+}
+
 }  // namespace
 
 Status Do(const Context& context, const plan::CreatePod& step) {
@@ -106,7 +145,9 @@ Status Do(const Context& context, const plan::CreatePod& step) {
   if (step.start == plan::Start::kRecover) TRY(RecordRecovery(context));
   // The pod waits for the Secrets that it mounts, so the next pass looks whether they are there.
   context.keychain.Forget(context.desired.uid());
-  return context.CreateOnce(resources::kPods, MakeMemberPod(context, step, store, second));
+  const plan::CreatePod chosen = ChooseSource(context, step);
+  TRY(RecordPodSpec(context, *slot, chosen));
+  return context.CreateOnce(resources::kPods, MakeMemberPod(context, chosen, store, second));
 }
 
 // Reads the claim again: if it is being deleted, the member's data would end with its pod. The next
@@ -114,6 +155,8 @@ Status Do(const Context& context, const plan::CreatePod& step) {
 Status Do(const Context& context, const plan::DeletePod& step) {
   TRY(KeepsItsData(context, step.pod));
   if (step.successor) TRY(MayFollow(context, *step.successor, step.uid));
+  const bool updates = step.successor && step.successor->source == plan::PodSource::kCurrent;
+  if (updates) TRY(RecordUpdate(context, step));
   return context.DeleteOnce(resources::kPods, step.pod, step.uid);
 }
 

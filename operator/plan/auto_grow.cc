@@ -12,8 +12,8 @@ namespace {
 constexpr std::int64_t kGi = std::int64_t{1} << 30;
 constexpr std::int64_t kSmallStep = std::int64_t{64} << 20;
 // A member refuses writes when less than 64 MiB are free, and on a small volume that comes before
-// the threshold.
-constexpr std::int64_t kFreeToWriteMin = std::int64_t{96} << 20;
+// the threshold. The other 128 MiB take the writes until the volume has grown.
+constexpr std::int64_t kFreeToWriteMin = std::int64_t{192} << 20;
 
 std::int64_t BytesIn(const api::Quantity& quantity) {
   return quantity.Units().value_or(0);
@@ -61,7 +61,7 @@ bool IsUnderWay(const View& view) {
   return std::ranges::any_of(view.members(), [&](const MemberView& member) {
     const VolumeFacts* volume = member.volume();
     return !member.leaving && volume != nullptr &&
-           (member.successor || LackOf(view, member) != Lack::kNothing || IsGrowing(*volume));
+           (member.successor || LackOf(view, member) != Lack::kNothing || IsGrowing(view, *volume));
   });
 }
 
@@ -75,15 +75,6 @@ api::Quantity NextSize(const api::StorageSpec& storage) {
   return {api::CanonicalText({std::to_string(next)})};
 }
 
-api::Quantity LargestAsked(const View& view) {
-  api::Quantity most;
-  for (const MemberView& member : view.members()) {
-    const VolumeFacts* volume = member.volume();
-    if (volume && !member.leaving && BytesIn(volume->asked) > BytesIn(most)) most = volume->asked;
-  }
-  return most;
-}
-
 }  // namespace
 
 api::GrowthStatus NextGrowth(const View& view) {
@@ -91,9 +82,9 @@ api::GrowthStatus NextGrowth(const View& view) {
   const api::StorageSpec& storage = view.spec().storage;
   const bool serves = view.formed() && !view.desired().deleted() && view.HasQuorum();
   if (!storage.auto_grow || !serves || view.spec().replicas == 0) return record;
-  const api::Quantity asked = LargestAsked(view);
-  if (BytesIn(asked) > BytesIn(storage.size)) {  // the record was lost
-    return {asked, view.now(), "a volume claim asks for this size already"};
+  const api::Quantity granted = LargestGrantedSize(view);
+  if (BytesIn(granted) > BytesIn(storage.size)) {  // the record was lost
+    return {granted, view.now(), "a volume has this size already"};
   }
   if (BytesIn(storage.size) >= BytesIn(storage.auto_grow->limit) || IsUnderWay(view)) return record;
   const MemberView* fullest = Fullest(view);

@@ -191,28 +191,26 @@ void SettleSize(const api::EtcdCluster& cluster, api::StorageSpec& storage) {
   if (grown.Units() > storage.size.Units()) storage.size = grown;
 }
 
-void Settle(Desired& desired, std::string_view default_repository, api::UserIds default_ids) {
+void Settle(Desired& desired) {
   const api::ClusterSpec& spec = desired.spec();
-  desired.image = api::ImageOf(spec, default_repository);
-  desired.tools_image = api::ToolsImageOf(spec, default_repository);
-  desired.default_repository = spec.image.repository.empty() ? default_repository : "";
-  desired.user_ids = spec.pod.user_ids.value_or(default_ids);
+  const std::string& repository = desired.installed_repository;
+  desired.image = api::ImageOf(spec, repository);
+  desired.tools_image = api::ToolsImageOf(spec, repository);
+  desired.default_repository = spec.image.repository.empty() ? repository : "";
+  desired.user_ids = spec.pod.user_ids.value_or(desired.installed_user_ids);
   desired.revision = RevisionOf(desired, desired.image, Spelling::kByValue);
 }
 
 // Goes by the former spec if a member failed with this one. Not if that would give other pods to
 // the members that still have the former one.
-void GoBack(Desired& desired, std::string_view default_repository, api::UserIds default_ids) {
+void GoBack(Desired& desired) {
   const api::UpdateStatus& update = desired.cluster.status.update;
   const bool given_up = !update.failed.empty() && update.failed == desired.revision;
   if (!given_up || desired.spec().update.rollback != api::Automation::kAuto) return;
-  Desired former = desired;
-  if (!api::ReadPodParts(update.served_spec, former.cluster.spec)) return;
-  SettleCompaction(former.cluster, former.cluster.spec.config);
-  Settle(former, default_repository, default_ids);
-  if (former.revision != update.served) return;
-  former.given_up = update.failed;
-  desired = std::move(former);
+  auto former = WithPodParts(desired, update.served_spec);
+  if (!former || former->revision != update.served) return;
+  former->given_up = update.failed;
+  desired = *std::move(former);
 }
 
 }  // namespace
@@ -242,9 +240,20 @@ Result<Desired> MakeDesired(const api::EtcdCluster& cluster, std::string_view de
   SettleCompaction(cluster, spec.config);
   SettleCare(cluster, spec);
   SettleSize(cluster, spec.storage);
-  Settle(desired, default_repository, default_ids);
-  GoBack(desired, default_repository, default_ids);
+  desired.installed_repository = default_repository;
+  desired.installed_user_ids = default_ids;
+  Settle(desired);
+  GoBack(desired);
   return desired;
+}
+
+std::optional<Desired> WithPodParts(const Desired& desired, const std::string& parts) {
+  if (parts.empty()) return std::nullopt;
+  Desired other = desired;
+  if (!api::ReadPodParts(parts, other.cluster.spec)) return std::nullopt;
+  SettleCompaction(other.cluster, other.cluster.spec.config);
+  Settle(other);
+  return other;
 }
 
 // Flags that only Quorate's server has would keep etcd from starting.

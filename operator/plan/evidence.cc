@@ -70,6 +70,22 @@ std::string VolumeEvidence(const Slot& slot) {
   return "";
 }
 
+// A pod whose volume is in a zone without nodes stays Pending, so its age says for how long.
+std::optional<Time> WithoutNodeSince(const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (pod == nullptr) return std::nullopt;
+  const bool stranded = pod->node.empty() && member.volume() && member.volume()->no_usable_node;
+  return stranded ? pod->created : pod->node_silent_since;
+}
+
+// A learner that was stopped during its first start can leave data on which it never starts again.
+Evidence EvidenceBeforeJoining(const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (member.listed == nullptr || pod == nullptr || !pod->last_exit || member.server()) return {};
+  if (static_cast<ExitCode>(pod->last_exit->code) != ExitCode::kDataUnusable) return {};
+  return {Cause::kDataUnusable, ExitText(*pod->last_exit)};
+}
+
 }  // namespace
 
 bool MeansDataIsUseless(std::int32_t code) {
@@ -80,10 +96,13 @@ bool MeansDataIsUseless(std::int32_t code) {
 }
 
 Evidence FindEvidence(const View& view, const MemberView& member) {
-  if (member.slot == nullptr || member.leaving || !member.joined || member.healthy) return {};
+  if (member.slot == nullptr || member.leaving || member.healthy) return {};
+  if (!member.joined) return EvidenceBeforeJoining(member);
   if (std::string lost = VolumeEvidence(*member.slot); !lost.empty()) {
     return {Cause::kDataGone, std::move(lost)};
   }
+  // Its server runs, and a new member would get the same certificates.
+  if (!member.slot->tls_error.empty()) return {};
   const api::RepairSpec& repair = view.spec().repair;
   const bool grace_over =
       member.unhealthy_since && view.now() - *member.unhealthy_since >= repair.grace_period;
@@ -95,10 +114,11 @@ Evidence FindEvidence(const View& view, const MemberView& member) {
   }
   const PodFacts* pod = member.pod();
   if (pod == nullptr) return {};
-  if (pod->node_silent_since && repair.node_loss_after > api::Duration(0) &&
-      view.now() - *pod->node_silent_since >= repair.node_loss_after) {
-    return {Cause::kNodeSilent, "its node " + pod->node + " has been silent for " +
-                                    api::FormatDuration(view.now() - *pod->node_silent_since)};
+  if (const auto due = NodeLossDue(view, member); due && *due <= view.now()) {
+    return {Cause::kNodeSilent,
+            (pod->node.empty() ? "no ready node has been able to attach its volume for "
+                               : "its node " + pod->node + " has been silent for ") +
+                api::FormatDuration(view.now() - *WithoutNodeSince(member))};
   }
   if (!pod->last_exit || pod->ready || member.server() != nullptr) return {};
   const std::int32_t code = pod->last_exit->code;
@@ -127,6 +147,13 @@ std::string Doom(const MemberView& member) {
   return lost.empty() ? "" : lost + ", and only its running pod still has the data";
 }
 
+std::optional<Time> NodeLossDue(const View& view, const MemberView& member) {
+  const auto since = WithoutNodeSince(member);
+  const api::Duration patience = view.spec().repair.node_loss_after;
+  if (!since || patience <= api::Duration(0)) return std::nullopt;
+  return *since + std::chrono::ceil<std::chrono::seconds>(patience);
+}
+
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
   std::optional<Time> due;
   const auto consider = [&](Time time) {
@@ -135,10 +162,7 @@ std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
   const auto whole = [](api::Duration d) { return std::chrono::ceil<std::chrono::seconds>(d); };
   if (member.unhealthy_since)
     consider(*member.unhealthy_since + whole(view.spec().repair.grace_period));
-  const PodFacts* pod = member.pod();
-  if (pod && pod->node_silent_since) {
-    consider(*pod->node_silent_since + whole(view.spec().repair.node_loss_after));
-  }
+  if (const auto lost = NodeLossDue(view, member)) consider(*lost);
   return due;
 }
 
@@ -154,9 +178,13 @@ std::string Symptom(const MemberView& member) {
   if (pod->terminating) return "its pod is stopping";
   if (pod->node_silent_since) return "its node " + pod->node + " is silent";
   if (pod->node.empty()) {
+    if (volume->no_usable_node) return "no ready node can attach its volume";
     if (!volume->problem.empty()) return volume->problem;  // the cause of the pod's problem
     if (!pod->problem.empty()) return "its pod is not scheduled: " + pod->problem;
     return volume->bound ? "its pod is not scheduled yet" : "its volume claim is not bound yet";
+  }
+  if (!member.slot->tls_error.empty()) {
+    return "the operator's TLS handshake with it fails: " + member.slot->tls_error;
   }
   if (member.server() == nullptr && pod->last_exit && !pod->ready) {
     return ExitText(*pod->last_exit);

@@ -19,7 +19,7 @@ enum class Cause : std::uint8_t {
   kNone,
   kDataGone,      // its volume
   kNodeGone,      // the node that has its volume; a machine without a Node object may still run
-  kNodeSilent,    // for long; the data may be whole
+  kNodeSilent,    // or no ready node can attach its volume, for long; the data may be whole
   kNotThisData,   // its server says that this data can never serve here
   kDataUnusable,  // its server cannot read the data; another version of it may
   kCrashes,       // again and again; the data may be whole
@@ -37,6 +37,9 @@ bool MeansDataIsUseless(std::int32_t code);
 Evidence FindEvidence(const View& view, const MemberView& member);
 // Its text.
 std::string FailureEvidence(const View& view, const MemberView& member);
+// When the member's node, or all nodes of its volume's zone, will have been away for
+// repair.nodeLossAfter; nullopt: they are not away, or never count as lost.
+std::optional<Time> NodeLossDue(const View& view, const MemberView& member);
 // When FailureEvidence() may change only because time passes; nullopt: it will not.
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member);
 // Why the member is not healthy, as far as it is known; for a healthy member, its Doom().

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "api/cluster_defaults.h"
+
 namespace quorate::plan {
 namespace {
 
@@ -27,14 +29,52 @@ Lack LackOf(const View& view, const MemberView& member) {
     return Lack::kNothing;
   if (!volume->bound || volume->terminating) return Lack::kNothing;
   if (HasOtherClass(view, *volume)) return Lack::kNewVolume;
-  if (volume->asked.empty() || Bytes(volume->asked) >= Bytes(view.spec().storage.size)) {
-    return Lack::kNothing;
+  if (IsTooSmall(view, *volume)) {
+    return volume->can_grow.value_or(true) ? Lack::kSize : Lack::kNewVolume;
   }
-  return volume->can_grow.value_or(true) ? Lack::kSize : Lack::kNewVolume;
+  // Kubernetes lets a request that was not granted be lowered, to any size above the capacity.
+  const bool lowered = Bytes(volume->asked) > Bytes(view.spec().storage.size) &&
+                       IsGrowing(view, *volume) && !volume->resize_pending_since;
+  return lowered ? Lack::kSize : Lack::kNothing;
 }
 
-bool IsGrowing(const VolumeFacts& volume) {
-  return volume.bound && !volume.present.empty() && Bytes(volume.present) < Bytes(volume.asked);
+bool IsTooSmall(const View& view, const VolumeFacts& volume) {
+  return !volume.asked.empty() && Bytes(volume.asked) < Bytes(view.spec().storage.size);
+}
+
+bool IsGrowing(const View& view, const VolumeFacts& volume) {
+  return volume.bound && !volume.present.empty() &&
+         Bytes(volume.present) < std::min(Bytes(volume.asked), Bytes(view.spec().storage.size));
+}
+
+// A volume whose file system is pending has grown already. A volume may also be larger than
+// requested, and the spec need not follow that.
+api::Quantity GrantedSize(const VolumeFacts& volume) {
+  if (!volume.bound) return {};
+  const bool granted = volume.present.empty() || volume.resize_pending_since ||
+                       Bytes(volume.present) >= Bytes(volume.asked);
+  return granted ? volume.asked : volume.present;
+}
+
+api::Quantity LargestGrantedSize(const View& view) {
+  api::Quantity largest;
+  for (const MemberView& member : view.members()) {
+    if (member.volume() == nullptr || member.leaving) continue;
+    const api::Quantity size = GrantedSize(*member.volume());
+    if (Bytes(size) > Bytes(largest)) largest = size;
+  }
+  return largest;
+}
+
+bool QuotaOutgrowsVolume(const View& view, const MemberView& member) {
+  if (member.volume() == nullptr) return false;
+  const api::Quantity size = GrantedSize(*member.volume());
+  if (size.empty() || Bytes(size) >= Bytes(view.spec().storage.size)) return false;
+  const std::int64_t quota = api::QuotaBytesOf(view.spec());
+  if (member.server() && member.server()->quota_bytes >= quota) return false;  // it has it already
+  api::ClusterSpec granted = view.spec();
+  granted.storage.size = size;
+  return api::QuotaBytesOf(granted) < quota;
 }
 
 bool NeedsNewPod(const View& view, const MemberView& member) {

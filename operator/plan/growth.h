@@ -16,15 +16,26 @@ namespace quorate::plan {
 
 enum class Lack {
   kNothing,
-  kSize,       // its claim can ask for more
+  kSize,       // its PVC can request more, or less while the volume has not grown yet
   kNewVolume,  // it cannot, or it has another storage class
 };
 
 // Compares the member's volume with spec.storage. A member that leaves lacks nothing.
 Lack LackOf(const View& view, const MemberView& member);
 
-// Whether the claim has asked for more than the volume has.
-bool IsGrowing(const VolumeFacts& volume);
+// Whether the PVC requests less than spec.storage.size.
+bool IsTooSmall(const View& view, const VolumeFacts& volume);
+
+// Whether the volume has less than both its PVC and spec.storage.size ask for.
+bool IsGrowing(const View& view, const VolumeFacts& volume);
+
+// As much of the PVC's request as the volume has reached; empty: it is not bound.
+api::Quantity GrantedSize(const VolumeFacts& volume);
+// The largest one of the members that stay; empty: none is known.
+api::Quantity LargestGrantedSize(const View& view);
+
+// Whether the quota follows from spec.storage.size, and the member's volume is too small for it.
+bool QuotaOutgrowsVolume(const View& view, const MemberView& member);
 
 // Within this time a kubelet lets the file system of a running pod grow, if it can.
 inline constexpr auto kKubeletTakes = std::chrono::minutes(5);

@@ -1,10 +1,20 @@
 #include "plan/placement.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
+
+#include "plan/update.h"
 
 namespace quorate::plan {
 namespace {
+
+// From the last pod that became ready to a rebalancing, so that a drain can go on first.
+constexpr auto kStableFor = std::chrono::seconds(30);
+// Bounds the churn if something else, such as a descheduler, keeps packing the members together.
+constexpr auto kBetweenMoves = std::chrono::minutes(5);
+constexpr auto kRetryUnplaced = std::chrono::hours(1);
+constexpr auto kRetryFailed = std::chrono::minutes(2);
 
 bool IsForHealthyMember(const api::EtcdMember& fresh) {
   return fresh.spec.reason == api::SlotReason::kMove ||
@@ -46,6 +56,21 @@ bool HasRoomBesideOthers(const View& view, const MemberView& member) {
   });
 }
 
+Time RebalanceDue(const View& view) {
+  Time due = view.now();
+  for (const MemberView& member : view.members()) {
+    if (member.pod() && member.pod()->ready_changed) {
+      due = std::max(due, *member.pod()->ready_changed + kStableFor);
+    }
+    const api::EtcdMember& slot = member.slot->object;
+    if (slot.spec.reason == api::SlotReason::kMove && slot.meta.created) {
+      due = std::max(due, *slot.meta.created + kBetweenMoves);
+    }
+    if (IsVainAttempt(view, slot)) due = std::max(due, RetryTime(slot));
+  }
+  return due;
+}
+
 }  // namespace
 
 bool MovesMembers(const View& view) {
@@ -68,6 +93,31 @@ bool HasBetterNode(const View& view) {
     const auto& voters = entry.second;
     return !voters.front()->pod()->node_cordoned && static_cast<int>(voters.size()) < Spare(view);
   });
+}
+
+bool IsStable(const View& view) {
+  if (!view.AllQuiet() || view.Doomed() || !view.observed().refusals.empty()) return false;
+  if (view.voters() != view.spec().replicas) return false;
+  return std::ranges::all_of(view.members(), [&](const MemberView& member) {
+    const PodFacts* pod = member.pod();
+    if (member.slot == nullptr) return false;
+    if (member.leaving) return pod == nullptr;
+    return pod && pod->ready && !pod->terminating && !pod->starts_new &&
+           (pod->revision == view.desired().revision || IsRestartHeld(view));
+  });
+}
+
+std::optional<Rebalance> FindRebalance(const View& view) {
+  if (!MovesMembers(view) || !IsStable(view)) return std::nullopt;
+  const auto neighbours = QuorumOnOneNode(view);
+  if (neighbours.empty() || !HasBetterNode(view)) return std::nullopt;
+  const MemberView* moved = neighbours.back()->leader ? neighbours.front() : neighbours.back();
+  return Rebalance{moved,
+                   "Rebalancing: node " + moved->pod()->node + " runs " +
+                       std::to_string(neighbours.size()) + " of " + std::to_string(view.voters()) +
+                       " members, so its loss would end the quorum; " + moved->name +
+                       " moves to another node",
+                   RebalanceDue(view)};
 }
 
 const MemberView* OnCordonedNode(const View& view) {
@@ -102,7 +152,7 @@ std::string WhyNoRoom(const View& view, const MemberView& fresh) {
   }
   if (!pod->node.empty() || !is_over(pod->created)) return "";
   if (!cause.empty()) return cause;
-  return pod->problem.empty() ? "" : "it finds no room: " + pod->problem;
+  return pod->problem.empty() ? "" : "its pod cannot be scheduled: " + pod->problem;
 }
 
 std::string WhyInVain(const View& view, const MemberView& fresh) {
@@ -129,11 +179,19 @@ std::string WhyInVain(const View& view, const MemberView& fresh) {
   return "it was placed on node " + pod->node + ", which would still carry the quorum";
 }
 
+bool WasNotPlaced(const api::EtcdMember& slot) {
+  return slot.spec.leave->member_id.empty();
+}
+
+Time RetryTime(const api::EtcdMember& slot) {
+  const Time dropped = slot.spec.leave->time.value_or(Time());
+  return WasNotPlaced(slot) ? dropped + kRetryUnplaced : dropped + kRetryFailed;
+}
+
 bool IsVainAttempt(const View& view, const api::EtcdMember& slot) {
   const auto& leave = slot.spec.leave;
   return IsForHealthyMember(slot) && !HasFormerClass(view, slot) && leave &&
-         leave->reason == api::SlotReason::kStuck && leave->time &&
-         view.now() - *leave->time < kPauseAfterVain;
+         leave->reason == api::SlotReason::kStuck && view.now() < RetryTime(slot);
 }
 
 const api::EtcdMember* VainAttempt(const View& view) {

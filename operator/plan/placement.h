@@ -8,7 +8,7 @@
 // Thread: pure.
 #pragma once
 
-#include <chrono>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -25,6 +25,18 @@ std::vector<const MemberView*> QuorumOnOneNode(const View& view);
 // Whether a member could go to a node that would not carry the quorum then.
 bool HasBetterNode(const View& view);
 
+// Whether no change is under way and every pod serves. A pending restart counts as a change, unless
+// the gate holds it.
+bool IsStable(const View& view);
+
+struct Rebalance {
+  const MemberView* member = nullptr;  // a follower on the node that runs a quorum
+  std::string reason;                  // sentence
+  Time due;                            // not before then
+};
+// The move that would spread the quorum of a stable cluster; nullopt: none is needed or possible.
+std::optional<Rebalance> FindRebalance(const View& view);
+
 // The member of a cluster of one or two whose node is cordoned, a follower if there is one;
 // nullptr: none. Larger clusters can spare a member during a drain.
 const MemberView* OnCordonedNode(const View& view);
@@ -37,9 +49,13 @@ std::string WhyNoRoom(const View& view, const MemberView& fresh);
 // Why a fresh member that was to take the place of a healthy one is of no use: it finds no room, or
 // its node is no better; "": it is of use, or it is not placed yet.
 std::string WhyInVain(const View& view, const MemberView& fresh);
-// Whether the slot was such a fresh member and was dropped less than kPauseAfterVain ago. Its
-// record stays that long, and the operator moves no other member.
-inline constexpr auto kPauseAfterVain = std::chrono::hours(1);
+// When the next attempt follows such a slot that was dropped. REQUIRES: it is leaving.
+Time RetryTime(const api::EtcdMember& slot);
+// Whether the slot was dropped because it found no suitable node or volume. Otherwise it failed as
+// a learner. REQUIRES: it is leaving.
+bool WasNotPlaced(const api::EtcdMember& slot);
+// Whether the slot was such a fresh member, and its RetryTime() has not come. Its record stays that
+// long, and the operator moves no other member.
 bool IsVainAttempt(const View& view, const api::EtcdMember& slot);
 // Such a slot; nullptr: none.
 const api::EtcdMember* VainAttempt(const View& view);

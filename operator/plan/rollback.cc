@@ -7,6 +7,7 @@
 #include "base/exit_code.h"
 #include "plan/evidence.h"
 #include "plan/update.h"
+#include "plan/update_approval.h"
 
 namespace quorate::plan {
 namespace {
@@ -67,6 +68,13 @@ bool MayBeTheSpecs(const View& view, const MemberView& member, const api::Cluste
   return !pod.node.empty() || !same_place;
 }
 
+// An unneeded backup stays on record until it is deleted.
+std::string PendingBackup(const Observed& observed) {
+  if (observed.unneeded_backup) return observed.unneeded_backup->name;
+  const PlannedBackup& backup = observed.update_backup;
+  return backup.phase == api::BackupPhase::kPending ? backup.name : "";
+}
+
 // Whether it has had its chance.
 bool HasFailed(const PodFacts& pod, Time now) {
   if (pod.last_exit && pod.restarts >= kCrashes) return true;
@@ -107,6 +115,9 @@ api::UpdateStatus NextUpdate(const View& view) {
   if (!given_up) {  // the user has changed the spec since, or wants it to be tried again
     record = {.served = record.served, .served_spec = record.served_spec};
   }
+  record.expired_approval = NextExpiredApproval(view);
+  record.pending_backup = PendingBackup(view.observed());
+  record.tasks = AdmitTasks(view);
   if (IsServed(view)) {
     if (given_up || record.served == view.desired().revision) return record;
     record.served_spec = api::WritePodParts(view.spec());

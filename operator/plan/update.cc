@@ -2,11 +2,10 @@
 
 #include <algorithm>
 
-#include "api/cluster_defaults.h"
-#include "api/names.h"
 #include "api/release.h"
 #include "plan/growth.h"
-#include "plan/space.h"
+#include "plan/placement.h"
+#include "plan/server_kind.h"
 
 namespace quorate::plan {
 namespace {
@@ -15,38 +14,33 @@ std::string Kubectl(const View& view, const std::string& verb) {
   return "kubectl -n " + view.desired().ns() + " " + verb + " etcdcluster " + view.desired().name();
 }
 
-bool MayUpdate(const View& view) {
-  if (view.spec().update.policy == api::Automation::kAuto) return true;
-  const api::Labels& annotations = view.desired().cluster.meta.annotations;
-  const auto consent = annotations.find(std::string(api::kAnnotationUpdate));
-  return consent != annotations.end() && consent->second == view.desired().revision;
+// "1 of 3". A member and its replacement count as one.
+template <typename Predicate>
+std::string DoneOfAll(const View& view, const Predicate& is_done) {
+  int done = 0;
+  int all = 0;
+  for (const MemberView& member : view.members()) {
+    if (member.slot == nullptr || member.leaving || member.successor) continue;
+    ++all;
+    if (is_done(member)) ++done;
+  }
+  return std::to_string(done) + " of " + std::to_string(all);
 }
 
-// Whether the member runs with the present spec.
-bool IsUpdated(const View& view, const MemberView& member) {
-  const PodFacts* pod = member.pod();
-  return member.voter() && !member.leaving && pod && !pod->terminating && !pod->starts_new &&
-         pod->revision == view.desired().revision;
+// The hold of the first voter for which `pending` gives a disruption that the gate has paused.
+template <typename Pending>
+std::optional<Hold> FirstPause(const View& view, const Pending& pending) {
+  for (const MemberView& member : view.members()) {
+    if (!member.voter() || member.leaving || member.pod() == nullptr) continue;
+    const std::optional<Disruption> disruption = pending(member);
+    auto hold = disruption ? CheckGate(view, *disruption, &member) : std::nullopt;
+    if (hold && !hold->in_progress()) return hold;
+  }
+  return std::nullopt;
 }
 
-// Whether writes are refused until a new pod gives the member a larger quota or volume. It gets no
-// other image.
-bool NeedsRoom(const View& view, const MemberView& member) {
-  const ServerFacts* server = member.server();
-  if (server == nullptr || member.pod()->other_image || !HasAlarm(view, "NOSPACE")) return false;
-  return NeedsNewPod(view, member) ||
-         (server->quota_bytes > 0 && server->quota_bytes < api::QuotaBytesOf(view.spec()));
-}
-
-// Whether only this member got a changed spec, and the change was taken back since: the spec is
-// that of all others again, with which every member served before.
-bool GoesBack(const View& view, const MemberView& member) {
-  const std::string& present = view.desired().revision;
-  if (view.desired().cluster.status.update.served != present || view.voters() < 2) return false;
-  return std::ranges::all_of(view.members(), [&](const MemberView& other) {
-    if (!other.voter()) return true;
-    return other.pod() && (other.pod()->revision == present) == (&other != &member);
-  });
+std::optional<Disruption> OnlyIf(bool pending, Disruption disruption) {
+  return pending ? std::optional(disruption) : std::nullopt;
 }
 
 // The version of the members that still have another image; "": not known.
@@ -59,73 +53,80 @@ std::string FormerVersion(const View& view) {
   return "";
 }
 
-// The EtcdFleet lets only so many of its clusters restart members at the same time. Its controller
-// gives the next one its turn.
-std::optional<Hold> OthersFirst(const View& view) {
-  const FleetFacts& fleet = view.observed().fleet;
-  if (!fleet.others_first) return std::nullopt;
-  const std::string name = "EtcdFleet " + fleet.part.name;
-  if (fleet.max_updating == 0) {
-    return Hold{kHeldByFleet, name + ", whose maxUpdating of 0 holds all updates", std::nullopt};
-  }
-  return Hold{kHeldByFleet,
-              "its turn: " + name + " updates " + std::to_string(fleet.max_updating) +
-                  (fleet.max_updating == 1 ? " cluster" : " clusters") + " at the same time",
-              std::nullopt};
-}
-
 }  // namespace
 
-bool AwaitsUpdate(const View& view, const MemberView& member) {
+std::optional<Disruption> PendingRestart(const View& view, const MemberView& member) {
   const PodFacts* pod = member.pod();
-  if (!member.voter() || member.leaving || pod == nullptr || pod->terminating) return false;
-  if (pod->starts_new || NeedsRoom(view, member) || GoesBack(view, member)) return false;
-  return pod->revision != view.desired().revision || NeedsNewPod(view, member);
+  if (!member.voter() || member.leaving || pod == nullptr || pod->terminating) return std::nullopt;
+  if (pod->starts_new) return Disruption::kRepair;
+  if (pod->revision != view.desired().revision) return Disruption::kUpdate;
+  return OnlyIf(NeedsNewPod(view, member), Disruption::kFileSystemGrowth);
 }
 
-std::optional<Hold> OutsideWindows(const View& view) {
-  const WindowFacts& window = view.observed().window;
-  if (!window.closed) return std::nullopt;
-  if (window.opens) {
-    return Hold{"OutsideWindows",
-                "a maintenance window; the next one opens at " + api::FormatTime(*window.opens),
-                window.opens};
+bool IsRestartHeld(const View& view) {
+  return std::ranges::any_of(view.members(), [&](const MemberView& member) {
+    const auto disruption = PendingRestart(view, member);
+    return disruption && CheckGate(view, *disruption, &member);
+  });
+}
+
+std::string RollingUpdateProgress(const View& view) {
+  const auto is_updated = [&](const MemberView& member) {
+    const PodFacts* pod = member.pod();
+    return pod && pod->revision == view.desired().revision && !PendingRestart(view, member);
+  };
+  return "Rolling update: " + DoneOfAll(view, is_updated) + " members updated";
+}
+
+std::string ServerChangeProgress(const View& view) {
+  const auto has_server = [&](const MemberView& member) { return !HasOtherServer(view, member); };
+  const bool to_etcd = view.spec().server == api::ServerKind::kEtcd;
+  return "Server change: " + DoneOfAll(view, has_server) + " members run " +
+         (to_etcd ? "etcd" : "Quorate");
+}
+
+std::string VolumeUpdateProgress(const View& view) {
+  const auto matches = [&](const MemberView& member) {
+    return member.volume() && LackOf(view, member) == Lack::kNothing &&
+           !IsGrowing(view, *member.volume());
+  };
+  const api::GrowthStatus& growth = view.desired().cluster.status.growth;
+  const bool automatic = growth.size == view.spec().storage.size && !growth.reason.empty();
+  return "Volume update: " + DoneOfAll(view, matches) + " volumes updated" +
+         (automatic ? " (storage.autoGrow: " + growth.reason + ")" : "");
+}
+
+std::vector<PausedDisruption> PausedDisruptions(const View& view) {
+  std::vector<PausedDisruption> paused;
+  const auto server = [&](const MemberView& member) {
+    return OnlyIf(!member.successor && HasOtherServer(view, member), Disruption::kServerChange);
+  };
+  const auto volume = [&](const MemberView& member) {
+    return OnlyIf(LackOf(view, member) == Lack::kNewVolume, Disruption::kVolumeChange);
+  };
+  const auto restart = [&](const MemberView& member) { return PendingRestart(view, member); };
+  if (auto hold = FirstPause(view, server)) paused.push_back({ServerChangeProgress(view), *hold});
+  if (auto hold = FirstPause(view, volume)) paused.push_back({VolumeUpdateProgress(view), *hold});
+  if (auto hold = FirstPause(view, restart)) paused.push_back({RollingUpdateProgress(view), *hold});
+  if (const auto move = FindRebalance(view); move && move->due <= view.now()) {
+    const auto hold = CheckGate(view, Disruption::kRebalance, move->member);
+    if (hold) paused.push_back({move->reason, *hold});
   }
-  return Hold{"NoWindowOpens", "a maintenance window, and none ever opens: " + window.problem,
-              std::nullopt};
-}
-
-std::optional<Hold> FindHold(const View& view) {
-  if (!view.desired().given_up.empty()) return std::nullopt;  // the way back is no update
-  if (MayUpdate(view)) {
-    const auto hold = OutsideWindows(view);
-    return hold ? hold : OthersFirst(view);
+  if (const auto hold = CheckGate(view, Disruption::kTask, nullptr)) {
+    for (const std::string& task : view.observed().disruptive_tasks) {
+      paused.push_back({"EtcdTask " + task + " is pending", *hold});
+    }
   }
-  return Hold{"WaitsForConsent",
-              "a person to agree, as spec.update.policy asks. To agree: " +
-                  Kubectl(view, "annotate --overwrite") + " " +
-                  std::string(api::kAnnotationUpdate) + "=" + view.desired().revision,
-              std::nullopt};
+  return paused;
 }
 
-int HeldMembers(const View& view) {
-  const auto count = std::ranges::count_if(
-      view.members(), [&](const MemberView& member) { return AwaitsUpdate(view, member); });
-  return count > 0 && FindHold(view) ? static_cast<int>(count) : 0;
-}
-
-std::optional<Time> WatchedUntil(const View& view) {
-  const auto trial = std::chrono::ceil<std::chrono::seconds>(view.spec().update.canary);
-  if (trial.count() == 0) return std::nullopt;
-  std::optional<Time> first;
-  for (const MemberView& member : view.members()) {
-    if (!IsUpdated(view, member)) continue;
-    const PodFacts& pod = *member.pod();
-    const Time since = pod.ready && pod.ready_changed ? *pod.ready_changed : view.now();
-    if (!first || since < *first) first = since;
+std::vector<api::TaskAdmission> AdmitTasks(const View& view) {
+  std::vector<api::TaskAdmission> admissions;
+  for (const std::string& task : view.observed().disruptive_tasks) {
+    const auto hold = CheckGate(view, Disruption::kTask, nullptr);
+    admissions.push_back({task, !hold, hold ? hold->waiting_for : ""});
   }
-  if (!first || *first + trial <= view.now()) return std::nullopt;
-  return *first + trial;
+  return admissions;
 }
 
 bool IsOlderMinor(const std::string& version, const std::string& other) {

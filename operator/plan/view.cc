@@ -182,8 +182,9 @@ bool View::MayRemove(const MemberView& member) const {
 
 bool View::AllQuiet() const {
   if (!HasQuorum() || healthy_voters_ != voters_ || learners_ != 0 || Joining()) return false;
-  return std::none_of(members_.begin(), members_.end(),
-                      [](const MemberView& m) { return m.leaving && m.listed != nullptr; });
+  return std::ranges::none_of(members_, [](const MemberView& member) {
+    return member.listed != nullptr && (member.leaving || member.successor != nullptr);
+  });
 }
 
 ClusterId ParseClusterId(const std::string& hex) {

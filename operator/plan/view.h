@@ -90,7 +90,7 @@ class View {
   // Whether the present voters can agree on removing the member, and a quorum remains afterwards.
   bool MayRemove(const MemberView& member) const;
   // Whether no other change is under way: every voter is healthy, and no member is joining, leaving
-  // or listed without having started.
+  // or being replaced.
   bool AllQuiet() const;
 
  private:

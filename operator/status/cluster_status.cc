@@ -13,6 +13,7 @@
 #include "plan/auto_grow.h"
 #include "plan/evidence.h"
 #include "plan/full_store.h"
+#include "plan/growth.h"
 #include "plan/rollback.h"
 #include "plan/rules/bootstrap.h"
 #include "plan/server_kind.h"
@@ -245,14 +246,10 @@ void FillMembers(const View& view, api::ClusterStatus& status) {
   status.ready = std::to_string(status.ready_replicas) + "/" + std::to_string(view.spec().replicas);
 }
 
-// storage.size can be lowered again as far as no claim has asked for more.
+// storage.size can be lowered again as far as no volume has grown.
 api::Quantity VolumeSizeOf(const View& view) {
-  api::Quantity most;
-  for (const MemberView& member : view.members()) {
-    const plan::VolumeFacts* volume = member.volume();
-    if (volume && !member.leaving && volume->asked.Units() > most.Units()) most = volume->asked;
-  }
-  return most.empty() ? view.desired().cluster.status.volume_size : most;
+  const api::Quantity largest = plan::LargestGrantedSize(view);
+  return largest.empty() ? view.desired().cluster.status.volume_size : largest;
 }
 
 struct Findings {

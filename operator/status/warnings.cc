@@ -45,7 +45,7 @@ void WarnOfHeldDrain(const View& view, Conditions& out) {
 
 std::string HowToSpread(const View& view) {
   if (!plan::HasBetterNode(view)) return "add a node for members, or uncordon one";
-  if (plan::MovesMembers(view)) return "the operator moves a member once the cluster is calm";
+  if (plan::MovesMembers(view)) return "the operator moves a member to a free node";
   return "set spec.scheduling.rebalance to Auto, and the operator moves a member";
 }
 
@@ -55,6 +55,11 @@ void WarnOfSharedNode(const View& view, Conditions& out) {
     return out.Remove(kQuorumOnOneNode);
   }
   if (!view.AllQuiet() || view.Doomed() || view.voters() != view.spec().replicas) return;
+  // The node of a member that has left counts as free only when its pod is gone.
+  const bool vacates = std::ranges::any_of(view.members(), [](const MemberView& member) {
+    return member.leaving && member.pod() && !member.pod()->node_silent_since;
+  });
+  if (vacates) return;
   const bool has_choice = view.observed().member_nodes >= 2;
   const auto members = plan::QuorumOnOneNode(view);
   if (members.empty() || !has_choice) return out.Remove(kQuorumOnOneNode);
@@ -157,14 +162,21 @@ void WarnOfEvenMembers(const View& view, Conditions& out) {
               " do; ask for " + fewer + " or " + std::to_string(replicas + 1));
 }
 
-// The plan says the same, unless it is about something more urgent.
+// The plan says the same, unless it is about something more urgent. The fleet's controller reads
+// the reason, so a wait for the fleet takes precedence there.
 void WarnOfHeldUpdate(const View& view, Conditions& out) {
-  const int members = plan::HeldMembers(view);
-  const auto hold = plan::FindHold(view);
-  if (members == 0 || !hold) return out.Remove(kUpdateWaits);
-  out.Set(kUpdateWaits, true, hold->reason,
-          std::to_string(members) + (members == 1 ? " member is" : " members are") +
-              " still to be brought to the present spec; waiting for " + hold->waiting_for);
+  const auto paused = plan::PausedDisruptions(view);
+  if (paused.empty()) return out.Remove(kUpdateWaits);
+  const plan::Hold* decisive = &paused.front().hold;
+  std::string message;
+  for (std::size_t i = 0; i < paused.size(); ++i) {
+    const plan::Hold& hold = paused[i].hold;
+    if (hold.wait_reason == api::WaitReason::kFleet) decisive = &hold;
+    message += (i == 0 ? "" : "; ") + paused[i].what;
+    const bool shared = i + 1 < paused.size() && paused[i + 1].hold.waiting_for == hold.waiting_for;
+    if (!shared) message += "; waiting for " + hold.waiting_for;
+  }
+  out.Set(kUpdateWaits, true, plan::ConditionReasonOf(*decisive), message);
 }
 
 // A server that is older than the setting takes writes as ever. Members that are still to be made

@@ -1,10 +1,25 @@
 #include "plan/rules/etcd_version.h"
 
+#include <algorithm>
+#include <array>
+#include <optional>
+
 #include "api/release.h"
 #include "plan/server_kind.h"
 
 namespace quorate::plan {
 namespace {
+
+// The oldest patch release from which the next minor version can be reached.
+constexpr std::array kUpgradesFrom = {api::Release{3, 5, 26}, api::Release{3, 6, 11}};
+
+// nullopt: the member runs no etcd, does not answer, or is to be replaced by another server.
+std::optional<api::Release> EtcdReleaseOf(const View& view, const MemberView& member) {
+  const bool has_etcd = member.pod() && member.pod()->server == api::ServerKind::kEtcd;
+  if (!has_etcd || HasOtherServer(view, member) || !member.server()) return std::nullopt;
+  const api::Release release = api::ReleaseOf(member.server()->version);
+  return release.major == 0 ? std::nullopt : std::optional(release);
+}
 
 std::string TextOfMinor(const api::Release& version) {
   return std::to_string(version.major) + "." + std::to_string(version.minor);
@@ -32,22 +47,36 @@ Verdict PrepareDowngrade(const View& view, const MemberView& member, const PlanM
 
 }  // namespace
 
+std::string UpgradePrerequisite(const View& view) {
+  std::optional<api::Release> oldest;
+  api::Release newest;
+  for (const MemberView& member : view.members()) {
+    const auto release = member.leaving ? std::nullopt : EtcdReleaseOf(view, member);
+    if (!release) continue;
+    oldest = std::min(oldest.value_or(*release), *release);
+    newest = std::max(newest, *release);
+  }
+  const api::Release to = api::ReleaseOf(view.spec().version).Minor();
+  if (!oldest || to <= oldest->Minor()) return "";
+  if (oldest->major != to.major || oldest->minor + 1 < to.minor) {
+    return "spec.version to be a release of etcd " +
+           TextOfMinor({oldest->major, oldest->minor + 1}) +
+           " first, because etcd goes up by one minor version at a time";
+  }
+  const auto minimum = std::ranges::find(kUpgradesFrom, oldest->Minor(), &api::Release::Minor);
+  // An upgrade that has begun is finished, because its members cannot go back.
+  if (minimum == kUpgradesFrom.end() || *oldest >= *minimum || newest >= to) return "";
+  const std::string from = TextOfMinor(*oldest) + ".";
+  return "spec.version to be " + from + std::to_string(minimum->patch) + " or a later " + from +
+         "x first, because etcd does not support an upgrade from " + from +
+         std::to_string(oldest->patch) + " to " + TextOfMinor(to);
+}
+
 Verdict PrepareVersion(const View& view, const MemberView& member, const PlanMaker& plans,
                        const std::string& why) {
-  const bool has_etcd = member.pod() && member.pod()->server == api::ServerKind::kEtcd;
-  if (!has_etcd || HasOtherServer(view, member) || !member.server()) return std::nullopt;
-  const api::Release from = api::ReleaseOf(member.server()->version).Minor();
-  const api::Release to = api::ReleaseOf(view.spec().version).Minor();
-  if (from.major == 0 || from == to) return std::nullopt;
-  if (from.major != to.major || from.minor + 1 < to.minor) {
-    Plan wait = plans.Wait(member.name, why,
-                           "spec.version to be a release of etcd " +
-                               TextOfMinor({from.major, from.minor + 1}) +
-                               " first, because etcd goes up by one minor version at a time");
-    wait.hopeless = true;
-    return wait;
-  }
-  return to < from ? PrepareDowngrade(view, member, plans, why) : std::nullopt;
+  const auto from = EtcdReleaseOf(view, member);
+  if (!from || from->Minor() <= api::ReleaseOf(view.spec().version).Minor()) return std::nullopt;
+  return PrepareDowngrade(view, member, plans, why);
 }
 
 }  // namespace quorate::plan

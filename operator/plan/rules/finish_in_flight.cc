@@ -15,9 +15,11 @@
 #include "base/exit_code.h"
 #include "plan/addresses.h"
 #include "plan/evidence.h"
+#include "plan/member_spec.h"
 #include "plan/placement.h"
 #include "plan/rules/migration.h"
 #include "plan/rules/succession.h"
+#include "plan/server_kind.h"
 
 namespace quorate::plan {
 namespace {
@@ -194,8 +196,8 @@ Verdict RecordLostSlot(const View& view) {
 }
 
 CreatePod JoiningPod(const View& view, const MemberView& member) {
-  return {member.name, Start::kExisting, InitialCluster(view, member.name), view.cluster_id(),
-          "learner"};
+  return {member.name,       Start::kExisting, InitialCluster(view, member.name),
+          view.cluster_id(), "learner",        SourceForMissingPod(view, member)};
 }
 
 // A fresh member that was to move another one is dropped before it joins if it would not help.
@@ -204,6 +206,21 @@ Verdict DropVain(const View& view, const MemberView& fresh, const PlanMaker& pla
   if (why.empty()) return std::nullopt;
   return plans.Act(MarkLeaving{fresh.name, api::SlotReason::kStuck, why, MemberId{}}, fresh.name,
                    fresh.name + " does not help: " + why, {"DeletePod " + fresh.name});
+}
+
+// A change of spec.server was reverted while this member joined. Its volume may already hold data
+// of the other server, so it is never started with this one.
+Verdict DropForOldServer(const View& view, const MemberView& fresh, const PlanMaker& plans) {
+  if (fresh.slot->object.spec.reason != api::SlotReason::kNewServer) return std::nullopt;
+  const bool reverted = std::ranges::any_of(view.members(), [&](const MemberView& old) {
+    return old.successor == &fresh && old.healthy && !old.doomed && !HasOtherServer(view, old);
+  });
+  if (!reverted) return std::nullopt;
+  const std::string why = "the change of spec.server was reverted";
+  return plans.Act(MarkLeaving{fresh.name, api::SlotReason::kNewServer, why,
+                               fresh.listed ? fresh.listed->id : MemberId{}},
+                   fresh.name, fresh.name + " is no longer needed: " + why,
+                   {"DeletePod " + fresh.name});
 }
 
 Verdict AddToList(const View& view, const MemberView& member, const PlanMaker& plans) {
@@ -222,8 +239,9 @@ Verdict FinishJoining(const View& view) {
   const MemberView* member = view.Joining();
   if (member == nullptr || !view.formed() || !view.list_known()) return std::nullopt;
   if (view.active() > view.spec().replicas) return std::nullopt;  // ScaleDown removes it again
-  if (member->joined) return std::nullopt;                        // RecreatePod and Learner go on
   const PlanMaker plans = JoiningPlans(*member);
+  if (Verdict dropped = DropForOldServer(view, *member, plans)) return dropped;
+  if (member->joined) return std::nullopt;  // RecreatePod and Learner go on
   const std::vector<std::string> then = {"MemberAdd " + member->name,
                                          "MemberPromote " + member->name + " once it caught up"};
   const VolumeFacts* volume = member->volume();
@@ -276,7 +294,11 @@ Verdict FinishSuccession(const View& view) {
   for (const MemberView& member : view.members()) {
     if (member.doomed || !member.voter() || !IsSucceeded(view, member)) continue;
     const MemberView& fresh = *member.successor;
-    if (!fresh.pod()->ready) continue;
+    if (!fresh.pod()->ready) {
+      return JoiningPlans(fresh).WaitBriefly(view, fresh.name,
+                                             fresh.name + " replaces " + member.name,
+                                             "pod " + fresh.name + " to be ready");
+    }
     const std::string why = fresh.name + " has all its data and takes its place";
     return Dismiss(JoiningPlans(fresh), member, why, member.name + " leaves: " + why);
   }
@@ -290,9 +312,11 @@ Verdict FinishInFlight(const View& view) {
   if (Verdict removed = NoteRemovedByHand(view)) return removed;
   Verdict leaving = FinishLeaving(view);
   if (leaving && (leaving->next || leaving->stopped)) return leaving;
-  if (Verdict succeeded = FinishSuccession(view)) return succeeded;
+  Verdict succeeded = FinishSuccession(view);
+  if (succeeded && succeeded->next) return succeeded;
   Verdict joining = WaitIfRefused(view, FinishJoining(view));
   if (joining && joining->next) return joining;
+  if (!joining) joining = std::move(succeeded);
   const bool rather_joining = joining && (!leaving || IsMoreUrgent(*joining, *leaving));
   return rather_joining ? std::move(joining) : std::move(leaving);
 }

@@ -1,13 +1,12 @@
 // Rule 8: bring the members' volumes to spec.storage. One claim after the other asks for more,
 // while its member serves. Where the storage class lets no volume grow, and for another storage
 // class, one member after the other gets a successor on a new volume (succession.h), the leader
-// last; for that they wait for a maintenance window, if the spec has any.
+// last; that passes the gate (gate.h).
 //
 // Some drivers let a file system grow only while no pod uses it. Roll then makes that pod again.
 #include <string>
 
 #include "plan/growth.h"
-#include "plan/placement.h"
 #include "plan/rules/bootstrap.h"
 #include "plan/rules/succession.h"
 #include "plan/update.h"
@@ -18,36 +17,18 @@ namespace {
 constexpr const char* kGrowRule = "8 grow volumes";
 constexpr PlanMaker kGrow{kGrowRule, api::Operation::kGrow};
 constexpr PlanMaker kRenew{kGrowRule, api::Operation::kMove};
-constexpr PlanMaker kRenewLater{kGrowRule, api::Operation::kNone};  // nothing is under way
-
-bool IsAsAsked(const View& view, const MemberView& member) {
-  return LackOf(view, member) == Lack::kNothing && !IsGrowing(*member.volume());
-}
-
-std::string Progress(const View& view) {
-  int done = 0;
-  int all = 0;
-  for (const MemberView& member : view.members()) {
-    if (member.leaving || member.successor || member.volume() == nullptr) continue;
-    ++all;
-    if (IsAsAsked(view, member)) ++done;
-  }
-  const api::GrowthStatus& growth = view.desired().cluster.status.growth;
-  const bool by_itself = growth.size == view.spec().storage.size && !growth.reason.empty();
-  return "volumes as spec.storage asks: " + std::to_string(done) + " of " + std::to_string(all) +
-         (by_itself ? " (they grow by themselves, because " + growth.reason + ")" : "");
-}
 
 // Waits for a volume that grows; or, with `file_systems`, for one whose file system is the last
 // part of it. That part needs no room, so the next volume may grow meanwhile.
 Verdict WaitForGrowth(const View& view, bool file_systems) {
   for (const MemberView& member : view.members()) {
     const VolumeFacts* volume = member.volume();
-    if (member.leaving || member.doomed || volume == nullptr || !IsGrowing(*volume)) continue;
+    if (member.leaving || member.doomed || volume == nullptr || !IsGrowing(view, *volume)) continue;
+    if (LackOf(view, member) == Lack::kSize && !IsTooSmall(view, *volume)) continue;  // lowered
     if (volume->resize_pending_since.has_value() != file_systems) continue;
     if (NeedsNewPod(view, member)) continue;  // Roll says what that pod waits for
     const std::string& problem = volume->resize_problem;
-    Plan wait = kGrow.Wait(member.name, Progress(view),
+    Plan wait = kGrow.Wait(member.name, VolumeUpdateProgress(view),
                            (file_systems ? "the file system on volume claim " : "volume claim ") +
                                volume->name + " to grow" + (problem.empty() ? "" : ": " + problem));
     if (file_systems) wait.look_again = *volume->resize_pending_since + kKubeletTakes;
@@ -59,8 +40,9 @@ Verdict WaitForGrowth(const View& view, bool file_systems) {
 Verdict Grow(const View& view, const MemberView& member) {
   const VolumeFacts& volume = *member.volume();
   return WaitIfRefused(
-      view, kGrow.Act(GrowVolume{volume.name, volume.uid, view.spec().storage.size.text},
-                      member.name, Progress(view) + "; " + member.name + " goes on serving"));
+      view,
+      kGrow.Act(GrowVolume{volume.name, volume.uid, view.spec().storage.size.text}, member.name,
+                VolumeUpdateProgress(view) + "; " + member.name + " goes on serving"));
 }
 
 std::string WhyNewVolume(const View& view, const MemberView& member) {
@@ -70,27 +52,14 @@ std::string WhyNewVolume(const View& view, const MemberView& member) {
   if (wanted && *wanted != present) {
     return has + ", and the spec asks for " + (wanted->empty() ? "none" : *wanted);
   }
-  return has + (present.empty() ? ", so it cannot grow" : ", which has no allowVolumeExpansion");
+  return has + (present.empty() ? " and cannot grow" : ", which has no allowVolumeExpansion");
 }
 
 Verdict Renew(const View& view, const MemberView& member) {
-  const std::string why = Progress(view) + "; the volume of " + member.name + " " +
-                          WhyNewVolume(view, member) +
-                          "; a member with a new volume takes its place";
-  if (const api::EtcdMember* vain = VainAttempt(view)) {
-    Plan wait = kRenewLater.Wait(
-        member.name, why,
-        "room for one more member: of the last one it was said that " + vain->spec.leave->message);
-    wait.hopeless = true;
-    wait.look_again = *vain->spec.leave->time + kPauseAfterVain;
-    return wait;
-  }
-  if (const auto hold = OutsideWindows(view)) {
-    Plan wait = kRenewLater.Wait(member.name, why, hold->waiting_for);
-    wait.look_again = hold->until;
-    return wait;
-  }
-  return Invite(view, kRenew, member, api::SlotReason::kNewVolume, why);
+  const std::string why = VolumeUpdateProgress(view) + "; the volume of " + member.name + " " +
+                          WhyNewVolume(view, member) + ", so the member is replaced";
+  if (Verdict retry = AwaitRetry(view, kRenew, member, why)) return retry;
+  return Invite(view, kRenew, member, Disruption::kVolumeChange, why);
 }
 
 }  // namespace

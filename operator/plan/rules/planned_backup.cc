@@ -51,7 +51,8 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
     case api::BackupPhase::kPending:
     case api::BackupPhase::kRunning:
       return plans.Wait(change.member, change.why + "; a backup comes first",
-                        "backup " + backup.name + " to be complete" + problem);
+                        "backup " + backup.name + " to be complete" + problem,
+                        api::WaitReason::kBackup);
     case api::BackupPhase::kFailed:
       break;
   }
@@ -59,7 +60,8 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
       change.member,
       change.why + "; the backup that comes first, " + backup.name + ", failed" + problem,
       "another backup. Correct the cause, then: kubectl -n " + view.desired().ns() +
-          " delete etcdbackup " + backup.name);
+          " delete etcdbackup " + backup.name,
+      api::WaitReason::kBackup);
   wait.hopeless = true;
   return wait;
 }

@@ -1,7 +1,9 @@
 // Rule 7: give a member without a pod a new pod, on its own volume and with its own identity. That
 // is all that is needed after an eviction, a drain, or the deletion of one or all pods. Membership
 // does not change. The rule does not ask for a quorum, because this is how a quorum comes back.
+// The pod has the spec that the member had (member_spec.h), so it applies no pending update.
 #include "plan/evidence.h"
+#include "plan/member_spec.h"
 #include "plan/rules/recovery.h"
 #include "plan/rules/verdicts.h"
 
@@ -36,8 +38,9 @@ Verdict ForMember(const View& view, const MemberView& member) {
     return kRecreate.Wait(name, name + " has no pod and its volume claim is being deleted",
                           "volume claim " + member.volume()->name + " to be gone");
   }
-  return kRecreate.Act(PodOf(view, member), name,
-                       name + " has no pod: it gets one again on its own volume");
+  CreatePod step = PodOf(view, member);
+  step.source = SourceForMissingPod(view, member);
+  return kRecreate.Act(step, name, name + " has no pod: it gets one again on its own volume");
 }
 
 }  // namespace

@@ -115,6 +115,25 @@ std::string WaysOut(const View& view, const MemberView& member, Cause cause) {
          (way.empty() ? "" : ". To take the new version back: " + way);
 }
 
+// What an unhealthy member waits for while nothing proves that it has failed.
+std::string RecoveryOrReplacement(const View& view, const MemberView& member) {
+  if (view.spec().repair.policy == api::Automation::kOff) {
+    return "it to recover; spec.repair.policy forbids a replacement";
+  }
+  if (const auto due = NodeLossDue(view, member)) {
+    return "it to recover; otherwise it is replaced at " + api::FormatTime(*due) +
+           " (spec.repair.nodeLossAfter)";
+  }
+  const bool node_is_away = (member.pod() && member.pod()->node_silent_since) ||
+                            (member.volume() && member.volume()->no_usable_node);
+  if (node_is_away && member.volume()) {
+    return "it to recover; with spec.repair.nodeLossAfter 0s it is not replaced. To replace it: "
+           "kubectl -n " +
+           view.desired().ns() + " delete pvc " + member.volume()->name + " --wait=false";
+  }
+  return "it to recover; it is replaced only if it loses its data or node, or keeps crashing";
+}
+
 Verdict ReplaceUnhealthy(const View& view, const MemberView& member) {
   const auto [cause, evidence] = FindEvidence(view, member);
   const bool may_be_cured = cause == Cause::kCrashes || cause == Cause::kDataUnusable;
@@ -131,7 +150,7 @@ Verdict ReplaceUnhealthy(const View& view, const MemberView& member) {
   }
   if (evidence.empty()) {
     Plan wait = kReplace.Wait(member.name, member.name + " is not healthy: " + Symptom(member),
-                              "it to recover, or evidence that it cannot");
+                              RecoveryOrReplacement(view, member));
     wait.look_again = EvidenceDue(view, member);
     return wait;
   }
@@ -167,7 +186,7 @@ Verdict ReplaceDoomed(const View& view, const MemberView& doomed) {
     if (const std::string hindrance = Hindrance(view); !hindrance.empty()) {
       return kReplace.Wait(doomed.name, reason, hindrance);
     }
-    return Invite(view, kReplace, doomed, api::SlotReason::kReplace, reason);
+    return Invite(view, kReplace, doomed, Disruption::kRepair, reason);
   }
   if (IsSucceeded(view, doomed)) {
     return Dismiss(kReplace, doomed, doom, reason + "; " + successor->name + " has all its data");

@@ -16,19 +16,23 @@
 // A pod is ended only if Kubernetes would accept the next one. If it refuses that (a wrong label, a
 // quota, a security policy), every member keeps running, and the status says why.
 //
-// The spec may ask for more care (update.h): a person's consent, a maintenance window, a backup
-// before members get another image, a trial of the first updated member. A restart that was begun
-// is always finished, because RecreatePod does not ask for any of these.
+// Every restart of a healthy member passes the gate (gate.h). The step records on the member that
+// its next pod is made from the current spec (member_spec.h), so a restart that was begun is
+// finished even if the gate closes.
 //
 // If the first member fails with a changed spec, the operator gives that spec up (rollback.h). Then
 // this rule makes the member's pod again from the former spec, and tells how to go on.
 #include <chrono>
+#include <string>
+#include <utility>
+#include <vector>
 
 #include "plan/evidence.h"
 #include "plan/growth.h"
+#include "plan/member_spec.h"
 #include "plan/rollback.h"
+#include "plan/rules/await_gate.h"
 #include "plan/rules/etcd_version.h"
-#include "plan/rules/planned_backup.h"
 #include "plan/space.h"
 #include "plan/update.h"
 
@@ -42,12 +46,6 @@ constexpr auto kSettle = std::chrono::seconds(10);       // from one ready pod t
 constexpr auto kStartsWithin = std::chrono::minutes(1);  // for a new pod to become ready
 constexpr auto kFairTime = std::chrono::minutes(5);      // then the new spec may keep it from that
 
-bool IsOutdated(const View& view, const MemberView& member) {
-  const PodFacts& pod = *member.pod();
-  const bool old = pod.revision != view.desired().revision || pod.starts_new;
-  return !pod.terminating && (old || NeedsNewPod(view, member));
-}
-
 // Whether the pod has not been ready for so long that a new spec may be its cure.
 bool IsStuck(const View& view, const PodFacts& pod) {
   return !pod.ready && pod.created && view.now() - *pod.created >= kStartsWithin;
@@ -58,7 +56,7 @@ const MemberView* NotReadyYet(const View& view) {
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
     if (!member.voter() || member.leaving || pod == nullptr || pod->ready) continue;
-    if (!IsOutdated(view, member) || !IsStuck(view, *pod)) return &member;
+    if (!PendingRestart(view, member) || !IsStuck(view, *pod)) return &member;
   }
   return nullptr;
 }
@@ -76,9 +74,13 @@ std::optional<Time> SettledAt(const View& view) {
   return latest;
 }
 
-Verdict EndPod(const View& view, const MemberView& member, const std::string& why) {
+Verdict EndPod(const View& view, const MemberView& member, PodSource source,
+               const std::string& why) {
   DeletePod step{member.pod()->name, member.pod()->uid};
-  if (view.formed()) step.successor = PodOf(view, member);
+  if (view.formed()) {
+    step.successor = PodOf(view, member);
+    step.successor->source = source;
+  }
   Verdict verdict =
       WaitIfRefused(view, kRoll.Act(step, member.name, why, {"CreatePod " + member.name}));
   if (verdict->refused) {
@@ -87,22 +89,15 @@ Verdict EndPod(const View& view, const MemberView& member, const std::string& wh
   return verdict;
 }
 
-// While an update is held, a short disturbance is no reason to bring a member to the present spec.
-bool IsCureDue(const View& view, const MemberView& member) {
-  if (!FindHold(view)) return true;
-  const auto since = member.healthy ? member.pod()->ready_changed : member.unhealthy_since;
-  return !since || view.now() - *since >= view.spec().repair.grace_period;
-}
-
 Verdict CureByNewSpec(const View& view) {
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
     if (pod == nullptr || member.leaving || member.healthy || member.server() != nullptr) continue;
     if (pod->ready || pod->terminating || pod->revision == view.desired().revision) continue;
     if (member.doomed) continue;  // its data would end with the pod
-    if (!IsCureDue(view, member)) continue;
+    if (!MayRepairByUpdate(view, member) || !UpgradePrerequisite(view).empty()) continue;
     const bool goes_back = pod->revision == view.desired().given_up;
-    return EndPod(view, member,
+    return EndPod(view, member, PodSource::kCurrent,
                   member.name + " does not run (" + Symptom(member) + ") and its pod is from " +
                       (goes_back ? "the changed spec: it goes back to the former one, with its data"
                                  : "an older spec"));
@@ -141,67 +136,63 @@ Verdict Obstacle(const View& view, const MemberView& member, const std::string& 
   }
   const auto settled = SettledAt(view);
   if (!settled || *settled <= view.now()) return std::nullopt;
-  Plan wait = kRoll.Wait(member.name, why, "the member before to have settled");
+  Plan wait =
+      kRoll.Wait(member.name, why, "the last restarted member to stay ready for 10 seconds");
   wait.look_again = settled;
   return wait;
 }
 
-// The backup before this member gets another image; nullopt: it is complete, or none is asked for.
-Verdict BackUpFirst(const View& view, const MemberView& member, const std::string& why) {
-  const auto& store = view.spec().update.backup_store_ref;
-  if (!store || !member.pod()->other_image) return std::nullopt;
-  Verdict backup = AwaitBackup(view, kRoll, view.observed().update_backup,
-                               {.store = store->name,
-                                .member = member.name,
-                                .why = why,
-                                .then = {"DeletePod " + member.name, "CreatePod " + member.name}});
-  if (backup && backup->hopeless)
-    backup->operation = api::Operation::kNone;  // nothing is under way
-  return backup;
-}
-
-// The trial or the backup that spec.update asks for before a member gets a changed spec.
-Verdict Precaution(const View& view, const MemberView& member, const std::string& why) {
-  const Desired& desired = view.desired();
-  if (member.pod()->revision == desired.revision || !desired.given_up.empty()) return std::nullopt;
-  if (const auto until = WatchedUntil(view)) {
-    Plan wait = kRoll.Wait(member.name, why,
-                           "the first updated member to be ready without a break until " +
-                               api::FormatTime(*until) + " (spec.update.canary)");
-    wait.look_again = until;
+// What keeps the member from the current spec, whatever the gate says; nullopt: nothing.
+Verdict UpdateObstacle(const View& view, const MemberView& member, const std::string& why) {
+  if (std::string first = UpgradePrerequisite(view); !first.empty()) {
+    Plan wait = kRoll.Wait(member.name, why, std::move(first));
+    wait.hopeless = true;
     return wait;
   }
-  return BackUpFirst(view, member, why);
+  if (!member.pod()->ready || !QuotaOutgrowsVolume(view, member)) return std::nullopt;
+  // GrowVolumes reports the operation, or that it is paused.
+  return kRollLater.Wait(member.name, why,
+                         "the volume of " + member.name +
+                             " to reach storage.size, from which the new quota follows; if it "
+                             "cannot, lower storage.size or set config.quotaBackend");
 }
 
-Plan RestartLater(const MemberView& member, const std::string& why, const Hold& hold) {
-  Plan wait = kRollLater.Wait(member.name, why, hold.waiting_for);
-  wait.look_again = hold.until;
-  return wait;
-}
-
-Verdict Restart(const View& view, const MemberView& member, int left) {
-  std::string why = Count(left, "member") + " still to be brought to the present spec";
+Verdict Restart(const View& view, const MemberView& member, Disruption disruption) {
+  std::string why = RollingUpdateProgress(view);
   if (NeedsNewPod(view, member)) {
     why +=
         "; the volume of " + member.name + " has grown, and its file system grows with a new pod";
   }
-  // A pod that does not get ready is no member to be spared: the present spec may be its cure.
-  const bool cured = IsStuck(view, *member.pod()) && IsCureDue(view, member);
-  const bool spared = AwaitsUpdate(view, member) && !cured;
-  const auto hold = spared ? FindHold(view) : std::nullopt;
-  if (hold) return RestartLater(member, why, *hold);
-  if (Verdict wait = Obstacle(view, member, why)) return wait;
-  if (Verdict wait = spared ? Precaution(view, member, why) : std::nullopt) return wait;
-  if (Verdict wait = PrepareVersion(view, member, kRoll, why)) return wait;
+  const bool updates = disruption == Disruption::kUpdate;
+  if (Verdict wait = updates ? UpdateObstacle(view, member, why) : std::nullopt) return wait;
+  // A pod that does not get ready is no healthy member: the restart may be its fix.
+  const bool repairs = IsStuck(view, *member.pod()) && MayRepairByUpdate(view, member);
+  const auto hold = CheckGate(view, repairs ? Disruption::kRepair : disruption, &member);
+  const bool paused = hold && !hold->in_progress();
+  if (Verdict wait = paused ? std::nullopt : Obstacle(view, member, why)) return wait;
+  const auto restart = [&] {
+    return std::vector<std::string>{"DeletePod " + member.name, "CreatePod " + member.name};
+  };
+  if (hold) return AwaitGate(view, kRoll, *hold, member, why, restart());
+  if (Verdict wait = updates ? PrepareVersion(view, member, kRoll, why) : std::nullopt) return wait;
   if (member.leader) {
     if (const MemberView* next_leader = view.BestVoterBut(member)) {
       return kRoll.Act(MoveLeader{member.name, next_leader->name, next_leader->listed->id},
-                       member.name, why + "; it leads, so leadership moves first",
-                       {"DeletePod " + member.name, "CreatePod " + member.name});
+                       member.name, why + "; " + member.name + " hands over its leadership first",
+                       restart());
     }
   }
-  return EndPod(view, member, why);
+  return EndPod(view, member, updates ? PodSource::kCurrent : PodSource::kRecorded, why);
+}
+
+// The backup before an update that was reverted, or no longer asks for one, would wait for ever.
+Verdict CancelUnneededBackup(const View& view) {
+  const auto& backup = view.observed().unneeded_backup;
+  if (!backup) return std::nullopt;
+  return WaitIfRefused(view,
+                       kRollLater.Act(CancelBackup{backup->name, backup->uid}, "",
+                                      "EtcdBackup " + backup->name +
+                                          " has not started, and no update needs it any more"));
 }
 
 // The order of restarts: the member with the highest number goes first.
@@ -228,15 +219,13 @@ Verdict TellOfFailure(const View& view) {
 Verdict Roll(const View& view) {
   if (Verdict cure = CureByNewSpec(view)) return cure;
   if (!view.formed() || !view.list_known()) return std::nullopt;
+  if (Verdict cancel = CancelUnneededBackup(view); cancel && cancel->next) return cancel;
   const MemberView* next = nullptr;
-  int left = 0;
   for (const MemberView& member : view.members()) {
-    if (!member.voter() || member.leaving || member.pod() == nullptr) continue;
-    if (!IsOutdated(view, member)) continue;
-    ++left;
+    if (!PendingRestart(view, member)) continue;
     if (next == nullptr || EaseOfRestart(view, member) > EaseOfRestart(view, *next)) next = &member;
   }
-  return next ? Restart(view, *next, left) : TellOfFailure(view);
+  return next ? Restart(view, *next, *PendingRestart(view, *next)) : TellOfFailure(view);
 }
 
 }  // namespace quorate::plan

@@ -5,20 +5,26 @@
 // the old member in spec.replaces, which makes it MemberView::successor. FinishInFlight brings the
 // fresh member up, Learner promotes it, and then the old one is dismissed: by FinishInFlight, or by
 // ReplaceFailed if it is doomed. If the reason for the change ends in the meantime, the change is
-// finished all the same.
+// finished all the same; only a learner with a server that is no longer wanted is dropped.
 //
 // Thread: pure.
 #pragma once
 
 #include <string>
 
+#include "plan/gate.h"
 #include "plan/rules/verdicts.h"
 
 namespace quorate::plan {
 
-// Records the fresh member; waits while another change is under way.
-Plan Invite(const View& view, const PlanMaker& plans, const MemberView& old, api::SlotReason reason,
+// Records the fresh member, once the gate (gate.h) is open for this disruption and no other change
+// is under way.
+Plan Invite(const View& view, const PlanMaker& plans, const MemberView& old, Disruption disruption,
             const std::string& why);
+
+// The wait after a fresh member was dropped (placement.h); nullopt: the next attempt may start.
+Verdict AwaitRetry(const View& view, const PlanMaker& plans, const MemberView& old,
+                   const std::string& why);
 
 // Whether the old member's successor votes and serves, and the cluster can do without the old one.
 bool IsSucceeded(const View& view, const MemberView& old);

@@ -78,11 +78,9 @@ TEST_F(UpdateTest, WithPolicyManualMembersWaitForTheCommandThatTheStatusNames) {
   ASSERT_THAT(told, HasSubstr(command));
 
   cluster_.api.Delete(resources::kPods, {"db", cluster_.MemberNames()[0]});
-  ASSERT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 1 && cluster_.IsReady(); }))
-      << "a repair does not wait\n"
-      << cluster_.Trouble();
   Pass(60);
-  EXPECT_EQ(MembersWith("--log-level=debug"), 1);
+  ASSERT_TRUE(cluster_.IsReady()) << "a repair does not wait\n" << cluster_.Trouble();
+  EXPECT_EQ(MembersWith("--log-level=debug"), 0) << "and applies no update";
 
   cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [&](Json& object) {
     object["metadata"]["annotations"]["quorate.dev/update"] =
@@ -120,7 +118,7 @@ TEST_F(UpdateTest, TheFirstUpdatedMemberIsWatchedBeforeTheOthersFollow) {
   ASSERT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 1; }));
   Pass(60);
   EXPECT_EQ(MembersWith("--log-level=debug"), 1);
-  EXPECT_THAT(Message(), HasSubstr("to be ready without a break until 2023-11-14T22:4"));
+  EXPECT_THAT(Message(), HasSubstr("the canary to stay ready until 2023-11-14T22:4"));
   cluster_.clock.Advance(minutes(30));
   EXPECT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 3; }, 200))
       << "the others are not watched\n"
@@ -135,7 +133,7 @@ TEST_F(UpdateTest, AChangeThatIsTakenBackWaitsForNothing) {
           {{"windows", Json::array({{{"schedule", "0 22 * * *"}, {"duration", "1h"}}})}}}});
   LogMore();
   ASSERT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 1; })) << cluster_.Trouble();
-  ASSERT_TRUE(Until([&] { return Message().find("a break until") != std::string::npos; }));
+  ASSERT_TRUE(Until([&] { return Message().find("the canary") != std::string::npos; }));
   cluster_.clock.Advance(hours(1));
   cluster_.ChangeSpec([](Json& spec) {
     spec["config"].erase("logLevel");

@@ -68,17 +68,18 @@ TEST(CareOverTimeTest, VolumesGrowInPlaceOrWithNewMembersAndTheQuorumServes) {
 }
 
 // A member refuses writes when less than 64 MiB are free. On a volume of 256 MiB that is at 75 %,
-// so the default threshold of 80 % was never reached.
+// so the default threshold of 80 % was never reached. The log alone takes 122 MiB, and the few
+// megabytes that were left filled faster than the volume grew.
 TEST(CareOverTimeTest, ASmallVolumeGrowsBeforeItsMemberRefusesWrites) {
   constexpr std::int64_t kMi = std::int64_t{1} << 20;
   World world(1);
   world.cluster.spec.storage.size = {"256Mi"};
   world.cluster.spec.storage.auto_grow = api::AutoGrowSpec{{"1Gi"}};
-  world.disk_use = 125 * kMi;
+  world.disk_use = 60 * kMi;
   ASSERT_TRUE(Converge(world));
   PassBy(world, 10);
   EXPECT_EQ(world.Look().slots[0].volume->present.text, "256Mi");
-  world.disk_use = 170 * kMi;
+  world.disk_use = 125 * kMi;
   PassBy(world, 400);
   EXPECT_EQ(world.Look().slots[0].volume->present.text, "384Mi") << Describe(PlanFor(world));
 }

@@ -99,8 +99,8 @@ template <>
 bool Model::Act(const GrowVolume& step, bool) {
   Spot* spot = WithClaim(step.uid);
   if (spot == nullptr || !state.expandable) return false;
-  const api::Quantity present{lexicon_.Text(spot->volume.asked)};
-  if (api::Quantity{step.size}.Units() < present.Units()) return false;
+  const api::Quantity present{lexicon_.Text(spot->volume.present)};
+  if (api::Quantity{step.size}.Units() <= present.Units()) return false;
   spot->volume.asked = lexicon_.Put(step.size);
   return true;
 }

@@ -78,19 +78,19 @@ TEST(ExploreTest, ADrainEndsAndTheQuorumServesAllTheTime) {
   }
 }
 
-TEST(ExploreTest, AMemberMovesOnlyOnceTheClusterWasCalmAndOnlyIfItMay) {
+TEST(ExploreTest, AMemberMovesSoonAfterANodeIsFreeAndOnlyIfItMay) {
   for (const api::Automation rebalance : {api::Automation::kAuto, api::Automation::kOff}) {
     World world(3);
     ASSERT_TRUE(Converge(world));
     world.cluster.spec.scheduling.rebalance = rebalance;
     Crowd(world);
     const std::vector<std::string> members = world.names;
-    for (int i = 0; i < 10; ++i) {
+    for (int i = 0; i < 5; ++i) {
       Operate(world, 1);
-      world.Pass(minutes(1));
+      world.Pass(seconds(5));
     }
     EXPECT_EQ(world.names, members) << world.Describe();
-    world.Pass(minutes(10));
+    world.Pass(seconds(5));
     Operate(world, 1);
     EXPECT_EQ(world.names.size(), rebalance == api::Automation::kAuto ? 4u : 3u);
   }
