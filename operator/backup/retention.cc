@@ -4,8 +4,11 @@
 #include <set>
 #include <utility>
 
+#include "api/cluster_identity.h"
 #include "api/restore_record.h"
+#include "api/timeline.h"
 #include "backup/fleet.h"
+#include "base/backup_contract.h"
 
 namespace quorate::backup {
 namespace {
@@ -150,6 +153,14 @@ std::ptrdiff_t EraOf(const api::EtcdBackup& run, const api::Incarnation& incarna
   return 2 * (std::ranges::find(past, run.status.cluster_id) - past.begin()) + (later ? 1 : 0);
 }
 
+// A cluster that was re-created with a new UID may run on older volumes, so that forks history too.
+bool IsOnTimeline(const api::EtcdBackup& run, const api::EtcdCluster& cluster,
+                  const std::string& timeline) {
+  const std::string& own = run.status.timeline;
+  return run.status.cluster_uid == cluster.meta.uid &&
+         (own.empty() ? backup_contract::kInitialTimeline : own) == timeline;
+}
+
 bool IsAvailable(const api::EtcdCluster& cluster) {
   const auto& conditions = cluster.status.conditions;
   const auto it = std::ranges::find(conditions, "Available", &api::Condition::type);
@@ -174,6 +185,8 @@ std::vector<std::string> Expired(const api::RetentionSpec& retention,
     KeepForSecondStore(Judge(retention, copied, zone, now, proving), good, stay);
   }
   if (most) FitInto(*most, good, stay.firm, stay.keep);
+  Stay if_all_good = Judge(retention, artifacts, zone, now, proving);
+  if (most) FitInto(*most, artifacts, if_all_good.firm, if_all_good.keep);
 
   std::vector<std::string> expired;
   std::size_t next = good.size();  // the place in `good` of the one looked at last
@@ -185,7 +198,7 @@ std::vector<std::string> Expired(const api::RetentionSpec& retention,
     const auto newer = artifacts.begin() + static_cast<std::ptrdiff_t>(i);
     const bool replaced = std::any_of(
         artifacts.begin(), newer, [](const Artifact& a) { return a.proof == Proof::kRestored; });
-    if (replaced) expired.push_back(artifacts[i].name);
+    if (replaced && !if_all_good.keep[i]) expired.push_back(artifacts[i].name);
   }
   return expired;
 }
@@ -210,20 +223,24 @@ std::vector<LetGo> Surplus(const api::EtcdBackupSchedule& schedule, const api::E
   const std::optional<Time> served = LastDue(runs);
   const api::Incarnation incarnation = api::IncarnationOf(cluster);
   const std::optional<Time> recovered = api::RecoveredAt(cluster);
+  const std::string timeline = api::CurrentTimelineId(cluster);
+  const auto eras = 2 * (std::ssize(incarnation.past) + 1);  // EraOf() is less than this
   for (const api::EtcdBackup& run : runs) {
     if (run.meta.deleted || !run.status.completion_time) continue;
     // With a selector, the newest run is the only record that its time was served.
     const bool record = schedule.spec.cluster_selector && served && DueOf(run) == served;
     if (run.status.phase == api::BackupPhase::kFailed && !record) failed.push_back(ArtifactOf(run));
     const bool ours = run.status.phase == api::BackupPhase::kCompleted &&
-                      run.status.cluster_uid == cluster.meta.uid &&
+                      api::HadUid(cluster, run.status.cluster_uid) &&
                       run.spec.deletion_policy == api::Reclaim::kDelete;
     if (!ours) continue;
     good.push_back(ArtifactOf(run));
-    good.back().era = EraOf(run, incarnation, recovered);
-    // Only the last recovery is on record. There may have been others, and each one sets the
-    // revision back, so before it only the time counts.
-    if (recovered && run.status.completion_time < recovered) good.back().revision = 0;
+    const bool current = IsOnTimeline(run, cluster, timeline);
+    good.back().era = EraOf(run, incarnation, recovered) + (current ? eras : 0);
+    // Revisions of different timelines cannot be compared, so among the older ones only the time
+    // counts. Recoveries by operator 0.2.0 have no timeline, and only the last one is on record.
+    const bool before_recovery = recovered && run.status.completion_time < recovered;
+    if (!current || before_recovery) good.back().revision = 0;
   }
   const auto& proofs = schedule.spec.verification;
   const bool proving = proofs && proofs->mode == api::VerifyMode::kRestore;

@@ -5,13 +5,15 @@
 // only between equal revisions, and for the rules by age, day, week, month and year. Revisions fall
 // back when a return to an earlier state is taken back, and when a recovery loses changes. So what
 // the cluster gave up counts as older than all that it has now, and among the backups from before
-// the last recovery only the time decides.
+// the last recovery only the time decides. The backups of the current timeline are newer than all
+// others, whenever they were completed, so its newest base backup always stays.
 //
 // Whatever the rules say, these stay: the newest `minKeep` good backups, so that a wrong clock
 // cannot cost the last good one; the newest one that passed a trial restore; and, as long as the
 // schedule goes on proving backups, everything newer than that one; and the oldest one whose proof
 // is awaited, because a slow trial would never come out otherwise. A damaged backup counts for no
-// rule. It stays until a newer one is proven, because part of it may still be of use.
+// rule. It stays until a newer one is proven, and at least as long as the rules would keep a good
+// one: part of it may still be of use, and quoratectl 0.2.0 took some store errors for damage.
 //
 // A backup is in two places if it is to be copied to a second store. Until its copy is there, the
 // rules also count without it, so that nothing leaves the second store before its successor has

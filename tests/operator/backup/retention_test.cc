@@ -154,7 +154,17 @@ TEST(RetentionTest, ADamagedBackupCountsForNothingAndGoesOnceANewerOneIsProven) 
   artifacts[0].proof = artifacts[1].proof = Proof::kDamaged;
   EXPECT_THAT(Of(retention, artifacts), IsEmpty()) << "the two good ones are all there is";
   artifacts.push_back({"new", 2000, kNow + std::chrono::hours(24), 0, Proof::kRestored});
-  EXPECT_THAT(Of(retention, artifacts), ElementsAre("d3", "d1", "d0"));
+  EXPECT_THAT(Of(retention, artifacts), ElementsAre("d3", "d1")) << "a good d0 would stay too";
+}
+
+// The store may only have refused to give the backup to quoratectl 0.2.0.
+TEST(RetentionTest, ADamagedBackupStaysAsLongAsARuleWouldKeepAGoodOne) {
+  api::RetentionSpec retention;
+  retention.daily = 3;
+  std::vector<Artifact> artifacts = Days(5);
+  artifacts[0].proof = Proof::kRestored;
+  artifacts[2].proof = artifacts[4].proof = Proof::kDamaged;
+  EXPECT_THAT(Of(retention, artifacts), ElementsAre("d4"));
 }
 
 api::EtcdCluster AvailableCluster() {
