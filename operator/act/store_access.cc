@@ -1,10 +1,13 @@
 #include "act/store_access.h"
 
 #include <algorithm>
+#include <array>
 #include <string_view>
 #include <utility>
 
 #include "act/restricted.h"
+#include "api/pod_piece.h"
+#include "base/json_text.h"
 #include "base/replace.h"
 
 namespace quorate::act {
@@ -110,7 +113,11 @@ void AddGcsAccess(const api::GcsSpec& gcs, Json& pod_spec, Json& container) {
     SetVariable(container, "GOOGLE_APPLICATION_CREDENTIALS",
                 std::string(kCredentialsFolder) + "/" + kCredentialsFile);
   }
-  if (!gcs.token_audience.empty()) MountToken(pod_spec, container, "store", gcs.token_audience);
+  if (gcs.token_audience.empty()) return;
+  MountToken(pod_spec, container, "store", gcs.token_audience);
+  // The path is also in the user's configuration, but a second store has its token elsewhere.
+  SetVariable(container, "QUORATE_GCS_TOKEN_FILE",
+              std::string(kTokenFolder) + "/store/" + kTokenFile);
 }
 
 void AddAzureAccess(const api::AzureSpec& azure, Json& pod_spec, Json& container) {
@@ -127,7 +134,22 @@ void AddAzureAccess(const api::AzureSpec& azure, Json& pod_spec, Json& container
   }
 }
 
+void AddProxyVariables(const api::BackupStoreSpec& store, Json& container) {
+  constexpr std::array<std::string_view, 8> kNames = {"HTTPS_PROXY", "HTTP_PROXY",  "ALL_PROXY",
+                                                      "NO_PROXY",    "https_proxy", "http_proxy",
+                                                      "all_proxy",   "no_proxy"};
+  const Json piece = ParseJson(api::StorePodPiece(store.pod.spec).usable.json);
+  const Json* variables = kube::Find(piece, "/containers/0/env");  // only quoratectl is left
+  if (variables == nullptr || !variables->is_array()) return;
+  for (const Json& variable : *variables) {
+    if (std::ranges::find(kNames, kube::Text(variable, "/name")) != kNames.end()) {
+      container["env"].push_back(variable);
+    }
+  }
+}
+
 void AddCredentials(const api::BackupStoreSpec& store, Json& pod_spec, Json& container) {
+  AddProxyVariables(store, container);
   if (store.s3) AddS3Access(store, pod_spec, container);
   if (store.gcs) AddGcsAccess(*store.gcs, pod_spec, container);
   if (store.azure) AddAzureAccess(*store.azure, pod_spec, container);

@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "base/backup_contract.h"
+
 namespace quorate::backup {
 namespace {
 
@@ -28,9 +30,10 @@ Time NextAttempt(const ErrandInput& input) {
   return std::min(again, std::max(*input.well_since, *errand.time + kPauseOfGoodStores));
 }
 
-// The reasons of quoratectl's reports (ctl/backup/report.cc) that speak of the backup itself.
+// The reasons of quoratectl's reports that speak of the backup itself.
 bool IsDamage(const std::string& reason) {
-  return reason == "BackupDamaged" || reason == "BackupNotFound";
+  return reason == backup_contract::kReasonBackupDamaged ||
+         reason == backup_contract::kReasonBackupNotFound;
 }
 
 ErrandDecision Conclude(const RunPod& pod, Errand errand, Time now) {

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <nlohmann/json.hpp>
 
+#include "base/backup_contract.h"
 #include "base/json_text.h"
 
 namespace quorate::backup {
@@ -37,7 +38,8 @@ api::Duration Patience(const api::BackupSpec& spec) {
 
 // Whether every further attempt would fail for the same reason.
 bool IsFinal(const std::string& reason) {
-  return reason == "InvalidStore" || reason == "InvalidArguments";
+  return reason == backup_contract::kReasonInvalidStore ||
+         reason == backup_contract::kReasonInvalidArguments;
 }
 
 RunDecision Wait(const RunInput& input, api::BackupStatus status) {
@@ -87,6 +89,8 @@ RunDecision Complete(const RunReport& report, const RunInput& input, api::Backup
   status.cluster_id = report.cluster_id;
   status.member = report.member;
   status.server_version = report.server_version;
+  if (!report.timeline.empty()) status.timeline = report.timeline;
+  status.earlier_cluster_backup = report.earlier_cluster_backup;
   status.reason = "Completed";
   status.message.clear();
   return {RunAction::kDeletePod, input.pod->name, std::move(status), {}};
@@ -168,6 +172,8 @@ RunReport ParseReport(std::string_view text) {
   report.hash = string("hash");
   report.copy = string("copy");
   report.content_hash = string("contentHash");
+  report.timeline = string(backup_contract::kTimelineField);
+  report.earlier_cluster_backup = string(backup_contract::kEarlierClusterBackupField);
   report.reason = string("reason");
   report.message = string("message");
   report.good = !report.location.empty() && report.revision > 0 && report.reason.empty();

@@ -72,8 +72,10 @@ struct RunReport {
   std::string verified;  // what a proof has compared: checksum, restore or hashkv
   std::string hash;      // HashKV; older versions of quoratectl do not report it
   std::string copy;      // where the copy is that it has read instead of the backup; "": no copy
-  std::string content_hash;  // of the keys that a proof has restored; as above
-  std::string reason;        // only if the run failed
+  std::string content_hash;            // of the keys that a proof has restored; as above
+  std::string timeline;                // as above
+  std::string earlier_cluster_backup;  // see api::BackupStatus; as above
+  std::string reason;                  // only if the run failed
   std::string message;
 };
 

@@ -11,6 +11,7 @@
 #include "controllers/archive_pod.h"
 #include "controllers/backup_pod.h"
 #include "controllers/fleet_part.h"
+#include "controllers/owned_pods.h"
 #include "controllers/store_secrets.h"
 #include "io/clock.h"
 #include "kube/find_object.h"
@@ -36,16 +37,12 @@ constexpr std::chrono::seconds kArchiveAfterDeletion{2};
 // A pod that has ended is made again after this time at the earliest.
 constexpr std::chrono::seconds kArchiveRestartPause{10};
 
-bool ArchiveHasEnded(const Json& pod) {
-  const std::string phase = kube::Text(pod, "/status/phase");
-  return phase == "Succeeded" || phase == "Failed";
-}
-
 // Why an ended pod failed; "": it did not. Every pod is ended after a day, and that is no failure.
 std::string ArchiveFailure(const Json& pod) {
-  const bool failed = kube::Text(pod, "/status/phase") == "Failed";
+  const backup::RunPod run = ReadRunPod(pod);
+  const bool failed = run.phase == backup::RunPodPhase::kFailed;
   if (!failed || kube::Text(pod, "/status/reason") == "DeadlineExceeded") return "";
-  return backup::ReportOf(ReadRunPod(pod)).message;
+  return backup::ReportOf(run).message;
 }
 
 // Up to when the archive is complete, as its pod has answered.
@@ -82,6 +79,7 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
 
   const auto found = cached_.Get(resources::kPods, {ref.ns, ArchivePodName(ref.name)});
   if (!found.ok() && !kube::IsNotFound(found.error())) return found.error();
+  if (found.ok() && IsOrphanedPod(*found)) return Delete(*found);
   std::string missing;
   const std::optional<Json> wanted = TRY(WantedPod(*cluster, found.ok(), missing));
   const bool ours = found.ok() && kube::ControllerUid(*found) == cluster->meta.uid;
@@ -97,7 +95,7 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
     return Requeue{kArchiveBlockedLook};
   }
   if (kube::IsDeleting(*found)) return Requeue{kArchiveAfterDeletion};
-  if (ArchiveHasEnded(*found)) {
+  if (ReadRunPod(*found).ended()) {
     const auto created = kube::ParseTime(kube::Text(*found, "/metadata/creationTimestamp"));
     const auto age = created ? clock_.WallNow() - *created : kArchiveRestartPause;
     if (age < kArchiveRestartPause) {
@@ -109,7 +107,9 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
     }
     return Delete(*found);
   }
-  if (ArchiveSettingsOf(*found) != ArchiveSettingsOf(*wanted)) return Delete(*found);
+  // Without members the pod would get no successor, see WantedPod().
+  const bool replaceable = cluster->status.plan.operation != api::Operation::kBootstrap;
+  if (replaceable && ArchiveSettingsOf(*found) != ArchiveSettingsOf(*wanted)) return Delete(*found);
   const bool serves = status::IsTrue(cluster->status.conditions, "Available");
   return Ask(*found, serves ? kArchiveAskInterval : kArchiveLostAsk);
 }
@@ -120,7 +120,7 @@ Result<Requeue> ArchiveController::EndPodOf(const api::EtcdCluster& cluster) {
   const auto pods = TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
                                      std::string(api::kLabelArchive) + "=" + cluster.meta.name));
   for (const kube::ObjectPtr& pod : pods) {
-    if (kube::ControllerUid(*pod) == cluster.meta.uid) return Delete(*pod);
+    if (kube::ControllerUid(*pod) == cluster.meta.uid || IsOrphanedPod(*pod)) return Delete(*pod);
   }
   return Requeue{};
 }
@@ -188,17 +188,13 @@ Result<Requeue> ArchiveController::Create(const api::EtcdCluster& cluster, const
 }
 
 Result<Requeue> ArchiveController::Delete(const Json& pod) {
-  if (kube::IsDeleting(pod)) return Requeue{kArchiveAfterDeletion};
-  kube::DeleteOptions options;
-  options.uid = kube::Uid(pod);
-  const auto done = live_.Delete(resources::kPods, kube::RefOf(pod), options);
-  if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
+  if (!kube::IsDeleting(pod)) TRY(DeletePod(live_, pod));
   return Requeue{kArchiveAfterDeletion};
 }
 
 Result<Requeue> ArchiveController::Ask(const Json& pod, std::chrono::seconds interval) {
   const std::string address = kube::Text(pod, "/status/podIP");
-  if (!ask_ || address.empty() || kube::Text(pod, "/status/phase") != "Running") {
+  if (!ask_ || address.empty() || ReadRunPod(pod).phase != backup::RunPodPhase::kRunning) {
     return Requeue{kArchiveFirstAsk};
   }
   Json known = pod;

@@ -16,6 +16,7 @@
 #include "base/digest.h"
 #include "base/duration.h"
 #include "base/json_text.h"
+#include "controllers/backup_pod.h"
 
 namespace quorate::controllers {
 namespace {
@@ -90,12 +91,14 @@ Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore&
   pod["spec"].update(placement);
   act::AddStoreAccess(store.spec, pod["spec"], container);
   if (copy != nullptr) act::OfferSecondStore(copy->spec, std::nullopt, pod["spec"], container);
+  AddTimelines(cluster, container);
   if (api::SpeaksTls(cluster)) {
     act::AddCertificates(cluster.meta.name, {"operator"}, pod["spec"], container);
   }
   pod["spec"]["containers"] = Json::array({std::move(container)});
   act::AddPodTemplate(store.spec, pod);
-  std::string settings = DumpJson(pod["spec"]);
+  std::string settings = DumpJson(pod["spec"]) + store.status.secrets_version;
+  if (copy != nullptr) settings += copy->status.secrets_version;
   if (const auto& second = cluster.spec.archive->copy_store_ref) {
     meta["annotations"][kAnnotationArchiveCopy] = second->name;
     settings += second->name;

@@ -4,7 +4,8 @@
 //                             --cluster-uid=UID --interval=10s --listen=:2381 --store=...
 //
 // It runs until the operator ends it, but at most for a day, because it reads certificates and
-// credentials only when it starts.
+// credentials only when it starts. The digest of its settings covers the cluster's timelines and
+// status.secretsVersion of its stores, so the operator replaces it when one of these changes.
 //
 // Thread: pure functions.
 #pragma once

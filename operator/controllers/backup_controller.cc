@@ -8,6 +8,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "api/restore_record.h"
+#include "api/timeline.h"
 #include "api/validate.h"
 #include "controllers/fleet_part.h"
 #include "controllers/outcome_record.h"
@@ -72,6 +73,21 @@ std::string TroubleOf(const api::EtcdCluster& cluster) {
   if (it != conditions.end() && it->status == api::ConditionStatus::kTrue) return {};
   const std::string why = it == conditions.end() ? "" : it->message;
   return name + " is not available" + (why.empty() ? "" : ": " + why);
+}
+
+// A new, empty cluster looks healthy, although its manifests were meant to bring back the old one.
+void WarnOfEarlierCluster(runtime::EventRecorder& events, const api::EtcdCluster& cluster,
+                          const api::EtcdBackup& backup, const api::BackupStatus& status) {
+  const std::string& store = backup.spec.store_ref.name;
+  const std::string note =
+      "EtcdBackupStore " + store + " has backups of an earlier cluster named " + cluster.meta.name +
+      ", and this cluster does not have its data. To get the data back, create an EtcdRestore with "
+      "source.storeRef.name " +
+      store + " and source.path " + status.earlier_cluster_backup +
+      ". Otherwise delete those backups with quoratectl backup delete";
+  for (const Json& object : {api::ToJson(cluster), api::ToJson(backup)}) {
+    events.Record(object, EventType::kWarning, "EarlierClusterFound", "Backup", note);
+  }
 }
 
 }  // namespace
@@ -160,6 +176,7 @@ Result<Requeue> BackupController::Run(api::EtcdBackup backup) {
     input.blocked = TRY(CreatePod(backup, sources, decision.pod));
     if (!input.blocked.empty()) decision = backup::DecideRun(input);
     decision.status.cluster_uid = sources.cluster->meta.uid;
+    decision.status.timeline = api::CurrentTimelineId(*sources.cluster);
   }
   if (!over && decision.status.phase == BackupPhase::kCompleted && sources.cluster) {
     decision.status.quorate_version = VersionOf(*sources.cluster, decision.status.member);
@@ -172,6 +189,9 @@ Result<Requeue> BackupController::Run(api::EtcdBackup backup) {
     copy = TRY(copy_.Advance(backup, decision.status, input.now));
   }
   TRY(WriteStatus(backup, decision.status));
+  if (!over && !decision.status.earlier_cluster_backup.empty() && sources.cluster) {
+    WarnOfEarlierCluster(events_, *sources.cluster, backup, decision.status);
+  }
   if (decision.action == backup::RunAction::kCreatePod && pod && kube::Name(*pod) != decision.pod) {
     TRY(pods_.Delete(*pod));  // of the previous attempt
   }
@@ -228,6 +248,7 @@ Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
   }
   if (api::SpeaksTls(cluster)) request.encrypted_cluster = cluster.meta.name;
   Json pod = MakeBackupPod(backup, *sources.store, request);
+  AddTimelines(cluster, pod["spec"]["containers"][0]);
   const auto returns_to = backup.meta.annotations.find(kAnnotationReturnsTo);
   if (returns_to != backup.meta.annotations.end()) {
     pod["spec"]["containers"][0]["env"].push_back(

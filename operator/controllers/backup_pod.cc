@@ -9,6 +9,8 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "api/pod_piece.h"
+#include "api/timeline.h"
+#include "base/backup_contract.h"
 #include "base/json_text.h"
 
 namespace quorate::controllers {
@@ -95,19 +97,24 @@ Json ResourcesOf(const api::EtcdBackupStore& store) {
           {"limits", {{"cpu", "1"}, {"memory", "512Mi"}}}};
 }
 
-// Limits /tmp, and asks for a node that has so much room if it is much. A node whose disk runs full
-// ends pods, and members of etcd may be among them. Some nodes do not report their disk, and would
-// never get a pod that asks for any.
+// Limits /tmp, and requests that much ephemeral storage from 1 GiB on. A node whose disk runs full
+// evicts pods, and members of etcd may be among them; GKE Autopilot evicts a pod that uses more
+// than 1 GiB without asking. Less is not requested, because some nodes do not report their disk and
+// would never get the pod. The limit is set too, because a default limit below the request is
+// refused.
 void LimitScratch(std::int64_t bytes, Json& pod_spec, Json& container) {
   constexpr std::int64_t kMebibyte = 1 << 20;
-  constexpr std::int64_t kMuch = std::int64_t{2} << 30;
-  constexpr const char* kRoom = "ephemeral-storage";
+  constexpr std::int64_t kRequestedFrom = std::int64_t{1} << 30;
+  constexpr const char* kStorage = "ephemeral-storage";
   const std::string size = std::to_string((bytes + kMebibyte - 1) / kMebibyte) + "Mi";
   pod_spec["volumes"][0]["emptyDir"]["sizeLimit"] = size;
-  if (bytes < kMuch) return;
   Json& resources = container["resources"];
-  const bool set = resources.contains("limits") && resources["limits"].contains(kRoom);
-  if (!set && !resources["requests"].contains(kRoom)) resources["requests"][kRoom] = size;
+  const auto is_set = [&](const char* part) {
+    return resources.contains(part) && resources[part].contains(kStorage);
+  };
+  if (bytes < kRequestedFrom || is_set("requests") || is_set("limits")) return;
+  resources["requests"][kStorage] = size;
+  resources["limits"][kStorage] = size;
 }
 
 // What spec.pod.spec says about the nodes of members and about the network there.
@@ -196,6 +203,13 @@ Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& st
   pod["spec"]["containers"] = Json::array({std::move(container)});
   act::AddPodTemplate(store.spec, pod);
   return pod;
+}
+
+void AddTimelines(const api::EtcdCluster& cluster, Json& container) {
+  const auto timelines = api::TimelinesOf(cluster);
+  if (timelines.empty()) return;
+  container["env"].push_back({{"name", backup_contract::kTimelinesVariable},
+                              {"value", backup_contract::FormatTimelines(timelines)}});
 }
 
 backup::RunPod ReadRunPod(const Json& pod) {

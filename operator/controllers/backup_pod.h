@@ -51,6 +51,9 @@ kube::Json PlacementOf(const api::EtcdCluster& cluster, api::UserIds default_ids
 kube::Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& store,
                          const BackupPodRequest& request);
 
+// Tells a container that saves or archives about the cluster's timelines, if it has ever branched.
+void AddTimelines(const api::EtcdCluster& cluster, kube::Json& container);
+
 // The state of any pod that runs quoratectl, judged by that container and not by injected sidecars.
 // A sidecar may still run when the result has ended(), so the caller deletes the pod.
 backup::RunPod ReadRunPod(const kube::Json& pod);

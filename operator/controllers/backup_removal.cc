@@ -88,6 +88,14 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
     TRY(DropFinalizer(backup));
     return Requeue{};
   }
+  if (!backup.status.location.starts_with(backup.meta.namespace_name + "/")) {
+    // The EtcdBackup was copied from another namespace, where the original may still name it.
+    events_.Record(api::ToJson(backup), EventType::kNormal, "StoredBackupKept", "Delete",
+                   "the stored backup at " + backup.status.location +
+                       " was made in another namespace, so it stays");
+    TRY(DropFinalizer(backup));
+    return Requeue{};
+  }
   if (TRY(IsCopying(backup))) return Requeue{kCopyEnds};
   const std::vector<Place> places = PlacesOf(backup);
   const bool begun = TRY(pods_.Find(backup, places.front().pod)).has_value();
@@ -153,7 +161,7 @@ Result<BackupRemoval::Outcome> BackupRemoval::RemoveFrom(const api::EtcdBackup& 
   if (!pod) return Start(backup, place);
   const backup::RunPod run = ReadRunPod(*pod);
   if (run.phase == backup::RunPodPhase::kSucceeded) return Outcome{};
-  if (run.phase != backup::RunPodPhase::kFailed) return Outcome{kRemovalDeadline, "", ""};
+  if (!run.ended()) return Outcome{kRemovalDeadline, "", ""};
   const backup::RunReport report = backup::ParseReport(run.report);
   const std::string why = !report.message.empty() ? report.message
                           : !run.problem.empty()  ? run.problem
@@ -220,7 +228,12 @@ Result<BackupRemoval::Outcome> BackupRemoval::Start(const api::EtcdBackup& backu
         {{"name", "QUORATE_CLUSTER_GONE"}, {"value", "true"}});
   }
   const auto made = live_.Create(resources::kPods, pod);
-  if (made.ok() || kube::IsAlreadyExists(made.error())) return Outcome{kRemovalDeadline, "", ""};
+  if (made.ok()) return Outcome{kRemovalDeadline, "", ""};
+  if (kube::IsAlreadyExists(made.error())) {
+    const auto existing = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)));
+    if (existing && IsOrphanedPod(*existing)) TRY(pods_.Delete(*existing));
+    return Outcome{kRefusedLook, "", ""};
+  }
   if (kube::ReasonOf(made.error()) == kube::Reason::kNamespaceTerminating) {
     return Outcome{std::nullopt, act::AddressOf(store.spec),
                    "its namespace is being deleted, and nothing can run there"};

@@ -3,17 +3,19 @@
 #include <algorithm>
 #include <array>
 
+#include "api/cluster_identity.h"
 #include "api/given_up.h"
 #include "backup/fleet.h"
+#include "base/backup_contract.h"
 
 namespace quorate::controllers {
 namespace {
 
-// The reasons in quoratectl's reports (ctl/backup/report.cc) whose cause is the store, not the
-// cluster or the pod.
-constexpr std::array<std::string_view, 6> kStoreReasons = {"StoreUnreachable", "AccessDenied",
-                                                           "BucketNotFound",   "StoreFull",
-                                                           "InvalidStore",     "StoreFailed"};
+// The reasons in quoratectl's reports whose cause is the store, not the cluster or the pod.
+constexpr std::array<std::string_view, 6> kStoreReasons = {
+    backup_contract::kReasonStoreUnreachable, backup_contract::kReasonAccessDenied,
+    backup_contract::kReasonBucketNotFound,   backup_contract::kReasonStoreFull,
+    backup_contract::kReasonInvalidStore,     backup_contract::kReasonStoreFailed};
 
 bool IsStoreReason(const std::string& reason) {
   return std::ranges::find(kStoreReasons, reason) != kStoreReasons.end();
@@ -38,7 +40,7 @@ bool IsLater(const api::EtcdBackup& a, const api::EtcdBackup* b) {
 // before the cluster was created.
 bool IsOf(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
   if (backup.spec.cluster_ref.name != cluster.meta.name) return false;
-  if (!backup.status.cluster_uid.empty()) return backup.status.cluster_uid == cluster.meta.uid;
+  if (!backup.status.cluster_uid.empty()) return api::HadUid(cluster, backup.status.cluster_uid);
   return !backup.status.completion_time || !cluster.meta.created ||
          *backup.status.completion_time >= *cluster.meta.created;
 }

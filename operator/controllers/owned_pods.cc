@@ -8,6 +8,7 @@
 #include "api/names.h"
 #include "base/json_text.h"
 #include "controllers/fleet_part.h"
+#include "kube/find_object.h"
 
 namespace quorate::controllers {
 namespace {
@@ -57,18 +58,19 @@ Result<std::string> OwnedPods::Create(const api::EtcdBackup& backup, const Json&
     return why;
   }
   if (!kube::IsAlreadyExists(made.error())) return made.error();
+  const auto existing = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)));
   // An earlier pass created the pod and ended before it wrote the status.
+  if (existing && kube::ControllerUid(*existing) == backup.meta.uid) return std::string();
   const std::string name = kube::Name(pod);
-  if (TRY(Find(backup, name))) return std::string();
-  return "pod " + name + " is somebody else's; delete it, or give the backup another name";
+  if (existing && !IsOrphanedPod(*existing)) {
+    return "pod " + name + " is somebody else's; delete it, or give the backup another name";
+  }
+  if (existing) TRY(Delete(*existing));
+  return "an earlier pod " + name + " is being deleted";
 }
 
 Status OwnedPods::Delete(const Json& pod) {
-  kube::DeleteOptions options;
-  options.uid = kube::Uid(pod);
-  const auto done = live_.Delete(resources::kPods, kube::RefOf(pod), options);
-  if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
-  return {};
+  return DeletePod(live_, pod);
 }
 
 Result<BackupPodRequest> OwnedPods::ForStored(const api::EtcdBackup& backup) {
@@ -87,6 +89,21 @@ Result<BackupPodRequest> OwnedPods::ForStored(const api::EtcdBackup& backup) {
   if (request.image.empty()) request.image = default_repository_ + ":" + QUORATE_VERSION;
   request.placement = ParseJson(AnnotationOf(backup, kAnnotationPlacement));
   return request;
+}
+
+bool IsOrphanedPod(const Json& pod) {
+  const std::string component = kube::Label(pod, api::kLabelComponent);
+  return kube::ControllerUid(pod).empty() &&
+         kube::Label(pod, api::kLabelManagedBy) == api::kManagedBy &&
+         (component == "backup" || component == "archive");
+}
+
+Status DeletePod(kube::Client& live, const Json& pod) {
+  kube::DeleteOptions options;
+  options.uid = kube::Uid(pod);
+  const auto done = live.Delete(resources::kPods, kube::RefOf(pod), options);
+  if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
+  return {};
 }
 
 bool IsPodRefusal(const Error& error) {

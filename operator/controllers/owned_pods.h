@@ -1,7 +1,7 @@
 // OwnedPods: the pods of one EtcdBackup: finds, creates and deletes them.
 //
 // A pod counts as the backup's own only if the EtcdBackup is its owner, so a stranger's pod with
-// the same name is never taken for a result, and never deleted.
+// the same name is never taken for a result, and never deleted (but see IsOrphanedPod).
 //
 // Ownership: borrows everything.
 // Thread: any.
@@ -76,6 +76,12 @@ auto Attend(OwnedPods& pods, const api::EtcdBackup& backup, const std::string& n
   if (pod && (replaced || over) && !kube::IsDeleting(*pod)) spent = std::move(pod);
   return decision;
 }
+
+// Whether this is a pod of quoratectl without an owner, as Velero creates them again. Its arguments
+// are out of date and it blocks the name, so it is deleted.
+bool IsOrphanedPod(const kube::Json& pod);
+// Deletes this very pod. It is not an error if it is gone.
+Status DeletePod(kube::Client& live, const kube::Json& pod);
 
 // Whether the API server refused to create a pod, so that a person must hear the reason. Other
 // errors may pass by themselves.

@@ -7,6 +7,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "backup/run.h"
+#include "base/backup_contract.h"
 #include "base/json_text.h"
 #include "controllers/backup_pod.h"
 
@@ -17,6 +18,7 @@ using api::ConditionStatus;
 using kube::Json;
 
 constexpr const char* kAnnotationGeneration = "quorate.dev/store-generation";
+constexpr const char* kAnnotationSecretsVersion = "quorate.dev/secrets-version";
 constexpr std::chrono::seconds kDeadline{180};  // with the time to pull the image
 constexpr long kSkewMax = 60;                   // seconds
 
@@ -53,11 +55,11 @@ StoreFindings ReadFailure(const backup::RunReport& report) {
   findings.reachable = {ConditionStatus::kTrue, "Checked", "the store answers"};
   findings.writable = {ConditionStatus::kFalse, report.reason, report.message};
   findings.clock = {ConditionStatus::kUnknown, report.reason, "the check ended before"};
-  if (report.reason == "StoreUnreachable") {
+  if (report.reason == backup_contract::kReasonStoreUnreachable) {
     findings.reachable = findings.writable;
     findings.writable = {ConditionStatus::kUnknown, report.reason, "the store does not answer"};
   }
-  if (report.reason == "ClockWrong") findings.clock = findings.writable;
+  if (report.reason == backup_contract::kReasonClockWrong) findings.clock = findings.writable;
   return findings;
 }
 
@@ -75,23 +77,22 @@ Json MakeCheckPod(const api::EtcdBackupStore& store, const std::string& image,
   request.deadline = kDeadline;
   request.placement = placement;
   request.user_ids = user_ids;
-  // The object has the store's own name, so that two stores in one place do not meet.
-  request.command = {"check", "quorate-check-" + store.meta.uid};
+  request.command = {"check"};
   api::EtcdBackup run;  // only its metadata goes into the pod, and is replaced below
   run.meta = store.meta;
   Json pod = MakeBackupPod(run, store, request);
   Json& meta = pod["metadata"];
   meta["labels"].erase(std::string(api::kLabelBackup));
   meta["annotations"][kAnnotationGeneration] = std::to_string(store.meta.generation);
+  meta["annotations"][kAnnotationSecretsVersion] = store.status.secrets_version;
   meta["ownerReferences"] =
       Json::array({kube::OwnerReference(kube::resources::kEtcdBackupStores, api::ToJson(store))});
   return pod;
 }
 
 bool IsCheckOf(const Json& pod, const api::EtcdBackupStore& store) {
-  const Json* annotations = kube::Find(pod, "/metadata/annotations");
-  return annotations != nullptr &&
-         annotations->value(kAnnotationGeneration, "") == std::to_string(store.meta.generation);
+  return kube::Annotation(pod, kAnnotationGeneration) == std::to_string(store.meta.generation) &&
+         kube::Annotation(pod, kAnnotationSecretsVersion) == store.status.secrets_version;
 }
 
 StoreFindings ReadFindings(const Json& pod) {

@@ -33,7 +33,7 @@ struct StoreFindings {
 kube::Json MakeCheckPod(const api::EtcdBackupStore& store, const std::string& image,
                         const kube::Json& placement, api::UserIds user_ids);
 std::string CheckPodName(const api::EtcdBackupStore& store);
-// Whether the pod checks the store as its spec is now.
+// Whether the pod checks the store as its spec and its Secrets are now.
 bool IsCheckOf(const kube::Json& pod, const api::EtcdBackupStore& store);
 
 // A pod that has not ended could not check the store.

@@ -11,8 +11,9 @@
 #include "controllers/backup_summary.h"
 #include "controllers/fleet_part.h"
 #include "controllers/listing.h"
+#include "controllers/owned_pods.h"
 #include "controllers/read_object.h"
-#include "controllers/store_secrets.h"
+#include "controllers/store_keys.h"
 #include "io/clock.h"
 #include "status/conditions.h"
 
@@ -28,6 +29,7 @@ namespace resources = kube::resources;
 constexpr const char* kReachable = "Reachable";
 constexpr const char* kWritable = "Writable";
 constexpr const char* kClockInSync = "ClockInSync";
+constexpr const char* kKeysAvailable = "KeysAvailable";
 constexpr const char* kReady = "Ready";
 constexpr std::chrono::milliseconds kLookAgain =
     std::chrono::minutes(5);                    // because Secrets are not watched
@@ -60,7 +62,7 @@ bool IsChecked(const api::EtcdBackupStore& store) {
 bool HasProblem(const api::EtcdBackupStore& store) {
   return std::ranges::any_of(store.status.conditions, [](const api::Condition& condition) {
     return condition.status != ConditionStatus::kTrue && condition.type != kReady &&
-           condition.reason != "NotTold";
+           condition.type != kKeysAvailable && condition.reason != "NotTold";
   });
 }
 
@@ -86,6 +88,22 @@ Finding VerdictOfRuns(const StoreSummary& summary, const std::optional<api::Time
   }
   return {ConditionStatus::kUnknown, "NeverUsed",
           "no backup was made here yet; the first one will tell"};
+}
+
+// Records the state of the Secrets. Archive pods follow status.secretsVersion (archive_pod.h).
+void FollowSecrets(api::EtcdBackupStore& store, const StoreSecrets& secrets,
+                   const std::vector<api::EtcdBackup>& backups, api::Time now) {
+  const std::string before = std::exchange(store.status.secrets_version, SecretsVersionOf(secrets));
+  if (!before.empty() && before != store.status.secrets_version) store.status.last_checked.reset();
+  const auto& encryption = store.spec.encryption;
+  if (encryption && !encryption->keys_from) {
+    const Json& secret = secrets.objects.at(encryption->secret_ref.name);
+    SetCondition(store, kKeysAvailable, TrackKeys(store, secret, backups, now), now);
+    return;
+  }
+  store.status.keys.clear();
+  std::erase_if(store.status.conditions,
+                [](const api::Condition& condition) { return condition.type == kKeysAvailable; });
 }
 
 // Scripts wait for Ready.
@@ -126,7 +144,8 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   if (store.meta.deleted) return Requeue{};
   const api::BackupStoreStatus before = store.status;
   std::chrono::milliseconds wait = kLookAgain;
-  if (const auto trouble = TRY(FindTrouble(store))) {
+  StoreSecrets secrets;
+  if (const auto trouble = TRY(FindTrouble(store, secrets))) {
     SetCondition(store, kReachable, *trouble, Now());
     if (store.status.last_checked) {  // what a check said before does not hold any more
       const Finding unknown{ConditionStatus::kUnknown, trouble->reason, "not checked"};
@@ -136,6 +155,7 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   } else {
     const auto backups =
         TRY(ListObjects<api::EtcdBackup>(cached_, resources::kEtcdBackups, ref.ns));
+    FollowSecrets(store, secrets, backups, Now());
     const StoreSummary summary = SummarizeStore(backups, store.meta.name);
     if (summary.last_used) store.status.last_used = summary.last_used;
     const bool runs_decide = RunsDecide(store, summary, backups);
@@ -151,15 +171,16 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   return Requeue{wait};
 }
 
-Result<std::optional<Finding>> StoreController::FindTrouble(const api::EtcdBackupStore& store) {
+Result<std::optional<Finding>> StoreController::FindTrouble(const api::EtcdBackupStore& store,
+                                                            StoreSecrets& secrets) {
   const auto violations = api::Validate(store);
   if (!violations.empty()) {
     return std::optional<Finding>(
         {ConditionStatus::kFalse, "InvalidSpec", api::Describe(violations)});
   }
-  const std::string trouble = TRY(SecretTrouble(live_, store));
-  if (trouble.empty()) return std::optional<Finding>();
-  return std::optional<Finding>({ConditionStatus::kFalse, "CredentialsMissing", trouble});
+  secrets = TRY(ReadStoreSecrets(live_, store));
+  if (secrets.trouble.empty()) return std::optional<Finding>();
+  return std::optional<Finding>({ConditionStatus::kFalse, "CredentialsMissing", secrets.trouble});
 }
 
 Result<bool> StoreController::HasTroubledArchive(const api::EtcdBackupStore& store) {
@@ -195,17 +216,15 @@ Result<std::chrono::milliseconds> StoreController::Check(api::EtcdBackupStore& s
     if (!IsChecked(store) || again || unused) return StartCheck(store);
     return kLookAgain;
   }
-  if (kube::ControllerUid(*pod) != store.meta.uid) return kLookAgain;  // somebody else's pod
-  const bool current = IsCheckOf(*pod, store);
+  const bool owned = kube::ControllerUid(*pod) == store.meta.uid;
+  if (!owned && !IsOrphanedPod(*pod)) return kLookAgain;  // somebody else's pod
+  const bool current = owned && IsCheckOf(*pod, store);
   const bool ended = ReadRunPod(*pod).ended();
   const auto created = api::ParseTime(kube::Text(*pod, "/metadata/creationTimestamp"));
   const bool late = created && Now() > *created + kPatience;  // no node has room for it
   if (current && !ended && !late) return kFollow;
   if (current) SetFindings(store, ReadFindings(*pod), Now());
-  kube::DeleteOptions options;
-  options.uid = kube::Uid(*pod);
-  const auto deleted = live_.Delete(resources::kPods, kube::RefOf(*pod), options);
-  if (!deleted.ok() && !kube::IsNotFound(deleted.error())) return deleted.error();
+  TRY(DeletePod(live_, *pod));
   return current ? kLookAgain : kFollow;
 }
 

@@ -1,12 +1,12 @@
 // StoreController: reports whether an EtcdBackupStore can take backups.
 //
 // It checks the spec and the Secrets, looks at the last runs, and has a short-lived pod check the
-// store (store_check.h): when the store is new or changed, when the archive of a cluster has a
-// problem, once a day if nothing else uses the store, and again every few minutes after a failure.
-// Volumes are not checked in this way, because a pod could bind or block them. Whatever
-// happened last, a run or a check, decides the condition Reachable; Writable and ClockInSync come
-// from the check. Ready is True as long as no problem is known, so a store that was never checked
-// is usable.
+// store (store_check.h): when the store is new or changed, when one of its Secrets has changed,
+// when the archive of a cluster has a problem, once a day if nothing else uses the store, and again
+// every few minutes after a failure. Volumes are not checked in this way, because a pod could bind
+// or block them. Whatever happened last, a run or a check, decides the condition Reachable;
+// Writable and ClockInSync come from the check. Ready is True as long as no problem is known, so a
+// store that was never checked is usable.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -20,6 +20,7 @@
 #include "api/store_kinds.h"
 #include "controllers/schedule_pace.h"
 #include "controllers/store_check.h"
+#include "controllers/store_secrets.h"
 #include "kube/client.h"
 #include "runtime/controller.h"
 #include "runtime/events.h"
@@ -38,8 +39,10 @@ class StoreController : public runtime::Reconciler {
  private:
   using Backups = std::vector<api::EtcdBackup>;
 
-  // Why the store cannot be used as it is described; nullopt: nothing speaks against it.
-  Result<std::optional<Finding>> FindTrouble(const api::EtcdBackupStore& store);
+  // Why the store cannot be used as it is described; nullopt: nothing speaks against it, and
+  // `secrets` has its Secrets.
+  Result<std::optional<Finding>> FindTrouble(const api::EtcdBackupStore& store,
+                                             StoreSecrets& secrets);
   // Whether the archive of a cluster, or its copy, goes here and does not go on, for whatever
   // reason.
   Result<bool> HasTroubledArchive(const api::EtcdBackupStore& store);

@@ -1,55 +1,83 @@
 #include "controllers/store_secrets.h"
 
-#include <initializer_list>
+#include <algorithm>
+#include <utility>
+#include <vector>
+
+#include "base/bytes.h"
+#include "base/digest.h"
+#include "kube/find_object.h"
 
 namespace quorate::controllers {
 namespace {
 
-// wanted: names of which the Secret must have one.
-Result<std::string> KeyTrouble(kube::Client& live, const std::string& ns, const std::string& secret,
-                               std::initializer_list<std::string> wanted) {
-  std::string names;
-  for (const std::string& name : wanted) names += (names.empty() ? "" : " or ") + name;
-  const auto object = live.Get(kube::resources::kSecrets, {ns, secret});
-  if (!object.ok() && kube::IsNotFound(object.error())) {
-    return "Secret " + secret + " does not exist; create it with key " + names;
-  }
-  if (!object.ok()) return object.error();
-  const auto data = kube::TextMap(*object, "/data");
-  for (const std::string& name : wanted) {
-    if (data.contains(name)) return std::string();
-  }
-  return "Secret " + secret + " has no key " + names + "; add it";
-}
+struct RequiredEntry {
+  std::string secret;
+  std::vector<std::string> one_of;  // names of which the Secret must have one
+};
 
-Result<std::string> S3Trouble(kube::Client& live, const std::string& ns, const api::S3Spec& s3) {
-  if (const auto& ref = s3.credentials_secret_ref) {
+std::vector<RequiredEntry> RequiredEntries(const api::BackupStoreSpec& spec) {
+  std::vector<RequiredEntry> required;
+  if (spec.s3 && spec.s3->credentials_secret_ref) {
     for (const char* key : {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"}) {
-      std::string trouble = TRY(KeyTrouble(live, ns, ref->name, {key}));
-      if (!trouble.empty()) return trouble;
+      required.push_back({spec.s3->credentials_secret_ref->name, {key}});
     }
   }
-  const auto& ca = s3.ca_bundle_secret_ref;
-  return ca ? KeyTrouble(live, ns, ca->name, {ca->key}) : std::string();
+  if (spec.s3 && spec.s3->ca_bundle_secret_ref) {
+    const api::SecretKeyRef& ref = *spec.s3->ca_bundle_secret_ref;
+    required.push_back({ref.name, {ref.key}});
+  }
+  if (spec.gcs && spec.gcs->credentials_secret_ref) {
+    const api::SecretKeyRef& ref = *spec.gcs->credentials_secret_ref;
+    required.push_back({ref.name, {ref.key}});
+  }
+  if (spec.azure && spec.azure->credentials_secret_ref) {
+    required.push_back({spec.azure->credentials_secret_ref->name,
+                        {"AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN"}});
+  }
+  if (spec.encryption && !spec.encryption->keys_from) {
+    required.push_back({spec.encryption->secret_ref.name, {spec.encryption->key}});
+  }
+  return required;
 }
 
 }  // namespace
 
+Result<StoreSecrets> ReadStoreSecrets(kube::Client& live, const api::EtcdBackupStore& store) {
+  StoreSecrets secrets;
+  for (const RequiredEntry& entry : RequiredEntries(store.spec)) {
+    std::string names;
+    for (const std::string& name : entry.one_of) names += (names.empty() ? "" : " or ") + name;
+    if (!secrets.objects.contains(entry.secret)) {
+      auto object = TRY(kube::FindObject(live, kube::resources::kSecrets,
+                                         {store.meta.namespace_name, entry.secret}));
+      if (!object) {
+        secrets.trouble = "Secret " + entry.secret + " does not exist; create it with key " + names;
+        break;
+      }
+      secrets.objects[entry.secret] = *std::move(object);
+    }
+    const auto data = kube::TextMap(secrets.objects[entry.secret], "/data");
+    if (std::ranges::none_of(entry.one_of, [&](const auto& key) { return data.contains(key); })) {
+      secrets.trouble = "Secret " + entry.secret + " has no key " + names + "; add it";
+      break;
+    }
+  }
+  return secrets;
+}
+
 Result<std::string> SecretTrouble(kube::Client& live, const api::EtcdBackupStore& store) {
-  const std::string& ns = store.meta.namespace_name;
-  const api::BackupStoreSpec& spec = store.spec;
-  std::string trouble;
-  if (spec.s3) trouble = TRY(S3Trouble(live, ns, *spec.s3));
-  if (spec.gcs && spec.gcs->credentials_secret_ref) {
-    const api::SecretKeyRef& ref = *spec.gcs->credentials_secret_ref;
-    trouble = TRY(KeyTrouble(live, ns, ref.name, {ref.key}));
+  return TRY(ReadStoreSecrets(live, store)).trouble;
+}
+
+std::string SecretsVersionOf(const StoreSecrets& secrets) {
+  if (secrets.objects.empty()) return {};
+  std::string versions;
+  for (const auto& [name, secret] : secrets.objects) {
+    versions += kube::Uid(secret) + "/" + kube::ResourceVersion(secret) + "\n";
   }
-  if (spec.azure && spec.azure->credentials_secret_ref) {
-    trouble = TRY(KeyTrouble(live, ns, spec.azure->credentials_secret_ref->name,
-                             {"AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN"}));
-  }
-  if (!trouble.empty() || !spec.encryption || spec.encryption->keys_from) return trouble;
-  return KeyTrouble(live, ns, spec.encryption->secret_ref.name, {spec.encryption->key});
+  const std::string digest = Sha256::Of(versions);
+  return ToHex(std::string_view(digest)).substr(0, 16);
 }
 
 }  // namespace quorate::controllers

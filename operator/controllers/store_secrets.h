@@ -1,4 +1,4 @@
-// SecretTrouble: checks that the Secrets which an EtcdBackupStore names have the required keys.
+// StoreSecrets: the Secrets that an EtcdBackupStore names, and whether they have the required keys.
 //
 // The Secrets are read from the API server, because they are not watched. Their values are not
 // checked.
@@ -6,6 +6,7 @@
 // Thread: any.
 #pragma once
 
+#include <map>
 #include <string>
 
 #include "api/store_kinds.h"
@@ -13,7 +14,17 @@
 
 namespace quorate::controllers {
 
-// A sentence that says what is missing; empty: nothing is.
+struct StoreSecrets {
+  std::map<std::string, kube::Json> objects;  // by name; all of them if `trouble` is empty
+  std::string trouble;                        // a sentence that says what is missing
+};
+
+Result<StoreSecrets> ReadStoreSecrets(kube::Client& live, const api::EtcdBackupStore& store);
+// StoreSecrets::trouble alone.
 Result<std::string> SecretTrouble(kube::Client& live, const api::EtcdBackupStore& store);
+
+// Changes whenever one of the Secrets does; "" if there are none. It is made from their resource
+// versions, because a digest of their values would let a reader of the status guess weak passwords.
+std::string SecretsVersionOf(const StoreSecrets& secrets);
 
 }  // namespace quorate::controllers

@@ -57,6 +57,14 @@ wait_for "the backup is complete" 100 backup_is final Completed
 revision=$(kn get etcdbackup final -o jsonpath='{.status.revision}')
 manifest=$(comm -13 <(echo "$before") <(s3_keys) | grep '/manifest.json$')
 ectl c put data/1 "changed after the backup" >/dev/null
+# The EtcdBackup comes back as Velero restores it. It must not run again, or the new cluster would have that change.
+outcome_recorded() { kn get etcdbackup final -o json | jq -e '.metadata.annotations["quorate.dev/outcome"]'; }
+wait_for "its outcome is in an annotation" 20 outcome_recorded
+saved=$(kn get etcdbackup final -o json | jq '{apiVersion, kind, spec, metadata: (.metadata | {name, annotations})}')
+kn delete etcdbackup final >/dev/null
+kn create -f - <<<"$saved" >/dev/null
+wait_for "the re-created EtcdBackup is complete" 20 backup_is final Completed
+expect_equal "its revision" "$revision" "$(kn get etcdbackup final -o jsonpath='{.status.revision}')"
 apply_cluster restored 3 '{"bootstrap": {"restore": {"backupRef": {"name": "final"}}}}'
 wait_ready restored 3 180
 [ "$(cluster_id restored)" != "$(cluster_id c)" ] || fail "the new cluster has the old one's id"

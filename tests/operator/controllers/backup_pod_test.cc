@@ -75,5 +75,21 @@ TEST(BackupPodTest, TellsWhyItsKeysCouldNotBeFetched) {
   EXPECT_EQ(backup::ReportOf(ReadRunPod(pod)).message, "backup-key-1 failed: permission denied");
 }
 
+TEST(BackupPodTest, TheProgramThatFetchesKeysGetsTheProxyToo) {
+  api::EtcdBackupStore store;
+  store.spec.pvc.emplace();
+  store.spec.encryption.emplace().key = "2027";
+  store.spec.encryption->keys_from = api::KeyProgramSpec{"vault:1", {"vault"}, {}, ""};
+  store.spec.pod.spec.json = R"({"containers":[{"name":"quoratectl","env":[
+      {"name":"HTTPS_PROXY","value":"http://proxy:3128"},{"name":"TZ","value":"UTC"}]}]})";
+  const Json spec = MakeBackupPod(api::EtcdBackup(), store, {})["spec"];
+  const Json proxy{{"name", "HTTPS_PROXY"}, {"value", "http://proxy:3128"}};
+  for (const char* list : {"initContainers", "containers"}) {
+    const Json& variables = spec[list][0]["env"];
+    EXPECT_EQ(std::count(variables.begin(), variables.end(), proxy), 1) << list;
+  }
+  EXPECT_EQ(spec["initContainers"][0]["env"].dump().find("TZ"), std::string::npos);
+}
+
 }  // namespace
 }  // namespace quorate::controllers

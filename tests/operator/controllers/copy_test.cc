@@ -135,5 +135,19 @@ TEST_F(CopyTest, ASecondStoreThatIsGoneIsNamedAndHoldsNothingUp) {
   EXPECT_NE(NotesOf("BackupLeftBehind").find("EtcdBackupStore far is gone"), std::string::npos);
 }
 
+TEST_F(CopyTest, AGoogleFederationIsToldWhereItsTokenIsMounted) {
+  Json google = Make(resources::kEtcdBackupStores, "google");
+  google["spec"]["gcs"] = {
+      {"bucket", "far"},
+      {"tokenAudience", "pool"},
+      {"credentialsSecretRef", {{"name", "keys"}, {"key", "AWS_ACCESS_KEY_ID"}}}};
+  api_.Put(resources::kEtcdBackupStores, google);
+  PutCopiedBackup("b", "google");
+  Complete("b");
+  ASSERT_EQ(Of("b", "copy/phase"), "Running") << Of("b", "copy/message");
+  EXPECT_EQ(Variable("b-copy-1", "QUORATE_TO_QUORATE_GCS_TOKEN_FILE"),
+            "/to/var/run/secrets/quorate/store/token");
+}
+
 }  // namespace
 }  // namespace quorate::controllers

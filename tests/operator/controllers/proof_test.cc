@@ -60,6 +60,11 @@ TEST(BackupPodTest, MuchRoomIsAskedFor) {
   const Json pod = MakeBackupPod(api::EtcdBackup(), store, request);
   const Json& asked = pod["spec"]["containers"][0]["resources"]["requests"];
   EXPECT_EQ(asked["ephemeral-storage"], "3072Mi") << "a node whose disk is full ends other pods";
+  request.scratch_bytes = std::int64_t{1100} << 20;
+  const Json resources =
+      MakeBackupPod(api::EtcdBackup(), store, request)["spec"]["containers"][0]["resources"];
+  EXPECT_EQ(resources["requests"]["ephemeral-storage"], "1100Mi") << "GKE Autopilot gives 1 GiB";
+  EXPECT_EQ(resources["limits"]["ephemeral-storage"], "1100Mi");
 }
 
 TEST_F(ProofTest, DamageIsAWarningAndAnAttemptThatCouldNotRunIsNot) {

@@ -1,4 +1,6 @@
 // EtcdBackups that are created again without UID and status, as Velero restores them.
+#include "api/cluster_identity.h"
+#include "controllers/backup_summary.h"
 #include "controllers/outcome_record.h"
 #include "operator/controllers/backup_fixture.h"
 
@@ -73,6 +75,61 @@ TEST_F(RecreatedBackupTest, AnAnnotationThatCannotBeParsedStartsNoBackup) {
   EXPECT_FALSE(backups_.Reconcile({"default", "monday"}).ok());
   EXPECT_TRUE(Names(resources::kPods).empty());
   EXPECT_NE(NotesOf("InvalidOutcome").find("remove it"), std::string::npos);
+}
+
+TEST_F(RecreatedBackupTest, ACopyInAnotherNamespaceDoesNotDeleteTheStoredBackup) {
+  PutBackup("monday");
+  Complete("monday");
+  api_.Put(resources::kNamespaces, kube::MakeObject(resources::kNamespaces, {"", "staging"}));
+  Json store = kube::MakeObject(resources::kEtcdBackupStores, {"staging", "s"});
+  store["spec"]["s3"] = {{"bucket", "bucket"}, {"prefix", "p"}};
+  api_.Put(resources::kEtcdBackupStores, store);
+  Json copy = Export("monday");
+  copy["metadata"]["namespace"] = "staging";
+  api_.Put(resources::kEtcdBackups, copy);
+  const ObjectRef ref{"staging", "monday"};
+  api_.Delete(resources::kEtcdBackups, ref);
+  for (int pass = 0; pass < 2; ++pass) ASSERT_TRUE(backups_.Reconcile(ref).ok());
+  EXPECT_TRUE(api_.Peek(resources::kEtcdBackups, ref).is_null());
+  EXPECT_TRUE(api_.All(resources::kPods, "staging").empty());
+  EXPECT_NE(NotesOf("StoredBackupKept").find("another namespace"), std::string::npos);
+}
+
+TEST_F(RecreatedBackupTest, ItsRecreatedPodIsReplaced) {
+  PutBackup("monday");
+  Run(backups_, "monday");
+  api_.Mutate(resources::kPods, {"default", "monday-1"},
+              [](Json& pod) { pod["metadata"].erase("ownerReferences"); });
+  api_.Put(resources::kEtcdBackups, Export("monday"));
+  Run(backups_, "monday");
+  EXPECT_EQ(kube::ControllerUid(api_.Peek(resources::kPods, {"default", "monday-1"})),
+            kube::Uid(Backup("monday")));
+}
+
+TEST_F(RecreatedBackupTest, ItCountsForAClusterThatHasANewUid) {
+  PutBackup("monday");
+  Complete("monday");
+  const auto backup = api::FromJson<api::EtcdBackup>(Backup("monday")).value();
+  api::EtcdCluster cluster;
+  cluster.meta.name = "a";
+  cluster.meta.uid = cluster_uid_;
+  const std::string identity = api::MakeIdentityRecord(cluster, cluster_uid_);
+  cluster.meta.uid = "new";
+  EXPECT_EQ(SummarizeCluster({backup}, cluster, true).last.last_successful_name, "");
+  cluster.meta.annotations[std::string(api::kAnnotationIdentity)] = identity;
+  EXPECT_EQ(SummarizeCluster({backup}, cluster, true).last.last_successful_name, "monday");
+}
+
+TEST_F(RecreatedBackupTest, BackupsOfAnEarlierClusterAreAWarningThatNamesTheRestore) {
+  PutBackup("first");
+  Run(backups_, "first");
+  Json report = Json::parse(kDone);
+  report["earlierClusterBackup"] = "default/a/old/20251231T000000Z-900";
+  EndPod("first-1", true, report.dump());
+  Run(backups_, "first");
+  EXPECT_EQ(Of("first", "earlierClusterBackup"), "default/a/old/20251231T000000Z-900");
+  EXPECT_NE(NotesOf("EarlierClusterFound").find("source.path default/a/old/20251231T000000Z-900"),
+            std::string::npos);
 }
 
 }  // namespace

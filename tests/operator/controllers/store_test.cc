@@ -45,7 +45,7 @@ class StoreCheckTest : public BackupTest {
 TEST_F(StoreCheckTest, ANewOrChangedStoreIsCheckedOnce) {
   Look();
   EXPECT_EQ(Of("Ready"), "True NeverUsed") << "usable before it is checked";
-  EXPECT_NE(CommandOf("s-check").find(R"("backup","check","quorate-check-)"), std::string::npos);
+  EXPECT_NE(CommandOf("s-check").find(R"("backup","check","--store=)"), std::string::npos);
   EndPod("s-check", true, kGood);
   Look();
   EXPECT_EQ(Of("Reachable") + Of("Writable") + Of("ClockInSync") + Of("Ready"),
@@ -194,6 +194,59 @@ TEST_F(StoreCheckTest, AVolumeIsNotChecked) {
   Look();
   EXPECT_TRUE(Names(resources::kPods).empty());
   EXPECT_EQ(Of("Ready"), "True NeverUsed");
+}
+
+TEST_F(StoreCheckTest, ARotatedSecretIsCheckedAgain) {
+  Check(true, kGood);
+  api_.Mutate(resources::kSecrets, {"default", "keys"},
+              [](Json& secret) { secret["data"]["AWS_SECRET_ACCESS_KEY"] = "bmV3"; });
+  Check(false, R"({"ok":false,"reason":"AccessDenied","message":"403"})");
+  EXPECT_EQ(Of("Ready"), "False AccessDenied");
+}
+
+class StoreKeysTest : public StoreCheckTest {
+ protected:
+  void SetUp() override {
+    StoreCheckTest::SetUp();
+    api_.Put(resources::kSecrets, Make(resources::kSecrets, "sealing"));
+    UseKey("k2", {{"k2", "b2xk"}});
+  }
+  void UseKey(const std::string& name, const Json& entries) {
+    api_.Mutate(resources::kSecrets, {"default", "sealing"},
+                [&](Json& secret) { secret["data"] = entries; });
+    api_.Mutate(resources::kEtcdBackupStores, {"default", "s"}, [&](Json& store) {
+      store["spec"]["encryption"] = {{"secretRef", {{"name", "sealing"}}}, {"key", name}};
+    });
+    Run(stores_, "s");
+  }
+};
+
+TEST_F(StoreKeysTest, AnOverwrittenKeyIsReportedUntilTheSecretHasItAgain) {
+  EXPECT_EQ(Of("KeysAvailable"), "True KeyPresent");
+  UseKey("k2", {{"k2", "bmV3"}});
+  EXPECT_EQ(Of("KeysAvailable"), "False KeyReplaced");
+  EXPECT_TRUE(
+      NotesOf("KeyReplaced").starts_with("key k2 was overwritten or removed in Secret sealing"));
+  EXPECT_TRUE(Of("Ready").starts_with("True")) << "new backups work";
+  UseKey("k2", {{"k2", "bmV3"}, {"k2-old", "b2xkCg=="}});  // with a line break
+  EXPECT_EQ(Of("KeysAvailable"), "True KeyPresent");
+}
+
+TEST_F(StoreKeysTest, AnOverwrittenKeyIsReportedAsLongAsABackupNeedsIt) {
+  PutBackup("b", "Retain");
+  Complete("b");
+  UseKey("k2", {{"k2", "bmV3"}});
+  clock_.Advance(std::chrono::hours(48));
+  Run(stores_, "s");
+  EXPECT_EQ(Of("KeysAvailable"), "False KeyReplaced");
+  api_.Remove(resources::kEtcdBackups, {"default", "b"});
+  Run(stores_, "s");
+  EXPECT_EQ(Of("KeysAvailable"), "True KeyPresent");
+}
+
+TEST_F(StoreKeysTest, ARotationThatKeepsTheOldKeyIsNoProblem) {
+  UseKey("k3", {{"k2", "b2xk"}, {"k3", "bmV3"}});
+  EXPECT_EQ(Of("KeysAvailable"), "True KeyPresent");
 }
 
 }  // namespace
