@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `helm upgrade --reuse-values` takes the values of the release's former chart in place of this chart's values.yaml. The
-# operator once stopped at its start after such an upgrade, because a flag had no value. So a value that the first release
+# operator once stopped at its start after such an upgrade, because a flag had no value. So a value that an earlier release
 # did not have means its present default where it is missing. The operator itself reads the rendered flags.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
@@ -15,14 +15,16 @@ render() { "$HELM" install x "$@" --dry-run=client | grep -v '^LAST DEPLOYED:'; 
 [ -x "$HELM" ] || fail "helm is missing; fetch it with: deploy/local/parts.sh tools"
 [ -x "$OPERATOR" ] || fail "$OPERATOR is missing; build quorate-operator"
 cp -r "$ROOT/helm/quorate-operator" "$WORK/reused"
-cp "$ROOT/tests/helm/values-3178d3e.yaml" "$WORK/reused/values.yaml"
 
-# A user may add new values in the same command.
-for added in logLevel=info metrics.{rules,monitors,dashboard}.enabled=true userIDs=assigned deletionProtection=false 'watchNamespaces={a,b}'; do
-  render "$ROOT/helm/quorate-operator" --set "$added" >"$WORK/usual"
-  render "$WORK/reused" --set "$added" >"$WORK/upgraded" || fail "--reuse-values --set $added does not render"
-  diff -u "$WORK/usual" "$WORK/upgraded" || fail "--reuse-values --set $added means something else (above)"
-  mapfile -t flags < <(sed -n 's/^        - \(--[a-z-]*=.*\)$/\1/p' "$WORK/upgraded")
-  [ ${#flags[@]} -ge 3 ] || fail "the operator has no flags"
-  "$OPERATOR" "${flags[@]}" --version >/dev/null || fail "--reuse-values --set $added: the operator refuses its flags"
+for values in "$ROOT"/tests/helm/values-*.yaml; do
+  cp "$values" "$WORK/reused/values.yaml"
+  # A user may add new values in the same command.
+  for added in logLevel=info metrics.{rules,monitors,dashboard}.enabled=true userIDs=assigned deletionProtection=false 'watchNamespaces={a,b}'; do
+    render "$ROOT/helm/quorate-operator" --set "$added" >"$WORK/usual"
+    render "$WORK/reused" --set "$added" >"$WORK/upgraded" || fail "--reuse-values --set $added does not render"
+    diff -u "$WORK/usual" "$WORK/upgraded" || fail "--reuse-values --set $added means something else (above)"
+    mapfile -t flags < <(sed -n 's/^        - \(--[a-z-]*=.*\)$/\1/p' "$WORK/upgraded")
+    [ ${#flags[@]} -ge 3 ] || fail "the operator has no flags"
+    "$OPERATOR" "${flags[@]}" --version >/dev/null || fail "--reuse-values --set $added: the operator refuses its flags"
+  done
 done

@@ -6,6 +6,7 @@
 #include <filesystem>
 #include <fstream>
 #include <nlohmann/json.hpp>
+#include <ostream>
 
 #include "base/bytes.h"
 #include "etcdclient/client.h"
@@ -18,10 +19,21 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class StoredTest : public testing::TestWithParam<std::string> {
+struct Sample {
+  std::string commit;
+  std::int64_t compact_revision = 0;
+  std::int64_t least_bytes = 0;  // of its database
+};
+
+void PrintTo(const Sample& sample, std::ostream* out) {
+  *out << sample.commit;
+}
+
+class StoredTest : public testing::TestWithParam<Sample> {
  protected:
   void SetUp() override {
-    const std::string archive = SourceRoot() + "/tests/samples/" + GetParam();
+    const std::string archive =
+        SourceRoot() + "/tests/samples/stored-" + GetParam().commit + ".tgz";
     const CommandResult unpacked =
         RunCommand({"/usr/bin/tar", "xzf", archive, "-C", scratch_.path()});
     ASSERT_EQ(unpacked.exit, 0) << unpacked.err;
@@ -41,11 +53,29 @@ class StoredTest : public testing::TestWithParam<std::string> {
             std::string("--initial-advertise-peer-urls=") + kPeerUrl,
             std::string("--initial-cluster=s1=") + kPeerUrl},
         log_);
-    auto client = etcdclient::MakeClient({.endpoints = {endpoint_}});
-    ASSERT_TRUE(client.ok());
-    client_ = std::move(*client);
-    ASSERT_TRUE(WaitFor([&] { return client_->AlarmList().ok(); }, std::chrono::seconds(30)))
-        << Log();
+    etcdclient::Options options{.endpoints = {endpoint_}};
+    if (expected_.contains("password")) {
+      options.user = "root";
+      options.password = Text("password");
+    }
+    const auto serves = [&] {
+      auto client = etcdclient::MakeClient(options);
+      if (!client.ok()) return false;
+      client_ = std::move(*client);
+      return client_->AlarmList().ok();
+    };
+    ASSERT_TRUE(WaitFor(serves, std::chrono::seconds(30))) << Log();
+  }
+  // Runs a restore command of quoratectl, and starts the member that it makes.
+  void RestoreAndStart(std::vector<std::string> command) {
+    const std::string directory = scratch_.path() + "/restored";
+    command.insert(command.begin(), Program("quoratectl"));
+    command.insert(command.end(), {"--name=s1", "--data-dir=" + directory,
+                                   std::string("--initial-advertise-peer-urls=") + kPeerUrl,
+                                   std::string("--initial-cluster=s1=") + kPeerUrl});
+    const CommandResult restored = RunCommand(command);
+    ASSERT_EQ(restored.exit, 0) << restored.err;
+    Start(directory);
   }
   std::int64_t Number(const char* name) const { return expected_.at(name).get<std::int64_t>(); }
   std::uint64_t Id(const char* name) const { return expected_.at(name).get<std::uint64_t>(); }
@@ -58,7 +88,7 @@ class StoredTest : public testing::TestWithParam<std::string> {
     const auto hash = client_->HashKv(endpoint_, Revision{Number("revision")});
     ASSERT_TRUE(hash.ok()) << hash.error().message;
     EXPECT_EQ(hash->hash(), Number("hash"));
-    EXPECT_EQ(hash->compact_revision(), Number("compact_revision"));
+    EXPECT_EQ(hash->compact_revision(), GetParam().compact_revision);
     etcdserverpb::RangeRequest all;
     all.set_key(std::string(1, '\0'));
     all.set_range_end(std::string(1, '\0'));
@@ -70,11 +100,11 @@ class StoredTest : public testing::TestWithParam<std::string> {
     const auto leases = client_->LeaseLeases();
     ASSERT_TRUE(leases.ok() && leases->leases_size() == 1);
     EXPECT_EQ(ToHex(static_cast<std::uint64_t>(leases->leases(0).id())), Text("lease"));
-    // The released version kept no size with the store: it is counted anew.
+    // The first release stored no size with the database, so it is counted at the start.
     const auto status = client_->StatusOf(endpoint_);
     ASSERT_TRUE(status.ok()) << status.error().message;
-    EXPECT_GT(status->dbsize(), 50'000);
-    EXPECT_LT(status->dbsize(), 200'000);
+    EXPECT_GT(status->dbsize(), GetParam().least_bytes);
+    EXPECT_LT(status->dbsize(), GetParam().least_bytes * 4);
     etcdserverpb::PutRequest put;
     put.set_key("written later");
     EXPECT_TRUE(client_->Put(put).ok());
@@ -100,13 +130,8 @@ TEST_P(StoredTest, TheDataDirectoryGoesOnAsTheSameMember) {
 }
 
 TEST_P(StoredTest, TheSnapshotIsRestored) {
-  const std::string directory = scratch_.path() + "/restored";
-  const CommandResult restored = RunCommand(
-      {Program("quoratectl"), "snapshot", "restore", scratch_.path() + "/snapshot.db", "--name=s1",
-       "--data-dir=" + directory, std::string("--initial-advertise-peer-urls=") + kPeerUrl,
-       std::string("--initial-cluster=s1=") + kPeerUrl});
-  ASSERT_EQ(restored.exit, 0) << restored.err;
-  Start(directory);
+  ASSERT_NO_FATAL_FAILURE(
+      RestoreAndStart({"snapshot", "restore", scratch_.path() + "/snapshot.db"}));
   ExpectEveryKey();
 }
 
@@ -115,14 +140,39 @@ TEST_P(StoredTest, TheBackupIsListedAndSound) {
   const CommandResult listed = RunCommand({Program("quoratectl"), "backup", store, "list"});
   ASSERT_EQ(listed.exit, 0) << listed.err;
   const std::string location = listed.out.substr(0, listed.out.find(','));
-  EXPECT_TRUE(location.ends_with("-" + std::to_string(Number("revision")))) << listed.out;
+  const std::string revision = "Z-" + std::to_string(Number("revision"));
+  EXPECT_TRUE(location.ends_with(revision) || location.find(revision + "-") != std::string::npos)
+      << listed.out;
   const CommandResult verified =
       RunCommand({Program("quoratectl"), "backup", store, "verify", location});
   EXPECT_EQ(verified.exit, 0) << verified.err;
+  ASSERT_NO_FATAL_FAILURE(RestoreAndStart({"backup", store, "restore", location}));
+  ExpectEveryKey();
 }
 
-INSTANTIATE_TEST_SUITE_P(Released, StoredTest, testing::Values("stored-3178d3e.tgz"),
-                         [](const auto&) { return "Of3178d3e"; });
+using StoredArchiveTest = StoredTest;
+
+TEST_P(StoredArchiveTest, TheEncryptedBackupAndItsArchiveAreRestored) {
+  const std::string keys = scratch_.path() + "/keys";
+  fs::create_directory(keys);
+  // The SHA-256 of the word "sample".
+  std::ofstream(keys + "/sample")
+      << "af2bdbe1aa9b6ec1e2ade1d694f41fc71a831d0268e9891562113d8a62add1bf";
+  ASSERT_NO_FATAL_FAILURE(
+      RestoreAndStart({"backup", "--store=dir://" + scratch_.path() + "/encrypted-store",
+                       "--encryption-keys=" + keys, "restore", "prod/orders",
+                       "--revision=" + std::to_string(Number("revision"))}));
+  ExpectEveryKey();
+}
+
+const Sample kFirst{"3178d3e", 150, 50'000};
+const Sample kSecond{"b7c855ef", 20, 12'000};
+std::string NameOf(const testing::TestParamInfo<Sample>& info) {
+  return "Of" + info.param.commit;
+}
+
+INSTANTIATE_TEST_SUITE_P(Released, StoredTest, testing::Values(kFirst, kSecond), NameOf);
+INSTANTIATE_TEST_SUITE_P(Released, StoredArchiveTest, testing::Values(kSecond), NameOf);
 
 }  // namespace
 }  // namespace quorate::test

@@ -1,11 +1,12 @@
 // The API server writes the defaults of crds/ into the objects that exist as well. So a default
 // that came after the first release must not change what its objects do.
 //
-// tests/samples/fields-3178d3e.txt has the fields of that release's specs, each with its default.
+// tests/samples/fields-*.txt have the fields of each release's specs, each with its default.
 #include <gtest/gtest.h>
 
 #include <fstream>
 #include <map>
+#include <set>
 #include <string>
 
 #include "operator/api/crd.h"
@@ -46,8 +47,8 @@ const Defaults kHarmless = {
     {"etcdclusters.spec.update.rollback", R"("Auto")"},
 };
 
-Defaults FieldsOfTheFirstRelease() {
-  std::ifstream file(test::SourceRoot() + "/tests/samples/fields-3178d3e.txt");
+Defaults FieldsOfRelease(const std::string& commit) {
+  std::ifstream file(test::SourceRoot() + "/tests/samples/fields-" + commit + ".txt");
   Defaults fields;
   for (std::string line; std::getline(file, line);) {
     const std::size_t space = line.find(' ');
@@ -73,7 +74,7 @@ void FillIn(const Json& schema, const std::string& path, const Defaults& before,
 }
 
 TEST(LaterDefaultsTest, NoneChangesWhatTheObjectsOfTheFirstReleaseDo) {
-  const Defaults before = FieldsOfTheFirstRelease();
+  const Defaults before = FieldsOfRelease("3178d3e");
   ASSERT_EQ(before.at("etcdclusters.spec.replicas"), "3");
   Defaults added;
   for (const char* kind :
@@ -88,6 +89,39 @@ TEST(LaterDefaultsTest, NoneChangesWhatTheObjectsOfTheFirstReleaseDo) {
   }
   for (const auto& [field, value] : kHarmless) {
     EXPECT_TRUE(added.contains(field)) << field << " has no such default; take it off the list";
+  }
+}
+
+TEST(LaterDefaultsTest, NoneAppearsInTheObjectsOfTheSecondRelease) {
+  const Defaults before = FieldsOfRelease("b7c855ef");
+  ASSERT_EQ(before.at("etcdclusters.spec.tls.caOverlap"), R"("24h")");
+  Defaults added;
+  for (const std::string& kind : Plurals()) {
+    FillIn(SchemaOf(LoadCrd(kind))["properties"]["spec"], kind + ".spec", before, added);
+  }
+  EXPECT_EQ(added, Defaults());
+}
+
+void CollectFields(const Json& schema, const std::string& path, std::set<std::string>& fields) {
+  const Json properties = schema.value("properties", Json::object());
+  for (const auto& [name, property] : properties.items()) {
+    std::string here = path;
+    here += "." + name;
+    fields.insert(here);
+    CollectFields(property, here, fields);
+    if (property.contains("items")) CollectFields(property["items"], here + "[]", fields);
+  }
+}
+
+TEST(ReleasedFieldsTest, EveryFieldOfEveryReleaseStillExists) {
+  std::set<std::string> fields;
+  for (const std::string& kind : Plurals()) {
+    CollectFields(SchemaOf(LoadCrd(kind))["properties"]["spec"], kind + ".spec", fields);
+  }
+  for (const char* commit : {"3178d3e", "b7c855ef"}) {
+    for (const auto& [field, value] : FieldsOfRelease(commit)) {
+      EXPECT_TRUE(fields.contains(field)) << field << " of " << commit << " is gone";
+    }
   }
 }
 

@@ -1,6 +1,6 @@
-// The operator is upgraded: it finds the clusters that the first release has left in Kubernetes
-// (tests/samples/objects-3178d3e.jsonl), and they serve on. In the cluster of three, two members
-// share a node, which a new cluster would change by itself.
+// The operator is upgraded: it finds the objects that a release has left in Kubernetes
+// (tests/samples/objects-*.jsonl), and the clusters serve on. In the first release's cluster of
+// three, two members share a node, which a new cluster would change by itself.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -29,53 +29,81 @@ void ReplaceAll(std::string& text, const std::string& old, const std::string& wi
   }
 }
 
-std::vector<std::string> StoredObjects() {
-  std::ifstream file(test::SourceRoot() + "/tests/samples/objects-3178d3e.jsonl");
-  std::vector<std::string> objects;
+struct StoredRelease {
+  std::string commit;
+  std::string ns;
+  std::string scheme;
+  std::string time;         // soon after the objects were saved
+  bool rebalances = false;  // its clusters move members to free nodes, so it gets none
+};
+const StoredRelease kFirstRelease{"3178d3e", "default", "http", "2026-12-23T23:51:00Z"};
+const StoredRelease kSecondRelease{"b7c855ef", "upgrade-0-2-13554", "https", "2026-12-26T12:14:00Z",
+                                   true};
+
+std::vector<Json> StoredObjects(const StoredRelease& release) {
+  std::ifstream file(test::SourceRoot() + "/tests/samples/objects-" + release.commit + ".jsonl");
+  std::vector<Json> objects;
   for (std::string line; std::getline(file, line);) {
     ReplaceAll(line, "\"node1\"", "\"node-1\"");
     ReplaceAll(line, "\"node2\"", "\"node-2\"");
-    objects.push_back(line);
+    objects.push_back(Json::parse(line));
   }
   return objects;
 }
 
-// The objects of one cluster, as they were. Kubernetes gives each a new uid, and the others name
-// it.
-void BringObjects(sim::KubeApi& api, const std::string& cluster) {
-  std::vector<std::string> objects = StoredObjects();
+// The objects of one cluster and those of no cluster, as they were, with their UIDs.
+void BringObjects(sim::KubeApi& api, const StoredRelease& release, const std::string& cluster) {
+  if (release.ns != "default") {
+    api.Put(resources::kNamespaces,
+            {{"apiVersion", "v1"}, {"kind", "Namespace"}, {"metadata", {{"name", release.ns}}}});
+  }
+  const std::vector<Json> objects = StoredObjects(release);
   for (const kube::Resource& resource :
-       {resources::kEtcdClusters, resources::kPersistentVolumeClaims, resources::kPods,
-        resources::kEtcdMembers, resources::kServices, resources::kPodDisruptionBudgets}) {
-    for (std::size_t i = 0; i < objects.size(); ++i) {
-      const Json old = Json::parse(objects[i]);
-      const bool belongs =
-          kube::Name(old) == cluster || kube::Label(old, api::kLabelCluster) == cluster;
-      if (old["kind"] != resource.kind || !belongs) continue;
+       {resources::kEtcdFleets, resources::kEtcdBackupStores, resources::kEtcdClusters,
+        resources::kEtcdBackupSchedules, resources::kEtcdRestores, resources::kEtcdBackups,
+        resources::kEtcdTasks, resources::kEtcdRoles, resources::kEtcdUsers, resources::kSecrets,
+        resources::kEtcdMembers, resources::kPersistentVolumeClaims, resources::kPods,
+        resources::kServices, resources::kPodDisruptionBudgets}) {
+    for (const Json& old : objects) {
+      std::string owner = kube::Text(old, "/spec/clusterRef/name");
+      if (owner.empty()) owner = kube::Label(old, api::kLabelCluster);
+      if (old["kind"] == "EtcdCluster") owner = kube::Name(old);
+      if (old["kind"] != resource.kind || (!owner.empty() && owner != cluster)) continue;
       Json fresh = old;
-      for (const char* field : {"uid", "resourceVersion", "generation", "creationTimestamp"}) {
-        fresh["metadata"].erase(field);
-      }
-      const std::string uid = kube::Uid(api.Put(resource, fresh));
+      fresh["metadata"].erase("resourceVersion");
+      api.Put(resource, fresh);
       api.Mutate(resource, kube::RefOf(old), [&](Json& stored) {
-        stored["metadata"]["creationTimestamp"] = old["metadata"]["creationTimestamp"];
+        stored["metadata"] = old["metadata"];
         if (old.contains("status")) stored["status"] = old["status"];
       });
-      for (std::string& other : objects) ReplaceAll(other, kube::Uid(old), uid);
     }
   }
 }
 
-void StartMembers(Scene& scene) {
+std::vector<Json> MemberPods(const Scene& scene, const StoredRelease& release) {
+  std::vector<Json> pods = scene.api.All(resources::kPods, release.ns);
+  std::erase_if(pods, [](const Json& pod) { return kube::Label(pod, api::kLabelMember).empty(); });
+  return pods;
+}
+
+Json Find(const Scene& scene, const StoredRelease& release, const kube::Resource& resource,
+          const std::string& name) {
+  for (const Json& object : scene.api.All(resource, release.ns)) {
+    if (kube::Name(object) == name) return object;
+  }
+  return Json::object();
+}
+
+void StartMembers(Scene& scene, const StoredRelease& release) {
   std::vector<std::pair<Json, std::string>> pods;
-  for (const Json& pod : scene.api.All(resources::kPods, "default")) {
+  for (const Json& pod : MemberPods(scene, release)) {
     const Json claim =
-        scene.Get(resources::kPersistentVolumeClaims, api::VolumeName(kube::Name(pod)));
+        Find(scene, release, resources::kPersistentVolumeClaims, api::VolumeName(kube::Name(pod)));
     sim::EtcdWorld::MemberInfo member;
     member.id = ParseHex(kube::Annotation(claim, api::kAnnotationMemberId)).value();
     member.name = kube::Name(pod);
-    member.peer_url =
-        "http://" + member.name + "." + kube::Text(pod, "/spec/subdomain") + ".default.svc:2380";
+    member.peer_url = release.scheme + "://" + member.name + "." +
+                      kube::Text(pod, "/spec/subdomain") + "." + release.ns + ".svc:2380";
     scene.etcd.AddMember(ParseHex(kube::Annotation(claim, api::kAnnotationClusterId)).value(),
                          member, kube::Uid(claim));
     pods.emplace_back(pod, kube::Uid(claim));
@@ -83,48 +111,82 @@ void StartMembers(Scene& scene) {
   for (const auto& [pod, claim] : pods) ASSERT_FALSE(scene.etcd.Start(pod, claim));
 }
 
-// The uid of each pod, and how often its container was restarted.
-std::map<std::string, std::string> PodsOf(const Scene& scene) {
-  std::map<std::string, std::string> pods;
-  for (const Json& pod : scene.api.All(resources::kPods, "default")) {
+// What an upgrade leaves as it is: members' pods, PVCs, CAs and passwords, and the outcome of each
+// one-shot object.
+std::map<std::string, std::string> LastingState(const Scene& scene, const StoredRelease& release) {
+  std::map<std::string, std::string> state;
+  for (const Json& pod : MemberPods(scene, release)) {
     const auto restarts = kube::Number(pod, "/status/containerStatuses/0/restartCount");
-    pods[kube::Name(pod)] = kube::Uid(pod) + " " + std::to_string(restarts);
+    state["Pod " + kube::Name(pod)] = kube::Uid(pod) + " " + std::to_string(restarts);
   }
-  return pods;
+  for (const Json& claim : scene.api.All(resources::kPersistentVolumeClaims, release.ns)) {
+    state["PVC " + kube::Name(claim)] = kube::Uid(claim);
+  }
+  for (const Json& secret : scene.api.All(resources::kSecrets, release.ns)) {
+    const std::string name = kube::Name(secret);
+    if (name.ends_with("-ca")) state["Secret " + name] = kube::Text(secret, "/data/tls.key");
+    if (name.ends_with("-root")) state["Secret " + name] = kube::Text(secret, "/data/password");
+  }
+  for (const kube::Resource& resource :
+       {resources::kEtcdBackups, resources::kEtcdRestores, resources::kEtcdTasks}) {
+    for (const Json& object : scene.api.All(resource, release.ns)) {
+      state[std::string(resource.kind) + " " + kube::Name(object)] =
+          kube::Text(object, "/status/phase") + " " + kube::Text(object, "/status/location");
+    }
+  }
+  return state;
 }
 
-void UpgradeUnder(const std::string& name, std::size_t members) {
+void UpgradeUnder(const StoredRelease& release, const std::string& name, std::size_t members) {
   Scene scene;
   scene.StopOperator();
-  const api::Time now = api::ParseTime("2026-12-23T23:51:00Z").value();
-  scene.clock().JumpWall(now - scene.clock().WallNow());
-  BringObjects(scene.api, name);
-  StartMembers(scene);
-  const auto pods = PodsOf(scene);
+  scene.clock().JumpWall(api::ParseTime(release.time).value() - scene.clock().WallNow());
+  for (const char* node : {"node-3", "node-4", "node-5"}) {
+    scene.api.Mutate(resources::kNodes, {"", node},
+                     [&](Json& stored) { stored["spec"]["unschedulable"] = release.rebalances; });
+  }
+  BringObjects(scene.api, release, name);
+  StartMembers(scene, release);
+  const auto state = LastingState(scene, release);
   const auto ids = scene.Ids();
-  ASSERT_EQ(pods.size(), members);
+  ASSERT_EQ(MemberPods(scene, release).size(), members);
   ASSERT_EQ(ids.size(), members);
 
   scene.StartOperator();
   scene.Pass(3600);
-  EXPECT_EQ(PodsOf(scene), pods);
-  EXPECT_EQ(scene.Names(resources::kEtcdMembers).size(), members);
-  for (const auto& write : scene.api.writes()) EXPECT_NE(write.method, "DELETE") << write.target;
+  EXPECT_EQ(LastingState(scene, release), state);
+  EXPECT_EQ(scene.api.All(resources::kEtcdMembers, release.ns).size(), members);
+  for (const auto& write : scene.api.writes()) {
+    const bool of_store = write.target.find("/pods/store-") != std::string::npos ||
+                          write.target.find("/pods/" + name + "-archive") != std::string::npos;
+    EXPECT_TRUE(write.method != "DELETE" || of_store) << write.target;
+  }
   const auto ids_now = scene.Ids();
   EXPECT_EQ(ids_now, ids);
   EXPECT_EQ(scene.Crimes(), "");
   EXPECT_TRUE(scene.rests);
-  const Json cluster = scene.Get(resources::kEtcdClusters, name);
-  EXPECT_EQ(kube::Text(cluster, "/status/currentVersion"), "0.1.0") << "by the present operator";
-  EXPECT_EQ(scene.ConditionOf(resources::kEtcdClusters, name, "Ready"), "True") << cluster.dump(1);
+  const Json cluster = Find(scene, release, resources::kEtcdClusters, name);
+  EXPECT_EQ(kube::Text(cluster, "/status/currentVersion"), "0.1.0")
+      << "as the simulated servers say";
+  EXPECT_TRUE(std::ranges::any_of(cluster["status"]["conditions"], [](const Json& condition) {
+    return condition["type"] == "Ready" && condition["status"] == "True";
+  })) << cluster.dump(1);
 }
 
 TEST(UpgradeTest, ASingleMemberOfTheFirstReleaseServesOnUntouched) {
-  UpgradeUnder("one", 1);
+  UpgradeUnder(kFirstRelease, "one", 1);
 }
 
 TEST(UpgradeTest, ThreeMembersOfTheFirstReleaseServeOnUntouched) {
-  UpgradeUnder("three", 3);
+  UpgradeUnder(kFirstRelease, "three", 3);
+}
+
+TEST(UpgradeTest, ARestoredMemberOfTheSecondReleaseServesOnAndNothingRunsAgain) {
+  UpgradeUnder(kSecondRelease, "one", 1);
+}
+
+TEST(UpgradeTest, ThreeMembersOfTheSecondReleaseKeepTheirPodsCaAndPasswords) {
+  UpgradeUnder(kSecondRelease, "three", 3);
 }
 
 }  // namespace
