@@ -67,6 +67,11 @@ Error FromException(const std::exception& e, bool cancelled) {
   return Error{Code::kUnavailable, e.what()};
 }
 
+Error BadServer(const std::string& server, const std::exception& e) {
+  return Error{Code::kInvalidArgument,
+               "server '" + server + "': " + e.what() + "; it must be a URL"};
+}
+
 std::string EncodeBase64(const std::string& text) {
   return utility::conversions::to_base64(std::vector<unsigned char>(text.begin(), text.end()));
 }
@@ -118,6 +123,37 @@ Status ApplyIdentity(const TlsIdentity& identity, boost::asio::ssl::context& con
   context.use_private_key(asio::buffer(identity.key), asio::ssl::context::pem, error);
   if (error) return Error{Code::kInvalidArgument, "client key: " + error.message()};
   return {};
+}
+
+// The address in a URL such as https://[fd00::1]:443; nullopt: the host is no IPv6 address.
+std::optional<std::string> Ipv6AddressOf(const web::uri& url) {
+  const std::string& host = url.host();
+  if (!host.starts_with('[') || !host.ends_with(']')) return std::nullopt;
+  return host.substr(1, host.size() - 2);
+}
+
+// cpprestsdk hands an IPv6 address to the resolver with its brackets, which fails. It parses the
+// port from the end of the authority, so the bare address works if a port follows it.
+web::uri Resolvable(const web::uri& url) {
+  const auto address = Ipv6AddressOf(url);
+  if (!address) return url;
+  const int default_port = url.scheme() == "https" ? 443 : 80;
+  return web::uri_builder(url)
+      .set_host(*address)
+      .set_port(url.is_port_default() ? default_port : url.port())
+      .to_uri();
+}
+
+// cpprestsdk compares the certificate with the text of the Host header, which for an IPv6 address
+// has brackets and a port. This replaces its check by OpenSSL's check of the chain and the address.
+void VerifyAddress(const std::string& address, boost::asio::ssl::context& context) {
+  SSL_CTX* const native = context.native_handle();
+  if (X509_VERIFY_PARAM_set1_ip_asc(SSL_CTX_get0_param(native), address.c_str()) != 1) return;
+  const auto verify = [](X509_STORE_CTX* chain, void* /*argument*/) {
+    X509_STORE_CTX_set_verify_cb(chain, [](int valid, X509_STORE_CTX* /*chain*/) { return valid; });
+    return X509_verify_cert(chain) == 1 ? 1 : 0;
+  };
+  SSL_CTX_set_cert_verify_callback(native, verify, nullptr);
 }
 
 // Passes the lines of a stream from the pool's threads to the reader.
@@ -259,6 +295,8 @@ struct RestClient::Impl {
   const ConnectionConfig config;
   io::Clock& clock;
   io::Disk& disk;
+  web::uri server;          // config.server; set by Create()
+  std::string host_header;  // "": cpprestsdk writes it; set by Create()
   Mutex mutex;
   // One client for each idle timeout, each with its own pool of connections.
   std::map<std::chrono::milliseconds, std::shared_ptr<http_client>> clients
@@ -268,6 +306,7 @@ struct RestClient::Impl {
   std::string token QUORATE_GUARDED_BY(mutex);
   std::optional<io::Clock::Instant> token_read QUORATE_GUARDED_BY(mutex);
 
+  Status ParseServer();
   Result<std::shared_ptr<http_client>> ClientFor(std::chrono::milliseconds quiet_max);
   http_client_config MakeConfig(std::chrono::milliseconds quiet_max);
   void RefreshIdentity();
@@ -281,6 +320,7 @@ Result<std::unique_ptr<RestClient>> RestClient::Create(ConnectionConfig config, 
                                                        io::Disk& disk) {
   StartPoolOnce();
   auto impl = std::make_shared<Impl>(std::move(config), clock, disk);
+  TRY(impl->ParseServer());
   TlsIdentity identity = TRY(ReadIdentity(disk, impl->config));
   boost::asio::ssl::context probe(boost::asio::ssl::context::tls_client);
   if (auto status = ApplyIdentity(identity, probe); !status.ok()) {
@@ -333,6 +373,20 @@ std::unique_ptr<HttpStream> RestClient::Open(const HttpRequest& request,
   return stream;
 }
 
+Status RestClient::Impl::ParseServer() {
+  try {
+    server = web::uri(config.server);
+  } catch (const std::exception& e) {
+    return BadServer(config.server, e);
+  }
+  host_header = config.tls_server_name;
+  if (host_header.empty() && Ipv6AddressOf(server)) {
+    host_header =
+        server.host() + (server.is_port_default() ? "" : ":" + std::to_string(server.port()));
+  }
+  return {};
+}
+
 Result<std::shared_ptr<http_client>> RestClient::Impl::ClientFor(
     std::chrono::milliseconds quiet_max) {
   RefreshIdentity();
@@ -340,12 +394,13 @@ Result<std::shared_ptr<http_client>> RestClient::Impl::ClientFor(
   auto& client = clients[quiet_max];
   if (client) return client;
   try {
-    client = std::make_shared<http_client>(config.server, MakeConfig(quiet_max));
+    // A proxy resolves the server itself, and needs the brackets.
+    client = std::make_shared<http_client>(config.proxy_url.empty() ? Resolvable(server) : server,
+                                           MakeConfig(quiet_max));
     return client;
   } catch (const std::exception& e) {
     clients.erase(quiet_max);
-    return Error{Code::kInvalidArgument,
-                 "server '" + config.server + "': " + e.what() + "; it must be a URL"};
+    return BadServer(config.server, e);
   }
 }
 
@@ -357,8 +412,12 @@ http_client_config RestClient::Impl::MakeConfig(std::chrono::milliseconds quiet_
   // watch needs each byte at once.
   out.set_chunksize(quiet_max > std::chrono::seconds(30) ? 1 : 16 * 1024);
   out.set_validate_certificates(!config.insecure_skip_tls_verify);
-  if (!config.proxy_url.empty()) out.set_proxy(web::web_proxy(web::uri(config.proxy_url)));
-  out.set_ssl_context_callback([this](boost::asio::ssl::context& context) {
+  if (!config.proxy_url.empty())
+    out.set_proxy(web::web_proxy(Resolvable(web::uri(config.proxy_url))));
+  const auto address = config.tls_server_name.empty() ? Ipv6AddressOf(server) : std::nullopt;
+  out.set_tlsext_sni_enabled(!address);  // RFC 6066 allows only host names
+  out.set_ssl_context_callback([this, address](boost::asio::ssl::context& context) {
+    if (address) VerifyAddress(*address, context);
     TlsIdentity now;
     {
       MutexLock lock(mutex);
@@ -429,7 +488,7 @@ Result<http_request> RestClient::Impl::MakeRequest(const HttpRequest& request) {
     auto& headers = out.headers();
     headers.add("Accept", "application/json");
     headers.add("User-Agent", "quorate-operator");
-    if (!config.tls_server_name.empty()) headers.add("Host", config.tls_server_name);
+    if (!host_header.empty()) headers.add("Host", host_header);
     if (!config.impersonate.empty()) headers.add("Impersonate-User", config.impersonate);
     if (const std::string bearer = Token(); !bearer.empty()) {
       headers.add("Authorization", "Bearer " + bearer);
