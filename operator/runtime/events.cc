@@ -13,10 +13,11 @@ namespace {
 using kube::Json;
 
 constexpr std::chrono::minutes kSeriesLife{6};
-constexpr double kTokensMost = 25;
+constexpr double kNormalBurst = 100;  // replacing three members takes about 50 steps
+constexpr double kWarningBurst = 25;
 constexpr std::chrono::minutes kTokenPeriod{5};
 constexpr std::size_t kNoteMost = 1024;  // bytes
-constexpr std::size_t kObjectsMost = 4096;
+constexpr std::size_t kBudgetsMost = 4096;
 
 // Cuts the text to `most` bytes, but never within a character.
 std::string Cut(std::string_view text, std::size_t most) {
@@ -57,7 +58,10 @@ void EventRecorder::Record(const Json& object, EventType type, std::string_view 
       it->second.last = now;
       repeated = it->second;
     }
-    if (!Spend(uid, now)) return;
+    const bool allowed = type == EventType::kNormal
+                             ? Spend(uid, kNormalBurst, now)
+                             : Spend(uid + '\n' + std::string(reason), kWarningBurst, now);
+    if (!allowed) return;
     if (!repeated) {
       const std::string ns = kube::Namespace(object);
       const auto stamp = static_cast<std::uint64_t>(clock_.WallNow().time_since_epoch().count());
@@ -86,14 +90,11 @@ void EventRecorder::Record(const Json& object, EventType type, std::string_view 
   if (!made.ok()) log::Debug("event dropped", {{"error", made.error().message}});
 }
 
-bool EventRecorder::Spend(const std::string& uid, io::Clock::Instant now) {
-  auto [it, fresh] = budgets_.try_emplace(uid);
-  Budget& budget = it->second;
-  if (fresh) budget.refilled = now;
+bool EventRecorder::Spend(const std::string& key, double burst, io::Clock::Instant now) {
+  Budget& budget = budgets_.try_emplace(key, Budget{burst, now}).first->second;
   const auto passed = now - budget.refilled;
-  budget.tokens =
-      std::min(kTokensMost, budget.tokens + std::chrono::duration<double>(passed) /
-                                                std::chrono::duration<double>(kTokenPeriod));
+  budget.tokens = std::min(burst, budget.tokens + std::chrono::duration<double>(passed) /
+                                                      std::chrono::duration<double>(kTokenPeriod));
   budget.refilled = now;
   if (budget.tokens < 1) return false;
   budget.tokens -= 1;
@@ -103,7 +104,7 @@ bool EventRecorder::Spend(const std::string& uid, io::Clock::Instant now) {
 void EventRecorder::Forget(io::Clock::Instant now) {
   std::erase_if(series_,
                 [now](const auto& entry) { return now - entry.second.last > kSeriesLife; });
-  if (budgets_.size() > kObjectsMost) budgets_.clear();
+  if (budgets_.size() > kBudgetsMost) budgets_.clear();
 }
 
 }  // namespace quorate::runtime

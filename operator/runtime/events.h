@@ -1,9 +1,11 @@
 // EventRecorder: records what happened to an object, as `kubectl describe` shows it.
 //
 // It writes events.k8s.io/v1 objects. If the same event comes again within six minutes, the two
-// become a series with a count. An object may cause 25 events at once, and then one in five
-// minutes; further ones are dropped. If an event cannot be written, it is dropped with a line in
-// the log, because events must not hold up work.
+// become a series with a count. Events are rate-limited for each object. Its Normal events share
+// one budget of 100. Each reason of a Warning has its own budget of 25, so neither Normal events
+// nor a repeated Warning can crowd out another Warning. A budget regains one event in five minutes.
+// If an event cannot be written, it is dropped with a line in the log, because events must not hold
+// up work.
 //
 // Ownership: borrows client and clock.
 // Thread: any.
@@ -45,11 +47,11 @@ class EventRecorder {
     io::Clock::Instant last{};
   };
   struct Budget {
-    double tokens = 25;
+    double tokens = 0;
     io::Clock::Instant refilled{};
   };
 
-  bool Spend(const std::string& uid, io::Clock::Instant now) QUORATE_REQUIRES(mutex_);
+  bool Spend(const std::string& key, double burst, io::Clock::Instant now) QUORATE_REQUIRES(mutex_);
   void Forget(io::Clock::Instant now) QUORATE_REQUIRES(mutex_);
 
   kube::Client& client_;
@@ -57,7 +59,7 @@ class EventRecorder {
   const Options options_;
   Mutex mutex_;
   std::map<std::string, Series> series_ QUORATE_GUARDED_BY(mutex_);
-  std::map<std::string, Budget> budgets_ QUORATE_GUARDED_BY(mutex_);  // by object uid
+  std::map<std::string, Budget> budgets_ QUORATE_GUARDED_BY(mutex_);  // by UID and reason
   std::uint64_t serial_ QUORATE_GUARDED_BY(mutex_) = 0;
 };
 

@@ -2,6 +2,9 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+#include <string>
+
 #include "sim/clock.h"
 #include "sim/kube_api.h"
 
@@ -52,11 +55,23 @@ TEST_F(EventsTest, TheSameEventAgainIsCounted) {
 }
 
 TEST_F(EventsTest, AnObjectThatShoutsIsSilencedForAWhile) {
-  for (int i = 0; i < 100; ++i) Record("n" + std::to_string(i));
-  EXPECT_EQ(All().size(), 25U);
+  for (int i = 0; i < 200; ++i) Record("n" + std::to_string(i));
+  EXPECT_EQ(All().size(), 100U);
   clock_.Advance(std::chrono::minutes(10));
   for (int i = 0; i < 100; ++i) Record("m" + std::to_string(i));
-  EXPECT_EQ(All().size(), 27U);
+  EXPECT_EQ(All().size(), 102U);
+}
+
+TEST_F(EventsTest, NeitherNormalEventsNorAnotherWarningCrowdOutAWarning) {
+  for (int i = 0; i < 200; ++i) {
+    Record("n" + std::to_string(i));
+    events_.Record(object_, EventType::kWarning, "CreatePodFailed", "CreatePod", std::to_string(i));
+  }
+  events_.Record(object_, EventType::kWarning, "QuorumLost", "Reconcile", "1 of 3 voters run");
+  std::map<std::string, int> reasons;
+  for (const kube::Json& event : All()) ++reasons[kube::Text(event, "/reason")];
+  EXPECT_EQ(reasons["QuorumLost"], 1);
+  EXPECT_EQ(reasons["CreatePodFailed"], 25) << "warnings are limited too";
 }
 
 TEST_F(EventsTest, LongNotesAreCutBetweenCharacters) {
