@@ -18,6 +18,24 @@ struct ControlLoops::Source {
   bool is_needed = true;  // before any controller begins
 };
 
+// Postpones the objects of a namespace that is not served.
+class ControlLoops::NamespaceFilter final : public Reconciler {
+ public:
+  NamespaceFilter(const WatchedNamespaces& namespaces, Reconciler& next)
+      : namespaces_(namespaces), next_(next) {}
+
+  Result<Requeue> Reconcile(const kube::ObjectRef& ref) override {
+    if (namespaces_.StateOf(ref.ns) == WatchedNamespaces::State::kServed) {
+      return next_.Reconcile(ref);
+    }
+    return Requeue{std::chrono::seconds(5)};
+  }
+
+ private:
+  const WatchedNamespaces& namespaces_;
+  Reconciler& next_;
+};
+
 ControlLoops::ControlLoops(kube::Client& client, io::Clock& clock, io::Random& random,
                            Metrics& metrics, LeaderElection* election, Options options)
     : client_(client),
@@ -26,13 +44,15 @@ ControlLoops::ControlLoops(kube::Client& client, io::Clock& clock, io::Random& r
       metrics_(metrics),
       election_(election),
       options_(std::move(options)),
-      caches_(client) {}
+      caches_(client),
+      namespaces_(metrics) {}
 
 ControlLoops::~ControlLoops() = default;
 
 Controller& ControlLoops::AddController(std::string name, Reconciler& reconciler) {
+  filters_.push_back(std::make_unique<NamespaceFilter>(namespaces_, reconciler));
   controllers_.push_back(
-      std::make_unique<Controller>(std::move(name), reconciler, clock_, metrics_));
+      std::make_unique<Controller>(std::move(name), *filters_.back(), clock_, metrics_));
   return *controllers_.back();
 }
 
@@ -65,6 +85,7 @@ void ControlLoops::Watch(const kube::Resource& resource, const std::string& labe
                                           target->queue().Add(ref);
                                       }
                                     }));
+    if (!ns.empty()) namespaces_.Add(ns, *source->reflectors.back());
   }
   sources_.push_back(std::move(source));
 }
@@ -74,22 +95,28 @@ void ControlLoops::BeginWithout(const kube::Resource& resource) {
       sources_, [&](const auto& source) { return source->resource == resource; });
   CHECK(known != sources_.end());
   (*known)->is_needed = false;
+  namespaces_.MakeOptional(resource);
 }
 
 void ControlLoops::AddChecks(Health& health) {
-  health.AddReady({"informers", [this] {
-                     std::string trouble;
-                     for (const auto& source : sources_) {
-                       for (const auto& reflector : source->reflectors) {
-                         if (reflector->synced()) continue;
-                         trouble += (trouble.empty() ? "" : "; ") +
-                                    std::string(source->resource.plural) + ": " +
-                                    (reflector->trouble().empty() ? "not listed yet"
-                                                                  : reflector->trouble());
-                       }
-                     }
-                     return trouble;
-                   }});
+  health.AddReady({"informers", [this] { return ReadinessProblem(); }});
+}
+
+// Forbidden namespaces count only if there is no other one.
+std::string ControlLoops::ReadinessProblem() const {
+  const bool all_forbidden = namespaces_.AllForbidden();
+  std::string problem;
+  for (const auto& source : sources_) {
+    for (const auto& reflector : source->reflectors) {
+      if (reflector->synced() || (!all_forbidden && namespaces_.IsLockedOut(reflector->ns()))) {
+        continue;
+      }
+      const std::string trouble = reflector->trouble();
+      problem += (problem.empty() ? "" : "; ") + std::string(source->resource.plural) + ": " +
+                 (trouble.empty() ? "not listed yet" : trouble);
+    }
+  }
+  return problem;
 }
 
 Status ControlLoops::Run() {
@@ -102,6 +129,7 @@ Status ControlLoops::Run() {
   bool lost = false;
   bool working = false;
   while (!lost && WaitForTurn(std::chrono::milliseconds(200))) {
+    namespaces_.Report();
     const bool leads = Lead();
     // A lost lease never comes back, also if it was lost before any controller began.
     lost = election_ != nullptr && !leads && election_->Step() == LeaderElection::State::kLost;
@@ -144,6 +172,7 @@ bool ControlLoops::Pump(int rounds_max) {
         while (reflector->Step(kNoWait)) busy = true;
       }
     }
+    namespaces_.Report();
     if (Lead() && synced()) {
       for (const auto& controller : controllers_) busy |= controller->ProcessOne(kNoWait);
     }
@@ -153,8 +182,9 @@ bool ControlLoops::Pump(int rounds_max) {
 }
 
 bool ControlLoops::synced() const {
-  return std::ranges::all_of(sources_, [](const auto& source) {
+  return std::ranges::all_of(sources_, [this](const auto& source) {
     return std::ranges::all_of(source->reflectors, [&](const auto& reflector) {
+      if (namespaces_.IsLockedOut(reflector->ns())) return true;
       return reflector->synced() || (!source->is_needed && !reflector->trouble().empty());
     });
   });

@@ -5,7 +5,7 @@
 // to do; tests and the simulator drive the operator this way.
 //
 // Informers run on every replica, so that a standby is ready to take over. Controllers run only
-// while this process leads.
+// while this process leads, and only in namespaces that can be listed (watched_namespaces.h).
 //
 // Ownership: borrows the objects passed to it; owns reflectors and controllers.
 // Thread: Add* and Watch before Run or Pump; Stop() from any thread.
@@ -22,6 +22,7 @@
 #include "runtime/health.h"
 #include "runtime/leader.h"
 #include "runtime/reflector.h"
+#include "runtime/watched_namespaces.h"
 
 namespace quorate::runtime {
 
@@ -62,12 +63,14 @@ class ControlLoops {
   // Does all work that is due, in this thread. Returns false if there was still more after
   // `rounds_max`.
   bool Pump(int rounds_max = 10'000);
-  // Whether all kinds are listed that the controllers need.
+  // Whether all kinds are listed that the controllers need, except in forbidden namespaces.
   bool synced() const;
 
  private:
   struct Source;
+  class NamespaceFilter;
 
+  std::string ReadinessProblem() const;
   void RunReflector(Reflector& reflector);
   void RunWorker(Controller& controller);
   bool Lead();
@@ -80,6 +83,8 @@ class ControlLoops {
   LeaderElection* const election_;
   const Options options_;
   Caches caches_;
+  WatchedNamespaces namespaces_;
+  std::vector<std::unique_ptr<NamespaceFilter>> filters_;
   std::vector<std::unique_ptr<Source>> sources_;
   std::vector<std::unique_ptr<Controller>> controllers_;
   Mutex mutex_;

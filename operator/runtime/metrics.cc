@@ -117,6 +117,9 @@ struct Metrics::Impl {
                   "Number of HTTP requests, partitioned by status code and method");
   Family<Gauge>& leading = MakeGauge(registry, "leader_election_master_status",
                                      "1 when this process holds the lease, 0 otherwise");
+  Family<Gauge>& namespaces =
+      MakeGauge(registry, "quorate_operator_namespace_served",
+                "1 for each watched namespace, 0 while its objects cannot be listed");
   Family<Counter>& steps = MakeCounter(registry, "quorate_operator_steps_total",
                                        "Steps taken for clusters, by kind and outcome");
   Family<Gauge>& conditions = MakeGauge(registry, "quorate_operator_cluster_condition",
@@ -186,6 +189,10 @@ void Metrics::Leading(std::string_view lease, bool leading) {
   impl_->leading.Add({{"name", std::string(lease)}}).Set(leading ? 1 : 0);
 }
 
+void Metrics::NamespaceServed(std::string_view ns, bool served) {
+  impl_->namespaces.Add({{"namespace", std::string(ns)}}).Set(served ? 1 : 0);
+}
+
 void Metrics::Step(std::string_view step, std::string_view outcome) {
   impl_->steps.Add({{"step", std::string(step)}, {"outcome", std::string(outcome)}}).Increment();
 }
@@ -198,6 +205,16 @@ void Metrics::ClusterCondition(std::string_view ns, std::string_view name,
                                        {"condition", std::string(condition)}});
   gauge.Set(value);
   impl_->clusters[{std::string(ns), std::string(name)}][std::string(condition)] = &gauge;
+}
+
+void Metrics::ForgetClusterCondition(std::string_view ns, std::string_view name,
+                                     std::string_view condition) {
+  const MutexLock lock(impl_->mutex);
+  const auto cluster = impl_->clusters.find({std::string(ns), std::string(name)});
+  if (cluster == impl_->clusters.end()) return;
+  if (const auto gauge = cluster->second.extract(std::string(condition))) {
+    impl_->conditions.Remove(gauge.mapped());
+  }
 }
 
 void Metrics::ClusterBackups(std::string_view ns, std::string_view name,

@@ -52,11 +52,14 @@ class Metrics {
   // `status` is 0 if there was no answer.
   void RestRequest(std::string_view method, int status);
   void Leading(std::string_view lease, bool leading);
+  void NamespaceServed(std::string_view ns, bool served);
   // Counts a step that the operator took for a cluster; `outcome` is done, waiting or failed.
   void Step(std::string_view step, std::string_view outcome);
   // Sets a condition of a cluster: 1 for true, 0 for false, -1 for unknown.
   void ClusterCondition(std::string_view ns, std::string_view name, std::string_view condition,
                         double value);
+  void ForgetClusterCondition(std::string_view ns, std::string_view name,
+                              std::string_view condition);
   void ClusterBackups(std::string_view ns, std::string_view name, const BackupFigures& figures);
   void ForgetCluster(std::string_view ns, std::string_view name);
   // Names the program; call once. Each Render() calls `process` in its own thread.

@@ -52,8 +52,17 @@ std::string Reflector::trouble() const {
   return trouble_;
 }
 
+Reflector::Access Reflector::access() const {
+  MutexLock lock(mutex_);
+  return access_;
+}
+
 bool Reflector::StepList(const kube::ListOptions& options) {
+  const io::Clock::Instant sent = clock_.Now();
   auto page = client_.ListPage(informer_.options().resource, informer_.options().ns, options);
+  const bool failed = !page.ok();
+  const bool forbidden = failed && kube::ReasonOf(page.error()) == kube::Reason::kForbidden;
+  const bool complete = !failed && page->continue_token.empty();
   if (page.ok()) {
     informer_.OnPage(std::move(page).value(), clock_.Now());
   } else {
@@ -66,6 +75,10 @@ bool Reflector::StepList(const kube::ListOptions& options) {
     informer_.OnListFailed(error, clock_.Now());
   }
   Publish();
+  MutexLock lock(mutex_);
+  if (failed) access_.last_failure = sent;
+  if (complete && access_.forbidden) access_.allowed_again = sent;
+  if (complete || forbidden) access_.forbidden = forbidden;
   return true;
 }
 

@@ -1,13 +1,14 @@
 // Reflector: carries out the requests of an Informer, and keeps its Store up to date.
 //
 // Ownership: borrows client, clock, random and store. Owns the open watch.
-// Thread: Step() from one thread; Stop(), synced() and trouble() from any.
+// Thread: Step() from one thread; Stop(), synced(), trouble() and access() from any.
 #pragma once
 
 #include <atomic>
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 
 #include "base/mutex.h"
@@ -20,6 +21,12 @@ namespace quorate::runtime {
 class Reflector {
  public:
   using OnChange = std::function<void(const Change&)>;
+  // What the attempts to list have shown.
+  struct Access {
+    bool forbidden = false;  // a list was refused with 403, and none has completed since
+    io::Clock::Instant allowed_again{};              // when that ended last
+    std::optional<io::Clock::Instant> last_failure;  // when the last list that failed was sent
+  };
 
   Reflector(kube::Client& client, io::Clock& clock, io::Random& random, Informer::Options options,
             Store& store, OnChange on_change);
@@ -32,7 +39,9 @@ class Reflector {
 
   bool synced() const { return synced_; }
   std::string trouble() const;
+  Access access() const;
   const kube::Resource& resource() const { return informer_.options().resource; }
+  const std::string& ns() const { return informer_.options().ns; }
 
  private:
   bool StepList(const kube::ListOptions& options);
@@ -51,6 +60,7 @@ class Reflector {
   Condition stopping_;
   bool stopped_ QUORATE_GUARDED_BY(mutex_) = false;
   std::string trouble_ QUORATE_GUARDED_BY(mutex_);
+  Access access_ QUORATE_GUARDED_BY(mutex_);
   std::shared_ptr<kube::WatchStream> watch_ QUORATE_GUARDED_BY(mutex_);
 };
 

@@ -98,6 +98,94 @@ TEST(ControlLoopsTest, AKindThatIsMissingHoldsUpOnlyItsOwnController) {
   EXPECT_EQ(idle.calls, 1) << "it was installed later";
 }
 
+// The operator watches the namespaces "default" and "shop".
+class WatchedNamespacesTest : public testing::Test {
+ protected:
+  WatchedNamespacesTest() {
+    api_.Put(resources::kNamespaces, kube::MakeObject(resources::kNamespaces, {"", "shop"}));
+    Controller& controller = loops_.AddController("copy", copier_);
+    const auto nothing = [](const Json&) { return std::vector<ObjectRef>(); };
+    loops_.Watch(resources::kConfigMaps, "", controller, Itself);
+    loops_.Watch(resources::kPods, "", controller, nothing);
+    loops_.Watch(resources::kEtcdFleets, "", controller, nothing);
+    loops_.BeginWithout(resources::kEtcdFleets);
+    loops_.AddChecks(health_);
+    PutMap(api_, "a");
+    Json map = kube::MakeObject(resources::kConfigMaps, {"shop", "b"});
+    map["data"]["in"] = "b";
+    api_.Put(resources::kConfigMaps, map);
+  }
+
+  void Forbid(const std::string& path) {
+    api_.Inject({.target_part = path, .status = 403, .times = 100'000, .reason = "Forbidden"});
+  }
+  void RunFor(int seconds) {
+    for (int i = 0; i < seconds; ++i) {
+      loops_.Pump();
+      clock_.Advance(std::chrono::seconds(1));
+    }
+  }
+  bool ServesShop() const {
+    return kube::Text(api_.Peek(resources::kConfigMaps, {"shop", "b"}), "/data/out") == "b";
+  }
+  bool Exports(const std::string& line) const {
+    return metrics_.Render().find("quorate_operator_namespace_served" + line) != std::string::npos;
+  }
+
+  sim::Clock clock_;
+  sim::Prng random_{1};
+  sim::KubeApi api_{clock_, 1};
+  kube::Client client_{api_, clock_, {}};
+  Metrics metrics_;
+  Health health_{metrics_};
+  Copier copier_{client_};
+  ControlLoops loops_{client_,  clock_,  random_,
+                      metrics_, nullptr, {.namespaces = {"default", "shop"}}};
+};
+
+TEST_F(WatchedNamespacesTest, ADeletedOneHoldsUpNoOtherAndIsServedWhenItReturns) {
+  Forbid("/namespaces/shop/");
+  RunFor(1);
+  EXPECT_EQ(OutOf(api_, "a"), "a");
+  EXPECT_EQ(health_.Get("/readyz").status, 200) << health_.Get("/readyz").body;
+  EXPECT_TRUE(Exports("{namespace=\"shop\"} 0"));
+  EXPECT_TRUE(Exports("{namespace=\"default\"} 1"));
+  RunFor(120);
+  api_.ClearFaults();
+  for (int i = 0; i < 60; ++i) {
+    RunFor(1);
+    ASSERT_TRUE(loops_.synced()) << "the other namespace is served meanwhile";
+    ASSERT_EQ(health_.Get("/readyz").status, 200);
+  }
+  EXPECT_TRUE(ServesShop());
+  EXPECT_TRUE(Exports("{namespace=\"shop\"} 1"));
+}
+
+TEST_F(WatchedNamespacesTest, NothingIsReconciledFromCachesThatAreIncomplete) {
+  Forbid("/namespaces/shop/pods");
+  RunFor(60);
+  EXPECT_FALSE(ServesShop());
+  EXPECT_EQ(OutOf(api_, "a"), "a");
+}
+
+// A cluster that is reconciled without its EtcdFleet loses the fleet's defaults.
+TEST_F(WatchedNamespacesTest, AnOptionalKindIsListedAgainBeforeANamespaceIsServedAgain) {
+  api_.Put(resources::kEtcdFleets, kube::MakeObject(resources::kEtcdFleets, {"shop", "f"}));
+  Forbid("/namespaces/shop/etcdfleets");
+  Forbid("/namespaces/shop/pods");
+  RunFor(120);
+  api_.ClearFaults();
+  for (int i = 0; i < 60 && !ServesShop(); ++i) RunFor(1);
+  EXPECT_TRUE(ServesShop());
+  EXPECT_TRUE(loops_.caches().Get(resources::kEtcdFleets, {"shop", "f"}).ok());
+}
+
+TEST_F(WatchedNamespacesTest, AnOperatorThatCanServeNoneIsNotReady) {
+  Forbid("/namespaces/");
+  RunFor(1);
+  EXPECT_EQ(health_.Get("/readyz").status, 500);
+}
+
 TEST(ControlLoopsTest, AFailureIsTriedAgainLater) {
   sim::Clock clock;
   sim::Prng random(1);
