@@ -32,13 +32,17 @@ if grep -q '^kind:' "$WORK/off"; then fail "enabled=false rendered something"; f
 render >"$WORK/fixed"
 grep -q 'runAsUser: 65532' "$WORK/fixed" || fail "the operator's user is not fixed by default"
 [ "$(grep -c 'tolerationSeconds: 30' "$WORK/fixed")" = 2 ] || fail "the operator stays on a lost node for longer than 30 s"
+# OpenShift lets the operator block the deletion of an owner only if it may update that owner's finalizers.
+for crd in "$ROOT"/crds/etcd*.yaml; do
+  grep -qF -- "- $(basename "$crd" .yaml)/finalizers" "$WORK/fixed" || fail "no right to the finalizers of $(basename "$crd" .yaml)"
+done
 render --set userIDs=assigned >"$WORK/assigned"
 if grep -qE 'runAs(User|Group):' "$WORK/assigned"; then fail "userIDs=assigned names a user"; fi
 grep -q -- '--member-user-ids=assigned' "$WORK/assigned" || fail "userIDs=assigned does not reach the members"
 
 if grep -q 'PrometheusRule' "$WORK/fixed"; then fail "alerts are there although nobody asked"; fi
 render --set metrics.rules.enabled=true --set metrics.rules.labels.release=prometheus --set metrics.rules.backupAgeHours=50 >"$WORK/rules"
-[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 6 ] || fail "metrics.rules renders no six alerts"
+[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 7 ] || fail "metrics.rules renders no seven alerts"
 grep -q '    release: prometheus' "$WORK/rules" || fail "metrics.rules.labels do not reach the PrometheusRule"
 grep -q '> 180000$' "$WORK/rules" || fail "backupAgeHours does not reach its alert"
 grep -qF "'the archive of EtcdCluster {{ \$labels.namespace }}/{{ \$labels.name }} is behind'" "$WORK/rules" || fail "an alert names no cluster"

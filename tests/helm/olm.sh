@@ -13,6 +13,7 @@ for crd in "$ROOT"/crds/etcd*.yaml; do
   plural=$(basename "$crd" .yaml)
   [ -e "$WORK/manifests/$plural.yaml" ] || fail "$plural.yaml is missing"
   grep -qx "    - name: $plural.quorate.dev" "$CSV" || fail "$plural is not owned"
+  grep -qF -- "- $plural/finalizers" "$CSV" || fail "no right to the finalizers of $plural"
 done
 # One rule each for the objects of the cluster, and for the lease.
 sed -n '/clusterPermissions:/,/^      permissions:/p' "$CSV" | grep -q 'persistentvolumeclaims' || fail "no rights for volumes"

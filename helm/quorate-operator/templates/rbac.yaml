@@ -32,8 +32,19 @@
   - etcdroles/status
   - etcdfleets/status
   verbs: [get, update, patch]
+# Owner references with blockOwnerDeletion, where the admission plugin OwnerReferencesPermissionEnforcement is on (OpenShift).
 - apiGroups: [quorate.dev]
-  resources: [etcdclusters/finalizers, etcdmembers/finalizers, etcdbackups/finalizers, etcdbackupschedules/finalizers, etcdrestores/finalizers, etcdtasks/finalizers, etcdusers/finalizers]
+  resources:
+  - etcdclusters/finalizers
+  - etcdmembers/finalizers
+  - etcdbackupstores/finalizers
+  - etcdbackups/finalizers
+  - etcdbackupschedules/finalizers
+  - etcdrestores/finalizers
+  - etcdtasks/finalizers
+  - etcdusers/finalizers
+  - etcdroles/finalizers
+  - etcdfleets/finalizers
   verbs: [update]
 # Members: a pod and a volume each, the cluster's Services and its disruption budget.
 - apiGroups: [""]
@@ -51,13 +62,14 @@
   resources: [networkpolicies]
   verbs: [get, create, update, patch, delete]
 # Certificates and users of clusters. And a backup store's credentials: is the named Secret there, with the keys it needs?
+# Changing the owner of an object needs delete on it, where that admission plugin is on.
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, update]
+  verbs: [get, create, update, delete]
 # Certificates that cert-manager makes, with tls.mode CertManager.
 - apiGroups: [cert-manager.io]
   resources: [certificates]
-  verbs: [get, list, create, patch]
+  verbs: [get, list, create, patch, delete]
 - apiGroups: ["", events.k8s.io]
   resources: [events]
   verbs: [create, patch]

@@ -21,6 +21,13 @@ spec:
       annotations:
         summary: 'EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} has no quorum'
         description: Too few members answer, so nothing can be written. kubectl describe says which, and what to do.
+    - alert: QuorateClusterUnreachable
+      expr: max by (namespace, name) (quorate_operator_cluster_condition{condition="QuorumLost"}) == -1
+      for: 5m
+      labels: {severity: critical}
+      annotations:
+        summary: 'the operator cannot connect to EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}}'
+        description: Its TLS handshakes fail, so the operator cannot repair the cluster. kubectl describe says why.
     - alert: QuorateBackupFailed
       expr: max by (namespace, name) (quorate_operator_cluster_condition{condition="BackupHealthy"}) == 0
       for: 5m
