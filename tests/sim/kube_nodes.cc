@@ -38,6 +38,13 @@ void SetCondition(Json& object, const std::string& type, bool value, const std::
   SetCondition(object, type, std::string(value ? "True" : "False"), now);
 }
 
+// The servers know a volume by the UID of the claim that it was provisioned for, so a claim that is
+// re-created with the volume's name finds the data again.
+std::string VolumeKeyOf(const Json& claim) {
+  const std::string name = kube::Text(claim, "/spec/volumeName");
+  return name.starts_with("pv-") ? name.substr(3) : kube::Uid(claim);
+}
+
 }  // namespace
 
 KubeNodes::KubeNodes(KubeApi& api, EtcdServers& etcd, const io::Clock& clock,
@@ -82,9 +89,10 @@ void KubeNodes::BindClaims() {
   for (const KubeObjectPtr& stored : api_.List(resources::kPersistentVolumeClaims, "")) {
     const Json& claim = stored->json();
     if (kube::Text(claim, "/status/phase") != "Pending" || kube::IsDeleting(claim)) continue;
-    if (local_volumes_) MakeLocalVolume(claim);
-    api_.Mutate(resources::kPersistentVolumeClaims, kube::RefOf(claim), [](Json& object) {
-      object["spec"]["volumeName"] = "pv-" + kube::Uid(object);
+    const bool provisioned = !kube::Text(claim, "/spec/volumeName").empty();
+    if (local_volumes_ && !provisioned) MakeLocalVolume(claim);
+    api_.Mutate(resources::kPersistentVolumeClaims, kube::RefOf(claim), [&](Json& object) {
+      if (!provisioned) object["spec"]["volumeName"] = "pv-" + kube::Uid(object);
       object["status"]["phase"] = "Bound";
       if (object["spec"].contains("resources")) {
         object["status"]["capacity"] = object["spec"]["resources"]["requests"];
@@ -180,8 +188,13 @@ void KubeNodes::Schedule(const Json& pod) {
 
 int KubeNodes::Neighbours(const Json& pod, const std::string& node) const {
   const auto pods = api_.List(resources::kPods, kube::Namespace(pod));
+  const std::string exempt =
+      kube::Text(pod,
+                 "/spec/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution/0/"
+                 "podAffinityTerm/labelSelector/matchExpressions/0/values/0");  // NotIn
   return static_cast<int>(std::ranges::count_if(pods, [&](const KubeObjectPtr& stored) {
     const Json& other = stored->json();
+    if (kube::Name(other) == exempt) return false;
     return kube::Text(other, "/spec/nodeName") == node && !ClaimOf(other).empty() &&
            kube::Text(other, "/spec/subdomain") == kube::Text(pod, "/spec/subdomain");
   }));
@@ -191,7 +204,7 @@ void KubeNodes::StartMember(const Json& pod) {
   const Json claim =
       api_.Peek(resources::kPersistentVolumeClaims, {kube::Namespace(pod), ClaimOf(pod)});
   if (kube::Text(claim, "/status/phase") != "Bound") return;
-  const auto exit = etcd_.Start(pod, kube::Uid(claim));
+  const auto exit = etcd_.Start(pod, VolumeKeyOf(claim));
   const std::string now = kube::FormatTime(clock_.WallNow());
   api_.Mutate(resources::kPods, kube::RefOf(pod), [&](Json& object) {
     object["status"]["phase"] = "Running";
@@ -243,7 +256,7 @@ std::string KubeNodes::ClaimOf(const Json& pod) const {
 
 void KubeNodes::LoseVolume(const ObjectRef& claim) {
   const Json object = api_.Peek(resources::kPersistentVolumeClaims, claim);
-  etcd_.EraseVolume(kube::Uid(object));
+  etcd_.EraseVolume(VolumeKeyOf(object));
   api_.Mutate(resources::kPersistentVolumeClaims, claim,
               [](Json& lost) { lost["status"]["phase"] = "Lost"; });
 }

@@ -69,7 +69,10 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   wiring.ask_versions = [this](const std::vector<std::string>& urls) {
     std::vector<MemberAnswer> answers;
     answers.reserve(urls.size());
-    for (const std::string& url : urls) answers.push_back(AnswerOf(servers_, url));
+    for (const std::string& url : urls) {
+      answers.push_back(AnswerOf(servers_, url));
+      if (amend_answer) amend_answer(answers.back());
+    }
     return answers;
   };
   process->wiring =
@@ -102,6 +105,7 @@ void Scene::Second() {
     api.Resume();
     process = MakeOperator();
   }
+  if (after_each_second) after_each_second();
   clock_.Advance(std::chrono::seconds(1));
 }
 

@@ -59,11 +59,16 @@ class Scene {
   std::string Crimes() const;  // against the data
   std::vector<std::string> Names(const kube::Resource& resource) const;
   std::map<std::string, std::uint64_t> Ids() const;  // of the members, by name
+  std::string Metrics() const { return operators_.front()->wiring->metrics().Render(); }
   sim::Clock& clock() { return clock_; }
+  sim::EtcdServers& servers() { return servers_; }
   // Of the operator that runs; replaced when it starts again.
   Outside& outside() { return *operators_.front()->outside; }
 
   static inline const kube::ObjectRef kRef{"default", "a"};
+  // Changes what a member says about itself; may be empty.
+  std::function<void(MemberAnswer&)> amend_answer;
+  std::function<void()> after_each_second;  // for invariants; may be empty
   bool leader_elect = false;
   int deaths = 0;
   bool rests = true;  // no operator worked on and on without an end
