@@ -55,7 +55,7 @@ class Certificates:
     def openssl(self, name, *words):
         done = subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", f"/CN={name}",
                                "-keyout", self.folder / f"{name}.key", "-out", self.folder / f"{name}.crt", *words],
-                              capture_output=True, timeout=60)
+                              capture_output=True, timeout=60, check=False)
         if done.returncode != 0:
             raise Failed(f"openssl req: {done.stderr.decode().strip()}")
 
@@ -181,7 +181,7 @@ class Cluster:
 
     def ctl(self, *words):
         done = subprocess.run([f"{self.args.parts}/etcdctl", "--endpoints", ",".join(self.clients),
-                               "--command-timeout", "60s", *words], capture_output=True, timeout=90)
+                               "--command-timeout", "60s", *words], capture_output=True, timeout=90, check=False)
         if done.returncode != 0:
             raise Failed(f"etcdctl {' '.join(words)}: {done.stderr.decode().strip()}")
         return done.stdout

@@ -7,3 +7,6 @@ set_tests_properties(tidy.format PROPERTIES LABELS unit TIMEOUT 120)
 # New C++ passes clang-tidy, and all scripts pass shellcheck. What was found clean once is not read again.
 add_test(NAME tidy.lint COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint.py)
 set_tests_properties(tidy.lint PROPERTIES LABELS unit TIMEOUT 1800 PROCESSORS 2)
+
+add_test(NAME tidy.lint_python_go COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/lint-python-go.sh)
+set_tests_properties(tidy.lint_python_go PROPERTIES LABELS unit TIMEOUT 1200)

@@ -144,7 +144,7 @@ def main() -> int:
             holds(client)
             signal.alarm(0)
             print(f"ok: {text}", flush=True)
-    except Exception as error:
+    except Exception as error:  # noqa: BLE001 - any error of the client fails the check
         print(f"not ok: {text}: {error!r}", flush=True)
         return 1
     client.close()

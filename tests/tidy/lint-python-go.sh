@@ -1,0 +1,35 @@
+#!/usr/bin/env bash
+# lint-python-go.sh: runs ruff on new Python, mypy on new Python outside tests/, and go vet on every Go module.
+#
+# Usage: tests/tidy/lint-python-go.sh
+#
+# ruff and mypy are installed from PyPI into ~/.cache/quorate when they are first needed.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+CACHE=${QUORATE_CACHE:-$HOME/.cache/quorate}/linters
+RUFF=ruff==0.17.8 MYPY=mypy==2.5.0
+EXEMPT=(tests/bench/compare tests/bench/sync_beside tests/tidy/lint.py)  # older than commit f95134ee
+
+# run_tool NAME==VERSION ARGUMENT...
+run_tool() {
+  local folder=$CACHE/$1 package=$1
+  shift
+  if [ ! -d "$folder" ]; then
+    python3 -m pip install --quiet --disable-pip-version-check --only-binary :all: --target "$folder.$$" "$package"
+    mv -T "$folder.$$" "$folder"
+  fi
+  PYTHONPATH=$folder "$folder/bin/${package%==*}" "$@"
+}
+
+mapfile -t python < <({ git ls-files '*.py'; git grep -Il '^#!.*python'; } | sort -u | grep -vxFf <(printf '%s\n' "${EXEMPT[@]}"))
+mapfile -t typed < <(printf '%s\n' "${python[@]}" | sed '/^tests\//d')
+mapfile -t modules < <(git ls-files '*go.mod')
+
+run_tool $RUFF check --no-cache "${python[@]}"
+[ ${#typed[@]} = 0 ] || run_tool $MYPY --strict --scripts-are-modules --cache-dir=/dev/null "${typed[@]}"
+for module in "${modules[@]}"; do
+  # With the flags of tests/clients/run, so that Go's cache has the compiled packages.
+  GOTOOLCHAIN=local CGO_ENABLED=0 go -C "$(dirname "$module")" vet -trimpath -gcflags=all=-dwarf=false ./...
+done
+printf 'lint: %d Python files, %d of them typed, and %d Go modules are clean\n' ${#python[@]} ${#typed[@]} ${#modules[@]}
