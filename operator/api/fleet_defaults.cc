@@ -8,6 +8,7 @@
 #include "api/json.h"
 #include "api/pod_piece.h"
 #include "api/release.h"
+#include "api/written_fields.h"
 #include "base/json_text.h"
 
 namespace quorate::api {
@@ -23,18 +24,28 @@ bool IsMap(const std::string& field) {
   return kMaps.contains(field);
 }
 
-// Fills `own` from `more` where it is as `usual`, and returns what was taken.
-Json Take(Json& own, const Json& usual, const Json& more) {
+// Whether the value at `path` is the cluster's own even if it equals the CRD's default. Where it is
+// not known what the user wrote, a Retain is taken as written, because the other guess loses data.
+bool IsOwnChoice(const WrittenFields& written, const std::string& path, const Json& value) {
+  if (std::ranges::binary_search(written.paths, path)) return true;
+  return !written.complete && path.starts_with("storage.reclaim.") &&
+         value == std::string(Word(Reclaim::kRetain));
+}
+
+// Fills `own` from `more` where it is as `usual` and was not written, and returns what was taken.
+Json Take(Json& own, const Json& usual, const Json& more, const WrittenFields& written,
+          const std::string& prefix) {
   Json taken = Json::object();
   for (const auto& [field, value] : more.items()) {
     const Json normal = usual.is_object() ? usual.value(field, Json()) : Json();
+    const std::string path = prefix + field;
+    if (!value.is_object() && IsOwnChoice(written, path, normal)) continue;
     const auto mine = own.find(field);
-    const bool both = mine != own.end() && mine->is_object() && value.is_object();
     if (mine == own.end()) {
       own[field] = value;
       taken[field] = value;
-    } else if (both && (normal.is_object() || IsMap(field))) {
-      Json inner = Take(*mine, normal, value);
+    } else if (mine->is_object() && value.is_object() && (normal.is_object() || IsMap(field))) {
+      Json inner = Take(*mine, normal, value, written, path + ".");
       if (!inner.empty()) taken[field] = std::move(inner);
     } else if (*mine == normal && value != normal) {
       *mine = value;
@@ -42,6 +53,20 @@ Json Take(Json& own, const Json& usual, const Json& more) {
     }
   }
   return taken;
+}
+
+// Leaves the fields that the fleet still overrides out of `written`, and says which they are.
+std::string KeepOverrides(const EtcdCluster& cluster, WrittenFields& written) {
+  std::string fields;
+  for (const std::string& path : OverriddenFields(cluster)) {
+    std::erase(written.paths, path);
+    fields += (fields.empty() ? "spec." : ", spec.") + path;
+  }
+  if (fields.empty()) return "";
+  return "it overrides " + fields +
+         ", as it did before the operator was upgraded; to use the cluster's own values, remove "
+         "the annotation " +
+         std::string(kAnnotationFleetOverrides);
 }
 
 // The piece of a pod's spec is merged by Kubernetes' rules, and the cluster's own has the last
@@ -126,12 +151,28 @@ Result<CompletedCluster> Complete(const EtcdCluster& cluster, const RawObject& d
       more.value("version", Json("")).is_string() ? more.value("version", "") : std::string();
   more.erase("version");
   const Json pod = TakePod(own, more);
-  Json taken = Take(own, kUsual, more);
+  WrittenFields written = cluster.written;
+  const std::string overrides = KeepOverrides(cluster, written);
+  Json taken = Take(own, kUsual, more, written, "");
   if (!pod.is_null()) taken["pod"]["spec"] = pod;
   if (!version.empty()) out.problem = TakeVersion(cluster, version, own, taken);
+  if (out.problem.empty()) out.problem = overrides;
   out.cluster = TRY(FromJson<EtcdCluster>(object));
+  out.cluster.written = cluster.written;
   if (!taken.empty()) out.defaults.json = DumpJson(taken);
   return out;
+}
+
+RawObject DefaultsOfDeletedFleet(const RawObject& defaults) {
+  Json kept = ParseJson(defaults.json);
+  const Json::json_pointer reclaim("/storage/reclaim");
+  if (!kept.is_object() || !kept.contains(reclaim) || !kept[reclaim].is_object()) return defaults;
+  Json retaining = Json::object();
+  for (const auto& [event, policy] : kept[reclaim].items()) {
+    if (policy != std::string(Word(Reclaim::kDelete))) retaining[event] = policy;
+  }
+  kept[reclaim] = std::move(retaining);
+  return {DumpJson(kept)};
 }
 
 std::vector<Violation> Validate(const EtcdFleet& fleet) {
@@ -146,6 +187,7 @@ std::vector<Violation> Validate(const EtcdFleet& fleet) {
   EtcdCluster sample;
   sample.meta.name = "sample";
   sample.spec.version = "0.0.0";
+  sample.written.complete = true;
   const auto completed = Complete(sample, fleet.spec.defaults);
   if (!completed.ok()) {
     violations.push_back({"spec.defaults", completed.error().message, false});

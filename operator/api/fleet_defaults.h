@@ -1,8 +1,8 @@
 // Complete: an EtcdCluster with the defaults of its EtcdFleet.
 //
-// The API server fills in the kind's defaults, so nobody can tell a field that was left out from
-// one that was written with such a value. In both cases the fleet's value counts; any other value
-// of the cluster is its own. Maps such as labels are merged, and spec.pod.spec as Kubernetes would.
+// A value that the user wrote wins, even if it is the CRD's default (written_fields.h). The fleet's
+// value counts for a field that has the CRD's default and is not known to be written. Maps such as
+// labels are merged, and spec.pod.spec as Kubernetes would.
 // The version is different, because every cluster names one: the fleet's is the lowest that the
 // cluster runs.
 //
@@ -32,6 +32,9 @@ struct CompletedCluster {
 
 // Errors: kInvalidArgument, if the defaults are no part of a cluster's spec.
 Result<CompletedCluster> Complete(const EtcdCluster& cluster, const RawObject& defaults);
+
+// What a cluster keeps of `defaults` when their fleet is deleted: all but a reclaim policy Delete.
+RawObject DefaultsOfDeletedFleet(const RawObject& defaults);
 
 // What is wrong with spec.defaults: fields that do not exist, wrong values, and fields that each
 // cluster has to set itself.

@@ -15,6 +15,7 @@
 #include "api/restore_fields.h"
 #include "api/store_fields.h"
 #include "api/task_fields.h"
+#include "api/written_fields.h"
 #include "base/json_text.h"
 
 namespace quorate::api {
@@ -296,6 +297,7 @@ Result<T> FromJson(const Json& object) {
   reader("spec", result.spec);
   reader("status", result.status);
   TRY(reader.status());
+  if constexpr (std::is_same_v<T, EtcdCluster>) result.written = WrittenFieldsOf(object);
   return result;
 }
 

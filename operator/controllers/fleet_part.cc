@@ -47,7 +47,8 @@ Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster c
                         fleets, [&](const api::EtcdFleet& one) { return one.meta.name == before; });
   if (fleet == nullptr && !lost) return FleetCluster{std::move(cluster), {}};
 
-  const api::RawObject defaults = lost ? cluster.status.fleet.defaults : DefaultsOfFleet(*fleet);
+  const api::RawObject defaults =
+      lost ? api::DefaultsOfDeletedFleet(cluster.status.fleet.defaults) : DefaultsOfFleet(*fleet);
   api::CompletedCluster completed = TRY(api::Complete(cluster, defaults));
   FleetCluster out{std::move(completed.cluster), {}};
   out.fleet.part = {lost ? before : fleet->meta.name, std::move(completed.defaults),

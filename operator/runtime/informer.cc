@@ -110,7 +110,17 @@ std::vector<Change> Informer::TakeChanges() {
 
 void Informer::Upsert(Objects& into, kube::Json object) {
   if (const auto meta = object.find("metadata"); meta != object.end()) {
-    meta->erase("managedFields");  // half the bytes of an object, and never used here
+    // They are half the bytes of an object. Only those of an EtcdCluster's spec are used: they
+    // tell which fields a user wrote.
+    const auto managed = meta->find("managedFields");
+    kube::Json kept = kube::Json::array();
+    if (managed != meta->end() && options_.resource == kube::resources::kEtcdClusters) {
+      for (kube::Json& entry : *managed) {
+        if (kube::Find(entry, "/fieldsV1/f:spec") != nullptr) kept.push_back(std::move(entry));
+      }
+    }
+    meta->erase("managedFields");
+    if (!kept.empty()) (*meta)["managedFields"] = std::move(kept);
   }
   const kube::ObjectRef ref = kube::RefOf(object);
   into[ref] = std::make_shared<const kube::Json>(std::move(object));

@@ -5,6 +5,10 @@
 #include <nlohmann/json.hpp>
 #include <string>
 
+#include "api/cluster_identity.h"
+#include "api/json.h"
+#include "api/written_fields.h"
+
 namespace quorate::api {
 namespace {
 
@@ -32,6 +36,80 @@ TEST(FleetDefaultsTest, AClustersOwnValueWinsAndTheKindsDefaultDoesNot) {
   EXPECT_EQ(Json::parse(completed.defaults.json),
             Json::parse(R"({"storage":{"size":"20Gi"},"config":{"maxTxnOps":500}})"))
       << "the status says what comes from the fleet";
+}
+
+// A cluster with all defaults, as it is read from an object with this metadata.
+EtcdCluster ClusterWithMetadata(const Json& metadata) {
+  Json object = ToJson(Cluster());
+  object["metadata"].update(metadata);
+  return FromJson<EtcdCluster>(object).value();
+}
+
+constexpr const char* kWrittenFields =
+    R"({"f:version":{},"f:storage":{"f:size":{},"f:reclaim":{"f:onDelete":{}}},
+        "f:scheduling":{"f:tolerations":{}}})";
+constexpr const char* kStrictFleet =
+    R"({"storage":{"size":"20Gi","reclaim":{"onDelete":"Delete"}},"config":{"maxTxnOps":500},
+        "scheduling":{"tolerations":[{"key":"db"}]}})";
+
+Json ManagedBy(const char* operation, const Json& spec) {
+  return {{"operation", operation}, {"fieldsV1", {{"f:spec", spec}}}};
+}
+
+TEST(FleetDefaultsTest, AWrittenValueWinsEvenIfItIsTheDefault) {
+  const Json created =
+      ManagedBy("Update", Json::parse(R"({".":{},"f:config":{"f:maxTxnOps":{}}})"));
+  const Json manifest = Json::parse(R"({"spec":{"scheduling":{"tolerations":[]},
+      "storage":{"size":"8Gi","reclaim":{"onDelete":"Retain"}}}})");
+  const Json fields = Json::parse(kWrittenFields);
+  for (const Json& metadata : std::vector<Json>{
+           {{"managedFields", Json::array({ManagedBy("Apply", fields)})}},
+           {{"managedFields", Json::array({created, ManagedBy("Update", fields)})}},
+           {{"managedFields", Json::array({created})},
+            {"annotations",
+             {{"kubectl.kubernetes.io/last-applied-configuration", manifest.dump()}}}}}) {
+    const auto completed = With(ClusterWithMetadata(metadata), kStrictFleet);
+    EXPECT_EQ(completed.defaults.json, R"({"config":{"maxTxnOps":500}})") << metadata;
+    EXPECT_EQ(completed.cluster.spec.storage, Cluster().spec.storage) << metadata;
+  }
+}
+
+TEST(FleetDefaultsTest, DeleteReplacesRetainOnlyIfTheUserIsKnownNotToHaveWrittenIt) {
+  const auto on_delete = [](const Json& entry) {
+    const EtcdCluster cluster = ClusterWithMetadata({{"managedFields", Json::array({entry})}});
+    return With(cluster, kStrictFleet).cluster.spec.storage.reclaim.on_delete;
+  };
+  EXPECT_EQ(on_delete(ManagedBy("Apply", Json::parse(R"({"f:version":{}})"))), Reclaim::kDelete);
+  EXPECT_EQ(on_delete(ManagedBy("Update", Json::parse(R"({".":{},"f:version":{}})"))),
+            Reclaim::kRetain);
+}
+
+TEST(FleetDefaultsTest, DeleteDoesNotOutliveTheFleet) {
+  EtcdCluster cluster = Cluster();
+  cluster.written.complete = true;
+  const RawObject kept = DefaultsOfDeletedFleet(With(cluster, kStrictFleet).defaults);
+  const StorageSpec storage = Complete(cluster, kept).value().cluster.spec.storage;
+  EXPECT_EQ(storage.reclaim.on_delete, Reclaim::kRetain);
+  EXPECT_EQ(storage.size.text, "20Gi");
+}
+
+TEST(FleetDefaultsTest, AnUpgradeOfTheOperatorChangesOnlyTheReclaimPolicy) {
+  EtcdCluster cluster = ClusterWithMetadata(
+      {{"uid", "u"},
+       {"managedFields", Json::array({ManagedBy("Apply", Json::parse(kWrittenFields))})}});
+  cluster.status.fleet.defaults.json =
+      R"({"storage":{"size":"20Gi","reclaim":{"onDelete":"Delete"}}})";
+  EXPECT_EQ(OverriddenFields(cluster), std::vector<std::string>{"storage.size"});
+  const auto upgraded = With(cluster, kStrictFleet);
+  EXPECT_EQ(upgraded.cluster.spec.storage.size.text, "20Gi");
+  EXPECT_EQ(upgraded.cluster.spec.storage.reclaim.on_delete, Reclaim::kRetain);
+  EXPECT_NE(upgraded.problem.find("spec.storage.size"), std::string::npos) << upgraded.problem;
+
+  cluster.meta.annotations[std::string(kAnnotationIdentity)] = MakeIdentityRecord(cluster, "u");
+  cluster.meta.annotations[std::string(kAnnotationFleetOverrides)] = "storage.size";
+  EXPECT_EQ(With(cluster, kStrictFleet).cluster.spec.storage.size.text, "20Gi");
+  cluster.meta.annotations.erase(std::string(kAnnotationFleetOverrides));
+  EXPECT_EQ(With(cluster, kStrictFleet).cluster.spec.storage.size.text, "8Gi");
 }
 
 TEST(FleetDefaultsTest, MapsAreMergedAndValuesThatBelongTogetherAreNot) {
