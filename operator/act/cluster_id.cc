@@ -70,6 +70,20 @@ Result<std::string> LocationOf(const Context& context, const api::RestoreSpec& s
   return backup ? kube::Text(*backup, "/status/location") : "";
 }
 
+// Which backup spec.bootstrap.restore took, and whether the store had a newer one. An EtcdRestore
+// shows both in its own status.
+api::AnnotationChanges RecordOfRestoredBackup(const Context& context) {
+  api::AnnotationChanges changes;
+  if (!context.desired.incarnation.restore.empty()) return changes;
+  for (const plan::Slot& slot : context.observed.slots) {
+    if (!slot.pod || slot.pod->restored_backup.empty()) continue;
+    changes[std::string(api::kAnnotationRestoredFrom)] = slot.pod->restored_backup;
+  }
+  const std::string& newer = context.observed.identity.newer_backup;
+  if (!newer.empty()) changes[std::string(api::kAnnotationNewerBackup)] = newer;
+  return changes;
+}
+
 }  // namespace
 
 // A cluster that returned to an earlier state is compared first. Until its id is on record, no
@@ -102,6 +116,7 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
   if (step.newborn && bootstrap && bootstrap->restore) {
     const std::string source = TRY(LocationOf(context, *bootstrap->restore));
     changes.merge(api::BranchForBootstrap(cluster, source, WallSeconds(context)));
+    changes.merge(RecordOfRestoredBackup(context));
   }
   return WriteRecord(context, cluster, changes);
 }

@@ -80,11 +80,13 @@ Json Context::Owner() const {
 Json Context::MakeLabelled(const kube::Resource& resource, const std::string& name) const {
   Json object = kube::MakeObject(resource, Ref(name));
   object["metadata"]["labels"] = api::ClusterLabels(desired.name(), desired.identity());
+  object["metadata"]["annotations"] = api::NoPruneAnnotations();
   return object;
 }
 
 Json Context::MakeOwned(const kube::Resource& resource, const std::string& name) const {
   Json object = MakeLabelled(resource, name);
+  object["metadata"].erase("annotations");
   object["metadata"]["ownerReferences"] = Json::array({Owner()});
   return object;
 }

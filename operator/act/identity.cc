@@ -1,6 +1,7 @@
 #include "act/steps.h"
 #include "api/cluster_identity.h"
 #include "api/names.h"
+#include "api/written_fields.h"
 #include "kube/adopt.h"
 #include "kube/find_object.h"
 #include "kube/resource.h"
@@ -17,25 +18,12 @@ const kube::Resource& ResourceOf(plan::ObjectKind kind) {
       return resources::kEtcdMembers;
     case plan::ObjectKind::kPod:
       return resources::kPods;
-    case plan::ObjectKind::kVolumeClaim:
-      return resources::kPersistentVolumeClaims;
     case plan::ObjectKind::kService:
       return resources::kServices;
     case plan::ObjectKind::kDisruptionBudget:
-      return resources::kPodDisruptionBudgets;
-    case plan::ObjectKind::kNetworkPolicy:
       break;
   }
-  return resources::kNetworkPolicies;
-}
-
-// The object, read from the API server; nullopt: it is gone, or not this cluster's.
-Result<std::optional<Json>> FindOwnObject(const Context& context, const plan::ObjectName& name) {
-  auto object = TRY(kube::FindObject(context.kube, ResourceOf(name.kind), context.Ref(name.name)));
-  if (object && kube::Label(*object, api::kLabelClusterUid) != context.desired.identity()) {
-    object.reset();
-  }
-  return object;
+  return resources::kPodDisruptionBudgets;
 }
 
 }  // namespace
@@ -52,6 +40,14 @@ Status Do(const Context& context, const plan::RecordIdentity& step) {
                        (value != cluster.meta.uid && api::HadUid(cluster, value));
     if (stale && key.starts_with(api::kAnnotationPrefix)) annotations[key] = nullptr;
   }
+  std::string overridden;
+  for (const std::string& path : api::OverriddenFields(cluster)) {
+    overridden += (overridden.empty() ? "" : ",") + path;
+  }
+  if (!overridden.empty() && state == api::IdentityState::kUnrecorded) {
+    annotations[std::string(api::kAnnotationFleetOverrides)] = overridden;
+  }
+  context.keychain.Forget(cluster.meta.uid);  // it may have taken the cluster's Secrets for foreign
   annotations[std::string(api::kAnnotationIdentity)] =
       api::MakeIdentityRecord(cluster, step.identity);
   return context.Merge(
@@ -64,25 +60,12 @@ Status Do(const Context& context, const plan::RecordIdentity& step) {
 Status Do(const Context& context, const plan::AdoptObjects& step) {
   TRY(context.LiveCluster());
   for (const plan::ObjectName& name : step.objects) {
-    const auto object = TRY(FindOwnObject(context, name));
-    if (object) TRY(kube::Adopt(context.kube, ResourceOf(name.kind), *object, context.Owner()));
-  }
-  return {};
-}
-
-// A value that somebody else has set stays.
-Status Do(const Context& context, const plan::AnnotateObjects& step) {
-  for (const plan::ObjectName& name : step.objects) {
-    const auto object = TRY(FindOwnObject(context, name));
-    if (!object) continue;
-    api::Labels missing = name.kind == plan::ObjectKind::kPod
-                              ? api::MemberPodAnnotations()
-                              : api::VolumeAnnotations(context.desired.ns());
-    for (const auto& [key, value] : kube::TextMap(*object, "/metadata/annotations")) {
-      missing.erase(key);
+    const kube::Resource& resource = ResourceOf(name.kind);
+    const auto object = TRY(kube::FindObject(context.kube, resource, context.Ref(name.name)));
+    if (!object || kube::Label(*object, api::kLabelClusterUid) != context.desired.identity()) {
+      continue;
     }
-    TRY(context.MergeOnce(ResourceOf(name.kind), name.name, kube::Uid(*object),
-                          {{"metadata", {{"annotations", missing}}}}));
+    TRY(kube::Adopt(context.kube, resource, *object, context.Owner()));
   }
   return {};
 }

@@ -13,6 +13,7 @@
 #include "api/cluster_defaults.h"
 #include "api/encryption.h"
 #include "api/names.h"
+#include "base/backup_contract.h"
 #include "base/bytes.h"
 #include "kube/resource.h"
 #include "plan/member_spec.h"
@@ -126,6 +127,10 @@ Json RestoreContainer(const Context& context, const plan::CreatePod& step,
                     {"securityContext", RestrictedContainer()},
                     {"terminationMessagePolicy", "FallbackToLogsOnError"},
                     {"volumeMounts", DataMounts()}};
+  if (desired.incarnation.restore.empty()) {  // an EtcdRestore has looked for newer data itself
+    container["env"].push_back({{"name", backup_contract::kTargetClusterVariable},
+                                {"value", desired.ns() + "/" + desired.name()}});
+  }
   AddStoreAccess(store.spec, pod_spec, container);
   return container;
 }
@@ -261,7 +266,8 @@ Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
   labels[std::string(api::kLabelComponent)] = "member";
   labels[std::string(api::kLabelRole)] = step.role;
   Json& annotations = pod["metadata"]["annotations"];
-  annotations = desired.spec().pod.annotations;
+  annotations = api::MemberPodAnnotations();
+  annotations.update(Json(desired.spec().pod.annotations));
   annotations[std::string(api::kAnnotationRevision)] = desired.revision;
   annotations[std::string(api::kAnnotationDefaultRepository)] = desired.default_repository;
   annotations[std::string(api::kAnnotationStart)] = StartWord(step.start);

@@ -14,7 +14,6 @@ Status Do(const Context& context, const plan::RemoveFinalizer& step);
 // identity.cc
 Status Do(const Context& context, const plan::RecordIdentity& step);
 Status Do(const Context& context, const plan::AdoptObjects& step);
-Status Do(const Context& context, const plan::AnnotateObjects& step);
 // services.cc
 Status Do(const Context& context, const plan::EnsureServices& step);
 // network_policy.cc

@@ -30,6 +30,15 @@ Status IsOfThePast(const Context& context, const std::string& volume) {
   return OutOfDate("volume claim " + volume + " belongs to the present cluster");
 }
 
+// Whether the PVC is retained only because its cluster is deleted, and not because a restore or a
+// quorum recovery has left it behind.
+bool IsOfLastMember(const Context& context, const plan::RetainVolume& step) {
+  if (!context.desired.deleted() || context.desired.former.Has(step.uid)) return false;
+  return std::ranges::none_of(context.observed.stray_volumes, [&](const plan::VolumeFacts& volume) {
+    return volume.uid == step.uid && api::IsPast(context.desired.incarnation, volume.cluster_id);
+  });
+}
+
 bool IsMemberListed(const etcdserverpb::MemberListResponse& list, const Json& claim,
                     const api::EtcdCluster& cluster) {
   const std::string id = kube::Annotation(claim, api::kAnnotationMemberId);
@@ -49,6 +58,7 @@ Status Do(const Context& context, const plan::CreateVolume& step) {
   Json claim = context.MakeLabelled(resources::kPersistentVolumeClaims, api::VolumeName(step.slot));
   claim["metadata"]["labels"][std::string(api::kLabelMember)] = step.slot;
   claim["metadata"]["labels"][std::string(api::kLabelComponent)] = "member";
+  claim["metadata"]["annotations"] = api::VolumeAnnotations(context.desired.ns());
   claim["spec"] = {{"accessModes", {"ReadWriteOnce"}},
                    {"resources", {{"requests", {{"storage", slot->spec.storage_size.text}}}}}};
   if (slot->spec.storage_class_name) {
@@ -81,6 +91,8 @@ Status Do(const Context& context, const plan::RetainVolume& step) {
   if (!step.kept_for.empty()) TRY(IsOfThePast(context, step.volume));
   const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
   Json marks = {{std::string(api::kAnnotationRetained), api::FormatTime(now)}};
+  marks[std::string(api::kAnnotationLastMember)] =
+      IsOfLastMember(context, step) ? Json("true") : Json();
   if (!step.kept_for.empty()) {
     marks[std::string(api::kAnnotationKeptFor)] = step.kept_for;
     marks[std::string(api::kAnnotationKeptForName)] = context.desired.incarnation.name;

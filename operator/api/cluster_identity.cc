@@ -38,7 +38,9 @@ IdentityState IdentityStateOf(const EtcdCluster& cluster) {
     return IdentityState::kUnrecorded;
   }
   const auto uids = RecordedUids(cluster);
-  if (uids.empty()) return IdentityState::kCopied;
+  // On a cluster that already runs, a foreign annotation says nothing about its other records.
+  const bool runs = !cluster.status.cluster_id.empty();
+  if (uids.empty()) return runs ? IdentityState::kUnrecorded : IdentityState::kCopied;
   return uids.back() == cluster.meta.uid ? IdentityState::kCurrent : IdentityState::kRecreated;
 }
 
@@ -58,7 +60,9 @@ bool AwaitsAdoption(const EtcdCluster& cluster) {
 
 std::string MakeIdentityRecord(const EtcdCluster& cluster, const std::string& identity) {
   std::string record = ScopeDigest(cluster, identity) + ":" + identity;
-  for (const std::string_view uid : RecordedUids(cluster)) {
+  const auto uids = RecordedUids(cluster);
+  if (uids.empty()) return record;
+  for (const std::string_view uid : uids) {
     if (uid != identity && uid != cluster.meta.uid) record.append(",").append(uid);
   }
   return identity == cluster.meta.uid ? record : record + "," + cluster.meta.uid;

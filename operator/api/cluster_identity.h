@@ -39,7 +39,8 @@ bool HadUid(const EtcdCluster& cluster, std::string_view uid);
 // A missing Secret or PVC must not be replaced meanwhile.
 bool AwaitsAdoption(const EtcdCluster& cluster);
 
-// The value of kAnnotationIdentity that begins with `identity` and ends with the current UID.
+// The next value of kAnnotationIdentity. The first record has only `identity`, so a cluster that
+// takes over another one's identity counts as re-created. Later ones add the current UID.
 std::string MakeIdentityRecord(const EtcdCluster& cluster, const std::string& identity);
 
 }  // namespace quorate::api

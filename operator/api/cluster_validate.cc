@@ -226,9 +226,6 @@ void CheckPods(Check& check, const ClusterSpec& spec) {
 }
 
 void CheckBootstrap(Check& check, const std::optional<BootstrapSpec>& bootstrap) {
-  check.That(!bootstrap || !bootstrap->restore || !bootstrap->adopt.value_or(false),
-             "spec.bootstrap",
-             "bootstrap.restore and bootstrap.adopt both say with which data to begin; remove one");
   const bool migrates = bootstrap && bootstrap->migrate_from;
   check.That(!migrates || (!bootstrap->restore && !bootstrap->adopt.value_or(false)),
              "spec.bootstrap",
@@ -290,8 +287,6 @@ void CheckTls(Check& check, const TlsSpec& tls) {
   check.That(tls.ca_duration >= 2 * tls.cert_duration, "spec.tls.caDuration",
              "tls.caDuration must be at least twice tls.certDuration; raise the one or lower the "
              "other");
-  check.That(tls.ca_overlap <= tls.cert_duration, "spec.tls.caOverlap",
-             "tls.caOverlap must be at most tls.certDuration; lower the one or raise the other");
   check.Range(tls.ca_generation, 1, 1000000, "spec.tls.caGeneration");
   check.That((tls.mode == TlsMode::kSecrets) == tls.secrets.has_value(), "spec.tls.secrets",
              "tls.secrets goes with tls.mode Secrets; give both or neither");
@@ -379,8 +374,14 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
       "tls.mode cannot be changed from or to None while the members run etcd, which cannot "
       "accept TLS and plaintext at once; restore a backup into a new cluster with the mode "
       "you need");
-  check.That(before.spec.bootstrap == after.spec.bootstrap, "spec.bootstrap",
-             "bootstrap cannot be changed once the cluster was formed; make a new cluster instead");
+  const BootstrapSpec was = before.spec.bootstrap.value_or(BootstrapSpec());
+  const BootstrapSpec is = after.spec.bootstrap.value_or(BootstrapSpec());
+  check.That(!is.restore || is.restore == was.restore, "spec.bootstrap",
+             "bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore "
+             "to restore this cluster from a backup");
+  check.That(is.migrate_from == was.migrate_from, "spec.bootstrap",
+             "bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new "
+             "cluster instead");
   return check.Take();
 }
 

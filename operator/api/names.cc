@@ -89,12 +89,17 @@ Labels ClusterLabels(std::string_view cluster, std::string_view cluster_uid) {
           {std::string(kLabelInstance), std::string(cluster)}};
 }
 
-// A PVC has no owner and carries kLabelInstance, so Argo CD's tracking by label takes it for a
-// resource that was removed from Git.
-Labels VolumeAnnotations(std::string_view namespace_name) {
+// An object without an owner that carries kLabelInstance looks to Argo CD's tracking by label like
+// a resource that was removed from Git.
+Labels NoPruneAnnotations() {
   return {{"argocd.argoproj.io/compare-options", "IgnoreExtraneous"},
-          {"argocd.argoproj.io/sync-options", "Prune=false,Delete=false"},
-          {std::string(kAnnotationNamespace), std::string(namespace_name)}};
+          {"argocd.argoproj.io/sync-options", "Prune=false,Delete=false"}};
+}
+
+Labels VolumeAnnotations(std::string_view namespace_name) {
+  Labels annotations = NoPruneAnnotations();
+  annotations.emplace(kAnnotationNamespace, namespace_name);
+  return annotations;
 }
 
 Labels MemberPodAnnotations() {

@@ -82,6 +82,11 @@ inline constexpr std::string_view kAnnotationUpdate = "quorate.dev/update";
 // On the EtcdCluster, once TLS was switched on or off while it ran: how far that is (encryption.h).
 inline constexpr std::string_view kAnnotationEncryption = "quorate.dev/encryption";
 
+// On the EtcdCluster: the backup that spec.bootstrap.restore took, and a newer restore point that
+// the store had for a cluster of this name. A user removes the second to acknowledge it.
+inline constexpr std::string_view kAnnotationRestoredFrom = "quorate.dev/restored-from";
+inline constexpr std::string_view kAnnotationNewerBackup = "quorate.dev/newer-backup";
+
 // On the EtcdCluster: "true" from before its NetworkPolicy is made until after it is deleted.
 inline constexpr std::string_view kAnnotationNetworkPolicy = "quorate.dev/network-policy";
 
@@ -123,6 +128,8 @@ std::string AskedKeys(const ClientServiceSpec& spec);
 
 // The labels that every pod, volume and slot of this cluster has.
 Labels ClusterLabels(std::string_view cluster, std::string_view cluster_uid);
+// The annotations for objects that the operator creates without an owner.
+Labels NoPruneAnnotations();
 // The annotations that every PVC of a member has from the start.
 Labels VolumeAnnotations(std::string_view namespace_name);
 // The annotations that every member pod has, unless the spec sets them. They are no part of the

@@ -5,6 +5,7 @@
 
 #include "api/cluster_defaults.h"
 #include "api/names.h"
+#include "base/backup_contract.h"
 #include "base/json_text.h"
 #include "observe/server_facts.h"
 
@@ -131,16 +132,26 @@ std::string InitProblem(const Json& pod) {
   return "";
 }
 
-// What the container that restores a backup says of the backup's copy, if it had to take that.
-std::string CopyRestoredBy(const Json& pod) {
+// The report of the init container that restored a backup; an empty object if there is none.
+Json RestoreReportOf(const Json& pod) {
   const Json* statuses = kube::Find(pod, "/status/initContainerStatuses");
-  if (statuses == nullptr || !statuses->is_array()) return "";
+  if (statuses == nullptr || !statuses->is_array()) return Json::object();
   for (const Json& status : *statuses) {
     if (kube::Text(status, "/name") != "restore") continue;
-    const Json told = ParseJson(kube::Text(status, "/state/terminated/message"));
-    return told.is_object() ? kube::Text(told, "/copy") : "";
+    Json report = ParseJson(kube::Text(status, "/state/terminated/message"));
+    if (report.is_object()) return report;
   }
-  return "";
+  return Json::object();
+}
+
+// "LOCATION, revision N"; "": the report has no location.
+std::string RestorePointIn(const Json& report, const std::string& location_field,
+                           const std::string& revision_field) {
+  const std::string location = kube::Text(report, "/" + location_field);
+  const Json* revision = kube::Find(report, "/" + revision_field);
+  if (location.empty() || revision == nullptr) return location;
+  return location + ", revision " +
+         (revision->is_string() ? revision->get<std::string>() : DumpJson(*revision));
 }
 
 std::string ProblemOf(const Json& pod) {
@@ -194,7 +205,11 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   facts.initial_cluster = kube::Annotation(pod, api::kAnnotationInitialCluster);
   facts.role = kube::Label(pod, api::kLabelRole);
   facts.problem = ProblemOf(pod);
-  if (facts.starts_new) facts.restored_copy = CopyRestoredBy(pod);
+  if (facts.starts_new) {
+    const Json report = RestoreReportOf(pod);
+    facts.restored_copy = kube::Text(report, "/copy");
+    facts.restored_backup = RestorePointIn(report, "location", "revision");
+  }
   ReadServer(pod, facts);
   if (const Json* ready = ConditionOf(pod, "Ready")) {
     facts.ready = kube::Text(*ready, "/status") == "True";
@@ -213,6 +228,11 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   return facts;
 }
 
+std::string NewerBackupReportedBy(const Json& pod) {
+  return RestorePointIn(RestoreReportOf(pod), backup_contract::kNewerLocationField,
+                        backup_contract::kNewerRevisionField);
+}
+
 plan::VolumeFacts VolumeFactsOf(const Json& claim) {
   plan::VolumeFacts facts;
   facts.name = kube::Name(claim);
@@ -221,10 +241,15 @@ plan::VolumeFacts VolumeFactsOf(const Json& claim) {
   const std::string phase = kube::Text(claim, "/status/phase");
   facts.bound = phase == "Bound";
   facts.lost = phase == "Lost";
-  facts.never_bound = phase == "Pending" && kube::Text(claim, "/spec/volumeName").empty();
   facts.terminating = kube::IsDeleting(claim);
   facts.cluster_id = kube::Annotation(claim, api::kAnnotationClusterId);
   facts.member_id = kube::Annotation(claim, api::kAnnotationMemberId);
+  // A PVC that is being restored from a snapshot has a member ID before it has a volume.
+  facts.never_bound = phase == "Pending" && kube::Text(claim, "/spec/volumeName").empty() &&
+                      facts.member_id.empty();
+  facts.identity = kube::Label(claim, api::kLabelClusterUid);
+  facts.origin = kube::Annotation(claim, api::kAnnotationNamespace);
+  facts.last_member = kube::Annotation(claim, api::kAnnotationLastMember) == "true";
   const std::string retained = kube::Annotation(claim, api::kAnnotationRetained);
   facts.retained = !retained.empty();
   facts.kept_since =

@@ -16,6 +16,9 @@ namespace quorate::observe {
 // All facts except those that need more than the pod itself: node_silent_since, node_cordoned and
 // endpoint.
 plan::PodFacts PodFactsOf(const kube::Json& pod);
+// A restore point that is newer than the one that the pod restored, as "LOCATION, revision N"; "":
+// it reports none.
+std::string NewerBackupReportedBy(const kube::Json& pod);
 // The parts of its spec that a pod still shows.
 plan::PodOrigin OriginOf(const kube::Json& pod);
 // All facts except those that need more than the claim itself: node_gone, problem and can_grow.
@@ -31,7 +34,7 @@ std::string NodeProblem(const kube::Json& node);
 // Whether the Service belongs to this cluster and is as the spec wants it.
 bool IsPeerServiceRight(const plan::Desired& desired, const kube::Json& service);
 bool IsClientServiceRight(const plan::Desired& desired, const kube::Json& service);
-// Whether the object has this cluster's UID.
+// Whether the object has this cluster's identity.
 bool IsOurs(const plan::Desired& desired, const kube::Json& object);
 
 }  // namespace quorate::observe

@@ -152,6 +152,7 @@ Result<NetworkPolicies::Seen> NetworkPolicies::Read(const plan::Desired& desired
                    " belongs to somebody else; remove it, or set networkPolicy.enabled to false";
     return seen;
   }
+  if (kube::ControllerUid(**policy) != desired.uid()) return seen;  // applied again, with its owner
   if (const Json* spec = kube::Find(**policy, "/spec")) seen.spec = *spec;
   return seen;
 }

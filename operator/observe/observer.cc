@@ -15,6 +15,7 @@
 #include "observe/comeback.h"
 #include "observe/facts.h"
 #include "observe/former_clients.h"
+#include "observe/identity.h"
 #include "observe/member_nodes.h"
 #include "observe/outside.h"
 #include "observe/planned_backup.h"
@@ -45,6 +46,7 @@ plan::Slot* SlotOf(plan::Observed& observed, const std::string& name) {
 Status ReadSlots(const plan::Desired& desired, kube::Reader& reader, plan::Observed& observed) {
   for (const kube::ObjectPtr& object : TRY(ListOf(reader, resources::kEtcdMembers, desired))) {
     if (kube::IsDeleting(*object)) continue;  // counts as gone, so its pod and volume are strays
+    NoteOwner(desired, plan::ObjectKind::kMember, *object, observed.identity);
     plan::Slot slot;
     slot.object = TRY(api::FromJson<api::EtcdMember>(*object));
     observed.slots.push_back(std::move(slot));
@@ -68,7 +70,9 @@ Status ReadNode(kube::Reader& reader, plan::PodFacts& pod) {
 Status ReadPods(const plan::Desired& desired, kube::Reader& reader, bool by_pod_ip,
                 plan::Observed& observed) {
   for (const kube::ObjectPtr& object : TRY(ListOf(reader, resources::kPods, desired))) {
+    NoteOwner(desired, plan::ObjectKind::kPod, *object, observed.identity);
     plan::PodFacts pod = PodFactsOf(*object);
+    if (pod.starts_new) observed.identity.newer_backup = NewerBackupReportedBy(*object);
     const plan::PodOrigin origin = OriginOf(*object);
     if (plan::IsMadeFrom(desired, origin)) pod.revision = desired.revision;
     pod.other_image = pod.revision != desired.revision && !plan::HasImage(desired, origin);
@@ -197,7 +201,9 @@ Status ReadServices(const plan::Desired& desired, kube::Reader& reader, plan::Ob
   const auto look = [&](const std::string& name, auto is_right, bool& right) -> Status {
     const auto service = TRY(kube::FindObject(reader, resources::kServices, {desired.ns(), name}));
     if (!service) return {};
-    if (!IsOurs(desired, *service)) {
+    if (IsOurs(desired, *service)) {
+      NoteOwner(desired, plan::ObjectKind::kService, *service, observed.identity);
+    } else {
       observed.service_problem = "service " + name + " belongs to somebody else";
     }
     right = is_right(desired, *service) && !kube::IsDeleting(*service);
@@ -216,6 +222,7 @@ Status ReadBudget(const plan::Desired& desired, kube::Reader& reader, plan::Obse
                       std::string(api::kLabelClusterUid) + "=" + desired.identity()));
   for (const kube::ObjectPtr& budget : budgets) {
     if (kube::Name(*budget) != api::DisruptionBudgetName(desired.name())) continue;
+    NoteOwner(desired, plan::ObjectKind::kDisruptionBudget, *budget, observed.identity);
     observed.budget = static_cast<std::int32_t>(kube::Number(*budget, "/spec/minAvailable"));
   }
   return {};
@@ -253,7 +260,8 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   const api::ObjectMeta& meta = desired.cluster.meta;
   const auto annotation = meta.annotations.find(std::string(api::kAnnotationClusterId));
   // A manifest from before a return to an earlier state may have brought an old id back.
-  if (annotation != meta.annotations.end() &&
+  const bool copied = api::IdentityStateOf(desired.cluster) == api::IdentityState::kCopied;
+  if (annotation != meta.annotations.end() && !copied &&
       !api::IsPast(desired.incarnation, annotation->second)) {
     observed.annotated_cluster_id = annotation->second;
   }
@@ -272,7 +280,8 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   observed.last_backup = TRY(FindLastBackup(desired, observed, reader, now));
   const bool formed = IsFormed(desired, observed);
   if (!formed || desired.order) observed.restore = TRY(FindRestoreSource(desired, reader));
-  if (!formed) TRY(ReadKeptVolumes(desired, reader, observed));
+  TRY(ReadKeptVolumes(desired, reader, observed));
+  TRY(FindIdentityFacts(desired, reader, observed));
   observed.fresh_name = FreshName(desired.name(), observed);
   if (desired.deleted() && !ServesForItsLastBackup(observed)) {
     if (MovesIn(desired)) {  // its members leave the other cluster first
@@ -286,6 +295,7 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
     return observed;
   }
   TRY(ReadCertificates(desired, observed));
+  if (MayStillGetItsSecrets(observed)) observed.certificates.due.clear();
   JudgeAuthorities(desired, observed);
   AskMembers(desired, observed);
   FindFormerClients(desired, keychain_, RunningMembers(observed), now, observed.former_clients);

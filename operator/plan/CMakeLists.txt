@@ -1,6 +1,6 @@
 quorate_room(plan
   HEADERS addresses.h auto_grow.h comeback_facts.h desired.h drain.h evidence.h full_store.h gate_facts.h growth.h observed.h
-    identity_facts.h placement.h plan.h rollback.h rules/bootstrap.h rules/defragment.h rules/encrypt.h rules/etcd_version.h
+    identity_facts.h last_members.h placement.h plan.h rollback.h rules/bootstrap.h rules/defragment.h rules/encrypt.h rules/etcd_version.h
     rules/migration.h rules/planned_backup.h rules/recovery.h rules/rules.h rules/succession.h rules/verdicts.h
     gate.h member_spec.h rules/await_gate.h server_kind.h space.h step.h undo.h update.h update_approval.h view.h
   SOURCES addresses.cc auto_grow.cc describe.cc desired.cc drain.cc evidence.cc full_store.cc growth.cc placement.cc
@@ -12,4 +12,5 @@ quorate_room(plan
     rules/restore_in_place.cc rules/roll.cc rules/scale_down.cc rules/scale_up.cc rules/succession.cc
     rules/surroundings.cc rules/total_loss.cc rules/undo_recovery.cc
     gate.cc member_spec.cc rules/await_gate.cc server_kind.cc space.cc undo.cc update.cc update_approval.cc view.cc
+    last_members.cc rules/reattach.cc
   USES base operator_api)

@@ -11,7 +11,7 @@
 
 namespace quorate::plan {
 
-enum class ObjectKind { kMember, kPod, kVolumeClaim, kService, kDisruptionBudget, kNetworkPolicy };
+enum class ObjectKind { kMember, kPod, kService, kDisruptionBudget };
 
 // An object in the cluster's namespace.
 struct ObjectName {
@@ -27,8 +27,9 @@ struct IdentityFacts {
   bool has_objects = true;
   // The Secret of the cluster's own CA does not exist. Read only while the state is kRecreated.
   bool lacks_authority = false;
-  std::vector<ObjectName> unowned;      // ours by label, but the EtcdCluster is not their owner
-  std::vector<ObjectName> unannotated;  // they lack annotations that new objects get
+  std::vector<ObjectName> unowned;  // ours by label, but the EtcdCluster is not their owner
+  // A restore point of this name that is newer than the one that the seed restored; "": none.
+  std::string newer_backup;
 
   bool operator==(const IdentityFacts&) const = default;
 };

@@ -236,7 +236,7 @@ struct Observed {
   std::string members_error;                         // why, when nullopt
   std::vector<PodFacts> stray_pods;  // pods with this cluster's UID, but without a slot
   std::vector<VolumeFacts> stray_volumes;
-  // Left by earlier clusters of this name. Read only before the cluster is formed.
+  // Left by earlier clusters of this name.
   std::vector<VolumeFacts> kept_volumes;
   std::string annotated_cluster_id;  // on the EtcdCluster, hex
   IdentityFacts identity;

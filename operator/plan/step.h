@@ -38,11 +38,6 @@ struct AdoptObjects {
   static constexpr std::string_view kName = "AdoptObjects";
   std::vector<ObjectName> objects;
 };
-// Gives existing PVCs and pods the annotations that new ones get. No pod restarts for this.
-struct AnnotateObjects {
-  static constexpr std::string_view kName = "AnnotateObjects";
-  std::vector<ObjectName> objects;
-};
 // Creates the peer Service and the client Service, or corrects them.
 struct EnsureServices {
   static constexpr std::string_view kName = "EnsureServices";
@@ -270,6 +265,6 @@ using Step =
                  CreateVolume, GrowVolume, BindVolume, RetainVolume, AdoptVolume, DeleteVolume,
                  CreatePod, DeletePod, LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader,
                  CompactHistory, DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate,
-                 SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects, AnnotateObjects>;
+                 SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects>;
 
 }  // namespace quorate::plan

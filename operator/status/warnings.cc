@@ -6,9 +6,11 @@
 #include <string>
 
 #include "api/extra_args.h"
+#include "api/names.h"
 #include "api/pod_piece.h"
 #include "plan/auto_grow.h"
 #include "plan/drain.h"
+#include "plan/last_members.h"
 #include "plan/placement.h"
 #include "plan/undo.h"
 #include "plan/update.h"
@@ -30,6 +32,7 @@ constexpr const char* kEvenMembers = "EvenNumberOfMembers";
 constexpr const char* kUpdateWaits = "UpdateWaits";
 constexpr const char* kWindows = "MaintenanceWindowsInvalid";
 constexpr const char* kNetworkPolicy = "NetworkPolicyMissing";
+constexpr const char* kOtherData = "OtherDataExists";
 constexpr const char* kLeftOut = "SpecPartlyIgnored";
 
 // A member refuses writes when less than 64 MiB of its volume are free, and the two newest segments
@@ -217,6 +220,28 @@ void WarnOfSettings(const View& view, Conditions& out) {
   if (!policy.empty()) out.Set(kNetworkPolicy, true, "CannotBeKept", policy);
 }
 
+// The cluster runs, but data of its name exists that may be newer. PVCs that were retained are no
+// news: a user has decided about them.
+void WarnOfOtherData(const View& view, Conditions& out) {
+  plan::Volumes volumes = plan::KeptVolumes(view);
+  std::erase_if(volumes, [](const plan::VolumeFacts* volume) { return volume->retained; });
+  const bool declined = view.spec().bootstrap && view.spec().bootstrap->adopt == false;
+  if (view.formed() && !volumes.empty() && !declined) {
+    return out.Set(kOtherData, true, "VolumesOfEarlierCluster",
+                   "the PVCs " + plan::NamesOf(volumes) +
+                       " hold data of another cluster of this name; to use it, delete this "
+                       "EtcdCluster and its own PVCs, and create it with spec.bootstrap.adopt: "
+                       "true; otherwise set spec.bootstrap.adopt to false");
+  }
+  const api::Labels& annotations = view.desired().cluster.meta.annotations;
+  const auto newer = annotations.find(std::string(api::kAnnotationNewerBackup));
+  if (newer == annotations.end()) return out.Remove(kOtherData);
+  out.Set(kOtherData, true, "NewerBackup",
+          "spec.bootstrap.restore did not take the newest data of this name, which is " +
+              newer->second + "; restore it with an EtcdRestore if you need it, then remove the " +
+              "annotation " + newer->first);
+}
+
 void OfferWayBack(const View& view, Conditions& out) {
   const std::string offer = plan::OfferToUndo(view);
   if (offer.empty()) return out.Remove(kRecoveryCanBeUndone);
@@ -227,9 +252,10 @@ void OfferWayBack(const View& view, Conditions& out) {
 
 void SetWarnings(const View& view, Conditions& out) {
   if (view.desired().deleted() || view.spec().replicas == 0) {
-    for (const char* type : {kDrainHeld, kQuorumOnOneNode, kSmallVolume, kVolumesFull,
-                             kCertificates, kNewCa, kOutOfMemory, kEvenMembers, kUpdateWaits,
-                             kWindows, kNetworkPolicy, kLeftOut, kRecoveryCanBeUndone}) {
+    for (const char* type :
+         {kDrainHeld, kQuorumOnOneNode, kSmallVolume, kVolumesFull, kCertificates, kNewCa,
+          kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy, kLeftOut, kOtherData,
+          kRecoveryCanBeUndone}) {
       out.Remove(type);
     }
     return;
@@ -244,6 +270,7 @@ void SetWarnings(const View& view, Conditions& out) {
   WarnOfHeldUpdate(view, out);
   WarnOfSettings(view, out);
   WarnOfIgnoredSettings(view, out);
+  WarnOfOtherData(view, out);
   OfferWayBack(view, out);
 }
 

@@ -1,56 +1,47 @@
-// Asked before IdentityConflict: a cluster that is to be formed finds volumes which an earlier
-// cluster of this name has left, because its storage.reclaim.onDelete was Retain. To begin empty
-// beside them would look like a loss of all data, so spec.bootstrap.adopt has to say what is meant.
+// Asked before IdentityConflict: a new EtcdCluster finds PVCs that an earlier cluster of this name
+// has left. Starting empty or from a backup beside them would set newer data aside, so
+// spec.bootstrap.adopt has to say what is meant.
 //
-// To adopt them, each claim gets this cluster's UID. Then the old cluster's id is put on record,
-// and the cluster counts as formed: RecordLostSlot (FinishInFlight) and RecreatePod bring its
-// members back under their old names.
+// To adopt them, the cluster takes over their identity, so that the Secrets and Services that are
+// left become its own too. If it already has objects of its own, the PVCs are relabelled instead.
+// Then the old cluster ID is recorded, and the cluster counts as formed: RecordLostSlot
+// (FinishInFlight) and RecreatePod bring its members back under their old names.
 //
-// Volumes of members that were replaced long before the cluster was deleted stay as they are.
+// PVCs of members that had left before the cluster was deleted stay as they are.
 #include <algorithm>
-#include <chrono>
 
 #include "api/cluster_defaults.h"
 #include "base/bytes.h"
+#include "plan/last_members.h"
 #include "plan/rules/verdicts.h"
 
 namespace quorate::plan {
 namespace {
 
 constexpr PlanMaker kAdopt{"adopt volumes", api::Operation::kBootstrap};
-constexpr auto kOneDeletion = std::chrono::minutes(10);
 
-using Volumes = std::vector<const VolumeFacts*>;
-
-// The volumes that were kept last: the cluster had their members at its end. Claims without a time
-// belong to them too: the operator had no chance to mark them. Those that gave way to an earlier
-// state shortly before count only if there are no others.
-Volumes OfTheLastMembers(const View& view) {
-  std::optional<Time> last;
-  for (const auto* all : {&view.observed().kept_volumes, &view.observed().stray_volumes}) {
-    for (const VolumeFacts& volume : *all) last = std::max(last, volume.kept_since);
+// PVCs that are already adopted stay among the candidates, so that every pass chooses the same set.
+Volumes VolumesToAdopt(const View& view) {
+  Volumes candidates = KeptVolumes(view);
+  for (const VolumeFacts* volume : OwnVolumes(view)) {
+    if (!IsPast(view.desired().incarnation, volume->cluster_id)) candidates.push_back(volume);
   }
-  Volumes volumes;
-  for (const VolumeFacts& volume : view.observed().kept_volumes) {
-    if (!volume.kept_since || *volume.kept_since + kOneDeletion >= *last) {
-      volumes.push_back(&volume);
-    }
-  }
-  const auto gave_way = [](const VolumeFacts* volume) { return !volume->kept_for.empty(); };
-  if (!std::ranges::all_of(volumes, gave_way)) std::erase_if(volumes, gave_way);
-  return volumes;
+  return VolumesOfLastMembers(std::move(candidates));
 }
 
-std::string NamesOf(const Volumes& volumes) {
-  std::string names;
-  for (const VolumeFacts* volume : volumes) names += (names.empty() ? "" : ", ") + volume->name;
-  return names;
+bool NeedsAdoption(const View& view, const VolumeFacts& volume) {
+  return volume.retained || std::ranges::count(KeptVolumes(view), &volume) > 0;
 }
 
 // Why these volumes cannot become one cluster again; "": they can.
 std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
   const bool encrypted = api::IsEncrypted(view.spec());
   for (const VolumeFacts* volume : volumes) {
+    if (!volume->origin.empty() && volume->origin != view.desired().ns()) {
+      return "spec.bootstrap.restore with a backup, and adopt: false, because PVC " + volume->name +
+             " comes from namespace " + volume->origin +
+             " and its member would contact its peers there";
+    }
     if (volume->cluster_id != volumes.front()->cluster_id) {
       return "the volume claims of one cluster only to be left: " + NamesOf(volumes) +
              " belong to several";
@@ -71,20 +62,20 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
   if (const std::string obstacle = ObstacleToAdoption(view, volumes); !obstacle.empty()) {
     return kAdopt.Stop("spec.bootstrap.adopt is true", obstacle);
   }
-  if (!volumes.empty()) {
-    return kAdopt.Act(AdoptVolume{volumes.front()->name, volumes.front()->uid},
-                      volumes.front()->member,
-                      "the cluster goes on with the data of its predecessor",
-                      {"LatchClusterId " + volumes.front()->cluster_id});
+  const VolumeFacts& first = *volumes.front();
+  const std::string why = "the cluster continues with the data of its predecessor";
+  const std::vector<std::string> then = {"LatchClusterId " + first.cluster_id};
+  const IdentityFacts& identity = view.observed().identity;
+  if (identity.state == api::IdentityState::kUnrecorded && !identity.has_objects) {
+    return kAdopt.Act(RecordIdentity{first.identity}, "", why, then);
   }
-  for (const VolumeFacts& volume : view.observed().stray_volumes) {
-    const ClusterId id = ParseClusterId(volume.cluster_id);
-    if (id.value == 0) continue;
-    return kAdopt.Act(LatchClusterId{id}, "",
-                      "the volumes are adopted: this is cluster " + ToHex(id.value) + " again");
+  for (const VolumeFacts* volume : volumes) {
+    if (!NeedsAdoption(view, *volume)) continue;
+    return kAdopt.Act(AdoptVolume{volume->name, volume->uid}, volume->member, why, then);
   }
-  return kAdopt.Stop("spec.bootstrap.adopt is true, but no volume of an earlier cluster is here",
-                     "such a volume, or bootstrap.adopt to be false");
+  const ClusterId id = ParseClusterId(first.cluster_id);
+  return kAdopt.Act(LatchClusterId{id}, "",
+                    "the volumes are adopted: this is cluster " + ToHex(id.value) + " again");
 }
 
 }  // namespace
@@ -92,15 +83,22 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
 Verdict Adopt(const View& view) {
   const bool begins = !view.formed() && view.observed().slots.empty();
   if (!begins || view.desired().deleted()) return std::nullopt;
-  const auto& bootstrap = view.spec().bootstrap;
-  const std::optional<bool> answer = bootstrap ? bootstrap->adopt : std::nullopt;
-  if (answer) return *answer ? TakeOver(view, OfTheLastMembers(view)) : std::nullopt;
-  const bool with_other_data = bootstrap && (bootstrap->restore || bootstrap->migrate_from);
-  if (with_other_data) return std::nullopt;
-  const Volumes volumes = OfTheLastMembers(view);
-  if (volumes.empty()) return std::nullopt;
-  return kAdopt.Stop("an earlier cluster of this name has left its data (" + NamesOf(volumes) + ")",
-                     "spec.bootstrap.adopt to be true, to go on with it, or false, to begin empty");
+  if (view.desired().incarnation.source) return std::nullopt;  // an approved EtcdRestore
+  const api::BootstrapSpec bootstrap = view.spec().bootstrap.value_or(api::BootstrapSpec());
+  if (bootstrap.migrate_from || bootstrap.adopt == false) return std::nullopt;
+  const Volumes volumes = VolumesToAdopt(view);
+  if (volumes.empty()) {
+    if (!bootstrap.adopt || bootstrap.restore) return std::nullopt;
+    return kAdopt.Stop("spec.bootstrap.adopt is true, but no volume of an earlier cluster is here",
+                       "such a volume, or bootstrap.adopt to be false");
+  }
+  if (bootstrap.adopt) return TakeOver(view, volumes);
+  const auto is_left = [&](const VolumeFacts* volume) { return NeedsAdoption(view, *volume); };
+  if (std::ranges::none_of(volumes, is_left)) return std::nullopt;  // IdentityConflict stops
+  return kAdopt.Stop(
+      "an earlier cluster of this name has left its data (" + NamesOf(volumes) + ")",
+      std::string("spec.bootstrap.adopt to be true, to continue with it, or false, to ") +
+          (bootstrap.restore ? "restore the backup, which may be older" : "start empty"));
 }
 
 }  // namespace quorate::plan

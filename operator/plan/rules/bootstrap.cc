@@ -127,6 +127,13 @@ Verdict GiveRoom(const View& view, const MemberView& seed) {
                      seed.name + " cannot start, and the spec asks for a larger volume"));
 }
 
+std::string SourceOfSeed(const PodFacts& pod) {
+  const std::string& backup = pod.restored_backup;
+  if (pod.restored_copy.empty()) return backup.empty() ? "" : " from backup " + backup;
+  return " from the copy of its backup in " + pod.restored_copy +
+         (backup.empty() ? "" : " (" + backup + ")");
+}
+
 Verdict StartSeed(const View& view, const MemberView& seed) {
   const std::string& name = seed.name;
   if (const std::string& difference = view.desired().incarnation.difference; !difference.empty()) {
@@ -179,12 +186,10 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
     return kBootstrap.WaitBriefly(view, name, name + " forms the cluster",
                                   "it to serve: " + Symptom(seed));
   }
-  const std::string& copy = pod->restored_copy;
-  return kBootstrap.Act(LatchClusterId{seed.server()->cluster_id, /*newborn=*/true}, name,
-                        "the cluster was formed" +
-                            (copy.empty() ? "" : " from the copy of its backup in " + copy) +
-                            ": it must never be formed a second time",
-                        {"DeletePod " + name, "CreatePod " + name});
+  return kBootstrap.Act(
+      LatchClusterId{seed.server()->cluster_id, /*newborn=*/true}, name,
+      "the cluster was formed" + SourceOfSeed(*pod) + ": it must never be formed a second time",
+      {"DeletePod " + name, "CreatePod " + name});
 }
 
 }  // namespace

@@ -39,6 +39,10 @@ Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
     return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,
                          "the cluster is deleted, and this claim never had a volume");
   }
+  if (view.observed().identity.state == api::IdentityState::kRecreated) {
+    return kFinalize.Act(RetainVolume{volume.name, volume.uid}, volume.member,
+                         "the re-created EtcdCluster is deleted before it has adopted this PVC");
+  }
   if (view.spec().storage.reclaim.on_delete == api::Reclaim::kRetain) {
     return kFinalize.Act(RetainVolume{volume.name, volume.uid}, volume.member,
                          "the cluster is deleted; storage.reclaim.onDelete keeps its volumes");

@@ -21,6 +21,7 @@ using Rule = Verdict (*)(const View&);
 
 Verdict Finalize(const View& view);          // 1
 Verdict Paused(const View& view);            // 2
+Verdict Reattach(const View& view);          // objects that were re-created with new UIDs
 Verdict RestoreInPlace(const View& view);    // the cluster returns to an earlier state
 Verdict Adopt(const View& view);             // volumes that an earlier cluster of this name left
 Verdict IdentityConflict(const View& view);  // 3

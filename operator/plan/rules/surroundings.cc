@@ -1,6 +1,6 @@
 // Asked between IdentityConflict and Hibernate: everything around the members. The finalizer, the
-// Services, the NetworkPolicy, the certificates, the record of the cluster id, the disruption
-// budget, the labels on volumes and pods. None of these steps disturbs a member.
+// owner references, the Services, the NetworkPolicy, the certificates, the record of the cluster
+// id, the disruption budget, the labels on volumes and pods. None of these steps disturbs a member.
 #include <algorithm>
 #include <chrono>
 
@@ -112,6 +112,14 @@ Verdict EnsureServicesOf(const View& view) {
                            "members and clients find each other through Services");
 }
 
+Verdict EnsureOwners(const View& view) {
+  const std::vector<ObjectName>& unowned = view.observed().identity.unowned;
+  if (unowned.empty()) return std::nullopt;
+  return kSurroundings.Act(AdoptObjects{unowned}, "",
+                           "the EtcdCluster becomes the owner of " +
+                               Count(static_cast<int>(unowned.size()), "re-created object"));
+}
+
 // A policy that cannot be kept holds up nothing: the status has a condition for it.
 Verdict EnsureNetworkPolicyOf(const View& view) {
   const NetworkPolicyFacts& policy = view.observed().network_policy;
@@ -169,8 +177,8 @@ Verdict Identify(const View& view) {
 Verdict Find(const View& view) {
   if (Verdict identity = Identify(view)) return identity;
   Verdict wait;
-  for (const Rule part :
-       {EnsureServicesOf, EnsureNetworkPolicyOf, EnsureCertificatesOf, EnsureBudget, NamePod}) {
+  for (const Rule part : {EnsureOwners, EnsureServicesOf, EnsureNetworkPolicyOf,
+                          EnsureCertificatesOf, EnsureBudget, NamePod}) {
     Verdict verdict = WaitIfRefused(view, part(view));
     if (verdict && verdict->next) return verdict;
     if (verdict && !wait) wait = std::move(verdict);

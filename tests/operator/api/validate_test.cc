@@ -122,23 +122,20 @@ void AppendClusterCases(std::vector<Violations>& out) {
           OfCluster([](ClusterSpec& s) { s.repair.node_loss_after = seconds(9); }),
           OfClusterChange([](EtcdCluster& c) { c.spec.version = "0.3.0"; }),
           OfClusterChange([](EtcdCluster& c) { c.spec.storage.size = {"7Gi"}; }),
-          OfClusterChange([](EtcdCluster& c) { c.spec.bootstrap.emplace(); }),
+          OfClusterChange([](EtcdCluster& c) { Restore(c.spec).backup_ref = LocalRef{"b"}; }),
+          OfClusterChange(
+              [](EtcdCluster& c) { c.spec.bootstrap.emplace().migrate_from.emplace(); }),
           TlsOffWithEtcd(),
           OfCluster([](ClusterSpec& s) {
             s.tls.cert_duration = std::chrono::minutes(30);
             s.tls.ca_overlap = Duration(0);
           }),
           OfCluster([](ClusterSpec& s) { s.tls.ca_duration = s.tls.cert_duration; }),
-          OfCluster([](ClusterSpec& s) { s.tls.ca_overlap = hours(5000); }),
           OfCluster([](ClusterSpec& s) { s.tls.mode = TlsMode::kSecrets; }),
           OfCluster([](ClusterSpec& s) { s.tls.mode = TlsMode::kCertManager; }),
           OfCluster([](ClusterSpec& s) {
             s.tls.plaintext_clients = PlaintextClients::kAllow;
             s.auth.enabled = true;
-          }),
-          OfCluster([](ClusterSpec& s) {
-            Restore(s).backup_ref = LocalRef{"b"};
-            s.bootstrap->adopt = true;
           }),
           OfCluster([](ClusterSpec& s) {
             s.tls.mode = TlsMode::kNone;
@@ -285,6 +282,19 @@ TEST(ValidateTest, EverythingIsFreeUntilTheClusterIsFormed) {
   after.spec.version = "3.6.14";
   after.spec.storage.size = {"1Gi"};
   after.spec.storage.storage_class_name = "fast";
+  EXPECT_THAT(ValidateChange(before, after), IsEmpty());
+}
+
+TEST(ValidateTest, RestoreAndAdoptCanBeRemovedFromAFormedCluster) {
+  EtcdCluster before = GoodCluster();
+  before.status.cluster_id = "cafe";
+  Restore(before.spec).backup_ref = LocalRef{"b"};
+  before.spec.bootstrap->adopt = true;
+  EXPECT_THAT(Validate(before), IsEmpty());
+  EtcdCluster after = before;
+  after.spec.bootstrap->adopt.reset();
+  EXPECT_THAT(ValidateChange(before, after), IsEmpty());
+  after.spec.bootstrap.reset();
   EXPECT_THAT(ValidateChange(before, after), IsEmpty());
 }
 

@@ -76,9 +76,19 @@ spec:
                 metadata.name must be at most 40 lower-case letters, digits and dashes, beginning with a letter;
                 choose another name
             - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap)
-                && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))
-              message: bootstrap cannot be changed once the cluster was formed; make a new cluster instead
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.bootstrap) ||
+                !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore)
+                && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)
+              message: >-
+                bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore to restore this
+                cluster from a backup
+            - rule: >-
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID) ||
+                (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.migrateFrom) ?
+                has(self.spec.bootstrap) && has(self.spec.bootstrap.migrateFrom) &&
+                self.spec.bootstrap.migrateFrom == oldSelf.spec.bootstrap.migrateFrom :
+                !has(self.spec.bootstrap) || !has(self.spec.bootstrap.migrateFrom))
+              message: bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new cluster instead
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.server) || self.spec.server
                 != 'Etcd' || (has(self.spec.tls) && has(self.spec.tls.mode) && self.spec.tls.mode == 'None') ==
@@ -745,12 +755,6 @@ spec:
                         duration(self.certDuration) + duration(self.certDuration)
                       fieldPath: .caDuration
                       message: tls.caDuration must be at least twice tls.certDuration; raise the one or lower the other
-                    - rule: >-
-                        !has(self.caOverlap) || !has(self.certDuration) || !self.caOverlap.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
-                        || !self.certDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') || duration(self.caOverlap) <=
-                        duration(self.certDuration)
-                      fieldPath: .caOverlap
-                      message: tls.caOverlap must be at most tls.certDuration; lower the one or raise the other
                   properties:
                     mode:
                       type: string
@@ -893,18 +897,19 @@ spec:
                       default: false
                 bootstrap:
                   type: object
-                  description: How the cluster begins; absent means empty. Looked at once, and fixed after that.
+                  description: >-
+                    How the cluster starts; absent means empty. Once the cluster is formed, adopt and restore have no
+                    effect and can be removed.
                   x-kubernetes-validations:
-                    - rule: '!has(self.restore) || !has(self.adopt) || !self.adopt'
-                      message: bootstrap.restore and bootstrap.adopt both say with which data to begin; remove one
                     - rule: '!has(self.migrateFrom) || (!has(self.restore) && (!has(self.adopt) || !self.adopt))'
                       message: bootstrap.migrateFrom brings the data of another cluster; remove restore and adopt
                   properties:
                     adopt:
                       type: boolean
                       description: >-
-                        For volumes that a deleted cluster of this name has left. true: go on with their data, as that
-                        cluster. false: leave them alone and begin anew. Without a word the operator waits.
+                        What to do with PVCs that an earlier cluster of this name has left. true: continue with their
+                        data; without such PVCs, use restore if it is set. false: leave them alone. If the field is
+                        absent, the operator waits.
                     restore:
                       type: object
                       description: >-
@@ -1251,7 +1256,9 @@ spec:
                               maxLength: 63
                           namespaces:
                             type: object
-                            description: Labels that the pods' namespaces have. Absent means the cluster's namespace.
+                            description: >-
+                              Labels that the pods' namespaces have. Absent or empty means the cluster's namespace,
+                              unlike in a NetworkPolicy, where an empty selector means all namespaces.
                             maxProperties: 16
                             additionalProperties:
                               type: string
