@@ -1,0 +1,112 @@
+# A namespace is restored as Velero does it: the volumes stay, and every object is created again without its UID, status
+# and owners. The cluster returns with its data, CA and passwords, and nothing that has finished runs again.
+KINDS=(persistentvolumeclaims secrets pods etcdbackups etcdbackupstores etcdclusters etcdmembers etcdroles etcdtasks
+  etcdusers poddisruptionbudgets services)  # in Velero's order
+VOLUMES=()
+set_reclaim_policy() {
+  local volume
+  for volume in "${VOLUMES[@]}"; do
+    K patch pv "$volume" --type=merge -p "{\"spec\": {\"persistentVolumeReclaimPolicy\": \"$1\"}}" >/dev/null
+  done
+}
+tidy_up() { set_reclaim_policy Delete || true; }
+has_phase() { [ "$(look "$1" .status.phase)" = "$2" ]; }
+user_is_ready() { object etcdusers/orders | jq -e 'any(.status.conditions[]?; .type == "Ready" and .status == "True")'; }
+as_user() { ectl shop --user="orders:$(look secrets/orders-connection '.data.password | @base64d')" "$@"; }
+credentials() {
+  look secrets/shop-connection '.data["ca.crt"]'
+  look secrets/shop-root .data.password
+  look secrets/orders-connection .data.password
+}
+outcomes() {
+  look etcdbackups/monday '.status | "\(.phase) \(.location) \(.revision)"'
+  look etcdtasks/restart '.status | "\(.phase) \(.startTime)"'
+}
+
+apply_cluster shop 1 '{"auth": {"enabled": true}}'
+kn apply --server-side -f - >/dev/null <<YAML
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: {name: shelf}
+spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackupStore
+metadata: {name: shelf}
+spec: {pvc: {claimName: shelf}}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdRole
+metadata: {name: orders}
+spec: {clusterRef: {name: shop}, permissions: [{type: ReadWrite, prefix: /orders/}]}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdUser
+metadata: {name: orders}
+spec: {clusterRef: {name: shop}, roles: [orders]}
+YAML
+wait_ready shop 1
+wait_for "the user is ready" 60 user_is_ready
+as_user put /orders/1 before-the-backup >/dev/null
+kn apply --server-side -f - >/dev/null <<YAML
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackup
+metadata: {name: monday}
+spec: {clusterRef: {name: shop}, storeRef: {name: shelf}}
+YAML
+wait_for "the backup is complete" 120 has_phase etcdbackups/monday Completed
+kn apply --server-side -f - >/dev/null <<YAML
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdTask
+metadata: {name: restart}
+spec: {clusterRef: {name: shop}, restart: {}}
+YAML
+wait_for "the task has succeeded" 120 has_phase etcdtasks/restart Succeeded
+wait_ready shop 1
+wait_for "the user writes" 30 as_user put /orders/2 after-the-backup
+
+tell "--- Argo CD may not prune the PVC, and a fleet's Delete does not override a written Retain"
+member=$(member_pods shop)
+expect_match "the PVC's sync options" 'Prune=false' \
+  "$(look "persistentvolumeclaims/$member-data" '.metadata.annotations["argocd.argoproj.io/sync-options"]')"
+apply_cluster shop 1 '{"auth": {"enabled": true}, "storage": {"size": "1Gi", "reclaim": {"onDelete": "Retain"}}}'
+kn apply --server-side -f - >/dev/null <<YAML
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdFleet
+metadata: {name: all}
+spec: {defaults: {storage: {reclaim: {onDelete: Delete}}, repair: {gracePeriod: 7m}}}
+YAML
+takes_defaults() { status_of shop '.status.fleet.defaults | tojson' | grep -q gracePeriod; }
+wait_for "the cluster takes the fleet's defaults" 60 takes_defaults
+expect_equal "what it takes of storage" null "$(status_of shop .status.fleet.defaults.storage)"
+
+tell "--- the objects are saved, and the namespace is deleted"
+credentials_before=$(credentials) outcomes_before=$(outcomes) uid=$(status_of shop .metadata.uid)
+for kind in "${KINDS[@]}"; do
+  kn get "$kind" -o json | jq '.items[]
+    | select(.metadata.deletionTimestamp == null and (.kind != "Pod" or .status.phase == "Running"))
+    | del(.status, .spec.nodeName, (.metadata | .uid, .resourceVersion, .generation, .creationTimestamp, .ownerReferences))
+    | del(.metadata.annotations["pv.kubernetes.io/bind-completed", "pv.kubernetes.io/bound-by-controller"])
+    | if .kind == "Service" and .spec.clusterIP != "None" then del(.spec.clusterIP, .spec.clusterIPs) else . end'
+done >"$LOGS/saved.json"
+mapfile -t VOLUMES < <(look persistentvolumeclaims '.items[].spec.volumeName')
+set_reclaim_policy Retain
+K delete namespace "$NS" --timeout=300s >/dev/null
+
+tell "--- the objects are restored"
+make_namespace
+wait_for "the namespace has its service account" 30 object serviceaccounts/default
+for volume in "${VOLUMES[@]}"; do
+  K patch pv "$volume" --type=merge -p '{"spec": {"claimRef": {"uid": null, "resourceVersion": null}}}' >/dev/null
+done
+kn create -f "$LOGS/saved.json" >/dev/null
+wait_ready shop 1
+wait_for "the user is ready" 60 user_is_ready
+[ "$(status_of shop .metadata.uid)" != "$uid" ] || fail "the EtcdCluster still has its old UID"
+expect_equal "the member" "$member" "$(member_pods shop)"
+expect_equal "the CA and the passwords" "$credentials_before" "$(credentials)"
+expect_equal "the newest key" after-the-backup "$(as_user get /orders/2 --print-value-only)"
+expect_equal "the backup and the task" "$outcomes_before" "$(outcomes)"
+for owned in "pods/$member" "etcdmembers/$member" services/shop-client services/shop-peer; do
+  expect_equal "the owner of $owned" "$(status_of shop .metadata.uid)" "$(look "$owned" '.metadata.ownerReferences[0].uid')"
+done
