@@ -65,7 +65,7 @@ class Edit {
   void Visit(api::Duration& duration) {
     if (IsIt()) duration += std::chrono::seconds(1);
   }
-  void Visit(api::Time& time) {
+  void Visit(api::PreciseTime& time) {
     if (IsIt()) time += std::chrono::seconds(1);
   }
   template <typename E>
