@@ -5,6 +5,7 @@
 
 #include "api/encryption.h"
 #include "api/names.h"
+#include "api/timeline.h"
 #include "base/json_text.h"
 
 namespace quorate::api {
@@ -178,7 +179,11 @@ Result<AnnotationChanges> BeginIncarnation(const EtcdCluster& cluster, const std
   Incarnation before = IncarnationOf(cluster);
   // If the cluster began with a backup, its revisions are above the first floor already.
   const auto& bootstrap = cluster.spec.bootstrap;
-  if (before.restores.empty() && bootstrap && bootstrap->restore) before.floor = kRevisionsBeyond;
+  const auto timelines = TimelinesOf(cluster);  // spec.bootstrap may have been removed since
+  const bool restored =
+      (bootstrap && bootstrap->restore) ||
+      (!timelines.empty() && timelines[0].cause == backup_contract::kCauseRestore);
+  if (before.restores.empty() && restored) before.floor = kRevisionsBeyond;
   Incarnation after = before;
   after.restore = order->restore;
   after.name = order->name;

@@ -13,12 +13,20 @@
 #include <string_view>
 #include <vector>
 
+#include "api/backup_kinds.h"
 #include "api/restore_record.h"
 #include "base/backup_contract.h"
 
 namespace quorate::api {
 
 inline constexpr std::string_view kAnnotationTimelines = "quorate.dev/timelines";
+
+// On a base backup, an EtcdBackup that the operator took by itself: the name of the cluster.
+inline constexpr std::string_view kLabelBaseBackup = "quorate.dev/base-backup";
+
+inline bool IsBaseBackup(const EtcdBackup& backup) {
+  return backup.meta.labels.contains(std::string(kLabelBaseBackup));
+}
 
 // The most recent timelines, oldest first. Empty if the cluster has never branched.
 std::vector<backup_contract::Timeline> TimelinesOf(const EtcdCluster& cluster);

@@ -82,6 +82,7 @@ struct Wiring::Parts {
   controllers::RoleController role;
   controllers::UserController user;
   controllers::FleetController fleet;
+  controllers::BaseBackupController base_backup;
   runtime::Health health;
 };
 
@@ -124,9 +125,10 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Ran
       role(client, loops.caches(), members, clock, events),
       user(client, loops.caches(), members, clock, random, events),
       fleet(client, loops.caches(), clock, events),
+      base_backup(client, loops.caches(), clock, events, archive.answers()),
       health(metrics) {
   controllers::Register(loops, {cluster, backup, schedule, store, archive, restore, task,
-                                authentication, role, user, fleet});
+                                authentication, role, user, fleet, base_backup});
   loops.AddChecks(health);
 }
 

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "base/backup_contract.h"
 #include "base/json_text.h"
 #include "controllers/archive_pod.h"
 
@@ -34,10 +35,13 @@ bool SaysNews(const std::string& before, const std::string& text) {
   const Json old = ParseJson(before);
   const Json now = ParseJson(text);
   if (!old.is_object() || !now.is_object()) return before != text;
-  for (const char* field : {"/clusterId", "/gap", "/problem", "/copy/problem", "/copy/damaged"}) {
+  for (const char* field :
+       {"/clusterId", "/timeline", "/gap", "/problem", "/copy/problem", "/copy/damaged"}) {
     if (kube::Text(old, field) != kube::Text(now, field)) return true;
   }
-  return kube::Number(old, "/firstRevision") != kube::Number(now, "/firstRevision");
+  const std::string needs_base = std::string("/") + backup_contract::kNeedsBaseBackupField;
+  return kube::Flag(old, needs_base) != kube::Flag(now, needs_base) ||
+         kube::Number(old, "/firstRevision") != kube::Number(now, "/firstRevision");
 }
 
 }  // namespace quorate::controllers

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "api/restore_record.h"
+#include "api/timeline.h"
 #include "base/check.h"
 #include "base/json_text.h"
 #include "controllers/archive_pod.h"
@@ -15,9 +16,15 @@ using kube::Json;
 // How far the archive may be behind before it counts as a problem. The pod is asked once a minute,
 // and made again once a day.
 constexpr std::chrono::minutes kArchiveLagMax{5};
+// The same, by the archiver's own clock, while it reports an error or revisions that it lacks.
+constexpr std::chrono::seconds kArchiveKnownLagMax{30};
 constexpr std::chrono::minutes kClockAheadMost{1};  // of the node that the archive runs on
 constexpr std::chrono::minutes kWrittenLife{10};
 constexpr std::chrono::minutes kCopyLagMax{15};  // while the second store has a problem
+
+std::string FieldPointer(const char* field) {
+  return std::string("/") + field;
+}
 
 // The oldest full backup from which the archive leads on without a gap. A cluster that returned to
 // an earlier state has a new id, and its archive does not lead on from the backups before.
@@ -28,12 +35,12 @@ const api::EtcdBackup* FirstBase(const std::vector<api::EtcdBackup>& backups,
                                  const Predicate& is_there) {
   const std::int64_t first_revision = kube::Number(answer, "/firstRevision");
   const std::string id = kube::Text(answer, "/clusterId");
-  const std::optional<api::Time> recovered = api::RecoveredAt(cluster);
+  const std::optional<api::Time> branched = api::BranchTimeOf(cluster);
   const api::EtcdBackup* first = nullptr;
   for (const api::EtcdBackup& backup : backups) {
     const api::BackupStatus& status = backup.status;
-    // A recovery that lost changes began the archive anew, and its revisions are lower.
-    if (recovered && status.completion_time < recovered) continue;
+    // A new timeline may use the revisions of the one before it again.
+    if (branched && status.completion_time < branched) continue;
     const bool usable = status.phase == api::BackupPhase::kCompleted && !backup.meta.deleted &&
                         status.cluster_uid == cluster.meta.uid && status.completion_time &&
                         (status.cluster_id == id || status.cluster_id.empty() || id.empty()) &&
@@ -43,21 +50,54 @@ const api::EtcdBackup* FirstBase(const std::vector<api::EtcdBackup>& backups,
   return first;
 }
 
-std::string ArchiveProblemOf(const ArchiveSummary& summary, const Json& answer, api::Time now,
-                             const api::EtcdCluster& cluster) {
+// Whether the archiver itself says that it is falling behind.
+bool ReportsLag(const Json& answer, api::Duration interval) {
+  const Json* const lag = kube::Find(answer, "/lagSeconds");
+  const bool behind = !kube::Text(answer, "/problem").empty() ||
+                      kube::Number(answer, "/clusterRevision") > kube::Number(answer, "/revision");
+  return behind && lag != nullptr && lag->is_number() &&
+         std::chrono::duration<double>(lag->get<double>()) > interval + kArchiveKnownLagMax;
+}
+
+// False for the answer of a pod that has not been replaced since a restore or a recovery.
+bool FollowsCurrentTimeline(const Json& answer, const api::EtcdCluster& cluster) {
+  const std::string timeline = kube::Text(answer, FieldPointer(backup_contract::kTimelineField));
+  return kube::Text(answer, "/clusterId") == api::RecordedClusterId(cluster) &&
+         (timeline.empty() || timeline == api::CurrentTimelineId(cluster));
+}
+
+// An archiver that reports ranges has read the store, so they replace what the EtcdBackups suggest.
+// The end of the range that it is extending is newer in the rest of the answer.
+void UseNewestRange(const Json& answer, bool has_base, ArchiveSummary& summary) {
+  const Json* const ranges = kube::Find(answer, FieldPointer(backup_contract::kRangesField));
+  if (ranges == nullptr || !ranges->is_array()) return;
+  summary.first.reset();
+  if (ranges->empty()) return;
+  const Json& range = ranges->back();
+  const auto from = api::ParsePreciseTime(kube::Text(range, "/from"));
+  if (from) summary.first = std::chrono::ceil<std::chrono::seconds>(*from);
+  const std::string timeline = FieldPointer(backup_contract::kTimelineField);
+  if (has_base && kube::Text(range, timeline) == kube::Text(answer, timeline)) return;
+  summary.latest = api::ParseTime(kube::Text(range, "/until"));
+  summary.revision = kube::Number(range, "/lastRevision");
+}
+
+std::string ArchiveProblemOf(const ArchiveSummary& summary, const Json& answer, bool has_base,
+                             api::Time now, const api::EtcdCluster& cluster) {
   const std::string why = kube::Text(answer, "/problem");
   if (summary.ahead && !why.empty()) return "the archive does not go on: " + why;
   if (!summary.latest) {
     return "the archive has stored nothing yet" + (why.empty() ? "" : ": " + why);
   }
-  if (now - *summary.latest > kArchiveLagMax + cluster.spec.archive->interval) {
+  const api::Duration interval = cluster.spec.archive->interval;
+  if (now - *summary.latest > kArchiveLagMax + interval || ReportsLag(answer, interval)) {
     return "the archive ends at " + api::FormatTime(*summary.latest) +
            (why.empty() ? "; see the log of pod " + ArchivePodName(cluster.meta.name) : ": " + why);
   }
-  if (summary.first) return {};
+  if (has_base) return {};
   return "no full backup leads into the archive, which begins at revision " +
-         std::to_string(kube::Number(answer, "/firstRevision")) + "; make one in EtcdBackupStore " +
-         cluster.spec.archive->store_ref.name;
+         std::to_string(kube::Number(answer, "/firstRevision")) +
+         "; the operator takes one in EtcdBackupStore " + cluster.spec.archive->store_ref.name;
 }
 
 // Sets summary.copied. Returns what is wrong with the copy in the second store, as a sentence.
@@ -99,9 +139,8 @@ std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, cons
 
 // While no pod has answered. A cluster that sleeps or is new has no archive that could be late.
 std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
-  const auto since = cluster.status.backup.latest_recoverable_time
-                         ? cluster.status.backup.latest_recoverable_time
-                         : cluster.meta.created;
+  const auto& latest = cluster.status.backup.latest_recoverable_time;
+  const auto since = std::max(latest ? latest : cluster.meta.created, api::BranchTimeOf(cluster));
   if (cluster.spec.replicas == 0 || !since || now - *since <= kArchiveLagMax) return {};
   return "the archive does not run since " + api::FormatTime(*since) +
          "; see the events of the cluster and the log of pod " + ArchivePodName(cluster.meta.name);
@@ -138,11 +177,21 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
   };
   const api::EtcdBackup* const base = FirstBase(backups, cluster, answer, is_stored);
   if (base != nullptr) summary.first = base->status.completion_time;
-  summary.problem = ArchiveProblemOf(summary, answer, now, cluster);
+  const Json* const needs =
+      kube::Find(answer, FieldPointer(backup_contract::kNeedsBaseBackupField));
+  const bool has_base =
+      needs != nullptr && needs->is_boolean() ? !needs->get<bool>() : base != nullptr;
+  summary.needs_base_backup =
+      !has_base && summary.latest && FollowsCurrentTimeline(answer, cluster);
+  summary.problem = ArchiveProblemOf(summary, answer, has_base, now, cluster);
   const std::string wrong_copy = SummarizeCopy(cluster, *pod, answer, backups, now, summary);
   if (summary.problem.empty()) summary.problem = wrong_copy;
-  // Without a full backup there is nothing to return to.
-  if (!summary.first) summary.latest.reset();
+  UseNewestRange(answer, has_base, summary);
+  // There is no restore point without a base backup, or before the archive has caught up with it.
+  if (!summary.first || summary.latest < summary.first) {
+    summary.first.reset();
+    summary.latest.reset();
+  }
   return summary;
 }
 

@@ -20,9 +20,12 @@
 namespace quorate::controllers {
 
 struct ArchiveSummary {
-  std::optional<api::Time> first;   // nullopt: no full backup leads into the archive
-  std::optional<api::Time> latest;  // of the last answer
-  std::int64_t revision = 0;        // archived up to here
+  // The newest range of restore points; nullopt: there is none. After a restore or a recovery it is
+  // that of the previous timeline, until the new one has its base backup.
+  std::optional<api::Time> first;
+  std::optional<api::Time> latest;
+  std::int64_t revision = 0;       // archived up to here
+  bool needs_base_backup = false;  // no backup leads into the archive of the current timeline
   // The latest moment that a return from the second store reaches; nullopt: none.
   std::optional<api::Time> copied;
   std::string problem;  // sentence; "": there is none

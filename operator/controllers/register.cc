@@ -214,7 +214,7 @@ void RegisterFleets(ControlLoops& loops, Controller& cluster, const Controllers&
   loops.BeginWithout(resources::kEtcdFleets);
 }
 
-// The controllers of EtcdTasks, EtcdRestores and archives.
+// The controllers of EtcdTasks, EtcdRestores, archives and base backups.
 void RegisterErrands(ControlLoops& loops, const Controllers& controllers) {
   kube::Reader& cached = loops.caches();
   Controller& archive = loops.AddController("archive", controllers.archive);
@@ -222,6 +222,9 @@ void RegisterErrands(ControlLoops& loops, const Controllers& controllers) {
   Controller& task = loops.AddController("task", controllers.task);
   loops.Watch(resources::kEtcdClusters, "", archive, Itself);
   loops.Watch(resources::kPods, OwnSelector(), archive, Labelled(api::kLabelArchive));
+  Controller& base_backup = loops.AddController("base-backup", controllers.base_backup);
+  loops.Watch(resources::kEtcdClusters, "", base_backup, Itself);
+  loops.Watch(resources::kPods, OwnSelector(), base_backup, Labelled(api::kLabelArchive));
   loops.Watch(resources::kEtcdRestores, "", restore, Itself);
   loops.Watch(resources::kPods, OwnSelector(), restore, OwnerOf(resources::kEtcdRestores));
   loops.Watch(resources::kEtcdClusters, "", restore,

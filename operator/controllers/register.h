@@ -7,6 +7,7 @@
 #include "controllers/archive_controller.h"
 #include "controllers/authentication_controller.h"
 #include "controllers/backup_controller.h"
+#include "controllers/base_backup_controller.h"
 #include "controllers/cluster_controller.h"
 #include "controllers/fleet_controller.h"
 #include "controllers/restore_controller.h"
@@ -31,6 +32,7 @@ struct Controllers {
   RoleController& role;
   UserController& user;
   FleetController& fleet;
+  BaseBackupController& base_backup;
 };
 
 void Register(runtime::ControlLoops& loops, const Controllers& controllers);

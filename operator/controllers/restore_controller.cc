@@ -5,21 +5,26 @@
 #include <vector>
 
 #include "act/second_store.h"
+#include "api/cluster_identity.h"
 #include "api/json.h"
 #include "api/names.h"
 #include "api/restore_record.h"
 #include "api/restore_validate.h"
+#include "backup/fleet.h"
 #include "controllers/backup_pod.h"
 #include "controllers/fleet_part.h"
 #include "controllers/listing.h"
+#include "controllers/outcome_record.h"
 #include "controllers/owned_pods.h"
 #include "controllers/read_object.h"
+#include "controllers/restore_approval.h"
 #include "controllers/return_pod.h"
 #include "controllers/return_steps.h"
 #include "controllers/usable_store.h"
 #include "io/clock.h"
 #include "kube/resource.h"
 #include "observe/restore_source.h"
+#include "status/conditions.h"
 
 namespace quorate::controllers {
 namespace {
@@ -54,6 +59,25 @@ Result<std::optional<T>> FindOurs(kube::Reader& reader, const kube::Resource& re
   T found = TRY(api::FromJson<T>(*object));
   if (!IsOurs(found.meta, restore)) return Taken(resource.kind, name);
   return std::optional<T>(std::move(found));
+}
+
+// A pod of a restore that came back without its owner when the namespace was restored.
+bool IsOrphanedCopy(const Json& pod) {
+  return kube::ControllerUid(pod).empty() &&
+         kube::Label(pod, api::kLabelManagedBy) == api::kManagedBy;
+}
+
+Status DeleteExactly(kube::Client& live, const Json& pod) {
+  if (kube::IsDeleting(pod)) return {};
+  kube::DeleteOptions options;
+  options.uid = kube::Uid(pod);
+  const auto gone = live.Delete(resources::kPods, kube::RefOf(pod), options);
+  return gone.ok() || kube::IsNotFound(gone.error()) ? Status() : Status(gone.error());
+}
+
+std::string CompleteReasonOf(const api::ReturnStatus& status) {
+  const api::Condition* const complete = status::FindCondition(status.conditions, "Complete");
+  return complete == nullptr ? "" : complete->reason;
 }
 
 // Makes Quorate's server run in place of etcd, which cannot be read-only. Both read the same data.
@@ -96,6 +120,7 @@ api::EtcdCluster SideClusterOf(const api::EtcdRestore& restore, const api::EtcdC
   side.spec.auth = living.spec.auth;
   if (living.spec.tls.mode == api::TlsMode::kNone) side.spec.tls.mode = api::TlsMode::kNone;
   side.spec.bootstrap.emplace().restore = restore.spec.source;
+  side.spec.bootstrap->adopt = false;  // PVCs of an earlier inspection hold nothing newer
   if (side.spec.server == api::ServerKind::kEtcd) RunQuorate(side.spec);
   return side;
 }
@@ -118,12 +143,13 @@ Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
   const auto seen =
       TRY(ReadObject<api::EtcdRestore>(cached_, events_, resources::kEtcdRestores, ref));
   if (!seen || seen->meta.deleted) return Requeue{};
-  if (IsOver(*seen)) {
-    return KeptVolumes::AreToGo(*seen) ? volumes_.LookAfter(*seen) : Requeue{};
-  }
+  if (IsOver(*seen)) return LookAfterFinished(*seen);
   const auto restore =
       TRY(ReadObject<api::EtcdRestore>(live_, events_, resources::kEtcdRestores, ref));
   if (!restore || restore->meta.deleted || IsOver(*restore)) return Requeue{};
+  if (TRY(RestoreOutcome(live_, events_, resources::kEtcdRestores, api::ToJson(*restore)))) {
+    return Requeue{std::chrono::milliseconds(1)};
+  }
   auto input = Look(*restore);
   if (!input.ok() && input.error().code != Code::kFailedPrecondition) return input.error();
   if (!input.ok()) {  // an object of somebody else is in the way
@@ -142,6 +168,14 @@ Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
   TRY(done);
   TRY(WriteStatus(*restore, decision.status));
   return Requeue{kLook};
+}
+
+Result<Requeue> RestoreController::LookAfterFinished(const api::EtcdRestore& restore) {
+  api::EtcdRestore outcome = restore;
+  // Annotations are copied to places where no keys of etcd belong.
+  if (outcome.status.keys) outcome.status.keys->names.clear();
+  TRY(RecordOutcome(live_, resources::kEtcdRestores, api::ToJson(outcome)));
+  return KeptVolumes::AreToGo(restore) ? volumes_.LookAfter(restore) : Requeue{};
 }
 
 Result<ReturnInput> RestoreController::Look(const api::EtcdRestore& restore) {
@@ -163,11 +197,15 @@ Result<ReturnInput> RestoreController::Look(const api::EtcdRestore& restore) {
         FindOurs<api::EtcdCluster>(live_, resources::kEtcdClusters, restore.meta.name, restore));
     return input;
   }
-  // Before a return in place begins, a pod tries it.
-  const bool waits = restore.status.phase == api::ReturnPhase::kPending;
-  if (waits || restore.spec.mode == api::ReturnMode::kKeys) {
+  const bool is_tested =
+      restore.spec.source && restore.status.phase != api::ReturnPhase::kRestoring;
+  if (is_tested || restore.spec.mode == api::ReturnMode::kKeys) {
     const auto pod = TRY(FindPod(restore));
-    if (pod) input.pod = ReadRunPod(*pod);
+    input.pod_ending = pod && kube::IsDeleting(*pod);
+    if (pod && !input.pod_ending) {
+      input.pod = ReadRunPod(*pod);
+      input.pod_approval = kube::Annotation(*pod, api::kAnnotationApprove);
+    }
   }
   if (input.cluster) input.blocked_by = TRY(FindBlocker(restore, *input.cluster));
   input.safety = TRY(FindOurs<api::EtcdBackup>(live_, resources::kEtcdBackups,
@@ -201,10 +239,8 @@ Result<ReturnSource> RestoreController::FindSource(const api::EtcdRestore& resto
   source.size_bytes = backup.status.size_bytes;
   source.time = backup.status.completion_time;
   const auto& proof = backup.status.verification;
-  source.proven = proof && proof->mode == api::VerifyMode::kRestore &&
-                  proof->phase == api::VerificationPhase::kPassed;
-  if (source.proven) source.content_hash = proof->content_hash;
-  source.foreign = cluster && backup.status.cluster_uid != cluster->meta.uid;
+  if (proof && backup::WasRestored(backup)) source.content_hash = proof->content_hash;
+  source.foreign = cluster && !api::HadUid(*cluster, backup.status.cluster_uid);
   return source;
 }
 
@@ -229,6 +265,8 @@ Status RestoreController::Act(const ReturnInput& input, const ReturnDecision& de
       return MakeSafetyBackup(input);
     case ReturnAction::kHandOver:
       return HandOver(input, decision.status);
+    case ReturnAction::kRecordStart:
+      return RecordStart(input, Json::object());
     case ReturnAction::kMakeSideCluster:
       return MakeSideCluster(input);
   }
@@ -257,8 +295,11 @@ Status RestoreController::MakePod(ReturnInput& input) {
     input.pod_problem = "its pod was refused: " + made.error().message;
   } else if (!kube::IsAlreadyExists(made.error())) {
     return made.error();
-  } else if (!TRY(FindPod(restore))) {
-    input.pod_problem = Taken("pod", kube::Name(pod)).message;
+  } else if (const auto other = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)))) {
+    if (IsOrphanedCopy(*other)) return DeleteExactly(live_, *other);
+    if (kube::ControllerUid(*other) != restore.meta.uid) {
+      input.pod_problem = Taken("pod", kube::Name(pod)).message;
+    }
   }
   return {};
 }
@@ -282,11 +323,7 @@ Status RestoreController::OfferCopy(const ReturnInput& input, const api::EtcdBac
 
 Status RestoreController::DeletePod(const api::EtcdRestore& restore) {
   const auto pod = TRY(FindPod(restore));
-  if (!pod || kube::IsDeleting(*pod)) return {};
-  kube::DeleteOptions options;
-  options.uid = kube::Uid(*pod);
-  const auto gone = live_.Delete(resources::kPods, kube::RefOf(*pod), options);
-  return gone.ok() || kube::IsNotFound(gone.error()) ? Status() : Status(gone.error());
+  return pod ? DeleteExactly(live_, *pod) : Status();
 }
 
 Status RestoreController::MakeSafetyBackup(const ReturnInput& input) {
@@ -298,8 +335,8 @@ Status RestoreController::MakeSafetyBackup(const ReturnInput& input) {
   backup.meta.labels = {{std::string(api::kLabelManagedBy), std::string(api::kManagedBy)}};
   backup.meta.annotations = {{kAnnotationMadeFor, restore.meta.uid}};
   if (restore.spec.mode == api::ReturnMode::kInPlace && restore.spec.source) {
-    std::vector<std::string> words = {input.source.path};
-    AddMoment(*restore.spec.source, words);
+    std::vector<std::string> words = {SourcePathOf(input)};
+    AddMoment(PinnedSourceOf(input), words);
     std::string& state = backup.meta.annotations[kAnnotationReturnsTo];
     for (const std::string& word : words) state += (state.empty() ? "" : " ") + word;
   }
@@ -310,15 +347,23 @@ Status RestoreController::MakeSafetyBackup(const ReturnInput& input) {
   return {};
 }
 
-// The write fails if the cluster has changed since it was read. So two orders never meet.
 Status RestoreController::HandOver(const ReturnInput& input, const api::ReturnStatus& planned) {
-  const api::EtcdCluster& cluster = *input.cluster;
-  Json annotations = Json::object();
-  for (const auto& [key, value] :
-       api::MakeOrder({input.restore.meta.uid, input.restore.meta.name, input.restore.spec.source,
-                       planned.from_revision, planned.content_hash})) {
-    annotations[key] = *value;
+  api::ReturnOrder order{input.restore.meta.uid, input.restore.meta.name, std::nullopt,
+                         planned.from_revision, planned.content_hash};
+  if (input.restore.spec.source) {
+    order.source = PinnedSourceOf(input);
+    order.source_path = SourcePathOf(input);
+    order.source_revision = planned.to_revision;
   }
+  Json annotations = Json::object();
+  for (const auto& [key, value] : api::MakeOrder(order)) annotations[key] = *value;
+  return RecordStart(input, std::move(annotations));
+}
+
+// The write fails if the cluster has changed since it was read. So two orders never meet.
+Status RestoreController::RecordStart(const ReturnInput& input, Json annotations) {
+  const api::EtcdCluster& cluster = *input.cluster;
+  annotations[kAnnotationStartedRestores] = RecordOfStartedRestores(input);
   const auto written = live_.Patch(
       resources::kEtcdClusters, {cluster.meta.namespace_name, cluster.meta.name},
       kube::PatchType::kMerge,
@@ -341,7 +386,14 @@ Status RestoreController::WriteStatus(const api::EtcdRestore& restore,
   api::EtcdRestore told = restore;
   told.status = status;
   const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(told)));
-  if (!written || status.phase == restore.status.phase) return {};
+  if (!written) return {};
+  if (CompleteReasonOf(status) == kReasonInvalidApproval) {
+    if (status.message == restore.status.message) return {};
+    events_.Record(*written, runtime::EventType::kWarning, kReasonInvalidApproval, "Restore",
+                   status.message);
+    return {};
+  }
+  if (status.phase == restore.status.phase) return {};
   const bool failed = status.phase == api::ReturnPhase::kFailed;
   events_.Record(*written, failed ? runtime::EventType::kWarning : runtime::EventType::kNormal,
                  std::string(api::Word(status.phase)), "Restore", status.message);

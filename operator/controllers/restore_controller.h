@@ -30,6 +30,7 @@ class RestoreController : public runtime::Reconciler {
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
 
  private:
+  Result<runtime::Requeue> LookAfterFinished(const api::EtcdRestore& restore);
   Result<ReturnInput> Look(const api::EtcdRestore& restore);
   Result<ReturnSource> FindSource(const api::EtcdRestore& restore,
                                   const std::optional<api::EtcdCluster>& cluster);
@@ -42,6 +43,8 @@ class RestoreController : public runtime::Reconciler {
   Status DeletePod(const api::EtcdRestore& restore);
   Status MakeSafetyBackup(const ReturnInput& input);
   Status HandOver(const ReturnInput& input, const api::ReturnStatus& planned);
+  // Writes these annotations and the record that the restore has started.
+  Status RecordStart(const ReturnInput& input, kube::Json annotations);
   Status MakeSideCluster(const ReturnInput& input);
   Status WriteStatus(const api::EtcdRestore& restore, const api::ReturnStatus& status);
 

@@ -4,9 +4,12 @@
 #include <tuple>
 #include <utility>
 
+#include "api/cluster_identity.h"
 #include "api/names.h"
 #include "api/restore_record.h"
+#include "api/timeline.h"
 #include "base/duration.h"
+#include "controllers/restore_approval.h"
 #include "controllers/restore_volumes.h"
 #include "controllers/return_keys.h"
 #include "controllers/return_steps.h"
@@ -18,9 +21,17 @@ namespace {
 
 using api::ReturnPhase;
 
-constexpr const char* kUndoHint =
-    "; if it cannot, take the return back: make an EtcdRestore with undo: true and "
-    "safetyBackup.policy: Skip";
+// How long a restore may take before its message says how to undo it.
+constexpr std::chrono::minutes kUndoHintAfter{10};
+
+std::string UndoHint(const ReturnInput& input) {
+  const auto began = api::BranchTimeOf(*input.cluster);
+  const bool stuck = status::IsTrue(input.cluster->status.conditions, "Stalled") ||
+                     (began && input.now - *began > kUndoHintAfter);
+  if (!stuck || input.restore.spec.undo) return "";
+  return "; if it cannot, undo the restore: create an EtcdRestore with undo: true and "
+         "safetyBackup.policy: Skip";
+}
 
 std::string PlanOfUndo(const ReturnInput& input, const api::Incarnation& incarnation) {
   return ClusterOf(input) + " goes on with the volumes that were kept when EtcdRestore " +
@@ -37,7 +48,9 @@ std::string PlanOf(const ReturnInput& input) {
                      ". All later changes are lost to its clients";
   const std::int64_t newest = NewestRevision(*input.cluster, std::nullopt);
   if (newest != 0) text += "; it has had revision " + std::to_string(newest) + " or more";
-  text += ". Its volumes are kept, and undo brings them back.";
+  text += api::RecordedClusterId(*input.cluster).empty()
+              ? ". It is not serving any data now, so no safety backup is taken."
+              : ". Its volumes are kept, and undo brings them back.";
   if (input.source.foreign) text += " The backup is of another cluster.";
   return text + OutcomeOfTrial(input.restore.status);
 }
@@ -49,6 +62,7 @@ ReturnDecision HandOver(const ReturnInput& input) {
                      "waits until EtcdRestore " + order->name +
                          " was carried out: " + input.cluster->status.message);
   }
+  if (auto renewal = RenewTestRestore(input)) return *std::move(renewal);
   ReturnDecision decision =
       BeInPhase(input, ReturnPhase::kRestoring, ClusterOf(input) + " stops its members",
                 ReturnAction::kHandOver);
@@ -78,8 +92,9 @@ ReturnDecision Follow(const ReturnInput& input, const api::Incarnation& incarnat
     PromiseVolumes(input.restore, decision.status, input.now);
     return decision;
   }
-  return BeInPhase(input, ReturnPhase::kRestoring,
-                   ClusterOf(input) + " has to serve again: " + cluster.status.message + kUndoHint);
+  return BeInPhase(
+      input, ReturnPhase::kRestoring,
+      ClusterOf(input) + " is being restored: " + cluster.status.message + UndoHint(input));
 }
 
 // Backs the present state up first, if that is wanted.
@@ -98,7 +113,7 @@ std::string ObstacleToUndo(const ReturnInput& input, const api::Incarnation& inc
          " had kept were deleted after its keepVolumesFor; return to a backup instead";
 }
 
-// Writes the plan and waits for the approval.
+// Every step before the order. Each pass checks all of them again, the approval too.
 ReturnDecision Propose(const ReturnInput& input, const api::Incarnation& incarnation) {
   const api::EtcdRestore& restore = input.restore;
   if (restore.spec.undo) {
@@ -113,9 +128,17 @@ ReturnDecision Propose(const ReturnInput& input, const api::Incarnation& incarna
   api::ReturnStatus& status = planned.restore.status;
   status.plan = restore.spec.undo ? PlanOfUndo(input, incarnation) : PlanOf(input);
   if (!restore.spec.undo) TellMoment(input, status);
-  if (IsProven(input)) status.content_hash = input.source.content_hash;
-  if (!IsApproved(restore)) return AwaitApproval(planned);
-  if (!input.blocked_by.empty()) return AwaitOther(planned, ReturnPhase::kAwaitingApproval);
+  const auto& source = restore.spec.source;
+  if (source && !source->time && source->revision == 0 && status.content_hash.empty()) {
+    status.content_hash = input.source.content_hash;
+  }
+  if (!status.plan_id_required.empty()) status.plan += " Note: " + status.plan_id_required + ".";
+  status.plan_id = PlanIdOf(planned);
+  if (!IsApproved(planned.restore)) return AwaitApproval(planned);
+  if (!input.blocked_by.empty()) {
+    const bool begun = status.phase == ReturnPhase::kSafetyBackup;
+    return AwaitOther(planned, begun ? status.phase : ReturnPhase::kAwaitingApproval);
+  }
   return BeginReturn(planned);
 }
 
@@ -148,7 +171,15 @@ ReturnDecision DecideNext(const ReturnInput& input) {
     return BeInPhase(input, restore.status.phase, ClusterOf(input) + " does not exist; create it");
   }
   if (restore.spec.mode == api::ReturnMode::kInspect) return Inspect(input);
-  if (restore.spec.mode == api::ReturnMode::kKeys) return DecideKeys(input);
+  if (api::AwaitsAdoption(*input.cluster)) {
+    return BeInPhase(input, restore.status.phase,
+                     ClusterOf(input) + " was re-created and is adopting its objects");
+  }
+  ReturnInput checked = input;
+  if (restore.status.phase != ReturnPhase::kRestoring) {
+    checked.restore.status.plan_id_required = WhyPlanIdIsRequired(input);
+  }
+  if (restore.spec.mode == api::ReturnMode::kKeys) return DecideKeys(checked);
   const api::Incarnation incarnation = api::IncarnationOf(*input.cluster);
   if (api::IsDone(incarnation, restore.meta.uid)) return Follow(input, incarnation);
   const auto order = api::OrderOf(*input.cluster);
@@ -161,8 +192,7 @@ ReturnDecision DecideNext(const ReturnInput& input) {
                   "the annotation " + std::string(api::kAnnotationRestore) + " was taken off " +
                       ClusterOf(input) + " before its return began; it goes on as it was");
   }
-  if (restore.status.phase == ReturnPhase::kSafetyBackup) return BeginReturn(input);
-  return Propose(input, incarnation);
+  return Propose(checked, incarnation);
 }
 
 }  // namespace
@@ -170,8 +200,10 @@ ReturnDecision DecideNext(const ReturnInput& input) {
 ReturnDecision DecideReturn(const ReturnInput& input) {
   ReturnDecision next = DecideNext(input);
   const api::EtcdRestore& restore = input.restore;
+  api::EtcdRestore after = restore;
+  after.status = next.status;
   const bool waits = next.status.phase == ReturnPhase::kPending ||
-                     (next.status.phase == ReturnPhase::kAwaitingApproval && !IsApproved(restore));
+                     (next.status.phase == ReturnPhase::kAwaitingApproval && !IsApproved(after));
   const api::Time begun = restore.meta.created.value_or(input.now);
   if (!waits || input.now - begun < restore.spec.approve_within) return next;
   // Until now, retention has kept its backup.

@@ -1,11 +1,11 @@
 // DecideReturn: what an EtcdRestore does next, and what its status says.
 //
-// The life of a return in place: the earlier state is restored in a trial (return_trial.h), the
-// plan is written, a person approves it, the present state is backed up, and then the EtcdCluster
-// gets the order (api/restore_record.h). From there on the planner works, and the status only
-// follows. So whatever happens here, an order is carried out at most once, and nothing before it
-// changes the cluster. Mode Inspect needs no approval, because it only makes another cluster. Mode
-// Keys is in return_keys.h.
+// The steps of an in-place restore: a test restore (return_trial.h), the plan, its approval
+// (restore_approval.h), the safety backup, another test restore unless the first is recent, and
+// then the order to the EtcdCluster (api/restore_record.h). From there on the planner works, and
+// the status only follows. So an order is carried out at most once, and nothing before it changes
+// the cluster. Mode Inspect needs no approval, because it only makes another cluster. Mode Keys is
+// in return_keys.h.
 //
 // A restore that could not begin within spec.approveWithin is given up, because retention keeps its
 // backup as long as it waits.
@@ -34,9 +34,8 @@ struct ReturnSource {
   bool foreign = false;         // of another cluster
   std::string path{};           // folder below the store's prefix
   std::int64_t size_bytes = 0;  // of its snapshot; 0: not known
-  bool proven = false;          // it was restored in a trial
   std::string copy_store{};     // as in plan::RestoreSource
-  std::string content_hash{};   // of the keys that this trial restored; "": not known
+  std::string content_hash{};   // of the keys, if a test restore of the EtcdBackup has passed
 };
 
 struct ReturnInput {
@@ -48,6 +47,8 @@ struct ReturnInput {
   std::optional<api::EtcdBackup> safety;  // of the present state, if it was made
   std::optional<api::EtcdCluster> side;   // the cluster that mode Inspect made
   std::optional<backup::RunPod> pod{};    // the one that ReturnPodName() names
+  std::string pod_approval{};             // the approval that the restore had when it was created
+  bool pod_ending = false;                // one is being deleted; its report has been used
   std::string pod_problem{};  // why that pod cannot be made, as a sentence; "": not known
   bool pod_refused = false;   // by Kubernetes
   api::Time now;
@@ -57,6 +58,7 @@ enum class ReturnAction {
   kNone,
   kMakeSafetyBackup,
   kHandOver,
+  kRecordStart,  // of mode Keys; kHandOver does it too
   kMakeSideCluster,
   kMakePod,    // return_pod.h
   kDeletePod,  // "

@@ -6,6 +6,7 @@
 #include "api/names.h"
 #include "base/json_text.h"
 #include "base/signature.h"
+#include "controllers/restore_approval.h"
 #include "controllers/return_steps.h"
 #include "etcdclient/key_range.h"
 #include "status/conditions.h"
@@ -66,7 +67,7 @@ std::string PlanOfKeys(const ReturnInput& input, const api::KeysStatus& keys) {
 std::optional<backup::RunReport> ReportOfKeys(const ReturnInput& input, ReturnDecision& wait) {
   auto report = ReportOfStep(input, wait);
   if (!report || report->good) return report;
-  wait = report->reason == "InvalidArguments"
+  wait = IsFinalFailure(*report)
              ? GiveUp(input, report->reason.c_str(), report->message + "; make another EtcdRestore")
              : RepeatStep(input, *report);
   return std::nullopt;
@@ -91,15 +92,19 @@ ReturnDecision CompareKeys(const ReturnInput& input) {
   api::ReturnStatus& status = planned.restore.status;
   status.keys = ReadKeys(input.pod->report);
   TellMoment(input, status);
-  status.to_revision = report->revision;
+  NoteSourceWasRead(input, *report, status);
   status.from_revision = status.keys->planned_at;
   status.plan = PlanOfKeys(input, *status.keys);
+  if (!status.plan_id_required.empty()) status.plan += " Note: " + status.plan_id_required + ".";
+  status.plan_id = PlanIdOf(planned);
   const api::KeysStatus& keys = *status.keys;
   if (keys.created + keys.changed + keys.deleted == 0) {
     return BeInPhase(planned, ReturnPhase::kCompleted, "the keys are as they were already",
                      ReturnAction::kDeletePod);
   }
-  ReturnDecision next = AwaitApproval(planned);
+  ReturnDecision next = IsApproved(planned.restore)
+                            ? BeInPhase(planned, ReturnPhase::kPending, "the keys were compared")
+                            : AwaitApproval(planned);
   next.action = ReturnAction::kDeletePod;
   return next;
 }
@@ -126,7 +131,8 @@ ReturnDecision BeginWriting(const ReturnInput& input) {
   if (!SkipsBackup(input)) {
     if (auto backup = BackUpFirst(input)) return *std::move(backup);
   }
-  return BeInPhase(input, ReturnPhase::kRestoring, "the keys are being put back");
+  return BeInPhase(input, ReturnPhase::kRestoring, "the keys are being put back",
+                   ReturnAction::kRecordStart);
 }
 
 // As quoratectl takes it: two words of base64.
@@ -156,10 +162,10 @@ std::vector<std::string> CommandOfKeys(const ReturnInput& input) {
   const api::ReturnSpec& spec = input.restore.spec;
   std::string endpoints;
   for (const std::string& url : cluster.status.endpoints.members) endpoints += url + ",";
-  std::vector<std::string> command = {"put-back", input.source.path, "--range", "--base64",
+  std::vector<std::string> command = {"put-back", SourcePathOf(input), "--range", "--base64",
                                       "--endpoints=" + endpoints + api::ServiceUrl(cluster)};
   for (const api::KeySelection& keys : spec.keys) AddRange(keys, command);
-  AddMoment(*spec.source, command);
+  AddMoment(PinnedSourceOf(input), command);
   const auto& plan = input.restore.status.keys;
   command.push_back(IsBeingWritten(input.restore) && plan
                         ? "--planned-at=" + std::to_string(plan->planned_at)
@@ -174,9 +180,11 @@ ReturnDecision DecideKeys(const ReturnInput& input) {
   if (status.phase == ReturnPhase::kRestoring) return WriteKeys(input);
   if (status.phase == ReturnPhase::kSafetyBackup) return BeginWriting(input);
   if (!status.keys) return CompareKeys(input);
-  if (!IsApproved(input.restore)) return AwaitApproval(input);
-  if (!input.blocked_by.empty()) return AwaitOther(input, ReturnPhase::kAwaitingApproval);
-  return BeginWriting(input);
+  ReturnInput planned = input;
+  planned.restore.status.plan_id = PlanIdOf(input);
+  if (!IsApproved(planned.restore)) return AwaitApproval(planned);
+  if (!input.blocked_by.empty()) return AwaitOther(planned, ReturnPhase::kAwaitingApproval);
+  return BeginWriting(planned);
 }
 
 std::string KeysPodName(const api::EtcdRestore& restore) {

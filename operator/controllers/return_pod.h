@@ -28,12 +28,16 @@ struct ReturnStep {
 
 std::string ReturnPodName(const api::EtcdRestore& restore);
 
+// The pod has the restore's current approval as an annotation of the same name.
 // REQUIRES: input.cluster exists, and the source can be used.
 kube::Json MakeReturnPod(const ReturnInput& input, const api::EtcdBackupStore& store,
                          const std::string& default_repository, api::UserIds default_ids);
 
 // The report of the present step's pod, good or not; nullopt: `wait` says what happens meanwhile.
 std::optional<backup::RunReport> ReportOfStep(const ReturnInput& input, ReturnDecision& wait);
+
+// Whether every further attempt would fail in the same way.
+bool IsFinalFailure(const backup::RunReport& report);
 
 // After a failure that another attempt may cure: a new pod follows after a pause.
 ReturnDecision RepeatStep(const ReturnInput& input, const backup::RunReport& report);

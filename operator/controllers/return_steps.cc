@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "api/restore_record.h"
-#include "controllers/approval.h"
+#include "controllers/restore_approval.h"
 #include "status/conditions.h"
 
 namespace quorate::controllers {
@@ -71,27 +71,36 @@ void TellMoment(const ReturnInput& input, api::ReturnStatus& status) {
   const api::RestoreSpec& source = *input.restore.spec.source;
   if (source.revision != 0) {
     status.to_revision = source.revision;
-  } else if (!source.time) {  // only a restore tells the revision of a time
+  } else if (!source.time && status.to_revision == 0) {  // only a pod finds that of a time
     status.to_revision = input.source.revision;
   }
   status.to_time = source.time;
   if (!source.time) status.to_time = input.source.time;
 }
 
-bool IsApproved(const api::EtcdRestore& restore) {
-  return IsApproved(restore.meta, restore.spec.cluster_ref.name);
+std::string SourcePathOf(const ReturnInput& input) {
+  const auto& test = input.restore.status.test_restore;
+  return test && !test->path.empty() ? test->path : input.source.path;
 }
 
-ReturnDecision AwaitApproval(const ReturnInput& input) {
-  const api::EtcdRestore& restore = input.restore;
-  std::string until;
-  if (restore.meta.created) {
-    until = " before " + api::FormatTime(std::chrono::floor<std::chrono::seconds>(
-                             *restore.meta.created + restore.spec.approve_within));
+api::RestoreSpec PinnedSourceOf(const ReturnInput& input) {
+  api::RestoreSpec source = *input.restore.spec.source;
+  const api::ReturnStatus& status = input.restore.status;
+  if (!status.test_restore || status.test_restore->path.empty()) return source;
+  if (source.store_ref) source.path = status.test_restore->path;
+  if (source.time) {
+    source.time.reset();
+    source.revision = status.to_revision;
   }
-  return BeInPhase(input, ReturnPhase::kAwaitingApproval,
-                   "read status.plan; to agree" + until + ": " +
-                       ApprovalCommand("etcdrestore", restore.meta, restore.spec.cluster_ref.name));
+  return source;
+}
+
+void NoteSourceWasRead(const ReturnInput& input, const backup::RunReport& report,
+                       api::ReturnStatus& status) {
+  status.test_restore = api::TestRestoreStatus{
+      report.location, report.copy, input.pod->finished.value_or(input.now), input.pod_approval};
+  status.to_revision = report.revision;
+  NoteReceipt(input.pod->report, status);
 }
 
 ReturnDecision AwaitOther(const ReturnInput& input, ReturnPhase phase) {

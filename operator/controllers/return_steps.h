@@ -30,8 +30,15 @@ void AddMoment(const api::RestoreSpec& source, std::vector<std::string>& command
 // REQUIRES: the source is known.
 void TellMoment(const ReturnInput& input, api::ReturnStatus& status);
 
-bool IsApproved(const api::EtcdRestore& restore);
-ReturnDecision AwaitApproval(const ReturnInput& input);
+// Once a pod has read the source, these name the exact backup and revision that it found. So
+// `latest`, a folder or a time cannot come to mean something else, such as the safety backup.
+std::string SourcePathOf(const ReturnInput& input);
+// REQUIRES: the restore has a source.
+api::RestoreSpec PinnedSourceOf(const ReturnInput& input);
+// Records what the restore's pod has read. REQUIRES: the pod has ended with this good report.
+void NoteSourceWasRead(const ReturnInput& input, const backup::RunReport& report,
+                       api::ReturnStatus& status);
+
 ReturnDecision AwaitOther(const ReturnInput& input, api::ReturnPhase phase);
 
 // Makes the backup of the present state, or follows it; nullopt: it is complete.

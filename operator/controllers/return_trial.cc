@@ -1,10 +1,11 @@
 #include "controllers/return_trial.h"
 
 #include <chrono>
-#include <string_view>
 #include <utility>
 
 #include "backup/trial.h"
+#include "base/backup_contract.h"
+#include "controllers/restore_approval.h"
 #include "controllers/return_steps.h"
 #include "status/conditions.h"
 
@@ -18,13 +19,17 @@ constexpr const char* kTrying = "Trying";
 constexpr const char* kNotTried = "NotTried";
 // A broken connection or disk can look like damage once, so only the second time counts.
 constexpr const char* kDamagedOnce = "DamagedOnce";
-// Before the address of the second store, if the first one did not have the backup.
-constexpr const char* kFromCopy = ", from its copy in ";
-// How long its pod may wait for a node. A cluster whose nodes are full can still return.
+// How long its pod may wait for a node. A cluster whose nodes are full can still be restored.
 constexpr std::chrono::minutes kStartPatience{5};
+constexpr std::chrono::minutes kTestResultLife{5};
 
 const api::Condition* FindVerified(const api::ReturnStatus& status) {
   return status::FindCondition(status.conditions, backup::kVerified);
+}
+
+// Whether a test restore has passed or could not run.
+bool HasTestResult(const api::ReturnStatus& status) {
+  return status.test_restore && status.test_restore->completion_time;
 }
 
 // The decision, with the outcome so far in its status.
@@ -37,33 +42,40 @@ ReturnDecision Note(const ReturnInput& input, ReturnDecision decision, Condition
   return decision;
 }
 
-ReturnDecision GoOnWithout(const ReturnInput& input, const std::string& why) {
-  return Note(input,
-              BeInPhase(input, ReturnPhase::kPending, "goes on without a trial: " + why,
-                        input.pod ? ReturnAction::kDeletePod : ReturnAction::kNone),
-              ConditionStatus::kFalse, kNotTried, why);
+// A restore that has begun keeps its turn among the restores of its cluster while it is tested.
+ReturnPhase PhaseOfTest(const ReturnInput& input) {
+  const bool begun = input.restore.status.phase == ReturnPhase::kSafetyBackup;
+  return begun ? ReturnPhase::kSafetyBackup : ReturnPhase::kPending;
+}
+
+ReturnDecision EndUntested(const ReturnInput& input, const std::string& why) {
+  ReturnDecision end = BeInPhase(input, ReturnPhase::kPending, "no test restore can run: " + why);
+  if (!end.status.test_restore) end.status.test_restore.emplace();
+  end.status.test_restore->completion_time = input.now;
+  return Note(input, std::move(end), ConditionStatus::kFalse, kNotTried, why);
 }
 
 ReturnDecision Succeed(const ReturnInput& input, const backup::RunReport& report) {
-  const std::string text = "it was restored in a trial, with revision " +
+  const std::string text = "the test restore passed, with revision " +
                            std::to_string(report.revision) +
-                           (report.copy.empty() ? "" : kFromCopy + report.copy);
-  ReturnDecision done =
-      Note(input, BeInPhase(input, ReturnPhase::kPending, text, ReturnAction::kDeletePod),
-           ConditionStatus::kTrue, "Restored", text);
-  done.status.to_revision = report.revision;
+                           (report.copy.empty() ? "" : ", from the copy in " + report.copy);
+  // The pod is deleted in the next pass, once its result is safe in the status.
+  ReturnDecision done = Note(input, BeInPhase(input, PhaseOfTest(input), text),
+                             ConditionStatus::kTrue, "Restored", text);
+  NoteSourceWasRead(input, report, done.status);
   done.status.content_hash = report.content_hash;
   return done;
 }
 
 ReturnDecision FailTrial(const ReturnInput& input, const backup::RunReport& report) {
-  const bool no_room =
+  const bool could_not_run =
       report.reason == "PodFailed" || report.reason == "DiskFull" || report.reason == "DiskFailed";
-  if (no_room) return GoOnWithout(input, report.reason + ": " + report.message);
+  if (could_not_run && HasFailedTest(input.restore.status)) return RepeatStep(input, report);
+  if (could_not_run) return EndUntested(input, report.reason + ": " + report.message);
   const api::Condition* const before = FindVerified(input.restore.status);
-  const bool damaged = report.reason == "BackupDamaged";
+  const bool damaged = report.reason == backup_contract::kReasonBackupDamaged;
   const bool again = before != nullptr && before->reason == kDamagedOnce;
-  if ((damaged && again) || report.reason == "InvalidArguments") {
+  if ((damaged && again) || IsFinalFailure(report)) {
     ReturnDecision end = GiveUp(
         input, report.reason.c_str(),
         "nothing was changed, because the earlier state cannot be restored: " + report.message +
@@ -71,7 +83,9 @@ ReturnDecision FailTrial(const ReturnInput& input, const backup::RunReport& repo
     end.action = ReturnAction::kDeletePod;
     return Note(input, std::move(end), ConditionStatus::kFalse, report.reason, report.message);
   }
-  ReturnDecision next = RepeatStep(input, report);
+  ReturnInput waiting = input;  // other restores of the cluster may go first now
+  waiting.restore.status.phase = ReturnPhase::kPending;
+  ReturnDecision next = RepeatStep(waiting, report);
   const bool first_ends = damaged && next.action == ReturnAction::kDeletePod;
   return Note(input, std::move(next), ConditionStatus::kFalse,
               first_ends ? kDamagedOnce : report.reason, report.message);
@@ -83,40 +97,67 @@ bool IsStuck(const ReturnInput& input) {
          input.now - *input.pod->created > kStartPatience;
 }
 
+// After a total loss the restore stops nothing, and a test would only lengthen the outage.
+bool IsAfterTotalLoss(const ReturnInput& input) {
+  const api::Labels& annotations = input.restore.meta.annotations;
+  const auto found = annotations.find(std::string(api::kAnnotationTotalLoss));
+  return found != annotations.end() && found->second == input.cluster->meta.uid &&
+         !status::IsTrue(input.cluster->status.conditions, "Available") &&
+         FindVerified(input.restore.status) == nullptr;
+}
+
 }  // namespace
 
 std::optional<ReturnDecision> TryFirst(const ReturnInput& input) {
-  const api::Condition* const verified = FindVerified(input.restore.status);
-  const bool over = verified != nullptr &&
-                    (verified->status == ConditionStatus::kTrue || verified->reason == kNotTried);
-  if (over || IsProven(input) || !status::IsTrue(input.cluster->status.conditions, "Available")) {
-    return std::nullopt;
+  const api::ReturnStatus& status = input.restore.status;
+  // Otherwise its report would be taken for that of the next test restore.
+  if (HasTestResult(status) && input.pod) return ReturnDecision{ReturnAction::kDeletePod, status};
+  if (HasTestResult(status) || IsAfterTotalLoss(input)) return std::nullopt;
+  const bool failed = HasFailedTest(status);
+  if (!failed && input.pod_refused) return EndUntested(input, input.pod_problem);
+  if (!failed && IsStuck(input)) {
+    return EndUntested(input, "its pod did not start: " + input.pod->problem);
   }
-  if (input.pod_refused) return GoOnWithout(input, input.pod_problem);
-  if (IsStuck(input)) return GoOnWithout(input, "its pod did not start: " + input.pod->problem);
   ReturnDecision wait;
   const auto report = ReportOfStep(input, wait);
   if (report) return report->good ? Succeed(input, *report) : FailTrial(input, *report);
-  if (verified != nullptr) return wait;
+  if (failed) return wait;
   return Note(input, std::move(wait), ConditionStatus::kUnknown, kTrying,
-              "the earlier state is being restored in a trial");
+              "the test restore is running");
 }
 
-bool IsProven(const ReturnInput& input) {
-  const auto& source = input.restore.spec.source;
-  return source && source->revision == 0 && !source->time && input.source.proven &&
-         !input.source.content_hash.empty();
+std::optional<ReturnDecision> RenewTestRestore(const ReturnInput& input) {
+  const auto& test = input.restore.status.test_restore;
+  if (!test || !test->completion_time || IsUntested(input.restore.status)) return std::nullopt;
+  if (test->approval == ApprovalOf(input.restore) &&
+      input.now - *test->completion_time <= kTestResultLife) {
+    return std::nullopt;
+  }
+  const std::string text = "the test restore runs again before any member is stopped";
+  ReturnDecision again = BeInPhase(input, PhaseOfTest(input), text);
+  again.status.test_restore->completion_time.reset();
+  return Note(input, std::move(again), ConditionStatus::kUnknown, kTrying, text);
+}
+
+bool IsUntested(const api::ReturnStatus& status) {
+  const api::Condition* const verified = FindVerified(status);
+  return verified != nullptr && verified->reason == kNotTried;
+}
+
+bool HasFailedTest(const api::ReturnStatus& status) {
+  const api::Condition* const verified = FindVerified(status);
+  return verified != nullptr && verified->status == ConditionStatus::kFalse && !IsUntested(status);
 }
 
 std::string OutcomeOfTrial(const api::ReturnStatus& status) {
-  const api::Condition* const verified = FindVerified(status);
-  if (verified == nullptr) return "";
-  if (verified->status == ConditionStatus::kTrue) {
-    const std::size_t copy = verified->message.find(kFromCopy);
-    return " It was restored in a trial" +
-           (copy == std::string::npos ? "" : verified->message.substr(copy)) + ".";
+  if (!HasTestResult(status)) return "";
+  if (IsUntested(status)) {
+    return " NO test restore could run (" + FindVerified(status)->message +
+           "): if the backup cannot be read, the cluster is down until you undo the restore.";
   }
-  return " It was not restored in a trial first (" + verified->message + ").";
+  const api::TestRestoreStatus& test = *status.test_restore;
+  return " A test restore of " + test.path + " passed" +
+         (test.copy.empty() ? "" : ", from its copy in " + test.copy) + ".";
 }
 
 std::string TrialPodName(const api::EtcdRestore& restore) {
@@ -124,8 +165,8 @@ std::string TrialPodName(const api::EtcdRestore& restore) {
 }
 
 ReturnStep StepOfTrial(const ReturnInput& input) {
-  ReturnStep step{TrialPodName(input.restore), {"verify", input.source.path}, 0};
-  AddMoment(*input.restore.spec.source, step.command);
+  ReturnStep step{TrialPodName(input.restore), {"verify", SourcePathOf(input)}, 0};
+  AddMoment(PinnedSourceOf(input), step.command);
   if (input.source.size_bytes > 0)
     step.scratch_bytes = backup::RoomToRestore(input.source.size_bytes);
   return step;

@@ -1,18 +1,17 @@
-// TryFirst: restores the state to which a living cluster is to return in a scratch pod, before
-// anybody is asked to approve it.
+// Test restore: restores the source of an in-place EtcdRestore in a scratch pod.
 //
 //   quoratectl backup verify PATH [--time=TIME | --revision=REVISION]
 //
-// So a damaged backup, a lost key or a moment that the archive does not reach stops no member. The
-// condition Verified of the EtcdRestore says how the trial went, and the plan has the revision that
-// it found. A trial that cannot run for want of room or rights holds nothing up: then the plan says
-// that there was none.
+// No member is stopped until the exact backup, archive segments and keys have just been read. The
+// first test restore makes the plan. It is repeated before the cluster gets its order, unless it
+// started under the current approval and ended less than five minutes ago. The condition Verified
+// and status.testRestore hold the result.
 //
-// The trial also tells the hash of the restored keys. The first member of the returned cluster is
+// A test restore that has failed blocks the restore until one passes. If none can run, for lack of
+// resources or permissions, the plan says so, and only its ID approves it (restore_approval.h).
+//
+// The test restore also reports the hash of the restored keys. The first restored member is
 // compared with it before clients reach that member (act/cluster_id.cc).
-//
-// There is no trial for a cluster that does not serve, because every minute counts there and the
-// volumes are kept anyway.
 //
 // Thread: pure functions.
 #pragma once
@@ -25,15 +24,18 @@
 
 namespace quorate::controllers {
 
-// REQUIRES: mode InPlace with a source that can be used; the cluster exists. nullopt: it is over,
-// or there is none.
+// Runs the test restore. nullopt: it has a result, or no member has data that it could protect.
+// REQUIRES: mode InPlace with a source that can be used; the cluster exists.
 std::optional<ReturnDecision> TryFirst(const ReturnInput& input);
+// Discards a result that is too old to stop members on. nullopt: it is recent enough.
+std::optional<ReturnDecision> RenewTestRestore(const ReturnInput& input);
 
-// Whether the very state was restored in a trial of its EtcdBackup, so that it needs no other one.
-// An older trial does not tell with what the restored member is to be compared, and does not count.
-bool IsProven(const ReturnInput& input);
+// Whether the result is that no test restore could run.
+bool IsUntested(const api::ReturnStatus& status);
+// Whether the last test restore that ran has failed.
+bool HasFailedTest(const api::ReturnStatus& status);
 
-// A sentence for the plan; "": there was no trial.
+// A sentence for the plan; "": there was no test restore.
 std::string OutcomeOfTrial(const api::ReturnStatus& status);
 
 std::string TrialPodName(const api::EtcdRestore& restore);

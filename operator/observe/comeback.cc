@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "api/cluster_identity.h"
 #include "api/fitted_name.h"
 #include "api/given_up.h"
 #include "api/json.h"
@@ -12,6 +13,7 @@
 #include "api/restore_kinds.h"
 #include "api/restore_record.h"
 #include "api/store_kinds.h"
+#include "api/timeline.h"
 #include "kube/find_object.h"
 #include "kube/resource.h"
 
@@ -27,21 +29,28 @@ bool MayHaveData(const plan::Slot& slot) {
   return slot.server || (volume && !volume->lost && !volume->terminating && !volume->node_gone);
 }
 
+bool HasLostQuorum(const api::EtcdCluster& cluster) {
+  return std::ranges::any_of(cluster.status.conditions, [](const api::Condition& condition) {
+    return condition.type == "QuorumLost" && condition.status == api::ConditionStatus::kTrue;
+  });
+}
+
 bool IsUsable(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
   return backup.status.phase == api::BackupPhase::kCompleted && !backup.meta.deleted &&
-         backup.status.cluster_uid == cluster.meta.uid && backup.status.completion_time &&
+         api::HadUid(cluster, backup.status.cluster_uid) && backup.status.completion_time &&
          !backup.status.location.empty();
 }
 
 // Whether the archive goes on from the backup. After a backup of a cluster that gave way, it would
 // lead through what went wrong then. The archive leads on from the backups that are not older than
-// its first recoverable moment.
+// its first restore point, which is rounded up to a second.
 bool LeadsOn(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
   const auto& archive = cluster.spec.archive;
   const auto& first = cluster.status.backup.first_recoverable_time;
   return !api::IsPast(api::IncarnationOf(cluster), backup.status.cluster_id) && archive &&
-         archive->store_ref == backup.spec.store_ref && first &&
-         *backup.status.completion_time >= *first;
+         archive->store_ref == backup.spec.store_ref &&
+         backup.status.cluster_uid == cluster.meta.uid && first &&
+         *backup.status.completion_time + std::chrono::seconds(1) >= *first;
 }
 
 enum class StoreState { kWell, kSilent, kGone };
@@ -73,7 +82,12 @@ void LookAhead(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, S
   usable.leads_on_to = after_backup(known.latest_recoverable_time);
   const auto& copy = backup.status.copy;
   const bool copied = copy && copy->phase == api::BackupPhase::kCompleted;
-  if (state == StoreState::kWell || !copied) return;
+  if (state == StoreState::kWell || !copied) {
+    const bool later = known.latest_recoverable_time >= backup.status.completion_time &&
+                       known.archived_revision > backup.status.revision;
+    if (later) usable.leads_on_to_revision = known.archived_revision;
+    return;
+  }
   const bool has_archive = cluster.spec.archive->copy_store_ref == backup.spec.copy_store_ref;
   const auto end = has_archive ? after_backup(known.latest_copied_time) : std::nullopt;
   if (state == StoreState::kSilent && usable.leads_on_to && usable.leads_on_to != end) {
@@ -84,24 +98,87 @@ void LookAhead(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, S
   usable.leads_on_to = end;
 }
 
-// The name of the EtcdRestore. One that a person has asked for names the backup, so that another
-// backup can follow if the first one is no good.
+// A backup that can be offered, and what the order of the offer depends on.
+struct Candidate {
+  plan::UsableBackup usable;
+  bool is_base = false;
+  bool is_damaged = false;
+  bool is_past = false;    // of an etcd cluster that a restore has replaced
+  bool is_source = false;  // of the last restore
+
+  // One that loses less is greater. Of the past, only the source has all that was restored.
+  auto Rank() const {
+    return std::tuple(!usable.given_up, !is_damaged, !is_past, is_source,
+                      usable.leads_on_to.value_or(usable.time), usable.time, usable.name);
+  }
+};
+
+Candidate MakeCandidate(const api::EtcdBackup& backup, const api::EtcdCluster& cluster,
+                        StoreState store, bool given_up) {
+  const auto& proof = backup.status.verification;
+  Candidate candidate;
+  plan::UsableBackup& usable = candidate.usable;
+  usable.name = backup.meta.name;
+  usable.time = *backup.status.completion_time;
+  usable.revision = backup.status.revision;
+  usable.proven = proof && proof->mode == api::VerifyMode::kRestore &&
+                  proof->phase == api::VerificationPhase::kPassed;
+  usable.given_up = given_up;
+  LookAhead(backup, cluster, store, usable);
+  const api::Incarnation incarnation = api::IncarnationOf(cluster);
+  candidate.is_damaged = proof && proof->phase == api::VerificationPhase::kFailed;
+  if (candidate.is_damaged) usable.doubt = "its verification failed";
+  candidate.is_base = api::IsBaseBackup(backup);
+  candidate.is_past = api::IsPast(incarnation, backup.status.cluster_id);
+  candidate.is_source =
+      candidate.is_past && incarnation.source && api::IsSource(backup, *incarnation.source);
+  if (candidate.is_source) {  // the archive still leads from it to the point that was restored
+    usable.leads_on_to = incarnation.source->time;
+    usable.leads_on_to_revision = incarnation.source->revision;
+  }
+  return candidate;
+}
+
+// The policy Auto prefers a verified backup to a newer one. That must not take it back across a
+// restore or a recovery, or to a base backup that no schedule renews.
+void DoubtOutdated(const api::EtcdCluster& cluster, std::vector<Candidate>& best_first) {
+  if (best_first.empty()) return;
+  const plan::UsableBackup best = best_first.front().usable;
+  const auto branched = api::BranchTimeOf(cluster);
+  for (Candidate& other : best_first) {
+    plan::UsableBackup& usable = other.usable;
+    if (usable.time >= best.time || usable.given_up || !usable.doubt.empty()) continue;
+    if (usable.time < branched && best.time >= branched) {
+      usable.doubt = "it is of an earlier timeline than " + best.name;
+    } else if (other.is_base && !usable.leads_on_to) {
+      usable.doubt = best.name + " is newer";
+    }
+  }
+}
+
+// The name of the EtcdRestore. One that the user has asked for names the backup, so that another
+// backup can follow if the first one is no good. It also counts the cluster's restores, so that it
+// is not the finished EtcdRestore of an earlier loss.
 std::string RestoreName(const plan::Desired& desired) {
   const api::Labels& annotations = desired.cluster.meta.annotations;
   const auto chosen = annotations.find(std::string(api::kAnnotationRecover));
   const bool by_person = chosen != annotations.end() && chosen->second != desired.uid();
+  if (!by_person) return api::FittedRestoreName(desired.name() + "-total-loss");
+  const std::size_t earlier = api::IncarnationOf(desired.cluster).restores.size();
   return api::FittedRestoreName(desired.name() +
-                                (by_person ? "-from-" + chosen->second : "-total-loss"));
+                                (earlier == 0 ? "" : "-" + std::to_string(earlier + 1)) + "-from-" +
+                                chosen->second);
 }
 
 // Those that a person can choose from, the best first. The newest proven one stays in the list,
 // however old it is, and so does the one that a person has named.
-std::vector<plan::UsableBackup> Offer(std::vector<plan::UsableBackup> all,
+std::vector<plan::UsableBackup> Offer(std::vector<Candidate> candidates,
                                       const api::EtcdCluster& cluster) {
-  std::ranges::sort(all, [](const auto& a, const auto& b) {
-    if (a.given_up != b.given_up) return b.given_up;
-    return std::tie(a.time, a.name) > std::tie(b.time, b.name);
-  });
+  std::ranges::sort(candidates, [](const auto& a, const auto& b) { return a.Rank() > b.Rank(); });
+  DoubtOutdated(cluster, candidates);
+  std::vector<plan::UsableBackup> all;
+  all.reserve(candidates.size());
+  for (Candidate& candidate : candidates) all.push_back(std::move(candidate.usable));
   const auto keep = [&](std::size_t place, const auto& wanted) {
     const auto found = std::ranges::find_if(all, wanted);
     if (found - all.begin() <= static_cast<std::ptrdiff_t>(place) || found == all.end()) return;
@@ -124,7 +201,8 @@ Result<plan::ComebackFacts> FindComeback(const plan::Desired& desired,
   const bool formed =
       !observed.annotated_cluster_id.empty() || !api::RecordedClusterId(desired.cluster).empty();
   if (!formed || desired.deleted() || desired.order || observed.slots.empty()) return found;
-  if (std::ranges::any_of(observed.slots, MayHaveData)) return found;
+  if (std::ranges::any_of(observed.slots, MayHaveData) && !HasLostQuorum(desired.cluster))
+    return found;
   std::vector<api::EtcdBackup> usable;
   for (const kube::ObjectPtr& object :
        TRY(reader.List(resources::kEtcdBackups, desired.ns(), ""))) {
@@ -137,17 +215,12 @@ Result<plan::ComebackFacts> FindComeback(const plan::Desired& desired,
   if (const auto& archive = desired.spec().archive; archive && !usable.empty()) {
     store = TRY(StateOfStore(archive->store_ref.name, desired.ns(), reader));
   }
+  std::vector<Candidate> candidates;
+  candidates.reserve(usable.size());
   for (const api::EtcdBackup& backup : usable) {
-    const auto& proof = backup.status.verification;
-    found.backups.push_back({.name = backup.meta.name,
-                             .time = *backup.status.completion_time,
-                             .revision = backup.status.revision,
-                             .proven = proof && proof->mode == api::VerifyMode::kRestore &&
-                                       proof->phase == api::VerificationPhase::kPassed,
-                             .given_up = given_up.Has(backup)});
-    LookAhead(backup, desired.cluster, store, found.backups.back());
+    candidates.push_back(MakeCandidate(backup, desired.cluster, store, given_up.Has(backup)));
   }
-  found.backups = Offer(std::move(found.backups), desired.cluster);
+  found.backups = Offer(std::move(candidates), desired.cluster);
   found.restore = RestoreName(desired);
   const auto restore =
       TRY(kube::FindObject(reader, resources::kEtcdRestores, {desired.ns(), found.restore}));

@@ -1,4 +1,4 @@
-// FindComeback: what a cluster can come back from if none of its members has data left.
+// FindComeback: the backups that a cluster can be restored from if it has lost its data or quorum.
 //
 // Thread: any.
 // Errors: those of the Reader.
@@ -10,7 +10,7 @@
 
 namespace quorate::observe {
 
-// Reads nothing unless the cluster was formed and every volume is gone.
+// Reads nothing unless the cluster was formed, and has lost its quorum or every volume.
 // REQUIRES: the slots, pods and volumes in `observed` are read.
 Result<plan::ComebackFacts> FindComeback(const plan::Desired& desired,
                                          const plan::Observed& observed, kube::Reader& reader);

@@ -39,6 +39,30 @@ std::string NewestBackup(const View& view) {
          (time ? " of " + api::FormatTime(*time) : "");
 }
 
+// The choice between the surviving member and the backups; the one that loses less comes first.
+std::string OfferRecovery(const View& view, const Outlook& outlook) {
+  const MemberView& survivor = *outlook.survivor;
+  const std::string recovery =
+      "the cluster can go on from " + survivor.name + ", which has revision " +
+      std::to_string(survivor.server()->revision) +
+      " (later writes are lost, all volumes are kept, and clients that watch or cache must be "
+      "restarted). ";
+  const std::string machines =
+      outlook.machines.empty()
+          ? std::string()
+          : "First make sure that the machines of " + outlook.machines + " are switched off. ";
+  const std::string approval = "To agree: " + ConsentCommand(view);
+  const std::int64_t stored = RevisionOnlyInBackups(view, survivor);
+  if (stored == 0) return recovery + machines + approval;
+  const auto& backups = view.observed().comeback.backups;
+  const std::string restore = backups.empty()
+                                  ? "Create an EtcdRestore with safetyBackup.policy: Skip"
+                                  : "To restore EtcdBackup " + TextOfBackup(backups.front()) +
+                                        ": " + RestoreCommand(view, backups.front());
+  return "choose a source. A restore loses the least: the backups reach revision " +
+         std::to_string(stored) + ". " + machines + restore + " ; otherwise " + recovery + approval;
+}
+
 // How the cluster comes back, beyond waiting.
 std::string WayOut(const View& view, const Outlook& outlook) {
   if (!view.desired().former.returning.empty()) {
@@ -62,16 +86,7 @@ std::string WayOut(const View& view, const Outlook& outlook) {
            "back" +
            NewestBackup(view);
   }
-  if (outlook.AllowsRecovery()) {
-    return cannot + "the cluster can go on from " + survivor->name + ", which has revision " +
-           std::to_string(survivor->server()->revision) +
-           " (later writes are lost, all volumes are kept, and clients that watch or cache must be "
-           "restarted). " +
-           (outlook.machines.empty() ? std::string()
-                                     : "First make sure that the machines of " + outlook.machines +
-                                           " are switched off. ") +
-           "To agree: " + ConsentCommand(view);
-  }
+  if (outlook.AllowsRecovery()) return cannot + OfferRecovery(view, outlook);
   return cannot + "save the data of each member that answers, and restore the backup with the " +
          "highest revision into a new cluster (bootstrap.restore); the operator does not go on "
          "from " +

@@ -29,9 +29,11 @@ std::string Consent(const View& view) {
 
 // Without a person, nothing counts as lost that has not been missing for spec.repair.gracePeriod,
 // or that somebody could bring back with another image or by switching a machine on.
-bool IsAgreed(const View& view) {
+bool IsAgreed(const View& view, const MemberView& survivor) {
   if (Consent(view) == view.desired().uid()) return true;
   if (view.spec().repair.quorum_loss != api::Automation::kAuto) return false;
+  // A restore would lose less, so the user has to choose.
+  if (RevisionOnlyInBackups(view, survivor) != 0) return false;
   // The members of an old cluster may serve without ours, and no member of ours can tell.
   const auto& bootstrap = view.spec().bootstrap;
   const bool moved_in = bootstrap && bootstrap->migrate_from;
@@ -160,7 +162,8 @@ Verdict Recover(const View& view) {
     return ended ? std::move(ended) : StartAlone(view, survivor);
   }
   const Outlook outlook = OutlookOf(view);
-  if (!outlook.AllowsRecovery() || !IsAgreed(view) || !IsLostForAWhile(view)) return std::nullopt;
+  if (!outlook.AllowsRecovery()) return std::nullopt;
+  if (!IsAgreed(view, *outlook.survivor) || !IsLostForAWhile(view)) return std::nullopt;
   return LeaveBehind(view, *outlook.survivor);
 }
 

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "api/names.h"
+#include "api/timeline.h"
 #include "base/exit_code.h"
 #include "plan/evidence.h"
 #include "plan/rules/bootstrap.h"
@@ -120,6 +121,38 @@ Outlook OutlookOf(const View& view) {
 bool GoesOnAlone(const View& view) {
   if (!view.formed() || view.list_known() || Sealing(view) != nullptr) return false;
   return OnlyMember(view) != nullptr && std::ranges::any_of(view.members(), IsLeftBehind);
+}
+
+std::int64_t RevisionOnlyInBackups(const View& view, const MemberView& survivor) {
+  const api::EtcdCluster& cluster = view.desired().cluster;
+  const api::LastBackupStatus& known = cluster.status.backup;
+  const auto branched = api::BranchTimeOf(cluster);
+  const auto if_current = [&](const std::optional<Time>& time, std::int64_t revision) {
+    return time && time >= branched ? revision : 0;
+  };
+  const std::int64_t stored =
+      std::max(if_current(known.last_successful_time, known.last_successful_revision),
+               if_current(known.latest_recoverable_time, known.archived_revision));
+  return stored > survivor.server()->revision ? stored : 0;
+}
+
+std::string TextOfBackup(const UsableBackup& backup) {
+  std::string text = backup.name + " of " + api::FormatTime(backup.time) + ", revision " +
+                     std::to_string(backup.revision) + (backup.proven ? ", proven" : "");
+  std::string end = backup.leads_on_to ? api::FormatPreciseTime(*backup.leads_on_to) : "";
+  if (backup.leads_on_to_revision != 0) {
+    end = "revision " + std::to_string(backup.leads_on_to_revision) +
+          (end.empty() ? "" : " of " + end);
+  }
+  if (!end.empty()) text += ", and with the archive up to " + end;
+  if (!backup.doubt.empty()) text += ", but " + backup.doubt;
+  if (backup.given_up) text += ", of a state that gave way to an earlier one";
+  return text;
+}
+
+std::string RestoreCommand(const View& view, const UsableBackup& backup) {
+  return "kubectl -n " + view.desired().ns() + " annotate --overwrite etcdcluster " +
+         view.desired().name() + " " + std::string(api::kAnnotationRecover) + "=" + backup.name;
 }
 
 std::string GoneText(const PodFacts& pod) {

@@ -49,6 +49,14 @@ bool IsLeftBehind(const MemberView& member);
 // No quorum answers, and all members but one were left behind: Recover starts that one.
 bool GoesOnAlone(const View& view);
 
+// The newest revision of the current timeline that the cluster's backups and archive hold, if the
+// survivor lacks it; 0: a restore would not bring back more than a recovery.
+std::int64_t RevisionOnlyInBackups(const View& view, const MemberView& survivor);
+// "nightly-8 of ..., revision 4700, proven, and with the archive up to ..."
+std::string TextOfBackup(const UsableBackup& backup);
+// The command that restores the cluster from this EtcdBackup.
+std::string RestoreCommand(const View& view, const UsableBackup& backup);
+
 // "pod b to be gone", and what to do if its node is silent.
 std::string GoneText(const PodFacts& pod);
 // A person agrees with this command: "kubectl -n db annotate etcdcluster a ...".

@@ -7,6 +7,9 @@
 // other (RestoreInPlace). Without a person that happens once: as long as the EtcdRestore exists, or
 // the cluster lives on what it brought back.
 //
+// The annotation also works when the quorum is lost for good and a member is left: the archive may
+// have writes that this member lacks (QuorumLost says so).
+//
 // If the store that has the newest changes does not answer, the operator waits: it may come back. A
 // person may do without these changes, and take the copy in the second store.
 //
@@ -28,11 +31,15 @@ namespace {
 constexpr const char* kLossRule = "total loss";
 constexpr PlanMaker kTotalLoss{kLossRule, api::Operation::kBlocked};
 
-// The EtcdBackup that a person has named.
-std::string NamedBackup(const View& view) {
+// The backup that the user has named; nullptr: none. "latest" is the one that loses the least.
+const UsableBackup* NamedBackup(const View& view) {
   const api::Labels& annotations = view.desired().cluster.meta.annotations;
   const auto found = annotations.find(std::string(api::kAnnotationRecover));
-  return found == annotations.end() ? "" : found->second;
+  const auto& backups = view.observed().comeback.backups;
+  if (found == annotations.end() || backups.empty()) return nullptr;
+  const auto by_name = std::ranges::find(backups, found->second, &UsableBackup::name);
+  if (by_name != backups.end()) return &*by_name;
+  return found->second == "latest" ? &backups.front() : nullptr;
 }
 
 // Whether the volume of every voter is gone, and no other volume has data of the cluster as it was.
@@ -78,24 +85,25 @@ bool AgreesToRestore(const View& view) {
 // nullptr: nobody has chosen one.
 const UsableBackup* Chosen(const View& view) {
   const auto& backups = view.observed().comeback.backups;
-  const std::string named = NamedBackup(view);
-  const auto by_name = std::ranges::find(backups, named, &UsableBackup::name);
-  if (by_name != backups.end()) return &*by_name;
+  if (const UsableBackup* named = NamedBackup(view)) return named;
   if (!AgreesToRestore(view)) return nullptr;
   const auto proven = std::ranges::find_if(
       backups, [](const UsableBackup& backup) { return backup.proven && !backup.given_up; });
   return proven == backups.end() || !proven->doubt.empty() ? nullptr : &*proven;
 }
 
-std::string TextOfBackup(const UsableBackup& backup) {
-  std::string text = backup.name + " of " + api::FormatTime(backup.time) + ", revision " +
-                     std::to_string(backup.revision) + (backup.proven ? ", proven" : "");
-  if (backup.leads_on_to) {
-    text += ", and with the archive up to " + api::FormatPreciseTime(*backup.leads_on_to);
-  }
-  if (!backup.doubt.empty()) text += ", but " + backup.doubt;
-  if (backup.given_up) text += ", of a state that gave way to an earlier one";
-  return text;
+bool PrefersBackupToSurvivor(const View& view) {
+  return NamedBackup(view) != nullptr && !view.HasQuorum() &&
+         view.desired().former.returning.empty() && OutlookOf(view).AllowsRecovery();
+}
+
+// The revision goes first, because the status has the archive's end only to the second.
+StartRestore MakeStartRestore(const ComebackFacts& comeback, const UsableBackup& backup,
+                              bool total) {
+  StartRestore step{.restore = comeback.restore, .backup = backup.name, .total_loss = total};
+  step.until_revision = backup.leads_on_to_revision;
+  if (step.until_revision == 0) step.until = backup.leads_on_to;
+  return step;
 }
 
 // What a person can do.
@@ -114,9 +122,7 @@ std::string WaysOutOf(const View& view) {
          (machines.empty()
               ? ""
               : "First make sure that the machines of " + machines + " are switched off. ") +
-         "To return to the first: kubectl -n " + view.desired().ns() +
-         " annotate --overwrite etcdcluster " + view.desired().name() + " " +
-         std::string(api::kAnnotationRecover) + "=" + backups.front().name;
+         "To return to the first: " + RestoreCommand(view, backups.front());
 }
 
 }  // namespace
@@ -125,8 +131,12 @@ Verdict TotalLoss(const View& view) {
   if (!view.formed() || view.list_known() || Sealing(view) || GoesOnAlone(view))
     return std::nullopt;
   const ComebackFacts& comeback = view.observed().comeback;
-  if (comeback.restore.empty() || !IsTotal(view)) return std::nullopt;
-  const std::string why = "the volumes of all members are gone, and their data with them";
+  if (comeback.restore.empty()) return std::nullopt;
+  const bool total = IsTotal(view);
+  if (!total && !PrefersBackupToSurvivor(view)) return std::nullopt;
+  const std::string why = total ? "the volumes of all members are gone, and their data with them"
+                                : "the quorum is lost for good, and a backup was chosen instead of "
+                                  "the surviving member";
   const UsableBackup* backup = Chosen(view);
   if (backup != nullptr && !comeback.phase) {
     if (!IsLastingLoss(view)) {
@@ -135,7 +145,7 @@ Verdict TotalLoss(const View& view) {
     }
     constexpr PlanMaker kReturn{kLossRule, api::Operation::kRestore};
     return WaitIfRefused(
-        view, kReturn.Act(StartRestore{comeback.restore, backup->name, backup->leads_on_to}, "",
+        view, kReturn.Act(MakeStartRestore(comeback, *backup, total), "",
                           why + "; the cluster returns to EtcdBackup " + TextOfBackup(*backup),
                           {"BeginAnew", "CreateSlot for the first member"}));
   }
@@ -145,6 +155,7 @@ Verdict TotalLoss(const View& view) {
                                   "EtcdRestore " + comeback.restore + " to be carried out" + how);
   }
   Plan wait = kTotalLoss.Wait("", why, WaysOutOf(view));
+  if (!comeback.backups.empty()) wait.wait_reason = api::WaitReason::kRestoreApproval;
   if (backup != nullptr) {
     wait.waiting_for = "EtcdRestore " + comeback.restore + " to be deleted, because it is over (" +
                        comeback.message + "); then the cluster returns to this backup";

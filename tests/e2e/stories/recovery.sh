@@ -76,6 +76,23 @@ expect_equal "keys" 5 "$(keys)"
 expect_equal "the key after the backup" "than the backup" "$(ectl orders get later --print-value-only)"
 expect_equal "volumes of the lost state, which are kept" 3 \
   "$(kn get pvc -o json | jq '[.items[] | select(.metadata.annotations["quorate.dev/kept-for"])] | length')"
+has_base_backup() {
+  kn get etcdbackups -l quorate.dev/base-backup=orders -o json |
+    jq -e --arg id "$(cluster_id orders)" '.items[].status | select(.phase == "Completed" and .clusterID == $id)'
+}
+wait_for "the new timeline has a base backup" 120 has_base_backup
+
+tell "--- the approved restore comes again from Git, and only the store remembers it"
+object etcdrestores/back-to-monday |
+  jq '{apiVersion, kind, metadata: {name: .metadata.name, annotations: {"quorate.dev/approve": "orders"}}, spec}' >"$LOGS/restore.json"
+kn delete etcdrestore/back-to-monday etcdbackup/back-to-monday-before >/dev/null
+kn annotate etcdcluster orders quorate.dev/started-restores- >/dev/null
+kn create -f "$LOGS/restore.json" >/dev/null
+restore_is_held() { kn get etcdrestore back-to-monday -o jsonpath='{.status.message}' | grep 'was already approved and started'; }
+wait_for "it waits for a new approval" 120 restore_is_held
+kn delete etcdrestore back-to-monday >/dev/null
+! jq '.spec.source.time |= ascii_downcase' "$LOGS/restore.json" | kn create -f - 2>/dev/null ||
+  fail "a time in lower case was admitted, although no status can be written for it"
 
 tell "--- 2 of 3 are lost, one deleted and one damaged: the operator waits, and removes nothing"
 for i in $(seq 20); do ectl orders put filler "$i" >/dev/null; done  # a log that is long enough to be damaged
@@ -108,7 +125,7 @@ start_clock orders
 wait_for "the archive goes on from it" 180 archive_reaches "$(date -u +%FT%TZ)"
 # shellcheck disable=SC2046  # one word for each pod
 destroy $(member_pods orders)
-wait_for "the status lists the backups" 180 says 'a person to choose a backup .orders-tuesday.*archive up to'
+wait_for "the status lists the backups" 180 says 'a person to choose a backup .*orders-tuesday of.*archive up to'
 tell "it says: $(status_of orders .status.message)"
 follow backup
 expect_equal "keys" 5 "$(keys)"

@@ -7,6 +7,8 @@
 #include <string>
 #include <vector>
 
+#include "api/json.h"
+#include "api/timeline.h"
 #include "controllers/restore_controller.h"
 #include "kube/resource.h"
 #include "operator/act/operated_cluster.h"
@@ -23,6 +25,10 @@ namespace resources = kube::resources;
 class RestoreInPlaceTest : public testing::Test {
  protected:
   RestoreInPlaceTest() {
+    cluster_.nodes.run_job = [](const Json&) -> std::optional<sim::EtcdWorld::Exit> {
+      return sim::EtcdWorld::Exit{
+          0, R"({"location":"db/a/monday","revision":40,"contentHash":"815"})"};
+    };
     EXPECT_TRUE(cluster_.Converge()) << cluster_.Trouble();
     before_ = cluster_.MemberNames();
     Json store = kube::MakeObject(resources::kEtcdBackupStores, {"db", "s"});
@@ -52,12 +58,12 @@ class RestoreInPlaceTest : public testing::Test {
     restore["spec"] = {{"clusterRef", {{"name", "a"}}}, {"mode", "InPlace"}};
     restore["spec"].update(what);
     cluster_.api.Put(resources::kEtcdRestores, restore);
-    for (int i = 0; i < 5; ++i) Pass(name);
+    for (int i = 0; i < 10; ++i) Pass(name);
     EXPECT_EQ(Phase(name), "AwaitingApproval") << Of(name, "message");
-    EXPECT_THAT(Of(name, "message"), HasSubstr("quorate.dev/approve=a"));
+    EXPECT_THAT(Of(name, "message"), HasSubstr("quorate.dev/approve=" + Of(name, "planID")));
     EXPECT_TRUE(cluster_.IsReady()) << "nothing is touched before that";
     cluster_.api.Mutate(resources::kEtcdRestores, {"db", name}, [](Json& object) {
-      object["metadata"]["annotations"]["quorate.dev/approve"] = "a";
+      object["metadata"]["annotations"]["quorate.dev/approve"] = object["status"]["planID"];
     });
     Pass(name);
     EXPECT_EQ(Phase(name), "SafetyBackup") << Of(name, "message");
@@ -115,8 +121,33 @@ TEST_F(RestoreInPlaceTest, TheClusterReturnsUnderItsNameAndBackAgain) {
   ASSERT_TRUE(Finish("undo")) << Of("undo", "message") << cluster_.Trouble();
   EXPECT_EQ(cluster_.MemberNames(), before_);
   EXPECT_EQ(kube::Text(cluster_.Status(), "/clusterID"), old_id);
+  const auto timelines = api::TimelinesOf(
+      *api::FromJson<api::EtcdCluster>(cluster_.api.Peek(resources::kEtcdClusters, {"db", "a"})));
+  ASSERT_EQ(timelines.size(), 2u);
+  EXPECT_EQ(timelines[0].source, "db/a/monday");
+  EXPECT_EQ(timelines[0].branch_revision, 40);
+  EXPECT_EQ(timelines[1].cause, "Undo");
   EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u);
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
+}
+
+TEST_F(RestoreInPlaceTest, ACopyOfAFinishedRestoreWaitsForANewApproval) {
+  Json restore = kube::MakeObject(resources::kEtcdRestores, {"db", "back"});
+  restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
+  restore["spec"] = {{"clusterRef", {{"name", "a"}}}, {"safetyBackup", {{"policy", "Skip"}}}};
+  restore["spec"].update(kToMonday);
+  cluster_.api.Put(resources::kEtcdRestores, restore);
+  ASSERT_TRUE(Finish("back")) << Of("back", "message") << cluster_.Trouble();
+  const Json kept =
+      cluster_.api.Peek(resources::kPersistentVolumeClaims, {"db", before_[0] + "-data"});
+  EXPECT_EQ(kube::Annotation(kept, "quorate.dev/kept-for-name"), "back");
+
+  cluster_.api.Remove(resources::kEtcdRestores, {"db", "back"});
+  cluster_.api.Put(resources::kEtcdRestores, restore);
+  for (int i = 0; i < 30; ++i) Pass("back");
+  EXPECT_EQ(Phase("back"), "AwaitingApproval");
+  EXPECT_THAT(Of("back", "message"), HasSubstr("was already approved and started"));
+  EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u);
 }
 
 TEST_F(RestoreInPlaceTest, AnOperatorThatDiesAfterEveryWriteCarriesItOutOnce) {

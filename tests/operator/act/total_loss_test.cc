@@ -56,6 +56,11 @@ class TotalLossTest : public testing::Test {
       cluster_.api.Remove(resources::kPods, {"db", name});
     }
   }
+  void Choose(const std::string& source) {
+    cluster_.api.Mutate(resources::kEtcdClusters, kLost, [&](Json& object) {
+      object["metadata"]["annotations"]["quorate.dev/recover"] = source;
+    });
+  }
   void Pass(int times) {
     for (int i = 0; i < times; ++i) {
       for (const Json& restore : cluster_.api.All(resources::kEtcdRestores, "db")) {
@@ -130,6 +135,72 @@ TEST_F(TotalLossTest, WithPolicyAutoTheNewestProvenOneIsTakenOnce) {
   EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u) << "the second time a person has to look";
   EXPECT_THAT(Message(), HasSubstr("a person to choose a backup"));
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
+}
+
+TEST_F(TotalLossTest, TheSameBackupBringsTheClusterBackASecondTime) {
+  Begin("Manual");
+  for (const unsigned formed : {2U, 3U}) {
+    LoseAll();
+    Choose("latest");
+    Pass(100);
+    EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+    EXPECT_EQ(cluster_.etcd.clusters_formed(), formed) << Message();
+  }
+}
+
+// One member is left, but it was behind: the archive has writes that it lacks.
+class ArchiveAheadTest : public TotalLossTest {
+ protected:
+  void SetUp() override {
+    cluster_.nodes.run_job = [](const Json&) -> std::optional<sim::EtcdWorld::Exit> {
+      return sim::EtcdWorld::Exit{
+          0, R"({"location":"db/a/monday","revision":1633,"contentHash":"815"})"};
+    };
+    cluster_.ChangeSpec([](Json& spec) {
+      spec["repair"]["quorumLoss"] = "Auto";
+      spec["archive"] = {{"storeRef", {{"name", "s"}}}};
+    });
+    const std::string first = kube::FormatTime(cluster_.clock.WallNow());
+    Begin("Manual");
+    cluster_.api.Mutate(resources::kEtcdClusters, kLost, [&](Json& object) {
+      object["status"]["backup"] = {
+          {"firstRecoverableTime", first},
+          {"latestRecoverableTime", kube::FormatTime(cluster_.clock.WallNow())},
+          {"archivedRevision", 1633}};
+    });
+    const std::vector<std::string> names = cluster_.MemberNames();
+    for (const std::string& name : {names[0], names[1]}) {
+      cluster_.nodes.LoseVolume({"db", name + "-data"});
+      cluster_.api.Remove(resources::kPods, {"db", name});
+    }
+    Pass(130);
+  }
+  std::string Timelines() {
+    return kube::Annotation(cluster_.api.Peek(resources::kEtcdClusters, kLost),
+                            "quorate.dev/timelines");
+  }
+};
+
+TEST_F(ArchiveAheadTest, PolicyAutoWaitsAndTheStatusOffersTheArchive) {
+  ASSERT_FALSE(cluster_.IsReady());
+  EXPECT_THAT(Message(), HasSubstr("A restore loses the least: the backups reach revision 1633"));
+  EXPECT_THAT(Message(), HasSubstr("quorate.dev/recover=tuesday"));
+  Choose("tuesday");
+  Pass(100);
+  EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+  const Json restore = cluster_.api.Peek(resources::kEtcdRestores, {"db", "a-from-tuesday"});
+  EXPECT_EQ(kube::Number(restore, "/spec/source/revision"), 1633);
+  EXPECT_NE(kube::Text(restore, "/status/testRestore/path"), "") << "it stopped a member";
+  EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
+}
+
+TEST_F(ArchiveAheadTest, TheUserMayStillChooseTheSurvivorWhichStartsATimeline) {
+  EXPECT_EQ(Timelines(), "");
+  Choose(kube::Uid(cluster_.api.Peek(resources::kEtcdClusters, kLost)));
+  Pass(100);
+  EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+  EXPECT_EQ(cluster_.etcd.clusters_formed(), 1u);
+  EXPECT_THAT(Timelines(), HasSubstr(R"("parent":"initial","cause":"QuorumRecovery")"));
 }
 
 TEST_F(TotalLossTest, SilentNodesAreNoLoss) {

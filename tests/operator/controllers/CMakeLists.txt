@@ -13,6 +13,6 @@ quorate_test(operator_archive SOURCES archive_test.cc fleet_size_test.cc return_
   USES operator_controllers operator_backup operator_status operator_plan operator_api
     operator_runtime operator_kube sim_kube sim io base
   LINKS vendor::json LABELS unit)
-quorate_test(operator_returns SOURCES return_test.cc
+quorate_test(operator_returns SOURCES base_backup_test.cc return_test.cc
   USES operator_controllers operator_api base
   LINKS vendor::json LABELS unit)

@@ -3,6 +3,7 @@
 #include "controllers/archive_pod.h"
 #include "controllers/archive_summary.h"
 #include "controllers/backup_summary.h"
+#include "controllers/base_backup_controller.h"
 #include "operator/controllers/backup_fixture.h"
 
 namespace quorate::controllers {
@@ -32,7 +33,8 @@ class ArchivePodTest : public BackupTest {
   }
   Json Pod() { return api_.Peek(resources::kPods, {"default", "a-archive"}); }
   ArchiveSummary Summary(const std::vector<api::EtcdBackup>& backups) {
-    const Json pod = Pod();
+    Json pod = Pod();
+    if (!pod.is_null()) archives_.answers().BringUpToDate(pod);
     const auto cluster =
         api::FromJson<api::EtcdCluster>(api_.Peek(resources::kEtcdClusters, {"default", "a"}));
     const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
@@ -45,7 +47,7 @@ class ArchivePodTest : public BackupTest {
     backup.status.phase = api::BackupPhase::kCompleted;
     backup.status.cluster_uid = cluster_uid_;
     backup.status.revision = revision;
-    backup.status.completion_time = api::ParseTime("2026-01-01T00:00:00Z");
+    backup.status.completion_time = api::ParseTime("2023-11-14T00:00:00Z");
     return backup;
   }
   void Answer(std::int64_t first_revision, minutes lag, const std::string& problem = "") {
@@ -56,6 +58,18 @@ class ArchivePodTest : public BackupTest {
         {"completeUntil", kube::FormatTime(clock_.WallNow() - lag)},
         {"problem",
          problem}}.dump();
+    clock_.Advance(minutes(2));
+    Look();
+  }
+
+  // The answer of an archiver that keeps up, with these changes.
+  void Report(const Json& changes) {
+    Json answer = {{"clusterId", "abc"},
+                   {"revision", 99},
+                   {"firstRevision", 5},
+                   {"completeUntil", kube::FormatTime(clock_.WallNow())}};
+    answer.update(changes);
+    answer_ = answer.dump();
     clock_.Advance(minutes(2));
     Look();
   }
@@ -160,8 +174,8 @@ TEST_F(ArchivePodTest, TheSummarySaysWhatToDo) {
   RunPod();
   Answer(50, minutes(0));
   EXPECT_EQ(Summary({Full(20)}).problem,
-            "no full backup leads into the archive, which begins at revision 50; make one in "
-            "EtcdBackupStore s");
+            "no full backup leads into the archive, which begins at revision 50; the operator "
+            "takes one in EtcdBackupStore s");
   EXPECT_EQ(Summary({Full(20)}).latest, std::nullopt);
   Answer(5, minutes(30), "s3://bucket/p: connection refused");
   const std::string problem = Summary({Full(20)}).problem;
@@ -172,6 +186,69 @@ TEST_F(ArchivePodTest, TheSummarySaysWhatToDo) {
   AddArchive(Summary({Full(20)}), backups);
   EXPECT_EQ(backups.problem, problem);
   EXPECT_EQ(backups.last.archived_revision, 99);
+}
+
+// The archiver stays with a member that is cut off from the others.
+TEST_F(ArchivePodTest, AnArchiverThatReportsAnErrorIsLateAfterHalfAMinute) {
+  Look();
+  RunPod();
+  Report({{"problem", "context deadline exceeded"}, {"lagSeconds", 20.5}});
+  EXPECT_EQ(Summary({Full(20)}).problem, "");
+  Report({{"problem", "context deadline exceeded"}, {"lagSeconds", 133.7}});
+  EXPECT_TRUE(Summary({Full(20)}).problem.ends_with(": context deadline exceeded"));
+}
+
+TEST_F(ArchivePodTest, NoRestorePointIsAdvertisedBeforeTheArchiveHasReachedItsBackup) {
+  Look();
+  RunPod();
+  Report(Json::object());
+  api::EtcdBackup backup = Full(20);
+  backup.status.completion_time = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+  const ArchiveSummary summary = Summary({backup});
+  EXPECT_EQ(summary.first, std::nullopt);
+  EXPECT_EQ(summary.latest, std::nullopt);
+  EXPECT_EQ(summary.problem, "");
+}
+
+TEST_F(ArchivePodTest, ThePreviousTimelineIsAdvertisedUntilTheNewOneHasABaseBackup) {
+  Look();
+  RunPod();
+  Json range = {{"timeline", "old"},
+                {"from", "2023-10-01T00:00:00.5Z"},
+                {"until", "2023-10-02T00:00:00.5Z"},
+                {"lastRevision", 613}};
+  Report({{"timeline", "initial"}, {"needsBaseBackup", true}, {"ranges", Json::array({range})}});
+  ArchiveSummary summary = Summary({Full(20)});
+  EXPECT_TRUE(summary.needs_base_backup);
+  EXPECT_EQ(summary.first, api::ParseTime("2023-10-01T00:00:01Z"));
+  EXPECT_EQ(summary.latest, api::ParseTime("2023-10-02T00:00:00Z"));
+  EXPECT_EQ(summary.revision, 613);
+  range["timeline"] = "initial";
+  Report({{"timeline", "initial"}, {"needsBaseBackup", false}, {"ranges", Json::array({range})}});
+  summary = Summary({});
+  EXPECT_FALSE(summary.needs_base_backup);
+  EXPECT_EQ(summary.revision, 99);
+  EXPECT_EQ(summary.problem, "");
+}
+
+TEST_F(ArchivePodTest, AnArchiveWithoutABaseBackupGetsOne) {
+  BaseBackupController bases(client_, client_, clock_, events_, archives_.answers());
+  Look();
+  RunPod();
+  Run(bases, "a");
+  EXPECT_TRUE(Names(resources::kEtcdBackups).empty()) << "the archiver has not begun";
+  Report(Json::object());
+  Run(bases, "a");
+  clock_.Advance(minutes(2));
+  Run(bases, "a");
+  const std::vector<std::string> names = Names(resources::kEtcdBackups);
+  ASSERT_EQ(names.size(), 1U);
+  EXPECT_EQ(kube::Text(Backup(names[0]), "/spec/verify"), "Restore");
+  Complete(names[0]);
+  clock_.Advance(minutes(20));
+  Report(Json::object());
+  Run(bases, "a");
+  EXPECT_EQ(Names(resources::kEtcdBackups), names);
 }
 
 // The archive of a quiet cluster has no first revision yet.

@@ -33,10 +33,17 @@ class RestoreObjectsTest : public BackupTest {
     PutRestore({{"mode", "Keys"},
                 {"keys", {{{"prefix", "/config/"}}, {{"key", "L2I="}, {"encoding", "Base64"}}}}});
   }
-  void Approve() {
-    api_.Mutate(resources::kEtcdRestores, {"default", "back"}, [](Json& restore) {
-      restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
+  void Approve(const std::string& value = "a") {
+    api_.Mutate(resources::kEtcdRestores, {"default", "back"}, [&](Json& restore) {
+      restore["metadata"]["annotations"]["quorate.dev/approve"] = value;
     });
+  }
+  std::string Variables(const std::string& pod) {
+    return api_.Peek(resources::kPods, {"default", pod})["spec"]["containers"][0]["env"].dump();
+  }
+  std::optional<api::ReturnOrder> Order() {
+    return api::OrderOf(
+        *api::FromJson<api::EtcdCluster>(api_.Peek(resources::kEtcdClusters, {"default", "a"})));
   }
   std::string Status(const std::string& field) {
     return kube::Text(api_.Peek(resources::kEtcdRestores, {"default", "back"}), "/status/" + field);
@@ -127,11 +134,113 @@ TEST_F(RestoreObjectsTest, ARestoreThatNobodyApprovesEndsAndFreesItsBackup) {
   Run(restores_, "back");
   EXPECT_EQ(Status("phase"), "AwaitingApproval");
   EXPECT_FALSE(HasPod("back-trial"));
-  EXPECT_THAT(Status("message"), HasSubstr("to agree before "));
+  EXPECT_THAT(Status("message"), HasSubstr("to approve it before "));
   clock_.Advance(std::chrono::minutes(61));
   Run(restores_, "back");
   EXPECT_EQ(Status("phase"), "Failed");
   EXPECT_THAT(Status("message"), HasSubstr("approved, or could not begin, within 1h"));
+}
+
+TEST_F(RestoreObjectsTest, TheClusterIsRestoredFromExactlyWhatWasTested) {
+  PutRestore({{"source",
+               {{"backupRef", nullptr},
+                {"storeRef", {{"name", "s"}}},
+                {"path", "default/a/u"},
+                {"time", "2026-01-01T01:00:05.334+01:00"}}}});
+  Run(restores_, "back");
+  EXPECT_THAT(CommandOf("back-trial"),
+              HasSubstr(R"("default/a/u","--time=2026-01-01T00:00:05.334Z")"));
+  EXPECT_THAT(Variables("back-trial"), HasSubstr("default/a/restores/back-"));
+  EXPECT_THAT(Variables("back-trial"), Not(HasSubstr("QUORATE_RESTORE_APPROVED")));
+  EndPod("back-trial", true, kDone);
+  Run(restores_, "back");
+  Approve(Status("planID"));
+  Run(restores_, "back");
+  Complete("back-before");
+  Run(restores_, "back");
+  EXPECT_THAT(CommandOf("back-trial"),
+              HasSubstr(R"("default/a/u/20260101T000000Z-7","--revision=7")"));
+  EXPECT_THAT(Variables("back-trial"), HasSubstr("QUORATE_RESTORE_APPROVED"));
+  EXPECT_FALSE(Order());
+  EndPod("back-trial", true, kDone);
+  Run(restores_, "back");
+  const auto order = Order();
+  ASSERT_TRUE(order && order->source) << Status("message");
+  EXPECT_EQ(order->source->path, "default/a/u/20260101T000000Z-7");
+  EXPECT_EQ(order->source->revision, 7);
+  EXPECT_EQ(order->source_revision, 7);
+}
+
+// After the safety backup, `latest` would name that backup, and no key would change.
+TEST_F(RestoreObjectsTest, KeysComeFromTheBackupThatWasCompared) {
+  PutRestore(
+      {{"mode", "Keys"},
+       {"keys", {{{"prefix", "/config/"}}}},
+       {"source", {{"backupRef", nullptr}, {"storeRef", {{"name", "s"}}}, {"path", "latest"}}}});
+  Approve();
+  Run(restores_, "back");
+  EndPod("back-compare", true, kCompared);
+  Run(restores_, "back");
+  Complete("back-before");
+  Run(restores_, "back");
+  EXPECT_THAT(CommandOf("back-put-back"), HasSubstr("default/a/u/20260101T000000Z-7"));
+  EXPECT_GE(kube::Number(api_.Peek(resources::kPods, {"default", "back-put-back"}),
+                         "/spec/activeDeadlineSeconds"),
+            24 * 3600)
+      << "replaying a month of the archive takes hours";
+}
+
+TEST_F(RestoreObjectsTest, AFinishedRestoreThatIsCreatedAgainDoesNotRunAgain) {
+  PutBackup("monday");
+  Complete("monday");
+  PutRestore({{"mode", "Keys"},
+              {"keys", {{{"prefix", "/config/"}}}},
+              {"safetyBackup", {{"policy", "Skip"}}}});
+  Approve();
+  Run(restores_, "back");
+  EndPod("back-compare", true, kCompared);
+  Run(restores_, "back");
+  EndPod("back-put-back", true, kWritten);
+  Run(restores_, "back");
+  ASSERT_EQ(Status("phase"), "Completed");
+  const Json done = api_.Peek(resources::kEtcdRestores, {"default", "back"});
+  EXPECT_THAT(kube::Annotation(done, "quorate.dev/outcome"), Not(HasSubstr("+ /a")));
+  const auto create_again = [&](const Json& annotations) {
+    api_.Remove(resources::kEtcdRestores, {"default", "back"});
+    Json copy = Make(resources::kEtcdRestores, "back");
+    copy["metadata"]["annotations"] = annotations;
+    copy["spec"] = done["spec"];
+    api_.Put(resources::kEtcdRestores, copy);
+    Run(restores_, "back");
+  };
+
+  create_again(done["metadata"]["annotations"]);  // as Velero does
+  EXPECT_EQ(Status("phase"), "Completed");
+  EXPECT_FALSE(HasPod("back-compare"));
+
+  create_again({{"quorate.dev/approve", "a"}});  // from Git
+  EndPod("back-compare", true, kCompared);
+  Run(restores_, "back");
+  EXPECT_EQ(Status("phase"), "AwaitingApproval");
+  EXPECT_THAT(NotesOf("InvalidApproval"), HasSubstr("was already approved and started at "));
+  Approve(Status("planID"));
+  Run(restores_, "back");
+  EXPECT_TRUE(HasPod("back-put-back"));
+}
+
+TEST_F(RestoreObjectsTest, AnInjectedSidecarDoesNotHideTheResultOfTheTestRestore) {
+  PutBackup("monday");
+  Complete("monday");
+  PutRestore(Json::object());
+  Approve("true");
+  Run(restores_, "back");
+  EndPod("back-trial", true, kDone);
+  api_.Mutate(resources::kPods, {"default", "back-trial"},
+              [](Json& pod) { pod["status"]["phase"] = "Running"; });
+  Run(restores_, "back");
+  EXPECT_EQ(Status("phase"), "AwaitingApproval");
+  EXPECT_FALSE(HasPod("back-trial"));
+  EXPECT_THAT(NotesOf("InvalidApproval"), HasSubstr("quorate.dev/approve=true does not approve"));
 }
 
 class KeptVolumesTest : public RestoreObjectsTest {

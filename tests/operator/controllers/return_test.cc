@@ -8,6 +8,8 @@
 
 #include "api/names.h"
 #include "api/restore_record.h"
+#include "api/timeline.h"
+#include "controllers/restore_approval.h"
 #include "controllers/return_decision.h"
 
 namespace quorate::controllers {
@@ -15,6 +17,7 @@ namespace {
 
 using api::ReturnPhase;
 using ::testing::HasSubstr;
+using ::testing::Not;
 
 void Write(api::EtcdCluster& cluster, const api::AnnotationChanges& changes) {
   for (const auto& [key, value] : changes) {
@@ -47,11 +50,12 @@ void Approve(ReturnInput& input) {
 
 void BackUp(ReturnInput& input, api::BackupPhase phase) {
   input.restore.status.phase = ReturnPhase::kSafetyBackup;
+  Approve(input);
   input.safety.emplace().status.phase = phase;
   input.safety->status.revision = 88;
 }
 
-// A cluster that serves, and an EtcdRestore that nobody has looked at.
+// A cluster that serves, and an EtcdRestore whose test restore has just passed.
 ReturnInput Begin() {
   ReturnInput input;
   input.restore.meta.name = "back";
@@ -61,8 +65,9 @@ ReturnInput Begin() {
   input.cluster.emplace().meta.name = "a";
   Serve(*input.cluster, "cafe");
   input.source = {"", "EtcdBackup monday", "s", 40, {}, false};
-  input.source.proven = true;
+  input.source.path = "a/monday";
   input.source.content_hash = "815";
+  input.restore.status.test_restore = {"a/monday", "", input.now, "a"};
   return input;
 }
 
@@ -77,12 +82,12 @@ struct Row {
 TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
   using enum ReturnPhase;
   const std::vector<Row> rows = {
-      {"new", [](ReturnInput&) {}, kAwaitingApproval, ReturnAction::kNone, "quorate.dev/approve=a"},
+      {"new", [](ReturnInput&) {}, kAwaitingApproval, ReturnAction::kNone, "approve=plan-"},
       {"another cluster's name approves nothing",
        [](ReturnInput& i) {
          i.restore.meta.annotations[std::string(api::kAnnotationApprove)] = "b";
        },
-       kAwaitingApproval, ReturnAction::kNone, "quorate.dev/approve=a"},
+       kAwaitingApproval, ReturnAction::kNone, "quorate.dev/approve=b does not approve this plan"},
       {"no such backup", [](ReturnInput& i) { i.source.problem = "backup monday is gone"; },
        kPending, ReturnAction::kNone, "monday is gone"},
       {"no such cluster", [](ReturnInput& i) { i.cluster.reset(); }, kPending, ReturnAction::kNone,
@@ -122,8 +127,14 @@ TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
        kRestoring, ReturnAction::kNone, "stops its members"},
       {"withdrawn", [](ReturnInput& i) { i.restore.status.phase = kRestoring; }, kFailed,
        ReturnAction::kNone, "goes on as it was"},
+      {"the approval is removed during the safety backup",
+       [](ReturnInput& i) {
+         BackUp(i, api::BackupPhase::kCompleted);
+         i.restore.meta.annotations.clear();
+       },
+       kAwaitingApproval, ReturnAction::kNone, "approve=plan-"},
       {"carried out", [](ReturnInput& i) { CarryOut(i, "r1"); }, kRestoring, ReturnAction::kNone,
-       "undo: true"},
+       "is being restored"},
       {"it serves",
        [](ReturnInput& i) {
          CarryOut(i, "r1");
@@ -162,11 +173,26 @@ TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
   }
 }
 
-// Trial: an EtcdRestore that was approved at once, whose backup nobody has restored yet.
+TEST(ReturnDecisionTest, OnlyARestoreThatIsStuckSaysHowToUndoIt) {
+  ReturnInput input = Begin();
+  CarryOut(input, "r1");
+  EXPECT_THAT(DecideReturn(input).status.message, Not(HasSubstr("undo")));
+  input.cluster->status.conditions = {{"Stalled", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
+  EXPECT_THAT(DecideReturn(input).status.message, HasSubstr("undo: true"));
+  input.restore.spec.source.reset();
+  input.restore.spec.undo = true;
+  EXPECT_THAT(DecideReturn(input).status.message, Not(HasSubstr("undo")));
+}
+
+constexpr const char* kPassed = R"({"location":"a/monday","revision":57,"contentHash":"4711"})";
+constexpr const char* kNotReached = R"({"reason":"BackupNotFound","message":"not reached"})";
+constexpr const char* kNoDisk = R"({"reason":"DiskFull","message":"exceeded quota"})";
+
+// An EtcdRestore that was approved in advance, and whose test restore has not run yet.
 class ReturnTrialTest : public testing::Test {
  protected:
   ReturnTrialTest() : input_(Begin()) {
-    input_.source.proven = false;
+    input_.restore.status = {};
     input_.now = api::Time(std::chrono::hours(400000));
     input_.restore.meta.created = input_.now;
     input_.restore.spec.source->time = input_.now - std::chrono::hours(1);
@@ -180,6 +206,7 @@ class ReturnTrialTest : public testing::Test {
     if (decision.action == ReturnAction::kDeletePod) input_.pod.reset();
     if (decision.action == ReturnAction::kMakePod) {
       input_.pod = backup::RunPod{.name = "back-trial", .created = input_.now};
+      input_.pod_approval = ApprovalOf(input_.restore);
     }
     return decision.action;
   }
@@ -189,6 +216,20 @@ class ReturnTrialTest : public testing::Test {
     input_.pod->phase = good ? backup::RunPodPhase::kSucceeded : backup::RunPodPhase::kFailed;
     input_.pod->finished = input_.now;
     input_.pod->report = report;
+  }
+  void RunTest(const std::string& report) {
+    ASSERT_EQ(Step(), ReturnAction::kMakePod) << message();
+    EndPod(report);
+    Step();
+    if (report.find("location") == std::string::npos) return;
+    EXPECT_EQ(Step(), ReturnAction::kDeletePod);
+  }
+  void SetApproval(const std::string& value) {
+    input_.restore.meta.annotations[std::string(api::kAnnotationApprove)] = value;
+  }
+  // Nothing is stopped, however often the controller looks.
+  void ExpectToWait() {
+    for (int i = 0; i < 3; ++i) EXPECT_NE(Step(), ReturnAction::kHandOver);
   }
   ReturnPhase phase() const { return input_.restore.status.phase; }
   const std::string& message() const { return input_.restore.status.message; }
@@ -201,26 +242,122 @@ TEST_F(ReturnTrialTest, ComesBeforeTheClusterStopsAndFindsTheRevision) {
   EXPECT_EQ(Step(), ReturnAction::kNone);
   EXPECT_EQ(phase(), ReturnPhase::kPending);
   EndPod(R"({"ok":true,"location":"x","revision":57,"contentHash":"4711"})");
+  EXPECT_EQ(Step(), ReturnAction::kNone) << "the result is recorded before its pod is deleted";
   EXPECT_EQ(Step(), ReturnAction::kDeletePod);
   EXPECT_EQ(Step(), ReturnAction::kHandOver);
   EXPECT_EQ(input_.restore.status.content_hash, "4711");
   EXPECT_EQ(input_.restore.status.to_revision, 57);
   EXPECT_THAT(input_.restore.status.plan, HasSubstr("(revision 57)"));
-  EXPECT_THAT(input_.restore.status.plan, HasSubstr("It was restored in a trial."));
+  EXPECT_THAT(input_.restore.status.plan, HasSubstr("A test restore of x passed."));
 }
 
-// Its proof does not tell with what the restored member has to be compared.
-TEST_F(ReturnTrialTest, ComesAgainForABackupThatAnOlderVersionProved) {
+// The key of a backup may have been removed since it was verified.
+TEST_F(ReturnTrialTest, AVerifiedBackupIsTestedAgain) {
   input_.restore.spec.source->time.reset();
-  input_.source.proven = true;
-  input_.source.content_hash.clear();
-  EXPECT_EQ(Step(), ReturnAction::kMakePod);
-  input_.source.content_hash = "815";
+  RunTest(R"({"reason":"KeyMissing","message":"key k1 is missing"})");
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("key k1 is missing"));
+}
+
+TEST_F(ReturnTrialTest, ALateApprovalRenewsTheResult) {
+  SetApproval("");
+  RunTest(kPassed);
+  ExpectToWait();
+  ASSERT_EQ(phase(), ReturnPhase::kAwaitingApproval);
+  SetApproval(input_.restore.status.plan_id);
+  EXPECT_EQ(Step(), ReturnAction::kNone);
+  const ReturnInput approved = input_;
+  RunTest(R"({"reason":"KeyMissing","message":"key k1 is missing"})");
+  ExpectToWait();
+  input_ = approved;
+  RunTest(kPassed);
   EXPECT_EQ(Step(), ReturnAction::kHandOver);
-  EXPECT_EQ(input_.restore.status.content_hash, "815");
+}
+
+TEST_F(ReturnTrialTest, ASlowSafetyBackupRenewsTheResult) {
+  input_.restore.spec.safety_backup.policy = api::SafetyBackup::kRequired;
+  RunTest(kPassed);
+  EXPECT_EQ(Step(), ReturnAction::kMakeSafetyBackup);
+  input_.now += std::chrono::minutes(6);
+  BackUp(input_, api::BackupPhase::kCompleted);
+  EXPECT_EQ(Step(), ReturnAction::kNone);
+  RunTest(kPassed);
+  EXPECT_EQ(phase(), ReturnPhase::kSafetyBackup) << "it keeps its turn";
+  EXPECT_EQ(Step(), ReturnAction::kHandOver);
+}
+
+TEST_F(ReturnTrialTest, APlanIdDoesNotApproveAnotherResultOrAnotherObject) {
+  SetApproval("");
+  RunTest(kPassed);
+  Step();
+  SetApproval(input_.restore.status.plan_id);
+  const ReturnInput approved = input_;
+  Step();
+  RunTest(R"({"location":"a/monday","revision":57,"contentHash":"1"})");
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("neither the current status.planID nor"));
+  input_ = approved;
+  input_.restore.meta.uid = "r2";
+  input_.restore.status = {};
+  RunTest(kPassed);
+  ExpectToWait();
+  EXPECT_EQ(phase(), ReturnPhase::kAwaitingApproval);
+}
+
+TEST_F(ReturnTrialTest, AReceiptInTheStoreVoidsAnApprovalInAdvance) {
+  RunTest(R"({"location":"a/monday","revision":57,"restoredAt":"2026-01-01T00:00:00Z"})");
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("already approved and started at 2026-01-01T00:00:00Z"));
+  SetApproval(input_.restore.status.plan_id);
+  Step();
+  RunTest(R"({"location":"a/monday","revision":57,"restoredAt":"2026-01-01T00:00:00Z"})");
+  EXPECT_EQ(Step(), ReturnAction::kHandOver);
+}
+
+// Everything is applied from Git, and the restore ran under a release that left no receipt.
+TEST_F(ReturnTrialTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApproval) {
+  input_.cluster.emplace().spec.bootstrap.emplace().restore.emplace();
+  input_.cluster->meta.created = input_.now;
+  EXPECT_EQ(Step(), ReturnAction::kMakePod);
+  Serve(*input_.cluster, "beef");
+  EndPod(kPassed);
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("created together with a cluster"));
+}
+
+TEST_F(ReturnTrialTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
+  RunTest(kNotReached);
+  input_.now += std::chrono::hours(1);
+  Write(*input_.cluster, api::BranchForRestore(*input_.cluster, {}, input_.now));
+  EXPECT_EQ(Step(), ReturnAction::kDeletePod);
+  RunTest(kPassed);
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("the cluster was restored or recovered while"));
+}
+
+TEST_F(ReturnTrialTest, AStoreThatIsUnavailableNeverEndsTheRestore) {
+  for (int attempt = 0; attempt < 5; ++attempt) {
+    RunTest(R"({"reason":"StoreUnreachable","message":"503"})");
+    input_.now += std::chrono::minutes(1);
+    EXPECT_EQ(Step(), ReturnAction::kDeletePod);
+  }
+  RunTest(kPassed);
+  EXPECT_EQ(Step(), ReturnAction::kHandOver);
+}
+
+TEST_F(ReturnTrialTest, AnAmbiguousSourceEndsItAtOnce) {
+  RunTest(R"({"reason":"AmbiguousSource","message":"two timelines have this revision"})");
+  EXPECT_EQ(phase(), ReturnPhase::kFailed);
+}
+
+TEST_F(ReturnTrialTest, ABackupInAnotherStoreThanTheArchiveIsNamedAsTheCause) {
+  input_.cluster->spec.archive = api::ArchiveSpec{{"other"}};
+  RunTest(kNotReached);
+  EXPECT_THAT(message(), HasSubstr("in EtcdBackupStore s, but the archive is in other"));
 }
 
 TEST_F(ReturnTrialTest, AMomentThatTheArchiveDoesNotReachStopsNothing) {
+  input_.cluster->spec.archive = api::ArchiveSpec{{"s"}};
   for (int attempt = 0; attempt < 5; ++attempt) {
     EXPECT_EQ(Step(), ReturnAction::kMakePod);
     EndPod(R"({"ok":false,"reason":"BackupNotFound","message":"the archive does not reach it"})");
@@ -247,7 +384,7 @@ TEST_F(ReturnTrialTest, ABackupThatIsDamagedTwiceEndsIt) {
   EXPECT_THAT(message(), HasSubstr("a byte differs"));
 }
 
-TEST_F(ReturnTrialTest, WithoutRoomForItTheReturnGoesOn) {
+TEST_F(ReturnTrialTest, AnUntestedRestoreNeedsTheIdOfThePlanThatSaysSo) {
   const std::vector<std::function<void()>> obstacles = {
       [&] {
         input_.pod_refused = true;
@@ -263,15 +400,33 @@ TEST_F(ReturnTrialTest, WithoutRoomForItTheReturnGoesOn) {
     EXPECT_EQ(Step(), ReturnAction::kMakePod);
     happen();
     Step();
+    ExpectToWait();
+    EXPECT_THAT(message(), HasSubstr("because no test restore could run"));
+    SetApproval(input_.restore.status.plan_id);
     EXPECT_EQ(Step(), ReturnAction::kHandOver);
-    EXPECT_THAT(input_.restore.status.plan, HasSubstr("not restored in a trial first"));
+    EXPECT_THAT(input_.restore.status.plan, HasSubstr("NO test restore could run"));
     EXPECT_THAT(input_.restore.status.plan, HasSubstr("exceeded quota"));
     input_ = before;
   }
 }
 
-TEST_F(ReturnTrialTest, AClusterThatDoesNotServeIsNotKeptWaiting) {
+TEST_F(ReturnTrialTest, AFailedTestHoldsWhileTheClusterIsDownOrNoPodCanRun) {
+  RunTest(kNotReached);
   input_.cluster->status.conditions.clear();
+  ExpectToWait();
+  input_.now += std::chrono::minutes(1);
+  EXPECT_EQ(Step(), ReturnAction::kDeletePod);
+  RunTest(kNoDisk);
+  ExpectToWait();
+  EXPECT_EQ(phase(), ReturnPhase::kPending);
+  EXPECT_EQ(input_.restore.status.plan_id, "") << "there is nothing to approve";
+}
+
+TEST_F(ReturnTrialTest, OnlyAClusterWithoutAnyDataIsRestoredWithoutIt) {
+  input_.cluster->meta.uid = "u";
+  input_.cluster->status.conditions.clear();
+  EXPECT_EQ(DecideReturn(input_).action, ReturnAction::kMakePod);
+  input_.restore.meta.annotations[std::string(api::kAnnotationTotalLoss)] = "u";
   EXPECT_EQ(Step(), ReturnAction::kHandOver);
 }
 

@@ -79,6 +79,46 @@ TEST_F(ComebackTest, TheBackupThatAPersonNamesIsFoundHoweverOldItIs) {
   EXPECT_THAT(Offered(), Contains("day-2"));
 }
 
+// The first loss was restored from a backup and the archive. No backup has followed yet.
+TEST_F(ComebackTest, ASecondLossIsOfferedAllThatTheFirstRestoreBroughtBack) {
+  MakeBackup("monday", "1");
+  MakeBackup("tuesday", "1");
+  desired_.cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =
+      R"({"past": ["1"], "restores": ["r1"], "source": {"backupRef": "monday", "revision": 613}})";
+  desired_.cluster.meta.annotations[std::string(api::kAnnotationRecover)] = "monday";
+  const auto found = FindComeback(desired_, observed_, reader_);
+  ASSERT_TRUE(found.ok()) << found.error().message;
+  EXPECT_EQ(found->backups.at(0).name, "monday");
+  EXPECT_EQ(found->backups.at(0).leads_on_to_revision, 613);
+  EXPECT_EQ(found->restore, "a-2-from-monday") << "a-from-monday is the finished one";
+}
+
+TEST_F(ComebackTest, ABackupThatTheArchiveContinuesComesBeforeANewerOneElsewhere) {
+  desired_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+  api::LastBackupStatus& known = desired_.cluster.status.backup;
+  MakeBackup("monday", "2");
+  known.first_recoverable_time = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+  known.latest_recoverable_time = *known.first_recoverable_time + std::chrono::hours(5);
+  known.archived_revision = 1633;
+  MakeBackup("elsewhere", "2");
+  api_.Mutate(resources::kEtcdBackups, {"default", "elsewhere"},
+              [](Json& object) { object["spec"]["storeRef"]["name"] = "far"; });
+  MakeBackup("damaged", "2");
+  api_.Mutate(resources::kEtcdBackups, {"default", "damaged"},
+              [](Json& object) { object["status"]["verification"]["phase"] = "Failed"; });
+  EXPECT_THAT(Offered(), ElementsAre("monday", "elsewhere", "damaged"));
+  EXPECT_EQ(FindComeback(desired_, observed_, reader_)->backups.at(0).leads_on_to_revision, 1633);
+}
+
+TEST_F(ComebackTest, AnOutdatedBaseBackupIsLeftToTheUser) {
+  MakeBackup("base", "2");
+  api_.Mutate(resources::kEtcdBackups, {"default", "base"},
+              [](Json& object) { object["metadata"]["labels"]["quorate.dev/base-backup"] = "a"; });
+  EXPECT_EQ(FindComeback(desired_, observed_, reader_)->backups.at(0).doubt, "");
+  MakeBackup("nightly", "2");
+  EXPECT_EQ(FindComeback(desired_, observed_, reader_)->backups.at(1).doubt, "nightly is newer");
+}
+
 // The members and the first store were in the same place, and are lost together.
 class LostStoreTest : public ComebackTest {
  protected:

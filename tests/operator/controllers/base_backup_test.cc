@@ -1,0 +1,133 @@
+// DecideBaseBackups: when the operator takes a backup by itself, and how many of them stay.
+#include "controllers/base_backup.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <string>
+
+#include "api/names.h"
+#include "api/timeline.h"
+
+namespace quorate::controllers {
+namespace {
+
+class BaseBackupTest : public testing::Test {
+ protected:
+  BaseBackupTest() {
+    input_.cluster.meta.name = "a";
+    input_.cluster.meta.uid = "u";
+    input_.now = api::Time(std::chrono::hours(490'000));
+  }
+
+  void Pass(int minutes) { input_.now += std::chrono::minutes(minutes); }
+  void Branch() {
+    Pass(1);
+    for (const auto& [key, value] : api::BranchForUndoOfRecovery(input_.cluster, input_.now)) {
+      input_.cluster.meta.annotations[key] = *value;
+    }
+    Pass(1);
+  }
+  void End(api::BackupPhase phase) {
+    api::BackupStatus& status = input_.backups.back().status;
+    status.phase = phase;
+    status.cluster_uid = "u";
+    status.completion_time = input_.now;
+  }
+  void BackUpByHand(const std::string& name) {
+    api::EtcdBackup& backup = input_.backups.emplace_back();
+    backup.meta.name = name;
+    backup.spec.store_ref.name = "s";
+    End(api::BackupPhase::kCompleted);
+  }
+  // One pass of the controller; whether it created a backup.
+  bool Reconcile() {
+    const BaseBackupDecision decision = DecideBaseBackups(input_);
+    for (const api::EtcdBackup& expired : decision.expired) std::erase(input_.backups, expired);
+    if (decision.create) input_.backups.push_back(*decision.create);
+    return decision.create.has_value();
+  }
+  std::ptrdiff_t Bases() const { return std::ranges::count_if(input_.backups, api::IsBaseBackup); }
+
+  BaseBackupInput input_;
+};
+
+TEST_F(BaseBackupTest, ANewTimelineGetsOneBackupInTheStoresOfItsArchive) {
+  input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+  input_.cluster.spec.archive->copy_store_ref = api::LocalRef{"far"};
+  BackUpByHand("monday");
+  EXPECT_FALSE(Reconcile());
+  Branch();
+  ASSERT_TRUE(Reconcile());
+  EXPECT_EQ(input_.backups.back().spec.store_ref.name, "s");
+  EXPECT_EQ(input_.backups.back().spec.copy_store_ref, api::LocalRef{"far"});
+  Pass(30);
+  EXPECT_FALSE(Reconcile()) << "it has not ended";
+  End(api::BackupPhase::kCompleted);
+  Pass(30);
+  EXPECT_FALSE(Reconcile());
+}
+
+TEST_F(BaseBackupTest, WithoutAnArchiveOnlyAClusterThatHasBackupsGetsOne) {
+  Branch();
+  EXPECT_FALSE(Reconcile());
+  BackUpByHand("monday");
+  Branch();
+  ASSERT_TRUE(Reconcile());
+  End(api::BackupPhase::kCompleted);
+  Pass(60);
+  Reconcile();
+  EXPECT_EQ(Bases(), 1);
+  BackUpByHand("tuesday");
+  Reconcile();
+  EXPECT_EQ(Bases(), 0) << "the newer backup replaces it";
+  EXPECT_EQ(input_.backups.size(), 2U);
+}
+
+TEST_F(BaseBackupTest, FailuresAreRetriedAfterAPauseAndDoNotPileUp) {
+  input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+  int attempts = 0;
+  for (int minute = 0; minute < 100; ++minute, Pass(1)) {
+    input_.archive_lacked_base = input_.now;
+    if (!Reconcile()) continue;
+    End(api::BackupPhase::kFailed);
+    ++attempts;
+  }
+  EXPECT_EQ(attempts, 10);
+  EXPECT_EQ(Bases(), 1);
+}
+
+TEST_F(BaseBackupTest, AnAnswerFromBeforeTheBackupAsksForNoSecondOne) {
+  input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+  input_.archive_lacked_base = input_.now;
+  ASSERT_TRUE(Reconcile());
+  End(api::BackupPhase::kCompleted);
+  Pass(1);
+  EXPECT_FALSE(Reconcile());
+  input_.archive_lacked_base = input_.now;
+  EXPECT_TRUE(Reconcile()) << "the archive began after the first one";
+}
+
+TEST_F(BaseBackupTest, TheyStayWhileTheArchiveNeedsThemButNeverMoreThanFive) {
+  input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
+  for (int restore = 0; restore < 8; ++restore) {
+    Branch();
+    ASSERT_TRUE(Reconcile());
+    End(api::BackupPhase::kCompleted);
+  }
+  Pass(1);
+  BackUpByHand("nightly");
+  Reconcile();
+  EXPECT_EQ(Bases(), 5);
+
+  const std::string source = input_.backups.front().meta.name;
+  input_.cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =
+      R"({"source": {"backupRef": ")" + source + R"("}})";
+  input_.now += std::chrono::hours(720);
+  Reconcile();
+  ASSERT_EQ(Bases(), 1) << "nightly covers all of keepFor";
+  EXPECT_EQ(input_.backups.front().meta.name, source);
+}
+
+}  // namespace
+}  // namespace quorate::controllers
