@@ -85,8 +85,8 @@ spec:
                   type: integer
                   format: int32
                   description: >-
-                    How many clusters restart members for a changed spec at the same time. The next one begins when
-                    one is Ready again. 0 holds all such restarts.
+                    How many clusters restart or replace healthy members at the same time, for a changed spec, rebalancing or
+                    an EtcdTask. The next one begins when one is Ready again. 0 holds all of them.
                   minimum: 0
                   maximum: 1000
                   default: 1

@@ -252,7 +252,7 @@ spec:
                       message: deadline must be between 10s and 24h; 30m suits most clusters
                 ttlAfterFinished:
                   type: string
-                  description: Delete this object so long after its end. Absent means that it stays.
+                  description: Delete this object so long after its end. Absent means that it stays. Do not set it on a task in Git, which would run again.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
             status:

@@ -11,7 +11,7 @@ spec:
     name: demo
   checkConsistency: {}
 ---
-# Restart the members, one at a time. The object goes an hour after its end.
+# Restart the members, one at a time. The object stays, so applying this file again restarts nothing.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdTask
 metadata:
@@ -20,4 +20,3 @@ spec:
   clusterRef:
     name: demo
   restart: {}
-  ttlAfterFinished: 1h

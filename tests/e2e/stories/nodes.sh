@@ -40,19 +40,9 @@ shares_node() { [ "$(condition c QuorumOnOneNode)" = True ]; }
 wait_for "the status warns of that" 20 shares_node
 start_writer c
 K uncordon node3 >/dev/null
-# The operator first waits for fifteen minutes without a new pod. They pass here by a word to Kubernetes, which the kubelets
-# correct within seconds.
 on_spare_node() { object "pods?labelSelector=$(members_of c)" | jq -r '.items[] | select(.spec.nodeName == "node3") | .metadata.name'; }
-moves_after_calm() {
-  local pod old
-  old=$(date -u -d '-20 minutes' +%FT%TZ)
-  [ -z "$(on_spare_node)" ] || return 0
-  for pod in $(member_pods c); do
-    kn patch pod "$pod" --subresource=status -p "{\"status\": {\"conditions\": [{\"type\": \"Ready\", \"lastTransitionTime\": \"$old\"}]}}" || return 1
-  done
-  return 1
-}
-wait_for "a fresh member starts there" 60 moves_after_calm
+uses_spare_node() { [ -n "$(on_spare_node)" ]; }
+wait_for "a fresh member starts there" 60 uses_spare_node
 wait_ready c 3 60
 expect_equal "the warning" absent "$(condition c QuorumOnOneNode)"
 

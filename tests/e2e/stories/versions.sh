@@ -36,13 +36,13 @@ wait_ready c 3
 start_writer c
 running=$(uids c)
 kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$next\"}}" >/dev/null
-wait_for "it waits for consent" 20 says c "a person to agree"
+wait_for "it waits for approval" 20 says c "approval: kubectl"
 expect_equal "Ready" True "$(condition c Ready)"
 expect_equal "members" "$running" "$(uids c)"
 obey c
 
 tell "--- a backup, and then the first member, which is watched"
-wait_for "the others wait for the first one" 90 says c "the first updated member to be ready without a break"
+wait_for "the others wait for the first one" 90 says c "the canary to stay ready"
 expect_equal "versions" "$VERSION $VERSION $next" "$(versions c)"
 saved=$(look etcdbackups '.items[] | select(.status.phase == "Completed") | .status.completionTime')
 first=$(look "pods?labelSelector=$(members_of c)" '[.items[].metadata.creationTimestamp] | max')
