@@ -46,11 +46,15 @@ Status RecordOutcome(kube::Client& live, const kube::Resource& resource, const J
   return {};
 }
 
+bool AwaitsOutcome(const Json& object) {
+  return kube::Number(object, "/status/observedGeneration") <= 0 &&
+         !kube::Annotation(object, kAnnotationOutcome).empty();
+}
+
 Result<bool> RestoreOutcome(kube::Client& live, runtime::EventRecorder& events,
                             const kube::Resource& resource, const Json& object) {
-  const std::string text = kube::Annotation(object, kAnnotationOutcome);
-  if (text.empty() || kube::Number(object, "/status/observedGeneration") > 0) return false;
-  const Json record = ParseJson(text);
+  if (!AwaitsOutcome(object)) return false;
+  const Json record = ParseJson(kube::Annotation(object, kAnnotationOutcome));
   const std::string phase = kube::Text(record, "/status/phase");
   const std::string annotation = std::string("annotation ") + kAnnotationOutcome;
   if (phase.empty() || kube::Text(record, "/name").empty()) {

@@ -24,6 +24,10 @@ bool IsOutcomeRecorded(const kube::Json& object);
 // an error if the object is gone.
 Status RecordOutcome(kube::Client& live, const kube::Resource& resource, const kube::Json& object);
 
+// Whether `object` has the annotation, but the operator has never written its status. It looks
+// pending then, although it may be finished.
+bool AwaitsOutcome(const kube::Json& object);
+
 // If the operator has never written the status of `object` and its annotation holds an outcome,
 // writes that as the status, records an event and returns true: the caller's copy is then out of
 // date. Call it before acting on the object.

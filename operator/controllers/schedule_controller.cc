@@ -10,6 +10,7 @@
 #include "base/log.h"
 #include "controllers/listing.h"
 #include "controllers/needed_backups.h"
+#include "controllers/outcome_record.h"
 #include "controllers/read_object.h"
 #include "io/clock.h"
 #include "io/disk.h"
@@ -147,7 +148,7 @@ Result<backup::Runs> ScheduleController::ReadRuns(const api::EtcdBackupSchedule&
   if (shared) selector += "," + std::string(api::kLabelCluster) + "=" + charge.name;
   backup::Runs runs;
   for (const kube::ObjectPtr& object : TRY(live_.List(resources::kEtcdBackups, ns, selector))) {
-    runs.push_back(TRY(api::FromJson<api::EtcdBackup>(*object)));
+    if (!AwaitsOutcome(*object)) runs.push_back(TRY(api::FromJson<api::EtcdBackup>(*object)));
   }
   if (!shared) return runs;
   // Runs of an older operator do not have the cluster's label.
@@ -177,6 +178,8 @@ Result<std::vector<ScheduleController::Charge>> ScheduleController::ListCharges(
   const std::string selector = std::string(api::kLabelSchedule) + "=" + schedule.meta.name;
   const auto objects = TRY(cached_.List(resources::kEtcdBackups, ns, selector));
   for (const kube::ObjectPtr& object : objects) {
+    // A re-created run would pass for an active one, which concurrencyPolicy Replace deletes.
+    if (AwaitsOutcome(*object)) continue;
     // Retention needs the complete list, so an object that cannot be parsed stops it.
     auto run = TRY(api::FromJson<api::EtcdBackup>(*object));
     const auto found =

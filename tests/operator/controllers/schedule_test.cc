@@ -308,5 +308,19 @@ TEST_F(ScheduleTest, MistakesAreConditionsThatSayWhatToDo) {
   EXPECT_EQ(Of("conditions/0/reason"), "NeverDue");
 }
 
+TEST_F(ScheduleTest, ARecreatedRunIsNotReplacedAsIfItWereActive) {
+  PutSchedule({{"concurrencyPolicy", "Replace"}});
+  Run(schedules_, "n");
+  TenMinutes();
+  const std::string name = Names(resources::kEtcdBackups).at(0);
+  api_.Mutate(resources::kEtcdBackups, {"default", name}, [](Json& run) { run.erase("status"); });
+  clock_.Advance(std::chrono::minutes(10));
+  Run(schedules_, "n");
+  ASSERT_EQ(Names(resources::kEtcdBackups).size(), 2U);
+  EXPECT_FALSE(kube::IsDeleting(Backup(name)));
+  Run(backups_, name);
+  EXPECT_EQ(Phase(name), "Completed");
+}
+
 }  // namespace
 }  // namespace quorate::controllers
