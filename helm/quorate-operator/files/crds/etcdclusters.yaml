@@ -955,9 +955,10 @@ spec:
                         time:
                           type: string
                           format: date-time
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})$
                           description: >-
-                            Return to this moment, such as 2026-11-21T07:30:00Z. Changes after the backup come from the
-                            cluster's archive (spec.archive).
+                            Restore to this time, such as 2026-11-21T07:30:00Z or 2026-11-21T08:30:00.25+01:00, with T and
+                            Z in upper case. Changes after the backup come from the cluster's archive (spec.archive).
                         revision:
                           type: integer
                           format: int64
@@ -1043,7 +1044,8 @@ spec:
                       description: >-
                         When too many members have lost their data for good, the cluster can go on from the member that has
                         the newest data left. Manual waits for a person to agree; the status says how. Auto does it once their
-                        volumes have been gone for gracePeriod. "Off" means Manual, and needs its quotes.
+                        volumes have been gone for gracePeriod, unless a backup or the archive has a newer revision than that
+                        member. "Off" means Manual, and needs its quotes.
                       enum:
                         - Auto
                         - 'Off'
