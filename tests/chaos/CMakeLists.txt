@@ -4,7 +4,12 @@
 quorate_program(quorate-chaos
   SOURCES clients.cc cluster.cc faults.cc main.cc network.cc round.cc
   USES test_check test_peers test_support etcdclient base)
-add_dependencies(quorate-chaos quorate-server quoratectl)
+add_dependencies(quorate-chaos quorate-server quoratectl quorate-delays)
+
+# What --delays preloads into the members; beside the programs, where quorate-chaos looks for it.
+add_library(quorate-delays MODULE delays.cc)
+target_link_libraries(quorate-delays PRIVATE quorate::options ${CMAKE_DL_LIBS})
+set_target_properties(quorate-delays PROPERTIES LIBRARY_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/bin)
 
 # Starts early, since it waits more than it computes. Without root it fails and says so.
 add_test(NAME chaos.short COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --minutes 2 --round-seconds 60 --members 0

@@ -340,6 +340,24 @@ class Clients::LeaseHolder : Clients::Person {
   std::int64_t next_id_ = 0;
 };
 
+// Sends large transactions that change nothing, so they are no part of the history.
+class Clients::LogPadder : Clients::Person {
+ public:
+  using Person::Person;
+
+  void Run() {
+    etcdserverpb::TxnRequest txn;
+    txn.add_success()->mutable_request_delete_range()->set_key(std::string(256 << 10, 'p'));
+    while (!clients_.stop_writing_) {
+      Nap(125);
+      const CallOptions options{.endpoint = clients_.cluster_.endpoint(slot_),
+                                .timeout = milliseconds(1500),
+                                .one_round = true};
+      if (!client_->Txn(txn, options).ok()) Turn();
+    }
+  }
+};
+
 class Clients::Watcher : Clients::Person {
  public:
   Watcher(Clients& clients, int number, int kind) : Person(clients, number) {
@@ -435,6 +453,7 @@ Clients::Clients(const Cluster& cluster, const Load& load) : cluster_(cluster), 
     writers_.emplace_back([this, n = number++] { LeaseHolder(*this, n).Run(); });
   for (int i = 0; i < load.watchers; ++i)
     watchers_.emplace_back([this, n = number++, i] { Watcher(*this, n, i % 3).Run(); });
+  if (load.pads_log) writers_.emplace_back([this, number] { LogPadder(*this, number).Run(); });
 }
 
 Clients::~Clients() {

@@ -40,7 +40,8 @@ struct Load {
   int writers = 6;
   int watchers = 3;
   int lease_holders = 2;
-  int pause_ms = 4;  // of a writer between two calls
+  int pause_ms = 4;       // of a writer between two calls
+  bool pads_log = false;  // one more client makes the log grow by 2 MiB a second
   std::uint64_t seed = 1;
 };
 
@@ -74,6 +75,7 @@ class Clients {
   class Writer;
   class Watcher;
   class LeaseHolder;
+  class LogPadder;
 
   const Cluster& cluster_;
   const Load load_;

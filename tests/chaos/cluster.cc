@@ -16,6 +16,7 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr const char* kDiskSize = "size=400m";  // two segments of log, the next one, and the store
+constexpr const char* kDiskSizeWithDelays = "size=640m";  // and segments that are purged late
 
 }  // namespace
 
@@ -26,8 +27,8 @@ std::unique_ptr<etcdclient::Client> MakeImpatientClient(std::vector<std::string>
   return client.ok() ? std::move(client).value() : nullptr;
 }
 
-Cluster::Cluster(Network& network, int members, std::string directory)
-    : network_(network), directory_(std::move(directory)) {
+Cluster::Cluster(Network& network, int members, std::string directory, bool delays)
+    : network_(network), directory_(std::move(directory)), delays_(delays) {
   std::string initial;
   std::vector<std::string> endpoints;
   for (int i = 0; i < members; ++i) {
@@ -36,7 +37,8 @@ Cluster::Cluster(Network& network, int members, std::string directory)
     initial += (initial.empty() ? "" : ",") + slot->name + "=" + PeerUrl(i);
     endpoints.push_back(endpoint(i));
     std::filesystem::create_directories(disk(i));
-    MustRun({FindProgram("mount"), "-t", "tmpfs", "-o", kDiskSize, "chaos", disk(i)});
+    MustRun({FindProgram("mount"), "-t", "tmpfs", "-o", delays ? kDiskSizeWithDelays : kDiskSize,
+             "chaos", disk(i)});
     slots_.push_back(std::move(slot));
   }
   for (auto& slot : slots_) slot->initial_cluster = initial;
@@ -68,15 +70,18 @@ std::string Cluster::log_path(int slot) const {
 void Cluster::Start(int slot) {
   Slot& s = *slots_[static_cast<std::size_t>(slot)];
   std::vector<std::string> command = network_.At(slot);
+  if (delays_)
+    command.insert(command.end(), {FindProgram("env"), "LD_PRELOAD=" + OurProgram(kDelaysLibrary)});
   for (const std::string& word :
        {OurProgram("quorate-server"), "--name=" + s.name, "--data-dir=" + data_directory(slot),
         "--listen-client-urls=" + endpoint(slot), "--advertise-client-urls=" + endpoint(slot),
         "--listen-peer-urls=" + PeerUrl(slot), "--initial-advertise-peer-urls=" + PeerUrl(slot),
         "--initial-cluster=" + s.initial_cluster,
         std::string("--initial-cluster-state=") + (s.joins ? "existing" : "new"),
-        std::string("--snapshot-count=1000"), std::string("--heartbeat-interval=100"),
-        std::string("--election-timeout=1000")})
+        std::string("--snapshot-count=") + (delays_ ? "100" : "1000"),
+        std::string("--heartbeat-interval=100"), std::string("--election-timeout=1000")})
     command.push_back(word);
+  if (delays_) command.insert(command.end(), {"--snapshot-catchup-entries=20", "--max-wals=1"});
   ++s.life;
   s.paused = false;
   s.process = std::make_unique<test::ChildProcess>(command, log_path(slot));
@@ -258,6 +263,15 @@ std::string Cluster::Verify(int slot) const {
   const auto verified =
       test::RunCommand({OurProgram("quoratectl"), "verify", data_directory(slot)});
   return verified.exit == 0 ? "" : "verify: " + verified.out + verified.err;
+}
+
+std::size_t Cluster::SnapshotsInstalled(int slot) const {
+  std::ifstream log(log_path(slot));
+  std::size_t count = 0;
+  for (std::string line; std::getline(log, line);) {
+    if (line.find("read a received snapshot") != std::string::npos) ++count;
+  }
+  return count;
 }
 
 }  // namespace quorate::chaos

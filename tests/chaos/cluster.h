@@ -22,10 +22,13 @@ namespace quorate::chaos {
 // What a member's process ends with when SIGTERM asked it to: as etcd, it ends by the signal.
 inline constexpr int kEndedByRequest = 128 + 15;
 
+inline constexpr const char* kDelaysLibrary = "libquorate-delays.so";  // delays.cc
+
 class Cluster {
  public:
-  // directory: for data and logs; must be empty.
-  Cluster(Network& network, int members, std::string directory);
+  // directory: for data and logs; must be empty. delays: the members run with kDelaysLibrary, and
+  // keep so little of the log that one which was away needs a snapshot.
+  Cluster(Network& network, int members, std::string directory, bool delays);
   ~Cluster();
   Cluster(const Cluster&) = delete;
   Cluster& operator=(const Cluster&) = delete;
@@ -61,6 +64,8 @@ class Cluster {
   // `quoratectl verify` of its data directory: "", or what is wrong there. REQUIRES:
   // !Running(slot).
   std::string Verify(int slot) const;
+  // How many snapshots the members in this slot have received and read, according to their log.
+  std::size_t SnapshotsInstalled(int slot) const;
 
   etcdclient::Client& client() { return *client_; }
 
@@ -91,6 +96,7 @@ class Cluster {
 
   Network& network_;
   const std::string directory_;
+  const bool delays_;
   std::vector<std::unique_ptr<Slot>> slots_;
   std::unique_ptr<etcdclient::Client> client_;
 };

@@ -62,6 +62,7 @@ bool Faults::Make(const std::string& kind) {
     cluster_.Start(slot);
   }
   ExpectRunning();
+  DisarmNoSpace();
   if (made) ++made_[kind];
   return made;
 }
@@ -75,6 +76,20 @@ int Faults::Any() {
 // there is room again, or while it is asked to.
 bool Faults::IsForItsDisk(int slot, int exit) const {
   return exit == 13 && was_full_.contains(slot);
+}
+
+// A full disk raises the alarm, which would refuse every put for the rest of the round. The member
+// may raise it late, and there may be no leader now, so this is tried after every later fault.
+void Faults::DisarmNoSpace() {
+  if (was_full_.empty()) return;
+  const etcdclient::CallOptions options{.timeout = milliseconds(1000), .one_round = true};
+  const auto raised = cluster_.client().AlarmList(options);
+  if (!raised.ok()) return;
+  for (const auto& alarm : raised->alarms()) {
+    if (alarm.alarm() != etcdserverpb::NOSPACE) continue;
+    if (cluster_.client().AlarmDisarm(MemberId{alarm.memberid()}, alarm.alarm(), options).ok())
+      Say("disarmed the NOSPACE alarm");
+  }
 }
 
 void Faults::Last() {

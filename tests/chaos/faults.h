@@ -56,6 +56,7 @@ class Faults {
   void Last();  // as long as was drawn
   void ExpectRunning(int except = -1);
   bool IsForItsDisk(int slot, int exit) const;
+  void DisarmNoSpace();
 
   void Kill();
   void Pause();

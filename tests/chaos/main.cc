@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "chaos/cluster.h"
 #include "chaos/faults.h"
 #include "chaos/network.h"
 #include "chaos/round.h"
@@ -18,7 +19,7 @@ namespace {
 
 constexpr const char* kUsage =
     "Usage: tests/chaos/run [--minutes N] [--seed N] [--members N] [--faults KIND,... or N]\n"
-    "                       [--kill-all N] [--round-seconds N]\n\n"
+    "                       [--kill-all N] [--round-seconds N] [--pause-ms N] [--delays]\n\n"
     "Runs clusters of quorate-server, each member in a network namespace of its own, breaks them,\n"
     "and checks what clients saw. Needs root. One round is one cluster; rounds follow each other\n"
     "until the time is over, with seeds that count up.\n\n"
@@ -29,7 +30,11 @@ constexpr const char* kUsage =
     "                   kill-all,replace,compact,snapshot,move-leader\n"
     "--faults N         all kinds, at least N of them in a round, however long that takes\n"
     "--kill-all N       N cycles of kill -9 to every member at once, under load, nothing else\n"
-    "--round-seconds N  of faults in one round (120)\n\n"
+    "--round-seconds N  of faults in one round (120)\n"
+    "--pause-ms N       between two calls of each of the six writers (4)\n"
+    "--delays           background threads of the members pause at random around file operations.\n"
+    "                   The log also grows by 2 MiB a second and little of it is kept, so that\n"
+    "                   segments are cut and purged, and snapshots are sent, all the time\n\n"
     "Exit code 0: nothing was found, 1: something was, 2: it could not run.\n";
 
 struct Settings {
@@ -39,6 +44,8 @@ struct Settings {
   int faults = 0;
   int kill_all = 0;
   int round_seconds = 120;
+  int pause_ms = 4;
+  bool delays = false;
   std::vector<std::string> kinds = AllFaults();
 };
 
@@ -71,6 +78,10 @@ Settings Parse(int argc, char** argv) {
       std::printf("%s", kUsage);
       std::exit(0);
     }
+    if (flag == "--delays") {
+      settings.delays = true;
+      continue;
+    }
     if (i + 1 >= argc) Refuse(flag + " needs a value");
     const std::string value = argv[++i];
     if (flag == "--minutes") {
@@ -85,13 +96,18 @@ Settings Parse(int argc, char** argv) {
       settings.kill_all = std::atoi(value.c_str());
     } else if (flag == "--round-seconds") {
       settings.round_seconds = std::atoi(value.c_str());
+    } else if (flag == "--pause-ms") {
+      settings.pause_ms = std::atoi(value.c_str());
     } else {
       Refuse("does not know " + flag);
     }
   }
   if (settings.members != 0 && settings.members != 3 && settings.members != 5)
     Refuse("--members is 3, 5 or 0");
-  if (settings.minutes <= 0 || settings.round_seconds <= 0) Refuse("a time is above 0");
+  if (settings.minutes <= 0 || settings.round_seconds <= 0 || settings.pause_ms <= 0)
+    Refuse("a time is above 0");
+  if (settings.delays && !std::filesystem::exists(OurProgram(kDelaysLibrary)))
+    Refuse("--delays needs " + OurProgram(kDelaysLibrary));
   return settings;
 }
 
@@ -106,6 +122,7 @@ void Add(const RoundReport& round, RoundReport& total) {
   total.events += round.events;
   total.leases += round.leases;
   total.expired += round.expired;
+  total.snapshots_installed += round.snapshots_installed;
   total.worst_gap = std::max(total.worst_gap, round.worst_gap);
   total.findings.insert(total.findings.end(), round.findings.begin(), round.findings.end());
 }
@@ -120,10 +137,11 @@ void Print(const std::string& title, const RoundReport& report) {
   std::printf(
       "%s: %zu operations checked (%zu writes, %zu reads, %zu without an answer, of which %zu "
       "happened), %zu events of %zu watches, %zu leases (%zu ran out)\n  %d faults: %s\n"
-      "  worst time without a write: %lld ms\n  findings: %zu\n",
+      "  snapshots installed: %zu\n  worst time without a write: %lld ms\n  findings: %zu\n",
       title.c_str(), report.operations, report.writes, report.reads, report.unknown,
       report.happened, report.events, report.watches, report.leases, report.expired, count,
-      faults.c_str(), static_cast<long long>(report.worst_gap / 1'000'000), report.findings.size());
+      faults.c_str(), report.snapshots_installed,
+      static_cast<long long>(report.worst_gap / 1'000'000), report.findings.size());
   for (const auto& finding : report.findings) std::printf("  - %s\n", finding.c_str());
   std::fflush(stdout);
 }
@@ -137,6 +155,8 @@ RoundReport RunRound(const Settings& settings, std::uint64_t seed, int round_sec
   options.faults = settings.faults;
   options.kill_all = settings.kill_all;
   options.kinds = settings.kinds;
+  options.pause_ms = settings.pause_ms;
+  options.delays = settings.delays;
   options.directory = scratch + "/round-" + std::to_string(seed);
   std::filesystem::create_directories(options.directory);
   std::printf("round with seed %llu, %d members\n", static_cast<unsigned long long>(seed),
@@ -149,6 +169,8 @@ RoundReport RunRound(const Settings& settings, std::uint64_t seed, int round_sec
   } else {
     std::string command = "tests/chaos/run --seed " + std::to_string(seed) + " --members " +
                           std::to_string(options.members);
+    command += " --pause-ms " + std::to_string(options.pause_ms);
+    if (options.delays) command += " --delays";
     if (options.kill_all > 0) command += " --kill-all " + std::to_string(options.kill_all);
     if (options.kinds != AllFaults()) {
       command += " --faults ";

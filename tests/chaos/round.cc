@@ -37,14 +37,16 @@ class Round {
       : options_(options),
         history_path_(std::move(history_path)),
         network_(options.members),
-        cluster_(network_, options.members, options.directory) {}
+        cluster_(network_, options.members, options.directory, options.delays) {}
 
   RoundReport Play() {
     cluster_.StartAll();
     for (int slot = 0; slot < cluster_.size(); ++slot)
       if (!cluster_.AwaitHealthy(slot, 60))
         return report_.findings.push_back("the cluster never came up"), std::move(report_);
-    clients_.emplace(cluster_, Load{.seed = options_.seed});
+    clients_.emplace(
+        cluster_,
+        Load{.pause_ms = options_.pause_ms, .pads_log = options_.delays, .seed = options_.seed});
     faults_.emplace(network_, cluster_, *clients_, options_.seed);
     MakeFaults();
     Finish();
@@ -176,6 +178,7 @@ class Round {
       }
     }
     for (int slot = 0; slot < cluster_.size(); ++slot) {
+      report_.snapshots_installed += cluster_.SnapshotsInstalled(slot);
       if (const std::string why = cluster_.Verify(slot); !why.empty())
         report_.findings.push_back("member " + std::to_string(slot) + ": " + why);
     }

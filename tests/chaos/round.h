@@ -21,6 +21,8 @@ struct RoundOptions {
   int seconds = 60;                // of faults
   int faults = 0;                  // at least so many, even when the time is over
   int kill_all = 0;                // so many cycles of kill -9 to all instead of the drawn faults
+  int pause_ms = 4;                // of a writer between two calls
+  bool delays = false;             // in the members' background threads
   std::vector<std::string> kinds;  // of faults
   std::string directory;           // for data and logs; empty
 };
@@ -29,6 +31,7 @@ struct RoundReport {
   std::map<std::string, int> faults;
   std::size_t operations = 0, writes = 0, reads = 0, unknown = 0, happened = 0;
   std::size_t watches = 0, events = 0, leases = 0, expired = 0;
+  std::size_t snapshots_installed = 0;
   check::Instant worst_gap = 0;
   std::vector<std::string> findings;
 };
