@@ -16,6 +16,17 @@ std::string Padded(std::uint64_t number) {
   return std::string(kDigits - digits.size(), '0') + digits;
 }
 
+// Returns false if the writer or another purge holds the segment's lock.
+Result<bool> RemoveIfReleased(io::Disk& disk, std::string_view directory, const std::string& path) {
+  const auto file = TRY(disk.Open(path, io::OpenMode::kReadWrite));
+  if (!TRY(file->TryLock())) return false;
+  // The removal of the previous segment must be durable first, or a crash could leave a hole in the
+  // sequence. Another thread may have removed that one, and not have synced yet.
+  TRY(disk.SyncDirectory(directory));
+  TRY(disk.Remove(path));
+  return true;
+}
+
 }  // namespace
 
 std::string ToFileName(SegmentName name) {
@@ -64,14 +75,15 @@ Result<std::size_t> PurgeSegments(io::Disk& disk, std::string_view directory, st
   std::size_t removed = 0;
   while (segments.size() - removed > keep) {
     const std::string path = io::JoinPath(directory, ToFileName(segments[removed]));
-    const auto file = TRY(disk.Open(path, io::OpenMode::kReadWrite));
-    if (!TRY(file->TryLock())) break;
-    TRY(disk.Remove(path));
+    const Result<bool> gone = RemoveIfReleased(disk, directory, path);
+    // Another purge has removed it since the listing, and goes on with the rest.
+    if (!gone.ok() && gone.error().code == Code::kNotFound) break;
+    if (!gone.ok()) return gone.error();
+    if (!*gone) break;
     QUORATE_CRASH_SITE("wal.purge.after_remove");
-    // Syncs after each file, so that a crash never leaves a hole in the sequence.
-    TRY(disk.SyncDirectory(directory));
     ++removed;
   }
+  if (removed > 0) TRY(disk.SyncDirectory(directory));
   return removed;
 }
 

@@ -39,7 +39,8 @@ Result<std::vector<SegmentName>> ListSegments(io::Disk& disk, std::string_view d
 Result<bool> HasLog(io::Disk& disk, std::string_view directory);
 
 // Removes the oldest segments until `keep` are left, but stops at the first one that a Writer still
-// locks. keep: 0 removes nothing. Returns how many were removed. May run beside the Writer.
+// locks. keep: 0 removes nothing. Returns how many were removed. May run beside the Writer, and
+// beside another purge.
 Result<std::size_t> PurgeSegments(io::Disk& disk, std::string_view directory, std::size_t keep);
 
 }  // namespace quorate::wal

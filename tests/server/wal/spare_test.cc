@@ -1,40 +1,10 @@
 // The spare segment is made on another thread, which may be slow or early. Neither may harm the
 // log.
-#include <functional>
-#include <utility>
-
 #include "server/wal/log_fixture.h"
+#include "server/wal/meanwhile_disk.h"
 
 namespace quorate::wal {
 namespace {
-
-// MeanwhileDisk: lets a test do, once, what another thread would do at that moment.
-class MeanwhileDisk final : public io::Disk {
- public:
-  explicit MeanwhileDisk(io::Disk& disk) : disk_(disk) {}
-
-  Result<std::unique_ptr<io::File>> Open(std::string_view path, io::OpenMode mode) override {
-    auto file = disk_.Open(path, mode);
-    if (after_open) std::exchange(after_open, {})();
-    return file;
-  }
-  Status Rename(std::string_view from, std::string_view to) override {
-    if (before_rename) std::exchange(before_rename, {})();
-    return disk_.Rename(from, to);
-  }
-  Result<io::FileInfo> Stat(std::string_view path) override { return disk_.Stat(path); }
-  Result<std::vector<std::string>> List(std::string_view path) override { return disk_.List(path); }
-  Status Remove(std::string_view path) override { return disk_.Remove(path); }
-  Status MakeDirectories(std::string_view path) override { return disk_.MakeDirectories(path); }
-  Status SyncDirectory(std::string_view path) override { return disk_.SyncDirectory(path); }
-  Result<io::Space> FreeSpace(std::string_view path) override { return disk_.FreeSpace(path); }
-
-  std::function<void()> after_open;
-  std::function<void()> before_rename;
-
- private:
-  io::Disk& disk_;
-};
 
 // The parameter: how many segments the log closes while one spare is made.
 class SlowSpareTest : public LogFixture, public testing::WithParamInterface<int> {
