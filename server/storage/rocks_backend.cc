@@ -180,26 +180,36 @@ Status Moved(const std::error_code& failed, const std::string& what) {
   return Error{Code::kInternal, what + ": " + failed.message()};
 }
 
+std::string ParentDirectory(const std::string& path) {
+  const fs::path parent = fs::path(path).parent_path();
+  return parent.empty() ? std::string(".") : parent.string();
+}
+
 Status SyncParent(const std::string& path) {
   std::unique_ptr<rocksdb::Directory> directory;
-  const fs::path parent = fs::path(path).parent_path();
-  rocksdb::Status status = rocksdb::Env::Default()->NewDirectory(
-      parent.empty() ? std::string(".") : parent.string(), &directory);
+  rocksdb::Status status = rocksdb::Env::Default()->NewDirectory(ParentDirectory(path), &directory);
   if (status.ok()) status = directory->Fsync();
   if (!status.ok()) return ToError(status, "sync directory of " + path);
   return {};
 }
 
-// Moves a complete `path.next` into place, if there is one. The store that was there becomes
-// `path.old`.
+// The first of `path.old`, `path.old.1`, ... that does not exist. A background thread may still be
+// deleting the stores that earlier adoptions replaced, so their directories are left to it.
+std::string UnusedOldPath(const std::string& path) {
+  std::error_code failed;  // the rename reports it
+  std::string old = path + ".old";
+  for (int number = 1; fs::exists(old, failed); ++number) {
+    old = path + ".old." + std::to_string(number);
+  }
+  return old;
+}
+
+// Moves a complete `path.next` into place, if there is one, and the store that was there aside.
 Status FinishAdoption(const std::string& path) {
   std::error_code failed;
   const std::string next = path + ".next";
   if (!fs::exists(next, failed)) return Moved(failed, "look for " + next);
-  if (fs::exists(path, failed)) {
-    fs::remove_all(path + ".old", failed);  // if this fails, the rename reports it
-    fs::rename(path, path + ".old", failed);
-  }
+  if (fs::exists(path, failed)) fs::rename(path, UnusedOldPath(path), failed);
   TRY(Moved(failed, "rename " + path));
   fs::rename(next, path, failed);
   TRY(Moved(failed, "rename " + next));
@@ -216,10 +226,21 @@ void RemoveInBackground(const std::string& path) {
   rocksdb::Env::Default()->Schedule(remove, std::make_unique<std::string>(path).release());
 }
 
+void RemoveOldStores(const std::string& path) {
+  const std::string old = fs::path(path).filename().string() + ".old";
+  std::error_code failed;  // the next Open tries again
+  for (fs::directory_iterator entry(ParentDirectory(path), failed), end; !failed && entry != end;
+       entry.increment(failed)) {
+    const std::string name = entry->path().filename();
+    const bool numbered = name.starts_with(old + ".") &&
+                          name.find_first_not_of("0123456789", old.size() + 1) == std::string::npos;
+    if (name == old || numbered) RemoveInBackground(entry->path());
+  }
+}
+
 Status RocksBackend::Open() {
   TRY(FinishAdoption(path_));
-  std::error_code failed;
-  if (fs::exists(path_ + ".old", failed)) RemoveInBackground(path_ + ".old");
+  RemoveOldStores(path_);
   engine_ = TRY(RocksEngine::Open(path_, options_, progress_));
   reclaimer_ = std::make_unique<Reclaimer>(*engine_);
   position_.index = LogIndex{TRY(ReadNumber(kConsistentIndex))};

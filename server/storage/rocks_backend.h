@@ -10,6 +10,7 @@
 //   path.incoming   a store that is being filled
 //   path.next       a complete store whose adoption a crash interrupted; Open finishes the adoption
 //   path.old        the store that an adoption replaced; deleted in the background
+//   path.old.N      the same, while path.old is still being deleted
 //
 // Thread: as Backend; the engine has threads of its own.
 // Source: RocksDB 7.8 wiki (atomic flush, write-buffer manager).

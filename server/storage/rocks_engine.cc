@@ -215,6 +215,12 @@ Error ToError(const rocksdb::Status& status, std::string_view context) {
 
 void FlushProgress::Committed(std::uint64_t sequence, LogIndex index, bool exact) {
   MutexLock lock(mutex_);
+  // A manual compaction flushes on its own thread. If that flush took this commit, no other one
+  // will report it: flushing empty memtables is no event.
+  if (sequence <= flushed_sequence_) {
+    flushed_ = std::max(flushed_, index);
+    return;
+  }
   if (!marks_.empty() && marks_.back().index == index) return;
   if (exact || marks_.empty() || index - marks_.back().index >= kMarkEvery) {
     marks_.push_back({sequence, index});
@@ -223,6 +229,7 @@ void FlushProgress::Committed(std::uint64_t sequence, LogIndex index, bool exact
 
 void FlushProgress::Flushed(std::uint64_t sequence) {
   MutexLock lock(mutex_);
+  flushed_sequence_ = std::max(flushed_sequence_, sequence);
   while (!marks_.empty() && marks_.front().sequence <= sequence) {
     flushed_ = std::max(flushed_, marks_.front().index);
     marks_.pop_front();
@@ -242,6 +249,7 @@ LogIndex FlushProgress::flushed_index() const {
 void FlushProgress::set_flushed_index(LogIndex index) {
   MutexLock lock(mutex_);
   marks_.clear();
+  flushed_sequence_ = 0;
   flushed_ = index;
 }
 

@@ -56,6 +56,7 @@ class FlushProgress {
   mutable Mutex mutex_;
   std::deque<Mark> marks_ QUORATE_GUARDED_BY(mutex_);
   LogIndex flushed_ QUORATE_GUARDED_BY(mutex_);
+  std::uint64_t flushed_sequence_ QUORATE_GUARDED_BY(mutex_) = 0;
   Status health_ QUORATE_GUARDED_BY(mutex_);
 };
 

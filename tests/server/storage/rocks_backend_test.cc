@@ -391,5 +391,43 @@ TEST_F(FullDiskTest, AStoreThatCannotBeOpenedForItSaysSo) {
   EXPECT_EQ(store.error().code, Code::kResourceExhausted) << store.error().message;
 }
 
+// An adoption deleted the previous `store.old` itself, while a background thread was still deleting
+// it. Each made the other fail, the rename found the directory not empty, and the member exited as
+// a damaged one.
+TEST_F(RocksBackendTest, AnAdoptionLeavesAnOldStoreToTheThreadThatDeletesIt) {
+  auto store = Open();
+  ASSERT_TRUE(store.ok());
+  auto incoming = (*store)->NewIncoming();
+  ASSERT_TRUE(incoming.ok());
+  Put(**incoming, 7, "new");
+  ASSERT_TRUE((*incoming)->Flush(Backend::Wait::kYes).ok());
+  fs::create_directory(root_ + "/store.old");
+  std::ofstream(root_ + "/store.old/000001.sst") << "old";
+  const int watch = inotify_init1(IN_NONBLOCK);
+  ASSERT_GE(inotify_add_watch(watch, root_.c_str(), IN_MOVED_TO), 0);
+  ASSERT_TRUE((*store)->Adopt(std::move(*incoming)).ok());
+  alignas(inotify_event) char buffer[4096];
+  const ssize_t size = read(watch, buffer, sizeof buffer);
+  close(watch);
+  ASSERT_GT(size, 0);
+  EXPECT_NE(std::string_view(buffer, static_cast<std::size_t>(size)).find("store.old.1"),
+            std::string_view::npos);
+  EXPECT_EQ((*store)->position().index, LogIndex{7});
+  EXPECT_TRUE(test::WaitFor(
+      [&] { return !fs::exists(root_ + "/store.old") && !fs::exists(root_ + "/store.old.1"); }));
+}
+
+// Defragment flushed the last commits on its own thread. The flush that the node asked for next had
+// nothing to write and was never reported, so the node did not release the WAL.
+TEST_F(RocksBackendTest, CommitsThatAReclaimHasFlushedCountAsFlushed) {
+  auto store = Open();
+  ASSERT_TRUE(store.ok());
+  for (std::uint64_t index = 1; index <= 5; ++index) Put(**store, index, "v");
+  (*store)->Reclaim();
+  ASSERT_TRUE(test::WaitFor([&] { return (*store)->reclaimed().has_value(); }));
+  ASSERT_TRUE((*store)->Flush(Backend::Wait::kNo).ok());
+  EXPECT_TRUE(test::WaitFor([&] { return (*store)->FlushedIndex() == LogIndex{5}; }));
+}
+
 }  // namespace
 }  // namespace quorate::storage
