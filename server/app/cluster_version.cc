@@ -68,7 +68,8 @@ void ClusterVersion::AskOthers(std::function<void(const Poll&)> done) {
   if (context_.node->leader() != self) return;
   auto poll = std::make_shared<Poll>();
   poll->done = std::move(done);
-  for (const auto& [id, member] : context_.cluster->roster()->members) {
+  const auto roster = context_.cluster->roster();
+  for (const auto& [id, member] : roster->members) {
     if (id == self) continue;
     ++poll->waiting;
     peers_.AskVersion(member.peer_urls, [poll, alive = std::weak_ptr<int>(alive_)](

@@ -50,7 +50,9 @@ membership::Liveness ServerEnvironment::liveness() const {
   membership::Liveness liveness;
   liveness.self = parts_.self;
   const auto now = parts_.clock->Now();
-  for (const auto& [id, member] : parts_.machine->cluster().roster()->members) {
+  // Held in a variable: a range-for does not keep the pointer alive, and the loop may replace it.
+  const auto roster = parts_.machine->cluster().roster();
+  for (const auto& [id, member] : roster->members) {
     const auto since = parts_.transport->ConnectedSince(id);
     if (!since) continue;
     liveness.connected.insert(id);

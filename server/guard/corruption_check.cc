@@ -97,7 +97,8 @@ void CorruptionCheck::AskOthers(const HashKv& own, Done done) {
   round->waiting = 1;  // this function
   round->done = std::move(done);
   const Json question = {{"revision", own.revision.value}};
-  for (const auto& [id, member] : context_.cluster->roster()->members) {
+  const auto roster = context_.cluster->roster();
+  for (const auto& [id, member] : roster->members) {
     if (id == context_.self) continue;
     ++round->waiting;
     context_.environment->GetFrom(member.peer_urls, "/members/hashkv", DumpJson(question),
@@ -126,7 +127,8 @@ void CorruptionCheck::Take(Round& round, MemberId member, const Result<std::stri
 
 void CorruptionCheck::Finish(Round& round) {
   std::set<MemberId> voters;
-  for (const auto& [id, member] : context_.cluster->roster()->members) {
+  const auto roster = context_.cluster->roster();
+  for (const auto& [id, member] : roster->members) {
     if (!member.is_learner) voters.insert(id);
   }
   const MajorityVote vote = CountVotes(round.answers, voters);

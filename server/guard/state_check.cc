@@ -36,7 +36,8 @@ void StateCheck::Tick() {
   });
   const node::RaftStatus status = context_.node->status();
   NoteProgress(*context_.recollection, status);
-  for (const MemberId removed : context_.cluster->roster()->removed) {
+  const auto roster = context_.cluster->roster();
+  for (const MemberId removed : roster->removed) {
     context_.recollection->Forget(removed);
   }
   if (status.role == raft::Role::kLeader) {
@@ -84,7 +85,8 @@ void StateCheck::Ask(MemberId member) {
 
 std::string StateCheck::MakeQuestion() const {
   Json acknowledged = Json::object();
-  for (const auto& [id, member] : context_.cluster->roster()->members) {
+  const auto roster = context_.cluster->roster();
+  for (const auto& [id, member] : roster->members) {
     const Known known = context_.recollection->Of(id);
     acknowledged[ToHex(id.value)] = {{"index", known.index.value}, {"term", known.term.value}};
   }

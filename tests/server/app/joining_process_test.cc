@@ -2,7 +2,9 @@
 // timeout.
 #include <gmock/gmock.h>
 
+#include <atomic>
 #include <chrono>
+#include <thread>
 
 #include "server/app/members.h"
 #include "support/wait.h"
@@ -107,6 +109,25 @@ TEST_F(GrownClusterTest, ALeaseIsKeptAliveThroughAnElectionOnOneStream) {
     ASSERT_TRUE(answered.ok()) << answered.error().message;
     EXPECT_EQ(response.ttl(), 60);
   }
+}
+
+// /metrics walked the member list on a network thread without holding it, while the raft loop freed
+// that list. Members built by tests/sanitizers/run report such a read; others only crash at times.
+TEST(MemberListTest, MetricsAreServedWhileItChanges) {
+  Members members({"a"});
+  members.StartAll();
+  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
+  const auto client = members.Connect({"a"});
+  const MemberId id{client->StatusOf(members.Endpoint("a"))->header().member_id()};
+  std::atomic<bool> done = false;
+  const std::jthread scraper([&] {
+    while (!done) EXPECT_THAT(members.Metrics("a"), HasSubstr("etcd_server_has_leader 1"));
+  });
+  for (int i = 0; i < 200; ++i) {
+    const std::string url = "http://127.0.0.1:" + std::to_string(1 + i % 2);
+    EXPECT_TRUE(client->MemberUpdate(id, {url}).ok());
+  }
+  done = true;
 }
 
 }  // namespace
