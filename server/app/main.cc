@@ -10,7 +10,6 @@
 #include <filesystem>
 #include <fstream>
 #include <optional>
-#include <sstream>
 
 #include "api/info.h"
 #include "app/etcd_guard.h"
@@ -86,9 +85,10 @@ Result<std::string> ReadConfigFile(const std::string& name) {
   }
   std::ifstream file(name);
   if (!file) return cannot(std::strerror(errno));
-  std::stringstream text;
-  text << file.rdbuf();
-  return text.str();
+  std::string text(config::kConfigFileBytesMax + 1, '\0');  // enough to see that it is too large
+  file.read(text.data(), static_cast<std::streamsize>(text.size()));
+  text.resize(static_cast<std::size_t>(file.gcount()));
+  return text;
 }
 
 // Options from the command line, the environment or the file they name.

@@ -1,5 +1,6 @@
 #include "config/config_file.h"
 
+#include <yaml-cpp/depthguard.h>
 #include <yaml-cpp/yaml.h>
 
 #include <algorithm>
@@ -216,6 +217,10 @@ Status SetAll(Options& options, const YAML::Node& root) {
 }  // namespace
 
 Result<Options> ParseConfigFile(const std::string& bytes) {
+  if (bytes.size() > kConfigFileBytesMax) {
+    return Error{Code::kInvalidArgument,
+                 "the file is larger than 1 MiB; check that it is the configuration file"};
+  }
   const TextFile file = ReadText(bytes);
   Options options;
   options.from_file = true;
@@ -228,6 +233,9 @@ Result<Options> ParseConfigFile(const std::string& bytes) {
       return options;
     }
     TRY(SetAll(options, root));
+  } catch (const YAML::DeepRecursion& e) {
+    return Error{Code::kInvalidArgument, "line " + std::to_string(e.mark.line + 1) +
+                                             ": lists or maps are nested too deeply"};
   } catch (const YAML::Exception& e) {
     return Error{Code::kInvalidArgument, std::string("not readable as YAML: ") + e.what()};
   }

@@ -13,6 +13,9 @@
 
 namespace quorate::config {
 
+// Parsing YAML takes up to a hundred times its size in memory.
+inline constexpr std::size_t kConfigFileBytesMax = std::size_t{1} << 20U;
+
 Result<Options> ParseConfigFile(const std::string& bytes);
 
 }  // namespace quorate::config

@@ -211,5 +211,18 @@ TEST(ConfigFileTest, GarbageIsAnErrorAndNeverACrash) {
   }
 }
 
+// A file of 100 MB took more than a gigabyte of memory before it was refused.
+TEST(ConfigFileTest, RefusesAFileOfMoreThanOneMebibyte) {
+  EXPECT_EQ(ErrorOfFile(std::string(kConfigFileBytesMax, '#')), "ok");
+  EXPECT_THAT(ErrorOfFile(std::string(kConfigFileBytesMax + 1, '#')),
+              testing::HasSubstr("larger than 1 MiB"));
+}
+
+// The reason was "bad file".
+TEST(ConfigFileTest, SaysWhenItIsNestedTooDeeply) {
+  EXPECT_EQ(ErrorOfFile("name: " + std::string(3000, '[') + std::string(3000, ']')),
+            "line 1: lists or maps are nested too deeply");
+}
+
 }  // namespace
 }  // namespace quorate::config
