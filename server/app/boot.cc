@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "app/force_new_cluster.h"
+#include "app/incoming.h"
 #include "app/replay.h"
 #include "base/bytes.h"
 #include "base/log.h"
@@ -168,6 +169,7 @@ class Booting {
   Status ReplayAll() {
     Replayed replayed =
         TRY(ReplayLog(disk_, options_.wal_dir, SnapshotDirectory(options_), *boot_.backend));
+    RemoveReceived(disk_, SnapshotDirectory(options_), boot_.backend->position().index);
     blank_ = IsBlank(replayed, *boot_.backend);
     boot_.self = replayed.identity.member;
     boot_.cluster = replayed.identity.cluster;

@@ -2,6 +2,7 @@
 
 #include "base/log.h"
 #include "snapshot/import.h"
+#include "snapshot/snap_file.h"
 
 namespace quorate::app {
 
@@ -17,11 +18,16 @@ Result<Incoming> ReadIncoming(io::Disk& disk, const std::string& path,
   return incoming;
 }
 
-void RemoveReceived(io::Disk& disk, const std::string& path) {
-  const Status removed = disk.Remove(path);
+void RemoveReceived(io::Disk& disk, const std::string& directory, LogIndex last) {
+  const Status removed = [&]() -> Status {
+    for (const std::string& name : TRY(disk.List(directory))) {
+      const std::optional<LogIndex> index = snapshot::ParseReceivedFileName(name);
+      if (index && *index <= last) TRY(disk.Remove(io::JoinPath(directory, name)));
+    }
+    return {};
+  }();
   if (removed.ok()) return;
-  log::Warn("failed to remove an installed snapshot",
-            {{"path", path}, {"error", removed.error().message}});
+  log::Warn("failed to remove a received snapshot", {{"error", removed.error().message}});
 }
 
 }  // namespace quorate::app

@@ -18,7 +18,8 @@ namespace quorate::app {
 Result<Incoming> ReadIncoming(io::Disk& disk, const std::string& path,
                               const raft::SnapshotMetadata& snapshot, storage::Backend& backend);
 
-// Removes the file of an installed snapshot. A failure is only logged.
-void RemoveReceived(io::Disk& disk, const std::string& path);
+// Removes the received snapshots up to the index that the store has durably: the installed one, and
+// those that raft ignored or that a newer one overtook. A failure is only logged.
+void RemoveReceived(io::Disk& disk, const std::string& directory, LogIndex last);
 
 }  // namespace quorate::app

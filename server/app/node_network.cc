@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "guard/ownership.h"
+#include "snapshot/import.h"
 
 namespace quorate::app {
 namespace {
@@ -13,7 +14,7 @@ namespace {
 class SourceBody final : public peer::SnapshotBody {
  public:
   explicit SourceBody(std::shared_ptr<node::SnapshotSource> source) : source_(std::move(source)) {}
-  std::uint64_t size() override { return source_->size(); }
+  Result<std::uint64_t> Prepare() override { return source_->Prepare(); }
   std::string sha256() override { return source_->sha256(); }
   Result<std::size_t> Read(std::span<std::byte> out) override { return source_->Read(out); }
 
@@ -21,17 +22,25 @@ class SourceBody final : public peer::SnapshotBody {
   const std::shared_ptr<node::SnapshotSource> source_;
 };
 
+peer::Options WithSnapshotVerification(peer::Options options, io::Disk& disk) {
+  options.verify_snapshot = [&disk](const std::string& path, LogIndex index) {
+    return snapshot::VerifyDatabase(disk, path, index);
+  };
+  return options;
+}
+
 }  // namespace
 
 NodeNetwork::NodeNetwork(peer::Options options, const Parts& parts)
     : cluster_(*parts.cluster),
       self_(options.self),
       end_(parts.end),
-      transport_(std::move(options), peer::Transport::Parts{.loop = parts.loop,
-                                                            .clock = parts.clock,
-                                                            .disk = parts.disk,
-                                                            .background = parts.background,
-                                                            .events = this}) {}
+      transport_(WithSnapshotVerification(std::move(options), *parts.disk),
+                 peer::Transport::Parts{.loop = parts.loop,
+                                        .clock = parts.clock,
+                                        .disk = parts.disk,
+                                        .background = parts.background,
+                                        .events = this}) {}
 
 void NodeNetwork::Stop() {
   driver_ = nullptr;

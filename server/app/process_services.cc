@@ -35,11 +35,10 @@ void ProcessServices::ReadSnapshot(const raft::SnapshotMetadata& metadata,
 
 void ProcessServices::ForgetSnapshot(const raft::SnapshotMetadata& metadata,
                                      std::shared_ptr<void> former) {
-  auto forget = [disk = parts_.disk,
-                 path = peer::ReceivedPath(parts_.transport->options(), metadata.index),
-                 former = std::move(former)]() mutable {
+  auto forget = [disk = parts_.disk, directory = parts_.transport->options().snapshot_directory,
+                 index = metadata.index, former = std::move(former)]() mutable {
     former.reset();
-    RemoveReceived(*disk, path);
+    RemoveReceived(*disk, directory, index);
   };
   if (!parts_.background->Run(forget)) forget();
 }

@@ -27,7 +27,17 @@ Status InstallReceived(io::Disk& disk, const std::string& directory,
   log::Info("installing a snapshot that was received before the last stop",
             {{"index", newest.index}});
   QUORATE_CRASH_SITE("app.received_before_import");
-  TRY(snapshot::ImportDatabase(disk, path, backend, newest.conf_state, newest.index));
+  const auto imported =
+      snapshot::ImportDatabase(disk, path, backend, newest.conf_state, newest.index);
+  // The member cannot go back to its old store: it may have acknowledged the snapshot's index and
+  // entries after it, and the others count on that.
+  if (!imported.ok() && imported.error().code == Code::kDataLoss) {
+    return Error{Code::kDataLoss,
+                 "the snapshot that this member received is damaged (" + imported.error().message +
+                     "); the other members have the data: remove this member and add it again "
+                     "with an empty data directory"};
+  }
+  if (!imported.ok()) return imported.error();
   QUORATE_CRASH_SITE("app.received_after_import");
   return disk.Remove(path);
 }

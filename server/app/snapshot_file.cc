@@ -1,12 +1,31 @@
 #include "app/snapshot_file.h"
 
+#include <algorithm>
 #include <utility>
 
+#include "base/check.h"
 #include "base/log.h"
 #include "base/site.h"
 #include "snapshot/export.h"
 
 namespace quorate::app {
+namespace {
+
+constexpr std::uint64_t kFreeAfterCopyMax = std::uint64_t{16} << 20U;
+
+// A copy that fills the disk would make the next write of the WAL fail, and the leader exit. So it
+// must leave as much free as it takes, up to 16 MiB.
+Status CheckSpaceForCopy(io::Disk& disk, const std::string& directory, std::uint64_t bytes) {
+  const std::uint64_t needed = bytes + std::min(bytes, kFreeAfterCopyMax);
+  const std::uint64_t available = TRY(disk.FreeSpace(directory)).available;
+  if (available >= needed) return {};
+  return Error{Code::kResourceExhausted,
+               "a snapshot needs " + std::to_string(needed) + " free bytes in " + directory +
+                   ", which has " + std::to_string(available) +
+                   "; enlarge the volume, compact, or move the leadership to another member"};
+}
+
+}  // namespace
 
 SnapshotFile::SnapshotFile(std::shared_ptr<storage::Reader> view, std::string data, io::Disk& disk,
                            std::string path)
@@ -21,28 +40,22 @@ SnapshotFile::~SnapshotFile() {
   }
 }
 
-std::uint64_t SnapshotFile::size() const {
-  const Status prepared = Prepare();
-  if (!prepared.ok()) failure_ = prepared.error();
-  return size_;
+Result<std::uint64_t> SnapshotFile::Prepare() {
+  const std::shared_ptr<storage::Reader> view = std::move(view_);
+  CHECK(view != nullptr);
+  const bolt::Layout layout = TRY(snapshot::Measure(*view));
+  TRY(CheckSpaceForCopy(disk_, std::string(io::ParentOf(path_)), layout.bytes()));
+  sha256_ = TRY(snapshot::WriteFile(*view, layout, disk_, path_, false));
+  QUORATE_CRASH_SITE("app.snapshot_written");
+  file_ = TRY(disk_.Open(path_, io::OpenMode::kRead));
+  return file_->Size();
 }
 
 Result<std::size_t> SnapshotFile::Read(std::span<std::byte> out) {
-  if (failure_) return *failure_;
-  TRY(Prepare());
+  CHECK(file_ != nullptr);
   const std::size_t got = TRY(file_->ReadAt(offset_, out));
   offset_ += got;
   return got;
-}
-
-Status SnapshotFile::Prepare() const {
-  if (view_ == nullptr) return {};
-  sha256_ = TRY(snapshot::WriteFile(*view_, disk_, path_, false));
-  QUORATE_CRASH_SITE("app.snapshot_written");
-  file_ = TRY(disk_.Open(path_, io::OpenMode::kRead));
-  size_ = TRY(file_->Size());
-  view_.reset();
-  return {};
 }
 
 }  // namespace quorate::app

@@ -34,8 +34,10 @@ class SnapshotSource {
   virtual ~SnapshotSource() = default;
   // The bytes that go into the raft message itself (Snapshot::data).
   virtual std::string data() const = 0;
-  virtual std::uint64_t size() const = 0;  // bytes that Read will give
-  // The SHA-256 of these bytes (32 raw bytes), known once size() was called; empty: unknown.
+  // Makes the content ready, which may take long, and returns how many bytes Read will give. Call
+  // it once, before Read. After an error there is nothing to send.
+  virtual Result<std::uint64_t> Prepare() = 0;
+  // The SHA-256 of these bytes (32 raw bytes), known after Prepare; empty: unknown.
   virtual std::string sha256() const { return {}; }
   // Reads the next bytes; returns 0 at the end.
   virtual Result<std::size_t> Read(std::span<std::byte> out) = 0;

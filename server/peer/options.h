@@ -30,6 +30,9 @@ struct Options {
   // and the sender tries again.
   std::size_t posted_bytes_max = std::size_t{512} << 20;
   std::string snapshot_directory;  // where received snapshots are stored
+  // Checks that a received file can be installed as the snapshot of this index, before raft hears
+  // of it. Runs on a background thread. Null: any file is accepted.
+  std::function<Status(const std::string& path, LogIndex index)> verify_snapshot;
 };
 
 // SnapshotBody: the database that belongs to a kSnap message, read once from begin to end on a
@@ -37,8 +40,9 @@ struct Options {
 class SnapshotBody {
  public:
   virtual ~SnapshotBody() = default;
-  virtual std::uint64_t size() = 0;
-  // The SHA-256 of the whole, 32 raw bytes, known once size() was called; empty: unknown.
+  // Makes the body ready and returns its size. After an error nothing is sent.
+  virtual Result<std::uint64_t> Prepare() = 0;
+  // The SHA-256 of the whole, 32 raw bytes, known after Prepare; empty: unknown.
   virtual std::string sha256() { return {}; }
   // Reads the next bytes; returns 0 at the end.
   virtual Result<std::size_t> Read(std::span<std::byte> out) = 0;

@@ -46,7 +46,9 @@ class Reception : public std::enable_shared_from_this<Reception> {
   bool Take(std::string_view bytes) {
     buffer_.append(bytes);
     if (!message_ && !TakeMessage()) return true;
-    if (buffer_.size() >= kWriteBytes) Write();
+    // The parser hands over all that it has read, also after a pause. A second write would run on
+    // another background thread, beside the first.
+    if (!writing_ && buffer_.size() >= kWriteBytes) Write();
     return !writing_;
   }
 
@@ -157,6 +159,9 @@ class Reception : public std::enable_shared_from_this<Reception> {
     if (!expected_sha256_.empty()) sha256_.Update(piece);
     if (!last) return {};
     TRY(CheckSnapshotSha256(sha256_.Finish(), expected_sha256_));
+    // Raft records the snapshot in the WAL and drops its log before the file is read. After that
+    // the member cannot start without the file.
+    if (options_.verify_snapshot) TRY(options_.verify_snapshot(temporary_, index));
     TRY(file_->Sync());
     file_.reset();
     TRY(disk_.Rename(temporary_, ReceivedPath(options_, index)));

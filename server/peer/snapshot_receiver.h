@@ -2,8 +2,8 @@
 // raft.
 //
 // A background thread writes the bytes to a temporary file as they arrive. When the database is
-// complete, the file is synced and renamed to <index>.snap.db, and only then raft gets the message.
-// A transfer that breaks off leaves no file.
+// complete, the file is verified, synced and renamed to <index>.snap.db, and only then raft gets
+// the message. A transfer that breaks off or fails the verification leaves no file.
 //
 // Ownership: lives in the exchange's callbacks.
 // Thread: the peer loop; files on a background thread, one piece at a time.

@@ -15,6 +15,8 @@ constexpr std::size_t kPieceBytes = 256 * 1024;
 constexpr std::size_t kSnapshotUnsentBytesMax = 1 << 20;
 // etcd's senders wait this long for the answer after the last byte.
 constexpr auto kAnswerPatience = std::chrono::minutes(5);
+// Raft tries again as soon as it hears of a failure, and what failed is likely to fail again.
+constexpr auto kPauseAfterFailedPrepare = std::chrono::seconds(1);
 
 // Transfer: one snapshot on its way. Lives in its callbacks until it ends.
 class Transfer : public std::enable_shared_from_this<Transfer> {
@@ -104,6 +106,13 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
   bool finished_ = false;
 };
 
+void FailAfterPause(net::EventLoop& loop, std::function<void(bool)> done) {
+  loop.Post([&loop, done = std::move(done)] {
+    auto timer = std::make_shared<net::Timer>(loop);
+    timer->Set(kPauseAfterFailedPrepare, [timer, done] { done(false); });
+  });
+}
+
 }  // namespace
 
 void SendSnapshot(net::EventLoop& loop, net::HttpClient& client, const Options& options,
@@ -115,7 +124,13 @@ void SendSnapshot(net::EventLoop& loop, net::HttpClient& client, const Options& 
   // The size of the body is known only after a background thread has prepared the body.
   const bool accepted = background([&loop, &client, &options, &background, endpoint = *endpoint,
                                     message, body, done]() mutable {
-    const std::uint64_t size = body->size();
+    const Result<std::uint64_t> prepared = body->Prepare();
+    if (!prepared.ok()) {
+      log::Warn("failed to prepare a database snapshot; nothing was sent",
+                {{"remote-peer-id", ToHex(message.to.value)}, {"error", prepared.error().message}});
+      return FailAfterPause(loop, done);
+    }
+    const std::uint64_t size = *prepared;
     const std::string sha256 = ToHex(body->sha256());
     loop.Post([&loop, &client, &options, &background, endpoint, message, body, done, size, sha256] {
       std::string head;

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "base/digest.h"
+#include "bolt/format.h"
 #include "snapshot/buckets.h"
 
 namespace quorate::snapshot {
@@ -46,6 +47,16 @@ Status Fill(const storage::Reader& view, bolt::Writer& writer) {
   return {};
 }
 
+// The API refuses such names, but earlier releases did not.
+Error NameTooLong(const BucketRows& rows, std::string_view name) {
+  const std::string kind = rows.prefix == storage::kAuthUserPrefix ? "user" : "role";
+  return Error{Code::kFailedPrecondition,
+               "cannot make a snapshot: a " + kind + " has a name of " +
+                   std::to_string(name.size()) + " bytes, and a snapshot holds at most " +
+                   std::to_string(bolt::kKeyBytesMax) + "; find it with `etcdctl " + kind +
+                   " list` and delete it with `etcdctl " + kind + " delete NAME`"};
+}
+
 Result<bolt::BucketExtent> Count(const storage::Reader& view, const BucketRows& rows) {
   bolt::BucketExtent extent{rows.bucket};
   if (rows.family == storage::Family::kMeta) {  // PutMeta's own row
@@ -56,6 +67,9 @@ Result<bolt::BucketExtent> Count(const storage::Reader& view, const BucketRows& 
   const auto cursor = view.Scan(rows.family, rows.begin, rows.end);
   for (; cursor->Valid(); cursor->Next()) {
     const std::size_t key_bytes = cursor->key().size() - rows.prefix.size();
+    if (key_bytes > bolt::kKeyBytesMax && rows.family == storage::Family::kAuth) {
+      return NameTooLong(rows, cursor->key().substr(rows.prefix.size()));
+    }
     ++extent.rows;
     extent.bytes += key_bytes + cursor->value().size();
     extent.key_bytes_max = std::max(extent.key_bytes_max, key_bytes);
@@ -92,7 +106,11 @@ Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt
 
 Result<std::string> WriteFile(const storage::Reader& view, io::Disk& disk, std::string_view path,
                               bool with_digest) {
-  const bolt::Layout layout = TRY(Measure(view));
+  return WriteFile(view, TRY(Measure(view)), disk, path, with_digest);
+}
+
+Result<std::string> WriteFile(const storage::Reader& view, const bolt::Layout& layout,
+                              io::Disk& disk, std::string_view path, bool with_digest) {
   const auto file = TRY(disk.Open(path, io::OpenMode::kTruncate));
   Sha256 digest;
   TRY(Write(view, layout, [&](Bytes bytes) -> Status {

@@ -5,7 +5,8 @@
 // revisions, and Write sends exactly that many bytes: the rest is empty pages, as in any bbolt file
 // that was used for a while. Both calls see the same rows, because a view never changes.
 //
-// Errors: the view's; kInternal when the rows do not fit, which cannot happen while AtMost is
+// Errors: the view's; kFailedPrecondition, from Measure, for a user or role whose name is too long
+// for bbolt; kInternal when the rows do not fit, which cannot happen while AtMost is
 // right.
 // Thread: the background; a sink may block.
 #pragma once
@@ -29,5 +30,8 @@ Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt
 // SHA-256 (32 raw bytes); with_digest also appends it to the file, as `etcdctl snapshot save` does.
 Result<std::string> WriteFile(const storage::Reader& view, io::Disk& disk, std::string_view path,
                               bool with_digest);
+// The same for a view that has been measured.
+Result<std::string> WriteFile(const storage::Reader& view, const bolt::Layout& layout,
+                              io::Disk& disk, std::string_view path, bool with_digest);
 
 }  // namespace quorate::snapshot

@@ -17,17 +17,19 @@ namespace {
 
 constexpr std::size_t kBatchBytes = 1U << 20U;
 
-// Copies a database into an empty store, and collects its position and members on the way.
+// Copies a database into an empty store, and collects its position and members on the way. Without
+// a target it only checks the rows.
 class Copier {
  public:
-  Copier(bolt::Reader& source, storage::Backend& target) : source_(source), target_(target) {}
+  Copier(bolt::Reader& source, storage::Backend* target) : source_(source), target_(target) {}
 
   Status Run(const std::optional<raft::ConfState>& known) {
     for (const bolt::Bucket& bucket : source_.buckets()) TRY(CopyBucket(bucket));
     imported_.conf_state = known ? *known : ConfStateOfFile();
+    if (target_ == nullptr) return {};
     batch_.Put(storage::Family::kMeta, storage::kConfState, ToJson(imported_.conf_state));
-    TRY(target_.Commit(batch_, imported_.position));
-    return target_.Flush(storage::Backend::Wait::kYes);
+    TRY(target_->Commit(batch_, imported_.position));
+    return target_->Flush(storage::Backend::Wait::kYes);
   }
 
   Imported& imported() { return imported_; }
@@ -45,12 +47,13 @@ class Copier {
     while (TRY(cursor.Next())) {
       TRY(Check(*rows, cursor.key(), cursor.value()));
       ++imported_.rows;
+      if (target_ == nullptr) continue;
       if (IsPosition(*rows, cursor.key())) continue;  // the backend writes these itself
       key_.assign(rows->prefix);
       key_ += cursor.key();
       batch_.Put(rows->family, key_, cursor.value());
       if (batch_.bytes() < kBatchBytes) continue;
-      TRY(target_.Commit(batch_, storage::LogPosition{}));
+      TRY(target_->Commit(batch_, storage::LogPosition{}));
       batch_.Clear();
     }
     return {};
@@ -120,7 +123,7 @@ class Copier {
   }
 
   bolt::Reader& source_;
-  storage::Backend& target_;
+  storage::Backend* const target_;
   storage::Batch batch_;
   std::string key_;
   Imported imported_;
@@ -142,9 +145,7 @@ Result<LogIndex> PeekIndex(io::Disk& disk, const std::string& path) {
   return LogIndex{};
 }
 
-}  // namespace
-
-Result<Imported> ReadDatabase(io::Disk& disk, std::string_view path, storage::Backend& incoming,
+Result<Imported> CopyDatabase(io::Disk& disk, std::string_view path, storage::Backend* incoming,
                               const std::optional<raft::ConfState>& known, LogIndex at_least) {
   const auto reader = TRY(bolt::Reader::Open(disk, path));
   if (reader->Find("key") == nullptr || reader->Find("meta") == nullptr) {
@@ -161,6 +162,18 @@ Result<Imported> ReadDatabase(io::Disk& disk, std::string_view path, storage::Ba
                                       std::to_string(at_least.value)};
   }
   return std::move(copier.imported());
+}
+
+}  // namespace
+
+Result<Imported> ReadDatabase(io::Disk& disk, std::string_view path, storage::Backend& incoming,
+                              const std::optional<raft::ConfState>& known, LogIndex at_least) {
+  return CopyDatabase(disk, path, &incoming, known, at_least);
+}
+
+Status VerifyDatabase(io::Disk& disk, std::string_view path, LogIndex at_least) {
+  TRY(CopyDatabase(disk, path, nullptr, std::nullopt, at_least));
+  return {};
 }
 
 Result<Imported> ImportDatabase(io::Disk& disk, std::string_view path, storage::Backend& store,

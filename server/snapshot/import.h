@@ -6,9 +6,9 @@
 // the old content and the file as they were.
 //
 // Errors: kDataLoss when the file is not a sound database of etcd; the store's and the Disk's own.
-// Thread: ReadDatabase from any, while nobody else uses the incoming store. The others on the
-// thread that owns the backend, while there are no views or cursors.
-// Source: FORMAT.md; etcd server/storage/schema (rows).
+// Thread: VerifyDatabase and ReadDatabase from any, while nobody else uses the incoming store. The
+// others on the thread that owns the backend, while there are no views or cursors. Source:
+// FORMAT.md; etcd server/storage/schema (rows).
 #pragma once
 
 #include <optional>
@@ -39,7 +39,11 @@ Result<Imported> ReadDatabase(io::Disk& disk, std::string_view path, storage::Ba
                               const std::optional<raft::ConfState>& known,
                               LogIndex at_least = LogIndex{});
 
-// Does the same into a store beside `store`, and then replaces the content of `store` by it.
+// Reads the whole file with the checks of ReadDatabase, and writes nothing.
+Status VerifyDatabase(io::Disk& disk, std::string_view path, LogIndex at_least);
+
+// Does what ReadDatabase does into a store beside `store`, and then replaces the content of `store`
+// by it.
 Result<Imported> ImportDatabase(io::Disk& disk, std::string_view path, storage::Backend& store,
                                 const std::optional<raft::ConfState>& known,
                                 LogIndex at_least = LogIndex{});

@@ -81,5 +81,23 @@ TEST(RemovedForGoodTest, OfTwoVotersTheRemovedOneStartsForTheOtherMayNeedItsVote
   EXPECT_FALSE(RemovedForGood(roster, MemberId{2}, start));
 }
 
+// Earlier releases recorded an empty snapshot, and then failed at each start without a remedy.
+TEST_F(ReplayTest, ARecordedSnapshotThatIsDamagedSaysHowToReplaceTheMember) {
+  {
+    const auto replayed = Replay(0);
+    ASSERT_TRUE(replayed.ok());
+    const raft::HardState state{Term{1}, MemberId{1}, LogIndex{9}};
+    replayed->writer->Mark({LogIndex{9}, Term{1}, raft::ConfState{{MemberId{1}}}});
+    replayed->writer->Append({}, &state);
+    ASSERT_TRUE(replayed->writer->Sync().ok());
+  }
+  ASSERT_TRUE(io::WriteFile(disk_, "member/snap/0000000000000009.snap.db", {}).ok());
+  const auto replayed = Replay(0);
+  ASSERT_FALSE(replayed.ok());
+  EXPECT_EQ(replayed.error().code, Code::kDataLoss);
+  EXPECT_NE(replayed.error().message.find("remove this member and add it again"), std::string::npos)
+      << replayed.error().message;
+}
+
 }  // namespace
 }  // namespace quorate::app

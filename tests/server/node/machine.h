@@ -46,7 +46,7 @@ class MachineSnapshot final : public node::SnapshotSource {
  public:
   explicit MachineSnapshot(std::string data) : data_(std::move(data)) {}
   std::string data() const override { return data_; }
-  std::uint64_t size() const override { return 0; }
+  Result<std::uint64_t> Prepare() override { return std::uint64_t{0}; }
   Result<std::size_t> Read(std::span<std::byte> /*out*/) override { return std::size_t{0}; }
 
  private:

@@ -25,7 +25,7 @@ class Body final : public SnapshotBody {
         announced_(announced == 0 ? bytes_.size() : announced),
         sha256_(std::move(sha256)) {}
   std::string sha256() override { return sha256_; }
-  std::uint64_t size() override { return announced_; }
+  Result<std::uint64_t> Prepare() override { return announced_; }
   Result<std::size_t> Read(std::span<std::byte> out) override {
     if (at_ == bytes_.size() && announced_ > bytes_.size()) {
       return Error{Code::kInternal, "the disk failed"};
@@ -416,6 +416,23 @@ TEST(TransportTest, ASnapshotThatRaftHasHeardOfSurvivesAPowerLoss) {
     ASSERT_TRUE(read.ok()) << read.error().message;
     EXPECT_TRUE(*read == database) << "seed " << seed;
   }
+}
+
+// A leader that could not write its copy sent an empty file as a complete snapshot.
+TEST(TransportTest, ASnapshotThatCannotBePreparedIsNotSent) {
+  struct Unprepared final : SnapshotBody {
+    Result<std::uint64_t> Prepare() override { return Error{Code::kResourceExhausted, "full"}; }
+    Result<std::size_t> Read(std::span<std::byte>) override { return std::size_t{0}; }
+  };
+  Member a(1);
+  Member b(2);
+  a.Knows(b);
+  std::atomic<int> outcome{-1};
+  a.transport().SendSnapshot(MakeSnapshot(a, b.id(), 3), std::make_shared<Unprepared>(),
+                             [&](bool delivered) { outcome = delivered ? 1 : 0; });
+  ASSERT_TRUE(WaitFor([&] { return outcome != -1; }));
+  EXPECT_EQ(outcome, 0);
+  EXPECT_TRUE(b.heard().messages().empty());
 }
 
 TEST(TransportTest, ASnapshotThatBreaksOffLeavesNothing) {

@@ -300,5 +300,24 @@ TEST(ConfStateTest, IsEtcdsJson) {
   EXPECT_FALSE(ParseConfState(R"({"voters":["x"]})").ok());
 }
 
+TEST_F(SnapshotTest, VerificationRefusesWhatAnImportWouldRefuse) {
+  const auto verify = [this](std::uint64_t index) {
+    const Status verified = VerifyDatabase(disk_, kDatabase, LogIndex{index});
+    return verified.ok() ? std::nullopt : std::optional(verified.error().code);
+  };
+  WriteDatabase(EtcdRows());
+  EXPECT_EQ(verify(40), std::nullopt);
+  EXPECT_EQ(verify(41), Code::kDataLoss) << "it ends before the index that it was sent for";
+  const std::string whole = *io::ReadFile(disk_, kDatabase);
+  for (const std::size_t size : {std::size_t{0}, whole.size() / 2}) {
+    ASSERT_TRUE(io::WriteFile(disk_, kDatabase, AsBytes(whole.substr(0, size))).ok());
+    EXPECT_EQ(verify(40), Code::kDataLoss) << size << " bytes";
+  }
+  Rows rows = EtcdRows();
+  rows["key"]["no revision"] = "v";
+  WriteDatabase(rows);
+  EXPECT_EQ(verify(40), Code::kDataLoss);
+}
+
 }  // namespace
 }  // namespace quorate::snapshot

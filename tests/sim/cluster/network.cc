@@ -291,7 +291,7 @@ void Network::Store(MemberId to, const raft::Message& message, const std::string
 }
 
 Result<std::string> ReadAll(node::SnapshotSource& source) {
-  std::string bytes(source.size(), '\0');
+  std::string bytes(TRY(source.Prepare()), '\0');
   std::size_t have = 0;
   while (have < bytes.size()) {
     const auto rest = std::as_writable_bytes(std::span(bytes)).subspan(have);
