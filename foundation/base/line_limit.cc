@@ -6,6 +6,7 @@ namespace quorate::log {
 namespace {
 
 constexpr int kLinesAMinute = 10;
+constexpr std::size_t kFieldBytesMax = 512;
 
 }  // namespace
 
@@ -21,6 +22,20 @@ std::optional<std::uint64_t> LineLimit::Take(Instant now) {
   }
   ++written_;
   return std::exchange(left_out_, 0);
+}
+
+void LineLimit::Write(Instant now, Level level, std::string_view message,
+                      std::vector<Field> fields) {
+  const std::optional<std::uint64_t> left_out = Take(now);
+  if (!left_out) return;
+  for (Field& field : fields) {
+    if (field.value.size() <= kFieldBytesMax) continue;
+    std::size_t end = kFieldBytesMax;  // not inside a UTF-8 character
+    while (end > 0 && (static_cast<unsigned char>(field.value[end]) & 0xc0U) == 0x80U) --end;
+    field.value.replace(end, std::string::npos, "...");
+  }
+  if (*left_out > 0) fields.emplace_back("left-out", *left_out);
+  log::Write(level, message, fields);
 }
 
 }  // namespace quorate::log

@@ -1,8 +1,8 @@
 // LineLimit: keeps a line that clients can cause from flooding the log.
 //
-//   if (const auto left_out = limit.Take(now)) log::Warn("bad token", {{"left-out", *left_out}});
+//   limit.Write(now, log::Level::kWarn, "invalid user", {{"user", name}});
 //
-// At most ten lines a minute are written.
+// At most ten lines a minute are written, and at most 512 bytes of each text in them.
 //
 // Thread: any.
 #pragma once
@@ -10,7 +10,10 @@
 #include <chrono>
 #include <cstdint>
 #include <optional>
+#include <string_view>
+#include <vector>
 
+#include "base/log.h"
 #include "base/mutex.h"
 
 namespace quorate::log {
@@ -22,6 +25,8 @@ class LineLimit {
   // Returns how many lines were left out since the last one that was written; nullopt: this one
   // must be left out too.
   std::optional<std::uint64_t> Take(Instant now);
+  // Writes the line if Take allows it. The field "left-out" counts the lines that were not written.
+  void Write(Instant now, Level level, std::string_view message, std::vector<Field> fields);
 
  private:
   Mutex mutex_;

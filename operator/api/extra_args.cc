@@ -118,6 +118,7 @@ constexpr auto kServerFlags = std::to_array<ServerFlag>({
     {"quorate-expected-cluster-id", FlagType::kText, kOperator},
     {"quorate-forbid-bootstrap", FlagType::kBool, kOperator},
     {"quorate-guard-etcd", FlagType::kBool, kOperator},
+    {"quorate-max-write-response-bytes", FlagType::kNumber},
     {"quorate-plaintext-peers", FlagType::kBool, kOperator},
     {"quorate-read-only", FlagType::kBool, "spec.config.readOnly"},
     {"quorate-shutdown-delay", FlagType::kDuration},

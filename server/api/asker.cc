@@ -1,8 +1,5 @@
 #include "api/asker.h"
 
-#include <vector>
-
-#include "base/etcd_errors.h"
 #include "base/log.h"
 
 namespace quorate::api {
@@ -26,11 +23,8 @@ Result<auth::Caller> Identify(const Context& context, const rpc::Call& call) {
   const auth::Credentials credentials = CredentialsOf(context, call);
   auto caller = context.tokens->Identify(credentials);
   if (caller.ok() || !credentials.token) return caller;
-  const auto left_out = context.usage.bad_tokens.Take(net::EventLoop::Now());
-  if (!left_out) return caller;
-  std::vector<log::Field> fields = {{"token-fingerprint", auth::Fingerprint(*credentials.token)}};
-  if (*left_out > 0) fields.emplace_back("left-out", *left_out);
-  log::Write(log::Level::kWarn, "invalid auth token", fields);
+  context.usage.bad_tokens.Write(net::EventLoop::Now(), log::Level::kWarn, "invalid auth token",
+                                 {{"token-fingerprint", auth::Fingerprint(*credentials.token)}});
   return caller;
 }
 
@@ -42,8 +36,7 @@ Result<auth::Caller> IdentifyAgain(const State& state, const rpc::Call& call,
 
 Status CheckNamed(const Context& context, const rpc::Call& call) {
   if (!context.tokens->enabled()) return {};
-  const auth::Caller caller = TRY(Identify(context, call));
-  return caller.revision == 0 ? Status(errors::UserNameEmpty()) : Status();
+  return context.tokens->CheckUser(TRY(Identify(context, call)));
 }
 
 }  // namespace quorate::api

@@ -28,7 +28,7 @@ Result<auth::Caller> Identify(const Context& context, const rpc::Call& call);
 Result<auth::Caller> IdentifyAgain(const State& state, const rpc::Call& call,
                                    const Result<auth::Caller>& before);
 
-// Whether the call names any user.
+// Whether the call names a user that exists.
 Status CheckNamed(const Context& context, const rpc::Call& call);
 
 // Runs next() if the caller has the role root, and refuses the call otherwise. `next` runs at once

@@ -46,10 +46,37 @@ void ProposeHashed(const Context& context, const CallPtr& call, Request request)
   });
 }
 
-void Refuse(const CallPtr& call, const LoginRequest& request, const Error& error) {
+// Applying the entry cannot refuse the name: members of earlier releases would accept it, and those
+// of etcd would panic.
+Status CheckNameLength(std::string_view kind, std::string_view name) {
+  if (name.size() <= auth::kNameBytesMax) return {};
+  return Error{Code::kInvalidArgument,
+               std::string(kind) + " name is too long: " + std::to_string(name.size()) +
+                   " bytes, and the limit is " + std::to_string(auth::kNameBytesMax)};
+}
+
+void AddUser(const Context& context, const CallPtr& call,
+             etcdserverpb::AuthUserAddRequest request) {
+  if (Status status = CheckNameLength("user", request.name()); !status.ok()) {
+    return call->Fail(std::move(status).error());
+  }
+  ProposeHashed<RequestField::kAuthUserAdd>(context, call, std::move(request));
+}
+
+void AddRole(const Context& context, const CallPtr& call,
+             etcdserverpb::AuthRoleAddRequest request) {
+  if (Status status = CheckNameLength("role", request.name()); !status.ok()) {
+    return call->Fail(std::move(status).error());
+  }
+  ProposeFor(context, call, RequestField::kAuthRoleAdd, request);
+}
+
+void Refuse(const Context& context, const CallPtr& call, const LoginRequest& request,
+            const Error& error) {
   if (error != errors::AuthNotEnabled()) {
-    log::Warn("invalid authentication was requested",
-              {{"user", request->name()}, {"error", error.message}});
+    context.usage.failed_logins.Write(net::EventLoop::Now(), log::Level::kWarn,
+                                      "invalid authentication was requested",
+                                      {{"user", request->name()}, {"error", error.message}});
   }
   call->Fail(error);
 }
@@ -77,12 +104,12 @@ void ProposeLogin(const Context& context, const CallPtr& call, const LoginReques
 
 void CheckPassword(const State& state, const CallPtr& call, const LoginRequest& request) {
   auto login = state.book().BeginLogin(request->name());
-  if (!login.ok()) return Refuse(call, request, login.error());
+  if (!login.ok()) return Refuse(state, call, request, login.error());
   WorkOnPassword(
       state, call,
       [&context = static_cast<const Context&>(state), call, request, login = std::move(*login)] {
         if (!auth::PasswordMatches(request->password(), login.hash)) {
-          return Refuse(call, request, errors::AuthFailed());
+          return Refuse(context, call, request, errors::AuthFailed());
         }
         ProposeLogin(context, call, request, login.revision);
       });
@@ -120,7 +147,7 @@ void RegisterAuth(rpc::Router& router, const Context& context) {
   gate.Unary<Propose<RequestField::kAuthDisable, AuthDisableRequest>>("AuthDisable", kServed);
   gate.Unary<Propose<RequestField::kAuthStatus, AuthStatusRequest>>("AuthStatus", kServed);
 
-  gate.Unary<ProposeHashed<RequestField::kAuthUserAdd, AuthUserAddRequest>>("UserAdd", kServed);
+  gate.Unary<AddUser>("UserAdd", kServed);
   gate.Unary<Propose<RequestField::kAuthUserGet, AuthUserGetRequest>>("UserGet", kServed);
   gate.Unary<Propose<RequestField::kAuthUserList, AuthUserListRequest>>("UserList", kServed);
   gate.Unary<Propose<RequestField::kAuthUserDelete, AuthUserDeleteRequest>>("UserDelete", kServed);
@@ -131,7 +158,7 @@ void RegisterAuth(rpc::Router& router, const Context& context) {
   gate.Unary<Propose<RequestField::kAuthUserRevokeRole, AuthUserRevokeRoleRequest>>(
       "UserRevokeRole", kServed);
 
-  gate.Unary<Propose<RequestField::kAuthRoleAdd, AuthRoleAddRequest>>("RoleAdd", kServed);
+  gate.Unary<AddRole>("RoleAdd", kServed);
   gate.Unary<Propose<RequestField::kAuthRoleGet, AuthRoleGetRequest>>("RoleGet", kServed);
   gate.Unary<Propose<RequestField::kAuthRoleList, AuthRoleListRequest>>("RoleList", kServed);
   gate.Unary<Propose<RequestField::kAuthRoleDelete, AuthRoleDeleteRequest>>("RoleDelete", kServed);

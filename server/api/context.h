@@ -113,6 +113,7 @@ class Environment {
 struct Limits {
   std::size_t request_bytes_max = 1572864;  // --max-request-bytes
   std::size_t txn_ops_max = 128;            // --max-txn-ops
+  std::size_t write_response_bytes_max = apply::kWriteResponseBytesDefault;
   bool strict_reconfig_check = true;
   std::chrono::nanoseconds watch_progress_interval = std::chrono::minutes(10);
   bool client_cert_auth = false;  // a client's certificate names its user

@@ -53,8 +53,11 @@ void RespondHealth(const Context& context, const ExchangePtr& exchange, const st
   context.usage.health.Count(healthy);
   const std::string body = std::string(R"({"health":")") + (healthy ? "true" : "false") +
                            R"(","reason":")" + reason + R"("})";
-  if (!healthy) log::Warn("serving /health false", {{"reason", reason}});
-  if (!healthy) return exchange->Respond(net::HttpResponse::Text(503, body));
+  if (!healthy) {
+    context.usage.failed_health_checks.Write(net::EventLoop::Now(), log::Level::kWarn,
+                                             "serving /health false", {{"reason", reason}});
+    return exchange->Respond(net::HttpResponse::Text(503, body));
+  }
   net::HttpResponse response;
   response.headers.Set("Content-Type", "text/plain; charset=utf-8");
   response.body = body;
@@ -138,7 +141,9 @@ class Report : public std::enable_shared_from_this<Report> {
  private:
   void Respond() {
     if (!healthy_) {
-      log::Error("Health check error", {{"output", lines_}, {"path", exchange_->request().path()}});
+      context_.usage.failed_health_checks.Write(
+          net::EventLoop::Now(), log::Level::kError, "Health check error",
+          {{"output", lines_}, {"path", exchange_->request().path()}});
       return exchange_->Respond(net::HttpResponse::Text(503, lines_));
     }
     // Text() adds the newline at the end.

@@ -8,6 +8,7 @@
 #include "apply/auth_requests.h"
 #include "apply/check.h"
 #include "apply/request.h"
+#include "apply/write_size.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::api {
@@ -95,12 +96,32 @@ void Range(const Context& context, CallPtr call, etcdserverpb::RangeRequest requ
   });
 }
 
-// Whether a request of this cost may be proposed. If not, answers the call.
-bool AdmitCost(const Context& context, UnaryCall& call, std::uint64_t cost) {
-  if (cost == 0 || context.quota().Admits(cost)) return true;
-  RaiseNoSpace(context);
-  call.Fail(errors::NoSpace());
-  return false;
+bool FitsQuota(const Context& context, std::uint64_t cost) {
+  return cost == 0 || context.quota().Admits(cost);
+}
+
+// Refuses a write that does not fit the quota, and raises the alarm. The alarm stops the writes of
+// all clients, so only a caller who may make this write raises it: check(state, caller) says so.
+template <typename Check>
+void RefuseOverQuota(const Context& context, const CallPtr& call, Check check) {
+  const auto refuse = [&context, call] {
+    RaiseNoSpace(context);
+    call->Fail(errors::NoSpace());
+  };
+  if (!context.tokens->enabled()) return refuse();
+  context.OnLoop([call, refuse, check = std::move(check),
+                  known = Identify(context, *call)](const State& state) {
+    const Caller caller = IdentifyAgain(state, *call, known);
+    if (!caller.ok()) return call->Fail(caller.error());
+    const Status allowed = check(state, *caller);
+    if (!allowed.ok()) return call->Fail(allowed.error());
+    refuse();
+  });
+}
+
+apply::WriteLimits WriteLimitsOf(const Context& context) {
+  return {.request_bytes_max = context.limits.request_bytes_max,
+          .response_bytes_max = context.limits.write_response_bytes_max};
 }
 
 // Reads the request in place, because puts are the most frequent requests.
@@ -110,10 +131,30 @@ void Put(const Context& context, const CallPtr& call) {
   if (Status status = apply::CheckPut(*put); !status.ok()) {
     return call->Fail(std::move(status).error());
   }
-  if (!AdmitCost(context, *call, apply::PutCost(put->key.size(), put->value.size()))) return;
+  if (!FitsQuota(context, apply::PutCost(put->key.size(), put->value.size()))) {
+    // The key points into the call.
+    const auth::PutFacts facts{.key = put->key, .lease = put->lease, .prev_kv = put->prev_kv};
+    return RefuseOverQuota(context, call, [facts](const State& state, const auth::Caller& caller) {
+      return auth::CheckPut(state.book(), caller, facts, apply::KeysOfLeases(*state.lessor));
+    });
+  }
   // Nearly always the client's own bytes are exactly what was understood of them.
   if (call->request().size() != apply::PutSize(*put)) call->request() = apply::EncodePut(*put);
   ProposeFor(context, call, apply::RequestField::kPut, call->request());
+}
+
+// A caller who may not read the keys must not learn their size. Every member refuses that caller
+// when it applies the entry, and reads nothing.
+void ProposeLargeDelete(const State& state, const CallPtr& call,
+                        const etcdserverpb::DeleteRangeRequest& request, const Caller& known) {
+  const Caller caller = IdentifyAgain(state, *call, known);
+  if (!caller.ok()) return call->Fail(caller.error());
+  const KeyRange keys = KeyRange::FromEtcd(request.key(), request.range_end());
+  if (state.book().CheckAccess(*caller, auth::Access::kRead, keys).ok()) {
+    const Status fits = apply::CheckWriteSize(request, *state.store, WriteLimitsOf(state));
+    if (!fits.ok()) return call->Fail(fits.error());
+  }
+  ProposeAs(*caller, state, call, apply::RequestField::kDeleteRange, request.SerializeAsString());
 }
 
 void DeleteRange(const Context& context, const CallPtr& call,
@@ -121,7 +162,12 @@ void DeleteRange(const Context& context, const CallPtr& call,
   if (Status status = apply::CheckDeleteRange(request); !status.ok()) {
     return call->Fail(std::move(status).error());
   }
-  ProposeFor(context, call, apply::RequestField::kDeleteRange, request);
+  if (!apply::MayBeTooLarge(request, WriteLimitsOf(context))) {
+    return ProposeFor(context, call, apply::RequestField::kDeleteRange, request);
+  }
+  request.DiscardUnknownFields();
+  context.OnLoop([call, request = std::move(request), known = Identify(context, *call)](
+                     const State& state) { ProposeLargeDelete(state, call, request, known); });
 }
 
 // Whether the alarms that are raised refuse the transaction on every member. etcd looks at them
@@ -135,6 +181,7 @@ bool AlarmsRefuse(const Context& context, const etcdserverpb::TxnRequest& reques
 // check its user. So they would carry out what all others refuse because of a range, and their data
 // would differ from then on (etcd-io/etcd#18667). Such a transaction must not come into the log. If
 // rights change before it is applied, every member refuses the revision in its header.
+// A transaction that would read too much (apply/write_size.h) must not come into the log either.
 void ProposeAllowed(const State& state, const CallPtr& call,
                     const etcdserverpb::TxnRequest& request, const Caller& known) {
   const Caller caller = IdentifyAgain(state, *call, known);
@@ -142,6 +189,11 @@ void ProposeAllowed(const State& state, const CallPtr& call,
   if (!AlarmsRefuse(state, request)) {
     const Status allowed = CheckRights(state, caller, request);
     if (!allowed.ok()) return call->Fail(allowed.error());
+    const apply::WriteLimits limits = WriteLimitsOf(state);
+    if (apply::MayBeTooLarge(request, limits)) {
+      const Status fits = apply::CheckWriteSize(request, *state.store, limits);
+      if (!fits.ok()) return call->Fail(fits.error());
+    }
   }
   ProposeAs(*caller, state, call, apply::RequestField::kTxn, request.SerializeAsString());
 }
@@ -149,6 +201,12 @@ void ProposeAllowed(const State& state, const CallPtr& call,
 void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest request) {
   if (Status status = apply::CheckTxn(request, context.limits.txn_ops_max); !status.ok()) {
     return call->Fail(std::move(status).error());
+  }
+  // Without a key there is no permission to check, so nothing else would ask for a user.
+  if (!apply::NamesKey(request)) {
+    if (Status named = CheckNamed(context, *call); !named.ok()) {
+      return call->Fail(std::move(named).error());
+    }
   }
   if (apply::IsReadOnly(request)) {
     const auto consistency = ConsistencyOf(apply::IsSerializable(request));
@@ -160,10 +218,16 @@ void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest r
     });
     return;
   }
-  if (!AdmitCost(context, *call, apply::TxnCost(request))) return;
+  if (!FitsQuota(context, apply::TxnCost(request))) {
+    return RefuseOverQuota(
+        context, call, [request = std::move(request)](const State& state, const Caller& caller) {
+          return CheckRights(state, caller, request);
+        });
+  }
   // To discard unknown fields costs more than all the rest, and hardly any request has one.
   if (apply::HasUnknownFields(request)) request.DiscardUnknownFields();
-  if (context.tokens->enabled() && apply::HasRange(request)) {
+  if ((context.tokens->enabled() && apply::HasRange(request)) ||
+      apply::MayBeTooLarge(request, WriteLimitsOf(context))) {
     return context.OnLoop([call, request = std::move(request), known = Identify(context, *call)](
                               const State& state) { ProposeAllowed(state, call, request, known); });
   }

@@ -53,7 +53,7 @@ Result<auth::Caller> CheckLeases(const State& state, const rpc::Call& call,
                                  std::span<const LeaseId> leases) {
   if (!state.tokens->enabled()) return auth::Caller{};
   const auth::Caller caller = TRY(IdentifyAgain(state, call, known));
-  TRY(state.book().CheckNamed(caller));
+  TRY(state.tokens->CheckUser(caller));
   auth::Caller checked{caller.user, state.book().revision()};
   if (state.book().CheckRoot(caller).ok()) return checked;
   const auth::LeaseKeys keys = apply::KeysOfLeases(*state.lessor);

@@ -64,8 +64,11 @@ struct Usage {
   Outcomes health;                 // GET /health
   std::array<Outcomes, 5> checks;  // the checks of /livez and /readyz, as in kHealthChecks
   std::atomic<std::uint64_t> reads_failed{0};  // reads that no majority confirmed
-  Outcomes promotions;        // promotions of learners, decided by this member as leader
-  log::LineLimit bad_tokens;  // lines about them in the log
+  Outcomes promotions;  // promotions of learners, decided by this member as leader
+  // Log lines that any client can cause.
+  log::LineLimit bad_tokens;
+  log::LineLimit failed_logins;
+  log::LineLimit failed_health_checks;
 };
 
 }  // namespace quorate::api

@@ -68,15 +68,18 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
                              std::move(restored));
   hub_ = std::make_unique<watch::Hub>(*store_);
   store_->SetListener(hub_.get());
-  applier_ = TRY(apply::Applier::Open(
-      {.backend = backend_.get(),
-       .batch = &batch_,
-       .store = store_.get(),
-       .lessor = &lessor_,
-       .cluster = &cluster_,
-       .tokens = &tokens,
-       .waiters = &waiters_},
-      {.cluster = options_.cluster, .member = options_.self, .quota_bytes = options_.quota_bytes}));
+  applier_ =
+      TRY(apply::Applier::Open({.backend = backend_.get(),
+                                .batch = &batch_,
+                                .store = store_.get(),
+                                .lessor = &lessor_,
+                                .cluster = &cluster_,
+                                .tokens = &tokens,
+                                .waiters = &waiters_},
+                               {.cluster = options_.cluster,
+                                .member = options_.self,
+                                .quota_bytes = options_.quota_bytes,
+                                .write_response_bytes_max = options_.write_response_bytes_max}));
   return {};
 }
 
@@ -181,7 +184,8 @@ Status Machine::Close() {
 
 node::PeerUrls Machine::Peers() const {
   node::PeerUrls peers;
-  for (const auto& [id, member] : cluster_.roster()->members) {
+  const auto roster = cluster_.roster();
+  for (const auto& [id, member] : roster->members) {
     if (id != options_.self) peers[id] = member.peer_urls;
   }
   return peers;

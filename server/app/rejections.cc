@@ -18,10 +18,7 @@ std::function<void(const std::string&, const std::string&, const Error&)> LogRej
     std::vector<log::Field> fields = {
         {"remote-addr", remote}, {"server-name", server_name}, {"error", error.message}};
     if (error.message == "EOF") return log::Write(log::Level::kDebug, message, fields);
-    const auto left_out = limit->Take(net::EventLoop::Now());
-    if (!left_out) return;
-    if (*left_out > 0) fields.emplace_back("left-out", *left_out);
-    log::Write(log::Level::kWarn, message, fields);
+    limit->Write(net::EventLoop::Now(), log::Level::kWarn, message, std::move(fields));
   };
 }
 

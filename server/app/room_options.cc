@@ -94,6 +94,7 @@ MachineOptions MakeMachineOptions(const config::Options& options, const apply::I
   machine.self = self.member;
   machine.max_learners = options.max_learners;
   machine.quota_bytes = options.quota_backend_bytes;
+  machine.write_response_bytes_max = options.max_write_response_bytes;
   machine.lease_ttl_min = LeaseTtlMin(options);
   machine.lease_extension = options.election_timeout;
   machine.leases_run_out = !options.read_only;
@@ -106,6 +107,7 @@ api::Limits ApiLimits(const config::Options& options) {
   api::Limits limits;
   limits.request_bytes_max = options.max_request_bytes;
   limits.txn_ops_max = options.max_txn_ops;
+  limits.write_response_bytes_max = options.max_write_response_bytes;
   limits.strict_reconfig_check = options.strict_reconfig_check;
   limits.watch_progress_interval = options.watch_progress_notify_interval;
   limits.client_cert_auth = options.client_tls.client_cert_auth;

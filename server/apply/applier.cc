@@ -32,7 +32,8 @@ Applier::Applier(const Parts& parts, const Options& options)
           .cluster = *parts.cluster,
           .quota = Quota(options.quota_bytes),
           .compaction_hashes = CompactionHashes(*parts.store, [this] { return CommitAt(before_); }),
-          .book = auth::Book(*parts.tokens)},
+          .book = auth::Book(*parts.tokens),
+          .write_response_bytes_max = options.write_response_bytes_max},
       reads_(*parts.store, identity_),
       reclamation_(*parts.backend, *parts.store, state_.quota),
       position_(parts.backend->position()),
@@ -76,8 +77,7 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
   const Status readable = Decode(entry.data.view(), &request);
   outcome.request_id = request.header.id;
   request.index = entry.index;
-  request.awaited =
-      request.field == RequestField::kAuthenticate && waiters_.Waits(outcome.request_id);
+  request.awaited = outcome.request_id != 0 && waiters_.Waits(outcome.request_id);
   QUORATE_CRASH_SITE("apply.before_entry");
   Result<Reply> reply =
       readable.ok() ? CarryOut(request, state_) : Result<Reply>(state_.Fail(readable.error()));
@@ -86,7 +86,7 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
   state_hash_.Fold(entry.index, entry.term, state_.batch,
                    std::min(first_op, state_.batch.ops().size()));
   QUORATE_CRASH_SITE("apply.after_entry");
-  if (outcome.request_id == 0 || !waiters_.Waits(outcome.request_id)) return outcome;
+  if (!request.awaited) return outcome;
   if (reply.ok() && reply->compaction != Revision{}) {
     // Maintain gives this answer, when the rows are removed.
     deferred_.push_back({reply->compaction, outcome.request_id, Answer(*reply, entry.term)});

@@ -27,6 +27,7 @@
 #include "apply/outcome.h"
 #include "apply/reads.h"
 #include "apply/reclamation.h"
+#include "apply/response_budget.h"
 #include "apply/state.h"
 #include "apply/state_hash.h"
 #include "auth/book.h"
@@ -47,6 +48,8 @@ struct Options {
   // Store size above which this member answers "database space exceeded" and asks for the NOSPACE
   // alarm. 0: etcd's default of 2 GiB; negative: no quota.
   std::int64_t quota_bytes = 0;
+  // The most that a write reads for its response; above 0.
+  std::size_t write_response_bytes_max = kWriteResponseBytesDefault;
 };
 
 // Waiters: tells for which requests a client of this member waits. The others need no answer.

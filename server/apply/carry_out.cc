@@ -40,15 +40,19 @@ bool Grows(const Request& request) {
   }
 }
 
+ResponseBudget BudgetOf(const Request& request, const State& state) {
+  return ResponseBudget(request.awaited ? state.write_response_bytes_max : 0);
+}
+
 // The table: the function that carries out each kind of request.
 Result<Reply> Dispatch(const Request& request, State& state) {
   switch (request.field) {
     case RequestField::kPut:
       return Put(request.put, state);
     case RequestField::kDeleteRange:
-      return DeleteRange(request.message->delete_range(), state);
+      return DeleteRange(request.message->delete_range(), state, BudgetOf(request, state));
     case RequestField::kTxn:
-      return Txn(request.message->txn(), state);
+      return Txn(request.message->txn(), state, BudgetOf(request, state));
     case RequestField::kCompaction:
       return Compact(request.message->compaction(), state);
 

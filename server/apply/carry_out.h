@@ -23,7 +23,7 @@ struct Request {
   RequestHeader header;
   RequestField field = RequestField::kNone;
   LogIndex index;
-  bool awaited = false;  // a login whose client waits at this member for the token
+  bool awaited = false;  // a client waits at this member; otherwise the reply may be incomplete
   // A put is read in place, because puts are the most frequent requests. Any other request is in
   // `message`, which a put does not have.
   PutView put;
@@ -33,7 +33,8 @@ struct Request {
 // Sets the request's header in any case. Errors: this version cannot read the request.
 Status Decode(std::string_view entry, Request* request);
 
-// After an error nothing has changed, unless state.fatal is set.
+// After an error nothing has changed, unless state.fatal is set, or the error comes from this
+// member's quota or response budget.
 Result<Reply> CarryOut(const Request& request, State& state);
 
 }  // namespace quorate::apply

@@ -168,6 +168,12 @@ bool HasRange(const etcdserverpb::TxnRequest& request) {
   return !AllOperations(request, [](const RequestOp& op) { return !op.has_request_range(); });
 }
 
+bool NamesKey(const etcdserverpb::TxnRequest& request) {
+  return request.compare_size() > 0 || !AllOperations(request, [](const RequestOp& op) {
+           return op.has_request_txn() && !NamesKey(op.request_txn());
+         });
+}
+
 bool IsReadOnly(const etcdserverpb::TxnRequest& request) {
   return AllOperations(request, [](const RequestOp& op) { return op.has_request_range(); });
 }

@@ -26,6 +26,9 @@ bool HasUnknownFields(const etcdserverpb::TxnRequest& request);
 // Whether one of the branches contains a range; those of nested transactions do not count.
 bool HasRange(const etcdserverpb::TxnRequest& request);
 
+// Whether the transaction, or one nested in it, compares, reads or writes any key.
+bool NamesKey(const etcdserverpb::TxnRequest& request);
+
 // Whether both branches contain only ranges. Then the transaction can be answered without the log.
 bool IsReadOnly(const etcdserverpb::TxnRequest& request);
 // Whether every range of a read-only transaction may be answered from this member's state alone.

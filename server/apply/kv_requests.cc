@@ -8,8 +8,8 @@
 
 namespace quorate::apply {
 
-// In all of these, every member makes the change. The quota is this member's own setting, so it may
-// only turn the answer into an error.
+// In all of these, every member makes the change. The quota and the response budget are this
+// member's own settings, so they may only turn the answer into an error.
 
 Result<Reply> Put(const PutView& request, State& state) {
   const bool fits = state.quota.Admits(PutCost(request.key.size(), request.value.size()));
@@ -24,18 +24,19 @@ Result<Reply> Put(const PutView& request, State& state) {
   return Reply{.revision = revision, .body = std::move(*fields)};
 }
 
-Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State& state) {
+Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State& state,
+                          ResponseBudget budget) {
   mvcc::WriteTxn txn(state.store);
-  Result<std::string> fields =
-      ApplyDeleteRange(request.key(), request.range_end(), request.prev_kv(), txn);
+  Result<std::string> fields = ApplyDeleteRange(request, txn, budget);
   const Revision revision = txn.End();
   if (!fields.ok()) return state.Fail(fields.error());
+  if (budget.exceeded()) return AppliedWithoutResponse(revision, budget);
   return Reply{.revision = revision, .body = std::move(*fields)};
 }
 
-Result<Reply> Txn(const etcdserverpb::TxnRequest& request, State& state) {
+Result<Reply> Txn(const etcdserverpb::TxnRequest& request, State& state, ResponseBudget budget) {
   const bool fits = state.quota.Admits(TxnCost(request));
-  Result<Reply> reply = ApplyTxn(request, state.store, state.lessor);
+  Result<Reply> reply = ApplyTxn(request, state.store, state.lessor, budget);
   if (!reply.ok()) {
     if (reply.error().code == Code::kDataLoss) return state.Fail(reply.error());
     return reply;

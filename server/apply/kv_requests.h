@@ -5,6 +5,7 @@
 
 #include "apply/answer.h"
 #include "apply/request.h"
+#include "apply/response_budget.h"
 #include "apply/state.h"
 #include "base/result.h"
 #include "proto/rpc.pb.h"
@@ -12,8 +13,9 @@
 namespace quorate::apply {
 
 Result<Reply> Put(const PutView& request, State& state);
-Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State& state);
-Result<Reply> Txn(const etcdserverpb::TxnRequest& request, State& state);
+Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State& state,
+                          ResponseBudget budget);
+Result<Reply> Txn(const etcdserverpb::TxnRequest& request, State& state, ResponseBudget budget);
 Result<Reply> Compact(const etcdserverpb::CompactionRequest& request, State& state);
 
 }  // namespace quorate::apply

@@ -26,6 +26,7 @@ struct State {
   Quota quota;
   CompactionHashes compaction_hashes;
   auth::Book book;
+  std::size_t write_response_bytes_max;  // see response_budget.h
   Alarms alarms = {};
   // Not ok: this state can no longer be trusted, so the process must stop.
   Status fatal = {};

@@ -31,6 +31,9 @@ constexpr unsigned kResponsePut = 2;
 constexpr unsigned kResponseDeleteRange = 3;
 constexpr unsigned kResponseTxn = 4;
 
+// Every member evaluates compares, so it reads a range in pages of this size.
+constexpr std::size_t kComparePageBytes = std::size_t{256} << 10U;
+
 bool Holds(Compare::CompareResult wanted, std::strong_ordering actual) {
   switch (wanted) {
     case Compare::EQUAL:
@@ -87,18 +90,24 @@ Result<bool> Evaluate(const Compare& compare, mvcc::Store& store) {
   mvcc::RangeQuery query;
   query.key = compare.key();
   query.range_end = compare.range_end();
-  const mvcc::RangeAnswer answer = TRY(store.Range(query));
-  if (answer.rows == 0) {
+  query.page_bytes = kComparePageBytes;
+  mvcc::RangeAnswer page = TRY(store.Range(query));
+  if (page.rows == 0) {
     if (compare.target() == Compare::VALUE) return false;
     return HoldsFor(compare, mvcc::Record{});
   }
-  bool all = true;
-  ForEachPair(answer.body, [&](std::string_view pair) {
-    mvcc::Record record;
-    all = mvcc::Decode(pair, &record) && HoldsFor(compare, record);
-    return all;
-  });
-  return all;
+  while (true) {
+    bool all = true;
+    ForEachPair(page.body, [&](std::string_view pair) {
+      mvcc::Record record;
+      all = mvcc::Decode(pair, &record) && HoldsFor(compare, record);
+      return all;
+    });
+    if (!all || !page.more) return all;
+    const std::string next = std::move(page.next);
+    query.key = next;
+    page = TRY(store.Range(query));
+  }
 }
 
 const Operations& Chosen(const TxnRequest& request, bool succeeded) {
@@ -160,20 +169,50 @@ Status CheckPath(const TxnRequest& request, mvcc::Store& store, const mvcc::Leas
   return {};
 }
 
-void AppendOperation(std::string& body, unsigned field, std::string_view response) {
+void CollectOperations(const TxnRequest& request, const Path& path, std::size_t& next,
+                       std::vector<const RequestOp*>& operations) {
+  for (const RequestOp& operation : Chosen(request, path[next++])) {
+    if (operation.has_request_txn()) {
+      CollectOperations(operation.request_txn(), path, next, operations);
+    } else {
+      operations.push_back(&operation);
+    }
+  }
+}
+
+// Appends a ResponseOp whose response has this header and these other fields. Copies them once.
+void AppendOperation(std::string& body, unsigned field, std::string_view header,
+                     std::string_view response) {
   constexpr unsigned kResponses = 3;
-  std::string operation;
-  operation.reserve(response.size() + 8);
-  fields::AppendText(operation, field, response);
-  fields::AppendText(body, kResponses, operation);
+  const std::size_t size = fields::TextSize(header.size()) + response.size();
+  fields::AppendLength(body, kResponses, fields::TextSize(size));
+  fields::AppendLength(body, field, size);
+  fields::AppendText(body, 1, header);
+  body += response;
+}
+
+// Reads a range that only the response needs. The answer is empty if the budget is not open.
+Result<mvcc::RangeAnswer> ReadForResponse(mvcc::RangeQuery query, mvcc::WriteTxn& txn,
+                                          ResponseBudget& budget) {
+  if (!budget.open()) return mvcc::RangeAnswer{};
+  query.bytes_max = budget.left();
+  Result<mvcc::RangeAnswer> answer = txn.Range(query);
+  if (!answer.ok() && answer.error().code == Code::kResourceExhausted) {
+    budget.Exceed();
+    return mvcc::RangeAnswer{};
+  }
+  if (answer.ok()) budget.Spend(answer->body.size());
+  return answer;
 }
 
 class Execution {
  public:
-  Execution(mvcc::WriteTxn& txn, const mvcc::LeaseBook& leases, const Path& path)
-      : txn_(txn), leases_(leases), path_(path) {}
+  Execution(mvcc::WriteTxn& txn, const mvcc::LeaseBook& leases, const Path& path,
+            ResponseBudget& budget)
+      : txn_(txn), leases_(leases), path_(path), budget_(budget) {}
 
-  // Carries out the chosen branch. Returns the fields of TxnResponse without the header.
+  // Carries out the chosen branch. Returns the fields of TxnResponse without the header, which are
+  // complete only if the budget is still open.
   Result<std::string> Run(const TxnRequest& request) {
     const bool succeeded = path_[next_++];
     std::string body;
@@ -189,9 +228,7 @@ class Execution {
     switch (operation.request_case()) {
       case RequestOp::kRequestRange: {
         const auto query = mvcc::RangeQuery::FromProto(operation.request_range());
-        const mvcc::RangeAnswer answer = TRY(txn_.Range(query));
-        AppendOperation(body, kResponseRange,
-                        MakeAnswer(MakeNestedHeader(answer.revision), answer.body));
+        Append(body, kResponseRange, TRY(ReadForResponse(query, txn_, budget_)).body);
         return {};
       }
       case RequestOp::kRequestPut: {
@@ -199,52 +236,60 @@ class Execution {
         const std::string fields = TRY(ApplyPut({.key = put.key(),
                                                  .value = put.value(),
                                                  .lease = LeaseId{put.lease()},
-                                                 .prev_kv = put.prev_kv(),
+                                                 .prev_kv = put.prev_kv() && budget_.open(),
                                                  .ignore_value = put.ignore_value(),
                                                  .ignore_lease = put.ignore_lease()},
                                                 txn_, leases_));
-        AppendOperation(body, kResponsePut, MakeAnswer(MakeNestedHeader(txn_.revision()), fields));
+        budget_.Spend(fields.size());
+        Append(body, kResponsePut, fields);
         return {};
       }
-      case RequestOp::kRequestDeleteRange: {
-        const auto& request = operation.request_delete_range();
-        const std::string fields =
-            TRY(ApplyDeleteRange(request.key(), request.range_end(), request.prev_kv(), txn_));
-        AppendOperation(body, kResponseDeleteRange,
-                        MakeAnswer(MakeNestedHeader(txn_.revision()), fields));
+      case RequestOp::kRequestDeleteRange:
+        Append(body, kResponseDeleteRange,
+               TRY(ApplyDeleteRange(operation.request_delete_range(), txn_, budget_)));
+        return {};
+      case RequestOp::kRequestTxn: {
+        const std::string nested = TRY(Run(operation.request_txn()));
+        if (budget_.open()) AppendOperation(body, kResponseTxn, {}, nested);
         return {};
       }
-      case RequestOp::kRequestTxn:
-        AppendOperation(body, kResponseTxn, MakeAnswer({}, TRY(Run(operation.request_txn()))));
-        return {};
       case RequestOp::REQUEST_NOT_SET:
         return {};
     }
     return {};
   }
 
+  void Append(std::string& body, unsigned field, std::string_view response) const {
+    if (budget_.open()) AppendOperation(body, field, MakeNestedHeader(txn_.revision()), response);
+  }
+
   mvcc::WriteTxn& txn_;
   const mvcc::LeaseBook& leases_;
   const Path& path_;
+  ResponseBudget& budget_;
   std::size_t next_ = 0;
 };
 
 }  // namespace
 
-Result<Reply> ApplyTxn(const TxnRequest& request, mvcc::Store& store,
-                       const mvcc::LeaseBook& leases) {
+Result<Reply> ApplyTxn(const TxnRequest& request, mvcc::Store& store, const mvcc::LeaseBook& leases,
+                       ResponseBudget budget) {
   Path path;
   TRY(ChoosePath(request, store, path));
   std::size_t next = 0;
   std::vector<KeyRange> deleted;
   TRY(CheckPath(request, store, &leases, path, next, deleted));
   mvcc::WriteTxn txn(store);
-  Result<std::string> body = Execution(txn, leases, path).Run(request);
+  Result<std::string> body = Execution(txn, leases, path, budget).Run(request);
   const Revision revision = txn.End();
   // Some of the operations were carried out, so this member's state differs from that of the
   // others.
   if (!body.ok()) {
     return Error{Code::kDataLoss, "transaction failed midway: " + body.error().message};
+  }
+  if (budget.exceeded()) {
+    return Annotate(AppliedWithoutResponse(revision, budget),
+                    path[0] ? "txn succeeded" : "txn took its failure branch");
   }
   return Reply{.revision = revision, .body = std::move(*body)};
 }
@@ -261,10 +306,19 @@ Result<Reply> ReadTxn(const TxnRequest& request, mvcc::Store& store) {
     auto query = mvcc::RangeQuery::FromProto(operation.request_range());
     query.bytes_max = mvcc::kAnswerBytesMax - std::min(mvcc::kAnswerBytesMax, body.size());
     const mvcc::RangeAnswer answer = TRY(store.Range(query));
-    AppendOperation(body, kResponseRange,
-                    MakeAnswer(MakeNestedHeader(answer.revision), answer.body));
+    AppendOperation(body, kResponseRange, MakeNestedHeader(answer.revision), answer.body);
   }
   return Reply{.revision = store.revision(), .body = std::move(body)};
+}
+
+Result<std::vector<const RequestOp*>> ChosenOperations(const TxnRequest& request,
+                                                       mvcc::Store& store) {
+  Path path;
+  TRY(ChoosePath(request, store, path));
+  std::size_t next = 0;
+  std::vector<const RequestOp*> operations;
+  CollectOperations(request, path, next, operations);
+  return operations;
 }
 
 Result<std::string> ApplyPut(const PutView& request, mvcc::WriteTxn& txn,
@@ -288,22 +342,30 @@ Result<std::string> ApplyPut(const PutView& request, mvcc::WriteTxn& txn,
   return fields;
 }
 
-Result<std::string> ApplyDeleteRange(std::string_view key, std::string_view range_end, bool prev_kv,
-                                     mvcc::WriteTxn& txn) {
-  std::string pairs;
-  if (prev_kv) {
+Result<std::string> ApplyDeleteRange(const etcdserverpb::DeleteRangeRequest& request,
+                                     mvcc::WriteTxn& txn, ResponseBudget& budget) {
+  mvcc::RangeAnswer previous;
+  if (request.prev_kv()) {
     mvcc::RangeQuery query;
-    query.key = key;
-    query.range_end = range_end;
-    const mvcc::RangeAnswer answer = TRY(txn.Range(query));
-    ForEachPair(answer.body, [&pairs](std::string_view pair) {
-      fields::AppendText(pairs, 3, pair);
-      return true;
-    });
+    query.key = request.key();
+    query.range_end = request.range_end();
+    previous = TRY(ReadForResponse(query, txn, budget));
   }
   std::string fields;
-  fields::AppendUnlessZero(fields, 2, txn.DeleteRange(key, range_end));
-  return fields + pairs;
+  fields::AppendUnlessZero(fields, 2, txn.DeleteRange(request.key(), request.range_end()));
+  fields.reserve(fields.size() + previous.body.size());
+  ForEachPair(previous.body, [&fields](std::string_view pair) {
+    fields::AppendText(fields, 3, pair);
+    return true;
+  });
+  return fields;
+}
+
+Error AppliedWithoutResponse(Revision revision, const ResponseBudget& budget) {
+  return Error{Code::kUnknown, "the write was applied at revision " +
+                                   std::to_string(revision.value) + ", but its response exceeds " +
+                                   std::to_string(budget.limit()) +
+                                   " bytes (--quorate-max-write-response-bytes); do not repeat it"};
 }
 
 }  // namespace quorate::apply

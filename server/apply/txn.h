@@ -9,9 +9,11 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "apply/answer.h"
 #include "apply/request.h"
+#include "apply/response_budget.h"
 #include "base/result.h"
 #include "mvcc/lease_book.h"
 #include "mvcc/store.h"
@@ -21,20 +23,29 @@ namespace quorate::apply {
 
 // Errors: compacted or future revision of a range; lease not found; key not found for ignore_value
 //   or ignore_lease. After these nothing has changed. kDataLoss: the store failed, and the process
-//   must stop.
+//   must stop. kUnknown: the changes were made, but the response exceeds the budget.
 Result<Reply> ApplyTxn(const etcdserverpb::TxnRequest& request, mvcc::Store& store,
-                       const mvcc::LeaseBook& leases);
+                       const mvcc::LeaseBook& leases, ResponseBudget budget);
 
 // The same for a read-only transaction, which is not in the log.
 Result<Reply> ReadTxn(const etcdserverpb::TxnRequest& request, mvcc::Store& store);
+
+// The operations that the transaction would carry out now, with those of nested transactions.
+Result<std::vector<const etcdserverpb::RequestOp*>> ChosenOperations(
+    const etcdserverpb::TxnRequest& request, mvcc::Store& store);
 
 // Checks and carries out one put. Returns the fields of PutResponse without the header: prev_kv if
 // it was asked for. An unknown lease is refused.
 Result<std::string> ApplyPut(const PutView& request, mvcc::WriteTxn& txn,
                              const mvcc::LeaseBook& leases);
 
-// Carries out one deletion. Returns the fields of DeleteRangeResponse without the header.
-Result<std::string> ApplyDeleteRange(std::string_view key, std::string_view range_end, bool prev_kv,
-                                     mvcc::WriteTxn& txn);
+// Carries out one deletion. Returns the fields of DeleteRangeResponse without the header, which are
+// complete only if the budget is still open.
+Result<std::string> ApplyDeleteRange(const etcdserverpb::DeleteRangeRequest& request,
+                                     mvcc::WriteTxn& txn, ResponseBudget& budget);
+
+// The error for a write that was applied, but whose response exceeded the budget. Its code is
+// kUnknown: clients take kResourceExhausted for "nothing happened", and may retry on kUnavailable.
+Error AppliedWithoutResponse(Revision revision, const ResponseBudget& budget);
 
 }  // namespace quorate::apply

@@ -41,7 +41,12 @@ Status Book::Load(const storage::Reader& store) {
   for (; cursor->Valid(); cursor->Next()) TRY(LoadRow(cursor->key(), cursor->value()));
   TRY(cursor->status());
   // The rows do not tell which changes led to them, and each may have ended a token.
-  if (revision_ != revision_before) tokens_.ForgetAll();  // first: no token gets the new revision
+  if (revision_ != revision_before) {
+    std::vector<std::string> names;
+    names.reserve(users_.size());
+    for (const auto& [name, user] : users_) names.push_back(name);
+    tokens_.ResetAll(names, revision_);  // first: no token gets the new revision
+  }
   tokens_.SetState(enabled_, revision_);
   return {};
 }

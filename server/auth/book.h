@@ -38,6 +38,8 @@
 namespace quorate::auth {
 
 inline constexpr std::string_view kRoot = "root";  // a user, and the role that may do everything
+// The name of a user or role is a key in a snapshot, and bbolt has no longer keys.
+inline constexpr std::size_t kNameBytesMax = 32768;
 
 // Login: what a password is checked with, away from the loop.
 struct Login {
@@ -49,7 +51,7 @@ class Book {
  public:
   explicit Book(Tokens& tokens) : tokens_(tokens) {}
 
-  // Replaces the content by the rows of a store. If they have another revision, all simple tokens
+  // Replaces the content by the rows of a store. If they have another revision, all older tokens
   // end, and clients log in again. Errors: a row is damaged.
   Status Load(const storage::Reader& store);
   // Puts the row of the revision, which a store lacks until somebody changes users or roles. An

@@ -71,6 +71,7 @@ Status Book::UserAdd(const etcdserverpb::AuthUserAddRequest& request, storage::B
   }
   StoreUser(user, batch);
   users_.emplace(name, std::move(user));
+  tokens_.AddUser(name);
   RaiseRevision(batch);
   return {};
 }
@@ -79,7 +80,7 @@ Status Book::UserDelete(const etcdserverpb::AuthUserDeleteRequest& request, stor
   if (enabled_ && request.name() == kRoot) return errors::InvalidAuthManagement();
   if (users_.erase(request.name()) == 0) return errors::UserNotFound();
   batch.Delete(Family::kAuth, UserKey(request.name()));
-  tokens_.ForgetUser(request.name());  // first, so that no token gets the new revision
+  tokens_.RemoveUser(request.name());
   RaiseRevision(batch);
   return {};
 }
@@ -94,7 +95,7 @@ Status Book::UserChangePassword(const etcdserverpb::AuthUserChangePasswordReques
   }
   user->second.set_password(hash);
   StoreUser(user->second, batch);
-  tokens_.ForgetUser(request.name());  // first, so that no token gets the new revision
+  tokens_.ResetUser(request.name());
   RaiseRevision(batch);
   return {};
 }

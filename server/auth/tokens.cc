@@ -110,6 +110,7 @@ Result<Caller> Tokens::Identify(const Credentials& credentials) {
   if (credentials.token) {
     auto caller = Read(WithoutBearer(*credentials.token));
     if (!caller) return errors::InvalidAuthToken();
+    if (key_ && users_.IsOutdated(*caller)) return errors::AuthOldRevision();
     return std::move(*caller);
   }
   if (!credentials.common_name || credentials.from_gateway) return Caller{};
@@ -118,8 +119,17 @@ Result<Caller> Tokens::Identify(const Credentials& credentials) {
 
 Result<Caller> Tokens::IdentifyAgain(const Credentials& credentials, Result<Caller> before) {
   const bool is_signed = credentials.token && key_;
+  if (is_signed && before.ok() && users_.IsOutdated(*before)) return errors::AuthOldRevision();
   if (is_signed || (before.ok() && before->revision == revision())) return before;
   return Identify(credentials);
+}
+
+Status Tokens::CheckUser(const Caller& caller) const {
+  if (!enabled()) return {};
+  if (caller.revision == 0) return errors::UserNameEmpty();
+  // A member that is ahead of this one has signed the token, perhaps for a user that is new.
+  if (caller.revision > revision() || users_.Has(caller.user)) return {};
+  return errors::PermissionDenied();
 }
 
 std::optional<Caller> Tokens::Read(std::string_view token) {
@@ -150,6 +160,21 @@ void Tokens::SetState(bool enabled, std::uint64_t revision) {
   revision_ = revision;
   enabled_ = enabled;
   if (!enabled) simple_.Clear();
+}
+
+void Tokens::ResetUser(std::string_view user) {
+  simple_.RemoveOf(user);
+  AddUser(user);
+}
+
+void Tokens::RemoveUser(std::string_view user) {
+  simple_.RemoveOf(user);
+  users_.Remove(user, revision() + 1);
+}
+
+void Tokens::ResetAll(const std::vector<std::string>& users, std::uint64_t revision) {
+  simple_.Clear();
+  users_.Reset(users, revision);
 }
 
 Result<std::string> Tokens::Assign(std::string_view user, std::string_view letters, LogIndex index,

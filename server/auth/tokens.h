@@ -28,6 +28,7 @@
 #include "auth/caller.h"
 #include "auth/signing_key.h"
 #include "auth/simple_tokens.h"
+#include "auth/user_revisions.h"
 #include "base/ids.h"
 #include "base/result.h"
 #include "io/clock.h"
@@ -76,11 +77,13 @@ class Tokens {
                                               const io::Clock& clock, io::Random& random);
 
   // A caller without a user is no error here, because some requests need none. Errors: the token is
-  // not valid.
+  // not valid; the token is signed, and its user has been deleted or has got another password.
   Result<Caller> Identify(const Credentials& credentials);
   // For a call that has waited since: what Identify would say now. Signatures are not checked
   // again, so this is quick enough for the loop.
   Result<Caller> IdentifyAgain(const Credentials& credentials, Result<Caller> before);
+  // Whether the caller is a user that exists. A certificate can have any name.
+  Status CheckUser(const Caller& caller) const;
   // The entry that will make a simple token which is not known yet; 0 for every other text.
   LogIndex EntryToAwait(std::string_view token);
 
@@ -97,8 +100,13 @@ class Tokens {
 
   // Without authentication no simple token stays valid.
   void SetState(bool enabled, std::uint64_t revision);
-  void ForgetUser(std::string_view user) { simple_.RemoveOf(user); }
-  void ForgetAll() { simple_.Clear(); }
+  // A user is added, gets another password or is deleted, which ends the tokens of that name. Call
+  // these before the revision is raised, so that no old token gets the new revision.
+  void AddUser(std::string_view user) { users_.Set(user, revision() + 1); }
+  void ResetUser(std::string_view user);
+  void RemoveUser(std::string_view user);
+  // Ends all tokens: these users were loaded, as of this revision.
+  void ResetAll(const std::vector<std::string>& users, std::uint64_t revision);
   // Makes the token for a user who has logged in with the entry at `index`. When nobody here waits
   // for it, a JSON Web Token is not made, because signing takes time, and "" is returned. Errors:
   // the key cannot sign; tokens are switched off.
@@ -113,6 +121,7 @@ class Tokens {
   const io::Clock& clock_;
   io::Random& random_;
   SimpleTokens simple_;
+  UserRevisions users_;
   std::atomic<bool> enabled_ = false;
   std::atomic<std::uint64_t> revision_ = 0;
 };

@@ -72,6 +72,15 @@ Status SetQuota(Options& options, std::string_view value) {
   return {};
 }
 
+Status SetWriteResponseBytes(Options& options, std::string_view value) {
+  const std::uint64_t bytes = TRY(ParseUnsigned(value));
+  if (bytes == 0 || bytes > INT32_MAX) {
+    return Error{Code::kInvalidArgument, "expected bytes, from 1 to 2147483647"};
+  }
+  options.max_write_response_bytes = bytes;
+  return {};
+}
+
 Status SetStreams(Options& options, std::string_view value) {
   const std::uint64_t number = TRY(ParseUnsigned(value));
   constexpr std::uint64_t kMost = 4294967295U;

@@ -111,6 +111,7 @@ Status SetEndpoints(Options& options, std::string_view value);
 Status SetFallback(Options& options, std::string_view value);
 Status SetCipherSuites(Options& options, std::string_view value);
 Status SetQuota(Options& options, std::string_view value);
+Status SetWriteResponseBytes(Options& options, std::string_view value);
 Status SetStreams(Options& options, std::string_view value);
 Status SetClusterState(Options& options, std::string_view value);
 Status SetCors(Options& options, std::string_view value);

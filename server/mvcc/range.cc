@@ -273,11 +273,14 @@ Status Store::ViewMany(std::span<const RevisionId> ids, Visit visit) {
 }
 
 Status RangeTask::AppendGathered() {
-  TRY(store_.ViewMany(
-      gathered_, [this](std::string_view record) { return AppendTo(query_, record, &answer_); }));
+  const auto append = [this](std::string_view record) -> Status {
+    TRY(AppendTo(query_, record, &answer_));
+    return CheckSize(answer_.body.size());
+  };
+  TRY(store_.ViewMany(gathered_, append));
   if (answer_.rows == static_cast<std::int64_t>(kReadTogether)) ReserveBody();
   gathered_.clear();
-  return CheckSize(answer_.body.size());
+  return {};
 }
 
 Status RangeTask::CheckSize(std::size_t bytes) const {

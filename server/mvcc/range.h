@@ -28,8 +28,8 @@ struct RangeQuery {
   bool count_only = false;
   Revision mod_min, mod_max, create_min, create_max;  // inclusive; 0: no bound
   // Limit for the answer's body, and for the values by which it is sorted; a longer one fails with
-  // AnswerTooLarge. A read inside a write transaction must not set it: every member must apply the
-  // transaction with the same result.
+  // AnswerTooLarge. Inside a write transaction that failure must not stop the writes: every member
+  // must make the same changes.
   std::size_t bytes_max = SIZE_MAX;
   // Not 0: the answer is one page of a longer one. It ends before the row that would make its rows
   // longer than this, values included, but has at least one row. Its body has only rows, and keys

@@ -90,11 +90,10 @@ class Store {
   Status ReadRecord(RevisionId id, std::string* record);
   // The index's facts on the key's latest record; nullopt when the key does not exist.
   std::optional<LatestRecord> Latest(std::string_view key) const { return index_->Latest(key); }
-  // Calls visit(key) for each existing key of the range in order, until it returns false.
+  // Calls visit(key, stamp) for each key of the range at `at`, in order, until it returns false.
   template <typename Visit>
-  void ForEachKey(std::string_view key, std::string_view range_end, Visit visit) const {
-    index_->Scan(key, range_end, revision_,
-                 [&](std::string_view found, RevisionId) { return visit(found); });
+  void ForEachKey(std::string_view key, std::string_view end, Revision at, Visit visit) const {
+    index_->ScanStamps(key, end, at, visit);
   }
 
   // Rows [from, to) of the history in order, but none after committed_revision().

@@ -230,11 +230,11 @@ bool Transport::Refused(net::HttpExchange& exchange, const char* method) {
   }
   const auto refusal = Refusal(options_, exchange.request().headers);
   if (!refusal) return false;
-  log::Warn("refused a request from a peer",
-            {{"remote", exchange.connection().remote_address()},
-             {"remote-member-id", exchange.request().headers.Get(kFromHeader)},
-             {"remote-cluster-id", exchange.request().headers.Get(kClusterIdHeader)},
-             {"reason", *refusal}});
+  refusals_.Write(net::EventLoop::Now(), log::Level::kWarn, "refused a request from a peer",
+                  {{"remote", exchange.connection().remote_address()},
+                   {"remote-member-id", exchange.request().headers.Get(kFromHeader)},
+                   {"remote-cluster-id", exchange.request().headers.Get(kClusterIdHeader)},
+                   {"reason", *refusal}});
   Respond(exchange, options_, 412, *refusal);
   return true;
 }

@@ -16,6 +16,7 @@
 #include <string>
 #include <vector>
 
+#include "base/line_limit.h"
 #include "base/mutex.h"
 #include "io/clock.h"
 #include "io/disk.h"
@@ -88,6 +89,7 @@ class Transport {
   std::map<MemberId, RemotePtr> shared_ QUORATE_GUARDED_BY(mutex_);  // remotes_, for other threads
   const std::shared_ptr<std::size_t> posted_bytes_ = std::make_shared<std::size_t>(0);
   const Receptions receptions_ = std::make_shared<std::atomic<int>>(0);
+  log::LineLimit refusals_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

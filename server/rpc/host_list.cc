@@ -28,12 +28,8 @@ bool HostList::Admit(net::HttpExchange& exchange) const {
   if (exchange.connection().tls().has_value() || hosts_.contains("*")) return true;
   const std::string host(WithoutPort(exchange.request().headers.Get("Host")));
   if (hosts_.contains(host)) return true;
-  if (const auto left_out = lines_->Take(net::EventLoop::Now())) {
-    std::vector<log::Field> fields = {{"host", host}};
-    if (*left_out > 0) fields.emplace_back("left-out", *left_out);
-    log::Write(log::Level::kWarn, "rejecting HTTP request to prevent DNS rebinding attacks",
-               fields);
-  }
+  lines_->Write(net::EventLoop::Now(), log::Level::kWarn,
+                "rejecting HTTP request to prevent DNS rebinding attacks", {{"host", host}});
   exchange.Respond(
       net::HttpResponse::Text(421, std::string(kAnswerBegin) + host + std::string(kAnswerEnd)));
   return false;

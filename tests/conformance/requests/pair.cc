@@ -129,7 +129,16 @@ std::string Pair::DoCall(const Step& step) {
     ours_.Start(step);
     return std::pair(etcd_.Finish(), ours_.Finish());
   };
-  auto answers = ask();
+  std::pair<Answer, Answer> answers;
+  if (const std::string refusal = stricter_.RefusalOf(step, known_); refusal.empty()) {
+    answers = ask();
+  } else {
+    ours_.Start(step);
+    answers.second = ours_.Finish();
+    if (answers.second.message == nullptr && answers.second.text.ends_with(refusal)) return {};
+    etcd_.Start(step);
+    answers.first = etcd_.Finish();
+  }
   const auto same = [&] { return answers.first.text == answers.second.text; };
   // A compaction goes on after its answer. Once it is through, both have the hash that it took.
   const auto* hash = dynamic_cast<const etcdserverpb::HashKVRequest*>(step.request.get());
@@ -223,6 +232,7 @@ void Pair::Learn(const Step& step, const google::protobuf::Message& answer) {
 
 void Pair::LearnOfUsers(const Step& step) {
   using namespace etcdserverpb;  // NOLINT(google-build-using-namespace): the messages about users
+  stricter_.Learn(step);
   const Message& request = *step.request;
   if (const auto* login = dynamic_cast<const AuthenticateRequest*>(&request)) {
     known_.logins[login->name()] = step.login;

@@ -21,6 +21,7 @@
 
 #include "conformance/requests/maker.h"
 #include "conformance/requests/side.h"
+#include "conformance/requests/stricter_checks.h"
 
 namespace quorate::test {
 
@@ -76,6 +77,7 @@ class Pair {
   Side etcd_;
   Side ours_;
   Known known_;
+  StricterChecks stricter_;
   std::vector<bool> newest_;  // by member: whether it has certainly carried out every change
   bool inconclusive_ = false;
   bool had_users_ = false;  // authentication has been on

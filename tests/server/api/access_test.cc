@@ -357,6 +357,44 @@ TEST_F(AccessTest, ACertificateNamesItsUserWhenClientsMustHaveOne) {
   EXPECT_EQ(put(""), kDenied) << "a certificate without a name is somebody without rights";
 }
 
+// Such a certificate granted leases, listed the members and wrote empty transactions to the log.
+TEST_F(AccessTest, ACertificateWhoseNameIsNoUserOpensNothing) {
+  member_.context.limits.client_cert_auth = true;
+  const auto refused = [this](const std::string& name, const std::string& path,
+                              const google::protobuf::Message& request) {
+    const auto call =
+        std::make_shared<TestCall>("/etcdserverpb." + path, request.SerializeAsString());
+    call->tls_peer = net::TlsPeer{.common_name = name, .verified = true};
+    member_.router.FindMethod(call->path())->second.unary(call);
+    member_.node.Run();
+    return call->refusal.has_value();
+  };
+  const auto nested = Make<TxnRequest>("success { request_txn {} }");
+  for (const char* name : {"application", ""}) {
+    for (const Row& row : Rows()) {
+      EXPECT_TRUE(refused(name, row.path, *row.request)) << row.path;
+    }
+    EXPECT_TRUE(refused(name, "KV/Txn", TxnRequest()));
+    EXPECT_TRUE(refused(name, "KV/Txn", nested));
+  }
+  EXPECT_FALSE(refused("nobody", "KV/Txn", nested)) << "a user without a role is a user";
+  EXPECT_FALSE(refused("nobody", "Maintenance/Status", StatusRequest()));
+  EXPECT_EQ(Txn("", ""), kEmpty);
+}
+
+// A put of a caller without any right raised the alarm, and then root could not write.
+TEST_F(AccessTest, OnlyACallerWhoMayWriteRaisesTheNoSpaceAlarm) {
+  const std::string alice = member_.Login("alice");
+  member_.context.applier->quota().SetDiskScarce(true);
+  EXPECT_EQ(Put("b"), kEmpty);
+  EXPECT_EQ(Put("b", 0, "nonsense"), kBadToken);
+  EXPECT_EQ(Put("b", 0, alice), kDenied);
+  EXPECT_EQ(Txn("success { request_put { key: 'b' } }", alice), kDenied);
+  EXPECT_FALSE(member_.context.Raised(apply::AlarmKind::kNoSpace));
+  EXPECT_EQ(Put("a", 0, alice), "etcdserver: mvcc: database space exceeded");
+  EXPECT_TRUE(member_.context.Raised(apply::AlarmKind::kNoSpace));
+}
+
 class LoginTest : public AccessTest {
  protected:
   std::string Authenticate(const std::string& user, const std::string& password) {
@@ -382,6 +420,20 @@ TEST_F(LoginTest, NeedsTheRightPassword) {
   EXPECT_EQ(Authenticate("alice", "Alice"), kWrong);
   EXPECT_EQ(Authenticate("alice", ""), kWrong);
   EXPECT_EQ(Authenticate("unknown", "alice"), kWrong);
+}
+
+// Twenty logins with a name of 1 MiB wrote 21 MB of log.
+TEST_F(LoginTest, ManyFailuresAreAFewShortLinesInTheLog) {
+  std::string path = testing::TempDir() + "access_test_XXXXXX";
+  close(mkstemp(path.data()));
+  ASSERT_TRUE(log::Configure({.outputs = {path}}));
+  for (int i = 0; i < 30; ++i) EXPECT_EQ(Authenticate(std::string(100'000, 'n'), "x"), kWrong);
+  ASSERT_TRUE(log::Configure({}));
+  std::ifstream log(path);
+  const std::string text(std::istreambuf_iterator<char>(log), {});
+  std::remove(path.c_str());
+  EXPECT_EQ(std::count(text.begin(), text.end(), '\n'), 10);
+  EXPECT_LT(text.size(), 10'000U);
 }
 
 // A watch of etcd's Go client ended for good when its login met a change of the leader.

@@ -108,7 +108,9 @@ TEST_F(WatchServiceTest, BytesThatAreNoRequestEndTheStreamOnce) {
   for (int i = 0; i < 10; ++i) client_->say("\xff");
   EXPECT_EQ(node_.posted.size(), 1U);
   node_.Free();
-  EXPECT_EQ(End(), "grpc: error unmarshalling request: the bytes are not the message");
+  EXPECT_EQ(End(),
+            "grpc: error unmarshalling request: the bytes are not the message, or they nest "
+            "messages more than 100 deep");
 }
 
 }  // namespace

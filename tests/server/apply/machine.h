@@ -19,23 +19,26 @@ namespace quorate::apply {
 
 class Machine : public Waiters {
  public:
-  explicit Machine(std::int64_t quota_bytes = 0) {
+  explicit Machine(std::int64_t quota_bytes = 0,
+                   std::size_t write_response_bytes_max = kWriteResponseBytesDefault) {
     auto store_opened =
         mvcc::Store::Open({.backend = &backend_, .batch = &batch_, .leases = &lessor_});
     store_ = std::move(store_opened).value();
-    auto opened = Applier::Open(
-        {.backend = &backend_,
-         .batch = &batch_,
-         .store = store_.get(),
-         .lessor = &lessor_,
-         .cluster = &cluster_,
-         .tokens = &tokens_,
-         .waiters = this},
-        {.cluster = ClusterId{0xc}, .member = MemberId{0xa}, .quota_bytes = quota_bytes});
+    auto opened = Applier::Open({.backend = &backend_,
+                                 .batch = &batch_,
+                                 .store = store_.get(),
+                                 .lessor = &lessor_,
+                                 .cluster = &cluster_,
+                                 .tokens = &tokens_,
+                                 .waiters = this},
+                                {.cluster = ClusterId{0xc},
+                                 .member = MemberId{0xa},
+                                 .quota_bytes = quota_bytes,
+                                 .write_response_bytes_max = write_response_bytes_max});
     applier_ = std::move(opened).value();
   }
 
-  bool Waits(std::uint64_t) const override { return true; }
+  bool Waits(std::uint64_t) const override { return client_waits; }
 
   Outcome ApplyBytes(std::string bytes) {
     raft::Entry entry;
@@ -93,6 +96,8 @@ class Machine : public Waiters {
   lease::Lessor& lessor() { return lessor_; }
   membership::Cluster& cluster() { return cluster_; }
   storage::Backend& backend() { return backend_; }
+
+  bool client_waits = true;  // false: another member was asked, or the log is replayed
 
  private:
   storage::MemoryBackend backend_{std::make_shared<storage::MemoryStorage>()};

@@ -85,7 +85,7 @@ TEST_F(TokensTest, TheTokensOfAChangedUserEnd) {
   const std::string first = MustAssign("alice", 1);
   const std::string second = MustAssign("alice", 2);
   const std::string other = MustAssign("bob", 3);
-  tokens_->ForgetUser("alice");
+  tokens_->ResetUser("alice");
   EXPECT_EQ(UserOf(first), "");
   EXPECT_EQ(UserOf(second), "");
   EXPECT_EQ(UserOf(other), "bob");
@@ -136,7 +136,7 @@ TEST_F(TokensTest, AfterAWaitACallerHasTheNewestRevisionIfHisTokenStillCounts) {
   const Result<Caller> before = Identify(token);
   tokens_->SetState(true, 9);
   EXPECT_EQ(*tokens_->IdentifyAgain({.token = token}, before), (Caller{"alice", 9}));
-  tokens_->ForgetUser("alice");
+  tokens_->ResetUser("alice");
   EXPECT_FALSE(tokens_->IdentifyAgain({.token = token}, before).ok());
 }
 
@@ -158,11 +158,41 @@ TEST_F(TokensTest, SignedTokensNeedNoMemory) {
   Start("jwt,sign-method=ES256,pub-key=/keys/public.pem");  // another member, which only checks
   tokens_->SetState(true, 9);
   EXPECT_EQ(*Identify(token), (Caller{"alice", 7})) << "the revision is that of the login";
-  tokens_->ForgetUser("alice");
-  EXPECT_EQ(UserOf(token), "alice") << "the older revision ends it";
   EXPECT_FALSE(tokens_->Assign("alice", "", LogIndex{1}, /*awaited=*/true).ok());
   clock_.Advance(std::chrono::minutes(10));
   EXPECT_EQ(UserOf(token), "");
+}
+
+// An administrator's old token took snapshots and set root's password after its own had changed.
+TEST_F(TokensTest, ASignedTokenEndsWithItsUsersPasswordButNotWithOtherChanges) {
+  Write("/keys/private.pem", MakeKeys("P-256").private_key);
+  Start("jwt,sign-method=ES256,priv-key=/keys/private.pem");
+  tokens_->ResetAll({"alice", "bob", "carol"}, 7);
+  const std::string alice = MustAssign("alice", 1);
+  const std::string bob = MustAssign("bob", 2);
+  const std::string carol = MustAssign("carol", 3);
+  const Result<Caller> waiting = Identify(alice);
+  const auto ended = [this](const std::string& token) {
+    const Result<Caller> caller = Identify(token);
+    return !caller.ok() && caller.error() == errors::AuthOldRevision();
+  };
+
+  tokens_->ResetUser("alice");
+  tokens_->SetState(true, 8);
+  EXPECT_TRUE(ended(alice));
+  EXPECT_FALSE(tokens_->IdentifyAgain({.token = alice}, waiting).ok());
+  EXPECT_EQ(UserOf(MustAssign("alice", 4)), "alice");
+
+  tokens_->RemoveUser("bob");
+  tokens_->SetState(true, 9);
+  EXPECT_TRUE(ended(bob));
+  tokens_->AddUser("bob");
+  tokens_->SetState(true, 10);
+  EXPECT_TRUE(ended(bob)) << "another user with the same name";
+
+  EXPECT_EQ(UserOf(carol), "carol");
+  tokens_->ResetAll({"carol"}, 10);
+  EXPECT_TRUE(ended(carol)) << "after a start nobody knows which users have changed";
 }
 
 TEST_F(TokensTest, WithoutATokenTypeNobodyCanLogIn) {

@@ -163,7 +163,8 @@ TEST_F(SnapshotEtcdTest, ARestoredDirectoryIsTakenOver) {
   ASSERT_TRUE(history.ok()) << history.error().message;
   EXPECT_GT((*history)->revision(), Revision{1000000});
   int keys = 0;
-  (*history)->ForEachKey("key", "kez", [&](std::string_view /*key*/) { return ++keys > 0; });
+  (*history)->ForEachKey("key", "kez", (*history)->revision(),
+                         [&](std::string_view, const mvcc::Stamp&) { return ++keys > 0; });
   EXPECT_EQ(keys, 19);
 }
 

@@ -1,0 +1,188 @@
+// One request or snapshot that could cost a cluster its members, its backups or its root password.
+#include <gmock/gmock.h>
+
+#include <filesystem>
+#include <fstream>
+#include <future>
+
+#include "base/bytes.h"
+#include "etcdclient/snapshot.h"
+#include "foundation/net/fixture.h"
+#include "peer/headers.h"
+#include "proto/auth.pb.h"
+#include "server/app/members.h"
+#include "storage/rocks_backend.h"
+#include "wire/raftpb.h"
+
+namespace quorate::test {
+namespace {
+
+using namespace etcdserverpb;  // NOLINT(google-build-using-namespace): many of its messages
+using testing::HasSubstr;
+
+// The error's text, or "".
+std::string SaveSnapshot(etcdclient::Client& client, const std::string& endpoint) {
+  const auto saved = etcdclient::FetchSnapshot(
+      client, endpoint, [](std::string_view, std::uint64_t) { return Status(); });
+  return saved.ok() ? "" : saved.error().message;
+}
+
+// The status of the answer to a snapshot without a database, as a leader of 0.2.0 sends it when its
+// disk is full.
+int SendEmptySnapshot(const std::string& peer_url, const ResponseHeader& receiver) {
+  auto snapshot = std::make_shared<raft::Snapshot>();
+  snapshot->metadata = {raft::ConfState{{MemberId{receiver.member_id()}, MemberId{2}}},
+                        LogIndex{1000}, Term{50}};
+  raft::Message message;
+  message.type = raft::MessageType::kSnap;
+  message.from = MemberId{2};
+  message.to = MemberId{receiver.member_id()};
+  message.term = Term{50};
+  message.snapshot = std::move(snapshot);
+  net::HttpRequest request;
+  request.method = "POST";
+  request.target = "/raft/snapshot";
+  request.headers =
+      peer::RequestHeaders({.self = message.from, .cluster = ClusterId{receiver.cluster_id()}});
+  AppendBigEndian64(request.body, wire::MessageSize(message));
+  wire::AppendMessage(request.body, message);
+
+  std::promise<int> status;
+  net::RunningLoop loop("sender");
+  net::HttpClient client(loop.loop, {});
+  client.Fetch(net::ParseUrl(peer_url).value(), std::move(request), std::chrono::seconds(20), 4096,
+               [&status](const Result<net::HttpResponse>& answer) {
+                 status.set_value(answer.ok() ? answer->status : 0);
+               });
+  return status.get_future().get();
+}
+
+class BadInputTest : public testing::Test {
+ protected:
+  void Start(const std::vector<std::string>& flags = {}) {
+    members_.Start("a", {"a"}, flags);
+    ASSERT_TRUE(members_.AwaitHealthy("a")) << members_.Log("a");
+    client_ = members_.Connect({"a"});
+  }
+
+  Members members_{{"a"}};
+  std::unique_ptr<etcdclient::Client> client_;
+};
+
+// The member recorded it in its WAL, and then exited at every start.
+TEST_F(BadInputTest, AnEmptySnapshotIsRefusedAndTheMemberStartsAgain) {
+  Start();
+  ASSERT_EQ(Put(*client_, "key", "v"), "");
+  const auto status = client_->StatusOf(members_.Endpoint("a"));
+  ASSERT_TRUE(status.ok());
+  EXPECT_EQ(SendEmptySnapshot(members_.PeerUrl("a"), status->header()), 500);
+  EXPECT_THAT(members_.Log("a"), HasSubstr("no valid meta page"));
+  EXPECT_TRUE(std::filesystem::is_empty(members_.DataDirectory("a") + "/member/snap"));
+  members_.Kill("a");
+  Start();
+  EXPECT_EQ(Get(*client_, "key"), "v");
+}
+
+TEST_F(BadInputTest, AStoreWithAnOverlongRoleNameMakesSnapshotsAgainOnceTheRoleIsDeleted) {
+  Start();
+  members_.Terminate("a");
+  authpb::Role role;
+  role.set_name(std::string(32769, 'n'));
+  {
+    const auto store =
+        storage::OpenRocksBackend(members_.DataDirectory("a") + "/member/store", {}).value();
+    storage::Batch batch;
+    batch.Put(storage::Family::kAuth, std::string(storage::kAuthRolePrefix) + role.name(),
+              role.SerializeAsString());
+    ASSERT_TRUE(store->Commit(batch, store->position()).ok());
+    ASSERT_TRUE(store->Flush(storage::Backend::Wait::kYes).ok());
+  }
+  Start();
+  EXPECT_THAT(SaveSnapshot(*client_, members_.Endpoint("a")),
+              HasSubstr("delete it with `etcdctl role delete NAME`"));
+
+  const auto roles =
+      client_->Call<AuthRoleListResponse>(etcdclient::kRoleList, AuthRoleListRequest());
+  ASSERT_TRUE(roles.ok());
+  AuthRoleDeleteRequest remove;
+  remove.set_role(roles->roles(0));
+  ASSERT_TRUE(client_->Call<AuthRoleDeleteResponse>(etcdclient::kRoleDelete, remove).ok());
+  EXPECT_EQ(SaveSnapshot(*client_, members_.Endpoint("a")), "");
+}
+
+TEST_F(BadInputTest, ASignedTokenOpensNothingAfterItsPasswordHasChanged) {
+  const ScratchDirectory keys;
+  std::ofstream(keys.path() + "/secret") << "a secret";
+  const std::vector<std::string> flags = {
+      "--bcrypt-cost=4", "--auth-token=jwt,sign-method=HS256,priv-key=" + keys.path() + "/secret"};
+  Start(flags);
+  AuthUserAddRequest user;
+  user.set_name("root");
+  user.set_password("old");
+  ASSERT_TRUE(client_->Call<AuthUserAddResponse>(etcdclient::kUserAdd, user).ok());
+  AuthUserGrantRoleRequest grant;
+  grant.set_user("root");
+  grant.set_role("root");
+  ASSERT_TRUE(client_->Call<AuthUserGrantRoleResponse>(etcdclient::kUserGrantRole, grant).ok());
+  ASSERT_TRUE(client_->Call<AuthEnableResponse>(etcdclient::kAuthEnable, AuthEnableRequest()).ok());
+  AuthenticateRequest login;
+  login.set_name("root");
+  login.set_password("old");
+  etcdclient::Options options{.endpoints = {members_.Endpoint("a")}};
+  options.token = client_->Call<AuthenticateResponse>(etcdclient::kAuthenticate, login)->token();
+  const auto change_password = [&options] {
+    AuthUserChangePasswordRequest change;
+    change.set_name("root");
+    change.set_password("new");
+    const auto changed =
+        etcdclient::MakeClient(options).value()->Call<AuthUserChangePasswordResponse>(
+            etcdclient::kUserChangePassword, change);
+    return changed.ok() ? "" : changed.error().message;
+  };
+  const auto save = [&] {
+    return SaveSnapshot(*etcdclient::MakeClient(options).value(), members_.Endpoint("a"));
+  };
+
+  EXPECT_EQ(save(), "");
+  EXPECT_EQ(change_password(), "");
+  EXPECT_THAT(change_password(), HasSubstr("revision of auth store is old"));
+  EXPECT_THAT(save(), HasSubstr("revision of auth store is old"));
+  members_.Terminate("a");
+  Start(flags);
+  EXPECT_THAT(save(), HasSubstr("revision of auth store is old")) << "after a restart";
+}
+
+TEST(LargeWriteTest, ATransactionWithManyReadsLeavesAllMembersServingTheSameData) {
+  const std::vector<std::string> names = {"a", "b", "c"};
+  Members members(names);
+  for (const std::string& name : names) {
+    members.Start(name, names, {"--quorate-max-write-response-bytes=4000000"});
+  }
+  ASSERT_NE(members.AwaitLeader(names), "");
+  const auto client = members.Connect({"a"});
+  ASSERT_EQ(Put(*client, "/k/1", std::string(1'000'000, 'v')), "");
+  TxnRequest txn;
+  txn.add_success()->mutable_request_put()->set_key("x");
+  txn.mutable_success(0)->mutable_request_put()->set_value("y");
+  for (int i = 0; i < 127; ++i) {
+    RangeRequest& range = *txn.add_success()->mutable_request_range();
+    range.set_key("/k/");
+    range.set_range_end("/k0");
+  }
+  const auto refused = client->Txn(txn);
+  ASSERT_FALSE(refused.ok());
+  EXPECT_EQ(refused.error().code, Code::kResourceExhausted);
+  EXPECT_EQ(Get(*client, "x"), "(none)");
+
+  // With a filter the size is known only when the entry is applied.
+  for (int i = 1; i <= 127; ++i)
+    txn.mutable_success(i)->mutable_request_range()->set_min_mod_revision(1);
+  const auto applied = client->Txn(txn);
+  ASSERT_FALSE(applied.ok());
+  EXPECT_EQ(applied.error().code, Code::kUnknown);
+  EXPECT_THAT(applied.error().message, HasSubstr("the write was applied at revision 3"));
+  for (const std::string& name : names) EXPECT_EQ(Get(*members.Connect({name}), "x"), "y") << name;
+}
+
+}  // namespace
+}  // namespace quorate::test
