@@ -13,6 +13,8 @@ cat >"$WORK/kubectl" <<'SH'
 printf '%s\n' "$*" >>"$CALLS"
 case "$*" in
   *"-o jsonpath={range .items[*]}{.metadata.name}"*) printf 'demo-a False\ndemo-b True\ndemo-c True\n' ;;
+  *"etcdctl get denied"*) exit 1 ;;
+  *"spec.auth.enabled"*) printf true ;;
   *"get pods -A"*) printf 'quorate-system quorate-operator-1\n' ;;
   *"get pods"*"-o name"*) printf 'pod/demo-a\n' ;;
   *"get etcdcluster demo"*) printf 'waiting for consent: annotate --overwrite etcdcluster demo quorate.dev/update=0123abcdef' ;;
@@ -26,6 +28,13 @@ plugin() { "$ROOT/deploy/kubectl-quorate" "$@"; }
 
 plugin -n db etcdctl demo get --prefix / >/dev/null
 grep -qxF -- '-n db exec -i demo-b -c server -- etcdctl get --prefix /' "$CALLS" || fail "etcdctl did not run in a ready member"
+plugin status demo -n shop >/dev/null
+grep -q -- '^-n shop get etcdclusters demo ' "$CALLS" || fail "-n after the command was dropped"
+plugin etcdctl demo -n shop put a -n >/dev/null
+grep -qxF -- '-n shop exec -i demo-b -c server -- etcdctl put a -n' "$CALLS" || fail "the arguments of etcdctl were changed"
+if plugin status --all 2>/dev/null; then fail "an unknown option was accepted"; fi
+if plugin etcdctl demo get denied 2>"$WORK/hint"; then fail "the exit code of etcdctl was lost"; fi
+grep -q 'demo-root' "$WORK/hint" || fail "a refused command does not name the root user's password"
 plugin update demo >/dev/null
 grep -qxF -- 'annotate --overwrite etcdcluster demo quorate.dev/update=0123abcdef' "$CALLS" || fail "update did not agree"
 
