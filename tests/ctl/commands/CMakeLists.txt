@@ -1,5 +1,5 @@
 quorate_test(ctl_commands SOURCES command_line_test.cc completion_test.cc numbers_test.cc operations_test.cc
-    second_store_test.cc secrets_test.cc session_test.cc
+    restore_receipt_test.cc second_store_test.cc secrets_test.cc session_test.cc
     txn_text_test.cc
   USES ctl_commands etcdclient io net sim LABELS unit)
 quorate_test(ctl_conformance APART SOURCES cluster_health_test.cc etcdctl_test.cc masks.cc waiting_commands_test.cc
