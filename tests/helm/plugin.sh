@@ -18,6 +18,7 @@ case "$*" in
   *"get pods -A"*) printf 'quorate-system quorate-operator-1\n' ;;
   *"get pods"*"-o name"*) printf 'pod/demo-a\n' ;;
   *"get etcdcluster demo"*) printf 'waiting for consent: annotate --overwrite etcdcluster demo quorate.dev/update=0123abcdef' ;;
+  *"get etcdrestores"*) printf '  status:\n    keys:\n      names:\n      - + /private/a\n        /private/b\n      plannedAt: 90\n' ;;
   *"get etcdtasks"*) printf 'the server does not have this kind\n' >&2; exit 1 ;;
   *) printf 'said: %s\n' "$*" ;;
 esac
@@ -44,5 +45,8 @@ for file in etcdclusters.yaml events.txt logs/demo-a.txt logs/operator-quorate-o
   [ -s "$WORK/quorate-support/$file" ] || fail "$file is not in the bundle"
 done
 grep -q 'does not have this kind' "$WORK/quorate-support/etcdtasks.yaml" || fail "a missing kind ended the bundle"
+if grep -rq /private "$WORK/quorate-support"; then fail "the bundle has keys of etcd"; fi
+grep -q plannedAt "$WORK/quorate-support/etcdrestores.yaml" || fail "the bundle lacks the rest of an EtcdRestore"
+grep -q 'get pods -l .*,!quorate.dev/names-keys -o name' "$CALLS" || fail "the bundle has the logs of pods that print keys"
 if grep -qi 'secret' "$CALLS"; then fail "the plugin asked for Secrets"; fi
 if plugin nonsense 2>/dev/null; then fail "an unknown command was accepted"; fi
