@@ -9,7 +9,7 @@
 #include "controllers/listing.h"
 #include "controllers/read_object.h"
 #include "io/clock.h"
-#include "plan/update.h"
+#include "plan/gate.h"
 
 namespace quorate::controllers {
 namespace {
@@ -37,11 +37,13 @@ bool IsClusterReady(const api::EtcdCluster& cluster) {
   return status::IsTrue(cluster.status.conditions, "Ready");
 }
 
-// Whether the cluster still restarts members, or is not well afterwards. One that has to wait for
-// something else, such as its maintenance window, lets others go on.
+// Whether the cluster still restarts or replaces members, or is not well afterwards. One that has
+// to wait for something else, such as its maintenance window, lets others go on.
 bool NeedsTurn(const api::EtcdCluster& cluster) {
   if (cluster.meta.deleted || cluster.spec.replicas == 0) return false;
   if (!cluster.status.update.failed.empty()) return true;  // it went back to the former spec
+  if (cluster.status.plan.operation != api::Operation::kNone) return true;
+  if (std::ranges::any_of(cluster.status.update.tasks, &api::TaskAdmission::admitted)) return true;
   if (HeldUpdate(cluster) != nullptr) return WantsTurn(cluster);
   return !IsClusterReady(cluster) || cluster.status.updated_replicas < cluster.status.replicas;
 }

@@ -1,5 +1,5 @@
 // FleetController: checks the defaults of an EtcdFleet, gives its clusters their turn to restart
-// members for a changed spec, and counts them.
+// or replace healthy members (plan/gate.h), and counts them.
 //
 // A cluster asks for its turn by its condition UpdateWaits with the reason WaitsForFleet, and has
 // it while its name is in status.updating. It keeps the turn until it is Ready with the new spec.

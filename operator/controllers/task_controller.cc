@@ -7,7 +7,9 @@
 #include "controllers/approval.h"
 #include "controllers/fleet_part.h"
 #include "controllers/listing.h"
+#include "controllers/outcome_record.h"
 #include "controllers/read_object.h"
+#include "controllers/task_gate.h"
 #include "io/clock.h"
 #include "status/conditions.h"
 
@@ -49,6 +51,23 @@ void SetTaskConditions(api::TaskStatus& status, const api::ObjectMeta& meta, con
   status.conditions = conditions.Take();
 }
 
+// The outcome on record while the task runs: a copy of it cannot know which steps were taken.
+kube::Json AsInterrupted(api::EtcdTask task) {
+  const Turn turn = Turn::Failed(
+      "this task was re-created while it ran, and is not repeated; create another one if needed");
+  task.status = {.task = task.status.task, .phase = TaskPhase::kFailed, .result = turn.text};
+  SetTaskConditions(task.status, task.meta, turn, task.meta.created.value_or(api::Time()));
+  return api::ToJson(task);
+}
+
+// Argo CD and Flux would create the task again after its deletion, and it would run again.
+bool IsSyncedFromGit(const api::ObjectMeta& meta) {
+  return meta.annotations.contains("argocd.argoproj.io/tracking-id") ||
+         meta.labels.contains("argocd.argoproj.io/instance") ||
+         meta.labels.contains("kustomize.toolkit.fluxcd.io/name") ||
+         meta.labels.contains("helm.toolkit.fluxcd.io/name");
+}
+
 }  // namespace
 
 TaskWork WorkOf(const api::TaskSpec& spec) {
@@ -80,6 +99,14 @@ Result<Requeue> TaskController::Reconcile(const kube::ObjectRef& ref) {
   task = TRY(ReadObject<api::EtcdTask>(live_, events_, resources::kEtcdTasks, ref));
   if (!task || task->meta.deleted) return Requeue{};
   if (IsOver(*task)) return Retire(*task);
+  if (TRY(RestoreOutcome(live_, events_, resources::kEtcdTasks, api::ToJson(*task)))) {
+    return Requeue{kNextStep};
+  }
+  if (task->status.start_time && !IsOutcomeRecorded(AsInterrupted(*task))) {
+    TRY(RecordOutcome(live_, resources::kEtcdTasks, AsInterrupted(*task)));
+    task = TRY(ReadObject<api::EtcdTask>(live_, events_, resources::kEtcdTasks, ref));
+    if (!task || task->meta.deleted) return Requeue{};
+  }
   const auto object =
       TRY(kube::FindObject(live_, resources::kEtcdClusters, {ref.ns, task->spec.cluster_ref.name}));
   std::optional<api::EtcdCluster> cluster;
@@ -89,7 +116,8 @@ Result<Requeue> TaskController::Reconcile(const kube::ObjectRef& ref) {
   api::TaskStatus status = task->status;
   Turn turn = TRY(Pass(*task, cluster, status));
   const bool goes_on = turn.kind == Turn::Kind::kWait || turn.kind == Turn::Kind::kAgain;
-  const bool late = goes_on && task->status.start_time && Now() >= DeadlineOf(*task);
+  const bool late =
+      goes_on && status.start_time && task->status.start_time && Now() >= DeadlineOf(*task);
   if (late) {
     turn = Turn::Failed("it took longer than spec.deadline allows (" +
                         api::FormatDuration(task->spec.deadline) + "). At the end: " + turn.text +
@@ -116,8 +144,16 @@ Result<Turn> TaskController::Pass(const api::EtcdTask& task,
   }
   if (!IsApproved(task)) return AwaitApproval(task, *cluster, status);
   if (status.phase == TaskPhase::kAwaitingApproval) status.phase = TaskPhase::kPending;
-  const auto all =
+  if (const std::string hold = HoldOf(task, *cluster); !hold.empty()) {
+    status.phase = TaskPhase::kPending;
+    status.start_time.reset();
+    return Turn::Wait("waiting for " + hold);
+  }
+  auto all =
       TRY(ListObjects<api::EtcdTask>(live_, resources::kEtcdTasks, task.meta.namespace_name));
+  std::erase_if(all, [&](const api::EtcdTask& other) {
+    return other.status.phase != TaskPhase::kRunning && !HoldOf(other, *cluster).empty();
+  });
   if (const std::string before = TaskBefore(task, all); !before.empty()) {
     return Turn::Wait("first EtcdTask " + before + " must end");
   }
@@ -146,7 +182,7 @@ Result<Turn> TaskController::Work(const api::EtcdTask& task, const api::EtcdClus
   if (!status.start_time) {
     status.start_time = Now();
     status.phase = TaskPhase::kRunning;
-    if (!status.plan.empty()) return Turn::Again(status.plan);  // it was approved
+    if (!status.plan.empty()) return Turn::Again(status.plan);  // it was approved, or held
   }
   const TaskScene scene{live_, members_, task, cluster, Now()};
   const TaskWork work = WorkOf(task.spec);
@@ -167,6 +203,11 @@ Status TaskController::Tell(const api::EtcdTask& before, api::TaskStatus status,
     status.phase = done ? TaskPhase::kSucceeded : TaskPhase::kFailed;
     status.completion_time = Now();
     status.result = turn.text;
+    if (before.spec.ttl_after_finished && IsSyncedFromGit(before.meta)) {
+      status.result +=
+          "; spec.ttlAfterFinished does not apply, because a GitOps tool would create the task "
+          "again";
+    }
   }
   status.observed_generation = before.meta.generation;
   SetTaskConditions(status, before.meta, turn, Now());
@@ -183,7 +224,9 @@ Status TaskController::Tell(const api::EtcdTask& before, api::TaskStatus status,
 }
 
 Result<Requeue> TaskController::Retire(const api::EtcdTask& task) {
+  TRY(RecordOutcome(live_, resources::kEtcdTasks, api::ToJson(task)));
   if (!task.spec.ttl_after_finished || !task.status.completion_time) return Requeue{};
+  if (IsSyncedFromGit(task.meta)) return Requeue{};
   const api::Duration left = *task.status.completion_time + *task.spec.ttl_after_finished - Now();
   if (left.count() > 0) return Requeue{left};
   kube::DeleteOptions options;

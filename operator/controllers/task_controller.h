@@ -3,7 +3,11 @@
 // A task waits until older ones of its cluster have ended. Then it makes a plan, which is all that
 // a dry run does, and carries it out step by step (task_work.h). With spec.approval, the plan comes
 // first, and the task waits its turn once a person has approved it. Its status is the record: it is
-// written after each step, and the next call goes on from there.
+// written after each step, and the next call goes on from there. An annotation keeps the outcome,
+// so a task that is re-created without its status does not run again (outcome_record.h).
+//
+// While the disruption gate holds a task (task_gate.h), it is Pending: other tasks go first, and
+// its deadline starts again when it is admitted.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -38,7 +42,7 @@ class TaskController : public runtime::Reconciler {
   // Writes the status, and tells the cluster's events about the beginning and the end.
   Status Tell(const api::EtcdTask& before, api::TaskStatus status, const Turn& turn,
               const std::optional<api::EtcdCluster>& cluster);
-  // Deletes a task that is over, when spec.ttlAfterFinished says so.
+  // Records the outcome of a task that is over, and deletes it after spec.ttlAfterFinished.
   Result<runtime::Requeue> Retire(const api::EtcdTask& task);
   api::Time Now() const;
 

@@ -4,6 +4,7 @@
 #include "api/cluster_identity.h"
 #include "api/names.h"
 #include "controllers/listing.h"
+#include "controllers/task_gate.h"
 #include "controllers/task_work.h"
 #include "kube/eviction.h"
 #include "kube/find_object.h"
@@ -14,6 +15,12 @@ namespace {
 
 using api::TaskOutcome;
 namespace resources = kube::resources;
+
+Turn AwaitAdmission(const TaskScene& scene, const std::string& member) {
+  return Turn::Wait(member +
+                    " is next; the operator checks the maintenance windows and the fleet of " +
+                    scene.ClusterName());
+}
 
 // --- restart ---
 
@@ -60,6 +67,9 @@ Result<Turn> PlanRestart(const TaskScene& scene, api::TaskStatus& status) {
   if (pods.size() > 1 && std::ranges::find(names, leader) != names.end()) {
     status.plan += "; " + leader + " leads, so it goes last, after another member has taken over";
   }
+  if (scene.cluster.status.updated_replicas < scene.cluster.status.replicas) {
+    status.plan += "; members keep the spec that they run, so the pending update is not applied";
+  }
   return Turn::Again(status.plan);
 }
 
@@ -99,6 +109,10 @@ Result<Turn> ActRestart(const TaskScene& scene, api::TaskStatus& status) {
   if (!members.etcd) return Turn::Wait(members.obstacle);
   const RestartChoice choice = ChooseRestart(status.steps, TRY(PodsOf(scene)), members.all,
                                              UnrestOf(scene.cluster), scene.now);
+  const bool disrupts =
+      choice.move == RestartMove::kMoveLeader || choice.move == RestartMove::kEvict;
+  if (disrupts && !IsAdmitted(scene.task, scene.cluster))
+    return AwaitAdmission(scene, choice.member);
   switch (choice.move) {
     case RestartMove::kWait:
       return Turn::Wait(choice.why);
@@ -190,6 +204,7 @@ Result<Turn> DeleteVolumeClaim(const TaskScene& scene, api::TaskStep& step) {
   if (std::string first = BeforeReplacement(scene, step.member); !first.empty()) {
     return Turn::Wait(std::move(first));
   }
+  if (!IsAdmitted(scene.task, scene.cluster)) return AwaitAdmission(scene, step.member);
   const kube::ObjectRef ref{scene.cluster.meta.namespace_name, claim};
   kube::DeleteOptions options;
   options.uid = step.uid;
@@ -205,12 +220,25 @@ Result<Turn> DeleteVolumeClaim(const TaskScene& scene, api::TaskStep& step) {
   return Turn::Wait("a fresh member takes the place of " + step.member);
 }
 
+// A member that had not joined yet keeps its name, and starts again on a new volume.
+Result<bool> HasNewVolume(const TaskScene& scene, const api::TaskStep& step) {
+  const auto claim =
+      TRY(kube::FindObject(scene.live, resources::kPersistentVolumeClaims,
+                           {scene.cluster.meta.namespace_name, api::VolumeName(step.member)}));
+  return claim && kube::Uid(*claim) != step.uid;
+}
+
 Result<Turn> ActReplacement(const TaskScene& scene, api::TaskStatus& status) {
   api::TaskStep& step = status.steps.front();
   if (step.outcome == TaskOutcome::kPending) return DeleteVolumeClaim(scene, step);
   const auto& members = scene.cluster.status.members;
   const auto old = std::ranges::find(members, step.member, &api::MemberSummary::name);
   if (old != members.end() && !HasLeft(*old)) {
+    if (old->ready && TRY(HasNewVolume(scene, step))) {
+      step.outcome = TaskOutcome::kDone;
+      step.message = "has a new volume";
+      return Turn::Done(step.member + " had not joined yet, and has joined with a new volume");
+    }
     const std::string& news = scene.cluster.status.message;
     return Turn::Wait("a fresh member takes the place of " + step.member +
                       (news.empty() ? "" : ": " + news));

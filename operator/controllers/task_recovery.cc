@@ -41,9 +41,7 @@ bool HasConsent(const TaskScene& scene, std::string_view annotation) {
 
 // Whether the status says that the cluster could go on from one member, if a person agrees.
 bool AsksForConsent(const api::EtcdCluster& cluster) {
-  const std::string consent = std::string(api::kAnnotationRecover) + "=" + cluster.meta.uid;
-  return cluster.status.plan.operation == api::Operation::kBlocked &&
-         cluster.status.plan.waiting_for.find(consent) != std::string::npos;
+  return cluster.status.plan.wait_reason == api::WaitReason::kRecoveryApproval;
 }
 
 std::string RecoveryPlan(const TaskScene& scene) {

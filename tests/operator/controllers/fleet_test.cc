@@ -79,6 +79,13 @@ TEST(FleetReportTest, AClusterThatWaitsForItsWindowLetsOthersGoOn) {
   EXPECT_THAT(ReportOn(Fleet(1, {"a"}), clusters).status.updating, ElementsAre("b"));
 }
 
+TEST(FleetReportTest, AClusterKeepsItsTurnWhileATaskDisruptsItsMembers) {
+  std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
+                                            ClusterThat("b", Doing::kReady)};
+  clusters[1].status.update.tasks = {{"restart", true, ""}};
+  EXPECT_THAT(ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
+}
+
 TEST(FleetReportTest, AMistakeInTheDefaultsLeavesTheClustersWithTheFormerOnes) {
   api::EtcdFleet fleet = Fleet(1);
   fleet.spec.defaults.json = R"({"storage":{"sise":"20Gi"}})";
@@ -151,6 +158,21 @@ TEST_F(FleetTest, AClusterTakesNewDefaultsInItsTurnAndItsSpecStaysAsItWas) {
   EXPECT_EQ(cluster_.api.Peek(resources::kEtcdClusters, {"db", "a"})["spec"], spec);
   EXPECT_EQ(cluster_.Status()["fleet"],
             Json::parse(R"({"name":"f","defaults":{"config":{"maxTxnOps":500}}})"));
+}
+
+TEST_F(FleetTest, AStorageClassWaitsForTheClustersTurn) {
+  ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  const auto before = cluster_.MemberNames();
+  PutFleet({{"storage", {{"storageClassName", "fast"}}}}, 0);
+  Pass(20);
+  EXPECT_EQ(cluster_.MemberNames(), before) << "maxUpdating is 0";
+  EXPECT_EQ(FleetReason(), "UpdatesHeld");
+  cluster_.api.Mutate(resources::kEtcdFleets, {"db", "f"},
+                      [](Json& fleet) { fleet["spec"]["maxUpdating"] = 1; });
+  Pass(1);
+  for (int i = 0; i < 200 && FleetReason() == "Updating"; ++i) Pass(1);
+  EXPECT_EQ(FleetReason(), "AllClustersReady") << "it keeps its turn to the end";
+  EXPECT_THAT(cluster_.MemberNames(), testing::Each(testing::Not(testing::AnyOfArray(before))));
 }
 
 TEST_F(FleetTest, AFleetThatWasDeletedRestartsNoMember) {

@@ -291,6 +291,104 @@ TEST_F(TaskTest, AFinishedTaskGoesWhenItsTimeIsOver) {
   EXPECT_THAT(told, HasSubstr("EtcdTask check (checkConsistency): all 3 members hold the same"));
 }
 
+TEST_F(TaskTest, ATaskThatAGitOpsToolManagesOutlivesItsTtl) {
+  Put("check", {{"checkConsistency", Json::object()}, {"ttlAfterFinished", "10m"}});
+  cluster_.api.Mutate(resources::kEtcdTasks, {"db", "check"}, [](Json& task) {
+    task["metadata"]["labels"]["kustomize.toolkit.fluxcd.io/name"] = "apps";
+  });
+  EXPECT_THAT(Run("check"), HasSubstr("spec.ttlAfterFinished does not apply"));
+  cluster_.clock.Advance(std::chrono::hours(1));
+  Look("check");
+  EXPECT_EQ(Phase("check"), "Succeeded");
+}
+
+TEST_F(TaskTest, ATaskThatIsRecreatedWithoutItsStatusDoesNotRunAgain) {
+  const auto recreate = [&](const std::string& name) {
+    Json copy = kube::MakeObject(resources::kEtcdTasks, {"db", name});
+    copy["metadata"]["annotations"] = Task(name)["metadata"]["annotations"];
+    copy["spec"] = Task(name)["spec"];
+    cluster_.api.Remove(resources::kEtcdTasks, {"db", name});
+    cluster_.api.Put(resources::kEtcdTasks, copy);
+  };
+  Put("done", {{"restart", Json::object()}});
+  ASSERT_THAT(Run("done"), StartsWith("Succeeded"));
+  Look("done");
+  Put("running", {{"restart", Json::object()}});
+  Look("running");
+  Look("running");
+  const auto before = PodUids();
+  recreate("done");
+  recreate("running");
+  EXPECT_EQ(Run("done"), "Succeeded: 3 members run again");
+  EXPECT_THAT(Run("running"), StartsWith("Failed: this task was re-created while it ran"));
+  EXPECT_EQ(PodUids(), before);
+}
+
+TEST_F(TaskTest, RestartsAndReplacementsDoNotApplyAnUpdateThatWaitsForApproval) {
+  cluster_.ChangeSpec([](Json& spec) {
+    spec["update"]["policy"] = "Manual";
+    spec["version"] = "0.1.1";
+  });
+  Put("restart", {{"restart", Json::object()}});
+  EXPECT_EQ(Run("restart"), "Succeeded: 3 members run again");
+  EXPECT_THAT(kube::Text(Task("restart"), "/status/plan"), HasSubstr("update is not applied"));
+  Put("replace", {{"replace", {{"member", cluster_.MemberNames()[0]}}}});
+  EXPECT_THAT(Run("replace"), StartsWith("Succeeded"));
+  for (const std::string& name : cluster_.MemberNames()) {
+    EXPECT_EQ(kube::Text(cluster_.Pod(name), "/spec/containers/0/image"), "registry/quorate:0.1.0");
+  }
+}
+
+// The simulated day begins at 22:13 UTC.
+TEST_F(TaskTest, ATaskWaitsForTheMaintenanceWindowWithoutADeadlineAndHoldsUpNoOther) {
+  cluster_.ChangeSpec([](Json& spec) {
+    spec["maintenance"]["windows"] = Json::array({{{"schedule", "0 3 * * *"}, {"duration", "1h"}}});
+  });
+  const auto before = PodUids();
+  Put("first", {{"restart", Json::object()}, {"deadline", "5m"}});
+  Put("second", {{"replace", {{"member", cluster_.MemberNames()[0]}}}});
+  for (const char* name : {"first", "second"}) {
+    EXPECT_EQ(Run(name, 20), "Pending: ");
+    EXPECT_THAT(Message(name), HasSubstr("the next one opens at 2023-11-15T03:00:00Z"));
+  }
+  EXPECT_EQ(PodUids(), before);
+  Put("third", {{"defragment", Json::object()}});
+  EXPECT_THAT(Run("third"), StartsWith("Succeeded"));
+  cluster_.clock.Advance(std::chrono::hours(5));
+  EXPECT_THAT(Run("first"), StartsWith("Succeeded"));
+  EXPECT_THAT(Run("second"), StartsWith("Succeeded"));
+}
+
+TEST_F(TaskTest, ATaskWaitsForItsTurnInTheFleet) {
+  Json fleet = kube::MakeObject(resources::kEtcdFleets, {"db", "f"});
+  fleet["spec"] = {{"maxUpdating", 1}};
+  cluster_.api.Put(resources::kEtcdFleets, fleet);
+  Put("restart", {{"restart", Json::object()}});
+  EXPECT_EQ(Run("restart", 20), "Pending: ");
+  EXPECT_THAT(cluster_.Status().dump(), HasSubstr("WaitsForFleet"));
+  cluster_.api.Mutate(resources::kEtcdFleets, {"db", "f"},
+                      [](Json& one) { one["status"]["updating"] = Json::array({"a"}); });
+  EXPECT_THAT(Run("restart"), StartsWith("Succeeded"));
+}
+
+// The member keeps its name and gets a new volume, and the task waited for the name to go.
+TEST_F(TaskTest, TheReplacementOfAMemberThatHasNotJoinedEndsEvenOutsideTheWindows) {
+  const auto before = cluster_.MemberNames();
+  for (const char* node : {"node-1", "node-2", "node-3"}) cluster_.nodes.Cordon(node, true);
+  cluster_.ChangeSpec([](Json& spec) {
+    spec["replicas"] = 4;
+    spec["maintenance"]["windows"] = Json::array({{{"schedule", "0 3 * * *"}}});
+  });
+  for (int i = 0; i < 10; ++i) cluster_.Pass();
+  auto names = cluster_.MemberNames();
+  std::erase_if(names, [&](const std::string& name) { return std::ranges::count(before, name); });
+  ASSERT_THAT(names, SizeIs(1)) << cluster_.Trouble();
+  Put("fix", {{"replace", {{"member", names[0]}}}});
+  Run("fix", 10);
+  cluster_.nodes.Cordon("node-1", false);
+  EXPECT_THAT(Run("fix"), AllOf(StartsWith("Succeeded"), HasSubstr("with a new volume")));
+}
+
 class EncryptedTaskTest : public TaskTest {
  protected:
   EncryptedTaskTest() : TaskTest(1, api::TlsMode::kSelfSigned) {}
