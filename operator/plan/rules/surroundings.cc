@@ -54,7 +54,7 @@ std::string WhyBudget(const View& view, std::int32_t wanted) {
   if (wanted == 1 && view.strangers() == 0 && MovesMembers(view)) {
     return "a drain waits until a fresh member on another node has taken the place of the only one";
   }
-  return "evictions must leave a quorum of " + Count(view.voters(), "voter");
+  return "evictions must leave at least " + Count(wanted, "voter") + " running, for the quorum";
 }
 
 Verdict NameVolume(const View& view) {
