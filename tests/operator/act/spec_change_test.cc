@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -138,6 +139,44 @@ TEST(SpecChangeTest, AnotherStorageClassTakesTheMembersWithIt) {
   EXPECT_EQ(ClassOf(cluster, 0), "fast");
   EXPECT_EQ(SizesOf(cluster).size(), 1u);
   EXPECT_EQ(cluster.etcd.violations(), std::vector<std::string>());
+}
+
+// With as many nodes as members, a replacement landed on any node, and two members stayed there.
+TEST(SpecChangeTest, ReplacementsLeaveOneMemberOnEachNode) {
+  OperatedCluster cluster(9);
+  cluster.ChangeSpec([](Json& spec) { spec["scheduling"]["rebalance"] = "Manual"; });
+  ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+  const auto names = cluster.MemberNames();
+  for (const std::string& name : {names[2], names[0], names[1]}) {
+    const std::string node = kube::Text(cluster.Pod(name), "/spec/nodeName");
+    cluster.api.Delete(resources::kPersistentVolumeClaims, {"db", name + "-data"});
+    ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+    std::set<std::string> nodes;
+    for (const std::string& member : cluster.MemberNames()) {
+      nodes.insert(kube::Text(cluster.Pod(member), "/spec/nodeName"));
+    }
+    EXPECT_EQ(nodes.size(), 3u) << "after the member on " << node;
+  }
+}
+
+// The status recorded the request as the volume's size, so the size could never be lowered again.
+TEST(SpecChangeTest, ASizeThatIsNotGrantedDoesNotCountAndRestartsNobody) {
+  OperatedCluster cluster(10, 1);
+  MakeClass(cluster, "disk", true);
+  cluster.ChangeSpec([](Json& spec) { spec["storage"]["storageClassName"] = "disk"; });
+  ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+  const auto before = PodUids(cluster);
+  cluster.after_look = [](plan::Observed& observed) {
+    observed.slots[0].volume->present = {"8Gi"};
+  };
+  cluster.ChangeSpec([](Json& spec) { spec["storage"]["size"] = "20Ti"; });
+  for (int i = 0; i < 30; ++i) cluster.Pass();
+  EXPECT_EQ(kube::Text(cluster.Status(), "/volumeSize"), "8Gi");
+  EXPECT_EQ(PodUids(cluster), before) << "the quota would outgrow the volume";
+  cluster.ChangeSpec([](Json& spec) { spec["storage"]["size"] = "9Gi"; });
+  cluster.after_look = nullptr;
+  ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+  EXPECT_THAT(SizesOf(cluster), testing::ElementsAre("9Gi"));
 }
 
 // The status spoke of nodes without room, and the corrected class was tried an hour later.

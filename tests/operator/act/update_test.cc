@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <map>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "kube/resource.h"
@@ -51,6 +52,15 @@ class UpdateTest : public testing::Test {
     }
     return "";
   }
+  // Runs the command that the status names.
+  void Approve() {
+    const std::string command = kube::Text(cluster_.Status(), "/plan/waitingFor");
+    ASSERT_EQ(kube::Text(cluster_.Status(), "/plan/waitReason"), "UpdateApproval") << command;
+    cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [&](Json& object) {
+      object["metadata"]["annotations"]["quorate.dev/update"] =
+          command.substr(command.rfind('=') + 1);
+    });
+  }
   std::vector<Json> Backups() { return cluster_.api.All(resources::kEtcdBackups, "db"); }
   // The backup that is not complete yet ends.
   void EndBackup(const char* phase, const char* message) {
@@ -89,6 +99,103 @@ TEST_F(UpdateTest, WithPolicyManualMembersWaitForTheCommandThatTheStatusNames) {
   EXPECT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 3; })) << cluster_.Trouble();
   ASSERT_TRUE(cluster_.Converge());
   EXPECT_EQ(ConditionText("UpdateWaits"), "");
+}
+
+TEST_F(UpdateTest, AnApprovalDoesNotComeBackAfterAnEditAndItsRevert) {
+  Begin({{"update", {{"policy", "Manual"}}},
+         {"maintenance",
+          {{"windows", Json::array({{{"schedule", "0 3 * * *"}, {"duration", "1h"}}})}}}});
+  LogMore();
+  Approve();
+  Pass(2);
+  ASSERT_THAT(Message(), HasSubstr("a maintenance window"));
+  cluster_.ChangeSpec([](Json& spec) { spec["config"]["logLevel"] = "Warn"; });
+  LogMore();
+  cluster_.clock.Advance(hours(5));
+  Pass(30);
+  EXPECT_EQ(MembersWith("--log-level=debug"), 0);
+  Approve();
+  EXPECT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 3; })) << cluster_.Trouble();
+}
+
+TEST_F(UpdateTest, DeletedPodsKeepTheirSpecsInTheMiddleOfAnUpdate) {
+  Begin({{"update", {{"canary", "2h"}}}});
+  cluster_.ChangeSpec([](Json& spec) { spec["version"] = "0.1.1"; });
+  ASSERT_TRUE(Until([&] { return Message().find("the canary") != std::string::npos; }));
+  // The canary's spec is now neither the served one nor the current one.
+  cluster_.ChangeSpec([](Json& spec) {
+    spec["version"] = "0.1.2";
+    spec["update"]["policy"] = "Manual";
+  });
+  for (const std::string& name : cluster_.MemberNames()) {
+    cluster_.api.Delete(resources::kPods, {"db", name});
+  }
+  Pass(40);
+  ASSERT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+  EXPECT_EQ(MembersWith("quorate:0.1.0"), 2);
+  EXPECT_EQ(MembersWith("quorate:0.1.1"), 1);
+}
+
+TEST_F(UpdateTest, NewMembersAndThoseOfAnOlderOperatorGetTheServedSpec) {
+  Begin({{"update", {{"policy", "Manual"}}}});
+  const auto names = cluster_.MemberNames();
+  for (const std::string& name : names) {
+    cluster_.api.Mutate(resources::kEtcdMembers, {"db", name},
+                        [](Json& member) { member["metadata"].erase("annotations"); });
+  }
+  LogMore();
+  cluster_.api.Delete(resources::kPods, {"db", names[0]});
+  cluster_.api.Delete(resources::kPersistentVolumeClaims, {"db", names[1] + "-data"});
+  cluster_.ChangeSpec([](Json& spec) { spec["replicas"] = 4; });
+  ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  EXPECT_THAT(cluster_.MemberNames(), testing::Not(testing::Contains(names[1])));
+  EXPECT_EQ(MembersWith("--log-level=debug"), 0);
+}
+
+TEST_F(UpdateTest, AMemberWhoseOwnSpecIsRefusedGetsTheCurrentOneAfterTheGracePeriod) {
+  Begin({{"update", {{"policy", "Manual"}}}});
+  LogMore();
+  const std::string name = cluster_.MemberNames()[0];
+  cluster_.before_step = [&](const plan::Step& step) {  // the first pod of each attempt is its own
+    if (!std::holds_alternative<plan::CreatePod>(step)) return;
+    cluster_.api.Inject(
+        {.method = "POST", .target_part = "/pods", .status = 403, .reason = "Forbidden"});
+  };
+  cluster_.api.Delete(resources::kPods, {"db", name});
+  Pass(20);
+  EXPECT_TRUE(cluster_.Pod(name).is_null());
+  cluster_.clock.Advance(minutes(5));
+  Pass(20);
+  EXPECT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+  EXPECT_EQ(MembersWith("--log-level=debug"), 1);
+}
+
+TEST_F(UpdateTest, AnotherStorageClassWaitsForApprovalAndOneBackup) {
+  Begin({{"update", {{"policy", "Manual"}, {"backupStoreRef", {{"name", "s3"}}}}}});
+  const auto before = cluster_.MemberNames();
+  cluster_.ChangeSpec([](Json& spec) { spec["storage"]["storageClassName"] = "fast"; });
+  Pass(10);
+  EXPECT_THAT(ConditionText("UpdateWaits"), HasSubstr("Volume update: 0 of 3 volumes updated"));
+  EXPECT_TRUE(Backups().empty());
+  Approve();
+  Pass(10);
+  EXPECT_EQ(cluster_.MemberNames(), before);
+  ASSERT_EQ(Backups().size(), 1u) << cluster_.Trouble();
+  EndBackup("Completed", "");
+  ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  EXPECT_THAT(cluster_.MemberNames(), testing::Each(testing::Not(testing::AnyOfArray(before))));
+  EXPECT_EQ(Backups().size(), 1u);
+}
+
+TEST_F(UpdateTest, ABackupThatNeverStartedIsDeletedWhenTheUpdateNoLongerAsksForIt) {
+  Begin({{"update", {{"backupStoreRef", {{"name", "missing"}}}}}});
+  cluster_.ChangeSpec([](Json& spec) { spec["version"] = "0.1.1"; });
+  Pass(20);
+  ASSERT_EQ(Backups().size(), 1u) << cluster_.Trouble();
+  cluster_.ChangeSpec([](Json& spec) { spec["update"].erase("backupStoreRef"); });
+  ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
+  EXPECT_EQ(MembersWith("quorate:0.1.1"), 3);
+  EXPECT_TRUE(Backups().empty());
 }
 
 // The simulated day begins at 22:13 UTC.

@@ -141,6 +141,42 @@ TEST(WarningsTest, ANodeThatCarriesTheQuorumIsOneEventAndMembersMoveWhenThereIsR
   EXPECT_EQ(cluster.etcd.violations(), std::vector<std::string>());
 }
 
+TEST(WarningsTest, ASingleMemberLeavesANodeThatKarpenterDrains) {
+  OperatedCluster cluster(9, 1);
+  ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
+  const std::string node = NodeOf(cluster, cluster.MemberNames()[0]);
+  cluster.api.Mutate(resources::kNodes, {"", node}, [](Json& object) {
+    object["spec"]["taints"] =
+        Json::array({{{"key", "karpenter.sh/disrupted"}, {"effect", "NoSchedule"}}});
+  });
+  Pass(cluster, 60);
+  ASSERT_EQ(cluster.MemberNames().size(), 1u) << cluster.Trouble();
+  EXPECT_NE(NodeOf(cluster, cluster.MemberNames()[0]), node);
+}
+
+TEST(WarningsTest, AMemberWhoseZoneHasNoNodesIsReplacedAtTheTimeThatTheStatusNames) {
+  OperatedCluster cluster(10);
+  ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
+  const std::string name = cluster.MemberNames()[0];
+  const Json claim = cluster.api.Peek(resources::kPersistentVolumeClaims, {"db", name + "-data"});
+  Json volume =
+      kube::MakeObject(resources::kPersistentVolumes, {"", kube::Text(claim, "/spec/volumeName")});
+  volume["spec"]["nodeAffinity"]["required"] = Json::parse(R"({"nodeSelectorTerms": [
+      {"matchExpressions": [{"key": "topology.kubernetes.io/zone", "operator": "In",
+                             "values": ["a"]}]}]})");
+  cluster.api.Put(resources::kPersistentVolumes, volume);
+  cluster.api.Delete(resources::kPods, {"db", name});
+  Pass(cluster, 10);
+  cluster.clock.Advance(std::chrono::minutes(14));
+  Pass(cluster, 10);
+  EXPECT_THAT(kube::Text(cluster.Status(), "/plan/reason"),
+              HasSubstr("no ready node can attach its volume"));
+  EXPECT_THAT(kube::Text(cluster.Status(), "/plan/waitingFor"), HasSubstr("it is replaced at 20"));
+  cluster.clock.Advance(std::chrono::minutes(1));
+  ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+  EXPECT_THAT(cluster.MemberNames(), testing::Not(testing::Contains(name)));
+}
+
 // The pod of a single member was evicted at once, and clients waited until it had started again.
 TEST(WarningsTest, ASingleMemberMovesWhileTheBudgetHoldsTheDrain) {
   OperatedCluster cluster(8, 1);

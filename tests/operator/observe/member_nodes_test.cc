@@ -34,6 +34,19 @@ TEST(MemberNodesTest, WhatPassesOrIsAPreferenceDoesNotCount) {
       {"key":"spot","effect":"PreferNoSchedule"}])")));
 }
 
+TEST(MemberNodesTest, AnAutoscalersTaintAndADeletionCountAsACordon) {
+  Json deleted = NodeWith("[]");
+  EXPECT_FALSE(IsCordoned(deleted));
+  deleted["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z";
+  for (const Json& node :
+       {deleted, NodeWith(R"([{"key":"karpenter.sh/disrupted","effect":"NoSchedule"}])"),
+        NodeWith(R"([{"key":"ToBeDeletedByClusterAutoscaler","effect":"NoSchedule"}])")}) {
+    EXPECT_TRUE(IsCordoned(node)) << node;
+    EXPECT_FALSE(TakesMembers({}, node)) << node;
+    EXPECT_TRUE(MayRunMembers({}, node)) << "it still counts, so the PodDisruptionBudget stays";
+  }
+}
+
 TEST(MemberNodesTest, TheNodeSelectorMustMatch) {
   api::SchedulingSpec scheduling;
   scheduling.node_selector = {{"disk", "ssd"}};

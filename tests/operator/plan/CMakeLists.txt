@@ -1,5 +1,5 @@
 # The explored cluster, for the tests of the planner and of the status.
-quorate_test_library(explored SOURCES events.cc lexicon.cc model.cc model_faults.cc model_look.cc model_servers.cc
+quorate_test_library(explored SOURCES events.cc lexicon.cc model.cc model_faults.cc model_gate.cc model_look.cc model_servers.cc
   model_steps.cc passes.cc search.cc world.cc
   USES operator_plan)
 

@@ -14,8 +14,10 @@ namespace {
 // Keys of changes (Lexicon::Edited).
 constexpr std::uint32_t kReplicasEdit = 0x100;  // and how many
 constexpr std::uint32_t kConfigEdit = 0x200;
+constexpr std::uint32_t kRevertEdit = 0x201;
 constexpr std::uint32_t kSizeEdit = 0x300;
 constexpr std::uint32_t kClassEdit = 0x301;
+constexpr std::uint32_t kOldClassEdit = 0x302;
 constexpr std::uint32_t kPauseEdit = 0x400;
 constexpr std::uint32_t kPolicyEdit = 0x401;
 constexpr std::uint32_t kDeleteEdit = 0x500;
@@ -61,6 +63,27 @@ Event Edit(std::string name, std::uint32_t key,
     model.Edit(key, change);
     return model.state.variant != before;
   });
+}
+
+// An edit that ends these approvals.
+bool EditPastApproval(Model& model, std::uint32_t key, std::uint8_t approvals,
+                      const std::function<void(api::EtcdCluster&)>& change) {
+  const Word before = model.state.variant;
+  model.Edit(key, change);
+  model.state.gate.approved &= static_cast<std::uint8_t>(~approvals);
+  return model.state.variant != before;
+}
+
+bool SetSnapshotCount(Model& model, std::uint32_t key, std::int64_t count) {
+  return EditPastApproval(model, key, kPodsApproved | kVolumesApproved,
+                          [=](api::EtcdCluster& one) { one.spec.config.snapshot_count = count; });
+}
+
+bool SetClass(Model& model, std::uint32_t key, const char* name) {
+  return model.state.told != 0 &&
+         EditPastApproval(model, key, kVolumesApproved, [=](api::EtcdCluster& one) {
+           one.spec.storage.storage_class_name = name;
+         });
 }
 
 // The voters that are gone with these: more than a quorum can bear.
@@ -273,6 +296,47 @@ std::vector<Event> EncryptionEvents() {
     const bool ends = api::AcceptsBoth(present.phase) &&
                       api::Prefers(present.phase, api::IsEncrypted(model.spec()));
     return ends && std::exchange(model.state.former_client, std::uint16_t{1}) != 1;
+  }));
+  return events;
+}
+
+std::vector<Event> GateEvents() {
+  return {Once("the window closes",
+               [](Model& model) { return !std::exchange(model.state.gate.window_closed, true); }),
+          Once("the fleet gives the turn to others",
+               [](Model& model) { return !std::exchange(model.state.gate.fleet_holds, true); }),
+          Once("approved", [](Model& model) { return model.Approve(); }),
+          Once("new configuration",
+               [](Model& model) { return SetSnapshotCount(model, kConfigEdit, 500); }),
+          Once("configuration reverted",
+               [](Model& model) {
+                 return SetSnapshotCount(model, kRevertEdit, api::ConfigSpec().snapshot_count);
+               }),
+          Once("a fleet arrives with another storage class, and holds updates",
+               [](Model& model) {
+                 model.state.gate.fleet_holds = true;
+                 return SetClass(model, kClassEdit, "fast");
+               }),
+          Once("storage class reverted",
+               [](Model& model) {
+                 return model.spec().storage.storage_class_name &&
+                        SetClass(model, kOldClassEdit, "standard");
+               }),
+          Once("a restart task", [](Model& model) { return model.StartTask(kRestartTask, 0); }),
+          Each("a replace task",
+               [](Model& model, Name name) { return model.StartTask(kReplaceTask, name); })};
+}
+
+std::vector<Event> RecreationEvents() {
+  std::vector<Event> events;
+  for (unsigned set = 1; set < 8; ++set) {
+    const Model::Recreation what{(set & 1U) != 0, (set & 2U) != 0, (set & 4U) != 0};
+    events.push_back(Once(std::string("re-created:") + (what.cluster ? " cluster" : "") +
+                              (what.slots ? " members" : "") + (what.volumes ? " PVCs, pods" : ""),
+                          [=](Model& model) { return model.Recreate(what); }));
+  }
+  events.push_back(Once("re-created: cluster and PVCs, and nothing else", [](Model& model) {
+    return model.Recreate({.cluster = true, .volumes = true, .drops_owned = true});
   }));
   return events;
 }

@@ -26,6 +26,9 @@ std::vector<Event> DeletionEvents();
 // TLS switched on and off, and clients that speak the former way.
 std::vector<Event> EncryptionEvents();
 std::vector<Event> CareEvents();  // specs that fail, volumes that fill up, all data lost
+// Windows and fleets close the gate, edits and their reverts, approvals, tasks, fleet defaults.
+std::vector<Event> GateEvents();
+std::vector<Event> RecreationEvents();  // objects come back with new UIDs and without status
 
 std::vector<Event> operator+(std::vector<Event> some, const std::vector<Event>& others);
 

@@ -6,6 +6,7 @@
 #include "api/cluster_defaults.h"
 #include "api/encryption.h"
 #include "api/names.h"
+#include "api/served_spec.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "operator/plan/model.h"
@@ -216,6 +217,16 @@ Word Lexicon::Edited(Word variant, std::uint32_t key,
   return after;
 }
 
+PodRecipe Lexicon::RecipeOf(Word variant, const std::string& parts) {
+  const std::uint32_t key = (std::uint32_t{variant} << 16U) | Put(parts);
+  if (const auto known = recipes_.find(key); known != recipes_.end()) return known->second;
+  const Desired& current = VariantOf(variant).desired;
+  const Desired made = WithPodParts(current, parts).value_or(current);
+  const PodRecipe recipe{Put(api::WritePodParts(made.spec())), Put(made.revision), Put(made.image)};
+  NoteAccepted(recipe.revision, VariantOf(variant).phase);
+  return recipes_[key] = recipe;
+}
+
 Word Lexicon::Put(const Step& step, Word variant) {
   LateStep late{step, 0, UidIn(step), variant};
   const std::uint8_t incarnation = VariantOf(variant).incarnation;
@@ -223,6 +234,8 @@ Word Lexicon::Put(const Step& step, Word variant) {
       Describe(step) + "#" + std::to_string(late.uid) + "#" + std::to_string(incarnation);
   // A phase is written only over the very object that it was planned on.
   if (std::holds_alternative<SetEncryption>(step)) key += "#" + std::to_string(variant);
+  // An update records the spec that it was planned for.
+  if (IsUpdate(step)) key += "#" + VariantOf(variant).desired.revision;
   const auto add = [&](const std::string& name) {
     const auto found = numbers_.find(name);
     if (found != numbers_.end()) late.names |= std::uint64_t{1} << found->second;

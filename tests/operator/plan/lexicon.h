@@ -52,6 +52,13 @@ struct Variant {
   Word image = 0;
 };
 
+// What a pod is made from.
+struct PodRecipe {
+  Word parts = 0;  // api/served_spec.h
+  Word revision = 0;
+  Word image = 0;
+};
+
 // A step that is taken later than it was planned.
 struct LateStep {
   Step step;
@@ -91,6 +98,8 @@ class Lexicon {
   // The variant after a change. `key` names the change, so that it is worked out once.
   Word Edited(Word variant, std::uint32_t key,
               const std::function<void(api::EtcdCluster&)>& change);
+  // For a pod of this variant with these pod parts; "": the variant's own.
+  PodRecipe RecipeOf(Word variant, const std::string& parts);
   const api::Incarnation& IncarnationOf(std::uint8_t number) const { return incarnations_[number]; }
 
   Word Put(const Step& step, Word variant);
@@ -120,6 +129,7 @@ class Lexicon {
   Name next_seed_ = kFreshNames + 1;
   std::vector<std::unique_ptr<Variant>> variants_{1};
   std::unordered_map<std::uint64_t, Word> edits_;
+  std::unordered_map<std::uint32_t, PodRecipe> recipes_;
   std::vector<api::Incarnation> incarnations_;
   std::vector<LateStep> steps_{1};
   std::unordered_map<std::string, Word> known_steps_;

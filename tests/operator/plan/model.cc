@@ -326,6 +326,8 @@ bool Model::Move(std::size_t which) {
       return GrowVolumes();
     case kReplicateMove:
       return Replicate();
+    case kTaskMove:
+      return RunTask();
     default:
       return MovePod(state.spots[which - kPodMoves]);
   }
@@ -335,6 +337,7 @@ std::string Model::DescribeMove(std::size_t which) const {
   if (which == kEvictMove) return "a pod is evicted";
   if (which == kGrowMove) return "volumes grow";
   if (which == kReplicateMove) return "members replicate";
+  if (which == kTaskMove) return "the task takes its next step";
   return "the pod of " + lexicon_.TextOf(state.spots[which - kPodMoves].name) + " goes on";
 }
 

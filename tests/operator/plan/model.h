@@ -86,6 +86,25 @@ class Model {
   bool TakeBack();
   bool RemoveNode(std::size_t node);  // kubectl delete node, and its machine is off
 
+  // Objects are deleted and created again, with new UIDs and without status. Annotations and data
+  // stay. False: the cluster has no data yet, or some is about to be deleted.
+  struct Recreation {
+    bool cluster = false;
+    bool slots = false;
+    bool volumes = false;      // and with them the pods, which come back Pending
+    bool drops_owned = false;  // slots, pods and Services do not come back
+  };
+  bool Recreate(const Recreation& what);
+
+  // ---- the disruption gate (model_gate.cc)
+  // The user runs the command that the status names; false: it names none.
+  bool Approve();
+  // An EtcdTask for one member, or with name 0 for all; false: one is pending already.
+  bool StartTask(std::uint8_t task, Name name);
+  bool HasTask() const;
+  // Windows open, the fleet gives a turn, the user approves; false: nothing was closed.
+  bool OpenGate();
+
   // Whether anybody is cut off while TLS is switched on or off.
   void JudgeEncryption();
 
@@ -112,7 +131,8 @@ class Model {
   static constexpr std::size_t kEvictMove = 0;
   static constexpr std::size_t kGrowMove = 1;
   static constexpr std::size_t kReplicateMove = 2;
-  static constexpr std::size_t kPodMoves = 3;
+  static constexpr std::size_t kTaskMove = 3;
+  static constexpr std::size_t kPodMoves = 4;
 
   // facts
   void KeepStatus(Spot& spot, bool list_known);
@@ -155,6 +175,11 @@ class Model {
   void CountLoss(const Spot& spot);
   void JudgeStop(const Spot& spot);
   void JudgeInitialCluster(const Spot& spot, Word initial_cluster);
+  bool RunTask();
+  // `approval`: the bit of GateState::approved that it needs; 0: none.
+  void JudgeDisruption(const Spot& spot, std::uint8_t approval);
+  void JudgeUpdate(const Spot& spot);
+  void JudgePodSpec(Spot& spot, Word revision, bool forms);
   Spot* WithClaim(const std::string& uid);
 
   template <typename T>
@@ -164,6 +189,9 @@ class Model {
   Observed seen_;
   std::uint16_t serial_ = 0;
 };
+
+// Whether the step restarts a member with the current spec.
+bool IsUpdate(const Step& step);
 
 // The ids as servers and records tell them.
 ClusterId IdOf(Formation formation);

@@ -12,6 +12,7 @@ namespace {
 // Keys of changes (Lexicon::Edited).
 constexpr std::uint32_t kConsentEdit = 0x2001;
 constexpr std::uint32_t kUndoEdit = 0x2002;
+constexpr std::uint32_t kRecreateEdit = 0x2003;
 
 }  // namespace
 
@@ -106,6 +107,45 @@ void Model::WipeStatus() {
     spot.record.volume = 0;
     spot.record.member = 0;
   }
+}
+
+bool Model::Recreate(const Recreation& what) {
+  // In the first seconds of a member, before its volume names it, nothing identifies its data.
+  const bool unsafe = std::ranges::any_of(state, [](const Spot& spot) {
+    return spot.volume.terminating || (spot.volume.data != 0 && spot.volume.owner == 0);
+  });
+  if (unsafe || variant().recorded == 0) return false;
+  if (what.cluster) {
+    state.operation = state.plan_member = state.told = 0;
+    state.plan_since = 0;
+    state.recreated = true;
+    Edit(kRecreateEdit, [](api::EtcdCluster& cluster) { cluster.status = {}; });
+  }
+  for (Spot& spot : state) {
+    RecordState& record = spot.record;
+    if (what.slots && record.created != 0) {
+      record.created = state.now;
+      record.unhealthy_since = record.volume = record.member = 0;
+    }
+    if (what.volumes && spot.volume.uid != 0) spot.volume.uid = FreshUid(spot, spot.volume.uid);
+    if (what.volumes && spot.pod.created != 0) {
+      PodState& pod = spot.pod;
+      pod.uid = FreshUid(spot, pod.uid);
+      pod.created = state.now;
+      pod.ready_since = pod.node = pod.exit = pod.restarts = 0;
+      pod.running = pod.terminating = pod.silent = false;
+    }
+    if (what.drops_owned) {
+      record = {};
+      spot.pod = {};
+    }
+  }
+  if (what.drops_owned) {
+    state.services = false;
+    state.budget = 0;
+  }
+  Tidy();
+  return true;
 }
 
 void Model::AgreeToRecovery() {

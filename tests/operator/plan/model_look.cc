@@ -3,6 +3,7 @@
 
 #include "base/bytes.h"
 #include "operator/plan/model.h"
+#include "plan/member_spec.h"
 
 namespace quorate::plan {
 namespace {
@@ -118,6 +119,12 @@ void Model::FillSlot(const Spot& spot, Slot& slot) const {
   api::EtcdMember& object = slot.object;
   object.meta.name = lexicon_.TextOf(spot.name);
   object.meta.created = TimeOf(record.created);
+  if (record.pod_parts == 0) {
+    object.meta.annotations.clear();
+  } else {
+    static const std::string kKey(kAnnotationPodSpec);
+    object.meta.annotations[kKey] = lexicon_.Text(record.pod_parts);
+  }
   object.spec.join_mode = static_cast<api::JoinMode>(record.join_mode);
   object.spec.reason = static_cast<api::SlotReason>(record.reason);
   object.spec.replaces = lexicon_.TextOf(record.replaces);
@@ -179,6 +186,11 @@ void Model::FillRest() {
   }
   seen_.annotated_cluster_id = HexOf(present.recorded);
   seen_.restore.problem = state.backup_missing ? "EtcdBackup monday does not exist" : "";
+  seen_.window.closed = state.gate.window_closed;
+  seen_.fleet.others_first = state.gate.fleet_holds;
+  seen_.disruptive_tasks.assign(HasTask() ? 1 : 0, "task");
+  seen_.identity.state =
+      state.recreated ? api::IdentityState::kRecreated : api::IdentityState::kCurrent;
   seen_.has_finalizer = state.finalizer;
   seen_.peer_service = seen_.client_service = state.services;
   seen_.certificates.due =

@@ -70,6 +70,12 @@ void Model::Form(Spot& spot) {
   if (state.formed != 0 && variant().recorded != 0) {
     Violate("a cluster was formed although its id was on record", spot.name);
   }
+  const bool has_data = std::ranges::any_of(state, [&](const Spot& other) {
+    return other.volume.owner != 0 && other.volume.data == state.formed;
+  });
+  if (has_data && !IsPast(state.formed)) {
+    Violate("a cluster was formed beside newer data, and nobody had asked for that", spot.name);
+  }
   if (NumberOfReturn(incarnation.restore) > state.returns) {
     Violate("nobody had approved this return", spot.name);
   }

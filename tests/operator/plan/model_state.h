@@ -56,6 +56,9 @@ struct RecordState {           // an EtcdMember
   std::uint8_t join_mode = 0;     // api::JoinMode
   std::uint8_t reason = 0;        // api::SlotReason
   std::uint8_t leave_reason = 0;  // api::SlotReason
+  Word pod_parts = 0;             // its annotation quorate.dev/pod-spec
+  std::uint8_t task = 0;          // what an EtcdTask still has to do: kRestartTask, kReplaceTask
+  std::uint8_t unused = 0;
 };
 
 // A cluster that went on from one member has two states with the same id: the present one, and the
@@ -102,7 +105,15 @@ struct Spot {
   bool started = false;    // the member list has its name
   bool encrypted = false;  // its address there begins with https://
   std::uint8_t then = 0;   // its place in the member list of the state that was left behind
-  std::array<std::uint8_t, 2> unused{};
+  Word admitted = 0;       // the revision that its pods may have; only with GateState::judged
+};
+
+// What holds planned disruptions, as the user sees it.
+struct GateState {
+  bool judged = false;  // the invariants of the gate are checked
+  bool window_closed = false;
+  bool fleet_holds = false;   // other clusters have the turn
+  std::uint8_t approved = 0;  // kPodsApproved and kVolumesApproved, since the last edit of these
 };
 
 inline constexpr std::size_t kNodes = 4;
@@ -110,6 +121,10 @@ inline constexpr std::size_t kSpots = 40;
 inline constexpr std::uint8_t kNoRole = 0;
 inline constexpr std::uint8_t kVoter = 1;
 inline constexpr std::uint8_t kLearner = 2;
+inline constexpr std::uint8_t kRestartTask = 1;
+inline constexpr std::uint8_t kReplaceTask = 2;
+inline constexpr std::uint8_t kPodsApproved = 1;
+inline constexpr std::uint8_t kVolumesApproved = 2;
 inline constexpr std::uint8_t kManyRestarts = 6;
 inline constexpr std::uint8_t kEmptyLog = 15;
 
@@ -160,6 +175,9 @@ struct ModelState {
   bool keys_fill_it = false;  // the store stays full without its history
   bool space_alarm = false;
   bool came_back = false;  // after a total loss
+  GateState gate;
+  bool recreated = false;  // the EtcdCluster has a new UID, which is not on record yet
+  std::array<std::uint8_t, 3> unused{};
   std::uint8_t spots_used = 0;
   std::array<Spot, kSpots> spots;
 

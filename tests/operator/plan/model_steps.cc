@@ -1,12 +1,14 @@
 // What the operator's steps do to the Model.
 #include <algorithm>
 #include <array>
+#include <utility>
 
 #include "api/defaults_record.h"
 #include "api/encryption.h"
 #include "api/names.h"
 #include "base/bytes.h"
 #include "operator/plan/model.h"
+#include "plan/member_spec.h"
 #include "plan/view.h"
 
 namespace quorate::plan {
@@ -34,9 +36,15 @@ Spot* Model::WithClaim(const std::string& uid) {
 }
 
 template <>
-bool Model::Act(const CreateSlot& step, bool) {
+bool Model::Act(const CreateSlot& step, bool fresh) {
   const Name name = lexicon_.NameOf(step.slot);
   if (const Spot* known = Find(name); known != nullptr && known->record.created != 0) return false;
+  const Spot* old = Find(lexicon_.NameOf(step.replaces));
+  if (fresh && old != nullptr && old->record.left == 0 && !old->volume.terminating) {
+    const bool drained = old->pod.node != 0 && state.nodes[old->pod.node - 1U].cordoned;
+    const bool moves = step.reason == api::SlotReason::kMove;
+    if (!moves || !drained) JudgeDisruption(*old, moves ? 0 : kVolumesApproved);
+  }
   if (!canonical) ++serial_;
   RecordState record;
   record.created = state.now;
@@ -56,6 +64,7 @@ bool Model::Act(const MarkLeaving& step, bool) {
   Spot* spot = Find(lexicon_.NameOf(step.slot));
   if (spot == nullptr || spot->record.created == 0 || spot->record.left != 0) return false;
   spot->record.left = state.now;
+  spot->record.task = 0;
   spot->record.leave_reason = static_cast<std::uint8_t>(step.reason);
   spot->record.leaving = FormationOf(step.id);
   if (step.reason == api::SlotReason::kRecovery) spot->volume.given_up = spot->volume.away;
@@ -134,11 +143,17 @@ bool Model::Act(const AdoptVolume& step, bool fresh) {
 
 // act/ does not mark the volumes of the cluster that runs now as those of one that gave way.
 template <>
-bool Model::Act(const RetainVolume& step, bool) {
+bool Model::Act(const RetainVolume& step, bool fresh) {
   Spot* spot = WithClaim(step.uid);
   if (spot == nullptr) return true;
   const Formation present = Recorded();
   if (!step.kept_for.empty() && present != 0 && spot->volume.owner == present) return false;
+  const Variant& asked = variant();
+  const bool is_asked_for = !step.kept_for.empty() || asked.cluster.meta.deleted || GivesWay() ||
+                            asked.may_recover || asked.changes_places;
+  if (fresh && !is_asked_for && IsMember(*spot) && spot->volume.data == state.formed) {
+    Violate("the data of a member was set aside, and nobody had asked for that", spot->name);
+  }
   spot->volume.retained = true;
   spot->volume.kept_for = NumberOfReturn(step.kept_for);
   return true;
@@ -200,8 +215,12 @@ bool Model::Act(const CreatePod& step, bool fresh) {
   pod.initial_cluster = lexicon_.PutInitialCluster(step.initial_cluster);
   if (fresh && !forms && spot->volume.data == 0) JudgeInitialCluster(*spot, pod.initial_cluster);
   pod.role = step.role == "voter" ? kVoter : kLearner;
-  pod.revision = variant().revision;
-  pod.image = variant().image;
+  const PodRecipe recipe =
+      lexicon_.RecipeOf(state.variant, PodPartsFor(variant().desired, seen_, step));
+  JudgePodSpec(*spot, recipe.revision, forms);
+  spot->record.pod_parts = recipe.parts;
+  pod.revision = recipe.revision;
+  pod.image = recipe.image;
   spot->pod = pod;
   return true;
 }
@@ -245,6 +264,16 @@ bool Model::Act(const plan::DeletePod& step, bool fresh) {
   const bool leaves =
       spot->record.created == 0 || spot->record.left != 0 || variant().cluster.meta.deleted;
   if (!leaves && spot->volume.terminating && spot->volume.owner != 0) return false;
+  if (IsUpdate(step) && spot->record.created != 0) {
+    if (fresh) JudgeUpdate(*spot);
+    const bool is_late = !fresh && state.late != 0;
+    const PodRecipe recipe =
+        lexicon_.RecipeOf(is_late ? lexicon_.StepOf(state.late).variant : state.variant, "");
+    spot->record.pod_parts = recipe.parts;
+    if (state.gate.judged) spot->admitted = recipe.revision;
+  } else if (fresh && !leaves && spot->pod.start == static_cast<int>(plan::Start::kExisting)) {
+    JudgeDisruption(*spot, kVolumesApproved);
+  }
   spot->pod.terminating = true;
   spot->pod.running = false;
   spot->pod.ready_since = 0;
@@ -445,6 +474,11 @@ bool Model::Act(const EndRecovery&, bool) {
   if (!variant().cluster.meta.annotations.contains(key)) return false;
   Edit(kEndRecoveryEdit, [&](api::EtcdCluster& cluster) { cluster.meta.annotations.erase(key); });
   return true;
+}
+
+template <>
+bool Model::Act(const RecordIdentity&, bool) {
+  return std::exchange(state.recreated, false);
 }
 
 template <>

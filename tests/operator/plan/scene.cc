@@ -253,6 +253,9 @@ class Scene {
                                       .since = kNow - minutes(Number(value))};
     } else if (word == "age") {
       slot_.object.meta.created = kNow - minutes(Number(value));
+    } else if (word == "had-joined") {  // as its spec.leave says
+      slot_.object.spec.leave->member_id = ToHex(listed_.id.value);
+      slot_.object.spec.leave->time = kNow - minutes(Number(value));
     } else if (word == "other-id") {
       listed_.id = MemberId{0xbad};
     } else if (word == "at") {  // the scheme of its address
@@ -362,6 +365,8 @@ class Scene {
       slot_.volume->retained = true;
     } else if (word == "volume-stranded") {
       slot_.volume->node_gone = true;
+    } else if (word == "zone-empty") {
+      slot_.volume->no_usable_node = slot_.volume->bound = true;
     } else if (word == "unnamed") {
       slot_.object.status.member_id.clear();
       slot_.volume->member_id.clear();

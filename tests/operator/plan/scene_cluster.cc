@@ -191,6 +191,10 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
        [&] {
          observed_.window = {true, kNow + minutes(Number(value)), ""};
        }},
+      {"fleet-allows",  // so many clusters, and this is not one of them
+       [&] {
+         observed_.fleet = {{.name = "f"}, true, Number(value)};
+       }},
       {"never-opens",
        [&] {
          observed_.window = {true, std::nullopt, value};

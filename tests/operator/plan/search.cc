@@ -225,7 +225,8 @@ bool Search::IsConverged() const {
   const bool runs = std::ranges::any_of(state, [](const Spot& spot) { return spot.pod.created; });
   if (model_.variant().cluster.meta.deleted) return !state.finalizer && !runs;
   if (model_.spec().replicas == 0) return plan_.operation == api::Operation::kHibernate && !runs;
-  return plan_.waiting_for.empty() && model_.HasAsManyAsAskedFor() && model_.IsSwitched();
+  return plan_.waiting_for.empty() && model_.HasAsManyAsAskedFor() && model_.IsSwitched() &&
+         !model_.HasTask();
 }
 
 // ---- ways
@@ -252,6 +253,7 @@ bool Search::Heal() {
     spot.pod.silent = false;
   }
   ill |= model_.BringMachinesBack();
+  ill |= model_.OpenGate();
   const std::string undo(api::kAnnotationUndoRecovery);
   if (model_.variant().cluster.meta.annotations.contains(undo)) {
     ill = true;

@@ -11,6 +11,7 @@
 #include <chrono>
 #include <cstdlib>
 #include <iostream>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -26,6 +27,7 @@ struct Task {
   std::vector<Event> events;
   int events_max = 2;
   api::TlsMode tls = api::TlsMode::kSelfSigned;  // at first
+  std::optional<api::UpdateSpec> update{};       // set: the invariants of the gate are checked
 };
 
 const std::vector<Task>& Tasks() {
@@ -44,6 +46,11 @@ const std::vector<Task>& Tasks() {
       {"care", 3, CareEvents() + PodEvents()},
       {"TLS", 3, EncryptionEvents() + PodEvents() + SizeEvents(), 3, api::TlsMode::kNone},
       {"TLS of one member", 1, EncryptionEvents() + PodEvents(), 2, api::TlsMode::kNone},
+      {"windows and fleets", 3, GateEvents() + PodEvents(), 3, api::TlsMode::kSelfSigned,
+       api::UpdateSpec()},
+      {"approvals", 3, GateEvents() + PodEvents() + DataEvents(), 4, api::TlsMode::kSelfSigned,
+       api::UpdateSpec{.policy = api::Automation::kManual, .canary = std::chrono::hours(1)}},
+      {"re-created objects", 3, RecreationEvents() + PodEvents() + SizeEvents()},
   };
   return tasks;
 }
@@ -54,7 +61,8 @@ std::uint64_t Number(const char* variable, std::uint64_t usual) {
 }
 
 ModelState NewCluster(Lexicon& lexicon, std::int32_t replicas,
-                      api::TlsMode tls = api::TlsMode::kSelfSigned) {
+                      api::TlsMode tls = api::TlsMode::kSelfSigned,
+                      const std::optional<api::UpdateSpec>& update = {}) {
   api::EtcdCluster cluster;
   cluster.meta.name = "a";
   cluster.meta.namespace_name = "db";
@@ -64,7 +72,9 @@ ModelState NewCluster(Lexicon& lexicon, std::int32_t replicas,
   cluster.spec.repair.max_replacements_per_hour = 20;
   cluster.spec.tls.mode = tls;
   cluster.spec.tls.ca_overlap = std::chrono::minutes(5);  // for clients to change over
+  cluster.spec.update = update.value_or(api::UpdateSpec());
   ModelState state;
+  state.gate.judged = update.has_value();
   state.variant = lexicon.Put(cluster);
   state.now = kModelNow;
   return state;
@@ -80,8 +90,8 @@ TEST_P(StatesTest, KeepTheInvariantsAndConverge) {
   options.events_max =
       static_cast<int>(Number("QUORATE_EVENTS", static_cast<std::uint64_t>(task.events_max)));
   const auto begin = std::chrono::steady_clock::now();
-  const SearchResult result =
-      Search(lexicon, task.events, options).Run(NewCluster(lexicon, task.replicas, task.tls));
+  const SearchResult result = Search(lexicon, task.events, options)
+                                  .Run(NewCluster(lexicon, task.replicas, task.tls, task.update));
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
   std::cout << "states: " << task.name << ": " << result.states << " states, " << result.converged
             << " with nothing left to do, " << result.ways << " ways"
@@ -123,6 +133,24 @@ TEST(SearchTest, TellsTheWayToABrokenInvariant) {
                     return true;
                   }});
   EXPECT_NE(result.trouble.find("restarted while another one was missing"), std::string::npos)
+      << result.trouble;
+}
+
+// As if a rule had not asked the gate.
+TEST(SearchTest, TellsTheWayPastAClosedGate) {
+  const auto restart = [](Model& model, Name) {
+    if (!model.HasAsManyAsAskedFor()) return false;
+    model.state.gate.window_closed = true;
+    const Spot& one = model.state.spots[0];
+    return model.Do(DeletePod{model.TextOf(one.name), UidText('p', one.name, one.pod.uid)},
+                    /*fresh=*/true);
+  };
+  Lexicon lexicon;
+  const SearchResult result =
+      Search(lexicon, {{"a restart outside the windows", restart}},
+             {.states_max = 30'000, .events_max = 1})
+          .Run(NewCluster(lexicon, 1, api::TlsMode::kSelfSigned, api::UpdateSpec()));
+  EXPECT_NE(result.trouble.find("disrupted outside the windows"), std::string::npos)
       << result.trouble;
 }
 
