@@ -5,6 +5,7 @@
 
 #include "api/cluster_defaults.h"
 #include "api/encryption.h"
+#include "plan/rules/encrypt.h"
 
 namespace quorate::observe {
 namespace {
@@ -19,6 +20,7 @@ void FindFormerClients(const plan::Desired& desired, const tls::Keychain& keycha
   const api::Encryption phase = api::EncryptionOf(desired.cluster);
   const bool wanted = api::IsEncrypted(desired.spec());
   if (!api::AcceptsBoth(phase) || !api::Prefers(phase, wanted)) return;
+  const auto named_from = plan::FormerClientsNamedFrom(desired.cluster);
   const std::vector<tls::MemberAnswer> answers = keychain.Ask(members);
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i].callers) {
@@ -28,7 +30,7 @@ void FindFormerClients(const plan::Desired& desired, const tls::Keychain& keycha
     for (const tls::Caller& caller : *answers[i].callers) {
       if (caller.encrypted == wanted) continue;
       clients.last = std::max(clients.last, std::optional(caller.last));
-      const bool recent = caller.last + kRecent > now;
+      const bool recent = caller.last + kRecent > now && caller.last >= named_from;
       if (recent) clients.from.push_back(caller.address);
     }
   }

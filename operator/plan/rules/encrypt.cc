@@ -156,11 +156,18 @@ Verdict AwaitFormerClients(const View& view, bool wanted, const std::string& why
   const Time end = *last + std::chrono::ceil<std::chrono::seconds>(overlap);
   if (end <= view.now()) return std::nullopt;
   const std::string kind = wanted ? "without TLS" : "with TLS";
-  Plan wait = kEncryptLater.Wait(
-      "", why + "; members still accept clients " + kind,
-      "no client " + kind + " until " + api::FormatTime(end) +
-          (clients.from.empty() ? "; none is seen" : "; still seen: " + Listing(clients.from)) +
-          (wanted ? ". To refuse them now: spec.tls.plaintextClients=Refuse" : ""));
+  std::string text = "no client " + kind + " until " + api::FormatTime(end);
+  if (!clients.from.empty()) {
+    text += "; still seen: " + Listing(clients.from);
+  } else if (view.now() > FormerClientsNamedFrom(view.desired().cluster)) {
+    text += "; none is seen";
+  }
+  if (wanted) {
+    text += ". To refuse them now: spec.tls.plaintextClients=Refuse";
+  } else if (overlap > kReadAgain) {
+    text += ". To wait only two minutes after the last one: spec.tls.caOverlap=0s";
+  }
+  Plan wait = kEncryptLater.Wait("", why + "; members still accept clients " + kind, text);
   wait.look_again = end;
   return wait;
 }
@@ -188,6 +195,13 @@ Verdict Close(const View& view, bool wanted, const std::string& why) {
 }
 
 }  // namespace
+
+std::optional<Time> FormerClientsNamedFrom(const api::EtcdCluster& cluster) {
+  // A member learns that a connection has closed when it is next asked, which takes two passes.
+  constexpr auto kOwnConnectionsGone = std::chrono::seconds(20);
+  const auto since = api::PreferredSince(cluster);
+  return since ? std::optional(*since + kOwnConnectionsGone) : since;
+}
 
 std::optional<Time> LastFormerClient(const View& view) {
   const auto& before = view.desired().cluster.status.encryption;

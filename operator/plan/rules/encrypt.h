@@ -12,5 +12,8 @@ namespace quorate::plan {
 // When such a client was seen last, also by members that have been restarted since; nullopt: none
 // was seen in the present phase.
 std::optional<Time> LastFormerClient(const View& view);
+// The status names only clients that were connected at this time or later. Earlier ones include
+// the operator itself, which spoke the old way until the phase began. nullopt: it names all.
+std::optional<Time> FormerClientsNamedFrom(const api::EtcdCluster& cluster);
 
 }  // namespace quorate::plan
