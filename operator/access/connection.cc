@@ -16,22 +16,16 @@ namespace {
 using kube::Json;
 namespace resources = kube::resources;
 
-constexpr const char* kAnnotationGenerated = "quorate.dev/password-generated";
 constexpr int kPasswordLetters = 32;
 
 // The place in `bundle` of the CA that signed the certificate. A new CA comes before the former
 // ones (tls/renewal.cc). nullopt: none of them did.
 std::optional<std::size_t> SignerOf(const std::string& certificate, const std::string& bundle) {
-  static constexpr std::string_view kEnd = "-----END CERTIFICATE-----";
-  std::size_t place = 0;
-  for (std::size_t begin = 0; begin < bundle.size(); ++place) {
-    const std::size_t end = bundle.find(kEnd, begin);
-    if (end == std::string::npos) break;
-    const std::string one = bundle.substr(begin, end + kEnd.size() - begin) + "\n";
-    const auto is_signer =
-        net::IsSignedBy({.name = "", .bytes = certificate}, {.name = "", .bytes = one});
+  const std::vector<std::string> authorities = net::SplitCertificates(bundle);
+  for (std::size_t place = 0; place < authorities.size(); ++place) {
+    const auto is_signer = net::IsSignedBy({.name = "", .bytes = certificate},
+                                           {.name = "", .bytes = authorities[place]});
     if (is_signer.ok() && *is_signer) return place;
-    begin = end + kEnd.size();
   }
   return std::nullopt;
 }
@@ -102,9 +96,8 @@ std::string CertificateTrouble(const net::PemPair& pair, const std::string& comm
   const net::CertificateDates& dates = facts->front().dates;
   if (dates.common_name != common_name) return "it has another name";
   if (now < dates.not_before) return "it is not valid yet";
-  if (now - dates.not_before >= (dates.not_after - dates.not_before) * 2 / 3) {
-    return "two thirds of its life are over";
-  }
+  const auto issued = dates.not_before + net::kBackdated;
+  if (now - issued >= (dates.not_after - issued) * 2 / 3) return "two thirds of its life are over";
   const auto signer = SignerOf(pair.certificate, access.ca);
   const auto signs_now = SignerOf(access.certificate, access.ca);
   if (!signer || (signs_now && *signer > *signs_now)) return "a new CA signs now";

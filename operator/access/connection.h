@@ -20,6 +20,9 @@
 
 namespace quorate::access {
 
+// On the Secret: when its password was generated.
+inline constexpr const char* kAnnotationGenerated = "quorate.dev/password-generated";
+
 struct Connection {
   std::string endpoints;
   std::string trusted;  // ca.crt

@@ -2,7 +2,9 @@
 
 #include "act/steps.h"
 #include "api/names.h"
+#include "base/log.h"
 #include "kube/resource.h"
+#include "tls/secret_store.h"
 
 namespace quorate::act {
 namespace {
@@ -34,6 +36,12 @@ Status Do(const Context& context, const plan::RemoveFinalizer&) {
   if (!cluster.ok() && kube::IsNotFound(cluster.error())) return {};
   if (!cluster.ok()) return cluster.error();
   if (!cluster->meta.deleted) return OutOfDate("the cluster is not being deleted");
+  // Secrets that the operator may not delete do not hold up the deletion of the cluster.
+  const Status cleaned = tls::DeleteSecretsWithoutData(context.kube, *cluster);
+  if (!cleaned.ok()) {
+    if (kube::ReasonOf(cleaned.error()) != kube::Reason::kForbidden) return cleaned;
+    log::Warn("Secrets of a deleted cluster are left", {{"error", cleaned.error().message}});
+  }
   std::vector<std::string> finalizers = cluster->meta.finalizers;
   std::erase(finalizers, api::kFinalizer);
   return WriteFinalizers(context, *cluster, finalizers);

@@ -5,13 +5,11 @@
 
 #include "access/accounts.h"
 #include "access/connection.h"
-#include "api/encryption.h"
+#include "api/cluster_identity.h"
 #include "api/json.h"
-#include "api/names.h"
 #include "base/digest.h"
 #include "io/clock.h"
-#include "kube/find_object.h"
-#include "kube/secret.h"
+#include "tls/secret_store.h"
 
 namespace quorate::controllers {
 namespace {
@@ -19,14 +17,19 @@ namespace {
 using kube::Json;
 using runtime::EventType;
 using runtime::Requeue;
-namespace resources = kube::resources;
 
-// On the Secret of root: whether the operator has switched authentication on.
+// On the Secret of root: the UID of the EtcdCluster whose spec.auth.enabled is in effect. A Secret
+// outlives its cluster, and the next one must not switch off what it never asked for.
 constexpr const char* kAnnotationOn = "quorate.dev/authentication";
 constexpr std::chrono::hours kEventLife{1};  // in Kubernetes
 
-std::string RootSecretName(const api::EtcdCluster& cluster) {
-  return cluster.meta.name + "-root";
+// Whether authentication is on because of this cluster's spec. If not, the operator must not open
+// the cluster to everybody, only because the spec says nothing about it.
+bool IsEnabledBySpec(const tls::RootSecret& root, const api::EtcdCluster& cluster) {
+  if (!root.stored) return false;
+  const std::string mark = kube::Annotation(*root.stored, kAnnotationOn);
+  // Release 0.2.0 wrote "true", and made the cluster the Secret's owner.
+  return (mark == "true" ? kube::ControllerUid(*root.stored) : mark) == cluster.meta.uid;
 }
 
 }  // namespace
@@ -55,14 +58,14 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
     return Requeue{};
   }
   // Each of them ends with a change of the cluster.
-  if (MemberAccess::ObstacleOf(*cluster)) return Requeue{};
+  if (MemberAccess::ObstacleOf(*cluster) || api::AwaitsAdoption(*cluster)) return Requeue{};
   const bool wanted = cluster->spec.auth.enabled;
   const std::string finding = MemberAccess::DataOf(*cluster) + (wanted ? "/on " : "/off") +
                               members_.AccountsIn(*cluster, Now());
   // Without authentication, neither the Secret of root nor a change in etcd matters.
   const auto secrets = [&] {
     if (!wanted) return std::string();
-    return secrets_.VersionOf(key, {{ref.ns, RootSecretName(*cluster)}}, Now());
+    return secrets_.VersionOf(key, {{ref.ns, tls::RootSecretName(ref.name)}}, Now());
   };
   const api::Duration rest = wanted ? api::Duration(kAccessRetry) : api::Duration(kAccessLook);
   if (const auto left = settled_.Left(key, finding + secrets(), Now()); left.count() > 0) {
@@ -70,10 +73,9 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
   }
   const std::string problem = TRY(Keep(*cluster));
   if (!problem.empty()) {
-    // One that stays waits for a person.
-    if (told_.Left(key, problem, Now()).count() > 0) return Requeue{kAccessLook};
-    Tell(*cluster, EventType::kWarning, "AuthenticationNotSet",
-         "spec.auth.enabled has no effect yet: " + problem);
+    // The cluster is not Ready while it lacks the authentication that it asks for.
+    if (told_.Left(key, problem, Now()).count() > 0) return Requeue{rest};
+    Tell(*cluster, EventType::kWarning, "AuthenticationNotSet", problem);
     told_.Note(key, problem, Now());
     return Requeue{kAccessRetry};
   }
@@ -88,100 +90,77 @@ Result<std::string> AuthenticationController::Keep(const api::EtcdCluster& clust
   access::Accounts accounts(*way.etcd);
   const auto is_on = accounts.IsOn();
   if (!is_on.ok()) return is_on.error().message;
-  const bool wanted = cluster.spec.auth.enabled;
-  if (wanted) {
-    // Otherwise the operator would lock itself out.
-    const std::string name = access::CommonNameOf(way.tls.certificate);
-    if (name != access::kRoot) {
-      return "the operator's certificate must have the common name root, and has \"" + name +
-             "\"; issue it anew in the Secret that tls.secrets.client names";
-    }
-    const std::string problem = TRY(KeepRoot(cluster, *is_on, *way.etcd));
-    if (!problem.empty()) return problem;
-  }
-  if (*is_on == wanted) return std::string();
-  if (wanted && api::EncryptionOf(cluster) != api::Encryption::kTls) {
-    constexpr const char* kReadable =
-        "clients may still speak plaintext, and passwords would cross the network readable; this "
-        "goes on when status.encryption.phase is TLS";
-    return std::string(kReadable);
-  }
-  if (!wanted && !TRY(SwitchedOn(cluster))) {
-    constexpr const char* kNotByUs =
-        "authentication is on, but not by this field: a backup brought it along, or somebody used "
-        "etcdctl; set spec.auth.enabled to true, or run: etcdctl auth disable";
-    return std::string(kNotByUs);
-  }
+  const std::string problem = cluster.spec.auth.enabled ? TRY(Enable(cluster, *is_on, way))
+                                                        : TRY(Disable(cluster, *is_on, way));
+  if (problem.empty() || !cluster.spec.auth.enabled || *is_on) return problem;
+  return "spec.auth.enabled has no effect yet: " + problem;
+}
+
+Result<std::string> AuthenticationController::Enable(const api::EtcdCluster& cluster, bool is_on,
+                                                     const Way& way) {
+  const std::string obstacle = tls::AuthenticationObstacle(cluster, way.tls.certificate);
+  if (!is_on && !obstacle.empty()) return obstacle;
+  tls::RootSecret root = TRY(tls::ReadRootSecret(live_, cluster));
+  if (!root.problem.empty()) return root.problem;
+  if (!root.stored) root.password = access::NewPassword(random_);
   // Marked before it is switched on, and until it is off again.
-  if (wanted) TRY(Mark(cluster, true));
-  const Status switched = accounts.Switch(wanted);
-  if (!switched.ok()) return switched.error().message;
-  if (!wanted) TRY(Mark(cluster, false));
-  Tell(cluster, EventType::kNormal, wanted ? "AuthenticationOn" : "AuthenticationOff",
-       wanted
-           ? "clients now need a user; the password of root is in Secret " + RootSecretName(cluster)
-           : "every client with a certificate may do everything now");
+  TRY(StoreRootSecret(cluster, root, /*enabled=*/true));
+  const std::string name = tls::RootSecretName(cluster.meta.name);
+  if (!root.stored && is_on) {
+    Tell(cluster, EventType::kWarning, "PasswordReplaced",
+         "there was no Secret " + name +
+             " with the password of root, so there is another password in it now; the former one "
+             "is refused, and clients that log in as root have to read the Secret");
+  }
+  Status done = KeepRoot(cluster, root.password, *way.etcd);
+  if (done.ok() && !is_on) done = access::Accounts(*way.etcd).Switch(true);
+  if (!done.ok()) return done.error().message;
+  if (!is_on) {
+    Tell(cluster, EventType::kNormal, "AuthenticationOn",
+         "clients now need a user; the password of root is in Secret " + name);
+  }
   return std::string();
 }
 
-// Whether the operator has switched authentication on. If not, it must not open the cluster to
-// everybody, only because a spec says nothing about it.
-Result<bool> AuthenticationController::SwitchedOn(const api::EtcdCluster& cluster) {
-  const auto secret = TRY(kube::FindObject(live_, resources::kSecrets,
-                                           {cluster.meta.namespace_name, RootSecretName(cluster)}));
-  return secret && kube::ControllerUid(*secret) == cluster.meta.uid &&
-         kube::Annotation(*secret, kAnnotationOn) == "true";
+Result<std::string> AuthenticationController::Disable(const api::EtcdCluster& cluster, bool is_on,
+                                                      const Way& way) {
+  if (!is_on) return std::string();
+  const tls::RootSecret root = TRY(tls::ReadRootSecret(live_, cluster));
+  if (!IsEnabledBySpec(root, cluster)) {
+    return std::string(
+        "authentication is on although spec.auth.enabled is not true: it came with adopted or "
+        "restored data, or somebody used etcdctl; set spec.auth.enabled to true, or run: etcdctl "
+        "auth disable");
+  }
+  const Status switched = access::Accounts(*way.etcd).Switch(false);
+  if (!switched.ok()) return "authentication is still on: " + switched.error().message;
+  TRY(StoreRootSecret(cluster, root, /*enabled=*/false));
+  Tell(cluster, EventType::kNormal, "AuthenticationOff",
+       "every client with a certificate may do everything now");
+  return std::string();
 }
 
-Status AuthenticationController::Mark(const api::EtcdCluster& cluster, bool on) {
-  Json secret =
-      TRY(live_.Get(resources::kSecrets, {cluster.meta.namespace_name, RootSecretName(cluster)}));
-  secret["metadata"]["annotations"][kAnnotationOn] = on ? "true" : "false";
-  TRY(live_.Update(resources::kSecrets, secret));
-  return {};
+Status AuthenticationController::StoreRootSecret(const api::EtcdCluster& cluster,
+                                                 const tls::RootSecret& root, bool enabled) {
+  Json wanted = root.supplied ? *root.stored
+                              : tls::MakeRetainedSecret(
+                                    cluster, tls::RootSecretName(cluster.meta.name),
+                                    {{"username", access::kRoot}, {"password", root.password}});
+  wanted["metadata"]["annotations"][kAnnotationOn] = enabled ? cluster.meta.uid : "false";
+  return tls::StoreSecret(live_, root.stored, wanted);
 }
 
-Result<std::string> AuthenticationController::KeepRoot(const api::EtcdCluster& cluster, bool is_on,
-                                                       etcdclient::Client& etcd) {
-  std::string password;
-  std::string problem = TRY(KeepRootSecret(cluster, is_on, password));
-  if (!problem.empty()) return problem;
+Status AuthenticationController::KeepRoot(const api::EtcdCluster& cluster,
+                                          const std::string& password, etcdclient::Client& etcd) {
   const std::string key =
       kube::ToString(kube::ObjectRef{cluster.meta.namespace_name, cluster.meta.name});
   const std::string credential = Sha256::Of(MemberAccess::DataOf(cluster) + "/" + password);
   const std::string accounts = members_.AccountsIn(cluster, Now());
   const bool is_known = passwords_.IsKnown(key, credential, accounts, Now());
-  const auto kept = access::Accounts(etcd).KeepUser(
-      {.name = access::kRoot, .roles = {access::kRoot}, .password = password}, !is_known);
-  if (!kept.ok()) return kept.error().message;
+  TRY(access::Accounts(etcd).KeepUser(
+      {.name = access::kRoot, .roles = {access::kRoot}, .password = password}, !is_known));
   if (!is_known) passwords_.Note(key, credential, accounts, Now());
-  return std::string();
-}
-
-Result<std::string> AuthenticationController::KeepRootSecret(const api::EtcdCluster& cluster,
-                                                             bool is_on, std::string& password) {
-  const std::string name = RootSecretName(cluster);
-  const auto secret =
-      TRY(kube::FindObject(live_, resources::kSecrets, {cluster.meta.namespace_name, name}));
-  if (!secret) {
-    password = access::NewPassword(random_);
-    TRY(live_.Create(resources::kSecrets,
-                     tls::MakeClusterSecret(
-                         cluster, name, {{"username", access::kRoot}, {"password", password}})));
-    if (is_on) {
-      Tell(cluster, EventType::kWarning, "PasswordReplaced",
-           "there was no Secret " + name +
-               " with the password of root, so there is another password in it now; the former one "
-               "is refused, and clients that log in as root have to read the Secret");
-    }
-    return std::string();
-  }
-  if (kube::ControllerUid(*secret) != cluster.meta.uid) {
-    return "Secret " + name + " belongs to somebody else; delete it";
-  }
-  password = kube::SecretValue(*secret, "password");
-  if (!password.empty()) return std::string();
-  return "Secret " + name + " has no password; delete it, and the operator makes another one";
+  return {};
 }
 
 void AuthenticationController::Tell(const api::EtcdCluster& cluster, EventType type,

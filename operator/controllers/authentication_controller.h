@@ -1,10 +1,10 @@
 // AuthenticationController: switches the authentication of a cluster on and off, as
 // spec.auth.enabled says.
 //
-// Before it is switched on, the user root gets the role root and a random password, which is in the
-// Secret <cluster>-root. The operator itself is root by its certificate. So are backups, because
-// their pods use the same certificate. If somebody switches authentication off by hand, it is on
-// again within a minute. Authentication that the operator did not switch on stays on.
+// Before it is switched on, the user root gets the role root and the password in the Secret
+// <cluster>-root (tls/root_secret.h). The operator itself is root by its certificate. So are
+// backups, because their pods use the same certificate. If somebody switches authentication off by
+// hand, it is on again within a minute. Authentication that the spec never asked for stays on.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one cluster.
@@ -20,6 +20,7 @@
 #include "kube/client.h"
 #include "runtime/controller.h"
 #include "runtime/events.h"
+#include "tls/root_secret.h"
 
 namespace quorate::controllers {
 
@@ -33,14 +34,14 @@ class AuthenticationController : public runtime::Reconciler {
  private:
   // Returns what is in the way, as a sentence; "": all is as the spec says.
   Result<std::string> Keep(const api::EtcdCluster& cluster);
-  Result<bool> SwitchedOn(const api::EtcdCluster& cluster);
-  Status Mark(const api::EtcdCluster& cluster, bool on);
-  // is_on: clients already need a user.
-  Result<std::string> KeepRoot(const api::EtcdCluster& cluster, bool is_on,
-                               etcdclient::Client& etcd);
-  // Reads the password from the Secret, or makes both. Returns what is in the way.
-  Result<std::string> KeepRootSecret(const api::EtcdCluster& cluster, bool is_on,
-                                     std::string& password);
+  // The same. is_on: clients already need a user.
+  Result<std::string> Enable(const api::EtcdCluster& cluster, bool is_on, const Way& way);
+  Result<std::string> Disable(const api::EtcdCluster& cluster, bool is_on, const Way& way);
+  // Creates or adopts the Secret, and records in it whether the spec has enabled authentication.
+  Status StoreRootSecret(const api::EtcdCluster& cluster, const tls::RootSecret& root,
+                         bool enabled);
+  Status KeepRoot(const api::EtcdCluster& cluster, const std::string& password,
+                  etcdclient::Client& etcd);
   void Tell(const api::EtcdCluster& cluster, runtime::EventType type, const std::string& reason,
             const std::string& note);
   api::Time Now() const;

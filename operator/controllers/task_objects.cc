@@ -3,7 +3,8 @@
 #include "api/names.h"
 #include "controllers/task_work.h"
 #include "kube/find_object.h"
-#include "tls/wallet.h"
+#include "tls/renewal.h"
+#include "tls/secret_store.h"
 
 namespace quorate::controllers {
 namespace {
@@ -72,19 +73,8 @@ Result<tls::Secrets> ReadSecretsOf(const TaskScene& scene) {
 Status MakeLeafAnew(const TaskScene& scene, tls::Wallet& wallet, tls::Leaf leaf) {
   const auto facts =
       TRY(net::ReadCertificateFacts({.name = "a certificate", .bytes = wallet[leaf].certificate}));
-  wallet[leaf] = TRY(net::MakeCertificate(
-      {.common_name = facts.front().dates.common_name,
-       .organization = "quorate",
-       .hosts = facts.front().hosts,
-       .validity = std::chrono::ceil<std::chrono::hours>(scene.cluster.spec.tls.cert_duration),
-       .now = scene.now},
-      &wallet.authority));
-  return {};
-}
-
-Status StoreSecret(const TaskScene& scene, const kube::Json& before, kube::Json after) {
-  after["metadata"]["resourceVersion"] = kube::ResourceVersion(before);
-  TRY(scene.live.Update(resources::kSecrets, after));
+  wallet[leaf] = TRY(tls::IssueLeaf(leaf, facts.front().hosts, wallet.authority,
+                                    scene.cluster.spec.tls.cert_duration, scene.now));
   return {};
 }
 
@@ -120,8 +110,8 @@ Result<Turn> ActRotation(const TaskScene& scene, api::TaskStatus& /*status*/) {
   wallet.issued = scene.now;
   const tls::Secrets after = tls::WriteWallet(scene.cluster, wallet);
   // The members' Secret also notes the time, so it comes last.
-  TRY(StoreSecret(scene, *stored.connection, *after.connection));
-  TRY(StoreSecret(scene, *stored.members, *after.members));
+  TRY(tls::StoreSecret(scene.live, stored.connection, *after.connection));
+  TRY(tls::StoreSecret(scene.live, stored.members, *after.members));
   return done;
 }
 

@@ -173,10 +173,16 @@ Result<Readiness> UserController::KeepInEtcd(const api::EtcdUser& user,
                      "the cluster has no role " + Sentence(*missing) +
                          "; create an EtcdRole of that name, or look at its condition Ready"};
   }
-  if (!cluster.spec.auth.enabled) {
-    return Readiness{true, "AuthenticationOff",
-                     "the user exists, but every client may do everything until EtcdCluster " +
-                         cluster.meta.name + " has spec.auth.enabled: true"};
+  // Adopted or restored data brings authentication along, whatever the spec says.
+  const auto is_on = access::Accounts(etcd).IsOn();
+  if (is_on.ok() ? !*is_on : !cluster.spec.auth.enabled) {
+    return Readiness{
+        true, "AuthenticationOff",
+        "the user exists, but every client may do everything until EtcdCluster " +
+            cluster.meta.name +
+            (cluster.spec.auth.enabled
+                 ? " has enabled authentication; its condition Ready says why it has not"
+                 : " has spec.auth.enabled: true")};
   }
   if (!secret.certificate_source.empty()) {
     return Readiness{true, "Kept",

@@ -1,14 +1,14 @@
 #include "controllers/user_secret.h"
 
-#include <algorithm>
 #include <chrono>
 #include <utility>
 
 #include "access/connection.h"
-#include "api/cluster_identity.h"
 #include "api/names.h"
 #include "kube/find_object.h"
 #include "kube/secret.h"
+#include "tls/root_secret.h"
+#include "tls/secret_store.h"
 
 namespace quorate::controllers {
 namespace {
@@ -19,10 +19,7 @@ using MaybeObstacle = std::optional<Obstacle>;
 using MaybeSecret = std::optional<Json>;
 namespace resources = kube::resources;
 
-constexpr std::size_t kPasswordBytesMax = 72;  // etcd refuses longer ones
-
-// Reads the password that the spec names. It is used as it is, so a line break that came from a
-// file would be a part of it.
+// Reads the password that the spec names.
 Result<MaybeObstacle> ReadPassword(kube::Client& live, const api::EtcdUser& user,
                                    std::string& password) {
   const api::SecretKeyRef& ref = *user.spec.password_secret_ref;
@@ -33,17 +30,8 @@ Result<MaybeObstacle> ReadPassword(kube::Client& live, const api::EtcdUser& user
   };
   if (!secret) return trouble("does not exist; create it with the key " + ref.key);
   password = kube::SecretValue(*secret, ref.key);
-  if (password.empty()) return trouble("has nothing under the key " + ref.key + "; add it");
-  const bool has_control =
-      std::ranges::any_of(password, [](char c) { return static_cast<unsigned char>(c) < ' '; });
-  if (has_control) {
-    return trouble("has a line break or another control character under the key " + ref.key +
-                   "; write the password without it");
-  }
-  if (password.size() > kPasswordBytesMax) {
-    return trouble("has more than 72 bytes under the key " + ref.key + "; shorten the password");
-  }
-  return MaybeObstacle();
+  const std::string problem = tls::PasswordProblem(password, ref.key);
+  return problem.empty() ? MaybeObstacle() : trouble(problem);
 }
 
 void KeepPassword(io::Random& random, const api::EtcdUser& user, api::Time now,
@@ -110,7 +98,7 @@ bool CanWait(const net::PemPair& pair, const Wanted& wanted, const etcdclient::T
   const auto facts = net::ReadCertificateFacts({.name = "", .bytes = pair.certificate});
   if (!facts.ok() || facts->empty() || pair.key.empty()) return false;
   const net::CertificateDates& dates = facts->front().dates;
-  const auto life = dates.not_after - dates.not_before;
+  const auto life = dates.not_after - dates.not_before - net::kBackdated;
   if (dates.common_name != wanted.name || wanted.now > dates.not_after - life / 6) return false;
   const auto accepted =
       net::IsSignedBy({.name = "", .bytes = pair.certificate}, {.name = "", .bytes = tls.ca});
@@ -126,7 +114,7 @@ Result<MaybeObstacle> KeepCertificate(kube::Client& live, const api::EtcdCluster
   const std::string secret_name = api::AuthoritySecretName(cluster.meta.name);
   const auto secret =
       TRY(kube::FindObject(live, resources::kSecrets, {cluster.meta.namespace_name, secret_name}));
-  if (!secret || kube::Label(*secret, api::kLabelClusterUid) != api::IdentityOf(cluster)) {
+  if (!secret || !tls::IsMadeFor(*secret, cluster)) {
     return MaybeObstacle({"NoAuthority", "Secret " + secret_name +
                                              " with the cluster's CA is missing; the operator "
                                              "makes it again in a moment"});
@@ -142,7 +130,8 @@ Result<MaybeObstacle> KeepCertificate(kube::Client& live, const api::EtcdCluster
                                 .organization = "quorate",
                                 .hosts = {},
                                 .validity = std::chrono::ceil<std::chrono::hours>(wanted.life),
-                                .now = wanted.now},
+                                .now = wanted.now,
+                                .usages = {net::KeyUsage::kClient}},
                                &authority));
   return MaybeObstacle();
 }
@@ -160,15 +149,20 @@ bool HasCredential(const api::EtcdUser& user, const Connection& connection) {
 
 Status StoreConnection(kube::Client& live, const api::EtcdUser& user, const MaybeSecret& before,
                        const Connection& connection) {
-  Json secret = access::WriteConnection(user, connection);
-  if (!before) {
-    TRY(live.Create(resources::kSecrets, secret));
-    return {};
-  }
-  if (access::ReadConnection(*before) == connection) return {};
-  secret["metadata"]["resourceVersion"] = kube::ResourceVersion(*before);
-  TRY(live.Update(resources::kSecrets, secret));
-  return {};
+  return tls::StoreSecret(
+      live, before, access::WriteConnection(user, connection),
+      {.keys = {"tls.crt", "tls.key", "password"}, .annotations = {access::kAnnotationGenerated}});
+}
+
+// Whether the Secret with the user's name is the user's, or can be created. One that a backup tool
+// has restored has no owner, or the owner's old UID.
+bool IsForUser(const MaybeSecret& secret, const api::EtcdUser& user,
+               const api::EtcdCluster& cluster) {
+  if (!secret) return user.meta.name != cluster.meta.name;  // that one is the cluster's own
+  if (kube::ControllerUid(*secret) == user.meta.uid) return true;
+  return kube::Label(*secret, api::kLabelManagedBy) == api::kManagedBy &&
+         kube::Label(*secret, api::kLabelCluster).empty() &&
+         access::ReadConnection(*secret).username == api::NameInEtcd(user);
 }
 
 }  // namespace
@@ -179,7 +173,7 @@ Result<UserSecret> KeepUserSecret(kube::Client& live, io::Random& random, const 
   const std::string name = access::ConnectionSecretName(user);
   const auto before =
       TRY(kube::FindObject(live, resources::kSecrets, {user.meta.namespace_name, name}));
-  if (before && kube::ControllerUid(*before) != user.meta.uid) {
+  if (!IsForUser(before, user, cluster)) {
     out.obstacle = {"SecretTaken", "Secret " + name +
                                        " belongs to somebody else; give the EtcdUser another name, "
                                        "and this one in spec.name"};

@@ -10,6 +10,7 @@
 #include "base/json_text.h"
 #include "kube/find_object.h"
 #include "net/resolver.h"
+#include "tls/secret_store.h"
 
 namespace quorate::tls {
 namespace {
@@ -44,6 +45,16 @@ void AddHosts(const std::vector<std::string>& hosts, Json& spec) {
   }
 }
 
+// etcd takes the common name for the name of a user, and issuers may demand one. Where that
+// matters, it is a name that nobody gives to a user by accident. Other clusters keep the names that
+// their issuer has accepted so far.
+std::string RequestedCommonName(Leaf leaf, const Wish& wish) {
+  if (leaf == Leaf::kOperator) return "root";
+  const bool application = leaf == Leaf::kApplication;
+  if (wish.authenticates) return application ? "application.quorate.dev" : "member.quorate.dev";
+  return application ? "application" : wish.cluster;
+}
+
 // A member's certificate for clients is also what etcdctl uses inside its pod.
 Json SpecOf(const api::EtcdCluster& cluster, const Wish& wish, Leaf leaf) {
   const api::IssuerRef& issuer = *cluster.spec.tls.issuer_ref;
@@ -51,7 +62,7 @@ Json SpecOf(const api::EtcdCluster& cluster, const Wish& wish, Leaf leaf) {
   Json spec = {
       {"secretName", IssuedName(cluster.meta.name, leaf)},
       {"issuerRef", {{"name", issuer.name}, {"kind", issuer.kind}, {"group", issuer.group}}},
-      {"commonName", CommonNameOf(leaf, wish)},
+      {"commonName", RequestedCommonName(leaf, wish)},
       {"subject", {{"organizations", {"quorate"}}}},
       {"duration", api::FormatDuration(cluster.spec.tls.cert_duration)},
       {"privateKey", {{"algorithm", "ECDSA"}, {"size", 256}, {"rotationPolicy", "Always"}}},
@@ -84,9 +95,8 @@ std::string IssuedName(const std::string& cluster, Leaf leaf) {
 
 Result<Issuance> LookAtIssuance(kube::Client& kube, const api::EtcdCluster& cluster,
                                 const Wish& wish) {
-  const auto present =
-      kube.List(resources::kCertificates, cluster.meta.namespace_name,
-                std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster));
+  const auto present = kube.List(resources::kCertificates, cluster.meta.namespace_name,
+                                 std::string(api::kLabelCluster) + "=" + cluster.meta.name);
   if (!present.ok() && kube::IsNotFound(present.error())) {
     return Issuance{"",
                     "Kubernetes has no kind Certificate of cert-manager.io/v1; install "
@@ -103,7 +113,7 @@ Result<Issuance> LookAtIssuance(kube::Client& kube, const api::EtcdCluster& clus
     const Json wanted = CertificateOf(cluster, wish, leaf);
     bool same = false;
     for (const kube::ObjectPtr& one : *present) {
-      same = same || (kube::Name(*one) == kube::Name(wanted) &&
+      same = same || (kube::Name(*one) == kube::Name(wanted) && !NeedsAdoption(*one, wanted) &&
                       kube::Annotation(*one, kAnnotationRequest) ==
                           kube::Annotation(wanted, kAnnotationRequest));
     }
@@ -118,7 +128,7 @@ Status AskForCertificates(kube::Client& kube, const api::EtcdCluster& cluster, c
   for (const Leaf leaf : kLeaves) {
     const Json wanted = CertificateOf(cluster, wish, leaf);
     const auto present = TRY(kube::FindObject(kube, resources::kCertificates, kube::RefOf(wanted)));
-    if (present && kube::Label(*present, api::kLabelClusterUid) != api::IdentityOf(cluster)) {
+    if (present && !IsMadeFor(*present, cluster)) {
       return Error{Code::kFailedPrecondition, "Certificate " + kube::Name(wanted) +
                                                   " belongs to somebody else; delete it, or give "
                                                   "the cluster another name"};

@@ -12,7 +12,11 @@
 #include "base/digest.h"
 #include "kube/find_object.h"
 #include "kube/secret.h"
+#include "net/resolver.h"
 #include "tls/cert_manager.h"
+#include "tls/chains.h"
+#include "tls/secret_store.h"
+#include "tls/supplied.h"
 
 namespace quorate::tls {
 namespace {
@@ -39,13 +43,24 @@ std::string DigestOf(const std::string& authorities) {
   return authorities.empty() ? "" : ToHex(Sha256::Of(authorities)).substr(0, 10);
 }
 
-// Of certificates that the wallet holds, so they can be read.
+// Of certificates that the wallet holds; one empty text if they cannot be read.
 std::vector<std::string> FingerprintsOf(const std::string& pem) {
   std::vector<std::string> fingerprints;
-  const auto facts = net::ReadCertificateFacts({.name = "a certificate", .bytes = pem});
-  if (!facts.ok()) return {""};
-  for (const net::CertificateFacts& one : *facts) fingerprints.push_back(one.fingerprint);
+  for (const net::CertificateFacts& one : FactsOf(pem)) fingerprints.push_back(one.fingerprint);
+  if (fingerprints.empty()) fingerprints.emplace_back();
   return fingerprints;
+}
+
+// The schema refuses these, but an object from before it did must keep working.
+bool HasPort(const std::string& host) {
+  return host.find(':') != std::string::npos && !net::IsAddress(host);
+}
+
+std::string ExtraSansDefect(const api::TlsSpec& tls) {
+  const auto found = std::ranges::find_if(tls.extra_sans, HasPort);
+  if (found == tls.extra_sans.end()) return "";
+  return "spec.tls.extraSANs has " + *found +
+         ", which is no host name or IP address and is left out; remove the port";
 }
 
 // The Service's own addresses, by which clients outside the cluster may call it.
@@ -80,42 +95,34 @@ Wish WishOf(const api::EtcdCluster& cluster, const std::optional<Json>& service)
   AddDomain(wish.server_hosts, api::ServiceHost(cluster));
   AddDomain(wish.server_hosts, api::MemberHost(cluster, "*"));
   if (service) AddAddresses(wish.server_hosts, *service);
-  for (const std::string& host : cluster.spec.tls.extra_sans) wish.server_hosts.push_back(host);
+  for (const std::string& host : cluster.spec.tls.extra_sans) {
+    if (!HasPort(host)) wish.server_hosts.push_back(host);
+  }
+  wish.knows_all_hosts = service.has_value();
+  wish.authenticates = cluster.spec.auth.enabled;
   return wish;
 }
 
-// "the Secret a has no key tls.crt": what a person has to mend.
-Result<net::PemPair> PairOf(const Json& secret) {
-  const std::string name = "Secret " + kube::Name(secret);
-  for (const char* key : {"tls.crt", "tls.key", "ca.crt"}) {
-    if (kube::SecretValue(secret, key).empty()) {
-      return Error{Code::kFailedPrecondition, name + " has no " + key + "; add it"};
+// The first Secret whose owner or label is not as it should be, in a sentence; "": none.
+std::string AdoptionDue(const Secrets& stored, const Secrets& wanted) {
+  for (const auto secret : {&Secrets::authority, &Secrets::members, &Secrets::connection}) {
+    if (stored.*secret && wanted.*secret && NeedsAdoption(*(stored.*secret), *(wanted.*secret))) {
+      return "the owner and labels of Secret " + kube::Name(*(stored.*secret)) + " are updated";
     }
   }
-  return net::CleanPair(
-      {.name = name + ", tls.crt", .bytes = kube::SecretValue(secret, "tls.crt")},
-      {.name = name + ", tls.key", .bytes = kube::SecretValue(secret, "tls.key")});
+  return "";
 }
 
-struct GivenSecret {
-  std::string name;
-  std::vector<Leaf> leaves;
-};
-
-std::vector<GivenSecret> GivenSecretsOf(const api::EtcdCluster& cluster) {
-  std::vector<GivenSecret> secrets;
-  const api::TlsSpec& tls = cluster.spec.tls;
-  if (tls.mode == api::TlsMode::kSecrets && tls.secrets) {
-    secrets = {{tls.secrets->server.name, {Leaf::kServer}},
-               {tls.secrets->peer.name, {Leaf::kPeer}},
-               {tls.secrets->client.name, {Leaf::kOperator, Leaf::kApplication}}};
+// The user's key may be in that Secret, so the advice is never to delete it.
+std::string NameConflict(const api::EtcdCluster& cluster, const std::string& secret) {
+  const auto& named = cluster.spec.tls.secrets;
+  if (named && (named->server.name == secret || named->peer.name == secret ||
+                named->client.name == secret)) {
+    return "spec.tls.secrets names Secret " + secret +
+           ", but the operator needs that name for a Secret of its own; rename yours";
   }
-  if (tls.mode == api::TlsMode::kCertManager && tls.issuer_ref) {
-    for (const Leaf leaf : kLeaves) {
-      secrets.push_back({IssuedName(cluster.meta.name, leaf), {leaf}});
-    }
-  }
-  return secrets;
+  return "Secret " + secret +
+         " belongs to somebody else; rename it, or give the cluster another name";
 }
 
 // Without duplicates, in the order that members tell them.
@@ -139,7 +146,14 @@ Result<Report> Keychain::Look(const api::EtcdCluster& cluster,
   report.authorities = DigestOf(entry->wallet.trusted);
   report.due = entry->request;
   report.dates = entry->dates;
+  report.defect = entry->defect;
   if (!report.problem.empty() || !report.due.empty()) return report;
+  // A backup tool may be about to bring the missing Secret back.
+  const Secrets& stored = entry->stored;
+  const bool lacks_ca = !entry->wish.given && !stored.authority;
+  if (api::AwaitsAdoption(cluster) && (lacks_ca || !stored.members || !stored.connection)) {
+    return report;
+  }
   const std::string late = LateMember(*entry, members);
   {
     MutexLock lock(mutex_);
@@ -151,8 +165,9 @@ Result<Report> Keychain::Look(const api::EtcdCluster& cluster,
     wish.late = late;
     due = NextWork(entry->wallet, wish, Now());
   }
-  report.due = due.why;
+  report.due = due.why.empty() ? entry->adoption : due.why;
   report.waiting = due.waiting;
+  report.ca_phases_done = due.phases_done;
   return report;
 }
 
@@ -207,9 +222,10 @@ Status Keychain::Renew(const api::EtcdCluster& cluster) {
   const Secrets after = WriteWallet(cluster, wallet);
   Forget(cluster.meta.uid);
   // The CA first: what it has signed is of no use without it.
-  TRY(Store(entry->stored.authority, after.authority));
-  TRY(Store(entry->stored.members, after.members));
-  return Store(entry->stored.connection, after.connection);
+  for (const auto secret : {&Secrets::authority, &Secrets::members, &Secrets::connection}) {
+    if (after.*secret) TRY(StoreSecret(live_, entry->stored.*secret, *(after.*secret)));
+  }
+  return {};
 }
 
 std::optional<etcdclient::TlsOptions> Keychain::Access(const api::EtcdCluster& cluster) {
@@ -234,7 +250,7 @@ Result<std::optional<etcdclient::TlsOptions>> Keychain::AccessOutside(
   if (!secret) {
     return Error{Code::kFailedPrecondition, "Secret " + ref->name + " does not exist; create it"};
   }
-  const net::PemPair pair = TRY(PairOf(*secret));
+  const net::PemPair pair = TRY(ReadSuppliedPair(*secret));
   const std::string trusted = TRY(net::CleanCertificates(
       {.name = "Secret " + ref->name + ", ca.crt", .bytes = kube::SecretValue(*secret, "ca.crt")}));
   return std::optional(
@@ -252,8 +268,9 @@ Result<std::shared_ptr<const Keychain::Entry>> Keychain::EntryOf(const api::Etcd
     const auto found = entries_.find(cluster.meta.uid);
     if (found != entries_.end()) {
       const Entry& entry = *found->second;
-      const bool same =
-          entry.wish.spec == cluster.spec.tls && entry.phase == api::EncryptionOf(cluster);
+      const bool same = entry.wish.spec == cluster.spec.tls &&
+                        entry.phase == api::EncryptionOf(cluster) &&
+                        entry.wish.authenticates == cluster.spec.auth.enabled;
       const auto memory = kMemory * (1 + entries_.size() / kReadsInThatTime);
       if (same && entry.is_complete() && Now() - entry.read < memory) return found->second;
     }
@@ -270,32 +287,14 @@ Result<std::shared_ptr<const Keychain::Entry>> Keychain::Read(const api::EtcdClu
   const auto service =
       TRY(kube::FindObject(live_, resources::kServices, {ns, api::ClientServiceName(name)}));
   entry->wish = WishOf(cluster, service);
-  const auto read = [&](const std::string& secret, std::optional<Json>& out) -> Status {
-    auto found = kube::FindObject(live_, resources::kSecrets, {ns, secret});
-    if (!found.ok() && kube::ReasonOf(found.error()) == kube::Reason::kForbidden) {
-      entry->problem = "the operator may not read Secrets: " + found.error().message;
-      return {};
-    }
-    if (!found.ok()) return found.error();
-    out = *std::move(found);
-    if (out && kube::Label(*out, api::kLabelClusterUid) != api::IdentityOf(cluster)) {
-      entry->problem = "Secret " + secret +
-                       " belongs to somebody else; delete it, or give the cluster another name";
-    }
-    return {};
-  };
-  TRY(read(api::AuthoritySecretName(name), entry->stored.authority));
-  TRY(read(api::MembersSecretName(name), entry->stored.members));
-  TRY(read(api::ConnectionSecretName(name), entry->stored.connection));
-  if (entry->problem.empty()) {
-    entry->wallet = ReadWallet(entry->stored);
-    entry->wish.tells = api::Prefers(entry->phase, true) || entry->stored.connection;
-    TRY(ReadIssued(cluster, *entry));
-  }
-  if (entry->problem.empty() && entry->request.empty()) {
-    entry->problem = TRY(ReadGiven(cluster, entry->wish));
-  }
+  entry->defect = ExtraSansDefect(cluster.spec.tls);
+  TRY(ReadOwnSecrets(cluster, *entry));
+  entry->wallet = ReadWallet(entry->stored);
+  entry->wish.tells = api::Prefers(entry->phase, true) || entry->stored.connection;
+  if (entry->problem.empty()) TRY(ReadIssued(cluster, *entry));
+  if (entry->problem.empty() && entry->request.empty()) TRY(ReadGiven(cluster, *entry));
   entry->due = NextWork(entry->wallet, entry->wish, entry->read);
+  entry->adoption = AdoptionDue(entry->stored, WriteWallet(cluster, entry->wallet));
   entry->dates = DatesOf(entry->wallet);
   entry->authorities = AuthoritiesIn(entry->wallet.trusted);
   MutexLock lock(mutex_);
@@ -306,6 +305,29 @@ Result<std::shared_ptr<const Keychain::Entry>> Keychain::Read(const api::EtcdClu
   });
   entries_[cluster.meta.uid] = entry;
   return std::shared_ptr<const Entry>(std::move(entry));
+}
+
+Status Keychain::ReadOwnSecrets(const api::EtcdCluster& cluster, Entry& entry) {
+  const auto read = [&](const std::string& name, bool needed, std::optional<Json>& out) -> Status {
+    auto found = kube::FindObject(live_, resources::kSecrets, {cluster.meta.namespace_name, name});
+    if (!found.ok() && kube::ReasonOf(found.error()) == kube::Reason::kForbidden) {
+      entry.problem = "the operator may not read Secrets: " + found.error().message;
+      return {};
+    }
+    if (!found.ok()) return found.error();
+    if (!*found || IsMadeFor(**found, cluster)) {
+      out = *std::move(found);
+    } else if (needed) {
+      entry.problem = NameConflict(cluster, name);
+    }
+    return {};
+  };
+  const std::string& name = cluster.meta.name;
+  // Users often give this name to the Secret of their own CA.
+  const bool signs = cluster.spec.tls.mode == api::TlsMode::kSelfSigned;
+  TRY(read(api::AuthoritySecretName(name), signs, entry.stored.authority));
+  TRY(read(api::MembersSecretName(name), true, entry.stored.members));
+  return read(api::ConnectionSecretName(name), true, entry.stored.connection);
 }
 
 // Looks what cert-manager was asked for, and whether it has answered.
@@ -328,64 +350,21 @@ Status Keychain::ReadIssued(const api::EtcdCluster& cluster, Entry& entry) {
   return {};
 }
 
-// Reads the Secrets that the certificates come from. Returns what is wrong with them; "": nothing.
-Result<std::string> Keychain::ReadGiven(const api::EtcdCluster& cluster, Wish& wish) {
-  const std::vector<GivenSecret> named = GivenSecretsOf(cluster);
-  if (named.empty()) return std::string();
-  Wallet given;
-  const auto take = [&](const GivenSecret& from) -> Status {
-    const auto secret =
-        TRY(kube::FindObject(live_, resources::kSecrets, {cluster.meta.namespace_name, from.name}));
-    if (!secret) {
-      return Error{Code::kFailedPrecondition, "Secret " + from.name + " does not exist; create it"};
-    }
-    const net::PemPair pair = TRY(PairOf(*secret));
-    for (const Leaf leaf : from.leaves) given[leaf] = pair;
-    const std::string trusted =
-        TRY(net::CleanCertificates({.name = "Secret " + from.name + ", ca.crt",
-                                    .bytes = kube::SecretValue(*secret, "ca.crt")}));
-    if (given.trusted.find(trusted) == std::string::npos) given.trusted += trusted;
+// Reads and verifies the Secrets that the certificates come from.
+Status Keychain::ReadGiven(const api::EtcdCluster& cluster, Entry& entry) {
+  const auto supplied = ReadSupplied(live_, cluster);
+  if (!supplied.ok()) {
+    if (supplied.error().code != Code::kFailedPrecondition) return supplied.error();
+    entry.problem = supplied.error().message;
     return {};
-  };
-  std::string for_operator;
-  for (const GivenSecret& from : named) {
-    if (from.leaves.front() == Leaf::kOperator) for_operator = from.name;
-    const Status taken = take(from);
-    if (taken.ok()) continue;
-    if (taken.error().code != Code::kFailedPrecondition) return taken.error();
-    return taken.error().message;
   }
-  const auto own = net::ReadCertificateFacts(
-      {.name = "Secret " + for_operator, .bytes = given[Leaf::kOperator].certificate});
-  if (cluster.spec.auth.enabled && own.ok() && own->front().dates.common_name != "root") {
-    return "the certificate in Secret " + for_operator +
-           " must have the common name root while auth.enabled is true: the operator uses it";
+  if (!*supplied) return {};
+  VerifiedCertificates verified = VerifySupplied(cluster, **supplied, entry.wallet, entry.read);
+  if (!verified.defect.empty()) {
+    (verified.usable ? entry.defect : entry.problem) = std::move(verified.defect);
   }
-  wish.given = std::move(given);
-  return std::string();
-}
-
-// Writes only what has changed, and only over what was read.
-Status Keychain::Store(const std::optional<Json>& before, const std::optional<Json>& after) {
-  if (!after) return {};
-  if (!before) {
-    const auto made = live_.Create(resources::kSecrets, *after);
-    return made.ok() ? Status() : Status(made.error());
-  }
-  const Json& values = (*after)["stringData"];
-  const Json& annotations = after->value("/metadata/annotations"_json_pointer, Json::object());
-  bool same = true;
-  for (const auto& [key, value] : values.items()) {
-    same = same && kube::SecretValue(*before, key) == value.get<std::string>();
-  }
-  for (const auto& [key, value] : annotations.items()) {
-    same = same && kube::Annotation(*before, key) == value.get<std::string>();
-  }
-  if (same) return {};
-  Json changed = *after;
-  changed["metadata"]["resourceVersion"] = kube::ResourceVersion(*before);
-  const auto written = live_.Update(resources::kSecrets, changed);
-  return written.ok() ? Status() : Status(written.error());
+  entry.wish.given = std::move(verified.usable);
+  return {};
 }
 
 api::Time Keychain::Now() const {

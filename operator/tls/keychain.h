@@ -34,6 +34,8 @@ struct Report {
   std::string problem;      // sentence: why the Secrets cannot be used; "": they can
   std::string authorities;  // digest of the CAs that members should trust; "": none
   api::CertificatesStatus dates;
+  std::string defect;  // sentence: what is wrong with a supplied certificate or name; "": nothing
+  std::optional<int> ca_phases_done;  // see Due
 };
 
 // What a member's server has read from the Secret: fingerprints (net::CertificateFacts).
@@ -96,26 +98,28 @@ class Keychain {
     Wallet wallet;
     Wish wish;
     std::string problem;
+    std::string defect;
     std::string request;  // sentence: what cert-manager has to be asked for; "": nothing
     api::Encryption phase = api::Encryption::kTls;
     api::Time read;
     // The wallet is judged once, when it is read: that costs milliseconds, and the operator looks
     // at every cluster every few seconds.
-    Due due;  // if no member is late
+    Due due;               // if no member is late
+    std::string adoption;  // sentence: which Secret has an outdated owner or label; "": none
     api::CertificatesStatus dates;
     std::vector<std::string> authorities;  // that are trusted: fingerprints, sorted
 
     bool is_complete() const {
-      return problem.empty() && request.empty() && due.work == Work::kNothing;
+      return problem.empty() && request.empty() && due.work == Work::kNothing && adoption.empty();
     }
   };
 
   std::string LateMember(const Entry& entry, const std::vector<RunningMember>& members) const;
   Result<std::shared_ptr<const Entry>> EntryOf(const api::EtcdCluster& cluster);
   Result<std::shared_ptr<const Entry>> Read(const api::EtcdCluster& cluster);
-  Result<std::string> ReadGiven(const api::EtcdCluster& cluster, Wish& wish);
+  Status ReadOwnSecrets(const api::EtcdCluster& cluster, Entry& entry);
+  Status ReadGiven(const api::EtcdCluster& cluster, Entry& entry);
   Status ReadIssued(const api::EtcdCluster& cluster, Entry& entry);
-  Status Store(const std::optional<kube::Json>& before, const std::optional<kube::Json>& after);
   api::Time Now() const;
 
   kube::Client& live_;

@@ -1,6 +1,6 @@
 // NextWork, Carry: decide what is due in a wallet, and do it.
 //
-// A certificate is made again when two thirds of its life are over, or when it lacks a name. A CA
+// A certificate is made again when two thirds of its life are over, or when its names change. A CA
 // is replaced in three passes. Who reads the Secret again within a pass notices nothing:
 //
 //   1. everybody trusts both the old CA and the new one
@@ -8,8 +8,11 @@
 //   3. nobody trusts the old one any more
 //
 // Each pass takes at least tls.caOverlap, so that applications can read the Secret again. A pass
-// also waits until every member has read it, and so does the end of the last one. If a certificate
-// would expire meanwhile, nothing waits.
+// also waits until every member has read it, and so does the end of the last one. A certificate
+// that is missing or would expire meanwhile does not wait.
+//
+// Each CA has a subject of its own, and each certificate has the key identifier of its CA. Release
+// 0.2.0 had neither; a new CA of that release that hides the old one from OpenSSL is replaced.
 //
 // The state is the wallet itself: the passes follow from who signed what and who is trusted. So the
 // same rules hold for certificates that come from elsewhere (mode Secrets), and for a wallet that
@@ -35,6 +38,9 @@ struct Wish {
   std::vector<std::string> server_hosts;  // under which clients reach the members
   std::vector<std::string> peer_hosts;    // under which members reach each other
   std::string endpoints;
+  // False while the client Service is missing, whose addresses are among the server's hosts.
+  bool knows_all_hosts = true;
+  bool authenticates = false;  // spec.auth.enabled
   // With modes Secrets and CertManager: what the Secrets hold that the certificates come from.
   std::optional<Wallet> given;
   // Whether applications use TLS, or did. Before that they get no certificate and no address.
@@ -48,25 +54,31 @@ struct Wish {
 
 enum class Work : std::uint8_t {
   kNothing,
+  kDistrust,  // CAs that OpenSSL would mistake for the one in use
   kMakeAuthority,
-  kTrust,   // the present CA too
-  kIssue,   // certificates
-  kForget,  // former CAs
-  kTell,    // applications of the endpoints
+  kTrust,             // the present CA too
+  kIssue,             // certificates
+  kForget,            // former CAs
+  kTell,              // applications of the endpoints
+  kRecordTimes,       // of the current pass, which were lost
+  kRecordGeneration,  // that was lowered, so that the next raise rotates the CA
 };
 
 struct Due {
   Work work = Work::kNothing;
-  std::string why;      // sentence, with any work
-  std::string waiting;  // sentence: what the next pass waits for; "": nothing
+  std::string why;                   // sentence, with any work
+  std::string waiting;               // sentence: what the next pass waits for; "": nothing
+  std::optional<int> phases_done{};  // of the three passes; nullopt: no CA is being replaced
 };
-
-// etcd takes the common name for a user's name, where authentication is on and nobody logs in.
-std::string CommonNameOf(Leaf leaf, const Wish& wish);
 
 Due NextWork(const Wallet& wallet, const Wish& wish, api::Time now);
 // Does everything that is due.
 Result<Wallet> Renew(Wallet wallet, const Wish& wish, api::Time now);
+
+// A new key and certificate, signed by the CA. Only the operator's certificate has a common name,
+// because etcd takes that for the name of a user.
+Result<net::PemPair> IssueLeaf(Leaf leaf, const std::vector<std::string>& hosts,
+                               const net::PemPair& authority, api::Duration life, api::Time now);
 
 // When the certificates in use expire, and when the first of the CAs does that vouch for them. It
 // does not matter who made them. A CA of the operator that nobody uses any more is left out.

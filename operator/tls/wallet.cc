@@ -2,16 +2,14 @@
 
 #include <charconv>
 
-#include "api/cluster_identity.h"
-#include "api/json.h"
 #include "api/names.h"
 #include "kube/secret.h"
+#include "tls/secret_store.h"
 
 namespace quorate::tls {
 namespace {
 
 using kube::Json;
-namespace resources = kube::resources;
 
 constexpr const char* kAnnotationGeneration = "quorate.dev/ca-generation";
 constexpr const char* kAnnotationTrustedSince = "quorate.dev/trusted-since";
@@ -41,15 +39,6 @@ void Annotate(Json& secret, const char* key, const std::optional<api::Time>& tim
 
 }  // namespace
 
-Json MakeClusterSecret(const api::EtcdCluster& cluster, const std::string& name, Json values) {
-  Json secret = kube::MakeObject(resources::kSecrets, {cluster.meta.namespace_name, name});
-  secret["metadata"]["labels"] = api::ClusterLabels(cluster.meta.name, api::IdentityOf(cluster));
-  secret["metadata"]["ownerReferences"] =
-      Json::array({kube::OwnerReference(resources::kEtcdClusters, api::ToJson(cluster))});
-  secret["stringData"] = std::move(values);
-  return secret;
-}
-
 Wallet ReadWallet(const Secrets& secrets) {
   Wallet wallet;
   if (secrets.authority) {
@@ -65,6 +54,8 @@ Wallet ReadWallet(const Secrets& secrets) {
   }
   if (secrets.connection) {
     wallet[Leaf::kApplication] = PairIn(*secrets.connection, "tls");
+    // Applications may still have certificates of a CA that no longer signs.
+    if (!secrets.members) wallet.trusted = kube::SecretValue(*secrets.connection, "ca.crt");
     // Otherwise applications have to be told again.
     const bool current = kube::SecretValue(*secrets.connection, "ca.crt") == wallet.trusted;
     if (current) wallet.endpoints = kube::SecretValue(*secrets.connection, "endpoints");
@@ -79,7 +70,7 @@ Secrets WriteWallet(const api::EtcdCluster& cluster, const Wallet& wallet) {
     Json values;
     PutPair(values, "tls", wallet.authority);
     secrets.authority =
-        MakeClusterSecret(cluster, api::AuthoritySecretName(name), std::move(values));
+        MakeRetainedSecret(cluster, api::AuthoritySecretName(name), std::move(values));
     (*secrets.authority)["metadata"]["annotations"][kAnnotationGeneration] =
         std::to_string(wallet.generation);
   }

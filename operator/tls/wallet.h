@@ -1,6 +1,7 @@
 // Wallet: the certificates of one cluster, as its Secrets hold them.
 //
-//   <cluster>-ca          the CA that signs: tls.crt, tls.key. Only the operator reads it.
+//   <cluster>-ca          the CA that signs: tls.crt, tls.key. Only the operator reads it. It stays
+//                         as long as the data does (secret_store.h).
 //   <cluster>-tls         ca.crt, which every member trusts, and the certificates of the members'
 //                         client port (server), of their peer port (peer) and of the operator
 //   <cluster>-connection  for applications: ca.crt, tls.crt, tls.key, endpoints
@@ -46,10 +47,6 @@ struct Secrets {
   std::optional<kube::Json> members;
   std::optional<kube::Json> connection;
 };
-
-// A Secret with these plain values, which belongs to the cluster and is deleted with it.
-kube::Json MakeClusterSecret(const api::EtcdCluster& cluster, const std::string& name,
-                             kube::Json values);
 
 // A damaged value reads as a missing one.
 Wallet ReadWallet(const Secrets& secrets);

@@ -31,6 +31,19 @@ mounts client.crt tls.crt || fail "the Secret of the applications has another ce
 mounts ca.crt ca.crt || fail "the Secret of the applications has another CA"
 start_writer c
 
+tell "--- a renewal without the name of the Service is rejected"
+issue server members "$members"
+# Any change of spec.tls makes the operator read the Secrets at once.
+kn patch etcdcluster c --type=merge -p '{"spec": {"tls": {"caOverlap": "23h"}}}' >/dev/null
+is_rejected() {
+  status_of c '.status.conditions[] | select(.type == "CertificatesNeedAttention") | .message' |
+    grep "Secret server lacks the name c-client.$NS.svc"
+}
+wait_for "the condition names the Secret and the defect" 30 is_rejected
+if look secrets/c-tls '.data["server.crt"] | @base64d' | grep -qF "$(sed -n 2p "$LOGS/server.crt")"; then
+  fail "the members were given the rejected certificate"
+fi
+
 tell "--- all of them are renewed"
 pods() { look "pods?labelSelector=$(members_of c)" '.items[] | "\(.metadata.uid) \(.status.containerStatuses[0].restartCount)"' | sort; }
 before=$(pods)

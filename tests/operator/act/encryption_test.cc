@@ -27,6 +27,8 @@ using std::chrono::milliseconds;
 using std::chrono::seconds;
 
 constexpr int kIdleSpeed = 1000;  // of Kubernetes' clock, while nothing but time is waited for
+// Certificates must be valid by the simulated clock too, which begins in the past.
+constexpr std::chrono::hours kSinceSimulatedTime{24 * 365 * 30};
 using ::testing::HasSubstr;
 using SharedClient = std::shared_ptr<etcdclient::Client>;
 namespace resources = kube::resources;
@@ -126,7 +128,9 @@ class EncryptionTest : public testing::Test {
     // Otherwise every new member waits until all have been connected for five seconds.
     setenv("ETCD_STRICT_RECONFIG_CHECK", "false", 1);
     const std::vector<std::string> hosts = {"127.0.0.1", "*.a-peer.db.svc", "a-client.db.svc"};
-    pair_ = net::MakeCertificate({.common_name = "any", .hosts = hosts}, &ca_).value();
+    pair_ = net::MakeCertificate(
+                {.common_name = "any", .hosts = hosts, .begins_ago = kSinceSimulatedTime}, &ca_)
+                .value();
     Json secret = kube::MakeObject(resources::kSecrets, {"db", "own"});
     secret["stringData"] = {
         {"tls.crt", pair_.certificate}, {"tls.key", pair_.key}, {"ca.crt", ca_.certificate}};
@@ -223,7 +227,9 @@ class EncryptionTest : public testing::Test {
   std::string Trouble() const { return cluster_.Trouble() + "\n" + real_.Logs(); }
 
   const net::PemPair ca_ =
-      net::MakeCertificate({.common_name = "corp", .hosts = {}, .is_ca = true}).value();
+      net::MakeCertificate(
+          {.common_name = "corp", .hosts = {}, .begins_ago = kSinceSimulatedTime, .is_ca = true})
+          .value();
   net::PemPair pair_;
   RealMembers real_;
   OperatedCluster cluster_{1, 3, api::TlsMode::kNone, [this](etcdclient::Options options) {

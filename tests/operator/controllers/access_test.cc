@@ -20,7 +20,8 @@ TEST_F(AccessTest, AuthenticationFollowsItsField) {
   EXPECT_TRUE(IsOn());
   EXPECT_EQ(Value("a-root", "username"), "root");
   EXPECT_EQ(LogIn("root", Value("a-root", "password")), "");
-  EXPECT_EQ(kube::ControllerUid(Secret("a-root")), cluster_uid_);
+  EXPECT_EQ(kube::Label(Secret("a-root"), api::kLabelClusterUid), cluster_uid_);
+  EXPECT_EQ(kube::ControllerUid(Secret("a-root")), "") << "it stays as long as the data";
   EXPECT_FALSE(Connect("application")->MemberList(true).ok()) << "who is not root may do nothing";
   EXPECT_TRUE(Connect("root")->MemberList(true).ok()) << "the operator goes on";
   SetAuthentication(false);

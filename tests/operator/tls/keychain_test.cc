@@ -6,57 +6,13 @@
 
 #include "api/encryption.h"
 #include "api/names.h"
-#include "kube/secret.h"
-#include "sim/clock.h"
-#include "sim/kube_api.h"
+#include "operator/tls/keychain_fixture.h"
 
 namespace quorate::tls {
 namespace {
 
-using kube::Json;
 using ::testing::Contains;
 using ::testing::HasSubstr;
-namespace resources = kube::resources;
-
-class KeychainTest : public testing::Test {
- protected:
-  KeychainTest() {
-    api_.Put(resources::kNamespaces, kube::MakeObject(resources::kNamespaces, {"", "db"}));
-    cluster_.meta.name = "a";
-    cluster_.meta.namespace_name = "db";
-    cluster_.meta.uid = "u-1";
-    cluster_.spec.version = "0.1.0";
-  }
-
-  Json Secret(const std::string& name) const {
-    return api_.Peek(resources::kSecrets, {"db", name});
-  }
-  std::string Value(const std::string& name, const std::string& key) const {
-    return kube::SecretValue(Secret(name), key);
-  }
-  void Renew() {
-    const Status done = keychain_.Renew(cluster_);
-    ASSERT_TRUE(done.ok()) << done.error().message;
-  }
-
-  // A Secret as cert-manager keeps it. All of them have the same CA.
-  void PutIssued(const std::string& name, const std::string& common_name) {
-    const auto pair =
-        net::MakeCertificate({.common_name = common_name, .hosts = {"a"}}, &corporate_).value();
-    Json secret = kube::MakeObject(resources::kSecrets, {"db", name});
-    secret["stringData"] = {
-        {"tls.crt", pair.certificate}, {"tls.key", pair.key}, {"ca.crt", corporate_.certificate}};
-    api_.Put(resources::kSecrets, secret);
-  }
-
-  const net::PemPair corporate_ =
-      net::MakeCertificate({.common_name = "corp", .hosts = {}, .is_ca = true}).value();
-  sim::Clock clock_;
-  sim::KubeApi api_{clock_, 1};
-  kube::Client client_{api_, clock_, {}};
-  Keychain keychain_{client_, clock_};
-  api::EtcdCluster cluster_;
-};
 
 TEST_F(KeychainTest, MakesThreeSecretsThatBelongToTheCluster) {
   EXPECT_THAT(keychain_.Look(cluster_, {}).value().due, HasSubstr("no CA yet"));
@@ -66,7 +22,8 @@ TEST_F(KeychainTest, MakesThreeSecretsThatBelongToTheCluster) {
   EXPECT_GT(
       report.dates.expires.value() - std::chrono::floor<std::chrono::seconds>(clock_.WallNow()),
       std::chrono::hours(2000));
-  for (const char* name : {"a-ca", "a-tls", "a-connection"}) {
+  EXPECT_EQ(kube::ControllerUid(Secret("a-ca")), "") << "it stays as long as the data";
+  for (const char* name : {"a-tls", "a-connection"}) {
     EXPECT_EQ(kube::ControllerUid(Secret(name)), "u-1") << name;
   }
   EXPECT_EQ(Value("a-connection", "endpoints"), "https://a-client.db.svc:2379");
@@ -188,14 +145,7 @@ TEST_F(KeychainTest, TakesCertificatesFromNamedSecrets) {
   cluster_.spec.tls.mode = api::TlsMode::kSecrets;
   cluster_.spec.tls.secrets = {{"s"}, {"p"}, {"c"}};
   EXPECT_EQ(keychain_.Look(cluster_, {}).value().problem, "Secret s does not exist; create it");
-  const auto ca = net::MakeCertificate({.common_name = "corp", .hosts = {}, .is_ca = true}).value();
-  for (const char* name : {"s", "p", "c"}) {
-    const auto pair = net::MakeCertificate({.common_name = name, .hosts = {"a"}}, &ca).value();
-    Json secret = kube::MakeObject(resources::kSecrets, {"db", name});
-    secret["stringData"] = {
-        {"tls.crt", pair.certificate}, {"tls.key", pair.key}, {"ca.crt", ca.certificate}};
-    api_.Put(resources::kSecrets, secret);
-  }
+  for (const char* name : {"s", "p", "c"}) PutIssued(name, name);
   Renew();
   EXPECT_EQ(Value("a-tls", "server.key"), Value("s", "tls.key"));
   EXPECT_EQ(Value("a-tls", "peer.key"), Value("p", "tls.key"));
@@ -214,7 +164,6 @@ TEST_F(KeychainTest, ACertificateThatAPersonRenewedIsTakenWithinAMinute) {
   PutIssued("s", "corp");
   Renew();
   ASSERT_EQ(keychain_.Look(cluster_, {}).value().due, "");
-  api_.Remove(resources::kSecrets, {"db", "s"});
   PutIssued("s", "corp");
   clock_.Advance(std::chrono::minutes(1));
   EXPECT_THAT(keychain_.Look(cluster_, {}).value().due, HasSubstr("was renewed in its Secret"));
@@ -342,6 +291,21 @@ TEST_F(CertManagerTest, AsksForFourCertificatesAndUsesThem) {
   EXPECT_NE(keychain_.Look(cluster_, {}).value().due, "");
   Renew();
   EXPECT_THAT(Certificate("a-issued-server").dump(), HasSubstr("etcd.example.com"));
+}
+
+TEST_F(CertManagerTest, RestoredCertificatesAreAdopted) {
+  Renew();
+  api_.Mutate(resources::kCertificates, {"db", "a-issued-peer"},
+              [](Json& object) { object["metadata"].erase("ownerReferences"); });
+  Reconcile();
+  EXPECT_EQ(kube::ControllerUid(Certificate("a-issued-peer")), "u-1");
+}
+
+TEST_F(CertManagerTest, MembersDoNotGetTheClustersNameWithAuthentication) {
+  cluster_.spec.auth.enabled = true;
+  Renew();
+  EXPECT_EQ(Certificate("a-issued-server")["spec"]["commonName"], "member.quorate.dev");
+  EXPECT_EQ(Certificate("a-issued-operator")["spec"]["commonName"], "root");
 }
 
 TEST_F(CertManagerTest, SaysWhatToInstall) {

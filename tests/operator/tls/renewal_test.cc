@@ -74,6 +74,74 @@ TEST_F(RenewalTest, ANewNameNeedsANewCertificate) {
   EXPECT_EQ(wallet_[Leaf::kPeer].certificate, before[Leaf::kPeer].certificate);
 }
 
+TEST_F(RenewalTest, ARemovedNameLeavesTheCertificate) {
+  wish_.server_hosts.pop_back();
+  wish_.knows_all_hosts = false;
+  EXPECT_EQ(Next().work, Work::kNothing) << "the Service with that address may come back";
+  wish_.knows_all_hosts = true;
+  Do();
+  EXPECT_EQ(Facts(wallet_[Leaf::kServer].certificate)[0].hosts, wish_.server_hosts);
+}
+
+TEST_F(RenewalTest, OnlyTheOperatorsCertificateNamesAUser) {
+  const Wallet issued = wallet_;
+  wallet_[Leaf::kPeer] =
+      net::MakeCertificate({.common_name = "a", .hosts = wish_.peer_hosts, .now = now_},
+                           &wallet_.authority)
+          .value();
+  EXPECT_EQ(Next().work, Work::kNothing) << "that of an older release serves without users";
+  wish_.authenticates = true;
+  Do();
+  EXPECT_EQ(wallet_.trusted, issued.trusted);
+  for (const Leaf leaf : {Leaf::kServer, Leaf::kPeer, Leaf::kApplication}) {
+    EXPECT_EQ(Facts(wallet_[leaf].certificate)[0].dates.common_name, "");
+  }
+}
+
+TEST_F(RenewalTest, AShortLifeCountsFromTheTimeOfIssue) {
+  wish_.spec.cert_duration = hours(1);
+  wallet_ = {};
+  Do();
+  now_ += std::chrono::minutes(39);
+  EXPECT_EQ(Next().work, Work::kNothing);
+  now_ += std::chrono::minutes(1);
+  EXPECT_EQ(Next().work, Work::kIssue);
+}
+
+TEST_F(RenewalTest, ARotationEndsAlthoughTheOverlapIsLongerThanACertificatesLife) {
+  wish_.spec.cert_duration = hours(1);
+  wish_.spec.ca_generation = 2;
+  for (int i = 0; i < 8; ++i, now_ += std::chrono::minutes(10)) Do();
+  EXPECT_EQ(wallet_.trusted, wallet_.authority.certificate);
+}
+
+TEST_F(RenewalTest, ChangesThatWaitForARotationAreNamed) {
+  wish_.spec.ca_generation = 2;
+  Do();
+  wish_.spec.ca_generation = 1;
+  wish_.server_hosts.emplace_back("etcd.example.com");
+  EXPECT_THAT(Next().waiting, HasSubstr("lowering tls.caGeneration does not stop a rotation"));
+  EXPECT_THAT(Next().waiting, HasSubstr("lacks the name etcd.example.com"));
+  for (int pass = 0; pass < 2; ++pass) {
+    now_ += hours(25);
+    Do();
+  }
+  wish_.spec.ca_generation = 2;
+  EXPECT_EQ(Next().work, Work::kMakeAuthority) << "raising it always rotates the CA";
+}
+
+// The operator was away. Its certificates outlive the CA that signed them.
+TEST_F(RenewalTest, AnExpiredCaIsReplacedWithoutWaiting) {
+  wish_.spec.ca_duration = 2 * wish_.spec.cert_duration;
+  wallet_ = {};
+  Do();
+  now_ += hours(2879);
+  Do();
+  now_ += hours(1442);
+  Do();
+  for (const Leaf leaf : kLeaves) EXPECT_TRUE(Accepts(wallet_.authority.certificate, leaf));
+}
+
 // Each of them once kept the operator busy for ever.
 TEST_F(RenewalTest, AWayToWriteAnAddressIsNoOtherAddress) {
   wish_.server_hosts = {"2001:DB8:0::1", "fe80:0:0:0:0:0:0:1"};
@@ -152,8 +220,10 @@ TEST_F(RenewalTest, AMissingCertificateIsMadeAtOnce) {
   Do();
   wallet_[Leaf::kPeer] = {};
   EXPECT_EQ(Next().work, Work::kIssue);
+  const std::string server = wallet_[Leaf::kServer].certificate;
   Do();
   EXPECT_TRUE(Accepts(wallet_.trusted, Leaf::kPeer));
+  EXPECT_EQ(wallet_[Leaf::kServer].certificate, server) << "the others still wait";
 }
 
 // The status once went on with the date of the operator's own CA, which nobody used any more.
