@@ -8,6 +8,7 @@
 #include "api/encryption.h"
 #include "api/json.h"
 #include "api/names.h"
+#include "etcdclient/handshake.h"
 #include "kube/api_error.h"
 #include "kube/find_object.h"
 #include "kube/resource.h"
@@ -15,6 +16,7 @@
 #include "observe/comeback.h"
 #include "observe/facts.h"
 #include "observe/former_clients.h"
+#include "observe/handshakes.h"
 #include "observe/identity.h"
 #include "observe/member_nodes.h"
 #include "observe/outside.h"
@@ -285,11 +287,12 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   observed.fresh_name = FreshName(desired.name(), observed);
   if (desired.deleted() && !ServesForItsLastBackup(observed)) {
     if (MovesIn(desired)) {  // its members leave the other cluster first
-      AskMembers(desired, observed);
+      AskMembers(desired, reader, observed);
       LookOutside(desired, connect_, keychain_, options_.patience, observed);
     }
     keychain_.Forget(desired.uid());
     policies_.Forget(desired.uid());
+    authentication_.Forget(desired.uid());
     MutexLock lock(mutex_);
     connections_.erase(desired.uid());
     return observed;
@@ -297,7 +300,8 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   TRY(ReadCertificates(desired, observed));
   if (MayStillGetItsSecrets(observed)) observed.certificates.due.clear();
   JudgeAuthorities(desired, observed);
-  AskMembers(desired, observed);
+  AskMembers(desired, reader, observed);
+  observed.tls_problem = FindTlsProblem(desired, observed, now);
   FindFormerClients(desired, keychain_, RunningMembers(observed), now, observed.former_clients);
   LookOutside(desired, connect_, keychain_, options_.patience, observed);
   observed.network_policy = TRY(policies_.Look(desired, observed, reader));
@@ -311,11 +315,14 @@ Status Observer::ReadCertificates(const plan::Desired& desired, plan::Observed& 
                            .waiting = std::move(certificates.waiting),
                            .problem = std::move(certificates.problem),
                            .authorities = std::move(certificates.authorities),
-                           .dates = certificates.dates};
+                           .dates = certificates.dates,
+                           .defect = std::move(certificates.defect),
+                           .ca_phases_done = certificates.ca_phases_done};
   return {};
 }
 
-void Observer::AskMembers(const plan::Desired& desired, plan::Observed& observed) {
+void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
+                          plan::Observed& observed) {
   std::vector<std::string> endpoints;
   for (const plan::Slot& slot : observed.slots) {
     if (slot.pod && !slot.pod->endpoint.empty()) endpoints.push_back(slot.pod->endpoint);
@@ -324,7 +331,8 @@ void Observer::AskMembers(const plan::Desired& desired, plan::Observed& observed
     observed.members_error = "no member's pod runs";
     return;
   }
-  const auto client = ClientFor(desired.cluster, endpoints);
+  const auto access = keychain_.Access(desired.cluster);
+  const auto client = ClientFor(desired.cluster, endpoints, access);
   if (!client) {
     observed.members_error = "no member can be asked";
     return;
@@ -339,7 +347,12 @@ void Observer::AskMembers(const plan::Desired& desired, plan::Observed& observed
   for (plan::Slot& slot : observed.slots) {
     if (!slot.pod || slot.pod->endpoint.empty()) continue;
     const auto& status = answers[next++];
-    if (!status.ok()) continue;
+    if (!status.ok()) {
+      if (api::SpeaksTls(desired.cluster) && etcdclient::IsHandshakeFailure(status.error())) {
+        slot.tls_error = status.error().message;
+      }
+      continue;
+    }
     slot.server = ServerFactsOf(*status);
     if (slot.pod->server == api::ServerKind::kEtcd) AddEtcdFacts(*status, *slot.pod, *slot.server);
     if (slot.server->leader.value != 0 && !slot.server->learner) {
@@ -364,18 +377,21 @@ void Observer::AskMembers(const plan::Desired& desired, plan::Observed& observed
   for (const etcdserverpb::Member& member : list->members()) {
     observed.members->push_back(ListedMemberOf(member));
   }
+  observed.auth_problem =
+      authentication_.Look(desired, *client, options, access ? access->certificate : "", reader,
+                           std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
 }
 
-std::shared_ptr<etcdclient::Client> Observer::ClientFor(const api::EtcdCluster& cluster,
-                                                        const std::vector<std::string>& endpoints) {
-  auto access = keychain_.Access(cluster);
+std::shared_ptr<etcdclient::Client> Observer::ClientFor(
+    const api::EtcdCluster& cluster, const std::vector<std::string>& endpoints,
+    const std::optional<etcdclient::TlsOptions>& access) {
   MutexLock lock(mutex_);
   Connection& connection = connections_[cluster.meta.uid];
   const bool same =
       connection.client && connection.client->endpoints() == endpoints && connection.tls == access;
   if (same) return connection.client;
   auto made = connect_({.endpoints = endpoints, .tls = access});
-  connection.tls = std::move(access);
+  connection.tls = access;
   connection.client = made.ok() ? std::shared_ptr<etcdclient::Client>(*std::move(made)) : nullptr;
   return connection.client;
 }

@@ -25,6 +25,7 @@
 #include "io/clock.h"
 #include "io/random.h"
 #include "kube/reader.h"
+#include "observe/authentication.h"
 #include "observe/network_policy.h"
 #include "plan/desired.h"
 #include "plan/observed.h"
@@ -57,10 +58,11 @@ class Observer {
     std::shared_ptr<etcdclient::Client> client;
   };
 
-  std::shared_ptr<etcdclient::Client> ClientFor(const api::EtcdCluster& cluster,
-                                                const std::vector<std::string>& endpoints);
+  std::shared_ptr<etcdclient::Client> ClientFor(
+      const api::EtcdCluster& cluster, const std::vector<std::string>& endpoints,
+      const std::optional<etcdclient::TlsOptions>& access);
   Status ReadCertificates(const plan::Desired& desired, plan::Observed& observed);
-  void AskMembers(const plan::Desired& desired, plan::Observed& observed);
+  void AskMembers(const plan::Desired& desired, kube::Reader& reader, plan::Observed& observed);
   std::string FreshName(const std::string& cluster, const plan::Observed& observed);
 
   const Connector connect_;
@@ -69,6 +71,7 @@ class Observer {
   io::Random& random_;
   const Options options_;
   NetworkPolicies policies_;
+  AuthenticationCheck authentication_;
   Mutex mutex_;
   std::map<std::string, Connection> connections_ QUORATE_GUARDED_BY(mutex_);  // by cluster UID
 };

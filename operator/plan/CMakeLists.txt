@@ -10,7 +10,7 @@ quorate_room(plan
     rules/migration.cc rules/move.cc rules/move_out.cc rules/nothing.cc rules/paused.cc rules/planned_backup.cc
     rules/quorum_lost.cc rules/recover.cc rules/recovery.cc rules/recreate_pod.cc rules/replace_failed.cc
     rules/restore_in_place.cc rules/roll.cc rules/scale_down.cc rules/scale_up.cc rules/succession.cc
-    rules/surroundings.cc rules/total_loss.cc rules/undo_recovery.cc
+    rules/surroundings.cc rules/tls_handshake.cc rules/total_loss.cc rules/undo_recovery.cc
     gate.cc member_spec.cc rules/await_gate.cc server_kind.cc space.cc undo.cc update.cc update_approval.cc view.cc
     last_members.cc rules/reattach.cc
   USES base operator_api)

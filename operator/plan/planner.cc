@@ -46,12 +46,12 @@ Time SinceWhen(const Plan& plan, const api::PlanStatus& before, Time now) {
 }  // namespace
 
 std::span<const Rule> RulesInOrder() {
-  static constexpr std::array<Rule, 27> kRules = {
+  static constexpr std::array<Rule, 28> kRules = {
       Finalize,     Paused,       Reattach,    RestoreInPlace, Adopt,       IdentityConflict,
       UndoRecovery, Surroundings, Hibernate,   FinishInFlight, Recover,     TotalLoss,
       MigrateIn,    Bootstrap,    RecreatePod, ChangeServer,   GrowVolumes, ReplaceFailed,
-      QuorumLost,   MakeRoom,     Learner,     Encrypt,        Roll,        ScaleDown,
-      ScaleUp,      Move,         Nothing};
+      TlsHandshake, QuorumLost,   MakeRoom,    Learner,        Encrypt,     Roll,
+      ScaleDown,    ScaleUp,      Move,        Nothing};
   return kRules;
 }
 

@@ -126,6 +126,10 @@ void WarnOfCertificates(const View& view, Conditions& out) {
                         std::min<api::Duration>(kSoonForCa, view.spec().tls.ca_duration / 6);
   if (!certificates.problem.empty()) {
     out.Set(kCertificates, true, "SecretsUnusable", certificates.problem);
+  } else if (!certificates.defect.empty()) {
+    const std::string until =
+        expires ? "; the certificates in use expire at " + api::FormatTime(*expires) : "";
+    out.Set(kCertificates, true, "InvalidCertificate", certificates.defect + until);
   } else if (ca_soon && (!soon || *ca_expires <= *expires)) {
     out.Set(kCertificates, true, "CAExpiresSoon",
             "the CA of the certificates in use expires at " + api::FormatTime(*ca_expires) +

@@ -37,6 +37,7 @@ Verdict RecreatePod(const View& view);       // 7
 Verdict ChangeServer(const View& view);      // spec.server: the members run another program
 Verdict GrowVolumes(const View& view);       // 8
 Verdict ReplaceFailed(const View& view);     // 10
+Verdict TlsHandshake(const View& view);      // members run, but TLS handshakes with them fail
 Verdict QuorumLost(const View& view);        // 11
 Verdict MakeRoom(const View& view);          // 12
 Verdict Learner(const View& view);           // 13
