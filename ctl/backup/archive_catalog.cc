@@ -1,268 +1,93 @@
 #include "backup/archive_catalog.h"
 
 #include <algorithm>
-#include <array>
-#include <charconv>
-#include <limits>
-#include <map>
 #include <nlohmann/json.hpp>
-#include <set>
+#include <tuple>
 #include <utility>
 
+#include "backup/object_names.h"
+#include "backup/write_once.h"
 #include "base/bytes.h"
 #include "base/json_text.h"
 
 namespace quorate::backup {
 namespace {
 
-using Json = nlohmann::ordered_json;
+constexpr const char* kArchiveFolder = "archive";
+constexpr const char* kConfirmedName = "current.json";
+constexpr std::string_view kMarkPrefix = "current-";
+constexpr std::string_view kUntimedPrefix = "untimed-";
+constexpr std::string_view kLabelPrefix = "timeline-";
+constexpr std::uint64_t kConfirmedBytesMax = 4096;
 
-constexpr std::string_view kArchive = "archive";
-constexpr std::string_view kConfirmedName = "current.json";
-constexpr std::size_t kRevisionDigits = 19;
-constexpr std::size_t kTimeDigits = 13;
-constexpr std::chrono::hours kKeptAnyway{24};
-
-std::string Padded(std::int64_t number, std::size_t digits) {
-  const std::string text = std::to_string(number);
-  return std::string(digits - std::min(digits, text.size()), '0') + text;
+std::string SegmentName(std::int64_t first, std::int64_t last, ArchiveTime from,
+                        ArchiveTime until) {
+  return RevisionText(first) + "-" + RevisionText(last) + "-" + TimeText(from) + "-" +
+         TimeText(until);
 }
 
-std::optional<std::int64_t> ReadNumber(std::string_view text) {
-  std::int64_t number = 0;
-  const char* const begin = text.data();
-  const char* const end = begin + text.size();
-  const auto parsed = std::from_chars(begin, end, number);
-  if (text.empty() || parsed.ec != std::errc() || parsed.ptr != end || number < 0) {
-    return std::nullopt;
-  }
-  return number;
+std::optional<std::vector<std::int64_t>> NumbersAfter(std::string_view prefix,
+                                                      std::string_view name, std::size_t count) {
+  if (!name.starts_with(prefix)) return std::nullopt;
+  return ReadNumbers(name.substr(prefix.size()), count);
 }
 
-// "<first>-<last>-<from>-<until>"
-std::optional<StoredSegment> ReadName(std::string_view name) {
-  std::array<std::int64_t, 4> numbers{};
-  for (std::size_t i = 0; i < numbers.size(); ++i) {
-    const bool at_end = i + 1 == numbers.size();
-    const std::size_t end = at_end ? name.size() : name.find('-');
-    if (end == std::string_view::npos) return std::nullopt;
-    const auto number = ReadNumber(name.substr(0, end));
-    if (!number) return std::nullopt;
-    numbers.at(i) = *number;
-    name.remove_prefix(at_end ? end : end + 1);
-  }
-  if (numbers[0] < 1 || numbers[1] < numbers[0] || numbers[3] < numbers[2]) return std::nullopt;
-  return StoredSegment{"",
-                       numbers[0],
-                       numbers[1],
-                       ArchiveTime(std::chrono::milliseconds(numbers[2])),
-                       ArchiveTime(std::chrono::milliseconds(numbers[3])),
-                       0};
+// "current-<revision>-<time>-<since>-<auth revision>"
+std::optional<Confirmed> ParseMarkName(std::string_view name) {
+  const auto numbers = NumbersAfter(kMarkPrefix, name, 4);
+  if (!numbers) return std::nullopt;
+  Confirmed mark{numbers->at(0), TimeOfNumber(numbers->at(1)), std::nullopt, numbers->at(3)};
+  if (numbers->at(2) != 0) mark.since = TimeOfNumber(numbers->at(2));
+  return mark;
 }
 
-// "<folder>/archive/<cluster id>-<line>"
-std::optional<ArchiveLine> ReadLineFolder(const std::string& path) {
-  const std::string before = FolderAbove(path);
-  const std::string_view name = std::string_view(path).substr(path.rfind('/') + 1);
-  const std::size_t dash = name.find('-');
-  if (dash == std::string_view::npos) return std::nullopt;
-  const auto cluster = ParseHex(name.substr(0, dash));
-  const auto line = ReadNumber(name.substr(dash + 1));
-  if (!cluster || !line || *line < 1 || *line > 0x7fffffff) return std::nullopt;
-  ArchiveLine found;
-  found.cluster = *cluster;
-  found.line = static_cast<std::uint32_t>(*line);
-  if (before == kArchive) return found;
-  const std::string end = "/" + std::string(kArchive);
-  if (!before.ends_with(end)) return std::nullopt;
-  found.folder = before.substr(0, before.size() - end.size());
-  return found;
-}
-
-// An object that cannot be read counts as absent: then less is known to be complete.
-std::optional<Confirmed> ReadConfirmed(objectstore::ObjectStore& store, const std::string& key) {
-  const auto text = objectstore::Get(store, key, kConfirmedBytesMax);
-  if (!text.ok()) return std::nullopt;
-  const nlohmann::json json = ParseJson(*text);
-  if (!json.is_object() || !json.contains("revision") || !json.contains("time")) {
-    return std::nullopt;
-  }
-  const auto& revision = json["revision"];
-  const auto& time = json["time"];
-  if (!revision.is_number_integer() || !time.is_string()) return std::nullopt;
-  const auto at = ParseArchiveTime(time.get<std::string>());
-  if (!at.ok()) return std::nullopt;
-  Confirmed confirmed{revision.get<std::int64_t>(), *at};
-  if (const auto found = json.find("since"); found != json.end() && found->is_string()) {
-    const auto since = ParseArchiveTime(found->get<std::string>());
-    if (since.ok()) confirmed.since = *since;
-  }
-  return confirmed;
-}
-
-// When a backup began. Unreadable: so long ago that it is never chosen.
-ArchiveTime CreatedAt(const Entry& entry) {
-  const auto time = ParseArchiveTime(entry.manifest.created);
-  return time.ok() ? *time : ArchiveTime{};
-}
-
-bool BelongTogether(const ArchiveLine& line, const Entry& entry) {
-  return line.folder == FolderAbove(entry.location) &&
-         ToHex(line.cluster) == entry.manifest.cluster_id;
-}
-
-// "db/20261121T084300Z-42-9f3c01ab" -> 42; 0: the name says none.
-std::int64_t RevisionInName(std::string_view location) {
-  const std::string_view name = location.substr(location.rfind('/') + 1);
-  const std::size_t begin = name.find('-');
-  if (begin == std::string_view::npos) return 0;
-  const std::string_view rest = name.substr(begin + 1);
-  return ReadNumber(rest.substr(0, rest.find('-'))).value_or(0);
-}
-
-std::string DescribeMoment(const Moment& moment) {
-  if (moment.revision != 0) return "revision " + std::to_string(moment.revision);
-  return ToText(moment.time.value_or(ArchiveTime{}));
-}
-
-Run RunOf(const Entry& entry, const std::vector<ArchiveLine>& lines) {
-  const ArchiveLine* const line = LineOf(lines, entry);
-  const ArchiveTime created = CreatedAt(entry);
-  if (line != nullptr) return RunFrom(*line, entry.manifest.revision, created);
-  return {{}, entry.manifest.revision, created};
-}
-
-// History: what one cluster id has in the store: its backups, and the line that leads on from them.
-// A revision means the same in all of it.
-struct History {
-  std::string folder;
-  std::string cluster_id;
-  const ArchiveLine* line = nullptr;  // null: there is no archive
-  ArchiveTime end;                    // of what is known of it
-  const Entry* base = nullptr;  // the newest backup at or before the moment; null: there is none
-};
-
-ArchiveTime EndOf(const ArchiveLine& line) {
-  ArchiveTime end = line.confirmed ? line.confirmed->at : ArchiveTime{};
-  for (const StoredSegment& segment : line.segments) end = std::max(end, segment.until);
-  return end;
-}
-
-// Whether a return to the moment rather begins at `entry`.
-bool IsBetterBase(const Entry& entry, const Entry* base, const Moment& moment) {
-  const std::int64_t revision = entry.manifest.revision;
-  if (moment.revision == 0) {
-    return CreatedAt(entry) <= moment.time &&
-           (base == nullptr || CreatedAt(*base) <= CreatedAt(entry));
-  }
-  return revision <= moment.revision && (base == nullptr || base->manifest.revision <= revision);
-}
-
-std::vector<History> HistoriesOf(const std::vector<Entry>& entries,
-                                 const std::vector<ArchiveLine>& lines, const Moment& moment) {
-  std::vector<History> histories;
-  for (const Entry& entry : entries) {
-    if (!entry.problem.empty()) continue;
-    const std::string folder = FolderAbove(entry.location);
-    const ArchiveLine* const line = LineOf(lines, entry);
-    auto history = std::ranges::find_if(histories, [&](const History& known) {
-      return known.folder == folder && known.cluster_id == entry.manifest.cluster_id &&
-             known.line == line;
-    });
-    if (history == histories.end()) {
-      const ArchiveTime end = line != nullptr ? EndOf(*line) : ArchiveTime{};
-      histories.push_back({folder, entry.manifest.cluster_id, line, end, nullptr});
-      history = std::prev(histories.end());
-    }
-    history->end = std::max(history->end, CreatedAt(entry));
-    if (IsBetterBase(entry, history->base, moment)) history->base = &entry;
-  }
-  return histories;
-}
-
-Error Several(const std::set<std::string>& names, const std::string& which) {
-  std::string list;
-  for (const std::string& name : names) list += (list.empty() ? "" : ", ") + name;
-  return {Code::kInvalidArgument, "there are several clusters" + which + ": " + list +
-                                      "; name the folder of the one that is meant"};
-}
-
-// A cluster that was deleted and made anew has the same name, and a folder of its own.
-Status CheckOneName(const std::vector<History>& histories) {
-  std::set<std::string> names;
-  for (const History& history : histories) names.insert(FolderAbove(history.folder));
-  return names.size() > 1 ? Status(Several(names, "")) : Status();
-}
-
-bool Reaches(const Run& run, const Moment& moment) {
-  return moment.revision != 0 ? run.last >= moment.revision : run.until >= moment.time;
-}
-
-// Whether the moment is rather one of `history` than of `other`. At a time, the cluster had the
-// history that began last before. A revision is looked for in all histories, the newest first.
-bool IsMeant(const History& history, bool reaches, const History& other, bool other_reaches,
-             const Moment& moment) {
-  if (moment.revision == 0) return CreatedAt(*other.base) <= CreatedAt(*history.base);
-  if (reaches != other_reaches) return reaches;
-  return other.end <= history.end;
-}
-
-// Oldest: where the backups of a line's folder begin.
-struct Oldest {
-  std::optional<std::int64_t> revision;  // of the first backup of the line's cluster
-  std::optional<ArchiveTime> later;      // when any cluster of the folder was backed up last
-};
-
-Oldest OldestOf(const std::vector<Entry>& entries, const ArchiveLine& line) {
-  Oldest oldest;
-  for (const Entry& entry : entries) {
-    if (line.folder != FolderAbove(entry.location)) continue;
-    // A manifest that cannot be read now may be that of any cluster.
-    const bool unknown = !entry.problem.empty();
-    if (!unknown) oldest.later = std::max(oldest.later.value_or(ArchiveTime{}), CreatedAt(entry));
-    if (!unknown && !BelongTogether(line, entry)) continue;
-    const std::int64_t revision =
-        unknown ? RevisionInName(entry.location) : entry.manifest.revision;
-    oldest.revision = std::min(oldest.revision.value_or(revision), revision);
-  }
-  return oldest;
-}
-
-// Whether every backup is newer than the segment.
-bool IsOlder(const StoredSegment& segment, const Oldest& oldest, ArchiveTime now) {
-  if (segment.until + kKeptAnyway > now || !oldest.later) return false;
-  return oldest.revision ? segment.last < *oldest.revision : segment.until < *oldest.later;
-}
-
-// The first revision of the line that a return to a moment since `cutoff` needs. Such a return
-// begins at a backup made since then, or at the newest one before.
-std::int64_t FirstNeeded(const std::vector<Entry>& entries, const std::vector<ArchiveLine>& lines,
-                         const ArchiveLine& line, ArchiveTime cutoff) {
-  std::int64_t since = std::numeric_limits<std::int64_t>::max();  // of the backups since then
-  const Entry* base = nullptr;    // the newest one before, of this line
-  const Entry* newest = nullptr;  // of any line
-  const auto take = [](const Entry& entry, const Entry*& best) {
-    // As in FindRoute, also for backups of the same second.
-    if (best == nullptr || CreatedAt(*best) <= CreatedAt(entry)) best = &entry;
+std::optional<Confirmed> ParseConfirmed(std::string_view text) {
+  const nlohmann::json json = ParseJson(text);
+  if (!json.is_object()) return std::nullopt;
+  const auto number = [&](const char* name) -> std::optional<std::int64_t> {
+    const auto found = json.find(name);
+    if (found == json.end() || !found->is_number_integer()) return std::nullopt;
+    return found->get<std::int64_t>();
   };
-  for (const Entry& entry : entries) {
-    const ArchiveTime created = CreatedAt(entry);
-    const bool usable = entry.problem.empty() && created != ArchiveTime{};
-    if (!usable || line.folder != FolderAbove(entry.location)) continue;
-    const bool own = LineOf(lines, entry) == &line;
-    if (created > cutoff) {
-      if (own) since = std::min(since, entry.manifest.revision);
-      continue;
-    }
-    take(entry, newest);
-    if (own) take(entry, base);
+  const auto time = [&](const char* name) -> std::optional<ArchiveTime> {
+    const auto found = json.find(name);
+    if (found == json.end() || !found->is_string()) return std::nullopt;
+    const auto parsed = ParseArchiveTime(found->get<std::string>());
+    return parsed.ok() ? std::optional(*parsed) : std::nullopt;
+  };
+  const auto revision = number("revision");
+  const auto at = time("time");
+  if (!revision || !at) return std::nullopt;
+  return Confirmed{*revision, *at, time("since"), number("authRevision").value_or(0)};
+}
+
+void KeepNewer(std::optional<Confirmed>& kept, const std::optional<Confirmed>& other) {
+  if (!other) return;
+  if (!kept || std::tie(kept->revision, kept->at) < std::tie(other->revision, other->at)) {
+    kept = other;
   }
-  // The cluster had left this line before its newest backup was made.
-  if (newest != base && EndOf(line) < CreatedAt(*newest)) return since;
-  return base == nullptr ? 0 : std::min(since, base->manifest.revision);
+}
+
+template <typename T, typename Projection>
+void SortUnique(std::vector<T>& items, const Projection& order) {
+  std::ranges::sort(items, {}, order);
+  items.erase(std::ranges::unique(items, {}, order).begin(), items.end());
+}
+
+template <typename T>
+void AppendAll(std::vector<T>& to, const std::vector<T>& more) {
+  to.insert(to.end(), more.begin(), more.end());
 }
 
 }  // namespace
+
+std::string StoredSegment::key() const {
+  return *line_folder + "/" + SegmentName(first, last, from, until);
+}
+
+std::string ArchiveLine::path() const {
+  return FolderOfLine(folder, cluster, line);
+}
 
 std::optional<ArchiveTime> ArchiveLine::begin() const {
   std::optional<ArchiveTime> begin;
@@ -273,195 +98,188 @@ std::optional<ArchiveTime> ArchiveLine::begin() const {
   return known ? std::min(*begin, segments.front().from) : segments.front().from;
 }
 
+ArchiveTime ArchiveLine::end() const {
+  ArchiveTime end = confirmed ? confirmed->at : ArchiveTime{};
+  for (const StoredSegment& segment : segments) end = std::max(end, segment.until);
+  return end;
+}
+
 std::int64_t ArchiveLine::last() const {
   std::int64_t last = confirmed ? confirmed->revision : 0;
   for (const StoredSegment& segment : segments) last = std::max(last, segment.last);
   return last;
 }
 
+std::string FolderOfArchive(const std::string& folder) {
+  return PrefixOf(folder) + kArchiveFolder;
+}
+
 std::string FolderOfLine(const std::string& folder, std::uint64_t cluster, std::uint32_t line) {
-  return (folder.empty() ? "" : folder + "/") + std::string(kArchive) + "/" + ToHex(cluster) + "-" +
-         std::to_string(line);
+  return FolderOfArchive(folder) + "/" + ToHex(cluster) + "-" + std::to_string(line);
+}
+
+std::optional<ArchiveLine> ParseLineFolder(const std::string& path) {
+  auto folder = FolderContaining(FolderAbove(path), kArchiveFolder);
+  const std::string_view name = NameIn(path);
+  const std::size_t dash = name.find('-');
+  if (!folder || dash == std::string_view::npos) return std::nullopt;
+  const auto cluster = ParseHex(name.substr(0, dash));
+  const auto number = ReadNumbers(name.substr(dash + 1), 1);
+  if (!cluster || !number || number->front() < 1 || number->front() > 0x7fffffff) {
+    return std::nullopt;
+  }
+  ArchiveLine line;
+  line.folder = *std::move(folder);
+  line.cluster = *cluster;
+  line.line = static_cast<std::uint32_t>(number->front());
+  return line;
 }
 
 std::string KeyOf(const std::string& folder, const SegmentHead& head) {
-  return FolderOfLine(folder, head.cluster, head.line) + "/" + Padded(head.first, kRevisionDigits) +
-         "-" + Padded(head.last, kRevisionDigits) + "-" +
-         Padded(head.from.time_since_epoch().count(), kTimeDigits) + "-" +
-         Padded(head.until.time_since_epoch().count(), kTimeDigits);
+  return FolderOfLine(folder, head.cluster, head.line) + "/" +
+         SegmentName(head.first, head.last, head.from, head.until);
 }
 
-std::string KeyOfConfirmed(const std::string& folder, std::uint64_t cluster, std::uint32_t line) {
-  return FolderOfLine(folder, cluster, line) + "/" + std::string(kConfirmedName);
+std::string KeyOfConfirmed(const std::string& path) {
+  return path + "/" + kConfirmedName;
 }
 
-bool IsConfirmed(std::string_view key) {
-  return key.substr(key.rfind('/') + 1) == kConfirmedName;
+std::string KeyOfMark(const std::string& path, const Confirmed& mark) {
+  return path + "/" + std::string(kMarkPrefix) + RevisionText(mark.revision) + "-" +
+         TimeText(mark.at) + "-" + TimeText(mark.since.value_or(ArchiveTime{})) + "-" +
+         std::to_string(mark.auth_revision);
+}
+
+std::string KeyOfUntimed(const std::string& path, const Untimed& span) {
+  return path + "/" + std::string(kUntimedPrefix) + RevisionText(span.revision) + "-" +
+         TimeText(span.from) + "-" + TimeText(span.until);
+}
+
+std::string KeyOfLabel(const std::string& path, const std::string& timeline) {
+  return path + "/" + std::string(kLabelPrefix) + timeline;
+}
+
+std::optional<StoredSegment> ParseSegmentName(std::string_view name) {
+  const auto numbers = ReadNumbers(name, 4);
+  if (!numbers) return std::nullopt;
+  StoredSegment segment{nullptr, numbers->at(0), numbers->at(1), TimeOfNumber(numbers->at(2)),
+                        TimeOfNumber(numbers->at(3))};
+  const bool valid = segment.first >= 1 && segment.first <= segment.last &&
+                     segment.from <= segment.until &&
+                     name == SegmentName(segment.first, segment.last, segment.from, segment.until);
+  if (!valid) return std::nullopt;
+  return segment;
 }
 
 std::string ToJson(const Confirmed& confirmed) {
-  Json json{{"revision", confirmed.revision}, {"time", ToText(confirmed.at)}};
+  nlohmann::ordered_json json{{"revision", confirmed.revision}, {"time", ToText(confirmed.at)}};
   if (confirmed.since) json["since"] = ToText(*confirmed.since);
+  if (confirmed.auth_revision != 0) json["authRevision"] = confirmed.auth_revision;
   return DumpJson(json) + "\n";
+}
+
+Result<std::string> PutConfirmed(objectstore::ObjectStore& store, const std::string& path,
+                                 const Confirmed& confirmed) {
+  const Status replaced = store.Put(KeyOfConfirmed(path), ToJson(confirmed));
+  if (replaced.ok()) return KeyOfConfirmed(path);
+  if (replaced.error().code == Code::kUnavailable) return replaced.error();
+  std::string key = KeyOfMark(path, confirmed);
+  TRY(PutMarker(store, key));
+  return key;
+}
+
+Result<std::optional<Confirmed>> ReadConfirmed(objectstore::ObjectStore& store,
+                                               const std::string& key) {
+  if (NameIn(key) != kConfirmedName) return ParseMarkName(NameIn(key));
+  const auto text = objectstore::Get(store, key, kConfirmedBytesMax);
+  if (text.ok()) return ParseConfirmed(*text);
+  const Code code = text.error().code;
+  if (code != Code::kNotFound && code != Code::kResourceExhausted) return text.error();
+  return std::optional<Confirmed>();
+}
+
+// Not empty, because some stores take an empty object for a folder.
+Status PutMarker(objectstore::ObjectStore& store, const std::string& key) {
+  return PutOnce(store, key, "\n");
+}
+
+void LineCollector::Add(const objectstore::ObjectInfo& object) {
+  auto [at, is_new] = found_.try_emplace(FolderAbove(object.key));
+  Found& found = at->second;
+  if (is_new) found = {ParseLineFolder(at->first), std::make_shared<std::string>(at->first)};
+  if (!found.line) return;
+  ArchiveLine& line = *found.line;
+  const std::string_view name = NameIn(object.key);
+  if (auto segment = ParseSegmentName(name)) {
+    segment->line_folder = found.path;
+    segment->bytes = object.size;
+    line.segments.push_back(*std::move(segment));
+  } else if (const auto mark = ParseMarkName(name)) {
+    line.marks.push_back(*mark);
+    KeepNewer(line.confirmed, mark);
+  } else if (const auto span = NumbersAfter(kUntimedPrefix, name, 3)) {
+    line.untimed.push_back({span->at(0), TimeOfNumber(span->at(1)), TimeOfNumber(span->at(2))});
+  } else if (name.starts_with(kLabelPrefix)) {
+    const std::string_view id = name.substr(kLabelPrefix.size());
+    if (backup_contract::IsTimelineId(id)) line.label = id;
+  } else if (name == kConfirmedName) {
+    found.has_current = true;
+  }
+}
+
+Result<std::vector<ArchiveLine>> LineCollector::Finish(objectstore::ObjectStore& store) {
+  std::vector<ArchiveLine> lines;
+  for (auto& [path, found] : found_) {
+    if (!found.line) continue;
+    ArchiveLine& line = *found.line;
+    if (found.has_current)
+      KeepNewer(line.confirmed, TRY(ReadConfirmed(store, KeyOfConfirmed(path))));
+    // A cluster may be named like a line, in a namespace that is named like the archive.
+    if (found.has_current || line.begin() || !line.label.empty() || !line.untimed.empty()) {
+      lines.push_back(std::move(line));
+    }
+  }
+  found_.clear();
+  return MergeLines(std::move(lines));
 }
 
 Result<std::vector<ArchiveLine>> ListArchive(objectstore::ObjectStore& store,
                                              const std::string& folder) {
-  std::map<std::string, std::optional<ArchiveLine>> found;  // by the line's own folder
-  for (const auto& object : TRY(store.List(folder.empty() ? "" : folder + "/"))) {
-    const std::string path = FolderAbove(object.key);
-    const std::string_view name =
-        std::string_view(object.key).substr(path.empty() ? 0 : path.size() + 1);
-    auto segment = ReadName(name);
-    if (!segment && name != kConfirmedName) continue;
-    auto [at, is_new] = found.try_emplace(path);
-    if (is_new) at->second = ReadLineFolder(path);
-    if (!at->second) continue;
-    if (!segment) {
-      at->second->confirmed = ReadConfirmed(store, object.key);
-      continue;
-    }
-    segment->key = object.key;
-    segment->bytes = object.size;
-    at->second->segments.push_back(*std::move(segment));
-  }
-  std::vector<ArchiveLine> lines;
-  for (auto& [path, line] : found) {
-    if (line) lines.push_back(*std::move(line));
-  }
-  std::ranges::sort(lines, {}, [](const ArchiveLine& line) {
-    return std::tuple(line.folder, line.cluster, line.line);
-  });
-  for (ArchiveLine& line : lines) {
-    std::ranges::sort(line.segments, {}, [](const StoredSegment& segment) {
-      return std::tuple(segment.first, segment.last, segment.from);
-    });
-  }
-  return lines;
-}
-
-Run RunFrom(const ArchiveLine& line, std::int64_t revision, ArchiveTime at) {
-  Run run{{}, revision - 1, at};
-  const StoredSegment* best = nullptr;
-  const auto take_best = [&] {
-    if (best == nullptr || best->last <= run.last) return false;
-    run.segments.push_back(*best);
-    run.last = best->last;
-    run.until = std::max(run.until, best->until);
+  LineCollector collector;
+  const objectstore::Visitor add = [&](const objectstore::ObjectInfo& object) {
+    collector.Add(object);
     return true;
   };
-  for (const StoredSegment& segment : line.segments) {
-    // Nothing that follows could close the gap, because later segments begin later still.
-    if (segment.first > run.last + 1 && !take_best()) {
-      // The archive may begin right behind the revision.
-      if (!run.segments.empty() || segment.first > revision + 1) break;
-      run.last = revision;
-    }
-    if (segment.first > run.last + 1) break;
-    if (best == nullptr || segment.last > best->last) best = &segment;
-  }
-  take_best();
-  run.last = std::max(run.last, revision);
-  if (line.confirmed && line.confirmed->revision == run.last) {
-    run.until = std::max(run.until, line.confirmed->at);
-  }
-  return run;
+  TRY(store.Scan(PrefixOf(folder), "", add));
+  return collector.Finish(store);
 }
 
-const ArchiveLine* LineOf(const std::vector<ArchiveLine>& lines, const Entry& entry) {
-  const ArchiveLine* found = nullptr;
-  for (const ArchiveLine& line : lines) {
-    if (!BelongTogether(line, entry) || !line.begin()) continue;
-    // A manifest has whole seconds.
-    const auto begin = std::chrono::floor<std::chrono::seconds>(*line.begin());
-    if (found == nullptr || begin <= CreatedAt(entry)) found = &line;
-  }
-  return found;
-}
-
-std::vector<Range> Recoverable(const std::vector<Entry>& entries,
-                               const std::vector<ArchiveLine>& lines) {
-  std::vector<Range> ranges;
-  std::map<const ArchiveLine*, std::size_t> newest;  // the last range of a line
-  for (const Entry& entry : entries) {
-    if (!entry.problem.empty()) continue;
-    const Manifest& manifest = entry.manifest;
-    const ArchiveLine* const line = LineOf(lines, entry);
-    const auto known = newest.find(line);
-    if (line != nullptr && known != newest.end() &&
-        ranges[known->second].last >= manifest.revision) {
-      ++ranges[known->second].backups;
-      continue;
-    }
-    const Run run = RunOf(entry, lines);
-    if (line != nullptr) newest[line] = ranges.size();
-    ranges.push_back({FolderAbove(entry.location), manifest.cluster_id, manifest.revision, run.last,
-                      CreatedAt(entry), run.until, 1});
-  }
-  std::ranges::stable_sort(ranges, {}, &Range::from);
-  return ranges;
-}
-
-Result<Route> FindRoute(const std::vector<Entry>& entries, const std::vector<ArchiveLine>& lines,
-                        const Moment& moment) {
-  const std::vector<History> histories = HistoriesOf(entries, lines, moment);
-  TRY(CheckOneName(histories));
-  const History* chosen = nullptr;
-  std::set<std::string> reached_in;  // folders
-  Run run;
-  for (const History& history : histories) {
-    if (history.base == nullptr) continue;
-    Run next = RunOf(*history.base, lines);
-    const bool reaches = Reaches(next, moment);
-    if (reaches) reached_in.insert(history.folder);
-    if (chosen != nullptr && !IsMeant(history, reaches, *chosen, Reaches(run, moment), moment)) {
-      continue;
-    }
-    chosen = &history;
-    run = std::move(next);
-  }
-  if (chosen == nullptr) {
-    return Error{Code::kNotFound, "no complete backup is as old as " + DescribeMoment(moment) +
-                                      "; backup moments shows what can be restored"};
-  }
-  if (reached_in.size() > 1) return Several(reached_in, " with " + DescribeMoment(moment));
-  if (!Reaches(run, moment)) {
-    return Error{Code::kNotFound, "the archive does not reach " + DescribeMoment(moment) +
-                                      ": after backup " + chosen->base->location +
-                                      " it is complete up to revision " + std::to_string(run.last) +
-                                      " at " + ToText(run.until) +
-                                      "; choose that moment or an earlier one"};
-  }
-  Route route{*chosen->base, std::move(run)};
-  // Only from the end on: if a clock was set back, a later segment has an earlier time, and needs
-  // those before it.
-  const auto is_later = [&](const StoredSegment& segment) {
-    return moment.revision != 0 ? segment.first > moment.revision : segment.from > moment.time;
+std::vector<ArchiveLine> MergeLines(std::vector<ArchiveLine> lines) {
+  const auto identity = [](const ArchiveLine& line) {
+    return std::tie(line.folder, line.cluster, line.line);
   };
-  std::vector<StoredSegment>& segments = route.run.segments;
-  while (!segments.empty() && is_later(segments.back())) segments.pop_back();
-  return route;
-}
-
-std::vector<StoredSegment> Useless(const std::vector<Entry>& entries,
-                                   const std::vector<ArchiveLine>& lines, ArchiveTime now,
-                                   std::chrono::milliseconds keep_for) {
-  std::vector<StoredSegment> useless;
-  for (const ArchiveLine& line : lines) {
-    const Oldest oldest = OldestOf(entries, line);
-    const std::int64_t first =
-        keep_for.count() == 0 ? 0 : FirstNeeded(entries, lines, line, now - keep_for);
-    // An archiver compares the newest segment with the cluster. The first one tells when the line
-    // began, unless that is stored elsewhere, and so which backups belong to the line.
-    const std::int64_t last = line.last();
-    const bool dated = line.confirmed && line.confirmed->since;
-    for (const StoredSegment& segment : line.segments) {
-      const bool has_role = segment.last == last || (!dated && &segment == &line.segments.front());
-      const bool outdated = segment.last < first && !has_role;
-      if (outdated || IsOlder(segment, oldest, now)) useless.push_back(segment);
+  std::ranges::stable_sort(lines, {}, identity);
+  std::vector<ArchiveLine> merged;
+  for (ArchiveLine& line : lines) {
+    if (merged.empty() || identity(merged.back()) != identity(line)) {
+      merged.push_back(std::move(line));
+      continue;
     }
+    ArchiveLine& into = merged.back();
+    if (into.label.empty()) into.label = line.label;
+    AppendAll(into.segments, line.segments);
+    AppendAll(into.marks, line.marks);
+    AppendAll(into.untimed, line.untimed);
+    KeepNewer(into.confirmed, line.confirmed);
   }
-  return useless;
+  for (ArchiveLine& line : merged) {
+    SortUnique(line.segments, [](const StoredSegment& segment) {
+      return std::tuple(segment.first, segment.last, segment.from, segment.until);
+    });
+    SortUnique(line.marks, [](const Confirmed& mark) { return std::pair(mark.revision, mark.at); });
+    SortUnique(line.untimed, std::identity());
+  }
+  return merged;
 }
 
 }  // namespace quorate::backup

@@ -18,7 +18,7 @@ constexpr std::chrono::hours kCompareInterval{1};
 constexpr milliseconds kLookAround{1000};  // how late a comparison may begin
 
 // "ns/db/uid" for "ns/db/uid/archive/cafe-1/current.json"
-std::string FolderOfArchive(const std::string& key) {
+std::string ClusterFolderOf(const std::string& key) {
   return FolderAbove(FolderAbove(FolderAbove(key)));
 }
 
@@ -42,10 +42,18 @@ ArchiveCopier::~ArchiveCopier() {
   Finish(milliseconds(0));
 }
 
+void ArchiveCopier::NoteMarker() {
+  {
+    const MutexLock lock(mutex_);
+    overrun_ = true;
+  }
+  changed_.notify_all();
+}
+
 void ArchiveCopier::Note(const std::string& key, ArchiveTime until) {
   {
     const MutexLock lock(mutex_);
-    folder_ = FolderOfArchive(key);
+    folder_ = ClusterFolderOf(key);
     newest_ = until;
     if (!noted_.empty() && noted_.back().key == key) {  // it was replaced
       noted_.back().until = until;
@@ -128,7 +136,7 @@ Status ArchiveCopier::Send(const std::string& key) {
   if (!sent.ok() && sent.error().code != Code::kDataLoss) return sent.error();
   const MutexLock lock(mutex_);
   if (!sent.ok()) progress_.damaged = sent.error().message;
-  if (sent.ok() && *sent && !IsConfirmed(key)) ++progress_.segments;
+  if (sent.ok() && *sent) ++progress_.segments;
   return {};
 }
 

@@ -59,6 +59,8 @@ class ArchiveCopier {
 
   // The first store has this object now, and with it every change up to `until`.
   void Note(const std::string& key, ArchiveTime until);
+  // The first store has a new timeline or marker, which only a comparison copies.
+  void NoteMarker();
   CopyProgress progress() const;
   // Sends what is noted, for this long at most, and ends the thread.
   void Finish(std::chrono::milliseconds patience);
@@ -92,7 +94,7 @@ class ArchiveCopier {
   Condition changed_;
   std::deque<Noted> noted_ QUORATE_GUARDED_BY(mutex_);  // to be sent, the oldest first
   std::string folder_ QUORATE_GUARDED_BY(mutex_);       // the cluster's; "": nothing was noted yet
-  bool overrun_ QUORATE_GUARDED_BY(mutex_) = false;     // names were dropped
+  bool overrun_ QUORATE_GUARDED_BY(mutex_) = false;     // a comparison is due
   std::optional<ArchiveTime> newest_ QUORATE_GUARDED_BY(mutex_);  // of all that were noted
   // Set once the archiver has ended.
   std::optional<std::chrono::steady_clock::time_point> end_ QUORATE_GUARDED_BY(mutex_);

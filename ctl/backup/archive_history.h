@@ -4,7 +4,7 @@
 //   options.later = history.get();
 //   TRY(Restore(store, route.backup, disk, options, ...));
 //
-// One segment at a time is in memory.
+// One segment at a time is unpacked; see SegmentFetcher for those that are read ahead.
 //
 // Ownership: borrows the store and the stage.
 // Thread: one.
@@ -15,9 +15,10 @@
 #include <optional>
 #include <utility>
 
-#include "backup/archive_catalog.h"
 #include "backup/archive_object.h"
 #include "backup/report.h"
+#include "backup/restore_route.h"
+#include "backup/segment_fetcher.h"
 #include "objectstore/object_store.h"
 #include "offline/later_history.h"
 
@@ -27,10 +28,11 @@ class ArchivedHistory final : public offline::LaterHistory {
  public:
   // Finds the revision that the cluster had at the moment. After a failure, `stage` tells whether
   // the store failed or what is in it. Errors: also kOutOfRange for a time of which the archive
-  // does not know what changed before and what after it.
+  // does not know what changed before and what after it. pool: reads segments ahead; null: none.
   static Result<std::unique_ptr<ArchivedHistory>> Open(objectstore::ObjectStore& store, Route route,
                                                        const Moment& moment, FindKey find_key,
-                                                       Stage& stage);
+                                                       Stage& stage,
+                                                       std::unique_ptr<StorePool> pool = nullptr);
 
   std::int64_t last() const override { return last_; }
   Status Replay(std::int64_t revision,
@@ -42,25 +44,29 @@ class ArchivedHistory final : public offline::LaterHistory {
   std::optional<ArchiveTime> at() const { return at_; }
   // After Replay: whether users or roles have changed since the backup, whose users and roles are
   // restored.
-  bool users_changed() const { return users_changed_; }
+  bool users_changed() const {
+    return auth_revision_ != 0 && newest_auth_revision_ > auth_revision_;
+  }
 
  private:
-  ArchivedHistory(objectstore::ObjectStore& store, Route route, FindKey find_key, Stage& stage)
-      : store_(store), route_(std::move(route)), find_key_(std::move(find_key)), stage_(stage) {}
+  ArchivedHistory(objectstore::ObjectStore& store, Route route, FindKey find_key, Stage& stage,
+                  std::unique_ptr<StorePool> pool);
 
-  Result<Segment> Read(const StoredSegment& stored);
+  // nullopt: the backup has all of this segment, and its key is gone.
+  Result<std::optional<Segment>> Read(std::size_t index);
   Status FindRevisionAt(ArchiveTime time);
 
   objectstore::ObjectStore& store_;
-  Route route_;
+  const Route route_;
+  SegmentFetcher fetcher_;
   FindKey find_key_;
   Stage& stage_;
   ArchiveTime created_;  // when the backup began
   std::int64_t last_ = 0;
   std::optional<ArchiveTime> at_;
   LeaseTtls leases_;
-  std::int64_t auth_revision_ = 0;
-  bool users_changed_ = false;
+  std::int64_t auth_revision_ = 0;         // of the backup
+  std::int64_t newest_auth_revision_ = 0;  // that the archive has noted
 };
 
 }  // namespace quorate::backup

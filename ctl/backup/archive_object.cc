@@ -65,9 +65,19 @@ std::string SealSegment(std::string segment, std::string_view name,
          Seal(*key, ContextOf(name), segment);
 }
 
+Result<std::string> GetSegment(objectstore::ObjectStore& store, const std::string& key) {
+  return objectstore::Get(store, key, kObjectBytesMax);
+}
+
 Result<Segment> ReadSegment(objectstore::ObjectStore& store, const std::string& key,
                             const FindKey& find_key, bool sealed_only) {
-  const std::string object = TRY(objectstore::Get(store, key, kObjectBytesMax));
+  const std::string object = TRY(GetSegment(store, key));
+  return ParseStoredSegment(store, key, object, find_key, sealed_only);
+}
+
+Result<Segment> ParseStoredSegment(objectstore::ObjectStore& store, const std::string& key,
+                                   std::string_view object, const FindKey& find_key,
+                                   bool sealed_only) {
   if (sealed_only && !object.starts_with(kSealedMagic)) {
     return NotEncrypted("segment " + store.AddressOf(key));
   }
@@ -75,7 +85,7 @@ Result<Segment> ReadSegment(objectstore::ObjectStore& store, const std::string& 
 }
 
 Result<std::string> ReadStoredSegment(objectstore::ObjectStore& store, const std::string& key) {
-  std::string object = TRY(objectstore::Get(store, key, kObjectBytesMax));
+  std::string object = TRY(GetSegment(store, key));
   if (!object.starts_with(kSealedMagic)) TRY(ParseNamed(store, object, key, {}));
   return object;
 }

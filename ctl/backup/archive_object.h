@@ -30,6 +30,12 @@ std::string SealSegment(std::string segment, std::string_view name,
 Result<Segment> ReadSegment(objectstore::ObjectStore& store, const std::string& key,
                             const FindKey& find_key, bool sealed_only = false);
 
+// The two halves of ReadSegment. The first has only the store's errors, the second none of them.
+Result<std::string> GetSegment(objectstore::ObjectStore& store, const std::string& key);
+Result<Segment> ParseStoredSegment(objectstore::ObjectStore& store, const std::string& key,
+                                   std::string_view object, const FindKey& find_key,
+                                   bool sealed_only = false);
+
 // The object as it is stored. It is checked as far as that is possible without a key. Errors: as
 // ReadSegment.
 Result<std::string> ReadStoredSegment(objectstore::ObjectStore& store, const std::string& key);

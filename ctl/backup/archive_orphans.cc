@@ -2,16 +2,24 @@
 
 #include <algorithm>
 
+#include "backup/archive_trim.h"
+
 namespace quorate::backup {
 namespace {
 
 constexpr std::chrono::hours kArchiverSilence{24};
 
-bool IsWritten(const ArchiveLine& line, ArchiveTime now) {
-  const ArchiveTime since = now - kArchiverSilence;
-  return (line.confirmed && line.confirmed->at > since) ||
-         std::ranges::any_of(line.segments,
-                             [&](const StoredSegment& segment) { return segment.until > since; });
+// Returns how many objects the archive had.
+Result<std::size_t> DeleteAll(objectstore::ObjectStore& store, const StoreContents& contents) {
+  std::size_t deleted = 0;
+  for (const ArchiveLine& line : MergeLines(contents.lines)) {
+    for (const auto& object : TRY(store.List(line.path() + "/"))) {
+      TRY(store.Delete(object.key));
+      ++deleted;
+    }
+  }
+  for (const StoredTimeline& timeline : contents.timelines) TRY(store.Delete(timeline.key()));
+  return deleted;
 }
 
 }  // namespace
@@ -19,28 +27,21 @@ bool IsWritten(const ArchiveLine& line, ArchiveTime now) {
 Result<std::size_t> DeleteOrphans(objectstore::ObjectStore& store, const std::string& location,
                                   ArchiveTime now, bool cluster_gone) {
   const std::string folder = FolderAbove(location);
-  std::vector<ArchiveLine> lines = TRY(ListArchive(store, folder));
-  std::erase_if(lines, [&](const ArchiveLine& line) { return line.folder != folder; });
-  const bool written =
-      std::ranges::any_of(lines, [&](const ArchiveLine& line) { return IsWritten(line, now); });
-  if (lines.empty() || (written && !cluster_gone)) return std::size_t{0};
-  std::vector<Entry> entries = TRY(List(store, folder));
-  std::erase_if(entries, [&](const Entry& entry) {
-    return FolderAbove(entry.location) != folder;  // of a cluster whose folder is below this one
-  });
-  std::vector<std::string> orphans;
-  if (!entries.empty()) {
-    for (const StoredSegment& segment : Useless(entries, lines, now, {})) {
-      orphans.push_back(segment.key);
-    }
-  } else {
-    for (const ArchiveLine& line : lines) {
-      for (const StoredSegment& segment : line.segments) orphans.push_back(segment.key);
-      if (line.confirmed) orphans.push_back(KeyOfConfirmed(folder, line.cluster, line.line));
-    }
-  }
-  for (const std::string& key : orphans) TRY(store.Delete(key));
-  return orphans.size();
+  StoreContents contents = TRY(ReadContents(store, folder, {.with_backups = false}));
+  // Another cluster may have its folder below this one.
+  std::erase_if(contents.lines, [&](const ArchiveLine& line) { return line.folder != folder; });
+  std::erase_if(contents.timelines,
+                [&](const StoredTimeline& timeline) { return timeline.folder != folder; });
+  const bool written = std::ranges::any_of(
+      contents.lines, [&](const ArchiveLine& line) { return line.end() > now - kArchiverSilence; });
+  const bool nothing = contents.lines.empty() && contents.timelines.empty();
+  if (nothing || (written && !cluster_gone)) return std::size_t{0};
+  contents.entries = TRY(List(store, folder));
+  std::erase_if(contents.entries,
+                [&](const Entry& entry) { return FolderAbove(entry.location) != folder; });
+  if (contents.entries.empty()) return DeleteAll(store, contents);
+  AssignTimelines(contents.entries, contents.timelines);
+  return TrimArchive(store, contents, now, {});
 }
 
 }  // namespace quorate::backup

@@ -1,15 +1,21 @@
 #include "backup/archive_report.h"
 
 #include <algorithm>
+#include <limits>
 #include <nlohmann/json.hpp>
 #include <optional>
+#include <span>
 
+#include "base/backup_contract.h"
 #include "base/json_text.h"
 
 namespace quorate::backup {
 namespace {
 
 using Json = nlohmann::ordered_json;
+
+constexpr std::size_t kReportedRangesMax = 8;
+constexpr std::size_t kReportBytesMax = 4096;  // of a pod's termination message
 
 std::optional<double> LagOf(const std::optional<ArchiveTime>& complete_until, ArchiveTime now) {
   if (!complete_until) return std::nullopt;
@@ -20,6 +26,28 @@ void AddReach(Json& json, const std::optional<ArchiveTime>& complete_until, Arch
   if (!complete_until) return;
   json["completeUntil"] = ToText(*complete_until);
   json["lagSeconds"] = *LagOf(complete_until, now);
+}
+
+// The newest `count` ranges, each with its newest `count` untimed spans.
+Json RangesOf(const std::vector<Range>& ranges, std::size_t count) {
+  Json json = Json::array();
+  for (const Range& range : std::span(ranges).last(std::min(count, ranges.size()))) {
+    json.push_back({{"folder", range.folder},
+                    {"clusterId", range.cluster_id},
+                    {"timeline", range.timeline},
+                    {"firstRevision", range.first},
+                    {"lastRevision", range.last},
+                    {"from", ToText(range.from)},
+                    {"until", ToText(range.until)},
+                    {"backups", range.backups},
+                    {"lastBackup", range.last_backup}});
+    const std::span<const Untimed> spans(range.untimed);
+    for (const Untimed& span : spans.last(std::min(count, spans.size()))) {
+      json.back()["untimed"].push_back(
+          Json{{"from", ToText(span.from)}, {"until", ToText(span.until)}});
+    }
+  }
+  return json;
 }
 
 std::string PrintReport(const Json& json) {
@@ -41,6 +69,13 @@ std::string ToJson(const ArchiveProgress& progress, ArchiveTime now,
                {"clusterRevision", progress.cluster_revision},
                {"firstRevision", progress.first_revision}};
   AddReach(json, progress.complete_until, now);
+  if (!progress.timeline.empty()) json[backup_contract::kTimelineField] = progress.timeline;
+  if (progress.needs_base_backup) {
+    json[backup_contract::kNeedsBaseBackupField] = *progress.needs_base_backup;
+  }
+  if (progress.ranges) {
+    json[backup_contract::kRangesField] = RangesOf(*progress.ranges, kReportedRangesMax);
+  }
   json["gap"] = progress.gap;
   json["problem"] = progress.problem;
   json["segments"] = progress.segments;
@@ -81,17 +116,15 @@ std::string ToMetrics(const ArchiveProgress& progress, ArchiveTime now,
 }
 
 std::string ToJson(const std::vector<Range>& ranges) {
-  Json json = Json::array();
-  for (const Range& range : ranges) {
-    json.push_back({{"folder", range.folder},
-                    {"clusterId", range.cluster_id},
-                    {"firstRevision", range.first},
-                    {"lastRevision", range.last},
-                    {"from", ToText(range.from)},
-                    {"until", ToText(range.until)},
-                    {"backups", range.backups}});
+  return PrintReport(RangesOf(ranges, std::numeric_limits<std::size_t>::max()));
+}
+
+std::string RangesReport(const std::vector<Range>& ranges) {
+  for (std::size_t count = kReportedRangesMax;; --count) {
+    std::string report =
+        PrintReport({{"ok", true}, {backup_contract::kRangesField, RangesOf(ranges, count)}});
+    if (report.size() <= kReportBytesMax) return report;
   }
-  return PrintReport(json);
 }
 
 }  // namespace quorate::backup

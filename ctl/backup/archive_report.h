@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
-#include "backup/archive_catalog.h"
 #include "backup/archive_copier.h"
 #include "backup/archiver.h"
+#include "backup/restore_route.h"
 
 namespace quorate::backup {
 
@@ -30,5 +30,7 @@ std::string ToMetrics(const ArchiveProgress& progress, ArchiveTime now,
 
 // An array with one object for each range.
 std::string ToJson(const std::vector<Range>& ranges);
+// A success report with as many of the newest ranges as a termination message holds.
+std::string RangesReport(const std::vector<Range>& ranges);
 
 }  // namespace quorate::backup

@@ -27,6 +27,7 @@ enum Field : std::uint32_t {
   kTime = 11,      // begins a revision
   kPut = 12,
   kDeletion = 13,
+  kTimeline = 14,
 };
 
 // The field of mvccpb.KeyValue with this name.
@@ -100,6 +101,7 @@ std::string SegmentWriter::Finish(SegmentHead& head, int compression_level) cons
   fields::AppendNumber(front, kUntil, Milliseconds(head.until));
   fields::AppendNumber(front, kLate, static_cast<std::uint64_t>(head.late));
   fields::AppendNumber(front, kAuthRevision, static_cast<std::uint64_t>(head.auth_revision));
+  if (!head.timeline.empty()) fields::AppendText(front, kTimeline, head.timeline);
   front += leases_;
   std::string object(kSegmentMagic);
   const auto keep = [&](std::string_view bytes) -> Status {
@@ -146,6 +148,7 @@ Status Segment::Check() {
     if (reader.field() == kUntil) head_.until = TimeOf(reader);
     if (reader.field() == kLate) head_.late = reader.signed_number();
     if (reader.field() == kAuthRevision) head_.auth_revision = reader.signed_number();
+    if (reader.field() == kTimeline) head_.timeline = reader.text();
     if (reader.field() == kLeaseId) lease = reader.signed_number();
     if (reader.field() == kLeaseTtl) leases_[lease] = reader.signed_number();
   }

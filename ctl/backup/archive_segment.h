@@ -43,6 +43,7 @@ struct SegmentHead {
   // because the archive was not being written then. 0: none.
   std::int64_t late = 0;
   std::int64_t auth_revision = 0;  // of users and roles when the segment ended; 0: not known
+  std::string timeline{};          // as the archiver knew it; empty in segments of 0.2.0
 
   bool operator==(const SegmentHead&) const = default;
 };

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/write_once.h"
 #include "base/bytes.h"
-#include "etcdclient/key_range.h"
 
 namespace quorate::backup {
 namespace {
@@ -13,17 +13,12 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kPauseMin{500};  // after a failure; doubled up to the next
 constexpr milliseconds kPauseMax{30000};
-constexpr milliseconds kSliceMax{200};  // how quickly an interruption is noticed
-constexpr std::chrono::seconds kLeasePatience{2};
-// How often it is stored that nothing has changed, and how often less urgent things are done.
-constexpr std::chrono::seconds kKeepConfirmed{30};
-constexpr std::chrono::minutes kAuthInterval{1};
-constexpr std::chrono::hours kTrimInterval{1};
-constexpr std::chrono::seconds kTrimPatience{2};
+constexpr milliseconds kSliceMax{200};               // how quickly an interruption is noticed
+constexpr std::chrono::seconds kQuestionTimeout{2};  // for a lease or the auth revision
+constexpr std::chrono::seconds kKeepConfirmed{30};   // how often it is stored that nothing changed
+constexpr std::chrono::minutes kRefusalMax{5};
 constexpr std::size_t kLeasesMax = 100000;
 constexpr int kStallsMax = 3;
-// How long a slow store may keep the archiver from noting when changes come.
-constexpr std::chrono::seconds kBusyMax{10};
 
 std::string RecordOf(const mvccpb::Event& event) {
   if (event.type() == mvccpb::Event::PUT) return event.kv().SerializeAsString();
@@ -36,166 +31,158 @@ std::string Span(std::int64_t first, std::int64_t last) {
   return "revisions " + std::to_string(first) + " to " + std::to_string(last);
 }
 
-Result<std::vector<StoredSegment>> ListUseless(objectstore::ObjectStore& store,
-                                               const std::string& folder, ArchiveTime now,
-                                               milliseconds keep_for) {
-  // The credentials may not allow this.
-  static_cast<void>(store.DiscardUnfinished(folder + "/archive/", now).ok());
-  const auto entries = TRY(List(store, folder));
-  return Useless(entries, TRY(ListArchive(store, folder)), now, keep_for);
-}
-
 }  // namespace
 
 Archiver::Archiver(etcdclient::Client& client, objectstore::ObjectStore& store,
                    const io::Clock& clock, ArchiveOptions options, ArchiveDoors doors)
-    : client_(client),
+    : member_(client, clock),
       store_(store),
       clock_(clock),
       options_(std::move(options)),
-      doors_(std::move(doors)) {}
+      doors_(std::move(doors)),
+      folder_(options_.cluster_uid.empty() ? "" : ClusterFolder(options_, "")),
+      survey_(store, clock,
+              {options_.keep_for, options_.pool, options_.key ? options_.find_key : FindKey(),
+               doors_.note}) {}
 
 Status Archiver::Run() {
   milliseconds pause = kPauseMin;
-  while (!doors_.interrupted(milliseconds(0))) {
-    const std::uint64_t before = progress_.segments;
+  while (!Stopping(milliseconds(0))) {
+    const ArchiveTime before = position_ ? position_->known_until : ArchiveTime{};
     const Status followed = Follow();
     watch_.reset();
     DropUnfinished();
     TRY(Store());
     // The cluster may be lost, and this the last thing that is known of it.
-    if (!known_.in_store) PutConfirmed();
-    if (followed.ok() || progress_.segments != before) pause = kPauseMin;
+    if (!known_is_stored_) StoreConfirmed();
+    if (followed.ok() || (position_ && position_->known_until != before)) pause = kPauseMin;
     if (followed.ok()) continue;
     Fail(followed.error());
-    if (doors_.interrupted(pause)) break;
+    if (Stopping(pause)) break;
     pause = std::min(pause * 2, kPauseMax);
   }
-  return {};
+  return IsLockedOut() ? refusal_->fatal : Status();
 }
 
 ArchiveTime Archiver::Now() const {
   return std::chrono::floor<milliseconds>(clock_.WallNow());
 }
 
-// A linearizable read: no change that was acknowledged before is missing in the answer.
-Result<Archiver::Present> Archiver::Ask() {
-  Present now;
-  now.at = Now();
-  etcdserverpb::RangeRequest request;
-  request.set_key(etcdclient::kZeroKey);
-  request.set_count_only(true);
-  const auto answer = TRY(client_.Range(request));
-  now.cluster = answer.header().cluster_id();
-  now.term = answer.header().raft_term();
-  now.revision = answer.header().revision();
-  progress_.cluster_id = ToHex(now.cluster);
-  progress_.cluster_revision = now.revision;
-  return now;
+bool Archiver::IsLockedOut() const {
+  return refusal_ && !refusal_->fatal.ok();
 }
 
-Result<Archiver::Position> Archiver::FindPosition(const Present& now) {
-  folder_ = ClusterFolder(options_, ToHex(now.cluster));
-  const auto lines = TRY(ListArchive(store_, folder_));
-  const ArchiveLine* newest = nullptr;
-  for (const ArchiveLine& line : lines) {
-    if (line.folder == folder_ && line.cluster == now.cluster && line.begin()) newest = &line;
-  }
-  Position position = newest != nullptr ? TRY(Resume(*newest)) : TRY(Begin(now));
-  progress_.revision = position.last;
-  progress_.complete_until.reset();
-  if (known_.in_store) progress_.complete_until = known_.until;
-  return position;
+bool Archiver::Stopping(milliseconds wait) const {
+  return IsLockedOut() || doors_.interrupted(wait);
 }
 
-Result<Archiver::Position> Archiver::Resume(const ArchiveLine& line) {
-  Position position{line.cluster, line.line, line.last(), {}, line.begin()};
-  known_.in_store = true;
-  const StoredSegment* newest = nullptr;
-  std::int64_t reached = 0;
-  for (const StoredSegment& segment : line.segments) {
-    if (reached == 0 || segment.first > reached + 1) {
-      if (reached != 0) {
-        progress_.gap = Span(reached + 1, segment.first - 1) +
-                        " are not in the archive; make a new full backup if there is none since";
-      }
-      progress_.first_revision = segment.first;
-    }
-    if (segment.last > reached) newest = &segment;
-    reached = std::max(reached, segment.last);
+std::string Archiver::LinePath() const {
+  return FolderOfLine(folder_, position_->cluster, position_->line);
+}
+
+Result<std::optional<Entry>> Archiver::Locate(const ClusterState& state) {
+  if (position_ && position_->cluster != state.cluster) {
+    position_.reset();
+    known_is_stored_ = true;
   }
-  if (line.confirmed && line.confirmed->revision == position.last) {
-    known_.until = line.confirmed->at;
+  folder_ = ClusterFolder(options_, ToHex(state.cluster));
+  const Timelines timelines = TRY(RecordTimelines(store_, folder_, options_.timelines));
+  const std::string timeline = LiveTimeline(timelines, folder_).id;
+  std::optional<Entry> newest = TRY(Newest(store_, folder_, ToHex(state.cluster), Now()));
+  if (newest &&
+      TimelineOf(timelines, folder_, newest->manifest.timeline, CreatedAt(*newest)) != timeline) {
+    newest.reset();
   }
-  if (newest == nullptr || newest->last != position.last) return position;
-  known_.until = std::max(known_.until, newest->until);
-  const auto segment = ReadSegment(store_, newest->key, options_.find_key);
-  if (!segment.ok() && segment.error().code != Code::kDataLoss) return segment.error();
-  if (!segment.ok()) {
-    doors_.note(segment.error().message + "; a restore beyond it needs a new full backup");
-    return position;
-  }
-  TRY(segment->ForEach([&](const RevisionChanges& changes) -> Status {
-    if (changes.revision != position.last) return {};
-    for (const Change& change : changes.changes) {
-      position.tail.push_back({change.deleted, std::string(change.record)});
-    }
+  if (!position_ || position_->timeline != timeline) TRY(FindPosition(state, timelines, newest));
+  return newest;
+}
+
+// A new line begins at the newest backup of its timeline. Without one it begins as early as it can,
+// because a backup may be running.
+Status Archiver::FindPosition(const ClusterState& state, const Timelines& timelines,
+                              const std::optional<Entry>& newest) {
+  Resumed resumed = TRY(ResumeLine(store_, folder_, timelines, state, options_.find_key));
+  if (doors_.marked) doors_.marked();
+  if (resumed.position) {
+    MoveTo(*std::move(resumed.position));
+    progress_.complete_until = position_->known_until;
+    if (resumed.last_segment.ok()) return {};
+    doors_.note(resumed.last_segment.error().message +
+                "; a restore beyond it needs a new full backup");
+    survey_.DiscardUpTo(LinePath(), position_->last);
     return {};
-  }));
-  return position;
-}
-
-// The first time, the archive follows the newest full backup, if the cluster still has its history
-// since then.
-Result<Archiver::Position> Archiver::Begin(const Present& now) {
-  Position position{now.cluster, 1, now.revision, {}};
-  Known known{now.at, false};
-  for (const Entry& entry : TRY(List(store_, folder_))) {
-    const Manifest& manifest = entry.manifest;
-    const bool usable = entry.problem.empty() && manifest.cluster_id == ToHex(now.cluster) &&
-                        manifest.revision <= now.revision;
-    const auto created = ParseArchiveTime(manifest.created);
-    if (!usable || !created.ok()) continue;
-    // That backup's last revision is archived too, which proves later that both belong together.
-    position.last = std::max<std::int64_t>(manifest.revision - 1, 1);
-    known = {std::min(*created, now.at), true};
   }
-  known_ = known;
-  position.since = known.until;
-  keep_confirmed_at_ = {};
-  return position;
+  const StoredTimeline timeline = LiveTimeline(timelines, folder_);
+  const auto begin_at = [&](std::int64_t revision, ArchiveTime at) {
+    MoveTo(
+        NewLine(state.cluster, resumed.next_line, timeline.id, revision, std::min(at, state.at)));
+  };
+  if (newest && newest->manifest.revision <= state.revision) {
+    begin_at(newest->manifest.revision, CreatedAt(*newest));
+    progress_.complete_until = position_->known_until;
+    return {};
+  }
+  const auto given =
+      std::ranges::find(options_.timelines, timeline.id, &backup_contract::Timeline::id);
+  const std::int64_t branch = given == options_.timelines.end() ? 0 : given->branch_revision;
+  if (branch > 0 && branch <= state.revision) {
+    begin_at(branch, timeline.start);
+    position_->optional_until = state.revision;
+  } else {
+    begin_at(state.revision, state.at);
+  }
+  return {};
 }
 
-void Archiver::BeginLine(const Present& now) {
-  progress_.gap =
-      "the cluster's history is another one than that in the archive, which ended at "
-      "revision " +
-      std::to_string(position_->last) +
-      ": the cluster was recovered without its last changes; make a new full backup";
-  doors_.note(progress_.gap);
-  position_ = Position{now.cluster, position_->line + 1, now.revision, {}, now.at};
-  known_ = {now.at, false};
+void Archiver::MoveTo(ArchivePosition position) {
+  position_ = std::move(position);
+  known_is_stored_ = true;
   // The line must be in the store before anything changes, so that a later start finds it.
-  confirm_at_ = {};
-  keep_confirmed_at_ = {};
-  progress_.first_revision = 0;
-  progress_.revision = now.revision;
+  due_.confirm = {};
+  due_.put_confirmed = {};
+  survey_.Expire();
+  progress_.timeline = position_->timeline;
+  progress_.revision = position_->last;
+  progress_.complete_until.reset();
+}
+
+void Archiver::BeginLine() {
+  progress_.gap = "the cluster's history differs from the archive, which ends at revision " +
+                  std::to_string(position_->last) +
+                  ": the cluster was recovered without its last changes; make a new full backup";
+  doors_.note(progress_.gap);
+  MoveTo(NewLine(opened_.cluster, position_->next_line, position_->timeline, opened_.revision,
+                 opened_.at));
 }
 
 Status Archiver::Follow() {
-  opened_ = TRY(Ask());
-  if (!position_ || position_->cluster != opened_.cluster) position_ = TRY(FindPosition(opened_));
-  if (opened_.revision < position_->last) BeginLine(opened_);
-  const std::int64_t first = position_->last + (position_->tail.empty() ? 1 : 0);
-  watch_ = TRY(ChangeStream::Open(client_, first));
+  const ClusterState first = TRY(member_.Choose());
+  progress_.cluster_id = ToHex(first.cluster);
+  const auto newest = Locate(first);
+  if (!newest.ok()) {
+    NoteStoreAnswer(newest.error());
+    return newest.error();
+  }
+  // The store may have taken long, and the backup must be older than this answer.
+  opened_ = TRY(member_.Ask());
+  if (opened_.cluster != position_->cluster) return {};
+  progress_.cluster_revision = opened_.revision;
+  const std::optional<Entry>& backup = *newest;
+  const bool backup_is_lost = backup && backup->manifest.revision > opened_.revision &&
+                              CreatedAt(*backup) > position_->since &&
+                              CreatedAt(*backup) <= opened_.at;
+  if (opened_.revision < position_->last || backup_is_lost) BeginLine();
+  // The last revision is read again, to compare it. That also makes sure that the next one is not
+  // the compact revision, which may have lost its deletions.
+  watch_ = TRY(ChangeStream::Open(member_.client(), member_.endpoint(), position_->last));
   progress_.problem.clear();
-  doors_.tell(progress_);
+  Report();
   return ReadWatch();
 }
 
 Status Archiver::ReadWatch() {
   const milliseconds slice = std::min(kSliceMax, options_.interval);
-  while (watch_ != nullptr && !doors_.interrupted(milliseconds(0))) {
+  while (watch_ != nullptr && !Stopping(milliseconds(0))) {
     const auto response = TRY(watch_->Next(slice));
     const auto heard = clock_.Now();
     if (response) {
@@ -206,12 +193,13 @@ Status Archiver::ReadWatch() {
       if (!TRY(Take(*response))) return {};
     }
     const auto now = clock_.Now();
-    const bool due = now >= store_at_ || writer_.bytes() >= options_.segment_bytes;
+    const bool due = now >= due_.store || writer_.bytes() >= options_.segment_bytes;
     if (!writer_.empty() && due && unfinished_ == 0) TRY(Store());
-    if (now >= confirm_at_ && !TRY(Confirm())) return {};
+    if (watch_ == nullptr) return {};
+    if (now >= due_.confirm && !TRY(Confirm())) return {};
     // Nobody has noted when the changes came that wait in the watch now. With a new watch they are
     // marked as late.
-    if (unfinished_ == 0 && clock_.Now() - heard > kBusyMax) return {};
+    if (unfinished_ == 0 && clock_.Now() - heard > kTimeTolerance) return {};
   }
   return {};
 }
@@ -223,10 +211,11 @@ Result<bool> Archiver::Take(const etcdserverpb::WatchResponse& response) {
     const std::int64_t revision = event.kv().mod_revision();
     PastChange change{event.type() == mvccpb::Event::DELETE, RecordOf(event)};
     if (revision <= position_->last && revision != unfinished_) {
+      if (tail.empty()) continue;
       // Some of them may be missing here, because a compaction removes what is outdated.
       while (compared < tail.size() && tail[compared] != change) ++compared;
       if (compared < tail.size()) continue;
-      BeginLine(opened_);
+      BeginLine();
       return false;
     }
     if (revision != unfinished_) TRY(BeginRevision(revision));
@@ -239,12 +228,10 @@ Result<bool> Archiver::Take(const etcdserverpb::WatchResponse& response) {
 }
 
 Status Archiver::BeginRevision(std::int64_t revision) {
-  Position& position = *position_;
+  ArchivePosition& position = *position_;
   unfinished_ = 0;  // the revision before this one is complete
-  const bool follows = revision == position.last + 1 && progress_.first_revision != 0;
-  if (!follows || writer_.bytes() >= options_.segment_bytes) TRY(Store());
-  if (!follows) progress_.first_revision = revision;
-  if (writer_.empty()) store_at_ = clock_.Now() + options_.interval;
+  if (revision != position.last + 1 || writer_.bytes() >= options_.segment_bytes) TRY(Store());
+  if (writer_.empty()) due_.store = clock_.Now() + options_.interval;
   // The store may have kept the rest of a response waiting, so the present time would be too late.
   writer_.Begin(revision,
                 revision <= opened_.revision ? opened_.at : std::max(heard_at_, opened_.at));
@@ -272,11 +259,12 @@ Status Archiver::TakeEnd(const etcdserverpb::WatchResponse& response) {
   position_->tail.clear();
   if (compacted <= position_->last) return {};
   TRY(Store());
-  progress_.gap = Span(position_->last + 1, compacted) +
-                  " were compacted before they were archived; make a new full backup";
-  doors_.note(progress_.gap);
+  if (compacted > position_->optional_until) {
+    progress_.gap = Span(position_->last + 1, compacted) +
+                    " were compacted before they were archived; make a new full backup";
+    doors_.note(progress_.gap);
+  }
   position_->last = compacted;
-  progress_.first_revision = 0;
   return {};
 }
 
@@ -290,56 +278,47 @@ void Archiver::LearnLease(std::int64_t id) {
 
 // False: nobody has answered. Until somebody does, the lease counts as ended.
 bool Archiver::AskForLease(std::int64_t id) {
-  const auto lease = client_.LeaseTimeToLive(LeaseId{id}, false, {.timeout = kLeasePatience});
+  const auto lease =
+      member_.client().LeaseTimeToLive(LeaseId{id}, false, member_.Within(kQuestionTimeout));
   const bool alive = lease.ok() && lease->ttl() >= 0;
   writer_.AddLease(id, alive ? lease->grantedttl() : 0);
   return lease.ok() || lease.error().code == Code::kPermissionDenied;
 }
 
 Result<bool> Archiver::Confirm() {
-  const Present now = TRY(Ask());
-  const auto instant = clock_.Now();
-  confirm_at_ = instant + options_.interval;
+  const ClusterState now = TRY(member_.Ask());
+  progress_.cluster_revision = now.revision;
+  due_.confirm = clock_.Now() + options_.interval;
   if (now.cluster != position_->cluster || now.term > opened_.term ||
       now.revision < position_->last) {
     return false;
   }
   if (writer_.empty() && now.revision == position_->last) {
-    known_.until = std::max(known_.until, now.at);
-    known_.in_store = false;
-    if (instant >= keep_confirmed_at_) PutConfirmed();
+    position_->known_until = std::max(position_->known_until, now.at);
+    known_is_stored_ = false;
+    if (clock_.Now() >= due_.put_confirmed) {
+      ReloadKey();
+      LearnAuthRevision();
+      StoreConfirmed();
+    }
   }
-  // A member that is cut off from the others sends nothing, although its connection stands.
+  // A member may answer reads and yet send no changes.
   const bool stalls = now.revision > position_->last && stall_.at == position_->last;
   stall_.at = position_->last;
   stall_.times = stalls ? stall_.times + 1 : 0;
   if (stall_.times >= kStallsMax) {
     stall_.times = 0;
+    member_.Leave();
     return false;
   }
-  if (instant >= auth_at_) LearnAuthRevision();
-  if (instant >= trim_at_ || !useless_.empty()) Trim();
-  doors_.tell(progress_);
-  return true;
-}
-
-// If this fails, the archive only seems to end at its last segment.
-void Archiver::PutConfirmed() {
-  keep_confirmed_at_ = clock_.Now() + kKeepConfirmed;
-  const Confirmed confirmed{position_->last, known_.until, position_->since};
-  const std::string key = KeyOfConfirmed(folder_, position_->cluster, position_->line);
-  const Status stored = store_.Put(key, ToJson(confirmed));
-  if (!stored.ok()) return Fail(stored.error());
-  known_.in_store = true;
-  progress_.complete_until = known_.until;
-  progress_.problem.clear();
-  if (doors_.stored) doors_.stored(key, known_.until);
+  Report();
+  // A backup may have recorded a timeline of which the archiver was not told.
+  return !survey_.HasTimelineAfter(position_->timeline);
 }
 
 void Archiver::LearnAuthRevision() {
-  auth_at_ = clock_.Now() + kAuthInterval;
-  const auto status = client_.Call<etcdserverpb::AuthStatusResponse>(
-      etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest());
+  const auto status = member_.client().Call<etcdserverpb::AuthStatusResponse>(
+      etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(), member_.Within(kQuestionTimeout));
   if (!status.ok()) return;  // not allowed: then changes of users are not noticed
   const auto revision = static_cast<std::int64_t>(status->authrevision());
   if (auth_revision_ != 0 && revision != auth_revision_) {
@@ -348,39 +327,56 @@ void Archiver::LearnAuthRevision() {
   auth_revision_ = revision;
 }
 
-void Archiver::Trim() {
-  const auto begin = clock_.Now();
-  if (useless_.empty() && !FindUseless()) return;
-  const std::string own = FolderOfLine(folder_, position_->cluster, position_->line) + "/";
-  while (!useless_.empty() && clock_.Now() - begin < kTrimPatience) {
-    const StoredSegment& oldest = useless_.back();
-    const Status deleted = store_.Delete(oldest.key);
-    if (!deleted.ok()) {  // a store that does not allow deletions keeps everything
-      doors_.note("old segments were not deleted: " + deleted.error().message);
-      useless_.clear();
-      return;
-    }
-    // Backups before it do not lead into the archive any more.
-    if (progress_.first_revision != 0 && oldest.key.starts_with(own)) {
-      progress_.first_revision = std::max(progress_.first_revision, oldest.last + 1);
-    }
-    useless_.pop_back();
-  }
+// If the key cannot be read now, the one in memory is still better than no archive.
+void Archiver::ReloadKey() {
+  if (!options_.key || !options_.reload_key) return;
+  auto key = options_.reload_key();
+  if (!key.ok() || key->Id() == options_.key->Id()) return;
+  const SealKey old = *std::exchange(options_.key, std::move(key).value());
+  const bool kept = options_.find_key(old.name, old.Id()).ok();
+  doors_.note("key " + old.name + " was replaced, and its id is now " + options_.key->Id() +
+              (kept ? "" : "; earlier backups and segments need the key with the id " + old.Id()));
+  if (!kept) survey_.DiscardUpTo(LinePath(), progress_.revision);
+  survey_.CheckKeysAgain();
 }
 
-// False: there is nothing to delete.
-bool Archiver::FindUseless() {
-  trim_at_ = clock_.Now() + kTrimInterval;
-  auto useless = ListUseless(store_, folder_, Now(), options_.keep_for);
-  if (!useless.ok()) {
-    doors_.note("old segments were not deleted: " + useless.error().message);
-    return false;
-  }
-  useless_ = std::move(useless).value();
-  std::ranges::reverse(useless_);
-  if (useless_.empty()) return false;
-  doors_.note(std::to_string(useless_.size()) + " old segments are deleted: no restore needs them");
-  return true;
+ArchiveLine Archiver::EmptyLine() const {
+  ArchiveLine line;
+  line.folder = folder_;
+  line.cluster = position_->cluster;
+  line.line = position_->line;
+  return line;
+}
+
+Status Archiver::PutLabel() {
+  if (!position_->is_new) return {};
+  TRY(PutMarker(store_, KeyOfLabel(LinePath(), position_->timeline)));
+  position_->is_new = false;
+  ArchiveLine stored = EmptyLine();
+  stored.label = position_->timeline;
+  survey_.Add(std::move(stored));
+  if (doors_.marked) doors_.marked();
+  return {};
+}
+
+// If this fails, the archive only seems to end at its last segment.
+void Archiver::StoreConfirmed() {
+  due_.put_confirmed = clock_.Now() + kKeepConfirmed;
+  const Confirmed confirmed{position_->last, position_->known_until, position_->since,
+                            auth_revision_};
+  const Status labelled = PutLabel();
+  const auto key = labelled.ok() ? PutConfirmed(store_, LinePath(), confirmed)
+                                 : Result<std::string>(labelled.error());
+  NoteStoreAnswer(key.ok() ? Status() : key.error());
+  if (!key.ok()) return Fail(key.error());
+  known_is_stored_ = true;
+  progress_.revision = confirmed.revision;
+  progress_.complete_until = confirmed.at;
+  progress_.problem.clear();
+  ArchiveLine stored = EmptyLine();
+  stored.confirmed = confirmed;
+  survey_.Add(std::move(stored));
+  if (doors_.stored) doors_.stored(*key, confirmed.at);
 }
 
 Status Archiver::Store() {
@@ -388,51 +384,96 @@ Status Archiver::Store() {
   while (!unanswered_leases_.empty() && AskForLease(*unanswered_leases_.begin())) {
     unanswered_leases_.erase(unanswered_leases_.begin());
   }
-  SegmentHead head;
-  head.cluster = position_->cluster;
-  head.line = position_->line;
-  head.from = known_.until;
-  head.auth_revision = auth_revision_;
+  // Without a watch the cluster may be lost, and the segment must not wait for it.
+  if (watch_ != nullptr) LearnAuthRevision();
+  ReloadKey();
+  SegmentHead head{.cluster = position_->cluster,
+                   .line = position_->line,
+                   .from = position_->known_until,
+                   .until = {},
+                   .auth_revision = auth_revision_,
+                   .timeline = position_->timeline};
+  ArchiveLine stored = EmptyLine();
   if (writer_.first() <= opened_.revision) {
     head.late = std::min(opened_.revision, writer_.last());
     // More changes of that time follow, so it is not complete with this segment.
-    if (writer_.last() < opened_.revision) head.until = known_.until + milliseconds(1);
+    if (writer_.last() < opened_.revision) head.until = head.from + milliseconds(1);
+    if (writer_.last() < opened_.revision || opened_.at - head.from > kTimeTolerance) {
+      stored.untimed.push_back({opened_.revision, head.from, opened_.at});
+    }
   }
   std::string object = writer_.Finish(head, options_.compression_level);
   const std::string key = KeyOf(folder_, head);
   object = SealSegment(std::move(object), key, options_.key);
-  TRY(PutPatiently(key, object));
+  // An interruption ends the wait, but what was read is still stored.
+  if (options_.pace != nullptr) static_cast<void>(options_.pace->Spend(object.size()).ok());
+  const auto put = [&]() -> Status {
+    TRY(PutLabel());
+    for (const Untimed& span : stored.untimed)
+      TRY(PutMarker(store_, KeyOfUntimed(LinePath(), span)));
+    return PutOnce(store_, key, object);
+  };
+  TRY(Retry(put));
   writer_.Clear();
-  known_.until = std::max(known_.until, head.until);
-  known_.in_store = true;
+  position_->known_until = std::max(position_->known_until, head.until);
+  known_is_stored_ = true;
   ++progress_.segments;
   progress_.stored_bytes += object.size();
   progress_.revision = head.last;
-  progress_.complete_until = known_.until;
-  if (doors_.stored) doors_.stored(key, known_.until);
-  doors_.tell(progress_);
+  progress_.complete_until = position_->known_until;
+  if (!stored.untimed.empty() && doors_.marked) doors_.marked();
+  if (doors_.stored) doors_.stored(key, position_->known_until);
+  stored.segments.push_back({std::make_shared<std::string>(LinePath()), head.first, head.last,
+                             head.from, head.until, object.size()});
+  survey_.Add(std::move(stored));
+  Report();
   return {};
 }
 
-// Tries until the object is stored, or until interrupted.
-Status Archiver::PutPatiently(const std::string& key, const std::string& object) {
-  // An interruption ends the wait, but what was read is still stored.
-  if (options_.pace != nullptr) static_cast<void>(options_.pace->Spend(object.size()).ok());
-  Status stored = store_.Put(key, object);
-  for (milliseconds pause = kPauseMin; !stored.ok(); pause = std::min(pause * 2, kPauseMax)) {
+Status Archiver::Retry(const std::function<Status()>& put) {
+  for (milliseconds pause = kPauseMin;; pause = std::min(pause * 2, kPauseMax)) {
+    Status stored = put();
+    NoteStoreAnswer(stored);
+    if (stored.ok()) break;
     watch_.reset();  // the members need not keep anything for us meanwhile
     Fail(stored.error());
-    if (doors_.interrupted(pause)) return stored;
-    stored = store_.Put(key, object);
+    if (Stopping(pause)) return stored;
   }
   progress_.problem.clear();
-  return stored;
+  return {};
+}
+
+void Archiver::NoteStoreAnswer(const Status& answer) {
+  if (answer.ok() || answer.error().code != Code::kPermissionDenied) {
+    refusal_.reset();
+  } else if (!refusal_) {
+    refusal_ = Refusal{clock_.Now()};
+  } else if (clock_.Now() - refusal_->since >= kRefusalMax) {
+    refusal_->fatal = answer;
+  }
 }
 
 void Archiver::Fail(const Error& error) {
   ++progress_.failures;
   if (progress_.problem != error.message) doors_.note(error.message);
   progress_.problem = error.message;
+  Report();
+}
+
+void Archiver::Report() {
+  survey_.Tick(folder_, progress_.needs_base_backup.value_or(false));
+  progress_.ranges.reset();
+  progress_.needs_base_backup.reset();
+  progress_.first_revision = 0;
+  if (const std::optional<StoreContents> view = survey_.View()) {
+    progress_.ranges = Recoverable(*view);
+    if (position_ && !position_->is_new) {
+      const std::int64_t last = writer_.empty() ? position_->last : writer_.first() - 1;
+      const LineReach reach = ReachOf(*view, LinePath(), position_->timeline, last);
+      progress_.first_revision = reach.first_revision;
+      progress_.needs_base_backup = !reach.has_base;
+    }
+  }
   doors_.tell(progress_);
 }
 
@@ -443,13 +484,6 @@ std::string ClusterFolder(const ArchiveOptions& options, const std::string& clus
   manifest.cluster_uid = options.cluster_uid;
   manifest.cluster_id = cluster_id;
   return FolderOf(manifest);
-}
-
-Result<std::size_t> TrimArchive(objectstore::ObjectStore& store, const std::string& folder,
-                                ArchiveTime now, milliseconds keep_for) {
-  const auto useless = TRY(ListUseless(store, folder, now, keep_for));
-  for (const StoredSegment& segment : useless) TRY(store.Delete(segment.key));
-  return useless.size();
 }
 
 }  // namespace quorate::backup

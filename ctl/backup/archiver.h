@@ -7,13 +7,13 @@
 // changes twice and harm nothing.
 //
 // It never holds more than one segment and one revision. While the store fails, it closes the
-// watch, so the members keep nothing for it, and tries again for ever. If the cluster compacts its
+// watch, so the members keep nothing for it, and tries again. If the cluster compacts its
 // history meanwhile, there is a gap: the archive goes on behind it, and needs a new full backup
 // from there.
 //
-// At every start, and when the cluster has a new leader, it reads the last archived revision again.
-// If that has other changes now, the cluster has lost some (it was recovered from a member that
-// lacked them), and a new line begins (archive_catalog.h).
+// A new timeline gets a new line (archive_catalog.h). A recovery that nobody has announced is found
+// whenever the watch is opened: the cluster is behind the archive or its newest backup, or the last
+// archived revision has other changes now. Then a new line begins too.
 //
 // Ownership: borrows client, store and clock.
 // Thread: one.
@@ -28,9 +28,10 @@
 #include <string>
 #include <vector>
 
-#include "backup/archive_catalog.h"
-#include "backup/archive_object.h"
+#include "backup/archive_position.h"
+#include "backup/archive_survey.h"
 #include "backup/change_stream.h"
+#include "backup/followed_member.h"
 #include "backup/pace.h"
 #include "etcdclient/client.h"
 #include "io/clock.h"
@@ -51,13 +52,17 @@ struct ArchiveOptions {
   FindKey find_key{};            // for the segments that are there already
   int compression_level = kCompressionLevel;
   Pace* pace = nullptr;  // borrowed; null: segments are sent as fast as possible
+  std::vector<backup_contract::Timeline> timelines{};  // as in SaveOptions
+  // Reads `key` again, which may have been replaced under its name. Empty: it never changes.
+  std::function<Result<SealKey>()> reload_key{};
+  StorePool* pool = nullptr;  // borrowed; as in SurveyOptions
 };
 
 struct ArchiveProgress {
   std::string cluster_id{};           // hexadecimal; empty until a member has answered
   std::int64_t revision = 0;          // archived up to here
   std::int64_t cluster_revision = 0;  // as last heard
-  std::int64_t first_revision = 0;    // from here on there is no gap; 0: nothing is archived yet
+  std::int64_t first_revision = 0;    // from here on there is no gap; 0: not known, or nothing
   // Every change up to this time is in the store, and the store shows that it is. While nothing
   // changes, this moves on every half a minute.
   std::optional<ArchiveTime> complete_until{};
@@ -66,6 +71,10 @@ struct ArchiveProgress {
   std::uint64_t segments = 0;  // stored by this Archiver, as the next ones
   std::uint64_t stored_bytes = 0;
   std::uint64_t failures = 0;  // of the cluster or the store
+  std::string timeline{};      // empty until a member has answered
+  // These are absent until the store has been listed.
+  std::optional<bool> needs_base_backup{};  // no backup leads to the end of the archive
+  std::optional<std::vector<Range>> ranges{};
 };
 
 struct ArchiveDoors {
@@ -75,6 +84,7 @@ struct ArchiveDoors {
   std::function<void(const std::string&)> note;      // a sentence for the log
   // The store has this object now, and with it every change up to `until`. Empty: nobody asks.
   std::function<void(const std::string& key, ArchiveTime until)> stored{};
+  std::function<void()> marked{};  // the store has a new timeline or marker
 };
 
 class Archiver {
@@ -82,49 +92,41 @@ class Archiver {
   Archiver(etcdclient::Client& client, objectstore::ObjectStore& store, const io::Clock& clock,
            ArchiveOptions options, ArchiveDoors doors);
 
-  // Returns when interrupted. Errors: the last segment could not be stored.
+  // Returns when interrupted. Errors: the last segment could not be stored; the store has refused
+  // the credentials for five minutes, so that only a restart with new ones can help.
   Status Run();
 
  private:
-  struct Present {
-    std::uint64_t cluster = 0;
-    std::uint64_t term = 0;
-    std::int64_t revision = 0;
-    ArchiveTime at;  // the cluster had no newer revision then
-  };
-  struct PastChange {
-    bool deleted = false;
-    std::string record;
-
-    bool operator==(const PastChange&) const = default;
-  };
-  // Position: how far the changes were read.
-  struct Position {
-    std::uint64_t cluster = 0;
-    std::uint32_t line = 1;
-    std::int64_t last = 0;
-    std::vector<PastChange> tail;        // the changes of revision `last`; empty: not known
-    std::optional<ArchiveTime> since{};  // when the line began
-  };
-
-  // Known: up to when there was no change after the last one that was read.
-  struct Known {
-    ArchiveTime until;
-    bool in_store = true;  // whether the store shows it
-  };
-
   // Stall: whether the watch is silent although the cluster has newer revisions.
   struct Stall {
     std::int64_t at = 0;  // the last revision at the previous Confirm
     int times = 0;        // how often it was the same, although more came
   };
 
+  // Schedule: when the next of these is due.
+  struct Schedule {
+    io::Clock::Instant store;
+    io::Clock::Instant confirm;
+    io::Clock::Instant put_confirmed;
+  };
+
+  // Refusal: the store has refused every write since this time.
+  struct Refusal {
+    io::Clock::Instant since;
+    Status fatal{};  // the refusal that came too long after the first
+  };
+
   ArchiveTime Now() const;
-  Result<Present> Ask();
-  Result<Position> FindPosition(const Present& now);
-  Result<Position> Resume(const ArchiveLine& line);
-  Result<Position> Begin(const Present& now);
-  void BeginLine(const Present& now);
+  bool IsLockedOut() const;
+  // Waits up to this time. True: the archiver ends.
+  bool Stopping(std::chrono::milliseconds wait) const;
+  std::string LinePath() const;
+  // Finds the line and the position in it. Returns the newest backup of the current timeline.
+  Result<std::optional<Entry>> Locate(const ClusterState& state);
+  Status FindPosition(const ClusterState& state, const Timelines& timelines,
+                      const std::optional<Entry>& newest);
+  void MoveTo(ArchivePosition position);
+  void BeginLine();
 
   // Reads changes until the watch must be opened anew, or until interrupted.
   Status Follow();
@@ -140,49 +142,45 @@ class Archiver {
   // Asks how far the cluster is. False: the watch must be opened anew.
   Result<bool> Confirm();
   void LearnAuthRevision();
-  // Deletes what no restore needs, for a short time at once, because changes wait meanwhile.
-  void Trim();
-  bool FindUseless();
+  void ReloadKey();
 
-  void PutConfirmed();
+  // The line without any objects.
+  ArchiveLine EmptyLine() const;
+  Status PutLabel();
+  void StoreConfirmed();
   Status Store();
-  Status PutPatiently(const std::string& key, const std::string& object);
+  // Tries until `put` succeeds, or until the archiver ends.
+  Status Retry(const std::function<Status()>& put);
+  void NoteStoreAnswer(const Status& answer);
   void Fail(const Error& error);
+  void Report();
 
-  etcdclient::Client& client_;
+  FollowedMember member_;
   objectstore::ObjectStore& store_;
   const io::Clock& clock_;
-  const ArchiveOptions options_;
+  ArchiveOptions options_;
   const ArchiveDoors doors_;
-  std::string folder_;  // the cluster's
-  std::optional<Position> position_;
+  std::string folder_;  // the cluster's; empty: it depends on the cluster's id, which is not known
+  std::optional<ArchivePosition> position_;
+  bool known_is_stored_ = true;          // whether the store shows position_->known_until
   std::unique_ptr<ChangeStream> watch_;  // null: closed
   // The revision whose changes are coming, and the position before it; 0: none is incomplete.
   std::int64_t unfinished_ = 0;
   std::int64_t before_unfinished_ = 0;
   SegmentWriter writer_;  // changes that are not stored yet
-  Known known_;
-  Present opened_;        // when the watch was opened
+  ClusterState opened_;   // when the watch was opened
   ArchiveTime heard_at_;  // when the last response came
   Stall stall_;
   std::set<std::int64_t> leases_;             // whose TTL is archived
   std::set<std::int64_t> unanswered_leases_;  // some of them, whose TTL is to be asked for again
   std::int64_t auth_revision_ = 0;
-  std::vector<StoredSegment> useless_;  // to be deleted, the oldest last
-  // When the next of these is due.
-  io::Clock::Instant store_at_;
-  io::Clock::Instant confirm_at_;
-  io::Clock::Instant keep_confirmed_at_;
-  io::Clock::Instant auth_at_;
-  io::Clock::Instant trim_at_;
+  ArchiveSurvey survey_;
+  Schedule due_;
+  std::optional<Refusal> refusal_;
   ArchiveProgress progress_;
 };
 
 // The folder of the cluster's archive, as FolderOf() in manifest.h.
 std::string ClusterFolder(const ArchiveOptions& options, const std::string& cluster_id);
-
-// Deletes the segments that no restore needs (Useless), and returns how many there were.
-Result<std::size_t> TrimArchive(objectstore::ObjectStore& store, const std::string& folder,
-                                ArchiveTime now, std::chrono::milliseconds keep_for);
 
 }  // namespace quorate::backup

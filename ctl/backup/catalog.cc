@@ -6,6 +6,9 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/cluster_lineage.h"
+#include "backup/object_names.h"
+#include "backup/write_once.h"
 #include "io/real_clock.h"
 #include "objectstore/instant.h"
 
@@ -31,18 +34,16 @@ std::pair<std::string_view, std::int64_t> AgeOf(std::string_view location) {
 }
 
 Entry ReadEntry(objectstore::ObjectStore& store, const std::string& location) {
-  Entry entry{location, {}, ""};
-  auto text = objectstore::Get(store, ManifestKey(location), kManifestBytesMax);
-  if (!text.ok()) {
-    entry.problem = text.error().message;
-    return entry;
-  }
-  auto manifest = ParseManifest(*text);
+  Entry entry{location};
+  const auto text = objectstore::Get(store, ManifestKey(location), kManifestBytesMax);
+  auto manifest = text.ok() ? ParseManifest(*text) : Result<Manifest>(text.error());
   if (manifest.ok()) {
     entry.manifest = std::move(manifest).value();
-  } else {
-    entry.problem = manifest.error().message;
+    return entry;
   }
+  entry.problem = manifest.error().message;
+  const Code code = manifest.error().code;
+  entry.problem_code = code == Code::kResourceExhausted ? Code::kDataLoss : code;  // too large
   return entry;
 }
 
@@ -61,32 +62,35 @@ std::string LatestTime(std::optional<Time> now) {
   return objectstore::FormatInstant(now.value_or(io::RealClock().WallNow()) + kClockTolerance);
 }
 
-std::string Below(const std::string& folder) {
-  return folder.empty() ? "" : folder + "/";
+// The name of a backup begins with the year. The archive beside them may have millions of objects.
+std::string OwnPrefix(const std::string& folder) {
+  return PrefixOf(folder) + "2";
 }
 
-// The folders that begin like this and have a manifest, oldest first.
-Result<std::vector<std::string>> Locations(objectstore::ObjectStore& store,
-                                           const std::string& beginning) {
-  std::vector<std::string> locations;
-  const std::string suffix = "/" + std::string(kManifestName);
-  for (const auto& object : TRY(store.List(beginning))) {
-    if (!object.key.ends_with(suffix)) continue;
-    locations.push_back(object.key.substr(0, object.key.size() - suffix.size()));
-  }
-  std::sort(locations.begin(), locations.end(), OlderPlace);
-  return locations;
+Result<BackupCollector> Collect(objectstore::ObjectStore& store, const std::string& prefix) {
+  BackupCollector collector;
+  const objectstore::Visitor add = [&](const objectstore::ObjectInfo& object) {
+    collector.Add(object);
+    return true;
+  };
+  TRY(store.Scan(prefix, "", add));
+  return collector;
+}
+
+// Some stores answer for a folder as for an empty object, and no snapshot file is empty.
+Result<std::uint64_t> SizeOfPlain(objectstore::ObjectStore& store, const std::string& location) {
+  const auto head = store.Head(location);
+  if (!head.ok() && head.error().code != Code::kNotFound) return head.error();
+  return head.ok() ? head->size : 0;
 }
 
 // Where there is no manifest, there may be a snapshot file.
-Result<Entry> FindPlain(objectstore::ObjectStore& store, const std::string& location) {
-  const auto head = store.Head(location);
-  if (head.ok()) {
-    Entry entry{.location = location, .plain = true};
-    entry.manifest.stored_bytes = head->size;
-    return entry;
-  }
-  if (head.error().code != Code::kNotFound) return head.error();
+Result<Entry> FindPlain(objectstore::ObjectStore& store, const std::string& location,
+                        Stage& stage) {
+  Entry entry{.location = location, .plain = true};
+  entry.manifest.stored_bytes = TRY(SizeOfPlain(store, location));
+  if (entry.manifest.stored_bytes != 0) return entry;
+  stage = Stage::kBackup;
   return Error{Code::kNotFound, "no complete backup at " + store.AddressOf(location) + ": " +
                                     std::string(kManifestName) + " is missing"};
 }
@@ -210,6 +214,39 @@ Entry Latest(std::vector<Entry> entries, const std::string& latest_time) {
   return found;
 }
 
+// A missing snapshot is left to the restore, which fails instead of taking an older backup.
+Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& folder, Stage& stage,
+                         std::optional<Time> now) {
+  std::vector<Entry> good;
+  std::vector<Entry> bad;
+  for (const std::string& location : TRY(Collect(store, PrefixOf(folder))).Locations()) {
+    Entry entry = ReadEntry(store, location);
+    if (entry.problem_code == Code::kNotFound) continue;  // deleted since the listing
+    (entry.problem.empty() ? good : bad).push_back(std::move(entry));
+  }
+  std::optional<Entry> latest;
+  if (!good.empty()) latest = Latest(good, LatestTime(now));
+  for (const Entry& entry : bad) {
+    if (latest && OlderPlace(entry.location, latest->location)) continue;
+    if (entry.unreadable()) {
+      if (entry.problem_code == Code::kUnimplemented) stage = Stage::kBackup;
+      return Annotate(ErrorOf(entry), "the newest backup is not known");
+    }
+    if (!latest) continue;
+    if (latest->doubt.empty()) latest->doubt = "latest is " + Describe(*latest);
+    latest->doubt += "; the newer backup " + entry.location + " is damaged: " + entry.problem;
+  }
+  stage = Stage::kBackup;
+  if (!latest) return NoBackupBelow(store, folder);
+  const Entry* const earlier = EarlierCluster(latest->manifest, good);
+  if (earlier == nullptr) return *std::move(latest);
+  return Error{Code::kAlreadyExists,
+               "latest could mean two clusters of one name: the newest backup is " +
+                   Describe(*latest) + ", but its cluster does not continue the data of " +
+                   Describe(*earlier) + "; name " + FolderAbove(earlier->location) + "/latest or " +
+                   FolderAbove(latest->location) + "/latest"};
+}
+
 }  // namespace
 
 std::string FolderAbove(const std::string& location) {
@@ -217,35 +254,100 @@ std::string FolderAbove(const std::string& location) {
   return slash == std::string::npos ? "" : location.substr(0, slash);
 }
 
-Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::string& folder) {
+ArchiveTime CreatedAt(const Entry& entry) {
+  const auto time = ParseArchiveTime(entry.manifest.created);
+  return time.ok() ? *time : ArchiveTime{};
+}
+
+std::optional<ArchiveTime> TimeInName(std::string_view location) {
+  std::string text(AgeOf(location).first);
+  if (text.size() != std::string_view("20261121T084300Z").size()) return std::nullopt;
+  text.insert(13, ":").insert(11, ":").insert(6, "-").insert(4, "-");
+  const auto time = ParseArchiveTime(text);
+  return time.ok() ? std::optional(*time) : std::nullopt;
+}
+
+std::int64_t RevisionInName(std::string_view location) {
+  return TimeInName(location) ? AgeOf(location).second : 0;
+}
+
+Error ErrorOf(const Entry& entry) {
+  return {entry.problem_code, "backup " + entry.location + ": " + entry.problem};
+}
+
+Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder) {
+  return {Code::kNotFound, "no complete backup below " + store.AddressOf(folder) +
+                               "; backup list shows the folders that have some"};
+}
+
+void BackupCollector::Add(const objectstore::ObjectInfo& object) {
+  const std::string_view name = NameIn(object.key);
+  if (name.size() == object.key.size()) return;  // in no folder
+  if (name == kManifestName) found_[FolderAbove(object.key)].manifest = true;
+  if (name == kSnapshotName) found_[FolderAbove(object.key)].snapshot = true;
+}
+
+std::vector<std::string> BackupCollector::Locations() const {
+  std::vector<std::string> locations;
+  for (const auto& [location, objects] : found_) {
+    if (objects.manifest) locations.push_back(location);
+  }
+  std::ranges::sort(locations, OlderPlace);
+  return locations;
+}
+
+std::vector<Entry> BackupCollector::Finish(objectstore::ObjectStore& store,
+                                           const std::vector<Entry>& known) const {
   std::vector<Entry> entries;
-  for (const auto& location : TRY(Locations(store, Below(folder)))) {
-    entries.push_back(ReadEntry(store, location));
+  for (const std::string& location : Locations()) {
+    const auto cached = std::ranges::find(known, location, &Entry::location);
+    const bool reusable = cached != known.end() && cached->problem.empty();
+    Entry entry = reusable ? *cached : ReadEntry(store, location);
+    if (entry.problem_code == Code::kNotFound) continue;  // deleted since the listing
+    if (entry.problem.empty() && entry.manifest.stored_bytes != 0 &&
+        !found_.at(location).snapshot) {
+      entry.problem = std::string(kSnapshotName) + " is missing";
+    }
+    entries.push_back(std::move(entry));
   }
   return entries;
 }
 
-Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
+Result<std::vector<Entry>> ListOwn(objectstore::ObjectStore& store, const std::string& folder,
+                                   const std::vector<Entry>& known) {
+  return TRY(Collect(store, OwnPrefix(folder))).Finish(store, known);
+}
+
+Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::string& folder) {
+  return TRY(Collect(store, PrefixOf(folder))).Finish(store);
+}
+
+Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location, Stage& stage,
                    std::optional<Time> now) {
-  if (location == "latest" || location.ends_with("/latest")) {
-    const std::string folder = location == "latest" ? "" : location.substr(0, location.size() - 7);
-    auto entries = TRY(List(store, folder));
-    std::erase_if(entries, [](const Entry& entry) { return !entry.problem.empty(); });
-    if (entries.empty()) {
-      return Error{Code::kNotFound, "no complete backup below " + store.AddressOf(folder)};
-    }
-    return Latest(entries, LatestTime(now));
+  stage = Stage::kStore;
+  if (const auto folder = FolderContaining(location, "latest")) {
+    return FindLatest(store, *folder, stage, now);
   }
   const auto head = store.Head(ManifestKey(location));
   if (!head.ok()) {
     // In a directory store a file cannot have anything below it.
     const Code code = head.error().code;
     if (code != Code::kNotFound && code != Code::kFailedPrecondition) return head.error();
-    return FindPlain(store, location);
+    return FindPlain(store, location, stage);
   }
   Entry entry = ReadEntry(store, location);
-  if (!entry.problem.empty()) return Error{Code::kDataLoss, entry.problem};
-  return entry;
+  if (entry.problem.empty()) return entry;
+  const Code code = entry.problem_code;
+  if (code == Code::kDataLoss || code == Code::kUnimplemented || code == Code::kNotFound) {
+    stage = Stage::kBackup;
+  }
+  return Error{code, entry.problem};
+}
+
+Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
+                   std::optional<Time> now) {
+  Stage stage = Stage::kStore;
+  return Find(store, location, stage, now);
 }
 
 Status Unlock(objectstore::ObjectStore& store, const Keys& keys, Entry& entry) {
@@ -271,9 +373,7 @@ Status Unlock(objectstore::ObjectStore& store, const Keys& keys, Entry& entry) {
 
 Result<std::optional<Entry>> Newest(objectstore::ObjectStore& store, const std::string& folder,
                                     const std::string& cluster_id, std::optional<Time> now) {
-  // The name of a backup begins with the year. The archive beside them may have millions of
-  // objects.
-  auto locations = TRY(Locations(store, Below(folder) + "2"));
+  auto locations = TRY(Collect(store, OwnPrefix(folder))).Locations();
   const std::string latest_time = WithoutMarks(LatestTime(now));
   const auto ahead = std::ranges::stable_partition(
       locations, [&](const std::string& location) { return AgeOf(location).first <= latest_time; });
@@ -298,7 +398,7 @@ bool IsMisplaced(const std::string& location, const Manifest& manifest) {
 
 Status PutManifest(objectstore::ObjectStore& store, const std::string& key,
                    const std::string& text) {
-  TRY(store.Put(key, text));
+  TRY(PutOnce(store, key, text));
   const auto stored = objectstore::Get(store, key, kManifestBytesMax);
   if (!stored.ok() && stored.error().code == Code::kPermissionDenied) return {};
   if (!stored.ok()) return Annotate(stored.error(), "read back what was stored");
@@ -307,11 +407,19 @@ Status PutManifest(objectstore::ObjectStore& store, const std::string& key,
 }
 
 Status Delete(objectstore::ObjectStore& store, const std::string& location) {
+  Stage stage = Stage::kStore;
+  return Delete(store, location, stage);
+}
+
+Status Delete(objectstore::ObjectStore& store, const std::string& location, Stage& stage) {
+  stage = Stage::kStore;
   TRY(objectstore::CheckKey(location));
   const std::string manifest = ManifestKey(location);
   const std::string snapshot = location + "/" + std::string(kSnapshotName);
   const auto objects = TRY(store.List(location + "/"));
-  if (objects.empty() && store.Head(location).ok()) {
+  const auto plain_bytes = objects.empty() ? SizeOfPlain(store, location) : std::uint64_t{0};
+  if (plain_bytes.ok() && *plain_bytes != 0) {
+    stage = Stage::kArguments;
     return Error{Code::kFailedPrecondition,
                  store.AddressOf(location) +
                      " is a single file and not a backup with a manifest: "
@@ -319,6 +427,7 @@ Status Delete(objectstore::ObjectStore& store, const std::string& location) {
   }
   for (const auto& object : objects) {
     if (object.key != manifest && object.key != snapshot) {
+      stage = Stage::kArguments;
       return Error{Code::kFailedPrecondition,
                    store.AddressOf(object.key) + " is not part of a backup: nothing was deleted"};
     }

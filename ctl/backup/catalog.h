@@ -9,12 +9,16 @@
 
 #include <chrono>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "backup/archive_time.h"
 #include "backup/keys.h"
 #include "backup/manifest.h"
+#include "backup/report.h"
+#include "base/backup_contract.h"
 #include "base/result.h"
 #include "objectstore/object_store.h"
 
@@ -23,7 +27,9 @@ namespace quorate::backup {
 struct Entry {
   std::string location{};  // the backup's folder, relative to the store
   Manifest manifest{};
-  std::string problem{};  // why the manifest cannot be used; empty: it is good
+  std::string problem{};  // why the backup cannot be used; empty: it is good
+  // kDataLoss: it is damaged; kUnimplemented: it has a later format; otherwise the store's error.
+  Code problem_code = Code::kDataLoss;
   // A snapshot file without a manifest: `location` is its own key, and only the manifest's
   // stored_bytes is set.
   bool plain = false;
@@ -31,22 +37,66 @@ struct Entry {
   bool sealed_only = false;      // after Unlock: its archive must be encrypted too
   // A sentence that says why "latest" could mean another backup too; empty: there is no doubt.
   std::string doubt{};
+  std::string timeline = backup_contract::kInitialTimeline;  // set by AssignTimelines
 
+  // Whether the backup may well be good, although its manifest cannot be read here and now.
+  bool unreadable() const { return !problem.empty() && problem_code != Code::kDataLoss; }
   bool operator==(const Entry&) const = default;
 };
 
 // "a/b" for a backup at "a/b/20261121T084300Z-42-9f3c01ab"; "": it lies in no folder.
 std::string FolderAbove(const std::string& location);
 
+// When the backup began. If the manifest has no valid time, so long ago that it is never chosen.
+ArchiveTime CreatedAt(const Entry& entry);
+// What the name of a backup says; nullopt and 0: nothing.
+std::optional<ArchiveTime> TimeInName(std::string_view location);
+std::int64_t RevisionInName(std::string_view location);
+
+// The entry's problem, with its code. REQUIRES: it has one.
+Error ErrorOf(const Entry& entry);
+Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder);
+
+// BackupCollector: makes entries of the objects of a listing.
+class BackupCollector {
+ public:
+  // Ignores objects that are not of a backup.
+  void Add(const objectstore::ObjectInfo& object);
+  // The folders that have a manifest, oldest first.
+  std::vector<std::string> Locations() const;
+  // Reads the manifests, except those of the good entries in `known`. A backup whose snapshot is
+  // not in the listing has a problem.
+  std::vector<Entry> Finish(objectstore::ObjectStore& store,
+                            const std::vector<Entry>& known = {}) const;
+
+ private:
+  struct Objects {
+    bool manifest = false;
+    bool snapshot = false;
+  };
+
+  std::map<std::string, Objects> found_;  // by location
+};
+
+// The backups directly in a cluster's folder, found without listing its archive; oldest first.
+// known: as for BackupCollector.
+Result<std::vector<Entry>> ListOwn(objectstore::ObjectStore& store, const std::string& folder,
+                                   const std::vector<Entry>& known = {});
+
 // All backups below `folder` ("": in the whole store), oldest first.
 Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::string& folder);
 
 // Finds one backup by its own folder, or the newest good one below FOLDER by "FOLDER/latest" or
-// "latest", or a snapshot file by its key. Errors: kNotFound, with what is missing; kDataLoss when
-// the manifest cannot be read. now: nullopt: by the machine's clock.
+// "latest", or a snapshot file by its key. now: nullopt: by the machine's clock.
+//
+// Errors in Stage::kBackup: kNotFound, with what is missing; kDataLoss for a damaged manifest;
+// kAlreadyExists if "latest" could mean several clusters of one name (cluster_lineage.h). In
+// Stage::kStore the store's own, also if it does not give a manifest that may be the newest.
 //
 // The newest is the one with the latest time. If that time is still to come, a clock was wrong, and
 // the backup is the newest only if its revision says so.
+Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location, Stage& stage,
+                   std::optional<std::chrono::system_clock::time_point> now = {});
 Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
                    std::optional<std::chrono::system_clock::time_point> now = {});
 
@@ -70,7 +120,9 @@ Status PutManifest(objectstore::ObjectStore& store, const std::string& key,
                    const std::string& text);
 
 // Deletes the manifest first, so that an interrupted deletion leaves no listed backup. Ok when
-// there was none. Errors: kFailedPrecondition when the folder contains other objects.
+// there was none. Errors: kFailedPrecondition when the folder contains other objects, in
+// Stage::kArguments.
+Status Delete(objectstore::ObjectStore& store, const std::string& location, Stage& stage);
 Status Delete(objectstore::ObjectStore& store, const std::string& location);
 
 // Retention: which backups of a cluster stay. The rules hold for each cluster by itself.

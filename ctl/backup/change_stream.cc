@@ -9,8 +9,10 @@ namespace quorate::backup {
 using etcdclient::Stream;
 
 Result<std::unique_ptr<ChangeStream>> ChangeStream::Open(etcdclient::Client& client,
+                                                         const std::string& endpoint,
                                                          std::int64_t revision) {
-  auto stream = TRY(client.Open(etcdclient::kWatch, {.require_leader = true}));
+  auto stream =
+      TRY(client.Open(etcdclient::kWatch, {.endpoint = endpoint, .require_leader = true}));
   etcdserverpb::WatchRequest request;
   auto& create = *request.mutable_create_request();
   create.set_key(etcdclient::kZeroKey);

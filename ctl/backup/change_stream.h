@@ -21,6 +21,7 @@ class ChangeStream {
  public:
   // Begins with the changes of this revision.
   static Result<std::unique_ptr<ChangeStream>> Open(etcdclient::Client& client,
+                                                    const std::string& endpoint,
                                                     std::int64_t revision);
 
   // The next response; nullopt: none within the timeout. With fragment() its last revision may go

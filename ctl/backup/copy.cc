@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "backup/timeline.h"
 #include "base/bytes.h"
 #include "base/digest.h"
 
@@ -90,6 +91,7 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
   const std::string description = entry.location + "/" + std::string(kManifestName);
   stage = Stage::kStore;
   const std::string manifest = TRY(objectstore::Get(from, description, kManifestBytesMax));
+  TRY(CopyTimelines(from, FolderAbove(entry.location), to));
   if (TRY(IsComplete(to, entry.location, manifest, stage))) return Copied::kWasComplete;
   const bool had = TRY(Has(to, key, entry.manifest, pace));
   if (!had) TRY(Send(from, entry, key, to, pace, watcher, stage));

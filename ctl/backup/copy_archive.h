@@ -40,8 +40,8 @@ Result<CopiedArchive> CopyArchive(objectstore::ObjectStore& from, const std::str
                                   objectstore::ObjectStore& to, Pace& pace, Stage& stage,
                                   const std::optional<CopyTrim>& trim = {});
 
-// Sends one object: a segment, or the current.json of a line. False: it is gone, because it was
-// old. Errors: those of both stores; kDataLoss for a damaged segment; kCancelled.
+// Sends one object: a segment, or what PutConfirmed has stored. True: a segment was sent; an old
+// one may be gone. Errors: those of both stores; kDataLoss for a damaged segment; kCancelled.
 Result<bool> SendArchived(objectstore::ObjectStore& from, const std::string& key,
                           objectstore::ObjectStore& to, Pace& pace);
 

@@ -103,7 +103,9 @@ Status ReadObject(objectstore::ObjectStore& store, const Entry& entry, SnapshotF
   stage = Stage::kBackup;
   if (!unpacked.ok()) return unpacked;
   if (!read.ok()) return Damaged(std::string(kSnapshotName) + " is missing");
-  if (done != manifest.stored_bytes) {
+  // A store may unpack a file that was uploaded with "Content-Encoding: gzip". A snapshot file has
+  // its own checks.
+  if (!entry.plain && done != manifest.stored_bytes) {
     return Damaged(
         Differs("its stored size", std::to_string(done), std::to_string(manifest.stored_bytes)));
   }

@@ -73,13 +73,26 @@ Result<SealKey> Keys::ReadFromCommand(const std::string& name) const {
   return source_.answers->emplace(name, SealKey{name, std::move(*key)}).first->second;
 }
 
+std::optional<SealKey> Keys::SearchFolder(std::string_view id) const {
+  if (source_.folder.empty()) return std::nullopt;
+  const auto names = disk_.List(source_.folder);
+  if (!names.ok()) return std::nullopt;
+  for (const std::string& name : *names) {
+    auto key = Read(name);
+    if (key.ok() && key->Id() == id) return std::move(key).value();
+  }
+  return std::nullopt;
+}
+
 Result<SealKey> Keys::Find(const std::string& name, std::string_view id) const {
-  SealKey key = TRY(Read(name));
-  if (key.Id() == id) return key;
+  auto named = Read(name);
+  if (named.ok() && named->Id() == id) return named;
+  if (auto found = SearchFolder(id)) return *std::move(found);
+  if (!named.ok()) return named;
   const std::string place =
       source_.command.empty() ? "in " + source_.folder : "from --encryption-key-command";
   return Error{Code::kFailedPrecondition,
-               "key \"" + name + "\" " + place + " is another key: its id is " + key.Id() +
+               "key \"" + name + "\" " + place + " is another key: its id is " + named->Id() +
                    ", and the one that is needed has the id " + std::string(id)};
 }
 

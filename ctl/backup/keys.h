@@ -17,6 +17,7 @@
 #include <chrono>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -50,7 +51,8 @@ class Keys {
   }
 
   Result<SealKey> Read(const std::string& name) const;
-  // The key that a stored object names. `id` is SealKey::Id() of that key.
+  // The key that a stored object names. `id` is SealKey::Id() of that key. In a folder, a key with
+  // this id is found under any name.
   Result<SealKey> Find(const std::string& name, std::string_view id) const;
 
   // Whether only encrypted backups may be restored.
@@ -59,6 +61,7 @@ class Keys {
  private:
   Result<SealKey> ReadFromFolder(const std::string& name) const;
   Result<SealKey> ReadFromCommand(const std::string& name) const;
+  std::optional<SealKey> SearchFolder(std::string_view id) const;
 
   io::Disk& disk_;
   KeySource source_;

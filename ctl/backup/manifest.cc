@@ -83,6 +83,7 @@ Manifest FromJson(const Json& json) {
   const Json& snapshot = json.at("snapshot");
   manifest.created = json.at("created").get<std::string>();
   manifest.tool = json.value("tool", "");
+  manifest.timeline = json.value("timeline", "");
   manifest.returns_to = json.value("returnsTo", "");
   manifest.cluster_id = cluster.value("id", "");
   manifest.name_space = cluster.value("namespace", "");
@@ -167,6 +168,7 @@ Json OpenPart(const Manifest& manifest) {
         {"sha256", manifest.sha256}}},
       {"tool", manifest.tool},
   };
+  if (!manifest.timeline.empty()) json["timeline"] = manifest.timeline;
   if (!manifest.returns_to.empty()) json["returnsTo"] = manifest.returns_to;
   Json& snapshot = json["snapshot"];
   if (!manifest.encrypted()) snapshot["databaseSha256"] = manifest.database_sha256;

@@ -42,6 +42,7 @@ struct Manifest {
   std::string name_space;  // of the EtcdCluster, as the next two; empty outside Kubernetes
   std::string cluster_name;
   std::string cluster_uid;
+  std::string timeline;   // as the writer knew it (timeline.h); empty in backups of 0.2.0
   std::string member;     // name of the member that sent the snapshot
   std::string member_id;  // hexadecimal
   std::string server_version;

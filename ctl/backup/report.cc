@@ -2,6 +2,7 @@
 
 #include <nlohmann/json.hpp>
 
+#include "base/backup_contract.h"
 #include "base/json_text.h"
 
 namespace quorate::backup {
@@ -19,19 +20,45 @@ std::string Line(const Json& json) {
 std::string StoreReason(Code code) {
   switch (code) {
     case Code::kPermissionDenied:
-      return "AccessDenied";
+      return backup_contract::kReasonAccessDenied;
     case Code::kNotFound:
-      return "BucketNotFound";
+      return backup_contract::kReasonBucketNotFound;
     case Code::kResourceExhausted:
-      return "StoreFull";
+      return backup_contract::kReasonStoreFull;
     case Code::kUnavailable:
-      return "StoreUnreachable";
+    case Code::kDeadlineExceeded:
+      return backup_contract::kReasonStoreUnreachable;
     case Code::kInvalidArgument:
-      return "InvalidStore";
+      return backup_contract::kReasonInvalidStore;
     case Code::kFailedPrecondition:
-      return "ClockWrong";
+      return backup_contract::kReasonClockWrong;
     default:
-      return "StoreFailed";
+      return backup_contract::kReasonStoreFailed;
+  }
+}
+
+// Only a failed checksum or parse is damage.
+std::string BackupReason(Code code) {
+  switch (code) {
+    case Code::kDataLoss:
+      return backup_contract::kReasonBackupDamaged;
+    case Code::kNotFound:
+      return backup_contract::kReasonBackupNotFound;
+    case Code::kFailedPrecondition:
+      return backup_contract::kReasonKeyMissing;
+    case Code::kUnauthenticated:
+      return "NotEncrypted";
+    case Code::kUnimplemented:
+      return "UnsupportedFormat";
+    case Code::kAlreadyExists:
+      return backup_contract::kReasonAmbiguousSource;
+    case Code::kAborted:
+      return backup_contract::kReasonTimelineMismatch;
+    case Code::kInvalidArgument:
+    case Code::kOutOfRange:
+      return backup_contract::kReasonInvalidArguments;
+    default:
+      return StoreReason(code);
   }
 }
 
@@ -55,15 +82,13 @@ std::string ClusterReason(Code code) {
 std::string ReasonOf(Stage stage, Code code) {
   switch (stage) {
     case Stage::kArguments:
-      return "InvalidArguments";
+      return backup_contract::kReasonInvalidArguments;
     case Stage::kCluster:
       return ClusterReason(code);
     case Stage::kStore:
       return StoreReason(code);
     case Stage::kBackup:
-      if (code == Code::kFailedPrecondition) return "KeyMissing";
-      if (code == Code::kUnauthenticated) return "NotEncrypted";
-      return code == Code::kNotFound ? "BackupNotFound" : "BackupDamaged";
+      return BackupReason(code);
     case Stage::kDisk:
       break;
   }
@@ -85,6 +110,7 @@ std::string SuccessReport(const std::string& location, const Manifest& manifest,
     json["member"] = manifest.member;
     json["memberId"] = manifest.member_id;
     json["serverVersion"] = manifest.server_version;
+    if (!manifest.timeline.empty()) json[backup_contract::kTimelineField] = manifest.timeline;
     if (manifest.encrypted()) json["encryptionKey"] = manifest.key;
   }
   for (const auto& [name, value] : more) json[name] = value;

@@ -14,6 +14,16 @@ Error DamagedBackup(objectstore::ObjectStore& store, const Entry& entry, const s
                                "; use another backup"};
 }
 
+// Only these errors of a restore are about the backup or the arguments. Others keep their stage,
+// which is the disk, or what the archive has set.
+void Attribute(const Error& error, Stage& stage) {
+  const Code code = error.code;
+  if (code == Code::kDataLoss || code == Code::kAborted) stage = Stage::kBackup;
+  if (stage == Stage::kDisk && (code == Code::kInvalidArgument || code == Code::kOutOfRange)) {
+    stage = Stage::kArguments;
+  }
+}
+
 // Compares the file's HashKV with the member's hash for the same compact revision, if there is one.
 Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store,
                                                  const Entry& entry, io::Disk& disk,
@@ -32,9 +42,7 @@ Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store
 
 Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store, const Entry& entry,
                                        io::Disk& disk, const std::string& folder,
-                                       const std::string& snapshot, Stage& stage,
-                                       offline::LaterHistory* later) {
-  stage = Stage::kBackup;
+                                       const std::string& snapshot, offline::LaterHistory* later) {
   offline::RestoreOptions options;
   options.later = later;
   options.data_directory = io::JoinPath(folder, "data");
@@ -93,11 +101,9 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const Entry& entr
   TRY(Fetch(store, entry, disk, snapshot, watcher, stage));
   stage = Stage::kDisk;
   auto restored = offline::RestoreSnapshot(disk, snapshot, options);
-  if (!restored.ok() && restored.error().code == Code::kDataLoss) stage = Stage::kBackup;
-  if (!restored.ok() && restored.error().code == Code::kInvalidArgument) stage = Stage::kArguments;
-  if (!restored.ok() && restored.error().code == Code::kOutOfRange) stage = Stage::kArguments;
+  if (!restored.ok()) Attribute(restored.error(), stage);
   const Status removed = disk.Remove(snapshot);
-  if (!restored.ok() && entry.plain && stage == Stage::kBackup) {
+  if (!restored.ok() && entry.plain && restored.error().code == Code::kDataLoss) {
     return Error{Code::kDataLoss, "snapshot file " + store.AddressOf(entry.location) +
                                       " is damaged: " + restored.error().message};
   }
@@ -121,9 +127,9 @@ Result<VerifyResult> Verify(objectstore::ObjectStore& store, const Entry& entry,
   if (!fetched.ok()) {
     result = std::move(fetched).error();
   } else if (!checksum_only) {
-    result = RestoreAndCompare(store, entry, disk, folder, snapshot, stage, later);
-    // A scratch directory that is full, or broken, says nothing about the backup.
-    if (!result.ok() && result.error().code != Code::kDataLoss) stage = Stage::kDisk;
+    stage = Stage::kDisk;
+    result = RestoreAndCompare(store, entry, disk, folder, snapshot, later);
+    if (!result.ok()) Attribute(result.error(), stage);
   } else if (entry.plain) {
     result = FileRevision(disk, snapshot, stage);
   }

@@ -9,6 +9,7 @@
 #include "backup/inventory_questions.h"
 #include "backup/leftovers.h"
 #include "backup/read_ahead.h"
+#include "backup/timeline.h"
 #include "base/bytes.h"
 #include "base/digest.h"
 #include "etcdclient/snapshot.h"
@@ -68,15 +69,47 @@ std::optional<std::int64_t> RevisionAfterRead(etcdclient::Client& client,
   return status->header().revision();
 }
 
-// The newest backup of the cluster's present history; nullopt: there is none, or none can be seen.
+Manifest DescribeSource(const Source& source, const SaveOptions& options) {
+  Manifest manifest;
+  manifest.cluster_id = ToHex(source.status.header().cluster_id());
+  manifest.name_space = options.name_space;
+  manifest.cluster_name = options.cluster_name;
+  manifest.cluster_uid = options.cluster_uid;
+  manifest.member = source.name;
+  manifest.member_id = ToHex(source.status.header().member_id());
+  manifest.server_version = source.status.version();
+  manifest.tool = options.tool;
+  manifest.returns_to = options.returns_to;
+  if (options.key.has_value()) {
+    manifest.key = options.key->name;
+    manifest.key_id = options.key->Id();
+  }
+  // The member's present revision. The snapshot is taken later, so it contains at least this
+  // revision.
+  manifest.revision = source.status.header().revision();
+  return manifest;
+}
+
+// Records the timelines that the options name, and returns the newest one that is known.
+Result<StoredTimeline> CurrentTimeline(objectstore::ObjectStore& store, const std::string& folder,
+                                       const SaveOptions& options) {
+  std::vector<backup_contract::Timeline> given = options.timelines;
+  if (given.empty() && options.recovered_at) {
+    given.push_back(
+        MakeRecoveryTimeline(std::chrono::floor<std::chrono::seconds>(*options.recovered_at)));
+  }
+  return LiveTimeline(TRY(RecordTimelines(store, folder, given)), folder);
+}
+
+// The newest backup of the cluster's current history; nullopt: there is none, or none can be seen.
 Result<std::optional<Entry>> Predecessor(objectstore::ObjectStore& store, const Manifest& manifest,
-                                         const SaveOptions& options) {
+                                         const StoredTimeline& timeline) {
   auto found = Newest(store, FolderOf(manifest), manifest.cluster_id);
   if (!found.ok() && found.error().code != Code::kPermissionDenied) return found;
   if (!found.ok() || !found->has_value()) return std::optional<Entry>();
+  const Entry& newest = **found;
   const bool outdated =
-      options.recovered_at &&
-      (*found)->manifest.created < objectstore::FormatInstant(*options.recovered_at);
+      newest.manifest.timeline != timeline.id && CreatedAt(newest) < timeline.start;
   return outdated ? std::optional<Entry>() : std::move(*found);
 }
 
@@ -166,25 +199,12 @@ Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
   const Source source = TRY(ChooseSource(client, options.from_leader));
   Saved saved;
   Manifest& manifest = saved.manifest;
-  manifest.cluster_id = ToHex(source.status.header().cluster_id());
-  manifest.name_space = options.name_space;
-  manifest.cluster_name = options.cluster_name;
-  manifest.cluster_uid = options.cluster_uid;
-  manifest.member = source.name;
-  manifest.member_id = ToHex(source.status.header().member_id());
-  manifest.server_version = source.status.version();
-  manifest.tool = options.tool;
-  manifest.returns_to = options.returns_to;
-  if (options.key.has_value()) {
-    manifest.key = options.key->name;
-    manifest.key_id = options.key->Id();
-  }
-  // The member's present revision. The snapshot is taken later, so it contains at least this
-  // revision.
-  manifest.revision = source.status.header().revision();
+  manifest = DescribeSource(source, options);
+  stage = Stage::kStore;
+  const StoredTimeline timeline = TRY(CurrentTimeline(store, FolderOf(manifest), options));
+  manifest.timeline = timeline.id;
   if (!options.allow_lower_revision) {
-    stage = Stage::kStore;
-    const std::optional<Entry> newest = TRY(Predecessor(store, manifest, options));
+    const std::optional<Entry> newest = TRY(Predecessor(store, manifest, timeline));
     stage = Stage::kCluster;
     if (newest) TRY(CheckRevision(client, source.endpoint, *newest, manifest));
   }

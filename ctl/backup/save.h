@@ -20,12 +20,14 @@
 #include <functional>
 #include <optional>
 #include <string>
+#include <vector>
 
 #include "backup/manifest.h"
 #include "backup/pace.h"
 #include "backup/report.h"
 #include "backup/seal.h"
 #include "backup/zstd_stream.h"
+#include "base/backup_contract.h"
 #include "base/result.h"
 #include "etcdclient/client.h"
 #include "objectstore/object_store.h"
@@ -52,8 +54,9 @@ struct SaveOptions {
   Pace* pace = nullptr;               // borrowed; null: as fast as possible
   bool allow_lower_revision = false;  // also store what is older than the newest backup
   // When the cluster last went on without some of its changes. Backups made before may have a
-  // higher revision. nullopt: never.
+  // higher revision. Without `timelines`, it starts a timeline. nullopt: never.
   std::optional<std::chrono::system_clock::time_point> recovered_at{};
+  std::vector<backup_contract::Timeline> timelines{};  // recorded, unless the store has them
 };
 
 struct Saved {

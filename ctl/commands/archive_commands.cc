@@ -3,9 +3,9 @@
 #include <ostream>
 #include <utility>
 
-#include "backup/archive_catalog.h"
 #include "backup/archive_copier.h"
 #include "backup/archive_report.h"
+#include "backup/archive_trim.h"
 #include "backup/archiver.h"
 #include "commands/archive_page.h"
 #include "commands/second_store.h"
@@ -56,7 +56,11 @@ Exit TrimOnce(Session& session, BackupRun& run, const BackupFlags& flags, const 
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
   run.stage = Stage::kStore;
-  const auto trimmed = backup::TrimArchive(**store, folder, WallTime(session), options.keep_for);
+  auto contents = backup::ReadContents(**store, folder);
+  if (!contents.ok()) return run.Failed(contents.error());
+  static_cast<void>(  // the credentials may not allow this
+      (*store)->DiscardUnfinished(backup::FolderOfArchive(folder) + "/", WallTime(session)).ok());
+  const auto trimmed = backup::TrimArchive(**store, *contents, WallTime(session), options.keep_for);
   if (!trimmed.ok()) return run.Failed(trimmed.error());
   session.out() << *trimmed << " segments deleted\n";
   return run.Done(backup::SuccessReport("", {}));
@@ -90,6 +94,9 @@ class SecondArchive {
   void Note(const std::string& key, ArchiveTime until) {
     if (copier_ != nullptr) copier_->Note(key, until);
   }
+  void NoteMarker() {
+    if (copier_ != nullptr) copier_->NoteMarker();
+  }
   // nullopt: there is no second store.
   std::optional<backup::CopyProgress> progress() const {
     return copier_ != nullptr ? copier_->progress() : progress_;
@@ -105,6 +112,16 @@ class SecondArchive {
   std::optional<backup::CopyProgress> progress_;  // without a copier
 };
 
+// Adds what comes from the keys and the environment.
+Status CompleteOptions(BackupRun& run, Session& session, const BackupFlags& flags,
+                       backup::ArchiveOptions& options) {
+  options.timelines = TRY(run.Timelines());
+  options.key = TRY(run.NewKey());
+  options.find_key = KeysOf(session, flags);
+  options.reload_key = [keys = run.Keys(), name = flags.encryption_key] { return keys.Read(name); };
+  return {};
+}
+
 Exit Archive(Session& session, const BackupFlags& flags, const ArchiveFlags& own) {
   BackupRun run(session, flags);
   if (own.keep_for.count() != 0 && own.keep_for < std::chrono::hours(1)) {
@@ -116,15 +133,15 @@ Exit Archive(Session& session, const BackupFlags& flags, const ArchiveFlags& own
         {Code::kInvalidArgument, "--interval must be at least 100ms, --segment-bytes at least 1"});
   }
   backup::ArchiveOptions options = OptionsOf(flags, own);
-  auto key = run.NewKey();
-  if (!key.ok()) return run.Failed(key.error());
-  options.key = std::move(*key);
-  options.find_key = KeysOf(session, flags);
+  const Status completed = CompleteOptions(run, session, flags, options);
+  if (!completed.ok()) return run.Failed(completed.error());
   auto pace = run.UploadPace();
   if (!pace.ok()) return run.Failed(pace.error());
   options.pace = &*pace;
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
+  auto survey_store = run.OpenStore();
+  if (!survey_store.ok()) return run.Failed(survey_store.error());
   const auto client = session.Client();
   if (!client.ok()) return run.Failed(client.error());
   std::unique_ptr<ArchivePage> page;
@@ -136,6 +153,10 @@ Exit Archive(Session& session, const BackupFlags& flags, const ArchiveFlags& own
   auto second = SecondArchive::Open(run, session, flags, options.keep_for);
   if (!second.ok()) return run.Failed(second.error());
   session.Interrupted();  // from here on a signal ends the archiver in order
+  std::vector<std::unique_ptr<objectstore::ObjectStore>> handles;
+  handles.push_back(std::move(survey_store).value());
+  backup::StorePool pool(std::move(handles));
+  options.pool = &pool;
   const auto note = [&](const std::string& text) {
     session.err() << backup::ToText(WallTime(session)) << " " << text << "\n";
   };
@@ -151,7 +172,8 @@ Exit Archive(Session& session, const BackupFlags& flags, const ArchiveFlags& own
   };
   const backup::ArchiveDoors doors{
       session.doors().interrupted, tell, note,
-      [&](const std::string& object, ArchiveTime until) { second->Note(object, until); }};
+      [&](const std::string& object, ArchiveTime until) { second->Note(object, until); },
+      [&] { second->NoteMarker(); }};
   backup::Archiver archiver(**client, **store, session.clock(), std::move(options), doors);
   run.stage = Stage::kStore;
   const Status done = archiver.Run();
@@ -165,7 +187,8 @@ std::vector<std::string> RowOfRange(const backup::Range& range) {
           backup::ToText(range.until),
           std::to_string(range.first),
           std::to_string(range.last),
-          std::to_string(range.backups)};
+          std::to_string(range.backups),
+          range.timeline};
 }
 
 Result<std::string> PrintRanges(const output::Style& style,
@@ -174,8 +197,8 @@ Result<std::string> PrintRanges(const output::Style& style,
   rows.reserve(ranges.size());
   for (const backup::Range& range : ranges) rows.push_back(RowOfRange(range));
   return output::PrintRows(
-      style, {"Folder", "From", "Until", "First revision", "Last revision", "Backups"}, rows,
-      backup::ToJson(ranges));
+      style, {"Folder", "From", "Until", "First revision", "Last revision", "Backups", "Timeline"},
+      rows, backup::ToJson(ranges));
 }
 
 Exit ListMoments(Session& session, const BackupFlags& flags) {
@@ -183,13 +206,22 @@ Exit ListMoments(Session& session, const BackupFlags& flags) {
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
   run.stage = Stage::kStore;
-  const auto entries = backup::List(**store, FolderOf(flags));
-  if (!entries.ok()) return run.Failed(entries.error());
-  const auto lines = backup::ListArchive(**store, FolderOf(flags));
-  if (!lines.ok()) return run.Failed(lines.error());
-  const auto ranges = backup::Recoverable(*entries, *lines);
+  const auto contents = backup::ReadContents(**store, FolderOf(flags));
+  if (!contents.ok()) return run.Failed(contents.error());
+  for (const backup::Entry& entry : contents->entries) {
+    if (!entry.problem.empty()) session.err() << backup::ErrorOf(entry).message << "\n";
+  }
+  const auto ranges = backup::Recoverable(*contents);
   if (ranges.empty()) session.err() << "no complete backup in " << flags.store.store << "\n";
-  return session.Show(PrintRanges(session.style(), ranges));
+  for (const backup::Range& range : ranges) {
+    for (const backup::Untimed& span : range.untimed) {
+      session.err() << range.folder << ": the archiver was away from " << backup::ToText(span.from)
+                    << " to " << backup::ToText(span.until)
+                    << "; changes in between can be restored by revision, but not by time\n";
+    }
+  }
+  const Exit reported = run.Done(backup::RangesReport(ranges));
+  return reported.code != 0 ? reported : session.Show(PrintRanges(session.style(), ranges));
 }
 
 }  // namespace
@@ -233,7 +265,8 @@ Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags) {
                   .words = &flags->words};
   moments.details =
       "One line for each range without a gap: folder, from, until, first revision, last revision,\n"
-      "number of full backups. Every revision and second within a range can be restored.";
+      "number of full backups, timeline. Every revision within a range can be restored, and every\n"
+      "time but those at which the archiver was away, which are named on stderr.";
   moments.run = [flags](Session& s) { return ListMoments(s, *flags); };
   return moments;
 }

@@ -5,6 +5,7 @@
 #include "backup/archive_orphans.h"
 #include "backup/archive_time.h"
 #include "backup/catalog.h"
+#include "backup/cluster_lineage.h"
 #include "base/bytes.h"
 #include "base/duration.h"
 #include "commands/archive_commands.h"
@@ -25,6 +26,27 @@ using backup::Stage;
 // that it makes before a cluster returns to an earlier state.
 constexpr const char* kReturnsTo = "QUORATE_RETURNS_TO";
 
+// A recovery starts a timeline, whose record cannot be changed. So a mistyped date is refused.
+Result<backup::ArchiveTime> ReadRecoveredAt(const Session& session, const std::string& text) {
+  const auto time = backup::ParseArchiveTime(text);
+  if (!time.ok()) return Annotate(time.error(), "--recovered-at");
+  if (*time <= session.clock().WallNow() + std::chrono::hours(1)) return time;
+  return Error{Code::kInvalidArgument, "--recovered-at: " + text + " is in the future"};
+}
+
+// The backup has succeeded, so a store that does not answer this question fails nothing.
+std::vector<std::pair<std::string, std::string>> WarnOfEarlierCluster(
+    Session& session, objectstore::ObjectStore& store, const backup::Manifest& manifest) {
+  const auto earlier = backup::FindEarlierCluster(store, manifest);
+  if (!earlier.ok() || !earlier->has_value()) return {};
+  const std::string& location = (*earlier)->location;
+  session.err()
+      << "Warning: an earlier cluster of this name has backups, and this cluster does not "
+         "continue its data; its newest backup is "
+      << location << "\n";
+  return {{backup_contract::kEarlierClusterBackupField, location}};
+}
+
 Exit SaveBackup(Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   backup::SaveOptions options = flags.save;
@@ -34,10 +56,13 @@ Exit SaveBackup(Session& session, const BackupFlags& flags) {
     return run.Failed({Code::kInvalidArgument, "--compression-level is a number from 1 to 19"});
   }
   if (!flags.recovered_at.empty()) {
-    const auto recovered = backup::ParseArchiveTime(flags.recovered_at);
-    if (!recovered.ok()) return run.Failed(Annotate(recovered.error(), "--recovered-at"));
+    const auto recovered = ReadRecoveredAt(session, flags.recovered_at);
+    if (!recovered.ok()) return run.Failed(recovered.error());
     options.recovered_at = *recovered;
   }
+  auto timelines = run.Timelines();
+  if (!timelines.ok()) return run.Failed(timelines.error());
+  options.timelines = std::move(*timelines);
   auto key = run.NewKey();
   if (!key.ok()) return run.Failed(key.error());
   options.key = std::move(*key);
@@ -65,7 +90,8 @@ Exit SaveBackup(Session& session, const BackupFlags& flags) {
                 << output::FormatBytes(manifest.stored_bytes) << ", read from "
                 << (manifest.member.empty() ? manifest.member_id : manifest.member) << "\n";
   if (manifest.encrypted()) session.out() << "Encrypted with key " << manifest.key << "\n";
-  return run.Done(backup::SuccessReport(saved->location, manifest));
+  return run.Done(backup::SuccessReport(saved->location, manifest,
+                                        WarnOfEarlierCluster(session, **store, manifest)));
 }
 
 std::string JsonOf(const backup::Entry& entry) {
@@ -139,10 +165,7 @@ Exit DeleteBackup(Session& session, const BackupFlags& flags) {
     return run.Failed(
         {Code::kInvalidArgument, "delete takes a backup's own LOCATION, as backup list prints it"});
   }
-  run.stage = Stage::kStore;
-  const Status deleted = backup::Delete(**store, *location);
-  const bool refused = !deleted.ok() && deleted.error().message.ends_with("nothing was deleted");
-  if (refused) run.stage = Stage::kArguments;  // the location is not that of a backup
+  const Status deleted = backup::Delete(**store, *location, run.stage);
   if (!deleted.ok()) return run.Failed(deleted.error());
   session.out() << "Backup " << *location << " deleted\n";
   DeleteArchiveBeside(session, **store, *location);
@@ -209,7 +232,7 @@ Command SaveCommand(const std::shared_ptr<BackupFlags>& flags) {
       {"allow-lower-revision", &flags->save.allow_lower_revision,
        "store it although the newest backup of the cluster has a higher revision"},
       {"recovered-at", &flags->recovered_at,
-       "when the cluster last lost changes: older backups may have a higher revision"},
+       "when the cluster was last recovered without some changes: starts a timeline"},
   };
   save.details =
       "Give all members as --endpoints: a healthy follower is chosen. Nothing is stored on this\n"

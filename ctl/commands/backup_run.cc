@@ -26,10 +26,7 @@ Result<std::string> BackupRun::Location() {
 
 Result<backup::Entry> BackupRun::Find(objectstore::ObjectStore& store) {
   const std::string location = TRY(Location());
-  stage = Stage::kStore;
-  auto entry = backup::Find(store, location);
-  const bool missing = !entry.ok() && entry.error().message.starts_with("no complete backup");
-  if (missing || (!entry.ok() && entry.error().code == Code::kDataLoss)) stage = Stage::kBackup;
+  auto entry = backup::Find(store, location, stage);
   if (entry.ok() && !entry->doubt.empty()) session_.err() << entry->doubt << "\n";
   if (entry.ok()) TRY(Unlock(store, *entry));
   return entry;
@@ -67,6 +64,18 @@ Status BackupRun::CheckKeyFlags() const {
       Code::kInvalidArgument,
       "--encryption-keys and --encryption-key-command exclude each other: use the one that "
       "has all keys"};
+}
+
+Result<std::vector<backup_contract::Timeline>> BackupRun::Timelines() const {
+  const char* const variable = backup_contract::kTimelinesVariable;
+  const std::string text = session_.doors().environment(variable).value_or("");
+  auto timelines = backup_contract::ParseTimelines(text.empty() ? "[]" : text);
+  if (!timelines.ok()) return Annotate(timelines.error(), variable);
+  for (const backup_contract::Timeline& timeline : *timelines) {
+    const auto start = backup::ParseArchiveTime(timeline.start);
+    if (!start.ok()) return Annotate(start.error(), variable);
+  }
+  return timelines;
 }
 
 Result<backup::Pace> BackupRun::UploadPace() {

@@ -59,6 +59,8 @@ class BackupRun {
   Status Unlock(objectstore::ObjectStore& store, backup::Entry& entry);
   // The key for what is newly stored; nullopt: it is not encrypted.
   Result<std::optional<backup::SealKey>> NewKey();
+  // The cluster's timelines, as the operator passes them; empty: it passes none.
+  Result<std::vector<backup_contract::Timeline>> Timelines() const;
   // Holds uploads to --upload-limit, and ends them at a signal.
   Result<backup::Pace> UploadPace();
 

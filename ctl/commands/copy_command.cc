@@ -42,24 +42,21 @@ class Copying {
     return {};
   }
 
-  // A damaged backup does not keep the others from being copied, but the run fails. Any other error
-  // ends it.
+  // A backup that is damaged or unreadable does not keep the others from being copied.
   Status All(const std::vector<backup::Entry>& entries) {
-    Status result;
     for (const auto& entry : entries) {
-      Status copied =
-          entry.problem.empty()
-              ? One(entry)
-              : Status(Error{Code::kDataLoss,
-                             "backup " + entry.location + " cannot be copied: " + entry.problem});
+      Status copied = entry.problem.empty()
+                          ? One(entry)
+                          : Status(Annotate(backup::ErrorOf(entry), "cannot copy"));
       if (copied.ok()) continue;
-      if (copied.error().code != Code::kDataLoss) return copied;
+      if (entry.problem.empty() && copied.error().code != Code::kDataLoss) return copied;
       session_.err() << copied.error().message << "\n";
-      result = std::move(copied);
+      skipped_ = std::move(copied);
     }
-    if (!result.ok()) run_.stage = Stage::kBackup;
-    return result;
+    return {};
   }
+  // Why the last backup that All has passed over was not copied.
+  const Status& skipped() const { return skipped_; }
 
   // All changes between the backups below the folder.
   Status Archive(const std::string& folder) {
@@ -88,13 +85,13 @@ class Copying {
   objectstore::ObjectStore& to_;
   backup::Pace& pace_;
   std::set<std::string> tidied_;  // folders
+  Status skipped_;
 };
 
 Result<backup::Entry> FindCopied(Session& session, BackupRun& run,
                                  objectstore::ObjectStore& store) {
   const std::string location = TRY(run.Location());
-  run.stage = Stage::kStore;
-  auto entry = TRY(backup::Find(store, location));
+  auto entry = TRY(backup::Find(store, location, run.stage));
   if (!entry.doubt.empty()) session.err() << entry.doubt << "\n";
   if (!entry.plain) return entry;
   run.stage = Stage::kArguments;
@@ -127,10 +124,13 @@ Exit CopyBackups(Session& session, const BackupFlags& flags) {
   const auto entries = backup::List(**from, FolderOf(flags));
   if (!entries.ok()) return run.Failed(entries.error());
   Status copied = copying.All(*entries);
-  if (copied.ok() || copied.error().code == Code::kDataLoss) {
+  if (copied.ok()) {
     for (const auto& entry : *entries) copying.TidyUp(entry.location);
-    const Status archived = copying.Archive(FolderOf(flags));
-    if (copied.ok() || !archived.ok()) copied = archived;
+    copied = copying.Archive(FolderOf(flags));
+  }
+  if (copied.ok() && !copying.skipped().ok()) {
+    run.stage = Stage::kBackup;
+    copied = copying.skipped();
   }
   return copied.ok() ? run.Done(backup::SuccessReport("", {})) : run.Failed(copied.error());
 }

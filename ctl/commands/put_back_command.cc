@@ -128,7 +128,7 @@ Exit PutKeysBack(Session& session, const BackupFlags& shared, const PutBackFlags
   objectstore::ObjectStore& store = *found->store;
   const auto client = session.Client();
   if (!client.ok()) return run.Failed(client.error());
-  const auto source = FindSource(run, session, store, flags, own.moment);
+  const auto source = FindSource(run, session, *found, flags, own.moment);
   if (!source.ok()) return run.Failed(source.error());
   const ScratchFile snapshot(session.disk(), ScratchPath(session, flags));
   const Status fetched = [&] {

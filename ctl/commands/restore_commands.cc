@@ -40,8 +40,10 @@ Exit VerifyBackup(Session& session, const BackupFlags& flags, const MomentFlags&
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
   objectstore::ObjectStore& store = *found->store;
-  const auto source = FindSource(run, session, store, flags, moment);
+  const auto source = FindSource(run, session, *found, flags, moment);
   if (!source.ok()) return run.Failed(source.error());
+  const auto newer = NewerDataFields(run, session, store, *source);
+  if (!newer.ok()) return run.Failed(newer.error());
   const std::string temporary = session.doors().environment("TMPDIR").value_or("/tmp");
   const auto verified = [&] {
     ProgressLine progress(session, "Verifying");
@@ -63,6 +65,7 @@ Exit VerifyBackup(Session& session, const BackupFlags& flags, const MomentFlags&
     more.emplace_back("contentHash", std::to_string(*verified->content_hash));
   }
   for (const auto& [what, count] : verified->same) more.emplace_back(what, std::to_string(count));
+  more.insert(more.end(), newer->begin(), newer->end());
   if (!found->copy.empty()) more.emplace_back("copy", found->copy);
   return run.Done(backup::SuccessReport(source->entry.location, manifest, more));
 }
@@ -86,8 +89,10 @@ Exit RestoreBackup(Session& session, const BackupFlags& flags, const MomentFlags
   const auto found = FindStoreOf(run, session, flags);
   if (!found.ok()) return run.Failed(found.error());
   objectstore::ObjectStore& store = *found->store;
-  const auto source = FindSource(run, session, store, flags, moment);
+  const auto source = FindSource(run, session, *found, flags, moment);
   if (!source.ok()) return run.Failed(source.error());
+  const auto newer = NewerDataFields(run, session, store, *source);
+  if (!newer.ok()) return run.Failed(newer.error());
   options.later = source->later.get();
   const auto result = [&] {
     ProgressLine progress(session, "Restoring");
@@ -102,6 +107,7 @@ Exit RestoreBackup(Session& session, const BackupFlags& flags, const MomentFlags
   std::vector<std::pair<std::string, std::string>> more = {
       {"newClusterId", ToHex(result->restored.cluster.value)},
       {"newMemberId", ToHex(result->restored.self.value)}};
+  more.insert(more.end(), newer->begin(), newer->end());
   if (!found->copy.empty()) more.emplace_back("copy", found->copy);
   return run.Done(backup::SuccessReport(location, manifest, more));
 }

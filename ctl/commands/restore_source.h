@@ -6,11 +6,13 @@
 #include <cstdint>
 #include <memory>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "backup/archive_history.h"
 #include "backup/catalog.h"
 #include "commands/backup_run.h"
+#include "commands/second_store.h"
 
 namespace quorate::commands {
 
@@ -18,6 +20,7 @@ namespace quorate::commands {
 struct MomentFlags {
   std::int64_t revision = 0;
   std::string time{};
+  std::string timeline{};
 
   bool given() const { return revision != 0 || !time.empty(); }
 };
@@ -29,13 +32,18 @@ struct Source {
   backup::Entry entry;
   std::unique_ptr<backup::ArchivedHistory> later;  // null: only the backup
 
-  // The manifest for the report: that of the backup, with the revision that was restored.
+  // The manifest for the report: that of the backup, with the restored revision and timeline.
   backup::Manifest Restored() const;
   // "LOCATION and its archive up to revision 42 of ..."
   std::string Describe() const;
 };
 
-Result<Source> FindSource(BackupRun& run, Session& session, objectstore::ObjectStore& store,
+Result<Source> FindSource(BackupRun& run, Session& session, const FoundStore& found,
                           const BackupFlags& flags, const MomentFlags& wanted);
+
+// The report's fields about a later restore point than `source` of the cluster that the operator
+// names as the target; empty: it names none, or there is none.
+Result<std::vector<std::pair<std::string, std::string>>> NewerDataFields(
+    BackupRun& run, Session& session, objectstore::ObjectStore& store, const Source& source);
 
 }  // namespace quorate::commands

@@ -44,8 +44,11 @@ Result<std::unique_ptr<ObjectStore>> OpenAs(Session& session, const StoreFlags& 
                                 backup::EnvironmentOfCopies(session.doors().environment));
 }
 
-std::string ManifestOf(const std::string& location) {
-  return location + "/" + std::string(backup::kManifestName);
+// A store may describe an object that it does not give: one in an archive tier, or one whose KMS
+// key the credentials may not use. So only a read tells.
+Status ReadManifest(ObjectStore& store, const std::string& location) {
+  return store.Read(location + "/" + std::string(backup::kManifestName), 0,
+                    [](std::string_view) { return Status(); });
 }
 
 // Whether the second store may take the place of one that cannot be asked.
@@ -71,15 +74,17 @@ Result<SecondStore> OpenSecondStore(Session& session, const BackupFlags& flags) 
 
 Result<FoundStore> FindStoreOf(BackupRun& run, Session& session, const BackupFlags& flags) {
   auto first = run.OpenStore();
+  const auto use_first = [&]() -> Result<FoundStore> {
+    return FoundStore{TRY(std::move(first)), "", [&run] { return run.OpenStore(); }};
+  };
   const auto location = run.Location();
   const auto named = ReadVariable(session);
   if (!location.ok() || !named.ok() || named->store.store.empty()) {
-    return FoundStore{TRY(std::move(first))};
+    return use_first();
   }
   // Opening fails when credentials are missing, which tells nothing about the backup either.
-  const auto asked = first.ok() ? (*first)->Head(ManifestOf(*location))
-                                : Result<objectstore::ObjectInfo>(first.error());
-  if (asked.ok()) return FoundStore{TRY(std::move(first))};
+  const Status asked = first.ok() ? ReadManifest(**first, *location) : Status(first.error());
+  if (asked.ok()) return use_first();
   const bool missing = first.ok() && asked.error().code == Code::kNotFound;
   if (!missing && !IsLate(session)) {
     run.stage = first.ok() ? Stage::kStore : run.stage;
@@ -89,12 +94,14 @@ Result<FoundStore> FindStoreOf(BackupRun& run, Session& session, const BackupFla
                      " on, the copy in " + named->store.store + " is used"};
   }
   auto second = OpenAs(session, named->store);
-  if (!second.ok() || !(*second)->Head(ManifestOf(*location)).ok()) {
-    return FoundStore{TRY(std::move(first))};  // whose own error says more
+  if (!second.ok() || !ReadManifest(**second, *location).ok()) {
+    return use_first();  // whose own error says more
   }
   session.err() << flags.store.store << " does not give backup " << *location << " ("
                 << asked.error().message << "): its copy in " << named->store.store << " is used\n";
-  return FoundStore{std::move(second).value(), named->store.store};
+  return FoundStore{
+      std::move(second).value(), named->store.store,
+      [&session, second_flags = named->store] { return OpenAs(session, second_flags); }};
 }
 
 }  // namespace quorate::commands

@@ -11,6 +11,7 @@
 // Thread: one.
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -36,13 +37,16 @@ Result<SecondStore> OpenSecondStore(Session& session, const BackupFlags& flags);
 struct FoundStore {
   std::unique_ptr<objectstore::ObjectStore> store;
   std::string copy{};  // the address of the second store, if that is the one; "": it is the first
+  // Opens another handle of the same store, for another thread.
+  std::function<Result<std::unique_ptr<objectstore::ObjectStore>>()> reopen{};
 };
 
 // The store from which the backup that the command names is to be read. That is the first one,
 // unless the variables name a second one that has the same backup, and
 //   - the first store answers that it does not have the backup, or
-//   - the first store cannot be asked, and it is later than QUORATE_SECOND_STORE_AFTER.
+//   - the first store does not give its manifest, and it is later than QUORATE_SECOND_STORE_AFTER.
 // Both stores have the same bytes below the same location, so nobody gets an older state by this.
+// The result borrows `run` and `session`.
 Result<FoundStore> FindStoreOf(BackupRun& run, Session& session, const BackupFlags& flags);
 
 }  // namespace quorate::commands

@@ -7,9 +7,9 @@
 #include "base/digest.h"
 #include "base/fields.h"
 #include "bolt/reader.h"
-#include "mvcc/revision_id.h"
 #include "offline/hash_kv.h"
 #include "offline/history_rows.h"
+#include "offline/history_seam.h"
 
 namespace quorate::offline {
 namespace {
@@ -40,34 +40,6 @@ PastValue ValueOf(std::string_view key, std::string_view record) {
   return value;
 }
 
-// Tail: the changes of the snapshot's last revision, which the later history must have too.
-struct Tail {
-  std::int64_t revision = 0;
-  std::string rows = {};  // "": not all of them are known
-
-  void Add(const LaterRow& row) {
-    if (row.revision != revision) rows.clear();
-    revision = row.revision;
-    const mvcc::RowName name({Revision{row.revision}, row.sub}, row.deleted);
-    (rows += name.text()) += row.record;
-  }
-};
-
-// Passes on the rows of the snapshot up to the revision `last` (kNoRevision: all), and returns its
-// tail.
-Result<Tail> ReadSnapshot(bolt::Reader& reader, std::int64_t last, const VisitRow& visit) {
-  Tail tail;
-  const auto pass_on = [&](const LaterRow& row) -> Result<bool> {
-    if (row.revision > last) return false;
-    if (last != kNoRevision) tail.Add(row);
-    tail.revision = row.revision;
-    TRY(visit(row));
-    return true;
-  };
-  TRY(ForEachChange(reader, pass_on));
-  return tail;
-}
-
 // Passes on every change up to the moment, oldest first, and returns the last revision.
 Result<std::int64_t> ReadPast(io::Disk& disk, const std::string& path, LaterHistory* later,
                               const VisitRow& visit) {
@@ -80,25 +52,29 @@ Result<std::int64_t> ReadPast(io::Disk& disk, const std::string& path, LaterHist
                      " was compacted before the backup was complete: choose revision " +
                      std::to_string(compacted) + " or a later one"};
   }
-  Tail tail = TRY(ReadSnapshot(*reader, last, visit));
-  if (later == nullptr) return std::max(tail.revision, compacted);
-  if (compacted >= tail.revision) tail.rows.clear();  // its deletions are gone
-  Tail retold{tail.revision};
-  std::int64_t reached = std::max(tail.revision, compacted);
-  TRY(later->Replay(tail.revision, [&](const LaterRow& row) -> Status {
-    if (row.revision == tail.revision) {
-      retold.Add(row);
+  HistorySeam seam;
+  std::int64_t latest = 0;
+  const auto pass_on = [&](const LaterRow& row) -> Result<bool> {
+    if (row.revision > last) return false;
+    if (later != nullptr) seam.AddFromSnapshot(row);
+    latest = row.revision;
+    TRY(visit(row));
+    return true;
+  };
+  TRY(ForEachChange(*reader, pass_on));
+  std::int64_t reached = std::max(latest, compacted);
+  if (later == nullptr) return reached;
+  TRY(later->Replay(latest, [&](const LaterRow& row) -> Status {
+    if (row.revision == latest) {
+      seam.AddFromArchive(row);
       return {};
     }
     reached = std::max(reached, row.revision);
     return visit(row);
   }));
-  if (!tail.rows.empty() && !retold.rows.empty() && tail.rows != retold.rows) {
-    return Error{Code::kDataLoss,
-                 "the archive tells another history than the backup: at revision " +
-                     std::to_string(tail.revision) + " their changes differ; use another backup"};
-  }
-  if (reached >= last) return reached;
+  TRY(seam.Check(compacted));
+  // An empty store is at revision 1, which has no row.
+  if (std::max<std::int64_t>(reached, 1) >= last) return reached;
   return Error{Code::kDataLoss, "the archive ends at revision " + std::to_string(reached)};
 }
 

@@ -12,6 +12,7 @@
 #include "bolt/writer.h"
 #include "mvcc/revision_id.h"
 #include "offline/hash_kv.h"
+#include "offline/history_seam.h"
 #include "offline/newest_changes.h"
 #include "snapshot/buckets.h"
 #include "snapshot/conf_state.h"
@@ -24,6 +25,7 @@ constexpr std::uint64_t kAlarmNoSpace = 1;
 // Fields of a leasepb.Lease.
 constexpr std::uint32_t kLeaseId = 1;
 constexpr std::uint32_t kLeaseTtl = 2;
+constexpr std::uint32_t kLeaseOfKey = 6;  // field of an mvccpb.KeyValue
 // A lease whose TTL is not known had ended soon. With these seconds, its keys go soon after a
 // restore too.
 constexpr std::int64_t kTtlOfEndedLease = 60;
@@ -137,47 +139,55 @@ class Rewrite {
     if (changes_.later != nullptr && changes_.bump_revision != 0) {
       newest_changes_ = TRY(NewestChanges::Read(*changes_.later));
     }
-    std::string newest;  // the rows of the latest revision
+    HistorySeam seam;
     TRY(ForEach("key", [&](std::string_view key, std::string_view value) -> Status {
       const auto row = mvcc::DecodeRowName(key);
       if (!row) return Error{Code::kDataLoss, "malformed revision " + ToHex(key) + " in snapshot"};
       if (row->id.main.value > last) return {};
       if (changes_.later != nullptr) {
-        if (row->id.main.value != revisions_.latest) newest.clear();
-        (newest += key) += value;
+        seam.AddFromSnapshot({row->id.main.value, row->id.sub, row->tombstone, value});
+        NoteLease(value);
       }
       revisions_.latest = row->id.main.value;
       if (newest_changes_.Outdates(value, row->id.main.value)) return {};
       return out_.Put(key, value);
     }));
-    // A compaction up to the latest revision has removed its deletions.
-    if (compacted >= revisions_.latest) newest.clear();
-    if (changes_.later != nullptr) TRY(WriteLaterHistory(newest, compacted));
+    if (changes_.later != nullptr) TRY(WriteLaterHistory(seam, compacted));
     return Bump();
   }
 
-  // Writes what came after the snapshot. `newest`: the rows of its latest revision, which the later
-  // history must have too; empty: they are not all known. Up to `compacted` the snapshot is
-  // complete, although the last revisions may have left no row.
-  Status WriteLaterHistory(std::string_view newest, std::int64_t compacted) {
+  // A deletion's record names no lease, like that of a key without one.
+  void NoteLease(std::string_view record) {
+    std::int64_t lease = 0;
+    fields::Reader reader(record);
+    while (reader.Next()) {
+      if (reader.field() == kLeaseOfKey && reader.is_number()) lease = reader.signed_number();
+    }
+    const std::string_view key = KeyOfRecord(record);
+    if (lease != 0) {
+      leased_keys_.insert_or_assign(std::string(key), lease);
+    } else if (const auto found = leased_keys_.find(key); found != leased_keys_.end()) {
+      leased_keys_.erase(found);
+    }
+  }
+
+  // Writes what came after the snapshot. Up to `compacted` the snapshot is complete, although the
+  // last revisions may have left no row.
+  Status WriteLaterHistory(HistorySeam& seam, std::int64_t compacted) {
     LaterHistory& later = *changes_.later;
     const std::int64_t latest = revisions_.latest;
-    std::string retold;
     TRY(later.Replay(latest, [&](const LaterRow& row) -> Status {
-      const mvcc::RowName name({Revision{row.revision}, row.sub}, row.deleted);
       if (row.revision == latest) {
-        (retold += name.text()) += row.record;
+        seam.AddFromArchive(row);
         return {};
       }
       revisions_.latest = row.revision;
+      NoteLease(row.record);
       if (newest_changes_.Outdates(row.record, row.revision)) return {};
-      return out_.Put(name.text(), row.record);
+      return out_.Put(mvcc::RowName({Revision{row.revision}, row.sub}, row.deleted).text(),
+                      row.record);
     }));
-    if (!newest.empty() && !retold.empty() && newest != retold) {
-      return Error{Code::kDataLoss,
-                   "the archive tells another history than the backup: at revision " +
-                       std::to_string(latest) + " their changes differ; use another backup"};
-    }
+    TRY(seam.Check(compacted));
     // An empty store is at revision 1, which has no row.
     if (later.last() <= std::max({revisions_.latest, compacted, std::int64_t{1}})) return {};
     return Error{Code::kDataLoss,
@@ -195,14 +205,17 @@ class Rewrite {
     return out_.Put(mvcc::RowName({Revision{revisions_.bumped}, 0}, false).text(), "");
   }
 
-  // The bucket "key" comes before "lease", so the later leases are known by now.
+  // The bucket "key" comes before "lease", so the later leases are known by now. Of those, only the
+  // ones that still have a key are added: the others have most likely ended.
   Status WriteLeases() {
     std::map<std::string, std::string> rows;
     TRY(ForEach("lease", [&](std::string_view key, std::string_view value) -> Status {
       rows.emplace(key, value);
       return {};
     }));
-    for (const auto& [id, ttl] : changes_.later->leases()) {
+    const auto& ttls = changes_.later->leases();
+    for (const auto& [leased, id] : leased_keys_) {
+      const std::int64_t ttl = ttls.contains(id) ? ttls.at(id) : 0;
       const std::string key = BigEndian(static_cast<std::uint64_t>(id));
       if (ttl == 0 && rows.contains(key)) continue;
       std::string record;
@@ -218,7 +231,8 @@ class Rewrite {
   const DatabaseChanges& changes_;
   bolt::Writer& out_;
   Revisions revisions_;
-  NewestChanges newest_changes_;  // empty: every change is kept
+  NewestChanges newest_changes_;                                  // empty: every change is kept
+  std::map<std::string, std::int64_t, std::less<>> leased_keys_;  // only with a later history
 };
 
 }  // namespace

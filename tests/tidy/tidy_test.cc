@@ -148,7 +148,7 @@ TEST(TidyTest, VendorHeadersStayWithTheirOwners) {
 bool TouchesTheWorld(const File& file) {
   const std::string path = file.path.string();
   if (path == "operator/runtime/control_loops.cc" || path == "ctl/commands/watch_command.cc" ||
-      path.starts_with("ctl/backup/read_ahead.") ||
+      path.starts_with("ctl/backup/read_ahead.") || path.starts_with("ctl/backup/store_pool.") ||
       path.starts_with("ctl/backup/archive_copier.")) {
     return true;
   }

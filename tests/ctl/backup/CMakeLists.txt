@@ -2,6 +2,9 @@ quorate_test(ctl_backup SOURCES archive_catalog_test.cc archive_copier_test.cc a
   USES ctl_backup test_peers LINKS vendor::zlib LABELS unit)
 quorate_test(ctl_backup_stores SOURCES inventory_test.cc random_stores_test.cc room_test.cc samples_test.cc stopped_test.cc tampered_test.cc whole_member.cc
   USES ctl_backup apply snapshot storage mvcc wal sim test_peers LABELS unit)
+quorate_test(ctl_backup_histories SOURCES archiver_faults_test.cc backup_world.cc histories_test.cc model_cluster.cc
+    store_errors_test.cc timelines_test.cc
+  USES ctl_backup bolt mvcc sim LABELS unit)
 quorate_test(ctl_backup_faults APART SOURCES store_faults_test.cc whole_member.cc
   USES ctl_backup apply snapshot storage mvcc wal sim test_peers LABELS conformance TIMEOUT 120)
 quorate_test(ctl_backup_live APART SOURCES backup_test.cc USES base test_peers LABELS conformance TIMEOUT 120)

@@ -4,6 +4,9 @@
 
 #include <algorithm>
 
+#include "backup/archive_trim.h"
+#include "backup/restore_route.h"
+
 namespace quorate::backup {
 namespace {
 
@@ -14,8 +17,18 @@ ArchiveTime AtSecond(int second) {
   return *ParseArchiveTime("2026-12-24T00:00:00Z") + seconds(second);
 }
 
-StoredSegment Stored(std::int64_t first, std::int64_t last, int from, int until) {
-  return {"segment-" + std::to_string(first), first, last, AtSecond(from), AtSecond(until), 1};
+StoredSegment Stored(std::int64_t first, std::int64_t last, int from, int until,
+                     const std::string& line = "segment") {
+  return {std::make_shared<std::string>(line), first, last, AtSecond(from), AtSecond(until), 1};
+}
+
+std::string ShortKey(const StoredSegment& segment) {
+  return *segment.line_folder + "/" + std::to_string(segment.first);
+}
+
+Result<Route> RouteIn(const std::vector<Entry>& entries, const std::vector<ArchiveLine>& lines,
+                      const Moment& moment) {
+  return FindRoute({entries, lines}, moment);
 }
 
 Entry Backup(std::int64_t revision, int created) {
@@ -67,19 +80,19 @@ TEST(ArchiveRunTest, ChoosesAmongSegmentsThatOverlap) {
 TEST(ArchiveRouteTest, TakesTheNewestBackupBeforeTheMoment) {
   const std::vector<Entry> entries = {Backup(5, 0), Backup(15, 12), Backup(40, 100)};
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 9, 0, 10), Stored(10, 30, 10, 30)})};
-  EXPECT_EQ(FindRoute(entries, lines, {.revision = 14})->backup.manifest.revision, 5);
-  EXPECT_EQ(FindRoute(entries, lines, {.revision = 15})->backup.manifest.revision, 15);
-  EXPECT_EQ(FindRoute(entries, lines, {.time = AtSecond(11)})->backup.manifest.revision, 5);
-  EXPECT_EQ(FindRoute(entries, lines, {.time = AtSecond(30)})->backup.manifest.revision, 15);
-  const auto later = FindRoute(entries, lines, {.time = AtSecond(31)});
+  EXPECT_EQ(RouteIn(entries, lines, {.revision = 14})->backup.manifest.revision, 5);
+  EXPECT_EQ(RouteIn(entries, lines, {.revision = 15})->backup.manifest.revision, 15);
+  EXPECT_EQ(RouteIn(entries, lines, {.time = AtSecond(11)})->backup.manifest.revision, 5);
+  EXPECT_EQ(RouteIn(entries, lines, {.time = AtSecond(30)})->backup.manifest.revision, 15);
+  const auto later = RouteIn(entries, lines, {.time = AtSecond(31)});
   ASSERT_FALSE(later.ok());
   EXPECT_EQ(later.error().message,
             "the archive does not reach 2026-12-24T00:00:31Z: after backup db/u/backup-15 it is "
-            "complete up to revision 30 at 2026-12-24T00:00:30Z; choose that moment or an earlier "
+            "complete up to revision 30 at 2026-12-24T00:00:30Z; choose that point or an earlier "
             "one");
-  EXPECT_FALSE(FindRoute(entries, lines, {.revision = 31}).ok());
-  EXPECT_FALSE(FindRoute(entries, lines, {.revision = 4}).ok());
-  EXPECT_TRUE(FindRoute(entries, lines, {.revision = 40}).ok());
+  EXPECT_FALSE(RouteIn(entries, lines, {.revision = 31}).ok());
+  EXPECT_FALSE(RouteIn(entries, lines, {.revision = 4}).ok());
+  EXPECT_TRUE(RouteIn(entries, lines, {.revision = 40}).ok());
 }
 
 // The backup with the latest time was taken, whichever cluster it was of.
@@ -88,26 +101,29 @@ TEST(ArchiveRouteTest, ARevisionIsLookedForInOneHistory) {
                                           Line({Stored(31, 50, 100, 110)}, 2)};
   // The cluster was recovered at 100 from a member that ended at revision 30.
   const std::vector<Entry> entries = {Backup(5, 0), Backup(40, 40), Backup(35, 105)};
-  EXPECT_EQ(FindRoute(entries, lines, {.revision = 50})->backup.manifest.revision, 35);
-  EXPECT_EQ(FindRoute(entries, lines, {.revision = 55})->backup.manifest.revision, 40)
+  const auto both = RouteIn(entries, lines, {.revision = 50});
+  EXPECT_EQ(both.error().code, Code::kAlreadyExists);
+  EXPECT_THAT(both.error().message, testing::AllOf(testing::HasSubstr("db/u/backup-35"),
+                                                   testing::HasSubstr("db/u/backup-40")));
+  EXPECT_EQ(RouteIn(entries, lines, {.revision = 55})->backup.manifest.revision, 40)
       << "only the former history has it";
   const std::vector<Entry> wrong_clock = {Backup(5, 50), Backup(20, 10)};
-  EXPECT_EQ(FindRoute(wrong_clock, {lines[0]}, {.revision = 30})->backup.manifest.revision, 20);
+  EXPECT_EQ(RouteIn(wrong_clock, {lines[0]}, {.revision = 30})->backup.manifest.revision, 20);
 }
 
 TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
   Entry other = Backup(9, 10);
   other.location = "shop/u/backup-9";
   for (const Moment& moment : {Moment{.revision = 9}, Moment{.time = AtSecond(10)}}) {
-    const auto route = FindRoute({Backup(5, 0), other}, {}, moment);
+    const auto route = RouteIn({Backup(5, 0), other}, {}, moment);
     ASSERT_FALSE(route.ok());
     EXPECT_EQ(route.error().message,
               "there are several clusters: db, shop; name the folder of the one that is meant");
   }
   // It was deleted and made anew under the same name.
   other.location = "db/u2/backup-9";
-  EXPECT_EQ(FindRoute({Backup(5, 0), other}, {}, {.revision = 9})->backup.location, other.location);
-  EXPECT_EQ(FindRoute({Backup(9, 0), other}, {}, {.revision = 9}).error().message,
+  EXPECT_EQ(RouteIn({Backup(5, 0), other}, {}, {.revision = 9})->backup.location, other.location);
+  EXPECT_EQ(RouteIn({Backup(9, 0), other}, {}, {.revision = 9}).error().message,
             "there are several clusters with revision 9: db/u, db/u2; name the folder of the one "
             "that is meant");
 }
@@ -115,7 +131,7 @@ TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
 TEST(ArchiveRouteTest, AClockThatWasSetBackLeavesNoGap) {
   const std::vector<ArchiveLine> lines = {
       Line({Stored(5, 9, 0, 50), Stored(10, 20, 50, 60), Stored(21, 30, 12, 20)})};
-  const auto route = FindRoute({Backup(5, 0)}, lines, {.time = AtSecond(15)});
+  const auto route = RouteIn({Backup(5, 0)}, lines, {.time = AtSecond(15)});
   ASSERT_TRUE(route.ok()) << route.error().message;
   EXPECT_THAT(Firsts(route->run), testing::ElementsAre(5, 10, 21));
 }
@@ -123,15 +139,15 @@ TEST(ArchiveRouteTest, AClockThatWasSetBackLeavesNoGap) {
 TEST(ArchiveRouteTest, AQuietClusterCanReturnToTheMomentThatWasConfirmed) {
   ArchiveLine line = Line({Stored(5, 9, 0, 10)});
   line.confirmed = Confirmed{9, AtSecond(500)};
-  EXPECT_TRUE(FindRoute({Backup(5, 0)}, {line}, {.time = AtSecond(500)}).ok());
-  EXPECT_FALSE(FindRoute({Backup(5, 0)}, {line}, {.time = AtSecond(501)}).ok());
+  EXPECT_TRUE(RouteIn({Backup(5, 0)}, {line}, {.time = AtSecond(500)}).ok());
+  EXPECT_FALSE(RouteIn({Backup(5, 0)}, {line}, {.time = AtSecond(501)}).ok());
 }
 
 TEST(ArchiveRouteTest, ABackupDoesNotContinueInAnotherLine) {
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 9, 0, 10)}),
                                           Line({Stored(8, 20, 100, 120)}, 2)};
-  EXPECT_FALSE(FindRoute({Backup(7, 5)}, lines, {.revision = 15}).ok());
-  EXPECT_TRUE(FindRoute({Backup(8, 101)}, lines, {.revision = 15}).ok());
+  EXPECT_FALSE(RouteIn({Backup(7, 5)}, lines, {.revision = 15}).ok());
+  EXPECT_TRUE(RouteIn({Backup(8, 101)}, lines, {.revision = 15}).ok());
 }
 
 // The cluster went back to revision 90 at 200, and was quiet until 400.
@@ -139,7 +155,7 @@ TEST(ArchiveRouteTest, ABackupBeforeTheFirstChangeOfALineBelongsToIt) {
   ArchiveLine next = Line({Stored(91, 95, 400, 410)}, 2);
   next.confirmed = Confirmed{95, AtSecond(500), AtSecond(200)};
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 100, 0, 100)}), next};
-  const auto route = FindRoute({Backup(90, 300)}, lines, {.revision = 95});
+  const auto route = RouteIn({Backup(90, 300)}, lines, {.time = AtSecond(410)});
   ASSERT_TRUE(route.ok()) << route.error().message;
   EXPECT_THAT(Firsts(route->run), testing::ElementsAre(91));
   EXPECT_EQ(LineOf(lines, Backup(90, 95)), &lines[0]);
@@ -148,7 +164,7 @@ TEST(ArchiveRouteTest, ABackupBeforeTheFirstChangeOfALineBelongsToIt) {
 TEST(RecoverableTest, JoinsBackupsThatTheArchiveConnects) {
   const std::vector<Entry> entries = {Backup(5, 0), Backup(8, 5), Backup(40, 50), Backup(60, 90)};
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 30, 0, 30), Stored(38, 50, 45, 60)})};
-  const auto ranges = Recoverable(entries, lines);
+  const auto ranges = Recoverable({entries, lines});
   ASSERT_EQ(ranges.size(), 3U);
   EXPECT_EQ(ranges[0].first, 5);
   EXPECT_EQ(ranges[0].last, 30);
@@ -162,14 +178,16 @@ std::vector<std::string> UselessKeys(const std::vector<Entry>& entries,
                                      const std::vector<ArchiveLine>& lines, ArchiveTime now,
                                      std::chrono::milliseconds keep_for = {}) {
   std::vector<std::string> keys;
-  for (const auto& segment : Useless(entries, lines, now, keep_for)) keys.push_back(segment.key);
+  for (const auto& segment : Useless({entries, lines}, now, keep_for)) {
+    keys.push_back(ShortKey(segment));
+  }
   return keys;
 }
 
 TEST(UselessTest, KeepsWhatARestoreCouldNeed) {
   const ArchiveTime later = AtSecond(0) + std::chrono::hours(48);
   const std::vector<ArchiveLine> lines = {Line({Stored(5, 9, 0, 10), Stored(10, 30, 10, 30)})};
-  EXPECT_THAT(UselessKeys({Backup(10, 11)}, lines, later), testing::ElementsAre("segment-5"));
+  EXPECT_THAT(UselessKeys({Backup(10, 11)}, lines, later), testing::ElementsAre("segment/5"));
   EXPECT_THAT(UselessKeys({Backup(9, 9), Backup(30, 30)}, lines, later), testing::IsEmpty());
   EXPECT_THAT(UselessKeys({}, lines, later), testing::IsEmpty());
   EXPECT_THAT(UselessKeys({Backup(10, 11)}, lines, AtSecond(60)), testing::IsEmpty())
@@ -179,7 +197,7 @@ TEST(UselessTest, KeepsWhatARestoreCouldNeed) {
   EXPECT_THAT(UselessKeys({unreadable, Backup(10, 11)}, lines, later), testing::IsEmpty());
   unreadable.location = "db/u/20261224T000011Z-12-9f3c01ab";
   EXPECT_THAT(UselessKeys({unreadable, Backup(10, 11)}, lines, later),
-              testing::ElementsAre("segment-5"));
+              testing::ElementsAre("segment/5"));
 }
 
 constexpr int kDay = 86400;
@@ -189,8 +207,8 @@ constexpr std::chrono::hours kTenDays{240};
 ArchiveLine Days(int begin, int end, std::uint32_t number = 1) {
   ArchiveLine line = Line({}, number);
   for (int day = begin; day < end; day += 10) {
-    line.segments.push_back(Stored(day + 1, day + 10, day * kDay, (day + 10) * kDay));
-    line.segments.back().key = std::to_string(number) + "/" + std::to_string(day + 1);
+    line.segments.push_back(
+        Stored(day + 1, day + 10, day * kDay, (day + 10) * kDay, std::to_string(number)));
   }
   line.confirmed = Confirmed{end, AtSecond(end * kDay), AtSecond(begin * kDay)};
   return line;
@@ -204,7 +222,7 @@ std::vector<ArchiveLine> Without(const std::vector<std::string>& keys,
                                  std::vector<ArchiveLine> lines) {
   for (ArchiveLine& line : lines) {
     std::erase_if(line.segments, [&](const StoredSegment& segment) {
-      return std::ranges::find(keys, segment.key) != keys.end();
+      return std::ranges::find(keys, ShortKey(segment)) != keys.end();
     });
   }
   return lines;
@@ -220,7 +238,7 @@ TEST(UselessTest, OldChangesGoAlthoughOlderBackupsStay) {
       << "a return to day 30 begins at day 5";
   const auto useless = UselessKeys(entries, lines, now, 6 * kTenDays);
   EXPECT_THAT(useless, testing::ElementsAre("1/1", "1/11", "1/21"));
-  const auto ranges = Recoverable(entries, Without(useless, lines));
+  const auto ranges = Recoverable({entries, Without(useless, lines)});
   ASSERT_EQ(ranges.size(), 2U);
   EXPECT_EQ(ranges[0].until, ranges[0].from) << "only the backup itself is left";
   EXPECT_EQ(ranges[1].from, AtSecond(35 * kDay));
@@ -242,7 +260,7 @@ TEST(UselessTest, ALineKeepsTheSegmentThatTellsWhenItBegan) {
 // The cluster was recovered on day 40, without its revisions 41 to 45.
 TEST(UselessTest, EveryYoungMomentKeepsItsRoute) {
   ArchiveLine lost = Days(0, 40);
-  lost.segments.push_back({"1/lost", 41, 45, AtSecond(39 * kDay), AtSecond(40 * kDay), 1});
+  lost.segments.push_back(Stored(41, 45, 39 * kDay, 40 * kDay, "1"));
   lost.confirmed->revision = 45;
   const std::vector<ArchiveLine> lines = {lost, Days(40, 100, 2)};
   const std::vector<Entry> entries = {BackupOfDay(5), BackupOfDay(35), BackupOfDay(47),
@@ -250,8 +268,8 @@ TEST(UselessTest, EveryYoungMomentKeepsItsRoute) {
   for (int today = 15; today <= 100; ++today) {
     const auto left = Without(UselessKeys(entries, lines, AtSecond(today * kDay), kTenDays), lines);
     for (int day = today - 10; day <= today; ++day) {
-      const auto before = FindRoute(entries, lines, {.time = AtSecond(day * kDay)});
-      const auto after = FindRoute(entries, left, {.time = AtSecond(day * kDay)});
+      const auto before = RouteIn(entries, lines, {.time = AtSecond(day * kDay)});
+      const auto after = RouteIn(entries, left, {.time = AtSecond(day * kDay)});
       ASSERT_EQ(after.ok(), before.ok()) << "on day " << today << ", to day " << day;
       if (!before.ok()) continue;
       EXPECT_EQ(Firsts(after->run), Firsts(before->run));

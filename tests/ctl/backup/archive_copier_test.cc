@@ -70,7 +70,7 @@ class ArchiveCopierTest : public StoredBackups {
     return key;
   }
   std::string PutConfirmed(std::int64_t revision, ArchiveTime at) {
-    const std::string key = KeyOfConfirmed(kFolder, 0xcafe, 1);
+    const std::string key = KeyOfConfirmed(FolderOfLine(kFolder, 0xcafe, 1));
     EXPECT_TRUE(store_.Put(key, ToJson(Confirmed{revision, at, now_ - hours(72)})).ok());
     return key;
   }
@@ -88,7 +88,7 @@ class ArchiveCopierTest : public StoredBackups {
     std::vector<std::string> keys;
     const auto lines = ListArchive(store, kFolder);
     for (const ArchiveLine& line : *lines) {
-      for (const StoredSegment& segment : line.segments) keys.push_back(segment.key);
+      for (const StoredSegment& segment : line.segments) keys.push_back(segment.key());
     }
     return keys;
   }

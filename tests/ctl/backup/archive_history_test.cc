@@ -42,7 +42,7 @@ class ArchivedHistoryTest : public testing::Test {
     entry.manifest.revision = 5;
     entry.manifest.created = ToText(kNoon);
     const Moment moment{.time = kNoon + time};
-    const auto route = FindRoute({entry}, *ListArchive(store_, "db"), moment);
+    const auto route = FindRoute({{entry}, *ListArchive(store_, "db")}, moment);
     if (!route.ok()) return route.error().message;
     Stage stage = Stage::kArguments;
     const auto history = ArchivedHistory::Open(store_, *route, moment, {}, stage);
@@ -77,7 +77,7 @@ TEST_F(ArchivedHistoryTest, ATimeAtWhichTheArchiverWasAwayIsRefused) {
 
 TEST_F(ArchivedHistoryTest, ALineKnowsWhenItBegan) {
   const Confirmed confirmed{5, kNoon + minutes(9), kNoon};
-  ASSERT_TRUE(store_.Put(KeyOfConfirmed("db", 0xcafe, 2), ToJson(confirmed)).ok());
+  ASSERT_TRUE(store_.Put(KeyOfConfirmed(FolderOfLine("db", 0xcafe, 2)), ToJson(confirmed)).ok());
   const auto lines = ListArchive(store_, "db");
   ASSERT_EQ(lines->size(), 1U);
   EXPECT_EQ(lines->at(0).begin(), kNoon);

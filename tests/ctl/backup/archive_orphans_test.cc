@@ -49,7 +49,8 @@ TEST_F(ArchiveOrphansTest, OnlyWhatABackupStillLeadsToStays) {
   const std::string second = SaveOne(false, 9, 3 * 3600);
   Archive(10, hours(4));
   const Confirmed confirmed{10, begun_ + hours(5), begun_};
-  ASSERT_TRUE(store_.Put(KeyOfConfirmed("db/cafe", 0xcafe, 1), ToJson(confirmed)).ok());
+  ASSERT_TRUE(
+      store_.Put(KeyOfConfirmed(FolderOfLine("db/cafe", 0xcafe, 1)), ToJson(confirmed)).ok());
   EXPECT_EQ(DeleteAfter(first, hours(6)), 0U) << "an archiver may be at work";
   EXPECT_EQ(DeleteOrphans(store_, first, begun_ + hours(48), false).value(), 1U);
   EXPECT_EQ(Segments(), 3U);

@@ -141,11 +141,9 @@ class ArchiveTest : public testing::Test {
 
   // The restored data directory; an Error's text otherwise.
   Result<std::string> Return(const Moment& moment) {
-    const auto entries = TRY(List(store_, "db/u"));
-    const auto lines = TRY(ListArchive(store_, "db/u"));
-    auto route = TRY(FindRoute(entries, lines, moment));
-    const Entry entry = route.backup;
     Stage stage = Stage::kArguments;
+    auto route = TRY(PlanRestore(store_, "db/u", moment, stage));
+    const Entry entry = route.backup;
     const auto later = TRY(ArchivedHistory::Open(store_, std::move(route), moment, {}, stage));
     offline::RestoreOptions options = options_;
     options.data_directory = scratch_.path() + "/data-" + std::to_string(++restores_);
@@ -322,7 +320,7 @@ TEST_F(ArchiveTest, ALeaseIsAskedForAgainWhenNobodyHasAnswered) {
   client_ = std::make_unique<ElectingClient>(std::move(client_));
   ArchiveUpTo(last);
   const auto lines = ListArchive(store_, "db/u");
-  const auto segment = ReadSegment(store_, lines->at(0).segments.back().key, {});
+  const auto segment = ReadSegment(store_, lines->at(0).segments.back().key(), {});
   ASSERT_TRUE(segment.ok()) << segment.error().message;
   EXPECT_EQ(segment->leases().at(lease), 1234);
 }
@@ -417,7 +415,7 @@ TEST_F(ArchiveTest, ACrashAtAnyWriteLeavesNoGap) {
     shaky_.writes_left = 1 << 30;
   }
   ArchiveUpTo(seen.rbegin()->first);
-  const auto ranges = Recoverable(*List(store_, "db"), *ListArchive(store_, "db"));
+  const auto ranges = Recoverable(*ReadContents(store_, "db"));
   ASSERT_EQ(ranges.size(), 1U);
   EXPECT_EQ(ranges[0].last, seen.rbegin()->first);
   for (const std::int64_t back : {0, 7, 20}) {
@@ -501,8 +499,7 @@ TEST_F(ArchiveTest, EveryMomentThatItReportsCanBeReturnedTo) {
   int reports = 0;
   ArchiveUntil([&](const ArchiveProgress& now) {
     if (now.revision < last || !now.complete_until) return false;
-    const auto route = FindRoute(*List(store_, "db/u"), *ListArchive(store_, "db/u"),
-                                 {.time = now.complete_until});
+    const auto route = FindRoute(*ReadContents(store_, "db/u"), {.time = now.complete_until});
     EXPECT_TRUE(route.ok()) << "report " << reports << ": " << route.error().message;
     return ++reports == 20;
   });
@@ -545,11 +542,29 @@ TEST_F(ArchiveTest, AnotherHistoryBeginsANewLine) {
   ASSERT_TRUE(server_->AwaitHealthy()) << server_->Log();
   for (int i = 0; i < 3; ++i) Put("k", "new");
   ArchiveUntil([&](const ArchiveProgress&) { return ListArchive(store_, "db/u")->size() == 2; });
-  EXPECT_THAT(notes_, testing::HasSubstr("the cluster's history is another one"));
+  EXPECT_THAT(notes_, testing::HasSubstr("the cluster's history differs from the archive"));
   SaveBackup();
   const std::int64_t last = Put("k", "newest");
   ArchiveUpTo(last);
   ExpectSame(last, Record(last));
+}
+
+TEST_F(ArchiveTest, ALeaseThatHadEndedIsNotRestored) {
+  SaveBackup();
+  const std::int64_t ended = client_->LeaseGrant(std::chrono::seconds(1234))->id();
+  const std::int64_t alive = client_->LeaseGrant(std::chrono::seconds(1234))->id();
+  Put("a", "1", ended);
+  ArchiveUpTo(Put("b", "1", alive));
+  const std::int64_t last = client_->LeaseRevoke(LeaseId{ended})->header().revision();
+  ArchiveUpTo(last);
+  const auto data = Return({.revision = last});
+  ASSERT_TRUE(data.ok()) << data.error().message;
+  const test::EtcdServer reborn(test::Program("quorate-server"), {"--data-dir=" + *data});
+  const auto client = *etcdclient::MakeClient({.endpoints = {reborn.endpoint()}});
+  ASSERT_TRUE(test::WaitFor([&] { return client->Get("b").ok(); })) << reborn.Log();
+  const auto leases = client->LeaseLeases();
+  ASSERT_EQ(leases->leases_size(), 1);
+  EXPECT_EQ(leases->leases(0).id(), alive);
 }
 
 }  // namespace

@@ -46,7 +46,9 @@ class BackupTest : public testing::Test {
         words, "",
         {{"AWS_ACCESS_KEY_ID", MinioServer::kAccessKey},
          {"AWS_SECRET_ACCESS_KEY", secret.empty() ? MinioServer::kSecretKey : secret},
-         {"TMPDIR", scratch_.path()}});
+         {"TMPDIR", scratch_.path()},
+         {"QUORATE_TIMELINES", timelines_},
+         {"QUORATE_TARGET_CLUSTER", target_cluster_}});
   }
   void Upload(const std::string& file, const std::string& key) {
     EXPECT_EQ(
@@ -61,6 +63,8 @@ class BackupTest : public testing::Test {
 
   test::ScratchDirectory scratch_;
   std::string report_ = scratch_.path() + "/report";
+  std::string timelines_;
+  std::string target_cluster_;
   std::unique_ptr<MinioServer> minio_;
   std::unique_ptr<EtcdServer> etcd_;
 };
@@ -129,6 +133,28 @@ TEST_F(BackupTest, ASavedBackupIsListedVerifiedAndRestoredIntoAnEtcdWithTheSameH
   EtcdServer reborn(Part("etcd"), {"--data-dir=" + data}, ports);
   ASSERT_TRUE(reborn.AwaitHealthy()) << reborn.Log();
   EXPECT_EQ(HashOf(reborn.endpoint(), "22"), expected);
+}
+
+TEST_F(BackupTest, ReportsTellTheOperatorTheTimelineAndWhetherThereIsNewerData) {
+  const std::vector<std::string> save = {"save", "--cluster-namespace=ns", "--cluster-name=db",
+                                         "--cluster-uid=u"};
+  timelines_ = R"([{"id":"t1","start":"yesterday"}])";
+  EXPECT_THAT(Backup(save).err, testing::HasSubstr("InvalidArguments: QUORATE_TIMELINES: "));
+  timelines_ = R"([{"id":"t1","cause":"Restore","start":"2020-01-01T00:00:00Z"}])";
+  ASSERT_EQ(Backup(save).exit, 0);
+  EXPECT_THAT(Report(), testing::HasSubstr(R"("timeline":"t1")"));
+  Etcdctl({"put", "later", "1"});
+  timelines_.clear();
+  ASSERT_EQ(Backup(save).exit, 0);
+  EXPECT_THAT(Report(), testing::HasSubstr(R"("timeline":"t1")")) << "the store has its record";
+
+  target_cluster_ = "ns/db";
+  ASSERT_EQ(Backup({"verify", "ns/db", "--revision=22", "--timeline=t1"}).exit, 0);
+  EXPECT_THAT(Report(), testing::HasSubstr(R"("newerRevision":"23")"));
+  ASSERT_EQ(Backup({"verify", "ns/db/latest"}).exit, 0);
+  EXPECT_THAT(Report(), testing::Not(testing::HasSubstr("newer")));
+  ASSERT_EQ(Backup({"moments", "ns/db"}).exit, 0);
+  EXPECT_THAT(Report(), testing::HasSubstr(R"("timeline":"t1","firstRevision":23)"));
 }
 
 TEST_F(BackupTest, HashesStillMatchAfterACompactionAndWritesSinceThen) {

@@ -73,7 +73,7 @@ TEST_F(DowngradeTest, APlainSegmentBehindAnEncryptedBackup) {
     Entry entry = TRY(Find(store_, location));
     TRY(Unlock(store_, Keys(disk_, scratch_.path() + "/keys", allow_unencrypted_), entry));
     const auto lines = TRY(ListArchive(store_, "db"));
-    Route route = TRY(FindRoute({entry}, lines, {.revision = revision}));
+    Route route = TRY(FindRoute({{entry}, lines}, {.revision = revision}));
     const FindKey find = [&](const std::string&, std::string_view) -> Result<SealKey> {
       return key_;
     };

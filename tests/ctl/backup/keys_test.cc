@@ -46,11 +46,22 @@ TEST_F(KeysTest, AnythingElseIsRefusedWithoutShowingIt) {
   EXPECT_EQ(keys_.Read("../k").error().code, Code::kInvalidArgument);
 }
 
+// A tool that syncs Secrets replaces a key under its name.
+TEST_F(KeysTest, AKeyIsFoundByItsIdUnderAnyName) {
+  Write("k", std::string(32, 'a'));
+  const std::string id = keys_.Read("k").value().Id();
+  Write("k", std::string(32, 'b'));
+  Write("k-before", std::string(32, 'a'));
+  Write("README", "not a key");
+  EXPECT_EQ(keys_.Find("k", id).value().bytes, std::string(32, 'a'));
+  EXPECT_EQ(keys_.Find("gone", id).value().bytes, std::string(32, 'a'));
+}
+
 TEST_F(KeysTest, SaysWhichKeyIsMissingOrWrong) {
   Write("k", std::string(32, 'a'));
   const std::string id = keys_.Read("k").value().Id();
   EXPECT_TRUE(keys_.Find("k", id).ok());
-  EXPECT_EQ(keys_.Find("old", id).error(),
+  EXPECT_EQ(keys_.Find("old", "0123456789abcdef").error(),
             (Error{Code::kFailedPrecondition, "key \"old\" is not in " + scratch_.path()}));
   Write("k", std::string(32, 'b'));
   EXPECT_THAT(keys_.Find("k", id).error().message, testing::EndsWith("needed has the id " + id));

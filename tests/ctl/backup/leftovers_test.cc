@@ -82,7 +82,7 @@ class CopyArchiveTest : public StoredBackups {
 TEST_F(CopyArchiveTest, SendsWhatIsMissingAndRefusesWhatIsDamaged) {
   const std::string first = Archive(5, std::nullopt);
   Archive(6, key_);
-  const std::string confirmed = KeyOfConfirmed("db/cafe", member_.cluster, 1);
+  const std::string confirmed = KeyOfConfirmed(FolderOfLine("db/cafe", member_.cluster, 1));
   Write(confirmed, ToJson(Confirmed{6, std::chrono::floor<std::chrono::seconds>(begin_)}));
   EXPECT_EQ(CopyAll().segments, 2U);
   EXPECT_EQ(CopyAll().segments, 0U);

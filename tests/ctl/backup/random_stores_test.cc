@@ -101,7 +101,7 @@ class RandomStore {
     const auto entries = List(store_, "").value();
     const auto lines = ListArchive(store_, "").value();
     std::vector<std::int64_t> reachable;
-    for (const Range& range : Recoverable(entries, lines)) {
+    for (const Range& range : Recoverable({entries, lines})) {
       for (const auto& [revision, state] : seen_) {
         if (range.first <= revision && revision <= range.last) reachable.push_back(revision);
       }
@@ -156,7 +156,7 @@ class RandomStore {
 
   Status Compare(std::int64_t revision, const std::vector<Entry>& entries,
                  const std::vector<ArchiveLine>& lines) {
-    Route route = TRY(FindRoute(entries, lines, {.revision = revision}));
+    Route route = TRY(FindRoute({entries, lines}, {.revision = revision}));
     route.backup = TakeKey(route.backup);
     const Entry entry = route.backup;
     const auto later = TRY(ArchivedHistory::Open(store_, std::move(route), {.revision = revision},

@@ -94,7 +94,10 @@ class TamperedTest : public testing::Test {
     for (const Tampered& tampered : Tamper(good, kBlock, random_)) {
       ASSERT_TRUE(store_.Put(key, tampered.bytes).ok());
       const std::string why = RestoreFrom(location);
-      EXPECT_THAT(why, testing::StartsWith("BackupDamaged: ")) << tampered.how;
+      // An empty object may be a folder, so it is not taken for a snapshot file.
+      const bool absent = key == location && tampered.bytes.empty();
+      EXPECT_THAT(why, testing::StartsWith(absent ? "BackupNotFound: " : "BackupDamaged: "))
+          << tampered.how;
       EXPECT_THAT(why, testing::HasSubstr(location)) << tampered.how;
     }
   }
@@ -166,7 +169,7 @@ TEST_F(TamperedTest, EverySegmentOfTheArchive) {
     const auto restore = [&] {
       const Moment moment{.revision = first + 3};
       Route route =
-          FindRoute({Find(store_, location).value()}, ListArchive(store_, "db").value(), moment)
+          FindRoute({{Find(store_, location).value()}, ListArchive(store_, "db").value()}, moment)
               .value();
       const FindKey find = [&](const std::string& wanted, std::string_view id) -> Result<SealKey> {
         if (wanted == key_.name && id == key_.Id()) return key_;

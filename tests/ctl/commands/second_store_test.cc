@@ -76,6 +76,18 @@ TEST_F(SecondStoreTest, AStoreThatCannotBeAskedIsWaitedFor) {
   EXPECT_EQ(Found(), "dir:///second");
 }
 
+// An object in an archive tier has properties, but cannot be read.
+TEST_F(SecondStoreTest, TheCopyIsReadIfTheFirstStoreOnlyDescribesTheBackup) {
+  PutBackup("/first");
+  PutBackup("/second");
+  disk_.Inject({.operation = sim::Operation::kRead,
+                .path_part = "/first/",
+                .code = Code::kPermissionDenied,
+                .forever = true});
+  variables_[kSecondStoreAfterVariable] = "2020-01-01T00:00:00Z";
+  EXPECT_EQ(Found(), "dir:///second");
+}
+
 TEST_F(SecondStoreTest, TheVariableNamesTheStoreOfAnArchiveToo) {
   const auto named = OpenSecondStore(session_, flags_);
   ASSERT_TRUE(named.ok()) << named.error().message;
