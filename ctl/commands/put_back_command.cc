@@ -6,6 +6,7 @@
 #include "backup/put_back.h"
 #include "base/signature.h"
 #include "commands/backup_run.h"
+#include "commands/restore_receipt.h"
 #include "commands/restore_source.h"
 #include "commands/second_store.h"
 #include "etcdclient/client.h"
@@ -152,7 +153,8 @@ Exit PutKeysBack(Session& session, const BackupFlags& shared, const PutBackFlags
   session.out() << DescribeResult(*result, own.dry_run);
   backup::Manifest manifest = source->Restored();
   if (source->entry.plain) manifest.revision = past->revision();
-  return run.Done(backup::ToReport(source->entry.location, manifest, *result));
+  return DoneWithReceipt(run, session, store,
+                         backup::ToReport(source->entry.location, manifest, *result));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "commands/backup_run.h"
 #include "commands/restore_flags.h"
+#include "commands/restore_receipt.h"
 #include "commands/restore_source.h"
 #include "commands/second_store.h"
 
@@ -67,7 +68,8 @@ Exit VerifyBackup(Session& session, const BackupFlags& flags, const MomentFlags&
   for (const auto& [what, count] : verified->same) more.emplace_back(what, std::to_string(count));
   more.insert(more.end(), newer->begin(), newer->end());
   if (!found->copy.empty()) more.emplace_back("copy", found->copy);
-  return run.Done(backup::SuccessReport(source->entry.location, manifest, more));
+  return DoneWithReceipt(run, session, store,
+                         backup::SuccessReport(source->entry.location, manifest, more));
 }
 
 Exit RestoreBackup(Session& session, const BackupFlags& flags, const MomentFlags& moment) {
