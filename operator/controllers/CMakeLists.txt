@@ -8,7 +8,7 @@ quorate_room(controllers
     kept_secrets.h outcome_record.h role_controller.h
     schedule_controller.h schedule_pace.h second_store.h store_check.h store_controller.h store_keys.h store_secrets.h
     task_controller.h task_gate.h task_steps.h task_work.h transitions.h tried_passwords.h usable_store.h user_controller.h
-    user_secret.h
+    user_secret.h volume_protection.h
   SOURCES archive_answers.cc archive_controller.cc archive_pod.cc archive_summary.cc authentication_controller.cc
     backup_book.cc backup_controller.cc backup_copy.cc backup_pod.cc backup_removal.cc backup_summary.cc
     backup_trial.cc base_backup.cc base_backup_controller.cc
@@ -17,7 +17,7 @@ quorate_room(controllers
     restore_controller.cc restore_volumes.cc
     return_decision.cc return_keys.cc return_pod.cc return_steps.cc return_trial.cc role_controller.cc schedule_controller.cc second_store.cc
     store_check.cc store_controller.cc store_keys.cc store_secrets.cc task_controller.cc task_gate.cc task_members.cc task_objects.cc
-    task_pods.cc task_recovery.cc task_steps.cc task_upkeep.cc transitions.cc usable_store.cc user_controller.cc user_secret.cc
+    task_pods.cc task_recovery.cc task_steps.cc task_upkeep.cc transitions.cc usable_store.cc user_controller.cc user_secret.cc volume_protection.cc
   USES base io etcdclient operator_kube operator_runtime operator_api operator_tls operator_plan
     operator_status operator_observe operator_backup operator_act operator_access
   LINKS vendor::json)
