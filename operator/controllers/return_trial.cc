@@ -19,7 +19,8 @@ constexpr const char* kTrying = "Trying";
 constexpr const char* kNotTried = "NotTried";
 // A broken connection or disk can look like damage once, so only the second time counts.
 constexpr const char* kDamagedOnce = "DamagedOnce";
-// How long its pod may wait for a node. A cluster whose nodes are full can still be restored.
+// How long its pod may be refused, or wait for a node. A cluster whose nodes are full can still be
+// restored.
 constexpr std::chrono::minutes kStartPatience{5};
 constexpr std::chrono::minutes kTestResultLife{5};
 
@@ -97,6 +98,13 @@ bool IsStuck(const ReturnInput& input) {
          input.now - *input.pod->created > kStartPatience;
 }
 
+// A quota that is full now often has room again when another pod has ended.
+bool IsRefusedForLong(const ReturnInput& input) {
+  const api::Condition* const verified = FindVerified(input.restore.status);
+  return input.pod_refused && verified != nullptr &&
+         input.now - verified->last_transition.value_or(input.now) > kStartPatience;
+}
+
 // After a total loss the restore stops nothing, and a test would only lengthen the outage.
 bool IsAfterTotalLoss(const ReturnInput& input) {
   const api::Labels& annotations = input.restore.meta.annotations;
@@ -114,7 +122,7 @@ std::optional<ReturnDecision> TryFirst(const ReturnInput& input) {
   if (HasTestResult(status) && input.pod) return ReturnDecision{ReturnAction::kDeletePod, status};
   if (HasTestResult(status) || IsAfterTotalLoss(input)) return std::nullopt;
   const bool failed = HasFailedTest(status);
-  if (!failed && input.pod_refused) return EndUntested(input, input.pod_problem);
+  if (!failed && IsRefusedForLong(input)) return EndUntested(input, input.pod_problem);
   if (!failed && IsStuck(input)) {
     return EndUntested(input, "its pod did not start: " + input.pod->problem);
   }

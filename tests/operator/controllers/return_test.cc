@@ -389,6 +389,10 @@ TEST_F(ReturnTrialTest, AnUntestedRestoreNeedsTheIdOfThePlanThatSaysSo) {
       [&] {
         input_.pod_refused = true;
         input_.pod_problem = "its pod was refused: exceeded quota";
+        input_.pod.reset();
+        ExpectToWait();
+        EXPECT_EQ(phase(), ReturnPhase::kPending) << "the quota may have room again soon";
+        input_.now += std::chrono::minutes(6);
       },
       [&] { EndPod(R"({"ok":false,"reason":"DiskFull","message":"exceeded quota"})"); },
       [&] {
