@@ -27,7 +27,7 @@ PACKAGES_cluster=(
 )
 PACKAGES_tests=(zstd bc=bc python3-pip=pip3 tzdata)
 PACKAGES_fuzz=(clang-16=clang++-16 libclang-rt-16-dev llvm-16=llvm-symbolizer-16 clang-tidy-16=clang-tidy-16
-  clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
+  clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
 
 die() { printf 'packages: %s\n' "$*" >&2; exit 1; }
 

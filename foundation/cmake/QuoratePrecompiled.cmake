@@ -7,7 +7,7 @@
 #   proto_json  all of these
 #
 # They only save time: each source must still include the headers that it uses. tests/tidy/lint.py checks this, because it
-# reads each changed source on its own and without precompiled headers.
+# reads each changed source on its own and without these precompiled headers.
 set(QUORATE_STD_HEADERS <algorithm> <array> <atomic> <charconv> <chrono> <cstdint> <deque> <functional> <map> <memory>
   <optional> <set> <span> <string> <string_view> <unordered_map> <utility> <variant> <vector>)
 

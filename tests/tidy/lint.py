@@ -20,12 +20,15 @@ import re
 import shlex
 import subprocess
 import sys
+import threading
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent.parent
 BUILD = ROOT / "build" / "release"
 CACHE = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache" / "quorate")) / "lint"
 CLANG_TIDY = "clang-tidy-22"  # from this version on it passes over the headers of the system: three times as fast
+CLANG = "clang++-22"  # makes precompiled headers, which only the same version of clang-tidy can read
+LARGE_HEADERS = ("gmock/gmock.h", "gtest/gtest.h", "nlohmann/json.hpp", "proto/rpc.pb.h")
 
 Lines = list[list[int]]  # first and last line of each changed part
 
@@ -128,6 +131,32 @@ def shell_scripts(names: list[str]) -> list[str]:
     return [name for name in names if (ROOT / name).is_file() and (name.endswith(".sh") or is_script(name))]
 
 
+class Precompiled:
+    """Parses the large headers once for all sources that include the same ones, which halves clang-tidy's time. A source gets
+    only those that it includes itself, so a missing include is still found."""
+
+    def __init__(self) -> None:
+        self.made: dict[tuple[str, ...], Path] = {}
+        self.lock = threading.Lock()
+
+    def options(self, arguments: list[str], files: list[Path]) -> list[str]:
+        """clang-tidy's options for a source that is compiled with these arguments and reads these files of the project."""
+        text = "".join(path.read_text(errors="replace") for path in files)
+        headers = [name for name in LARGE_HEADERS if re.search(f'^#include ["<]{re.escape(name)}[">]', text, re.MULTILINE)]
+        if not headers:
+            return []
+        flags = [word for word in arguments if word.startswith(("-O", "-std=", "-f", "-pthread", "-D")) and "QUORATE" not in word]
+        key = (*flags, *headers)
+        with self.lock:
+            if key not in self.made:
+                header = BUILD / "lint" / f"large-{len(self.made)}.h"
+                header.write_text("".join(f"#include <{name}>\n" for name in headers))
+                run(CLANG, *flags, "-isystem", f"{BUILD}/generated", "-fpch-instantiate-templates", "-xc++-header", str(header),
+                    "-o", f"{header}.pch")
+                self.made[key] = header
+        return ["--extra-arg=-include-pch", f"--extra-arg={self.made[key]}.pch"]
+
+
 class Tidy:
     """clang-tidy over one source at a time, and its memory of clean ones."""
 
@@ -137,6 +166,7 @@ class Tidy:
         self.read = dependencies(self.commands)
         self.version = run(CLANG_TIDY, "--version")
         self.changed = changed
+        self.precompiled = Precompiled()
         CACHE.mkdir(parents=True, exist_ok=True)
 
     def sources(self, names: set[str]) -> list[str]:
@@ -176,7 +206,8 @@ class Tidy:
         if clean and clean.exists():
             clean.touch()
             return ""
-        result = subprocess.run([CLANG_TIDY, "--quiet", *self.checks, "-p", str(BUILD / "lint"), f"--line-filter={json.dumps(lines)}", source],
+        options = [*self.checks, *self.precompiled.options(self.commands[source]["arguments"], self.read[source])]
+        result = subprocess.run([CLANG_TIDY, "--quiet", *options, "-p", str(BUILD / "lint"), f"--line-filter={json.dumps(lines)}", source],
                                 cwd=ROOT, capture_output=True, text=True)
         if result.returncode == 0:
             if clean:
