@@ -1,5 +1,6 @@
 #include "api/names.h"
 #include "kube/client.h"
+#include "operator/app/saved_objects.h"
 #include "operator/app/stories.h"
 
 namespace quorate::app {
@@ -93,6 +94,13 @@ Ended CreatedAgain(Scene& scene) {
   scene.api.Delete(resources::kEtcdClusters, Scene::kRef);
   scene.Until(IsGone(scene));
   return Made({{"bootstrap", {{"adopt", true}}}})(scene);
+}
+
+Ended NamespaceRestored(Scene& scene) {
+  const SavedObjects saved = SaveObjects(scene);
+  RemoveObjects(scene, saved);
+  RestoreObjects(scene, saved);
+  return Serves(scene, 1);
 }
 
 Ended Asleep(Scene& scene) {
@@ -334,6 +342,7 @@ std::vector<Story> ClusterStories() {
       {"deleted with its volumes", 1, DeletedWithVolumes},
       {"deleted in the foreground", 1, DeletedInForeground},
       {"created again on its volumes", 1, CreatedAgain},
+      {"namespace restored with new UIDs", 1, NamespaceRestored},
       {"pod deleted", 1, PodDeleted},
       {"all pods deleted", 3, AllPodsDeleted},
       {"claim deleted under a running pod", 1, ClaimDeleted},

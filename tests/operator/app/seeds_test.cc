@@ -12,6 +12,7 @@
 #include <iostream>
 #include <string>
 
+#include "operator/app/object_events.h"
 #include "operator/app/scene.h"
 #include "sim/copies.h"
 
@@ -28,22 +29,29 @@ const Failure kConflict = {.name = "conflict", .status = 409, .reason = "Conflic
 
 class Life {
  public:
-  Life(Scene& scene, std::uint64_t seed, int members)
-      : scene_(scene), dice_(seed), members_(members) {}
+  Life(Scene& scene, std::uint64_t seed) : scene_(scene), dice_(seed), objects_(scene, dice_) {}
 
   // What went wrong; "": nothing.
   std::string Live() {
     for (int i = 0; i < 4; ++i) {
       Trouble();
-      Happen();
+      if (dice_.Below(3) == 0) {
+        Tell(objects_.Happen());
+      } else {
+        Happen();
+      }
       scene_.Pass(static_cast<int>(dice_.Below(6)));
     }
     Heal();
-    const auto wanted = static_cast<std::size_t>(members_);
-    const bool well = scene_.Until([&] { return scene_.Settled(wanted); }, 3600);
-    if (well && scene_.Crimes().empty() && scene_.etcd.clusters_formed() == 1) return "";
-    return told_ + (well ? "" : "it does not get to " + std::to_string(members_) + " members\n") +
-           scene_.Told();
+    const std::size_t wanted = objects_.WantedMembers();
+    const bool well =
+        scene_.Until([&] { return scene_.Settled(wanted) && objects_.AreTasksFinished(); }, 3600);
+    const std::string broken = objects_.BrokenInvariants();
+    if (well && broken.empty() && scene_.Crimes().empty() && scene_.etcd.clusters_formed() == 1) {
+      return "";
+    }
+    return told_ + (well ? "" : "it does not get to " + std::to_string(wanted) + " members\n") +
+           broken + scene_.Told();
   }
 
  private:
@@ -74,11 +82,12 @@ class Life {
     const std::string pod = pods.empty() ? "" : pods[dice_.Below(pods.size())];
     switch (dice_.Below(10)) {
       case 0:
-      case 1:
-        members_ = dice_.Below(8) == 0 ? 3 : static_cast<int>(1 + dice_.Below(2));
-        Tell("replicas " + std::to_string(members_));
-        scene_.Apply(members_);
+      case 1: {
+        const int members = dice_.Below(8) == 0 ? 3 : static_cast<int>(1 + dice_.Below(2));
+        Tell("replicas " + std::to_string(members));
+        scene_.Apply(members);
         break;
+      }
       case 2:
         Tell("pod deleted: " + pod);
         scene_.api.Delete(resources::kPods, {"default", pod});
@@ -129,7 +138,7 @@ class Life {
 
   Scene& scene_;
   sim::Prng dice_;
-  int members_;
+  ObjectEvents objects_;
   bool twins_ = false;
   std::string cordoned_;
   std::string told_;
@@ -140,25 +149,31 @@ std::uint64_t Number(const char* variable, std::uint64_t usual) {
   return text ? std::strtoull(text, nullptr, 10) : usual;
 }
 
+// The cluster that a share of the lives begins with.
+struct Start {
+  int members = 1;
+  bool secured = false;
+  std::uint64_t begin_tenths = 0;
+  std::uint64_t end_tenths = 0;
+};
+
 class SeedsTest : public testing::TestWithParam<std::uint64_t> {};
 
 TEST_P(SeedsTest, EveryLifeEndsWell) {
   const std::uint64_t only = Number("QUORATE_SEED", 0);
   const std::uint64_t count = Number("QUORATE_SEEDS", 2000) / kShards;
   sim::Copies copies;
-  for (const int members : {1, 3}) {
+  // Most lives begin small and without TLS, because they are the quicker ones.
+  for (const Start& start : {Start{1, false, 0, 7}, Start{1, true, 7, 9}, Start{3, false, 9, 10}}) {
     Scene scene(GetParam() + 1);
-    scene.Apply(members);
-    const auto wanted = static_cast<std::size_t>(members);
-    ASSERT_TRUE(scene.Until([&] { return scene.Settled(wanted); })) << scene.Told();
-    // Most lives begin small, because they are the quicker ones.
-    const std::uint64_t begin = members == 1 ? 0 : count * 9 / 10;
-    const std::uint64_t end = members == 1 ? count * 9 / 10 : count;
+    ASSERT_TRUE(CreateClusterWithHistory(scene, start.members, start.secured)) << scene.Told();
+    const std::uint64_t begin = count * start.begin_tenths / 10;
+    const std::uint64_t end = count * start.end_tenths / 10;
     for (std::uint64_t i = begin; i < end; ++i) {
       const std::uint64_t seed = 1 + GetParam() + i * kShards;
       if (only != 0 && seed != only) continue;
       if (copies.Fork("seed " + std::to_string(seed))) {
-        copies.End(Life(scene, seed, members).Live());
+        copies.End(Life(scene, seed).Live());
       }
     }
   }
