@@ -177,8 +177,9 @@ std::optional<StoreContents> ArchiveSurvey::View() const {
   return view;
 }
 
-LineReach ReachOf(const StoreContents& view, const std::string& path, const std::string& timeline,
-                  std::int64_t last) {
+LineReach ArchiveSurvey::ReachOf(const StoreContents& view, const std::string& path,
+                                 const std::string& timeline, std::int64_t last,
+                                 const std::string& key_id) const {
   LineReach reach;
   const auto line = std::ranges::find_if(view.lines, [&](const ArchiveLine& part) {
     return part.timeline == timeline && part.path() == path;
@@ -192,6 +193,10 @@ LineReach ReachOf(const StoreContents& view, const std::string& path, const std:
   if (reached < last) reach.first_revision = 0;
   const std::int64_t oldest_base = reach.first_revision == 0 ? last : reach.first_revision - 1;
   reach.has_base = std::ranges::any_of(view.entries, [&](const Entry& entry) {
+    // A listing does not tell which keys the segments since an earlier key's backup need.
+    const bool before_key_change =
+        keys_since_ && entry.manifest.key_id != key_id && CreatedAt(entry) <= *keys_since_;
+    if (before_key_change) return false;
     return entry.problem.empty() && entry.manifest.revision >= oldest_base &&
            LineOf(view.lines, entry) == &*line;
   });

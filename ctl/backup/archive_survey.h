@@ -60,6 +60,10 @@ class ArchiveSurvey {
   // What the store has, as far as it can be restored; nullopt: it has not been listed yet. Segments
   // that follow each other may be joined into one that does not exist under that key.
   std::optional<StoreContents> View() const;
+  // last: the revision up to which the archiver has stored, or skipped, the changes. key_id: of its
+  // key; empty: it has none.
+  LineReach ReachOf(const StoreContents& view, const std::string& path, const std::string& timeline,
+                    std::int64_t last, const std::string& key_id) const;
 
  private:
   struct Listing {
@@ -94,9 +98,5 @@ class ArchiveSurvey {
   std::optional<ArchiveTime> keys_since_;
   std::map<std::string, std::int64_t> lost_;  // see DiscardUpTo
 };
-
-// `last`: the revision up to which the archiver has stored, or skipped, the changes. Pure.
-LineReach ReachOf(const StoreContents& view, const std::string& path, const std::string& timeline,
-                  std::int64_t last);
 
 }  // namespace quorate::backup

@@ -469,7 +469,8 @@ void Archiver::Report() {
     progress_.ranges = Recoverable(*view);
     if (position_ && !position_->is_new) {
       const std::int64_t last = writer_.empty() ? position_->last : writer_.first() - 1;
-      const LineReach reach = ReachOf(*view, LinePath(), position_->timeline, last);
+      const LineReach reach = survey_.ReachOf(*view, LinePath(), position_->timeline, last,
+                                              options_.key ? options_.key->Id() : "");
       progress_.first_revision = reach.first_revision;
       progress_.needs_base_backup = !reach.has_base;
     }

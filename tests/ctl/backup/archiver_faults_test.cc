@@ -74,6 +74,16 @@ TEST_F(ArchiverFaultsTest, FollowsAKeyThatIsReplacedUnderItsName) {
   EXPECT_EQ(world_.Restore({.revision = 5}).reason, "KeyMissing");
 }
 
+TEST_F(ArchiverFaultsTest, AsksForABaseBackupUnderANewKey) {
+  world_.SetKey("k1");
+  world_.Play({[&] { world_.Backup(); }, [&] { world_.Write(1); }, [] {}});
+  world_.Wait(seconds(20));
+  EXPECT_EQ(world_.progress.needs_base_backup, false);
+  world_.SetKey("k2");
+  world_.Wait(seconds(20));
+  EXPECT_EQ(world_.progress.needs_base_backup, true);
+}
+
 TEST_F(ArchiverFaultsTest, ARestoreSaysAtOnceThatUsersHaveChanged) {
   EXPECT_FALSE(world_.Restore({.revision = 3}).users_changed);
   PlayAndWait({[] {}, [&] { ++world_.cluster.auth_revision; }, [&] { world_.Write(1); }},
