@@ -43,8 +43,8 @@ spec:
           priority: 1
         - name: Status
           type: string
-          jsonPath: .status.phase
-          description: Summary for people
+          jsonPath: .status.summary
+          description: Phase, progress and warnings
         - name: Last Backup
           type: date
           jsonPath: .status.backup.lastSuccessfulTime
@@ -1597,7 +1597,7 @@ spec:
                       description: Since when this step is under way.
                 members:
                   type: array
-                  description: The members, one for each slot.
+                  description: The members, without those that are gone.
                   maxItems: 32
                   items:
                     type: object

@@ -44,6 +44,21 @@ bool IsStepRefusal(const Error& error) {
          IsNamespaceEnding(error);
 }
 
+// The task that is restarting or replacing members of the cluster; nullopt: none is.
+std::optional<api::EtcdTask> FindMemberTask(kube::Reader& cached, const api::EtcdCluster& cluster) {
+  const auto is_running = [&](const Json& task) {
+    return kube::Text(task, "/spec/clusterRef/name") == cluster.meta.name &&
+           kube::Text(task, "/status/phase") == api::Word(api::TaskPhase::kRunning);
+  };
+  auto tasks = ListObjects<api::EtcdTask>(cached, resources::kEtcdTasks,
+                                          cluster.meta.namespace_name, is_running);
+  if (!tasks.ok()) return std::nullopt;  // only the wording of the status depends on it
+  for (api::EtcdTask& task : *tasks) {
+    if (task.spec.restart || task.spec.replace) return std::move(task);
+  }
+  return std::nullopt;
+}
+
 double ConditionValue(api::ConditionStatus status) {
   switch (status) {
     case api::ConditionStatus::kTrue:
@@ -131,6 +146,7 @@ Status ClusterController::TakeStep(Pass& pass) {
   }
   api::EtcdCluster fresh = TRY(api::FromJson<api::EtcdCluster>(object));
   pass = TRY(Begin(std::move(fresh)));
+  pass.from_cache = false;
   TRY(Look(pass, live_));
   while (pass.plan.next) {
     const plan::Step step = *pass.plan.next;
@@ -180,18 +196,25 @@ void ClusterController::NoteFailure(Pass& pass, const plan::Step& step, const Er
     return;
   }
   // A refusal stays until somebody acts. It is recorded as an event once, and stays in the status.
-  if (pass.cluster.status.message.find(error.message) != std::string::npos) return;
+  const api::PlanStatus& before = pass.cluster.status.plan;
+  const bool was_held = before.wait_reason == api::WaitReason::kStepRefused ||
+                        before.wait_reason == api::WaitReason::kStepFailed;
+  if (was_held && before.operation == pass.plan.operation && before.member == pass.plan.member) {
+    return;
+  }
   const std::string name = plan::NameOf(step);
   events_.Record(object, EventType::kWarning, name + "Failed", name, text);
 }
 
 Result<Requeue> ClusterController::Refused(const api::EtcdCluster& cluster, const Error& error) {
-  TRY(WriteClusterStatus(cluster, status::MakeInvalidStatus(cluster, error, Now())));
+  TRY(WriteClusterStatus(cluster, status::MakeInvalidStatus(cluster, error, Now()),
+                         /*from_cache=*/true));
   return Requeue{};  // until the spec changes
 }
 
 Result<Requeue> ClusterController::Unreadable(const api::EtcdCluster& cluster, const Error& error) {
-  const Status told = WriteClusterStatus(cluster, status::MakeUnknownStatus(cluster, error, Now()));
+  const Status told = WriteClusterStatus(cluster, status::MakeUnknownStatus(cluster, error, Now()),
+                                         /*from_cache=*/true);
   if (!told.ok()) log::Debug("status not written", {{"error", told.error().message}});
   return error;
 }
@@ -203,29 +226,52 @@ Status ClusterController::Tell(const Pass& pass) {
   if (status::IsTrue(pass.cluster.status.conditions, "Available")) {
     KeepWritten(pass.cluster.status.backup, told.last);
   }
-  const api::ClusterStatus status =
-      status::MakeStatus(pass.desired, pass.observed, pass.plan, pass.outcome, told, Now());
-  for (const api::Condition& condition : status.conditions) {
-    metrics_.ClusterCondition(pass.cluster.meta.namespace_name, pass.cluster.meta.name,
-                              condition.type, ConditionValue(condition.status));
-  }
-  for (const api::Condition& before : pass.cluster.status.conditions) {
-    if (status::FindCondition(status.conditions, before.type) != nullptr) continue;
-    metrics_.ClusterCondition(pass.cluster.meta.namespace_name, pass.cluster.meta.name, before.type,
-                              ConditionValue(api::ConditionStatus::kFalse));
-  }
+  const std::optional<api::EtcdTask> task = FindMemberTask(cached_, pass.cluster);
+  const api::ClusterStatus status = status::MakeStatus(
+      pass.desired, pass.observed, pass.plan, pass.outcome, told, Now(), task ? &*task : nullptr);
+  ExportConditions(pass.cluster, status);
   metrics_.ClusterBackups(pass.cluster.meta.namespace_name, pass.cluster.meta.name,
                           FiguresOf(backups, pass.cluster));
-  TRY(WriteMemberStatuses(pass));
-  return WriteClusterStatus(pass.cluster, status);
+  TRY(WriteMemberStatuses(pass, status));
+  return WriteClusterStatus(pass.cluster, status, pass.from_cache);
+}
+
+void ClusterController::ExportConditions(const api::EtcdCluster& cluster,
+                                         const api::ClusterStatus& status) {
+  const api::ObjectMeta& meta = cluster.meta;
+  // Most conditions are absent while they are false.
+  for (const api::Condition& before : cluster.status.conditions) {
+    if (status::FindCondition(status.conditions, before.type) != nullptr) continue;
+    metrics_.ClusterCondition(meta.namespace_name, meta.name, before.type,
+                              ConditionValue(api::ConditionStatus::kFalse));
+  }
+  for (const api::Condition& condition : status.conditions) {
+    metrics_.ClusterCondition(meta.namespace_name, meta.name, condition.type,
+                              ConditionValue(condition.status));
+  }
+  // This one is absent where no backups are asked for, and 0 would mean that they fail.
+  if (status::FindCondition(status.conditions, "BackupHealthy") == nullptr) {
+    metrics_.ForgetClusterCondition(meta.namespace_name, meta.name, "BackupHealthy");
+  }
 }
 
 Status ClusterController::WriteClusterStatus(const api::EtcdCluster& cluster,
-                                             const api::ClusterStatus& status) {
+                                             const api::ClusterStatus& status, bool from_cache) {
   if (status == cluster.status) return {};
   api::EtcdCluster told = cluster;
   told.status = status;
-  const auto written = TRY(live_.ApplyStatus(resources::kEtcdClusters, api::StatusToJson(told)));
+  std::optional<Json> written;
+  if (from_cache) {
+    // The status continues the previous one, so it must not overwrite a newer one that the cache
+    // does not have yet. The conflict repeats the pass.
+    kube::PatchOptions options;
+    options.subresource = "status";
+    auto applied = live_.Apply(resources::kEtcdClusters, api::StatusToJson(told), options);
+    if (!applied.ok() && !kube::IsNotFound(applied.error())) return std::move(applied).error();
+    if (applied.ok()) written = std::move(applied).value();
+  } else {
+    written = TRY(live_.ApplyStatus(resources::kEtcdClusters, api::StatusToJson(told)));
+  }
   if (!written) return {};  // this pass removed the last finalizer, so the cluster is gone
   for (const Transition& change : Transitions(cluster.status, status)) {
     // For a deleted cluster only a change that holds up the deletion is worth an event.
@@ -236,10 +282,10 @@ Status ClusterController::WriteClusterStatus(const api::EtcdCluster& cluster,
   return {};
 }
 
-Status ClusterController::WriteMemberStatuses(const Pass& pass) {
+Status ClusterController::WriteMemberStatuses(const Pass& pass, const api::ClusterStatus& cluster) {
   for (const plan::Slot& slot : pass.observed.slots) {
-    const api::MemberStatus status =
-        status::MakeMemberStatus(pass.desired, pass.observed, slot.object.meta.name, Now());
+    const api::MemberStatus status = status::MakeMemberStatus(
+        pass.desired, pass.observed, slot.object.meta.name, Now(), cluster.members);
     if (status == slot.object.status) continue;
     api::EtcdMember told = slot.object;
     told.status = status;

@@ -50,6 +50,7 @@ class ClusterController : public runtime::Reconciler {
     plan::Observed observed;
     plan::Plan plan;
     status::Outcome outcome;
+    bool from_cache = true;  // `cluster` may be older than the last status that was written
   };
 
   // What is requested. An error tells why that cannot be kept.
@@ -66,8 +67,10 @@ class ClusterController : public runtime::Reconciler {
   void NoteFailure(Pass& pass, const plan::Step& step, const Error& error,
                    const kube::Json& object);
   Status Tell(const Pass& pass);
-  Status WriteClusterStatus(const api::EtcdCluster& cluster, const api::ClusterStatus& status);
-  Status WriteMemberStatuses(const Pass& pass);
+  Status WriteClusterStatus(const api::EtcdCluster& cluster, const api::ClusterStatus& status,
+                            bool from_cache);
+  Status WriteMemberStatuses(const Pass& pass, const api::ClusterStatus& cluster);
+  void ExportConditions(const api::EtcdCluster& cluster, const api::ClusterStatus& status);
   runtime::Requeue NextLook(const Pass& pass) const;
   Result<status::BackupSummary> Backups(const api::EtcdCluster& cluster);
   api::Time Now() const;

@@ -2,25 +2,24 @@
 
 #include <algorithm>
 #include <functional>
-#include <map>
+#include <variant>
 
-#include "api/cluster_defaults.h"
 #include "api/defaults_record.h"
 #include "api/encryption.h"
 #include "api/names.h"
 #include "api/release.h"
 #include "base/bytes.h"
 #include "plan/auto_grow.h"
-#include "plan/evidence.h"
 #include "plan/full_store.h"
 #include "plan/growth.h"
 #include "plan/rollback.h"
-#include "plan/rules/bootstrap.h"
 #include "plan/server_kind.h"
-#include "plan/space.h"
+#include "status/complaint.h"
 #include "status/conditions.h"
 #include "status/encryption_status.h"
 #include "status/member_status.h"
+#include "status/operation.h"
+#include "status/planned_downtime.h"
 #include "status/warnings.h"
 
 namespace quorate::status {
@@ -30,6 +29,8 @@ using plan::MemberView;
 using plan::View;
 
 namespace {
+
+constexpr const char* kHandshakeFailed = "TLSHandshakeFailed";
 
 std::string Joined(const std::vector<std::string>& words) {
   std::string text;
@@ -54,13 +55,19 @@ api::PlanStatus PlanStatusOf(const plan::Plan& plan, const Outcome& outcome) {
   return status;
 }
 
-// Whether a change is under way: the operator is not idle, not only blocked, and no step was
-// refused.
-bool IsProgressing(const plan::Plan& plan) {
+// Whether the step only maintains what is there, so that a cluster stays Ready through it.
+bool IsRoutine(const View& view, const plan::Step& step) {
+  return view.formed() && (std::holds_alternative<plan::EnsureCertificates>(step) ||
+                           std::holds_alternative<plan::RecordIdentity>(step));
+}
+
+// Whether the planner is changing something: it is not idle, not only blocked, and no step was
+// refused. A routine step may hide the next step of a running operation.
+bool IsBusy(const View& view, const plan::Plan& plan, bool operation_runs) {
   if (plan.refused) return false;
   switch (plan.operation) {
     case Operation::kNone:
-      return plan.next.has_value();
+      return plan.next && (operation_runs || !IsRoutine(view, *plan.next));
     case Operation::kBlocked:
       return false;
     case Operation::kHibernate:
@@ -75,9 +82,8 @@ bool HasPods(const View& view) {
                              [](const MemberView& member) { return member.pod() != nullptr; });
 }
 
-std::string PhaseWord(const View& view, const plan::Plan& plan, bool ready) {
-  if (plan.stopped) return view.spec().paused ? "Paused" : "Stopped";
-  if (plan.refused) return "Refused";
+// The phase while no operation explains the planner's step; "": it has no step of any kind.
+std::string PhaseOfStep(const View& view, const plan::Plan& plan) {
   switch (plan.operation) {
     case Operation::kBootstrap:
       return "Forming";
@@ -114,9 +120,7 @@ std::string PhaseWord(const View& view, const plan::Plan& plan, bool ready) {
     case Operation::kNone:
       break;
   }
-  if (!view.formed()) return "Forming";
-  if (!view.desired().given_up.empty()) return "UpdateFailed";
-  return ready ? "Ready" : "Degraded";
+  return "";
 }
 
 // Whether the plan cannot go on before a person acts.
@@ -127,62 +131,6 @@ bool NeedsPerson(const plan::Plan& plan) {
 std::string SentenceOf(const api::PlanStatus& plan) {
   if (plan.waiting_for.empty()) return plan.reason;
   return plan.reason + (plan.reason.empty() ? "waiting for " : "; waiting for ") + plan.waiting_for;
-}
-
-// "410Mi": bytes in the form that the spec uses.
-std::string Mebibytes(std::int64_t bytes) {
-  return std::to_string(bytes >> 20) + "Mi";
-}
-
-// Why the alarm NOSPACE was raised, and what to do. Either the store's quota is reached or a volume
-// is full. If no member reported its free space, the text names both.
-std::string SpaceText(const View& view) {
-  const bool automatic = view.spec().maintenance.no_space == api::Automation::kAuto;
-  if (const std::string full = plan::FullVolumes(view); !full.empty()) {
-    return "no room is left on the volume of " + full +
-           "; raise storage.size, or compact and defragment" +
-           (automatic ? "" : ", then etcdctl alarm disarm");
-  }
-  return "the store has reached its quota of " + Mebibytes(api::QuotaBytesOf(view.spec())) +
-         (plan::KnowsFreeSpace(view) ? "" : ", or its volume is full") +
-         (automatic
-              ? "; the operator compacts the history, and if the keys themselves need the room, "
-                "delete some, or"
-              : "; compact, then etcdctl alarm disarm, or") +
-         " raise storage.size or config.quotaBackend";
-}
-
-// An alarm concerns the whole cluster; `members` are those that report it.
-std::string AlarmText(const View& view, const std::string& alarm, const std::string& members) {
-  if (alarm != "NOSPACE") return members + " raised the alarm " + alarm;
-  return "no writes are taken (alarm NOSPACE): " + SpaceText(view);
-}
-
-// A sentence that says what is wrong with the members; "": nothing is.
-std::string Complaint(const View& view) {
-  std::string text;
-  std::map<std::string, std::string> alarms;
-  const auto add = [&](const std::string& complaint) {
-    text += (text.empty() ? "" : "; ") + complaint;
-  };
-  const MemberView* sealing = Sealing(view);  // its pod is being made again as planned
-  for (const MemberView& member : view.members()) {
-    if (&member == sealing) continue;
-    if (view.IsVoter(member) && (!member.healthy || member.doomed) && member.slot) {
-      const std::string evidence = FailureEvidence(view, member);
-      add(member.name + ": " + (evidence.empty() ? Symptom(member) : evidence));
-    }
-    if (member.slot == nullptr && !view.MovesIn()) {
-      add(member.name + ": this operator did not add this member");
-    }
-    if (member.server() == nullptr) continue;
-    for (const std::string& alarm : member.server()->alarms) {
-      std::string& members = alarms[alarm];
-      members += (members.empty() ? "" : ", ") + member.name;
-    }
-  }
-  for (const auto& [alarm, members] : alarms) add(AlarmText(view, alarm, members));
-  return text;
 }
 
 // The members in the order that the stored status has, new ones last. The API server merges this
@@ -204,13 +152,25 @@ std::string RanBefore(const View& view) {
   return counts ? before.newest_version : "";
 }
 
+// Replaces the symptoms of a member that are only an effect of the running operation.
+void ShowAsPlanned(const MemberView& member, const PlannedDowntime& downtime,
+                   api::MemberSummary& summary) {
+  if (member.healthy || member.leaving) return;
+  const bool restarts = std::ranges::count(downtime.members(), member.name) > 0;
+  summary.phase = restarts ? api::MemberPhase::kRecreating : api::MemberPhase::kReady;
+  summary.reason = restarts ? "it is restarting as planned" : "it waits for the other members";
+}
+
 // Sets the counts and lists of members.
-void FillMembers(const View& view, api::ClusterStatus& status) {
+void FillMembers(const View& view, const PlannedDowntime& downtime, api::ClusterStatus& status) {
   std::string oldest;
   std::string& newest = status.newest_version = RanBefore(view);
   status.server = view.spec().server;
   for (const MemberView& member : view.members()) {
-    status.members.push_back(SummaryOf(view, member));
+    api::MemberSummary summary = SummaryOf(view, member);
+    if (summary.phase == api::MemberPhase::kGone) continue;
+    if (downtime.Explains(member)) ShowAsPlanned(member, downtime, summary);
+    status.members.push_back(std::move(summary));
     if (IsReady(member)) ++status.ready_replicas;
     if (member.leader) status.leader = member.name;
     const plan::ServerFacts* server = member.server();
@@ -253,7 +213,11 @@ api::Quantity VolumeSizeOf(const View& view) {
 }
 
 struct Findings {
+  std::optional<CurrentOperation> operation;
+  bool planned = false;  // the operation runs, and what the planner does is a part of it
   bool available = false;
+  bool quorum_lost = false;
+  bool unreachable = false;  // failed TLS handshakes hide whether there is a quorum
   bool progressing = false;
   bool hibernating = false;
   bool ready = false;
@@ -262,20 +226,129 @@ struct Findings {
   std::string sentence;  // what the operator does or waits for
 };
 
-Findings Find(const View& view, const plan::Plan& plan, const api::ClusterStatus& status) {
+// Whether a step of a kind that usually repairs a failure is a part of the operation: the planner
+// creates the pod of a restarted member, or waits for it, as it does after a crash.
+bool IsPlannedRepair(const plan::Plan& plan, const PlannedDowntime& downtime,
+                     const Findings& found) {
+  if (!found.complaint.empty() || plan.hopeless) return false;
+  const api::OperationType type = found.operation->status.type;
+  switch (plan.operation) {
+    case Operation::kRecreate:
+      return !downtime.members().empty() || type == api::OperationType::kAdopt ||
+             type == api::OperationType::kRestore;
+    case Operation::kReplace:
+      return !downtime.members().empty() || type == api::OperationType::kReplace;
+    case Operation::kBlocked:
+      return downtime.explains_outage();
+    default:
+      return false;
+  }
+}
+
+// What the cluster does or waits for. While all goes as planned, that is the operation's progress
+// and not the reason for its current step.
+std::string Sentence(const View& view, const plan::Plan& plan, const api::PlanStatus& step,
+                     const Findings& found) {
+  if (found.unreachable) return view.observed().tls_problem;
+  const bool housekeeping = plan.operation == Operation::kNone && step.waiting_for.empty();
+  if (!found.complaint.empty() && housekeeping && plan.next) return found.complaint;
+  if (!found.complaint.empty() || NeedsPerson(plan)) return SentenceOf(step);
+  const std::string& auth = view.observed().auth_problem;
+  if (!auth.empty() && housekeeping && !plan.next) {
+    return found.planned ? found.operation->status.message + "; " + auth : auth;
+  }
+  if (!found.operation) return SentenceOf(step);
+  const std::string& progress = found.operation->status.message;
+  if (!found.planned) return housekeeping ? progress : SentenceOf(step);
+  if (plan.operation == Operation::kMigrate) return SentenceOf(step);  // it counts both clusters
+  if (step.waiting_for.empty()) return progress;
+  // The reasons of these rules only repeat the progress.
+  const bool repeats = plan.operation == Operation::kRoll || plan.operation == Operation::kGrow ||
+                       (plan.operation == Operation::kMove && plan.wait_reason);
+  return progress + "; " + (repeats ? "waiting for " + step.waiting_for : SentenceOf(step));
+}
+
+Findings Find(const View& view, const plan::Plan& plan, std::optional<CurrentOperation> operation,
+              const PlannedDowntime& downtime, const api::ClusterStatus& status) {
   Findings found;
+  found.operation = std::move(operation);
+  const bool runs = found.operation && found.operation->running;
+  const bool deleted = view.desired().deleted();
   found.hibernating = view.spec().replicas == 0;
   found.available = view.formed() && view.HasQuorum() && status.ready_replicas > 0;
-  found.progressing = IsProgressing(plan);
-  found.complaint = found.hibernating ? "" : Complaint(view);
-  found.sentence = SentenceOf(status.plan);
+  const bool adopts = runs && plan.next &&
+                      (found.operation->status.type == api::OperationType::kAdopt ||
+                       found.operation->status.type == api::OperationType::kRestore);
+  if (!found.hibernating && !deleted) found.complaint = Complaint(view, downtime, adopts);
+  found.planned = runs && !plan.stopped && !plan.refused &&
+                  (!IsRepair(plan) || IsPlannedRepair(plan, downtime, found));
+  // A cluster whose members were stopped on purpose has not lost its quorum.
+  const bool silent = view.formed() && !deleted && !found.hibernating && view.voters() > 0 &&
+                      plan.operation != Operation::kRestore && !view.HasQuorum() &&
+                      !downtime.explains_outage();
+  found.unreachable = silent && !view.observed().tls_problem.empty();
+  found.quorum_lost = silent && !found.unreachable;
+  const bool busy = IsBusy(view, plan, runs);
+  found.progressing = busy || found.planned;
   const bool complete =
       status.ready_replicas == view.spec().replicas && status.voters == view.spec().replicas;
   found.update_failed = !view.desired().given_up.empty();
-  found.ready = !plan.stopped && !plan.refused && !found.progressing && found.complaint.empty() &&
-                !found.update_failed &&
-                (found.hibernating ? status.replicas == 0 : found.available && complete);
+  found.ready =
+      !plan.stopped && !plan.refused && !busy && found.complaint.empty() && !found.update_failed &&
+      (found.hibernating ? status.replicas == 0
+                         : found.available && complete && view.observed().auth_problem.empty());
   return found;
+}
+
+// The rules describe a member that restarts as planned like one that has failed.
+void ShowAsPlanned(const plan::Plan& plan, const PlannedDowntime& downtime, api::PlanStatus& step) {
+  if (!IsRepair(plan) || plan.next || downtime.members().empty()) return;
+  std::string names;
+  for (const std::string& name : downtime.members()) names += (names.empty() ? "" : ", ") + name;
+  const bool one = downtime.members().size() == 1;
+  step.reason = names + (one ? " is restarting" : " are restarting");
+  step.waiting_for = one ? "it to be ready" : "them to be ready";
+}
+
+std::string PhaseWord(const View& view, const plan::Plan& plan, const Findings& found) {
+  if (plan.stopped) return view.spec().paused ? "Paused" : "Stopped";
+  if (plan.refused) return "Refused";
+  if (found.unreachable) return "Unreachable";
+  if (found.planned) return std::string(PhaseOf(found.operation->status.type));
+  if (std::string phase = PhaseOfStep(view, plan); !phase.empty()) return phase;
+  if (!view.formed()) return "Forming";
+  if (found.update_failed) return "UpdateFailed";
+  if (found.ready) return found.hibernating ? "Hibernated" : "Ready";
+  if (!found.complaint.empty()) return "Degraded";
+  return view.observed().auth_problem.empty() ? "Reconciling" : "EnablingAuth";
+}
+
+// The column STATUS: "Rolling:1/3", "Ready,UpdateWaits".
+std::string Summary(const api::ClusterStatus& status, const Findings& found) {
+  std::string text = status.phase;
+  if (status.operation) {
+    if (!found.planned) text += "," + std::string(PhaseOf(status.operation->type));
+    if (status.operation->total > 0) {
+      text += ":" + std::to_string(status.operation->done) + "/" +
+              std::to_string(status.operation->total);
+    }
+  }
+  if (found.planned && !found.complaint.empty()) text += ",Degraded";
+  for (const char* type :
+       {"Stalled", "UpdateWaits", "QuorumOnOneNode", "DrainHeld", "CertificatesNeedAttention"}) {
+    if (IsTrue(status.conditions, type)) text += std::string(",") + type;
+  }
+  return text;
+}
+
+const char* WhyNotReady(const View& view, const plan::Plan& plan, const Findings& found) {
+  if (plan.stopped) return "Stopped";
+  if (plan.refused) return "Refused";
+  if (found.unreachable) return kHandshakeFailed;
+  if (!found.available) return "NotAvailable";
+  if (!view.observed().auth_problem.empty()) return "AuthenticationNotEnabled";
+  if (found.progressing) return "Progressing";
+  return found.update_failed ? "UpdateFailed" : "MembersNotReady";
 }
 
 void SetServing(const View& view, const plan::Plan& plan, const Findings& found, Conditions& out) {
@@ -284,28 +357,24 @@ void SetServing(const View& view, const plan::Plan& plan, const Findings& found,
             found.hibernating ? "spec.replicas is 0: pods are stopped, members and data are kept"
                               : "every member is a voter and answers");
   } else {
-    const char* reason = plan.stopped          ? "Stopped"
-                         : plan.refused        ? "Refused"
-                         : !found.available    ? "NotAvailable"
-                         : found.progressing   ? "Progressing"
-                         : found.update_failed ? "UpdateFailed"
-                                               : "MembersNotReady";
-    out.Set("Ready", false, reason, found.sentence.empty() ? found.complaint : found.sentence);
+    out.Set("Ready", false, WhyNotReady(view, plan, found), found.sentence);
+  }
+  if (found.unreachable) {
+    for (const char* type : {"Available", "QuorumLost"}) {
+      out.Set(type, api::ConditionStatus::kUnknown, kHandshakeFailed, found.sentence);
+    }
+    return;
   }
   out.Set("Available", found.available, found.available ? "QuorumAnswers" : "NoQuorum",
           found.available ? "a quorum of the members agreed on who is a member"
           : view.formed() ? "no quorum of the members answers"
                           : "the cluster is not formed yet");
-  // A cluster that a person deleted, or that stops to return to a backup, has not lost its quorum.
-  const bool deleted = view.desired().deleted();
-  const bool lost = view.formed() && !deleted && !found.hibernating && view.voters() > 0 &&
-                    plan.operation != Operation::kRestore && !view.HasQuorum() &&
-                    Sealing(view) == nullptr;
-  if (lost) {
+  if (found.quorum_lost) {
     out.Set("QuorumLost", true, "TooFewMembersAnswer",
             plan.operation == Operation::kBlocked ? found.sentence
                                                   : "too few members answer; " + found.sentence);
   } else {
+    const bool deleted = view.desired().deleted();
     out.Set("QuorumLost", false, deleted ? "Deleted" : "QuorumHolds",
             deleted ? "the cluster is being deleted" : "quorum is not lost");
   }
@@ -326,8 +395,9 @@ void SetBackup(const BackupSummary& backups, Conditions& out) {
 void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
             const BackupSummary& backups, Conditions& out) {
   SetServing(view, plan, found, out);
-  out.Set("Progressing", found.progressing,
-          found.progressing ? api::Word(plan.operation) : std::string_view("Idle"),
+  const std::string_view work =
+      found.planned ? ReasonOf(found.operation->status.type) : api::Word(plan.operation);
+  out.Set("Progressing", found.progressing, found.progressing ? work : std::string_view("Idle"),
           found.progressing ? found.sentence : "nothing is being changed");
   out.Set("Degraded", !found.complaint.empty(),
           found.complaint.empty() ? "AllMembersWell" : "MembersUnwell",
@@ -336,7 +406,7 @@ void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
   SetWarnings(view, out);
   // kstatus expects that Reconciling and Stalled exist only while they are true.
   if (found.progressing) {
-    out.Set("Reconciling", true, api::Word(plan.operation), found.sentence);
+    out.Set("Reconciling", true, work, found.sentence);
   } else {
     out.Remove("Reconciling");
   }
@@ -357,13 +427,14 @@ api::ClusterStatus WithConditions(api::ClusterStatus status, Conditions conditio
 
 api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed& observed,
                               const plan::Plan& plan, const Outcome& outcome,
-                              const BackupSummary& backups, api::Time now) {
+                              const BackupSummary& backups, api::Time now,
+                              const api::EtcdTask* task) {
   const View view(desired, observed, now);
   const api::EtcdCluster& cluster = desired.cluster;
   api::ClusterStatus status;
   status.observed_generation = cluster.meta.generation;
   status.cluster_id = view.formed() ? ToHex(view.cluster_id().value) : cluster.status.cluster_id;
-  status.selector = api::MemberSelector(cluster.meta.uid);
+  status.selector = api::MemberSelector(api::IdentityOf(cluster));
   status.plan = PlanStatusOf(plan, outcome);
   status.endpoints.client = api::ServiceUrl(desired.cluster);
   if (api::SpeaksTls(desired.cluster)) {
@@ -378,20 +449,28 @@ api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed
   status.full_store = plan::NextFullStore(view, plan, !outcome.error);
   status.growth = plan::NextGrowth(view);
   status.update = plan::NextUpdate(view);
-  FillMembers(view, status);
-  const Findings found = Find(view, plan, status);
-  status.phase = PhaseWord(view, plan, found.ready);
-  status.message = found.sentence.empty() ? found.complaint : found.sentence;
+  std::optional<CurrentOperation> operation = FindOperation(view, plan, task);
+  const PlannedDowntime downtime(view, plan, operation);
+  if (operation) status.operation = operation->status;
+  FillMembers(view, downtime, status);
+  Findings found = Find(view, plan, std::move(operation), downtime, status);
+  if (found.planned) ShowAsPlanned(plan, downtime, status.plan);
+  found.sentence = Sentence(view, plan, status.plan, found);
+  if (found.sentence.empty()) found.sentence = found.complaint;
+  status.phase = PhaseWord(view, plan, found);
+  status.message = found.sentence;
   Conditions conditions(cluster.status.conditions, cluster.meta.generation, now);
   SetAll(view, plan, found, backups, conditions);
-  return WithConditions(std::move(status), std::move(conditions));
+  status.conditions = conditions.Take();
+  status.summary = Summary(status, found);
+  return status;
 }
 
 api::ClusterStatus MakeInvalidStatus(const api::EtcdCluster& cluster, const Error& error,
                                      api::Time now) {
   api::ClusterStatus status = cluster.status;
   status.observed_generation = cluster.meta.generation;
-  status.phase = "InvalidSpec";
+  status.summary = status.phase = "InvalidSpec";
   status.message = error.message;
   Conditions conditions(cluster.status.conditions, cluster.meta.generation, now);
   conditions.Set("Ready", false, "InvalidSpec", error.message);

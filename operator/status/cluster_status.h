@@ -1,9 +1,9 @@
 // MakeStatus: the status of an EtcdCluster and its EtcdMembers after one pass.
 //
-// The status is worked out anew in each pass, so losing it costs no information that safety needs.
-// Only three things are taken from the previous status: when a condition changed last, since when
-// the plan is the same, and ids that never change once they are written. The same facts give the
-// same status to the byte, so nothing is written for a cluster that does not change.
+// The status is computed again in each pass, so losing it costs no information that safety needs.
+// From the previous status come the times at which conditions and the plan last changed, the
+// operation in progress (operation.h), and ids that never change once they are written. The same
+// facts give the same status to the byte, so nothing is written for a cluster that does not change.
 //
 // Conditions: Ready (kubectl wait and kstatus look at it), Available (a quorum answers),
 // Progressing, Degraded, QuorumLost, BackupHealthy (only if backups are asked for). Reconciling,
@@ -13,10 +13,12 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 
 #include "api/etcd_cluster.h"
 #include "api/etcd_member.h"
+#include "api/task_kinds.h"
 #include "base/result.h"
 #include "plan/desired.h"
 #include "plan/observed.h"
@@ -40,13 +42,17 @@ struct BackupSummary {
   bool scheduled = false;                // whether a schedule makes backups now
 };
 
+// `task` is the cluster's running restart or replace task; nullptr: there is none.
 api::ClusterStatus MakeStatus(const plan::Desired& desired, const plan::Observed& observed,
                               const plan::Plan& plan, const Outcome& outcome,
-                              const BackupSummary& backups, api::Time now);
+                              const BackupSummary& backups, api::Time now,
+                              const api::EtcdTask* task = nullptr);
 
-// The status of one slot; `name` must be in observed.slots.
+// The status of one slot; `name` must be in observed.slots. If it is among `summaries`, the members
+// in the cluster's new status, both show the same.
 api::MemberStatus MakeMemberStatus(const plan::Desired& desired, const plan::Observed& observed,
-                                   const std::string& name, api::Time now);
+                                   const std::string& name, api::Time now,
+                                   std::span<const api::MemberSummary> summaries = {});
 
 // For an invalid spec: keeps the previous status, and the conditions say why nothing is done.
 api::ClusterStatus MakeInvalidStatus(const api::EtcdCluster& cluster, const Error& error,

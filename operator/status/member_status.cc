@@ -1,5 +1,7 @@
 #include "status/member_status.h"
 
+#include <algorithm>
+
 #include "api/names.h"
 #include "base/bytes.h"
 #include "plan/evidence.h"
@@ -32,11 +34,29 @@ std::optional<api::MemberServer> ServerRecord(const MemberView& member,
   return now;
 }
 
+// Members that are stopped on purpose are neither unhealthy nor being re-created.
+void ShowStop(const View& view, const MemberView& member, api::MemberSummary& summary) {
+  const bool stopped = summary.phase == MemberPhase::kRecreating;
+  if (!stopped && summary.phase != MemberPhase::kUnhealthy) return;
+  if (view.desired().deleted()) {
+    summary.phase = MemberPhase::kLeaving;
+    summary.reason = "the cluster is being deleted";
+  } else if (view.spec().replicas == 0 && stopped) {
+    summary.phase.reset();
+    if (FailureEvidence(view, member).empty()) summary.reason = "it is stopped for hibernation";
+  } else if (view.spec().replicas == 0 && member.server() != nullptr) {
+    summary.phase = MemberPhase::kReady;  // it only lacks the members that have stopped
+    summary.reason = "it is about to stop for hibernation";
+  }
+}
+
 }  // namespace
 
 MemberPhase PhaseOf(const View& view, const MemberView& member) {
   if (member.leaving) {
-    const bool gone = view.list_known() && !member.listed && !member.pod();
+    const bool removed =
+        view.list_known() ? !member.listed : member.slot->object.status.phase == MemberPhase::kGone;
+    const bool gone = removed && !member.pod();
     return gone ? MemberPhase::kGone : MemberPhase::kLeaving;
   }
   if (member.learner()) return MemberPhase::kSyncing;
@@ -86,16 +106,19 @@ api::MemberSummary SummaryOf(const View& view, const MemberView& member) {
   if (summary.phase != MemberPhase::kGone) {
     summary.reason = evidence.empty() ? Symptom(member) : evidence;
   }
+  ShowStop(view, member, summary);
   return summary;
 }
 
 api::MemberStatus MakeMemberStatus(const plan::Desired& desired, const plan::Observed& observed,
-                                   const std::string& name, api::Time now) {
+                                   const std::string& name, api::Time now,
+                                   std::span<const api::MemberSummary> summaries) {
   const View view(desired, observed, now);
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr || member.name != name) continue;
     const api::MemberStatus& before = member.slot->object.status;
-    const api::MemberSummary summary = SummaryOf(view, member);
+    const auto shown = std::ranges::find(summaries, name, &api::MemberSummary::name);
+    const api::MemberSummary summary = shown != summaries.end() ? *shown : SummaryOf(view, member);
     api::MemberStatus status;
     status.observed_generation = member.slot->object.meta.generation;
     status.phase = summary.phase;

@@ -483,6 +483,13 @@ Status EtcdWorld::Change(Cluster& cluster, const Method& method, const MessageLi
     for (const auto& [each, member] : cluster.members) Describe(member, *out.add_members());
     return {};
   }
+  if (path == etcdclient::kMemberUpdate.path) {
+    const auto& in = As<etcdserverpb::MemberUpdateRequest>(request);
+    if (cluster.members.contains(in.id())) {
+      cluster.members[in.id()].peer_url = in.peerurls(0);
+      return {};
+    }
+  }
   const std::uint64_t target = path == etcdclient::kMemberRemove.path
                                    ? As<etcdserverpb::MemberRemoveRequest>(request).id()
                                : path == etcdclient::kMemberPromote.path

@@ -44,6 +44,7 @@ obey c
 tell "--- a backup, and then the first member, which is watched"
 wait_for "the others wait for the first one" 90 says c "the canary to stay ready"
 expect_equal "versions" "$VERSION $VERSION $next" "$(versions c)"
+expect_equal "the operation" "Update 1 3" "$(status_of c '.status.operation | "\(.type) \(.done) \(.total)"')"
 saved=$(look etcdbackups '.items[] | select(.status.phase == "Completed") | .status.completionTime')
 first=$(look "pods?labelSelector=$(members_of c)" '[.items[].metadata.creationTimestamp] | max')
 [[ -n $saved && ! $saved > $first ]] || fail "the backup was complete at '$saved', and the first member restarted at $first"

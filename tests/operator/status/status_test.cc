@@ -7,6 +7,7 @@
 #include "operator/plan/world.h"
 #include "status/cluster_status.h"
 #include "status/conditions.h"
+#include "status/planned_downtime.h"
 
 namespace quorate::status {
 namespace {
@@ -299,6 +300,76 @@ TEST(StatusTest, AReplacedMemberOnALostNodeDoesNotKeepTheClusterFromReady) {
       MakeStatus(world.WhatIsDesired(), seen, plan, {}, {}, world.now);
   EXPECT_EQ(StatusOf(status, "Ready"), "True") << status.message;
   EXPECT_NE(status.message.find("kubectl delete node node3"), std::string::npos) << status.message;
+}
+
+TEST(StatusTest, APlannedRestartThatDoesNotComeBackInTimeIsDegraded) {
+  World world(3);
+  Advance(world);
+  world.cluster.spec.config.snapshot_count = 500;
+  world.Pass(minutes(1));
+  std::string restarted;
+  for (int i = 0; i < 10 && (restarted.empty() || world.HealthyVoters() < 3); ++i) {
+    const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Look(), world.now);
+    restarted = Look(world).operation.value().member;
+    if (plan.next) world.Do(*plan.next);
+    world.Settle();
+  }
+  ASSERT_TRUE(world.Silence(restarted));
+  const api::ClusterStatus starting = Look(world);
+  EXPECT_EQ(starting.summary, "Rolling:0/3");
+  EXPECT_EQ(starting.message, "Rolling update: 0 of 3 members updated; " + restarted +
+                                  " is restarting; waiting for it to be ready");
+  EXPECT_EQ(StatusOf(starting, "Degraded"), "False");
+  world.Pass(kPlannedDowntimeMax);
+  const api::ClusterStatus late = Look(world);
+  EXPECT_EQ(StatusOf(late, "Degraded"), "True");
+  EXPECT_NE(late.message.find(restarted), std::string::npos) << late.message;
+  EXPECT_EQ(late.operation.value().type, api::OperationType::kUpdate);
+}
+
+TEST(StatusTest, AFailedTlsHandshakeIsNotALostQuorum) {
+  World world(3);
+  Advance(world);
+  plan::Observed seen = world.Look();
+  seen.members.reset();
+  for (plan::Slot& slot : seen.slots) seen.tls_problem = slot.tls_error = "unknown CA";
+  for (plan::Slot& slot : seen.slots) slot.server.reset();
+  const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
+  const api::ClusterStatus status =
+      MakeStatus(world.WhatIsDesired(), seen, plan, {}, {}, world.now);
+  EXPECT_EQ(status.phase, "Unreachable");
+  EXPECT_EQ(StatusOf(status, "QuorumLost"), "Unknown");
+  EXPECT_EQ(StatusOf(status, "Available"), "Unknown");
+  EXPECT_EQ(FindCondition(status.conditions, "Ready")->reason, "TLSHandshakeFailed");
+  EXPECT_NE(status.message.find("unknown CA"), std::string::npos) << status.message;
+}
+
+TEST(StatusTest, AClusterThatAsksForAuthenticationIsNotReadyWithoutIt) {
+  World world(3);
+  Advance(world);
+  Look(world);
+  plan::Observed seen = world.Look();
+  seen.auth_problem = "Secret a-root has no password";
+  const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
+  const api::ClusterStatus status =
+      MakeStatus(world.WhatIsDesired(), seen, plan, {}, {}, world.now);
+  EXPECT_EQ(StatusOf(status, "Ready"), "False");
+  EXPECT_EQ(FindCondition(status.conditions, "Ready")->reason, "AuthenticationNotEnabled");
+  EXPECT_EQ(StatusOf(status, "Available"), "True") << "enabling it waits for this";
+  EXPECT_EQ(status.message, seen.auth_problem);
+}
+
+TEST(StatusTest, AMemberWhosePodIsNotReadyIsNamed) {
+  World world(3);
+  Advance(world);
+  Look(world);
+  plan::Observed seen = world.Look();
+  seen.slots[0].pod->ready = false;
+  const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
+  const api::ClusterStatus status =
+      MakeStatus(world.WhatIsDesired(), seen, plan, {}, {}, world.now);
+  EXPECT_EQ(status.phase, "Degraded");
+  EXPECT_EQ(status.message, seen.slots[0].object.meta.name + ": its pod is not ready");
 }
 
 TEST(StatusTest, APauseIsNotAStall) {
