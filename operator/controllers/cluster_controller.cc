@@ -16,6 +16,7 @@
 #include "controllers/maintenance_windows.h"
 #include "controllers/task_gate.h"
 #include "controllers/transitions.h"
+#include "controllers/volume_protection.h"
 #include "io/clock.h"
 #include "plan/rules/planned_backup.h"
 #include "status/conditions.h"
@@ -86,6 +87,9 @@ ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, C
       backups_(cached, clock) {}
 
 Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
+  if (const Status done = ProtectVolumes(live_, cached_, ref); !done.ok()) {
+    log::Warn("PVCs not annotated", {{"cluster", ToString(ref)}, {"error", done.error().message}});
+  }
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
     metrics_.ForgetCluster(ref.ns, ref.name);
