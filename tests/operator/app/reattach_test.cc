@@ -334,6 +334,25 @@ TEST_F(ReattachTest, BootstrapRestoreSaysWhichBackupItTookAndThatThereIsANewerOn
   EXPECT_TRUE(scene_.Until([&] { return scene_.Condition("OtherDataExists").empty(); }, 60));
 }
 
+TEST_F(ReattachTest, ArgoCdMayPruneNeitherNewNorRetainedPvcs) {
+  Create(1);
+  const kube::ObjectRef ref{"default", api::VolumeName(ids_.begin()->first)};
+  const auto annotation = [&](const char* key) {
+    return kube::Annotation(scene_.api.Peek(resources::kPersistentVolumeClaims, ref), key);
+  };
+  EXPECT_EQ(annotation("argocd.argoproj.io/sync-options"), "Prune=false,Delete=false");
+  DeleteCluster();
+  scene_.StopOperator();
+  scene_.api.Mutate(resources::kPersistentVolumeClaims, ref, [](Json& claim) {
+    claim["metadata"]["annotations"].erase("argocd.argoproj.io/sync-options");
+    claim["metadata"]["annotations"]["argocd.argoproj.io/compare-options"] = "mine";
+  });
+  scene_.StartOperator();
+  scene_.Pass(3);
+  EXPECT_EQ(annotation("argocd.argoproj.io/sync-options"), "Prune=false,Delete=false");
+  EXPECT_EQ(annotation("argocd.argoproj.io/compare-options"), "mine");
+}
+
 TEST_F(ReattachTest, KubectlChoosesTheServerContainerOfAMember) {
   Create(1);
   EXPECT_EQ(kube::Annotation(scene_.Get(resources::kPods, ids_.begin()->first),

@@ -18,6 +18,7 @@
 #include <vector>
 
 #include "base/log.h"
+#include "operator/app/object_events.h"
 #include "operator/app/scene.h"
 #include "sim/cluster/pod_servers.h"
 #include "sim/copies.h"
@@ -92,18 +93,24 @@ class Whole {
 
 class Life {
  public:
-  Life(Whole& whole, std::uint64_t seed) : whole_(whole), scene_(whole.scene), dice_(seed) {}
+  Life(Whole& whole, std::uint64_t seed)
+      : whole_(whole), scene_(whole.scene), dice_(seed), objects_(scene_, dice_) {}
 
   // What went wrong; "": nothing.
   std::string Live() {
     for (int i = 0; i < 5 && !whole_.Failed(); ++i) {
       Trouble();
       if (dice_.Below(2) == 0) Tell(whole_.servers->Disturb(dice_.Next()));
-      Happen();
+      if (dice_.Below(4) == 0 && silent_.empty()) {
+        Tell(objects_.Happen());
+      } else {
+        Happen();
+      }
       scene_.Pass(static_cast<int>(dice_.Below(std::array{5U, 40U, 40U, 300U}[dice_.Below(4)])));
     }
     Heal();
-    const std::string wrong = whole_.End(members_);
+    std::string wrong = whole_.End(static_cast<int>(objects_.WantedMembers()));
+    wrong += objects_.BrokenInvariants();
     return wrong.empty() ? "" : told_ + wrong;
   }
 
@@ -140,11 +147,12 @@ class Life {
     const std::string pod = pods.empty() ? "" : pods[dice_.Below(pods.size())];
     const std::string node = kube::Text(scene_.Get(resources::kPods, pod), "/spec/nodeName");
     switch (dice_.Below(10)) {
-      case 0:
-        members_ = 1 + static_cast<int>(dice_.Below(5));
-        Tell("replicas " + std::to_string(members_));
-        scene_.Apply(members_);
+      case 0: {
+        const int members = 1 + static_cast<int>(dice_.Below(5));
+        Tell("replicas " + std::to_string(members));
+        scene_.Apply(members);
         break;
+      }
       case 1:
       case 2:
         Tell("pod deleted: " + pod);
@@ -216,7 +224,7 @@ class Life {
   Whole& whole_;
   Scene& scene_;
   sim::Prng dice_;
-  int members_ = kMembers;
+  ObjectEvents objects_;
   bool twins_ = false;
   std::vector<std::string> silent_;  // nodes
   std::string told_;
