@@ -116,6 +116,22 @@ void AskLeaderForTimeToLive(const Context& context, CallPtr call,
       });
 }
 
+// A leader whose disk is slow applies entries later than its followers, which may have shown them
+// to clients already. So it answers only after a linearizable read.
+void AnswerTimeToLiveAsLeader(const Context& context, const CallPtr& call,
+                              const LeaseTimeToLiveRequest& request, const auth::Caller& caller) {
+  context.Read(node::Consistency::kLinearizable,
+               [call, request, caller](const Status& confirmed, const State* state) {
+                 if (!confirmed.ok()) return call->Fail(confirmed.error());
+                 if (!state->lessor->primary()) {
+                   return AskLeaderForTimeToLive(*state, call, request, caller);
+                 }
+                 const Status unchanged = state->book().CheckUnchanged(caller);
+                 if (!unchanged.ok()) return call->Fail(unchanged.error());
+                 call->Reply(TimeToLiveHere(*state, request).SerializeAsString());
+               });
+}
+
 void TimeToLive(const Context& context, CallPtr call, LeaseTimeToLiveRequest request) {
   auto known = Identify(context, *call);
   context.OnLoop([call = std::move(call), request = std::move(request),
@@ -127,9 +143,7 @@ void TimeToLive(const Context& context, CallPtr call, LeaseTimeToLiveRequest req
       if (!allowed.ok()) return call->Fail(std::move(allowed).error());
       caller = std::move(*allowed);
     }
-    if (state.lessor->primary()) {
-      return call->Reply(TimeToLiveHere(state, request).SerializeAsString());
-    }
+    if (state.lessor->primary()) return AnswerTimeToLiveAsLeader(state, call, request, caller);
     AskLeaderForTimeToLive(state, call, request, caller);
   });
 }
@@ -335,14 +349,20 @@ void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAns
   if (!request.ParseFromArray(body.data(), static_cast<int>(body.size()))) {
     return done(Error{Code::kInvalidArgument, "error unmarshalling request"});
   }
-  context.OnLoop([request = std::move(request), done = std::move(done)](const State& state) {
-    if (!state.lessor->primary()) return done(Error{Code::kUnknown, "not a primary lessor"});
-    const auto& wanted = request.leasetimetoliverequest();
-    if (!state.lessor->Exists(LeaseId{wanted.id()})) return done(errors::LeaseNotFound());
-    leasepb::LeaseInternalResponse response;
-    *response.mutable_leasetimetoliveresponse() = TimeToLiveHere(state, wanted);
-    done(response.SerializeAsString());
-  });
+  // See AnswerTimeToLiveAsLeader.
+  context.Read(node::Consistency::kLinearizable,
+               [request = std::move(request), done = std::move(done)](const Status& confirmed,
+                                                                      const State* state) {
+                 if (!confirmed.ok()) return done(confirmed.error());
+                 if (!state->lessor->primary())
+                   return done(Error{Code::kUnknown, "not a primary lessor"});
+                 const auto& wanted = request.leasetimetoliverequest();
+                 if (!state->lessor->Exists(LeaseId{wanted.id()}))
+                   return done(errors::LeaseNotFound());
+                 leasepb::LeaseInternalResponse response;
+                 *response.mutable_leasetimetoliveresponse() = TimeToLiveHere(*state, wanted);
+                 done(response.SerializeAsString());
+               });
 }
 
 }  // namespace quorate::api

@@ -5,12 +5,14 @@
 #include "api/leader_watch.h"
 #include "client_stream.h"
 #include "later_environment.h"
+#include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
 #include "server/node/waiting_node.h"
 #include "sim/clock.h"
 #include "sim/prng.h"
 #include "storage/batch.h"
 #include "storage/memory_backend.h"
+#include "whole_member.h"
 
 namespace quorate::api {
 namespace {
@@ -168,6 +170,39 @@ TEST_F(KeepAliveStreamTest, EndsAlsoWhileARenewalWaitsAndAnswersItNoMore) {
   ASSERT_TRUE(stream->end.has_value());
   Confirm({});
   EXPECT_TRUE(stream->sent.empty());
+}
+
+// A leader with a slow disk listed the keys of a lease whose revocation a client had seen at a
+// follower.
+TEST(LeaseTimeToLiveTest, TheLeaderFirstAppliesWhatIsCommitted) {
+  WholeMember member;
+  const auto revoke_during_the_read = [&member] {
+    etcdserverpb::LeaseGrantRequest grant;
+    grant.set_id(2);
+    grant.set_ttl(60);
+    ASSERT_EQ(member.Call("/etcdserverpb.Lease/LeaseGrant", grant), "ok");
+    member.node.before_read = [&member] {
+      etcdserverpb::LeaseRevokeRequest revoke;
+      revoke.set_id(2);
+      CallMethod(member.router, "/etcdserverpb.Lease/LeaseRevoke", revoke.SerializeAsString());
+    };
+  };
+  leasepb::LeaseInternalRequest request;
+  request.mutable_leasetimetoliverequest()->set_id(2);
+
+  revoke_during_the_read();
+  ASSERT_EQ(member.Call("/etcdserverpb.Lease/LeaseTimeToLive", request.leasetimetoliverequest()),
+            "ok");
+  etcdserverpb::LeaseTimeToLiveResponse response;
+  ASSERT_TRUE(response.ParseFromString(member.reply));
+  EXPECT_EQ(response.ttl(), -1);
+
+  revoke_during_the_read();
+  bool found = true;
+  AnswerPeerTimeToLive(member.context, request.SerializeAsString(),
+                       [&found](const Result<std::string>& answer) { found = answer.ok(); });
+  member.node.Run();
+  EXPECT_FALSE(found) << "when a follower asks";
 }
 
 }  // namespace
