@@ -205,7 +205,7 @@ class SpoiledRun {
         ASSERT_FALSE(lines.empty());
         EXPECT_GE(lines.back().last(), archived_);
         for (const StoredSegment& segment : lines.back().segments) {
-          EXPECT_TRUE(ReadSegment(*direct_, segment.key, {}).ok()) << segment.key;
+          EXPECT_TRUE(ReadSegment(*direct_, segment.key(), {}).ok()) << segment.key();
         }
         break;
       }
