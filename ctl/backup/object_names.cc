@@ -33,7 +33,10 @@ std::optional<std::vector<std::int64_t>> ReadNumbers(std::string_view text, std:
   const char* at = text.data();
   const char* const end = at + text.size();
   for (std::size_t i = 0; i < count; ++i) {
-    if (i > 0 && (at == end || *at++ != '-')) return std::nullopt;
+    if (i > 0) {
+      if (at == end || *at != '-') return std::nullopt;
+      ++at;
+    }
     const auto parsed = std::from_chars(at, end, numbers[i]);
     if (parsed.ec != std::errc() || numbers[i] < 0) return std::nullopt;
     at = parsed.ptr;

@@ -319,8 +319,11 @@ Result<Route> PlanRestore(objectstore::ObjectStore& store, const std::string& lo
   std::optional<Entry> named;
   if (!location.empty()) {
     auto found = Find(store, location, stage);
-    if (found.ok()) named = std::move(found).value();
-    if (!named && found.error().code != Code::kNotFound) return std::move(found).error();
+    if (found.ok()) {
+      named = std::move(found).value();
+    } else if (found.error().code != Code::kNotFound) {
+      return std::move(found).error();
+    }
     stage = Stage::kStore;
   }
   if (named && named->plain) {

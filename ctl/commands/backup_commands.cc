@@ -28,7 +28,7 @@ constexpr const char* kReturnsTo = "QUORATE_RETURNS_TO";
 
 // A recovery starts a timeline, whose record cannot be changed. So a mistyped date is refused.
 Result<backup::ArchiveTime> ReadRecoveredAt(const Session& session, const std::string& text) {
-  const auto time = backup::ParseArchiveTime(text);
+  auto time = backup::ParseArchiveTime(text);
   if (!time.ok()) return Annotate(time.error(), "--recovered-at");
   if (*time <= session.clock().WallNow() + std::chrono::hours(1)) return time;
   return Error{Code::kInvalidArgument, "--recovered-at: " + text + " is in the future"};

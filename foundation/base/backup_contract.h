@@ -48,7 +48,7 @@ inline constexpr const char* kTimelinesVariable = "QUORATE_TIMELINES";
 // For `backup verify`, `restore` and `put-back`: the same as --timeline.
 inline constexpr const char* kSourceTimelineVariable = "QUORATE_SOURCE_TIMELINE";
 // For `backup verify` and `restore`: "NAMESPACE/NAME" of the cluster that is to be restored. The
-// report then has the kNewer fields.
+// report then names the newer one.
 inline constexpr const char* kTargetClusterVariable = "QUORATE_TARGET_CLUSTER";
 // For `backup verify` and `put-back`: the key of the object that records an EtcdRestore in the
 // store, that EtcdRestore's UID, and whether it is approved.

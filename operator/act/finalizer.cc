@@ -37,7 +37,7 @@ Status Do(const Context& context, const plan::RemoveFinalizer&) {
   if (!cluster.ok()) return cluster.error();
   if (!cluster->meta.deleted) return OutOfDate("the cluster is not being deleted");
   // Secrets that the operator may not delete do not hold up the deletion of the cluster.
-  const Status cleaned = tls::DeleteSecretsWithoutData(context.kube, *cluster);
+  Status cleaned = tls::DeleteSecretsWithoutData(context.kube, *cluster);
   if (!cleaned.ok()) {
     if (kube::ReasonOf(cleaned.error()) != kube::Reason::kForbidden) return cleaned;
     log::Warn("Secrets of a deleted cluster are left", {{"error", cleaned.error().message}});

@@ -147,7 +147,7 @@ Json RestoreReportOf(const Json& pod) {
 // "LOCATION, revision N"; "": the report has no location.
 std::string RestorePointIn(const Json& report, const std::string& location_field,
                            const std::string& revision_field) {
-  const std::string location = kube::Text(report, "/" + location_field);
+  std::string location = kube::Text(report, "/" + location_field);
   const Json* revision = kube::Find(report, "/" + revision_field);
   if (location.empty() || revision == nullptr) return location;
   return location + ", revision " +

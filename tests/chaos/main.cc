@@ -97,7 +97,7 @@ Settings Parse(int argc, char** argv) {
     } else if (flag == "--round-seconds") {
       settings.round_seconds = std::atoi(value.c_str());
     } else if (flag == "--pause-ms") {
-      settings.pause_ms = std::atoi(value.c_str());
+      settings.pause_ms = static_cast<int>(std::strtol(value.c_str(), nullptr, 10));
     } else {
       Refuse("does not know " + flag);
     }

@@ -120,7 +120,8 @@ TEST_F(ArchiverFaultsTest, ArchivesWhileAnotherThreadListsTheStore) {
   handles.push_back(std::make_unique<MemoryStore>(world_.bucket));
   StorePool pool(std::move(handles));
   std::promise<void> release;
-  auto slow = pool.Submit([&](objectstore::ObjectStore&) { release.get_future().wait(); });
+  [[maybe_unused]] auto slow =
+      pool.Submit([&](objectstore::ObjectStore&) { release.get_future().wait(); });
   world_.options.pool = &pool;
   std::vector<BackupWorld::Step> steps = {[&] { world_.Write(1); }, [] {}, [] {}, [] {}, [] {}};
   steps.emplace_back([&] {

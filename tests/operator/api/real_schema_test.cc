@@ -189,7 +189,7 @@ TEST_F(RealSchemaTest, TheStoresOfTheManualAreTaken) {
        "--certificate-authority=" + server_->ca_file(), "apply", "--server-side", "-f", "-"},
       ManifestsOf("docs/backup-stores.md"));
   EXPECT_EQ(applied.exit, 0) << applied.err;
-  EXPECT_EQ(client_->List(resources::kEtcdBackupStores, "default", "")->size(), 7U);
+  EXPECT_EQ(client_->List(resources::kEtcdBackupStores, "default", "")->size(), 8U);
 }
 
 TEST_F(RealSchemaTest, AStoreThatNoPodCouldUseIsRefused) {

@@ -127,7 +127,8 @@ void ObjectEvents::CheckOneShotObjects(bool at_start) {
       const std::string outcome = OutcomeOf(object);
       const auto known = outcomes_.find(key);
       if (known != outcomes_.end() && known->second != outcome) {
-        broken_.insert(key + " acted again: it was " + known->second + ", and is " + outcome);
+        std::string text = key + " acted again: it was ";
+        broken_.insert(text.append(known->second).append(", and is ").append(outcome));
       }
       const bool recorded =
           OutcomeOf(ParseJson(kube::Annotation(object, "quorate.dev/outcome"))) == outcome;
