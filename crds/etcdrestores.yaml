@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -42,27 +43,27 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: One return of a cluster, or of some of its keys, to an earlier state.
+          description: A restore of a cluster, or of some of its keys, to a backup or a point in time.
           required:
             - spec
           x-kubernetes-validations:
-            - rule: >-
-                size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+            - rule: size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: >-
-                metadata.name must be at most 40 lower-case letters, digits and dashes, beginning with a letter;
-                choose another name
+                metadata.name must be at most 40 lower-case letters, digits and dashes, beginning with a letter; choose
+                another name
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdRestore.'
+              description: 'The kind of this object: EtcdRestore.'
             metadata:
               type: object
             spec:
+              title: EtcdRestoreSpec
               type: object
-              description: What is to be done. Fixed.
+              description: What to restore. It is immutable.
               required:
                 - clusterRef
               x-kubernetes-validations:
@@ -76,8 +77,9 @@ spec:
                   message: keys go with mode Keys; give both or neither
               properties:
                 clusterRef:
+                  title: LocalRef
                   type: object
-                  description: The EtcdCluster.
+                  description: The EtcdCluster to restore.
                   required:
                     - name
                   properties:
@@ -87,19 +89,21 @@ spec:
                       minLength: 1
                       maxLength: 253
                 mode:
+                  title: RestoreMode
                   type: string
                   description: >-
-                    InPlace: the cluster itself returns, under the same name and addresses. Inspect: a second cluster of
-                    one member, named after this object and deleted with it, shows the earlier state. Keys: the keys of
-                    spec.keys are put back as they were, while the cluster serves.
+                    InPlace restores the cluster itself, which keeps its name and addresses. Inspect restores into a
+                    separate single-member cluster that is named after this object and deleted with it. Keys restores
+                    only the keys in spec.keys, while the cluster keeps serving.
                   enum:
                     - InPlace
                     - Inspect
                     - Keys
                   default: InPlace
                 source:
+                  title: RestoreSpec
                   type: object
-                  description: The backup to return to. Exactly one of backupRef and storeRef.
+                  description: The backup or point in time to restore. Set exactly one of backupRef and storeRef.
                   x-kubernetes-validations:
                     - rule: has(self.backupRef) != has(self.storeRef)
                       message: source needs exactly one of backupRef and storeRef; remove one or add one
@@ -108,7 +112,8 @@ spec:
                     - rule: '!has(self.time) || !has(self.revision) || self.revision == 0'
                       message: source.time and revision both name a moment; remove one
                   properties:
-                    backupRef:
+                    backupRef:  # cpp: unchecked
+                      title: LocalRef
                       type: object
                       description: A completed EtcdBackup.
                       required:
@@ -119,9 +124,12 @@ spec:
                           description: Name of the object, in the same namespace.
                           minLength: 1
                           maxLength: 253
-                    storeRef:
+                    storeRef:  # cpp: unchecked
+                      title: LocalRef
                       type: object
-                      description: An EtcdBackupStore, when there is no EtcdBackup object for the backup.
+                      description: >-
+                        The EtcdBackupStore to read from, when there is no EtcdBackup object for the backup. Requires
+                        path.
                       required:
                         - name
                       properties:
@@ -133,100 +141,112 @@ spec:
                     path:
                       type: string
                       description: >-
-                        Folder of the backup below the store's prefix, with storeRef. With time or revision it can also be
-                        the folder of all backups of a cluster.
+                        With storeRef, the path of the backup relative to the store's prefix. With time or revision, it
+                        can also be the directory that holds all backups of a cluster.
                       maxLength: 512
                       minLength: 1
-                    time:
+                    time:  # cpp: type=PreciseTime
                       type: string
                       format: date-time
-                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})$
                       description: >-
-                        Restore to this time, such as 2026-11-21T07:30:00Z or 2026-11-21T08:30:00.25+01:00, with T and Z
-                        in upper case. Changes after the backup come from the cluster's archive (spec.archive).
+                        Restores to this point in time, such as 2026-11-21T07:30:00Z or 2026-11-21T08:30:00.25+01:00,
+                        with T and Z in upper case. Changes after the backup are replayed from the cluster's archive
+                        (spec.archive). Set at most one of time and revision.
+                      pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})$
                     revision:
                       type: integer
                       format: int64
-                      description: Return to this revision, in the same way. 0 means all that the backup has.
+                      description: >-
+                        Restores to this revision, using the archive as time does. 0 restores everything that the backup
+                        contains.
                       minimum: 0
                       default: 0
                 undo:
                   type: boolean
                   description: >-
-                    Take the cluster's last return back. It goes on with the volumes that were kept then.
+                    Undoes the cluster's last restore: the cluster continues from the volumes that were kept from before
+                    it. Set exactly one of source and undo.
                   default: false
                 keys:
                   type: array
                   description: >-
-                    With mode Keys, what is put back. A key with a lease belongs to a running program: it is put back
-                    only while that lease lives, and a key that has got another lease since is left as it is.
+                    With mode Keys, the keys to restore. A key with a lease belongs to a running application, so it is
+                    restored only if that lease is still alive. A key that has since been attached to another lease is
+                    left unchanged.
                   maxItems: 64
+                  x-kubernetes-list-type: atomic
                   items:
+                    title: KeySelection
                     type: object
-                    description: Some keys. Exactly one of key, prefix and range.
+                    description: A selection of keys. Set exactly one of key, prefix and range.
                     x-kubernetes-validations:
                       - rule: '(has(self.key) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.range) ? 1 : 0) == 1'
                         message: each of the keys needs exactly one of key, prefix and range; remove one or add one
                       - rule: >-
-                          self.encoding == 'Text' || [has(self.key) ? self.key : '', has(self.prefix) ? self.prefix :
-                          '', has(self.range) ? self.range.begin : '', has(self.range) && has(self.range.end) ?
-                          self.range.end : ''].all(text,
+                          self.encoding == 'Text'
+                          || [has(self.key) ? self.key : '', has(self.prefix) ? self.prefix : '', has(self.range) ?
+                          self.range.begin : '', has(self.range)
+                          && has(self.range.end) ? self.range.end : ''].all(text,
                           text.matches('^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$'))
                         message: with encoding Base64, keys are written as base64; printf KEY | base64 makes it
                       - rule: >-
-                          self.encoding != 'Text' || !has(self.range) || !has(self.range.end) || self.range.end == '' ||
-                          self.range.begin < self.range.end
+                          self.encoding != 'Text' || !has(self.range) || !has(self.range.end) || self.range.end == ''
+                          || self.range.begin < self.range.end
                         message: range.end must come after range.begin; leave it out for all keys from begin on
                     properties:
                       encoding:
+                        title: KeyEncoding
                         type: string
-                        description: How the keys are written here. Base64 is for keys that are no text.
+                        description: Encoding of key, prefix and range. Use Base64 for binary keys.
                         enum:
                           - Text
                           - Base64
                         default: Text
-                      key:
+                      key:  # cpp: optional
                         type: string
-                        description: This key alone.
+                        description: A single key.
                         minLength: 1
                         maxLength: 2048
-                      prefix:
+                      prefix:  # cpp: optional
                         type: string
-                        description: All keys that begin with this, such as /app/. An empty text means all keys.
+                        description: All keys with this prefix, such as /app/. An empty string selects all keys.
                         maxLength: 2048
                       range:
+                        title: KeyRangeSpec
                         type: object
-                        description: All keys from begin on, up to but not including end.
+                        description: All keys from begin (inclusive) to end (exclusive).
                         required:
                           - begin
                         properties:
                           begin:
                             type: string
-                            description: The first key.
+                            description: The first key in the range.
                             minLength: 1
                             maxLength: 2048
                           end:
                             type: string
-                            description: The first key that is not in the range. Absent means no end.
+                            description: The first key after the range. If unset, the range has no upper bound.
                             maxLength: 2048
-                  x-kubernetes-list-type: atomic
                 safetyBackup:
+                  title: SafetyBackupSpec
                   type: object
-                  description: The backup of the present state, made before anything is stopped.
+                  description: A backup of the current state, taken before any member is stopped.
                   default: {}
                   properties:
                     policy:
+                      title: SafetyBackup
                       type: string
                       description: >-
-                        Required: the cluster returns only after this backup is complete. Skip: without it, as for a
-                        cluster that has lost its quorum. The volumes are kept either way.
+                        With Required, the restore starts only after this backup has completed. Skip restores without
+                        it, for example when the cluster has lost its quorum. The old volumes are kept in both cases.
                       enum:
                         - Required
                         - Skip
                       default: Required
-                    storeRef:
+                    storeRef:  # cpp: unchecked
+                      title: LocalRef
                       type: object
-                      description: The EtcdBackupStore for it; without this field, the source's store.
+                      description: The EtcdBackupStore for the safety backup. Defaults to the store of the source.
                       required:
                         - name
                       properties:
@@ -238,7 +258,8 @@ spec:
                 approveWithin:
                   type: string
                   description: >-
-                    Without an approval for so long, at least 10m, it fails, so that retention may delete its backup.
+                    The restore fails if it is not approved within this time, so that retention can delete its backup
+                    again. The minimum is 10m.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   default: 168h
@@ -248,30 +269,33 @@ spec:
                 keepVolumesFor:
                   type: string
                   description: >-
-                    How long the volumes from before are kept once the cluster serves again, at least 1h. They stay
-                    longer while no newer backup was restored in a trial. 0s keeps them until a person deletes them.
+                    How long the old volumes are kept after the cluster serves again, at least 1h. They are kept longer
+                    until a newer backup has passed a test restore. 0s keeps them until you delete them.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   default: 0s
                   x-kubernetes-validations:
                     - rule: >-
-                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && (duration(self) == duration('0s') ||
-                        duration(self) >= duration('1h'))
-                      message: >-
-                        keepVolumesFor must be 0s, which keeps them until a person deletes them, or at least 1h
+                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && (duration(self) == duration('0s')
+                        || duration(self) >= duration('1h'))
+                      message: keepVolumesFor must be 0s, which keeps them until a person deletes them, or at least 1h
             status:
+              title: EtcdRestoreStatus
               type: object
-              description: What was observed.
+              description: The plan, progress and result of the restore.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 phase:
+                  title: RestorePhase
                   type: string
-                  description: How far it is.
+                  description: Phase of the restore.
                   enum:
                     - Pending
                     - AwaitingApproval
@@ -282,50 +306,54 @@ spec:
                   default: Pending
                 plan:
                   type: string
-                  description: To which state the cluster returns, and what is lost. Read it before you approve.
+                  description: >-
+                    A description of the state that will be restored and of what will be lost. Read it before you
+                    approve the restore.
                   maxLength: 4096
                 planID:
                   type: string
                   description: >-
-                    Approve the plan by setting the annotation quorate.dev/approve to this value. It changes when the
-                    plan changes, and a copy of this object has another one.
+                    To approve the plan, set the annotation quorate.dev/approve to this value. It changes when the plan
+                    changes, and a copy of this object has a different one.
                   maxLength: 64
                 planIDRequired:
                   type: string
                   description: >-
-                    Why the cluster's name does not approve this restore, for example because it has run before.
+                    Why this restore can be approved only with planID and not with the cluster's name, for example
+                    because it has run before.
                   maxLength: 1024
                 fromRevision:
                   type: integer
                   format: int64
-                  description: The revision that the cluster had before; 0 means not known.
+                  description: The cluster's revision before the restore; 0 if it is not known.
                   default: 0
                 toRevision:
                   type: integer
                   format: int64
-                  description: The revision that the cluster returns to; 0 means not known.
+                  description: The revision that is restored; 0 if it is not known.
                   default: 0
-                toTime:
+                toTime:  # cpp: type=PreciseTime
                   type: string
                   format: date-time
-                  description: The moment that the cluster returns to.
+                  description: The point in time that is restored.
                 safetyBackup:
                   type: string
-                  description: Name of the EtcdBackup of the state before.
+                  description: Name of the EtcdBackup of the state before the restore.
                   maxLength: 253
                 contentHash:
                   type: string
                   description: >-
-                    Hash of the keys that the trial restored. The first restored member must have the same before it
-                    serves. Absent if there was no trial.
+                    Hash of the keys in the test restore. The first restored member must have the same hash before it
+                    serves. Unset if there was no test restore.
                   maxLength: 32
-                testRestore:
+                testRestore:  # cpp: optional
+                  title: TestRestoreStatus
                   type: object
-                  description: The newest test restore that passed or could not run; see the condition Verified.
+                  description: The latest test restore that passed or could not run. The condition Verified says which.
                   properties:
                     path:
                       type: string
-                      description: The exact backup that was restored. The cluster is restored from the same one.
+                      description: The exact backup that was tested. The cluster is restored from the same one.
                       maxLength: 1024
                     copy:
                       type: string
@@ -334,76 +362,84 @@ spec:
                     completionTime:
                       type: string
                       format: date-time
-                      description: When it ended. A result is renewed if it is older than five minutes.
+                      description: When the test restore ended. It is repeated if the result is older than five minutes.
                     approval:
                       type: string
-                      description: The approval that the restore had when this test restore started.
+                      description: The value of the annotation quorate.dev/approve when the test restore started.
                       maxLength: 253
-                keys:
+                keys:  # cpp: optional
+                  title: KeysStatus
                   type: object
-                  description: With mode Keys, what is put back. Until phase Completed the counts are planned ones.
+                  description: >-
+                    With mode Keys, the changes that the restore makes. The counts are planned until the phase is
+                    Completed, and actual afterwards.
                   properties:
                     plannedAt:
                       type: integer
                       format: int64
-                      description: The revision of the cluster that was compared with the earlier state; 0 before that.
+                      description: The cluster revision that was compared with the source; 0 until then.
                       default: 0
                     created:
                       type: integer
                       format: int64
-                      description: Keys that exist again.
+                      description: Number of deleted keys that are recreated.
                       default: 0
                     changed:
                       type: integer
                       format: int64
-                      description: Keys that have their earlier value again.
+                      description: Number of keys that get their old value back.
                       default: 0
                     deleted:
                       type: integer
                       format: int64
-                      description: Keys that did not exist then.
+                      description: Number of keys that are deleted because they are not in the source.
                       default: 0
                     leased:
                       type: integer
                       format: int64
-                      description: Keys left to the programs that hold their leases, or whose lease is over.
+                      description: >-
+                        Number of keys that are skipped because an application holds their lease or the lease has
+                        expired.
                       default: 0
                     conflicts:
                       type: integer
                       format: int64
-                      description: Keys left as they are, because they changed after the plan.
+                      description: Number of keys that are skipped because they changed after the plan was made.
                       default: 0
                     revision:
                       type: integer
                       format: int64
-                      description: The revision at which all of them were back; 0 before that.
+                      description: The revision at which all keys had been restored; 0 until then.
                       default: 0
                     names:
                       type: array
-                      description: 'The first of them: + is created, ~ is changed, - is deleted.'
+                      description: The first affected keys, each prefixed with + (created), ~ (changed) or - (deleted).
                       maxItems: 64
+                      x-kubernetes-list-type: atomic
                       items:
                         type: string
-                        description: One key.
+                        description: An affected key.
                         maxLength: 4096
-                      x-kubernetes-list-type: atomic
                 completionTime:
                   type: string
                   format: date-time
                   description: When the cluster served again.
                 message:
                   type: string
-                  description: What is being done or waited for.
+                  description: A description of what the restore is doing or waiting for.
                   maxLength: 32768
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -413,11 +449,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -425,21 +461,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -39,7 +40,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: 'A role of one cluster: which keys its users may read and write.'
+          description: 'An etcd RBAC role: the keys of one cluster that its users may read and write.'
           required:
             - spec
           x-kubernetes-validations:
@@ -48,15 +49,16 @@ spec:
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdRole.'
+              description: 'The kind of this object: EtcdRole.'
             metadata:
               type: object
             spec:
+              title: RoleSpec
               type: object
-              description: What the role permits. In etcd it has the name of this object.
+              description: The role's permissions. In etcd, the role has the name of this object.
               required:
                 - clusterRef
               x-kubernetes-validations:
@@ -64,8 +66,9 @@ spec:
                   message: the cluster of a role cannot be changed; make another EtcdRole
               properties:
                 clusterRef:
+                  title: LocalRef
                   type: object
-                  description: The EtcdCluster. It cannot be changed.
+                  description: The EtcdCluster that has the role. It is immutable.
                   required:
                     - name
                   properties:
@@ -76,11 +79,12 @@ spec:
                       maxLength: 253
                 permissions:
                   type: array
-                  description: Permissions add up. Absent means none.
+                  description: The permissions that the role grants. They are additive; an empty list grants nothing.
                   maxItems: 256
                   items:
+                    title: PermissionSpec
                     type: object
-                    description: One permission. Exactly one of key, prefix and range.
+                    description: A permission on some keys. Set exactly one of key, prefix and range.
                     required:
                       - type
                     x-kubernetes-validations:
@@ -88,58 +92,67 @@ spec:
                         message: a permission needs exactly one of key, prefix and range; remove one or add one
                     properties:
                       type:
+                        title: PermissionType
                         type: string
-                        description: What may be done with these keys.
+                        description: The kind of access that is granted.
                         enum:
                           - Read
                           - Write
                           - ReadWrite
-                      key:
+                      key:  # cpp: optional
                         type: string
-                        description: This key alone.
+                        description: A single key.
                         minLength: 1
                         maxLength: 1024
-                      prefix:
+                      prefix:  # cpp: optional
                         type: string
-                        description: All keys that begin with this text, such as /app/. An empty text means all keys.
+                        description: All keys with this prefix, such as /app/. An empty string selects all keys.
                         maxLength: 1024
                       range:
+                        title: KeyRangeSpec
                         type: object
-                        description: All keys from begin on, up to but not including end.
+                        description: All keys from begin (inclusive) to end (exclusive).
                         required:
                           - begin
                         x-kubernetes-validations:
-                          - rule: "!has(self.end) || self.end == '' || self.begin < self.end"
+                          - rule: >-
+                              !has(self.end) || self.end == '' || self.begin < self.end
                             message: range.end must come after range.begin; leave it out for all keys from begin on
                         properties:
                           begin:
                             type: string
-                            description: The first key.
+                            description: The first key in the range.
                             minLength: 1
                             maxLength: 1024
                           end:
                             type: string
-                            description: The first key that is not in the range. Absent means no end.
+                            description: The first key after the range. If unset, the range has no upper bound.
                             maxLength: 1024
             status:
+              title: RoleStatus
               type: object
-              description: What was observed.
+              description: The observed state of the role.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -149,11 +162,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -161,21 +174,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

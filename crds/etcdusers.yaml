@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -42,43 +43,49 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: 'A user of one cluster, with the Secret that an application mounts to be this user.'
+          description: >-
+            An etcd user of one cluster. The operator writes a Secret with the user's credentials for applications to
+            mount.
           required:
             - spec
           x-kubernetes-validations:
-            - rule: "!((has(self.spec.name) && self.spec.name != '' ? self.spec.name : self.metadata.name) in ['root', 'application'])"
-              message: >-
-                root and application are the names in the operator's own certificates; choose another name
+            - rule: >-
+                !((has(self.spec.name)
+                && self.spec.name != '' ? self.spec.name : self.metadata.name) in ['root', 'application'])
+              message: root and application are the names in the operator's own certificates; choose another name
             - rule: size(self.metadata.name) <= 64
               message: metadata.name must be at most 64 characters; choose a shorter name
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdUser.'
+              description: 'The kind of this object: EtcdUser.'
             metadata:
               type: object
             spec:
+              title: UserSpec
               type: object
               description: >-
-                Who the user is. Without passwordSecretRef and clientCertificate the operator generates a password.
+                The user's name, roles and credentials. If neither passwordSecretRef nor clientCertificate is set, the
+                operator generates a password.
               required:
                 - clusterRef
               x-kubernetes-validations:
                 - rule: >-
-                    self.clusterRef == oldSelf.clusterRef && (has(self.name) ? self.name : '') == (has(oldSelf.name) ?
-                    oldSelf.name : '')
+                    self.clusterRef == oldSelf.clusterRef
+                    && (has(self.name) ? self.name : '') == (has(oldSelf.name) ? oldSelf.name : '')
                   message: the cluster and the name of a user cannot be changed; make another EtcdUser
-                - rule: "!has(self.passwordSecretRef) || !has(self.clientCertificate)"
+                - rule: '!has(self.passwordSecretRef) || !has(self.clientCertificate)'
                   message: passwordSecretRef and clientCertificate exclude each other; remove one
-                - rule: "!has(self.rotateAfter) || !has(self.passwordSecretRef) && !has(self.clientCertificate)"
+                - rule: '!has(self.rotateAfter) || !has(self.passwordSecretRef) && !has(self.clientCertificate)'
                   message: rotateAfter is for generated passwords; remove it
               properties:
                 clusterRef:
+                  title: LocalRef
                   type: object
-                  description: The EtcdCluster. It cannot be changed.
+                  description: The EtcdCluster that has the user. It is immutable.
                   required:
                     - name
                   properties:
@@ -87,31 +94,33 @@ spec:
                       description: Name of the object, in the same namespace.
                       minLength: 1
                       maxLength: 253
-                name:
+                name:  # cpp: check-size
                   type: string
-                  description: The user's name in etcd. Absent means the name of this object. It cannot be changed.
+                  description: The user name in etcd. Defaults to the name of this object. It is immutable.
                   maxLength: 64
                   pattern: ^([A-Za-z0-9][A-Za-z0-9._@-]*)?$
                 roles:
                   type: array
-                  description: Names of EtcdRole objects of the same cluster, or root for a user who may do everything.
+                  description: Names of EtcdRoles of the same cluster, or root for full access.
                   maxItems: 64
                   x-kubernetes-list-type: set
-                  items:
+                  items:  # cpp: unchecked
                     type: string
-                    description: A name.
+                    description: Name of a role.
                     minLength: 1
                     maxLength: 253
                 passwordSecretRef:
+                  title: SecretKeyRef
                   type: object
-                  description: The user's password is in this Secret of yours. Changes are followed within minutes.
+                  description: >-
+                    A key of your own Secret that contains the password. A change takes effect within minutes.
                   required:
                     - name
                     - key
                   properties:
                     name:
                       type: string
-                      description: Name of the Secret.
+                      description: Name of the Secret, in the same namespace.
                       minLength: 1
                       maxLength: 253
                     key:
@@ -120,62 +129,73 @@ spec:
                       minLength: 1
                       maxLength: 253
                 clientCertificate:
+                  title: ClientCertificateSpec
                   type: object
                   description: >-
-                    The user has no password, but a certificate of the cluster's CA with the user's name. It needs
-                    tls.mode SelfSigned in the EtcdCluster.
+                    Authenticates the user with a client certificate instead of a password. The cluster's CA issues it
+                    for the user name. Requires tls.mode SelfSigned in the EtcdCluster.
                   properties:
                     duration:
                       type: string
-                      description: The certificate's life, 1h to 87600h. After two thirds of it a new one is made.
+                      description: >-
+                        Lifetime of the certificate, from 1h to 87600h. It is renewed after two thirds of its lifetime.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 2160h
                       x-kubernetes-validations:
                         - rule: >-
-                            self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self)
-                            >= duration('1h') && duration(self) <= duration('87600h')
+                            self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('1h')
+                            && duration(self) <= duration('87600h')
                           message: clientCertificate.duration must be between 1h and 87600h; 2160h are 90 days
                 rotateAfter:
                   type: string
                   description: >-
-                    The age at which a generated password is replaced, such as 720h. Applications must read the Secret
-                    again then. Absent means never.
+                    The age at which a generated password is rotated, at least 1h, such as 720h. Applications must then
+                    reload the Secret. If unset, the password is never rotated.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('1h')
                       message: rotateAfter must be at least 1h, in hours, minutes and seconds (30 days are 720h)
                 deletionPolicy:
+                  title: UserDeletion
                   type: string
-                  description: What becomes of the user in etcd when this object is deleted.
+                  description: >-
+                    What happens to the user in etcd when this object is deleted. Revoke deletes the user, and Retain
+                    keeps it.
                   enum:
                     - Revoke
                     - Retain
                   default: Revoke
             status:
+              title: UserStatus
               type: object
-              description: What was observed.
+              description: The observed state of the user.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 secretName:
                   type: string
-                  description: The Secret that an application mounts.
+                  description: Name of the Secret that applications mount. Unset until it has been created.
                   maxLength: 253
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -185,11 +205,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -197,21 +217,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

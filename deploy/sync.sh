@@ -1,12 +1,14 @@
 #!/usr/bin/env bash
-# sync.sh: brings what is derived from crds/ and the chart up to date.
+# sync.sh: regenerates the committed files that are derived from crds/ and the Helm chart.
 #
 # Usage: deploy/sync.sh [--check]
 #
-#   crds/*.yaml                -> helm/quorate-operator/files/crds/    (helm packs no file from outside a chart)
+#   crds/*.yaml                -> helm/quorate-operator/files/crds/    (Helm cannot package files outside the chart)
+#   crds/*.yaml                -> docs/reference/crds/                 (the field reference)
 #   helm/quorate-operator      -> deploy/manifests/operator.yaml       (for kubectl apply -k)
 #
-# --check changes nothing, says what is out of date and exits 1; a test calls it. Needs helm: deploy/local/parts.sh tools.
+# --check changes nothing; it prints the differences and exits with 1 if a file is out of date. A test runs it.
+# Requires helm (deploy/local/parts.sh tools) and PyYAML (deploy/packages.sh build).
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 HELM=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts/helm
@@ -22,6 +24,16 @@ render_crds() {  # render_crds FOLDER
   } >"$1/kustomization.yaml"
 }
 
+render_reference() {  # render_reference FOLDER
+  local python
+  for python in /usr/bin/python3 python3; do
+    "$python" -c 'import yaml' 2>/dev/null || continue
+    PYTHONPATH=$ROOT/crds "$python" -B -m crdgen reference "$1"
+    return
+  done
+  die "PyYAML is missing; install it with: deploy/packages.sh build"
+}
+
 render_operator() {
   printf '# Made from helm/quorate-operator by deploy/sync.sh; do not edit.\n'
   printf -- '---\napiVersion: v1\nkind: Namespace\nmetadata:\n  name: quorate-system\n  labels:\n    pod-security.kubernetes.io/enforce: restricted\n'
@@ -30,11 +42,11 @@ render_operator() {
 }
 
 main() {
-  local fresh
+  local fresh stale=""
   case ${1:-} in
     '' | --check) ;;
     -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; return 0 ;;
-    *) die "sync.sh does not know '$1'; see $0 --help" ;;
+    *) die "unknown argument '$1'; see $0 --help" ;;
   esac
   [ -x "$HELM" ] || HELM=$(command -v helm) || die "helm is missing; fetch it with: deploy/local/parts.sh tools"
   fresh=$(mktemp -d)
@@ -42,14 +54,18 @@ main() {
   trap "rm -rf '$fresh'" EXIT
   mkdir "$fresh/crds"
   render_crds "$fresh/crds"
+  render_reference "$fresh/reference"
   render_operator >"$fresh/operator.yaml"
   if [ "${1:-}" = --check ]; then
-    diff -ru "$CHART/files/crds" "$fresh/crds" && diff -u "$ROOT/deploy/manifests/operator.yaml" "$fresh/operator.yaml" ||
-      die "out of date (above); run deploy/sync.sh and commit the result"
+    diff -ru "$CHART/files/crds" "$fresh/crds" || stale=yes
+    diff -ru "$ROOT/docs/reference/crds" "$fresh/reference" || stale=yes
+    diff -u "$ROOT/deploy/manifests/operator.yaml" "$fresh/operator.yaml" || stale=yes
+    [ -z "$stale" ] || die "the files above are out of date; run deploy/sync.sh and commit the result"
     return 0
   fi
-  mkdir -p "$CHART/files" "$ROOT/deploy/manifests"
-  rm -rf "$CHART/files/crds"
+  mkdir -p "$CHART/files" "$ROOT/deploy/manifests" "$ROOT/docs/reference"
+  rm -rf "$CHART/files/crds" "$ROOT/docs/reference/crds"
+  mv "$fresh/reference" "$ROOT/docs/reference/crds"
   mv "$fresh/crds" "$CHART/files/crds"
   mv "$fresh/operator.yaml" "$ROOT/deploy/manifests/operator.yaml"
 }

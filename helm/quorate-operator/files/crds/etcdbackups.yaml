@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -53,7 +54,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: One backup of one cluster.
+          description: One backup of an EtcdCluster.
           required:
             - spec
           x-kubernetes-validations:
@@ -62,24 +63,25 @@ spec:
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdBackup.'
+              description: 'The kind of this object: EtcdBackup.'
             metadata:
               type: object
             spec:
+              title: BackupSpec
               type: object
               description: >-
-                What to back up and where to put it. Fixed, except for verify, deletionPolicy, and a copyStoreRef that
-                is added.
+                What to back up and where to store it. It is immutable, except that you can change verify and
+                deletionPolicy and add copyStoreRef.
               required:
                 - clusterRef
                 - storeRef
               x-kubernetes-validations:
                 - rule: >-
-                    self.clusterRef == oldSelf.clusterRef && self.storeRef == oldSelf.storeRef && self.deadline
-                    == oldSelf.deadline && self.retries == oldSelf.retries
+                    self.clusterRef == oldSelf.clusterRef && self.storeRef == oldSelf.storeRef
+                    && self.deadline == oldSelf.deadline && self.retries == oldSelf.retries
                   message: a backup cannot be changed except for verify and deletionPolicy; make another EtcdBackup
                 - rule: >-
                     !has(oldSelf.copyStoreRef) || (has(self.copyStoreRef) && self.copyStoreRef == oldSelf.copyStoreRef)
@@ -88,8 +90,9 @@ spec:
                   message: copyStoreRef must name another store than storeRef
               properties:
                 clusterRef:
+                  title: LocalRef
                   type: object
-                  description: The EtcdCluster.
+                  description: The EtcdCluster to back up.
                   required:
                     - name
                   properties:
@@ -99,8 +102,9 @@ spec:
                       minLength: 1
                       maxLength: 253
                 storeRef:
+                  title: LocalRef
                   type: object
-                  description: The EtcdBackupStore.
+                  description: The EtcdBackupStore that holds the backup.
                   required:
                     - name
                   properties:
@@ -110,10 +114,11 @@ spec:
                       minLength: 1
                       maxLength: 253
                 copyStoreRef:
+                  title: LocalRef
                   type: object
                   description: >-
-                    A second EtcdBackupStore. Once the backup is complete it is copied there, to the same location, and
-                    deletion removes both. It may be added later, and then stays.
+                    A second EtcdBackupStore. The completed backup is copied to the same location there, and deleting
+                    the backup removes both. You can add this field later, but not change or remove it.
                   required:
                     - name
                   properties:
@@ -124,54 +129,60 @@ spec:
                       maxLength: 253
                 deadline:
                   type: string
-                  description: How long one attempt may take, 10s to 24h.
+                  description: Time limit for one attempt, from 10s to 24h.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   default: 30m
                   x-kubernetes-validations:
                     - rule: >-
-                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self)
-                        >= duration('10s') && duration(self) <= duration('24h')
+                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('10s')
+                        && duration(self) <= duration('24h')
                       message: deadline must be between 10s and 24h; 30m suits most clusters
                 retries:
                   type: integer
                   format: int32
-                  description: How often a failed run is tried again.
+                  description: How many times a failed attempt is retried.
                   minimum: 0
                   maximum: 10
                   default: 3
                 verify:
+                  title: VerifyMode
                   type: string
                   description: >-
-                    How the backup is proven once it is complete. Checksum reads it back from the store and compares
-                    its checksums. Restore also restores it into the scratch space of a pod and compares HashKV with
-                    what the cluster had; the pod needs two and a half times the snapshot's size on its node's disk.
-                    None does nothing. It may be changed at any time, so that an older backup is proven now.
+                    How the completed backup is verified. Checksum reads it back from the store and compares its
+                    checksums. Restore also runs a test restore in a pod's scratch space and compares HashKV with the
+                    cluster's; the pod needs 2.5 times the snapshot's size on its node's disk. None skips verification.
+                    You can change this field at any time to verify an older backup.
                   enum:
                     - None
                     - Checksum
                     - Restore
                   default: None
                 deletionPolicy:
+                  title: Reclaim
                   type: string
-                  description: What becomes of the stored backup when this object is deleted.
+                  description: What happens to the stored backup when this object is deleted.
                   enum:
                     - Retain
                     - Delete
                   default: Retain
             status:
+              title: BackupStatus
               type: object
-              description: How it went.
+              description: The progress and result of the backup.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 phase:
+                  title: BackupPhase
                   type: string
-                  description: Where it stands.
+                  description: Phase of the backup.
                   enum:
                     - Pending
                     - Running
@@ -180,26 +191,26 @@ spec:
                 startTime:
                   type: string
                   format: date-time
-                  description: When the first attempt began.
+                  description: When the first attempt started.
                 completionTime:
                   type: string
                   format: date-time
-                  description: When it was complete, or given up.
+                  description: When the backup completed or finally failed.
                 attempt:
                   type: integer
                   format: int32
-                  description: Number of the attempt, from 1.
+                  description: Number of the current attempt, starting at 1.
                 podName:
                   type: string
-                  description: Pod of that attempt.
+                  description: Name of the pod that runs this attempt.
                   maxLength: 253
                 member:
                   type: string
-                  description: Member the data came from.
+                  description: The member that the snapshot was taken from.
                   maxLength: 253
                 clusterID:
                   type: string
-                  description: Id of the etcd cluster, in hexadecimal.
+                  description: The etcd cluster ID, in hexadecimal.
                   maxLength: 16
                 clusterUID:
                   type: string
@@ -208,36 +219,40 @@ spec:
                 revision:
                   type: integer
                   format: int64
-                  description: Revision the backup holds.
+                  description: The revision that the backup contains.
                 sizeBytes:
                   type: integer
                   format: int64
-                  description: Size of the snapshot.
+                  description: Size of the snapshot, in bytes.
                 storedBytes:
                   type: integer
                   format: int64
-                  description: Size as stored, compressed.
+                  description: Size of the compressed backup in the store, in bytes.
                 sha256:
                   type: string
-                  description: SHA-256 of the stored snapshot.
+                  description: SHA-256 of the stored snapshot, in hexadecimal.
                   maxLength: 64
                 serverVersion:
                   type: string
-                  description: Version of etcd that the member reports, such as 3.6.14; it speaks the API of that version.
+                  description: >-
+                    The etcd version that the member reported, such as 3.6.14. The member implements the API of that
+                    version.
                   maxLength: 64
                 quorateVersion:
                   type: string
                   description: >-
-                    Version of Quorate that the member ran, as in spec.version of its EtcdCluster. Absent if it is not
-                    known.
+                    The Quorate version that the member ran, comparable to spec.version of the EtcdCluster. Unset if it
+                    is not known.
                   maxLength: 64
                 location:
                   type: string
-                  description: Folder of the backup below the store's prefix.
+                  description: Path of the backup, relative to the store's prefix.
                   maxLength: 1024
                 timeline:
                   type: string
-                  description: Timeline of the backup. Each restore, undo and quorum recovery starts a new one.
+                  description: >-
+                    Timeline of the backup. Each restore, undo and quorum recovery starts a new timeline. Unset for
+                    backups taken before version 0.3.0.
                   maxLength: 63
                 earlierClusterBackup:
                   type: string
@@ -247,29 +262,34 @@ spec:
                   maxLength: 1024
                 reason:
                   type: string
-                  description: Class of the last failure, in CamelCase.
+                  description: Reason for the last failure, in CamelCase.
                   maxLength: 64
                 message:
                   type: string
-                  description: The last failure, as a sentence.
+                  description: A description of the last failure.
                   maxLength: 4096
-                verification:
+                verification:  # cpp: optional
+                  title: VerificationStatus
                   type: object
-                  description: How the proof that spec.verify asks for came out.
+                  description: >-
+                    The result of the verification that spec.verify requests. Unset if none was ever requested.
                   properties:
                     phase:
+                      title: VerificationPhase
                       type: string
                       description: >-
-                        Passed means the backup is proven, Failed that it is damaged or missing. Pending means that no
-                        attempt could run to its end yet; it is tried again.
+                        Passed means that the backup is verified, and Failed that it is damaged or missing. Pending
+                        means that no attempt has run to completion yet, which says nothing about the backup; the
+                        verification is retried.
                       enum:
                         - Pending
                         - Running
                         - Passed
                         - Failed
                     mode:
+                      title: VerifyMode
                       type: string
-                      description: What is proven, or was, as in spec.verify.
+                      description: The kind of verification, as in spec.verify.
                       enum:
                         - None
                         - Checksum
@@ -277,7 +297,7 @@ spec:
                     attempt:
                       type: integer
                       format: int32
-                      description: Number of the attempt, from 1.
+                      description: Number of the current attempt, starting at 1.
                     time:
                       type: string
                       format: date-time
@@ -285,33 +305,35 @@ spec:
                     hash:
                       type: string
                       description: >-
-                        HashKV of the restored data, equal to that of the cluster. Absent if it was not compared,
-                        because the cluster was compacted while the backup was made, or if the version that the cluster
-                        runs does not tell it.
-                      maxLength: 32
-                    contentHash:
-                      type: string
-                      description: >-
-                        Hash of the restored keys. The first member of a cluster that returns to this backup must have
-                        the same before it serves.
+                        HashKV of the restored data, which matched the cluster's. Unset if there was no comparison,
+                        because the cluster was compacted during the backup or its server version does not report the
+                        hash.
                       maxLength: 32
                     reason:
                       type: string
-                      description: Class of the result, in CamelCase.
+                      description: Reason for the result, in CamelCase.
                       maxLength: 64
                     message:
                       type: string
-                      description: What came out, or why no attempt could run, as a sentence.
+                      description: A description of the result, or of why no attempt could run.
                       maxLength: 4096
-                copy:
-                  type: object
-                  description: How the copy in the second store comes about.
-                  properties:
-                    phase:
+                    contentHash:
                       type: string
                       description: >-
-                        Completed means the copy is there. Pending means that no attempt could run to its end yet; it is
-                        tried again. Failed means that the backup itself is damaged or missing.
+                        Hash of the restored keys. When this backup is restored, the first member must have the same
+                        hash before it serves.
+                      maxLength: 32
+                copy:  # cpp: optional
+                  title: CopyStatus
+                  type: object
+                  description: The state of the copy in the second store. Unset if no copy was requested.
+                  properties:
+                    phase:
+                      title: BackupPhase
+                      type: string
+                      description: >-
+                        Completed means that the copy exists. Pending means that no attempt has run to completion yet;
+                        the copy is retried. Failed means that the backup itself is damaged or missing.
                       enum:
                         - Pending
                         - Running
@@ -320,28 +342,31 @@ spec:
                     attempt:
                       type: integer
                       format: int32
-                      description: Number of the attempt, from 1.
+                      description: Number of the current attempt, starting at 1.
                     time:
                       type: string
                       format: date-time
                       description: When the last attempt ended.
                     reason:
                       type: string
-                      description: Class of the last failure, in CamelCase.
+                      description: Reason for the last failure, in CamelCase.
                       maxLength: 64
                     message:
                       type: string
-                      description: The last failure, as a sentence.
+                      description: A description of the last failure.
                       maxLength: 4096
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -351,11 +376,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -363,21 +388,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -48,7 +49,7 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: When to make backups of a cluster and which to keep.
+          description: Takes backups of one or more clusters on a schedule, and applies a retention policy to them.
           required:
             - spec
           x-kubernetes-validations:
@@ -57,15 +58,16 @@ spec:
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdBackupSchedule.'
+              description: 'The kind of this object: EtcdBackupSchedule.'
             metadata:
               type: object
             spec:
+              title: BackupScheduleSpec
               type: object
-              description: When, of what, where to, and for how long.
+              description: The schedule, the clusters, the backup store and the retention policy.
               required:
                 - storeRef
                 - schedule
@@ -75,9 +77,10 @@ spec:
                 - rule: '!has(self.copyStoreRef) || self.copyStoreRef.name != self.storeRef.name'
                   message: copyStoreRef must name another store than storeRef
               properties:
-                clusterRef:
+                clusterRef:  # cpp: value
+                  title: LocalRef
                   type: object
-                  description: The EtcdCluster. Either this or clusterSelector.
+                  description: The EtcdCluster to back up. Set exactly one of clusterRef and clusterSelector.
                   required:
                     - name
                   properties:
@@ -87,21 +90,23 @@ spec:
                       minLength: 1
                       maxLength: 253
                 clusterSelector:
+                  title: ClusterSelector
                   type: object
                   description: >-
-                    Makes backups of every EtcdCluster of this namespace that has these labels: a run for each, and
-                    retention for each on its own. Without labels it selects all of them.
+                    Selects the EtcdClusters in this namespace to back up. Each cluster gets its own backups and its own
+                    retention. An empty selector selects all clusters.
                   properties:
                     matchLabels:
                       type: object
-                      description: Labels that a cluster must have, all of them.
+                      description: A cluster is selected if it has all of these labels.
                       maxProperties: 16
                       additionalProperties:
                         type: string
                         maxLength: 63
                 storeRef:
+                  title: LocalRef
                   type: object
-                  description: The EtcdBackupStore.
+                  description: The EtcdBackupStore that holds the backups.
                   required:
                     - name
                   properties:
@@ -111,9 +116,9 @@ spec:
                       minLength: 1
                       maxLength: 253
                 copyStoreRef:
+                  title: LocalRef
                   type: object
-                  description: >-
-                    A second EtcdBackupStore, to which each backup is copied once it is complete.
+                  description: A second EtcdBackupStore, to which each completed backup is copied.
                   required:
                     - name
                   properties:
@@ -124,21 +129,22 @@ spec:
                       maxLength: 253
                 schedule:
                   type: string
-                  description: Five cron fields (minute hour day month weekday), a name such as @daily, or @every
-                    6h.
+                  description: >-
+                    A five-field cron expression (minute, hour, day, month, weekday), a macro such as @daily, or an
+                    interval such as @every 6h.
                   minLength: 1
                   maxLength: 256
                 timeZone:
                   type: string
-                  description: Time zone of the schedule, such as Europe/Berlin.
+                  description: IANA time zone of the schedule, such as Europe/Berlin.
                   minLength: 1
                   maxLength: 64
                   default: UTC
                 jitter:
                   type: string
                   description: >-
-                    The runs of a cluster begin up to this much later than the schedule says, 0s to 24h. Each cluster
-                    has a delay of its own that never changes, so the backups of many clusters do not begin all at once.
+                    Maximum delay of a run after its scheduled time, from 0s to 24h. Each cluster gets its own constant
+                    delay, so that the backups of many clusters do not all start at once.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   default: 0s
@@ -147,12 +153,14 @@ spec:
                       message: jitter must be at most 24h, such as 30m
                 suspend:
                   type: boolean
-                  description: Start no further runs.
+                  description: 'Suspends the schedule: no new runs are started.'
                   default: false
                 concurrencyPolicy:
+                  title: ConcurrencyPolicy
                   type: string
                   description: >-
-                    When the run before is still going: Forbid skips the new one, Replace gives up the old one.
+                    What happens if the previous run is still active. Forbid skips the new run, and Replace cancels the
+                    previous one.
                   enum:
                     - Forbid
                     - Replace
@@ -160,39 +168,43 @@ spec:
                 startingDeadlineSeconds:
                   type: integer
                   format: int64
-                  description: A run that could not start within this time is missed.
+                  description: >-
+                    A run that cannot start within this many seconds of its scheduled time is skipped and counted as
+                    missed.
                   minimum: 10
                   maximum: 86400
                   default: 600
                 deadline:
                   type: string
-                  description: How long one attempt may take, 10s to 24h.
+                  description: Time limit for one attempt, from 10s to 24h.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   default: 30m
                   x-kubernetes-validations:
                     - rule: >-
-                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self)
-                        >= duration('10s') && duration(self) <= duration('24h')
+                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('10s')
+                        && duration(self) <= duration('24h')
                       message: deadline must be between 10s and 24h; 30m suits most clusters
                 retries:
                   type: integer
                   format: int32
-                  description: How often a failed run is tried again.
+                  description: How many times a failed attempt is retried.
                   minimum: 0
                   maximum: 10
                   default: 3
                 verification:
+                  title: VerificationSpec
                   type: object
                   description: >-
-                    Proves backups of this schedule: the first good one, every nth after it, and the next one after a
-                    failed proof. Absent means no backup is proven, because a trial restore reads the whole backup from
-                    the store again and needs room on a node's disk. Retention then also keeps the newest proven backup
-                    and all that are newer, so up to "every" backups more than its rules ask for.
+                    Verifies some of the backups: the first successful one, every nth after it, and the next one after a
+                    failed verification. If unset, no backup is verified, because a test restore downloads the whole
+                    backup and needs space on a node's disk. With verification, retention also keeps the newest verified
+                    backup and all newer ones, which can be up to "every" more backups than its rules require.
                   properties:
                     mode:
+                      title: VerifyMode
                       type: string
-                      description: How, as spec.verify of an EtcdBackup.
+                      description: The kind of verification, as in spec.verify of an EtcdBackup.
                       enum:
                         - None
                         - Checksum
@@ -201,28 +213,29 @@ spec:
                     every:
                       type: integer
                       format: int32
-                      description: Every so many good backups of a cluster one is proven.
+                      description: One in this many successful backups of a cluster is verified.
                       minimum: 1
                       maximum: 1000
                       default: 7
                 retention:
+                  title: RetentionSpec
                   type: object
                   description: >-
-                    Which backups of this schedule to keep, for each cluster on its own. One that any rule keeps stays;
-                    without rules all stay. The last good one, and the newest one that passed a trial restore, always
-                    stay. Nothing is deleted while the cluster is not available.
+                    Which backups of this schedule to keep, evaluated separately for each cluster. A backup is kept if
+                    any rule keeps it; without rules, all are kept. The newest successful backup and the newest one that
+                    passed a test restore are always kept. Nothing is deleted while the cluster is unavailable.
                   default: {}
                   properties:
                     keepLast:
                       type: integer
                       format: int32
-                      description: Keep the newest ones.
+                      description: Keeps this many of the newest backups. 0 disables the rule.
                       minimum: 0
                       maximum: 10000
                       default: 0
                     maxAge:
                       type: string
-                      description: Keep those younger than this.
+                      description: Keeps the backups that are younger than this duration, which must be at least 1m.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       x-kubernetes-validations:
@@ -233,28 +246,34 @@ spec:
                     daily:
                       type: integer
                       format: int32
-                      description: Keep the newest of each of the last days that have one.
+                      description: >-
+                        Keeps the newest backup of each day, for this many of the most recent days that have a backup.
                       minimum: 0
                       maximum: 10000
                       default: 0
                     weekly:
                       type: integer
                       format: int32
-                      description: Keep the newest of each of the last weeks that have one.
+                      description: >-
+                        Keeps the newest backup of each ISO week, for this many of the most recent weeks that have a
+                        backup.
                       minimum: 0
                       maximum: 10000
                       default: 0
                     monthly:
                       type: integer
                       format: int32
-                      description: Keep the newest of each of the last months that have one.
+                      description: >-
+                        Keeps the newest backup of each month, for this many of the most recent months that have a
+                        backup.
                       minimum: 0
                       maximum: 10000
                       default: 0
                     yearly:
                       type: integer
                       format: int32
-                      description: Keep the newest of each of the last years that have one.
+                      description: >-
+                        Keeps the newest backup of each year, for this many of the most recent years that have a backup.
                       minimum: 0
                       maximum: 10000
                       default: 0
@@ -264,42 +283,46 @@ spec:
                         - type: integer
                         - type: string
                       description: >-
-                        The most that the stored backups of a cluster may take together: a text such as 50Gi, or a
-                        number of bytes. The oldest go first, also those that the other rules keep.
+                        Maximum total size of a cluster's stored backups, as a quantity such as 50Gi or a number of
+                        bytes. The oldest backups are deleted first, even if another rule would keep them. If unset,
+                        there is no limit.
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                     minKeep:
                       type: integer
                       format: int32
-                      description: Never keep fewer good backups than this, whatever the other rules say.
+                      description: Minimum number of successful backups to keep, regardless of the other rules.
                       minimum: 1
                       maximum: 10000
                       default: 1
                 failedHistoryLimit:
                   type: integer
                   format: int32
-                  description: How many failed EtcdBackup objects to keep, for each cluster.
+                  description: Number of failed EtcdBackup objects to keep for each cluster.
                   minimum: 0
                   maximum: 100
                   default: 3
             status:
+              title: BackupScheduleStatus
               type: object
-              description: How it goes.
+              description: The observed state of the schedule.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 lastScheduleTime:
                   type: string
                   format: date-time
-                  description: When a run was last due and started.
+                  description: The scheduled time of the last run that started.
                 lastSuccessfulTime:
                   type: string
                   format: date-time
-                  description: When a run was last complete.
+                  description: When a run last completed successfully.
                 nextScheduleTime:
                   type: string
                   format: date-time
@@ -307,24 +330,27 @@ spec:
                 missedRuns:
                   type: integer
                   format: int64
-                  description: Runs that could not start in time.
+                  description: Number of runs that could not start in time.
                 active:
                   type: array
-                  description: EtcdBackup objects that are under way, at most 100 of them.
+                  description: Names of the EtcdBackups that are in progress, at most 100.
                   maxItems: 100
+                  x-kubernetes-list-type: set
                   items:
                     type: string
                     maxLength: 253
-                  x-kubernetes-list-type: set
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -334,11 +360,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -346,21 +372,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

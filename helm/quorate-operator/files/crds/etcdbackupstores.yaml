@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -42,21 +43,24 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: 'A place for backups: a bucket or container of a cloud, or a volume.'
+          description: >-
+            A storage backend for backups and archives: S3, Google Cloud Storage, Azure Blob Storage or a PVC.
           required:
             - spec
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdBackupStore.'
+              description: 'The kind of this object: EtcdBackupStore.'
             metadata:
               type: object
             spec:
+              title: BackupStoreSpec
               type: object
-              description: Where it is, and how backups travel there. Exactly one of s3, gcs, azure and pvc.
+              description: >-
+                The storage backend, and how backups are written to it. Set exactly one of s3, gcs, azure and pvc.
               x-kubernetes-validations:
                 - rule: '[has(self.s3), has(self.gcs), has(self.azure), has(self.pvc)].filter(x, x).size() == 1'
                   message: a backup store needs exactly one of s3, gcs, azure and pvc; remove one or add one
@@ -64,44 +68,46 @@ spec:
                   message: instanceMetadata is for s3 and gcs; remove it
               properties:
                 s3:
+                  title: S3Spec
                   type: object
-                  description: A bucket of Amazon S3 or of anything that speaks its protocol, such as MinIO.
-                  x-kubernetes-validations:
-                    - rule: >-
-                        !has(self.endpoint) || self.endpoint == '' || ((!has(self.fips) || !self.fips) &&
-                        (!has(self.dualStack) || !self.dualStack))
-                      message: fips and dualStack choose among Amazon's own endpoints; remove them, or endpoint
+                  description: A bucket in Amazon S3 or in an S3-compatible service such as MinIO.
                   required:
                     - bucket
+                  x-kubernetes-validations:
+                    - rule: >-
+                        !has(self.endpoint) || self.endpoint == '' || ((!has(self.fips) || !self.fips)
+                        && (!has(self.dualStack) || !self.dualStack))
+                      message: fips and dualStack choose among Amazon's own endpoints; remove them, or endpoint
                   properties:
                     bucket:
                       type: string
-                      description: Name of the bucket. It must exist.
+                      description: Name of the bucket, which must already exist.
                       minLength: 3
                       maxLength: 63
                       x-kubernetes-validations:
                         - rule: self.matches('^[a-z0-9][a-z0-9.-]*[a-z0-9]$')
                           message: >-
-                            bucket is the name alone, such as backups: lower case letters, digits, dots and hyphens;
-                            a folder inside it belongs into prefix
-                    prefix:
+                            bucket is the name alone, such as backups: lower case letters, digits, dots and hyphens; a
+                            folder inside it belongs into prefix
+                    prefix:  # cpp: check-size
                       type: string
-                      description: Folder inside the bucket, such as prod/etcd. Slashes at its ends mean nothing.
+                      description: >-
+                        Path prefix in the bucket, such as prod/etcd. Leading and trailing slashes are ignored.
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
                           message: prefix has two slashes in a row; write it as prod/etcd
                     region:
                       type: string
-                      description: Region to sign for.
+                      description: The region that requests are signed for.
                       maxLength: 64
                       minLength: 1
                       default: us-east-1
-                    endpoint:
+                    endpoint:  # cpp: check-size
                       type: string
                       description: >-
-                        URL of the service, such as https://minio.example.com:9000. Empty means Amazon's own for
-                        the region.
+                        URL of the service, such as https://minio.example.com:9000. Defaults to the AWS endpoint of the
+                        region.
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self == '' || self.matches('^https?://[^/]+/*$')
@@ -109,64 +115,72 @@ spec:
                             endpoint is the URL of a host, with https:// or http:// and without a path, such as
                             https://minio.example.com:9000
                     addressing:
+                      title: S3Addressing
                       type: string
                       description: >-
-                        Where the bucket's name stands: Path is https://HOST/BUCKET, Virtual is https://BUCKET.HOST.
-                        Auto is Path for an endpoint of your own, and Amazon's choice otherwise.
+                        Addressing style. Path uses https://HOST/BUCKET, and Virtual uses https://BUCKET.HOST. Auto uses
+                        Path with a custom endpoint, and otherwise chooses as the AWS tools do.
                       enum:
                         - Auto
                         - Path
                         - Virtual
                       default: Auto
-                    fips:
+                    fips:  # cpp: value
                       type: boolean
-                      description: Uses Amazon's endpoints with FIPS 140 validated cryptography.
-                    dualStack:
+                      description: Uses the AWS endpoints with FIPS 140 validated cryptography.
+                    dualStack:  # cpp: value
                       type: boolean
-                      description: Uses Amazon's endpoints that have IPv6 addresses too.
+                      description: Uses the AWS dual-stack (IPv4 and IPv6) endpoints.
                     serverSideEncryption:
+                      title: ServerSideEncryptionSpec
                       type: object
-                      description: How the store encrypts backups. Absent means as the bucket's settings say.
+                      description: Server-side encryption of the stored objects. If unset, the bucket's settings apply.
                       x-kubernetes-validations:
-                        - rule: "!has(self.kmsKeyID) || self.kmsKeyID == '' || self.algorithm != 'AES256'"
+                        - rule: >-
+                            !has(self.kmsKeyID) || self.kmsKeyID == '' || self.algorithm != 'AES256'
                           message: kmsKeyID needs the algorithm aws:kms or aws:kms:dsse
                       properties:
                         algorithm:
+                          title: S3Encryption
                           type: string
-                          description: Whose key it is. S3's own (AES256), or one of the key management service.
+                          description: >-
+                            AES256 uses a key that S3 manages. aws:kms and aws:kms:dsse (dual-layer) use a KMS key.
                           enum:
                             - AES256
-                            - aws:kms
-                            - aws:kms:dsse
+                            - aws:kms  # cpp: name=kKms
+                            - aws:kms:dsse  # cpp: name=kDoubleKms
                           default: AES256
                         kmsKeyID:
                           type: string
-                          description: Id or ARN of the key. Empty means the service's key for S3.
+                          description: ID or ARN of the KMS key. Defaults to the AWS managed key for S3.
                           maxLength: 2048
                     credentialsSecretRef:
+                      title: LocalRef
                       type: object
                       description: >-
-                        Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_SESSION_TOKEN for
-                        temporary ones. Absent means the identity of serviceAccountName or instanceMetadata, and
-                        anonymous access without them.
+                        A Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and AWS_SESSION_TOKEN for
+                        temporary credentials. If unset, the identity from serviceAccountName or instanceMetadata is
+                        used; without either, access is anonymous.
                       required:
                         - name
                       properties:
                         name:
                           type: string
-                          description: Name of the object, in the same namespace.
+                          description: Name of the Secret, in the same namespace.
                           minLength: 1
                           maxLength: 253
                     caBundleSecretRef:
+                      title: SecretKeyRef
                       type: object
-                      description: PEM certificates of the authorities that signed the endpoint's certificate.
+                      description: >-
+                        A Secret key with the PEM certificates of the CAs that signed the endpoint's certificate.
                       required:
                         - name
                         - key
                       properties:
                         name:
                           type: string
-                          description: Name of the Secret.
+                          description: Name of the Secret, in the same namespace.
                           minLength: 1
                           maxLength: 253
                         key:
@@ -175,17 +189,19 @@ spec:
                           minLength: 1
                           maxLength: 253
                 gcs:
+                  title: GcsSpec
                   type: object
-                  description: A bucket of Google Cloud Storage.
-                  x-kubernetes-validations:
-                    - rule: "!has(self.tokenAudience) || self.tokenAudience == '' || has(self.credentialsSecretRef)"
-                      message: tokenAudience needs credentialsSecretRef, which says where the token is exchanged
+                  description: A bucket in Google Cloud Storage.
                   required:
                     - bucket
+                  x-kubernetes-validations:
+                    - rule: >-
+                        !has(self.tokenAudience) || self.tokenAudience == '' || has(self.credentialsSecretRef)
+                      message: tokenAudience needs credentialsSecretRef, which says where the token is exchanged
                   properties:
                     bucket:
                       type: string
-                      description: Name of the bucket. It must exist.
+                      description: Name of the bucket, which must already exist.
                       minLength: 3
                       maxLength: 222
                       x-kubernetes-validations:
@@ -193,16 +209,17 @@ spec:
                           message: >-
                             bucket is the name alone, such as backups: lower case letters, digits, dots, hyphens and
                             underscores; a folder inside it belongs into prefix
-                    prefix:
+                    prefix:  # cpp: check-size
                       type: string
-                      description: Folder inside the bucket, such as prod/etcd. Slashes at its ends mean nothing.
+                      description: >-
+                        Path prefix in the bucket, such as prod/etcd. Leading and trailing slashes are ignored.
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
                           message: prefix has two slashes in a row; write it as prod/etcd
-                    endpoint:
+                    endpoint:  # cpp: check-size
                       type: string
-                      description: URL of the service. Empty means Google's own.
+                      description: URL of the service. Defaults to Google's endpoint.
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self == '' || self.matches('^https?://[^/]+/*$')
@@ -210,17 +227,18 @@ spec:
                             endpoint is the URL of a host, with https:// or http:// and without a path, such as
                             https://minio.example.com:9000
                     credentialsSecretRef:
+                      title: SecretKeyRef
                       type: object
                       description: >-
-                        JSON file with a service account's key, or with the configuration of a workload identity
-                        federation. Absent means the identity that instanceMetadata gives.
+                        A Secret key with a service account key or a workload identity federation configuration, as
+                        JSON. If unset, the identity from instanceMetadata is used.
                       required:
                         - name
                         - key
                       properties:
                         name:
                           type: string
-                          description: Name of the Secret.
+                          description: Name of the Secret, in the same namespace.
                           minLength: 1
                           maxLength: 253
                         key:
@@ -231,18 +249,19 @@ spec:
                     tokenAudience:
                       type: string
                       description: >-
-                        For a federation: pods get a token of their service account for this audience, in the file
-                        /var/run/secrets/quorate/store/token.
+                        For workload identity federation: the pods get a service account token with this audience, in
+                        the file /var/run/secrets/quorate/store/token.
                       maxLength: 512
                 azure:
+                  title: AzureSpec
                   type: object
-                  description: A container of Azure Blob Storage.
-                  x-kubernetes-validations:
-                    - rule: "(has(self.clientID) && self.clientID != '') == (has(self.tenantID) && self.tenantID != '')"
-                      message: clientID and tenantID name a workload identity together; set both or none
+                  description: A container in Azure Blob Storage.
                   required:
                     - account
                     - container
+                  x-kubernetes-validations:
+                    - rule: (has(self.clientID) && self.clientID != '') == (has(self.tenantID) && self.tenantID != '')
+                      message: clientID and tenantID name a workload identity together; set both or none
                   properties:
                     account:
                       type: string
@@ -254,7 +273,7 @@ spec:
                           message: 'account is the name alone, such as mybackups: lower case letters and digits'
                     container:
                       type: string
-                      description: Name of the container. It must exist.
+                      description: Name of the container, which must already exist.
                       minLength: 3
                       maxLength: 63
                       x-kubernetes-validations:
@@ -262,16 +281,17 @@ spec:
                           message: >-
                             container is the name alone, such as etcd-backups: lower case letters, digits and hyphens; a
                             folder inside it belongs into prefix
-                    prefix:
+                    prefix:  # cpp: check-size
                       type: string
-                      description: Folder inside the container, such as prod/etcd. Slashes at its ends mean nothing.
+                      description: >-
+                        Path prefix in the container, such as prod/etcd. Leading and trailing slashes are ignored.
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
                           message: prefix has two slashes in a row; write it as prod/etcd
-                    endpoint:
+                    endpoint:  # cpp: check-size
                       type: string
-                      description: URL of the account's blob service. Empty means https://ACCOUNT.blob.core.windows.net.
+                      description: URL of the account's blob service. Defaults to https://ACCOUNT.blob.core.windows.net.
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self == '' || self.matches('^https?://[^/]+(/[^/]+)*/*$')
@@ -279,29 +299,33 @@ spec:
                             endpoint is the URL of the account's blob service, such as
                             https://mybackups.blob.core.chinacloudapi.cn
                     credentialsSecretRef:
+                      title: LocalRef
                       type: object
                       description: >-
-                        Secret with the key AZURE_STORAGE_KEY (an access key of the account) or AZURE_STORAGE_SAS_TOKEN.
-                        Absent means the workload identity.
+                        A Secret with the key AZURE_STORAGE_KEY (an access key of the account) or
+                        AZURE_STORAGE_SAS_TOKEN. If unset, workload identity is used.
                       required:
                         - name
                       properties:
                         name:
                           type: string
-                          description: Name of the object, in the same namespace.
+                          description: Name of the Secret, in the same namespace.
                           minLength: 1
                           maxLength: 253
                     clientID:
                       type: string
-                      description: Client id of the managed identity that trusts the pods' service account.
+                      description: >-
+                        For workload identity: the client ID of the managed identity that trusts the pods' service
+                        account.
                       maxLength: 64
                     tenantID:
                       type: string
-                      description: Id of its tenant.
+                      description: 'For workload identity: the tenant ID of that managed identity.'
                       maxLength: 64
                 pvc:
+                  title: PvcStoreSpec
                   type: object
-                  description: A volume that backup pods can mount.
+                  description: A PersistentVolumeClaim that the backup pods can mount.
                   required:
                     - claimName
                   properties:
@@ -310,9 +334,9 @@ spec:
                       description: Name of the PersistentVolumeClaim, in the same namespace.
                       minLength: 1
                       maxLength: 253
-                    subPath:
+                    subPath:  # cpp: check-size
                       type: string
-                      description: Folder inside the volume. Slashes at its ends mean nothing.
+                      description: Directory in the volume. Leading and trailing slashes are ignored.
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
@@ -320,115 +344,125 @@ spec:
                 serviceAccountName:
                   type: string
                   description: >-
-                    ServiceAccount of the pods that use the store, for stores that trust identities of Kubernetes.
-                    Empty means the namespace's default.
+                    ServiceAccount of the pods that access the store, for backends that trust Kubernetes identities.
+                    Defaults to the namespace's default ServiceAccount.
                   maxLength: 253
-                instanceMetadata:
+                instanceMetadata:  # cpp: value
                   type: boolean
                   description: >-
-                    Lets these pods ask the cloud's metadata service for credentials: those of an EC2 instance, or of
-                    the service account on GKE.
+                    Allows those pods to get credentials from the cloud's metadata service: the role of an EC2 instance,
+                    or the service account on GKE.
                 encryption:
+                  title: BackupEncryptionSpec
                   type: object
-                  description: Encrypts backups before they leave the pod. Absent means they are stored as they are.
+                  description: >-
+                    Client-side encryption: backups are encrypted before they leave the pod. If unset, Quorate does not
+                    encrypt them. Set exactly one of secretRef and keysFrom.
+                  required:
+                    - key
                   x-kubernetes-validations:
                     - rule: has(self.secretRef) != has(self.keysFrom)
                       message: keys come from exactly one of secretRef and keysFrom; remove one or add one
-                    - rule: "!has(self.keysFrom) || self.key.matches('^[A-Za-z0-9_][A-Za-z0-9._-]*$')"
+                    - rule: >-
+                        !has(self.keysFrom) || self.key.matches('^[A-Za-z0-9_][A-Za-z0-9._-]*$')
                       message: >-
                         keysFrom passes key on to a program; name it with letters, digits, dots, hyphens and
                         underscores, such as 2027-01
-                  required:
-                    - key
                   properties:
-                    secretRef:
+                    secretRef:  # cpp: value
+                      title: LocalRef
                       type: object
                       description: >-
-                        Secret whose entries are keys of 32 bytes, raw or in base64. Keep old ones as long as there are
-                        backups that they encrypted.
+                        A Secret in which each entry is a 32-byte key, raw or in base64. Every key can decrypt, so keep
+                        an old key as long as backups that it encrypted exist.
                       required:
                         - name
                       properties:
                         name:
                           type: string
-                          description: Name of the object, in the same namespace.
+                          description: Name of the Secret, in the same namespace.
                           minLength: 1
                           maxLength: 253
-                    keysFrom:
-                      type: object
-                      description: >-
-                        A program that prints keys, such as the client of a key management service, so that no Secret
-                        has them. Pods run it before quoratectl, and keep its keys in memory.
-                      required:
-                        - image
-                        - command
-                      properties:
-                        image:
-                          type: string
-                          description: Image with the program. It has a shell too, as sh.
-                          minLength: 1
-                          maxLength: 512
-                        command:
-                          type: array
-                          description: >-
-                            The program and its arguments. It prints the key whose name stands in place of {key} and in
-                            the variable QUORATE_KEY_NAME: 32 bytes, or their text in base64 or hex. It has the store's
-                            credentials and service account, and may write to /tmp only.
-                          minItems: 1
-                          maxItems: 64
-                          items:
-                            type: string
-                            maxLength: 16384
-                          x-kubernetes-list-type: atomic
-                        oldKeys:
-                          type: array
-                          description: Names of former keys, as long as there are backups that they encrypted.
-                          maxItems: 16
-                          items:
-                            type: string
-                            minLength: 1
-                            maxLength: 253
-                            pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
-                          x-kubernetes-list-type: atomic
-                        tokenAudience:
-                          type: string
-                          description: >-
-                            Gives the program a token of the pod's service account for this audience, in the file
-                            /var/run/secrets/quorate/keys/token. Vault and others take it as a login.
-                          maxLength: 512
                     key:
                       type: string
                       description: Name of the key that encrypts new backups, such as an entry of the Secret.
                       minLength: 1
                       maxLength: 253
-                    allowUnencrypted:
+                    allowUnencrypted:  # cpp: value
                       type: boolean
                       description: >-
-                        Lets restores take backups and snapshot files that are not encrypted, such as those from before
-                        encryption began. Without it they are refused, because whoever can write to the store could
-                        have put them there.
+                        Allows restores from unencrypted backups and snapshot files, such as those taken before
+                        encryption was enabled. By default they are rejected, because anyone with write access to the
+                        store could have put them there.
+                    keysFrom:
+                      title: KeyProgramSpec
+                      type: object
+                      description: >-
+                        A command that prints the keys, such as a KMS client, so that they are not stored in a Secret.
+                        The pods run it before quoratectl and keep the keys in memory.
+                      required:
+                        - image
+                        - command
+                      properties:
+                        image:  # cpp: check-size
+                          type: string
+                          description: The image that contains the command. It must also contain a shell named sh.
+                          minLength: 1
+                          maxLength: 512
+                        command:
+                          type: array
+                          description: >-
+                            The command and its arguments. It gets the name of a key in place of {key} and in the
+                            variable QUORATE_KEY_NAME, and must print that key as 32 raw bytes, base64 or hex. It runs
+                            with the store's credentials and service account, and can write only to /tmp.
+                          minItems: 1
+                          maxItems: 64
+                          x-kubernetes-list-type: atomic
+                          items:
+                            type: string
+                            maxLength: 16384
+                        oldKeys:  # cpp: check-size
+                          type: array
+                          description: >-
+                            Names of old keys, which are used only to decrypt. List a key as long as backups that it
+                            encrypted exist.
+                          maxItems: 16
+                          x-kubernetes-list-type: atomic
+                          items:  # cpp: check-size
+                            type: string
+                            minLength: 1
+                            maxLength: 253
+                            pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
+                        tokenAudience:  # cpp: check-size
+                          type: string
+                          description: >-
+                            Gives the command a service account token with this audience, in the file
+                            /var/run/secrets/quorate/keys/token. Vault and similar services accept it as a login.
+                          maxLength: 512
                 uploadLimit:
                   x-kubernetes-int-or-string: true
                   anyOf:
                     - type: integer
                     - type: string
+                  description: >-
+                    Maximum upload rate of a pod in bytes per second, such as 20Mi. If unset, there is no limit.
                   pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                  description: Bytes per second that a pod sends at most, such as 20Mi. Absent means no limit.
                 compressionLevel:
                   type: integer
                   format: int32
-                  description: How hard backups are compressed, as zstd counts it. Absent means the usual level.
+                  description: The zstd compression level of backups. If unset, the default of quoratectl applies.
                   minimum: 1
                   maximum: 19
                 resources:
+                  title: BackupResources
                   type: object
                   description: >-
-                    CPU and memory of the pods that save and delete backups here. Absent means requests of 50m and
-                    64Mi and limits of 1 CPU and 512Mi.
+                    CPU and memory of the pods that save and delete backups in this store. Defaults to requests of 50m
+                    CPU and 64Mi, and limits of 1 CPU and 512Mi.
                   properties:
                     requests:
                       type: object
-                      description: What is set aside for such a pod. Absent means the limits.
+                      description: Resource requests of those pods. Defaults to the limits.
                       maxProperties: 8
                       additionalProperties:
                         x-kubernetes-int-or-string: true
@@ -438,7 +472,7 @@ spec:
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                     limits:
                       type: object
-                      description: What such a pod may use at most. A part of a CPU is written as 500m or in quotes.
+                      description: Resource limits of those pods. Write a fraction of a CPU as 500m or in quotes.
                       maxProperties: 8
                       additionalProperties:
                         x-kubernetes-int-or-string: true
@@ -446,20 +480,22 @@ spec:
                           - type: integer
                           - type: string
                         pattern: ^[0-9]+(\.[0-9]+)?(m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                pod:
+                pod:  # cpp: value
+                  title: StorePodSpec
                   type: object
-                  description: What the pods that use this store carry besides the operator's own, as for members.
+                  description: >-
+                    Customizes the pods that access this store, as spec.pod of an EtcdCluster does for members.
                   properties:
                     labels:
                       type: object
-                      description: Labels to add.
+                      description: Additional labels of those pods.
                       maxProperties: 32
                       additionalProperties:
                         type: string
                         maxLength: 253
                     annotations:
                       type: object
-                      description: 'Annotations to add, such as sidecar.istio.io/inject: "false".'
+                      description: 'Additional annotations of those pods, such as sidecar.istio.io/inject: "false".'
                       maxProperties: 32
                       additionalProperties:
                         type: string
@@ -467,20 +503,23 @@ spec:
                     spec:
                       type: object
                       description: >-
-                        More of a pod's spec, as Kubernetes writes it, such as tolerations, priorityClassName and env.
-                        It is merged into that of each pod, which otherwise runs where its cluster's members run. The
-                        pod's own container is named quoratectl here.
+                        A partial pod spec that is merged into each of those pods, for fields such as tolerations,
+                        priorityClassName and env. It is applied on top of the scheduling settings that the pod inherits
+                        from its cluster. The pod's own container is named quoratectl here.
                       x-kubernetes-preserve-unknown-fields: true
             status:
+              title: BackupStoreStatus
               type: object
-              description: What was observed.
+              description: The observed state of the store.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 lastUsed:
                   type: string
                   format: date-time
@@ -488,7 +527,8 @@ spec:
                 lastChecked:
                   type: string
                   format: date-time
-                  description: When a check of the store last ended. It writes, reads, lists and deletes a small object.
+                  description: >-
+                    When the last check of the store ended. A check writes, reads, lists and deletes a small object.
                 secretsVersion:
                   type: string
                   description: >-
@@ -498,34 +538,39 @@ spec:
                 keys:
                   type: array
                   description: >-
-                    The encryption key for new backups, and earlier keys that backups need but the Secret no longer
-                    holds.
+                    The encryption key for new backups, and earlier keys that backups need but that the Secret no longer
+                    contains.
                   maxItems: 16
                   items:
+                    title: StoreKeyStatus
                     type: object
-                    description: One encryption key.
+                    description: An encryption key that the Secret contains or used to contain.
                     properties:
                       name:
                         type: string
-                        description: Name of its entry in the Secret.
+                        description: Name of the key's entry in the Secret.
                         maxLength: 253
                       fingerprint:
                         type: string
-                        description: A digest of the entry's value.
+                        description: A digest of the key.
                         maxLength: 64
                       missingSince:
                         type: string
                         format: date-time
-                        description: Since when no entry of the Secret has this value.
+                        description: >-
+                          When the key disappeared from the Secret. Unset for the key that encrypts new backups.
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -535,11 +580,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -547,21 +592,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -31,15 +32,15 @@ spec:
         - name: Ready
           type: string
           jsonPath: .status.ready
-          description: Ready members of asked members
+          description: Ready members out of desired members
         - name: Version
           type: string
           jsonPath: .status.currentVersion
-          description: Lowest version that a member runs, as spec.version counts
+          description: Lowest version that a member runs
         - name: Leader
           type: string
           jsonPath: .status.leader
-          description: Leading member
+          description: Current leader
           priority: 1
         - name: Status
           type: string
@@ -48,90 +49,98 @@ spec:
         - name: Last Backup
           type: date
           jsonPath: .status.backup.lastSuccessfulTime
-          description: Age of the newest good backup
+          description: Age of the newest successful backup
           priority: 1
         - name: Cluster ID
           type: string
           jsonPath: .status.clusterID
-          description: Id of the etcd cluster
+          description: The etcd cluster ID
           priority: 1
         - name: Message
           type: string
           jsonPath: .status.message
-          description: What the operator does or waits for
+          description: What the operator is doing or waiting for
           priority: 1
         - name: Age
           type: date
           jsonPath: .metadata.creationTimestamp
       schema:
-        openAPIV3Schema:
+        openAPIV3Schema:  # cpp: written-fields
           type: object
-          description: 'An etcd cluster: the operator creates its members, keeps them healthy and scales them.'
+          description: >-
+            An etcd cluster. The operator creates its members, keeps them healthy, scales them and updates them.
           required:
             - spec
           x-kubernetes-validations:
-            - rule: >-
-                size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+            - rule: size(self.metadata.name) <= 40 && self.metadata.name.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
               message: >-
-                metadata.name must be at most 40 lower-case letters, digits and dashes, beginning with a letter;
-                choose another name
+                metadata.name must be at most 40 lower-case letters, digits and dashes, beginning with a letter; choose
+                another name
             - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.bootstrap) ||
-                !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.restore)
-                && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.bootstrap)
+                || !has(self.spec.bootstrap.restore) || (has(oldSelf.spec.bootstrap)
+                && has(oldSelf.spec.bootstrap.restore) && self.spec.bootstrap.restore == oldSelf.spec.bootstrap.restore)
               message: >-
                 bootstrap.restore can only be removed once the cluster is formed; use an EtcdRestore to restore this
                 cluster from a backup
             - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) ||
-                (has(oldSelf.spec.bootstrap) && has(oldSelf.spec.bootstrap.migrateFrom) ?
-                has(self.spec.bootstrap) && has(self.spec.bootstrap.migrateFrom) &&
-                self.spec.bootstrap.migrateFrom == oldSelf.spec.bootstrap.migrateFrom :
-                !has(self.spec.bootstrap) || !has(self.spec.bootstrap.migrateFrom))
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || (has(oldSelf.spec.bootstrap)
+                && has(oldSelf.spec.bootstrap.migrateFrom) ? has(self.spec.bootstrap)
+                && has(self.spec.bootstrap.migrateFrom)
+                && self.spec.bootstrap.migrateFrom == oldSelf.spec.bootstrap.migrateFrom : !has(self.spec.bootstrap)
+                || !has(self.spec.bootstrap.migrateFrom))
               message: bootstrap.migrateFrom cannot be changed once the cluster is formed; create a new cluster instead
             - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.server) || self.spec.server
-                != 'Etcd' || (has(self.spec.tls) && has(self.spec.tls.mode) && self.spec.tls.mode == 'None') ==
-                (has(oldSelf.spec.tls) && has(oldSelf.spec.tls.mode) && oldSelf.spec.tls.mode == 'None')
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.server)
+                || self.spec.server != 'Etcd' || (has(self.spec.tls) && has(self.spec.tls.mode)
+                && self.spec.tls.mode == 'None') == (has(oldSelf.spec.tls) && has(oldSelf.spec.tls.mode)
+                && oldSelf.spec.tls.mode == 'None')
               message: >-
                 tls.mode cannot be changed from or to None while the members run etcd, which cannot accept TLS and
                 plaintext at once; restore a backup into a new cluster with the mode you need
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || self.spec.version == oldSelf.spec.version
-                || (has(self.spec.server) && self.spec.server == 'Etcd') || (has(oldSelf.spec.server) && oldSelf.spec.server == 'Etcd')
-                || [oldSelf.spec.version, has(oldSelf.status.newestVersion) ? oldSelf.status.newestVersion : oldSelf.spec.version].exists(from,
-                int(self.spec.version.split('.')[0]) == int(from.split('.')[0]) && int(self.spec.version.split('.')[1])
-                >= int(from.split('.')[1]) && int(self.spec.version.split('.')[1]) <= int(from.split('.')[1]) + 1)
+                || (has(self.spec.server) && self.spec.server == 'Etcd') || (has(oldSelf.spec.server)
+                && oldSelf.spec.server == 'Etcd')
+                || [oldSelf.spec.version, has(oldSelf.status.newestVersion) ? oldSelf.status.newestVersion :
+                oldSelf.spec.version].exists(from, int(self.spec.version.split('.')[0]) == int(from.split('.')[0])
+                && int(self.spec.version.split('.')[1]) >= int(from.split('.')[1])
+                && int(self.spec.version.split('.')[1]) <= int(from.split('.')[1]) + 1)
               fieldPath: .spec.version
               message: >-
-                version may rise by at most one minor version at a time, and never fall below a minor version that
-                a member has run; go there in steps, or restore a backup into a new cluster
+                version may rise by at most one minor version at a time, and never fall below a minor version that a
+                member has run; go there in steps, or restore a backup into a new cluster
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || self.spec.version == oldSelf.spec.version
-                || !has(self.spec.server) || self.spec.server != 'Etcd' || !has(oldSelf.spec.server) || oldSelf.spec.server
-                != 'Etcd' || [has(oldSelf.status.currentVersion) ? oldSelf.status.currentVersion : oldSelf.spec.version,
+                || !has(self.spec.server) || self.spec.server != 'Etcd' || !has(oldSelf.spec.server)
+                || oldSelf.spec.server != 'Etcd'
+                || [has(oldSelf.status.currentVersion) ? oldSelf.status.currentVersion : oldSelf.spec.version,
                 has(oldSelf.status.newestVersion) ? oldSelf.status.newestVersion : oldSelf.spec.version].all(from,
-                int(self.spec.version.split('.')[0]) == int(from.split('.')[0]) && int(self.spec.version.split('.')[1])
-                <= int(from.split('.')[1]) + 1 && int(self.spec.version.split('.')[1]) >= int(from.split('.')[1]) - 1)
+                int(self.spec.version.split('.')[0]) == int(from.split('.')[0])
+                && int(self.spec.version.split('.')[1]) <= int(from.split('.')[1]) + 1
+                && int(self.spec.version.split('.')[1]) >= int(from.split('.')[1]) - 1)
               fieldPath: .spec.version
               message: >-
-                etcd goes up or down by one minor version at a time, from the one that all its members run; go there
-                in steps
+                etcd goes up or down by one minor version at a time, from the one that all its members run; go there in
+                steps
             - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || (has(self.spec.server) ? self.spec.server
-                : 'Quorate') == (has(oldSelf.spec.server) ? oldSelf.spec.server : 'Quorate') || (self.spec.version
-                != oldSelf.spec.version && (!has(self.spec.server) || self.spec.server != 'Etcd' || self.spec.version.startsWith('3.6.')
-                || self.spec.version.startsWith('3.7.') || (has(oldSelf.status.members) && oldSelf.status.members.exists(m,
-                has(m.version) && m.version.startsWith('3.5.')))))
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID)
+                || (has(self.spec.server) ? self.spec.server : 'Quorate') == (has(oldSelf.spec.server) ?
+                oldSelf.spec.server : 'Quorate') || (self.spec.version != oldSelf.spec.version
+                && (!has(self.spec.server) || self.spec.server != 'Etcd' || self.spec.version.startsWith('3.6.')
+                || self.spec.version.startsWith('3.7.') || (has(oldSelf.status.members)
+                && oldSelf.status.members.exists(m, has(m.version) && m.version.startsWith('3.5.')))))
               fieldPath: .spec.version
               message: >-
-                another server needs a version of its own, and only etcd 3.6 and 3.7 can join members of Quorate;
-                change version, too
+                another server needs a version of its own, and only etcd 3.6 and 3.7 can join members of Quorate; change
+                version, too
             - rule: >-
-                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.storage) || !has(self.spec.storage.size)
-                || !has(oldSelf.spec.storage) || !has(oldSelf.spec.storage.size) || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size)))
-                == 0 || has(self.spec.storage.autoGrow) || quantity(string(self.spec.storage.size)).compareTo(quantity(has(oldSelf.status.volumeSize)
-                ? oldSelf.status.volumeSize : string(oldSelf.spec.storage.size))) >= 0
+                !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.storage)
+                || !has(self.spec.storage.size) || !has(oldSelf.spec.storage) || !has(oldSelf.spec.storage.size)
+                || quantity(string(self.spec.storage.size)).compareTo(quantity(string(oldSelf.spec.storage.size))) == 0
+                || has(self.spec.storage.autoGrow)
+                || quantity(string(self.spec.storage.size)).compareTo(quantity(has(oldSelf.status.volumeSize) ?
+                oldSelf.status.volumeSize : string(oldSelf.spec.storage.size))) >= 0
               fieldPath: .spec.storage.size
               message: >-
                 storage.size cannot fall below the size that a volume has; restore a backup into a new cluster for
@@ -139,15 +148,16 @@ spec:
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdCluster.'
+              description: 'The kind of this object: EtcdCluster.'
             metadata:
               type: object
             spec:
+              title: ClusterSpec
               type: object
-              description: What you ask for.
+              description: The desired state of the cluster.
               required:
                 - version
               x-kubernetes-validations:
@@ -155,36 +165,36 @@ spec:
                     !has(self.server) || self.server != 'Etcd' || self.version.matches('^3[.][567][.]')
                   fieldPath: .version
                   message: >-
-                    with server Etcd, version must be one of etcd 3.5, 3.6 or 3.7, such as 3.6.5; correct the one
-                    or the other
+                    with server Etcd, version must be one of etcd 3.5, 3.6 or 3.7, such as 3.6.5; correct the one or the
+                    other
                 - rule: >-
-                    !has(self.server) || self.server != 'Etcd' || !has(self.config) || !has(self.config.readOnly) ||
-                    !self.config.readOnly
+                    !has(self.server) || self.server != 'Etcd' || !has(self.config) || !has(self.config.readOnly)
+                    || !self.config.readOnly
                   fieldPath: .config
                   message: >-
                     config.readOnly needs server Quorate, because etcd itself takes every write; remove the one or
                     change the other
                 - rule: >-
                     !has(self.config) || !has(self.config.quotaBackend) || !has(self.storage) || !has(self.storage.size)
-                    || quantity(string(self.config.quotaBackend)).compareTo(quantity(has(self.storage.autoGrow) ? string(self.storage.autoGrow.limit)
-                    : string(self.storage.size))) <= 0
+                    || quantity(string(self.config.quotaBackend)).compareTo(quantity(has(self.storage.autoGrow) ?
+                    string(self.storage.autoGrow.limit) : string(self.storage.size))) <= 0
                   message: config.quotaBackend must not exceed storage.size; lower the one or raise the other
                 - rule: >-
-                    !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || !has(self.tls) || !has(self.tls.mode)
-                    || self.tls.mode != 'None'
+                    !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || !has(self.tls)
+                    || !has(self.tls.mode) || self.tls.mode != 'None'
                   message: >-
                     auth.enabled needs encryption, because passwords would cross the network readable; leave tls.mode
                     out
                 - rule: >-
-                    !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || !has(self.tls) || !has(self.tls.plaintextClients)
-                    || self.tls.plaintextClients != 'Allow'
+                    !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || !has(self.tls)
+                    || !has(self.tls.plaintextClients) || self.tls.plaintextClients != 'Allow'
                   message: >-
                     auth.enabled needs encryption for every client, because passwords would cross the network readable;
                     choose another tls.plaintextClients than Allow
                 - rule: >-
-                    (has(self.server) && self.server == 'Etcd') || !has(self.config) || !has(self.config.extraArgs) ||
-                    self.config.extraArgs.all(name, name in ['auth-token', 'auth-token-ttl', 'backend-batch-interval',
-                    'backend-batch-limit', 'backend-bbolt-freelist-type', 'bcrypt-cost',
+                    (has(self.server) && self.server == 'Etcd') || !has(self.config) || !has(self.config.extraArgs)
+                    || self.config.extraArgs.all(name, name in ['auth-token', 'auth-token-ttl',
+                    'backend-batch-interval', 'backend-batch-limit', 'backend-bbolt-freelist-type', 'bcrypt-cost',
                     'bootstrap-defrag-threshold-megabytes', 'cipher-suites', 'client-crl-file',
                     'compact-hash-check-enabled', 'compact-hash-check-time', 'compaction-batch-limit',
                     'compaction-sleep-interval', 'corrupt-check-time', 'cors', 'distributed-tracing-address',
@@ -193,14 +203,14 @@ spec:
                     'enable-grpc-gateway', 'enable-lease-checkpoint', 'enable-lease-checkpoint-persist',
                     'enable-log-rotation', 'enable-pprof', 'feature-gates', 'grpc-keepalive-interval',
                     'grpc-keepalive-min-time', 'grpc-keepalive-timeout', 'initial-corrupt-check',
-                    'initial-election-tick-advance', 'log-format', 'log-outputs', 'log-rotation-config-json',
-                    'logger', 'max-concurrent-streams', 'max-learners', 'max-snapshots', 'max-wals', 'memory-mlock',
-                    'metrics', 'peer-crl-file', 'pre-vote', 'quorate-discovery-service', 'quorate-disk-reserve-bytes', 'quorate-max-write-response-bytes',
-                    'quorate-shutdown-delay', 'raft-read-timeout', 'raft-write-timeout', 'snapshot-catchup-entries',
-                    'socket-reuse-address', 'socket-reuse-port', 'stop-grpc-service-on-defrag',
-                    'strict-reconfig-check', 'tls-max-version', 'tls-min-version',
-                    'txn-mode-write-with-shared-buffer', 'unsafe-no-fsync', 'v2-deprecation',
-                    'warning-apply-duration', 'warning-unary-request-duration', 'watch-progress-notify-interval'])
+                    'initial-election-tick-advance', 'log-format', 'log-outputs', 'log-rotation-config-json', 'logger',
+                    'max-concurrent-streams', 'max-learners', 'max-snapshots', 'max-wals', 'memory-mlock', 'metrics',
+                    'peer-crl-file', 'pre-vote', 'quorate-discovery-service', 'quorate-disk-reserve-bytes',
+                    'quorate-max-write-response-bytes', 'quorate-shutdown-delay', 'raft-read-timeout',
+                    'raft-write-timeout', 'snapshot-catchup-entries', 'socket-reuse-address', 'socket-reuse-port',
+                    'stop-grpc-service-on-defrag', 'strict-reconfig-check', 'tls-max-version', 'tls-min-version',
+                    'txn-mode-write-with-shared-buffer', 'unsafe-no-fsync', 'v2-deprecation', 'warning-apply-duration',
+                    'warning-unary-request-duration', 'watch-progress-notify-interval'])
                   fieldPath: .config.extraArgs
                   message: >-
                     config.extraArgs takes flags of the server, without dashes, that neither another field nor the
@@ -210,17 +220,18 @@ spec:
                   type: integer
                   format: int32
                   description: >-
-                    How many members. Odd numbers are best: an even one tolerates no more failures than the odd
-                    one below it. The operator gets there one member at a time. 0 stops all pods and keeps members
-                    and data.
+                    Number of members. Use an odd number: an even number tolerates no more failures than the odd number
+                    below it. The operator adds or removes one member at a time. 0 hibernates the cluster: all pods
+                    stop, and the members and their data are kept.
                   minimum: 0
                   maximum: 9
                   default: 3
                 server:
+                  title: ServerKind
                   type: string
                   description: >-
-                    The program that the members run: Quorate's server, or etcd itself. A change moves the cluster from one to the
-                    other, one member at a time, while it serves.
+                    The server that the members run: Quorate's own, or upstream etcd. Changing it migrates the cluster
+                    online, one member at a time.
                   enum:
                     - Quorate
                     - Etcd
@@ -228,18 +239,19 @@ spec:
                 version:
                   type: string
                   description: >-
-                    Version of the server, such as 0.2.0, or 3.6.5 with server Etcd. A change is rolled out one member at
-                    a time, the leader last. It can be taken back as long as no member has run the new minor version.
+                    Server version, such as 0.2.0, or 3.6.5 with server Etcd. A change starts a rolling update, with the
+                    leader last. You can revert it as long as no member has run the new minor version.
                   maxLength: 64
                   pattern: ^(0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})(-[0-9A-Za-z.-]+)?$
                 image:
+                  title: ImageSpec
                   type: object
-                  description: >-
-                    Where the server image comes from, when it is not the one the operator knows for spec.version.
+                  description: Overrides the server image that the operator derives from spec.version.
                   default: {}
                   x-kubernetes-validations:
                     - rule: >-
-                        !has(self.repository) || (has(self.digest) && self.digest != '') || !self.repository.matches('(:[^/]*|@.*)$')
+                        !has(self.repository) || (has(self.digest) && self.digest != '')
+                        || !self.repository.matches('(:[^/]*|@.*)$')
                       fieldPath: .repository
                       message: >-
                         image.repository must be a name without tag or digest; put those into image.tag or image.digest
@@ -247,12 +259,12 @@ spec:
                     repository:
                       type: string
                       description: >-
-                        Image name without tag, such as registry.example.com/quorate. Empty means the repository
-                        the operator was installed with; when that one changes, running pods stay as they are.
+                        Image name without a tag, such as registry.example.com/quorate. Defaults to the repository that
+                        the operator was installed with. A change of that default does not restart running pods.
                       maxLength: 512
                     tag:
                       type: string
-                      description: Image tag. Empty means spec.version.
+                      description: Image tag. Defaults to spec.version.
                       maxLength: 128
                       pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                       x-kubernetes-validations:
@@ -260,12 +272,13 @@ spec:
                           message: image.tag latest would change under running members; name a version
                     digest:
                       type: string
-                      description: Image digest, sha256:... It wins over the tag.
+                      description: Image digest, in the form sha256:HEX. It takes precedence over the tag.
                       maxLength: 71
                       pattern: ^sha256:[0-9a-f]{64}$
                     pullPolicy:
+                      title: PullPolicy
                       type: string
-                      description: When nodes pull the image.
+                      description: Image pull policy of the member pods.
                       enum:
                         - Always
                         - IfNotPresent
@@ -273,29 +286,32 @@ spec:
                       default: IfNotPresent
                     pullSecrets:
                       type: array
-                      description: Secrets of type kubernetes.io/dockerconfigjson to pull with.
+                      description: Image pull Secrets, of type kubernetes.io/dockerconfigjson.
                       maxItems: 8
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys:
+                        - name
                       items:
+                        title: LocalRef
                         type: object
-                        description: One Secret.
+                        description: A reference to a Secret.
                         required:
                           - name
                         properties:
                           name:
                             type: string
-                            description: Name of the Secret.
+                            description: Name of the Secret, in the same namespace.
                             minLength: 1
                             maxLength: 253
-                      x-kubernetes-list-type: map
-                      x-kubernetes-list-map-keys:
-                        - name
                 storage:
+                  title: StorageSpec
                   type: object
-                  description: The volume of each member.
+                  description: The persistent volume of each member.
                   default: {}
                   x-kubernetes-validations:
                     - rule: >-
-                        !has(self.autoGrow) || !has(self.size) || quantity(string(self.autoGrow.limit)).compareTo(quantity(string(self.size))) > 0
+                        !has(self.autoGrow) || !has(self.size)
+                        || quantity(string(self.autoGrow.limit)).compareTo(quantity(string(self.size))) > 0
                       fieldPath: .autoGrow
                       message: storage.autoGrow.limit must be above storage.size; raise the one or lower the other
                   properties:
@@ -305,56 +321,65 @@ spec:
                         - type: integer
                         - type: string
                       description: >-
-                        Size of each volume, at least 64Mi: a text such as 8Gi, or a number of bytes. Less than 256Mi
-                        leaves little or no room for data. It may rise while the cluster runs: the volumes grow, or, if their
-                        StorageClass has no allowVolumeExpansion, members with larger ones replace the present members
-                        one at a time.
+                        Size of each volume, as a quantity such as 8Gi or a number of bytes. The minimum is 64Mi, but
+                        less than 256Mi leaves little or no space for data. You can increase it while the cluster runs.
+                        The volumes are then expanded or, if their StorageClass does not set allowVolumeExpansion, the
+                        members are replaced one at a time by members with larger volumes.
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                       default: 8Gi
                       x-kubernetes-validations:
                         - rule: quantity(string(self)).compareTo(quantity('64Mi')) >= 0
                           message: storage.size must be at least 64Mi; ask for more
-                    storageClassName:
+                    storageClassName:  # cpp: optional
                       type: string
                       description: >-
-                        StorageClass of each volume. Absent means the default class; an empty text means no class, for
-                        volumes that you make yourself. After a change, members with new volumes replace the present
-                        members one at a time; if you remove the field, the present volumes stay.
+                        StorageClass of each volume. If unset, the default class is used. An empty string means no
+                        class, for statically provisioned volumes. After a change, the members are replaced one at a
+                        time by members with new volumes. Removing the field keeps the current volumes.
                       maxLength: 253
                     reclaim:
+                      title: ReclaimSpec
                       type: object
                       description: >-
-                        What happens to a volume when its member is gone. A volume is only ever deleted after its
-                        data is proven redundant, or because you delete the cluster with onDelete Delete.
+                        What happens to a PVC when its member is removed. The operator deletes a PVC only after it has
+                        verified that the data is redundant, or when you delete the cluster with onDelete set to Delete.
                       default: {}
                       properties:
                         onScaleDown:
+                          title: Reclaim
                           type: string
-                          description: Volume of a healthy member that left, because the cluster was scaled down or a fresh member took its place.
+                          description: >-
+                            Policy for the PVC of a healthy member that was removed by a scale-down or a planned
+                            replacement. It applies once the member has left the member list and the others have
+                            confirmed their quorum.
                           enum:
                             - Retain
                             - Delete
                           default: Delete
                         onDelete:
+                          title: Reclaim
                           type: string
-                          description: Volumes of a cluster that is deleted.
+                          description: Policy for the PVCs of a deleted cluster.
                           enum:
                             - Retain
                             - Delete
                           default: Retain
                         onReplace:
+                          title: Reclaim
                           type: string
-                          description: Volume of a member that failed and was replaced.
+                          description: Policy for the PVC of a member that failed and was replaced.
                           enum:
                             - Retain
                             - Delete
                           default: Retain
                     autoGrow:
+                      title: AutoGrowSpec
                       type: object
                       description: >-
-                        Lets the volumes grow before they are full, by half of their size each time. Nothing is written into the
-                        spec; status.growth has the size. They never shrink. Absent means that they grow only with size.
+                        Expands the volumes automatically before they are full, by 50% each time. The spec is not
+                        modified; status.growth reports the current size. Volumes never shrink. If unset, volumes grow
+                        only when you increase size.
                       required:
                         - limit
                       properties:
@@ -364,30 +389,34 @@ spec:
                             - type: integer
                             - type: string
                           description: >-
-                            The largest size that a volume may get, such as 64Gi. Without config.quotaBackend, the data may take 80 %
-                            of it, so that no member restarts when volumes grow.
+                            Maximum size of a volume, such as 64Gi. It must be larger than storage.size. If
+                            config.quotaBackend is unset, the quota is 80% of this limit, so that expanding the volumes
+                            restarts no member.
                           pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                           maxLength: 32
                         threshold:
                           type: integer
                           format: int32
-                          description: Percent in use at which the volumes grow.
+                          description: Usage of a volume or of the quota, in percent, at which the volumes are expanded.
                           minimum: 50
                           maximum: 95
                           default: 80
                 config:
+                  title: ConfigSpec
                   type: object
-                  description: How the servers behave. A change is rolled out one member at a time.
+                  description: Server configuration. A change starts a rolling update.
                   default: {}
                   x-kubernetes-validations:
                     - rule: >-
-                        !has(self.electionTimeout) || !has(self.heartbeatInterval) || !self.electionTimeout.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
-                        || !self.heartbeatInterval.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') || duration(self.electionTimeout)
-                        >= duration(self.heartbeatInterval) + duration(self.heartbeatInterval) + duration(self.heartbeatInterval)
-                        + duration(self.heartbeatInterval) + duration(self.heartbeatInterval)
+                        !has(self.electionTimeout) || !has(self.heartbeatInterval)
+                        || !self.electionTimeout.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
+                        || !self.heartbeatInterval.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
+                        || duration(self.electionTimeout) >= duration(self.heartbeatInterval) +
+                        duration(self.heartbeatInterval) + duration(self.heartbeatInterval) +
+                        duration(self.heartbeatInterval) + duration(self.heartbeatInterval)
                       message: >-
-                        config.electionTimeout must be at least five times config.heartbeatInterval; raise the one
-                        or lower the other
+                        config.electionTimeout must be at least five times config.heartbeatInterval; raise the one or
+                        lower the other
                   properties:
                     quotaBackend:
                       x-kubernetes-int-or-string: true
@@ -395,31 +424,34 @@ spec:
                         - type: integer
                         - type: string
                       description: >-
-                        Size of the data at which a member refuses to grow and raises the NOSPACE alarm: a text such
-                        as 2Gi, or a number of bytes. Absent means 80 % of storage.size, at most 8Gi, or 80 % of
+                        Database size at which a member rejects writes and raises the NOSPACE alarm, as a quantity such
+                        as 2Gi or a number of bytes. Defaults to 80% of storage.size, at most 8Gi, or to 80% of
                         storage.autoGrow.limit.
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                     snapshotCount:
                       type: integer
                       format: int64
-                      description: Entries applied between two snapshots of the raft log.
+                      description: Number of applied entries between two snapshots of the Raft log.
                       minimum: 100
                       maximum: 10000000
                       default: 10000
                     heartbeatInterval:
                       type: string
-                      description: How often the leader speaks to its followers, 10ms to 5s.
+                      description: Interval between the leader's heartbeats, from 10ms to 5s.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 100ms
                       x-kubernetes-validations:
-                        - rule: self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('10ms') && duration(self) <= duration('5s')
+                        - rule: >-
+                            self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('10ms')
+                            && duration(self) <= duration('5s')
                           message: config.heartbeatInterval must be between 10ms and 5s; 100ms suits one data centre
                     electionTimeout:
                       type: string
-                      description: Silence after which followers elect another leader; at least five heartbeats,
-                        at most 50s.
+                      description: >-
+                        Time without a heartbeat after which a follower starts an election. It must be at least five
+                        heartbeat intervals and at most 50s.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 1s
@@ -431,18 +463,20 @@ spec:
                       anyOf:
                         - type: integer
                         - type: string
-                      description: 'Largest request a client may send, 1Ki to 10Mi: a text, or a number of bytes.'
+                      description: >-
+                        Maximum size of a client request, from 1Ki to 10Mi, as a quantity or a number of bytes.
                       pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                       maxLength: 32
                       default: 1536Ki
                       x-kubernetes-validations:
                         - rule: >-
-                            quantity(string(self)).compareTo(quantity('1Ki')) >= 0 && quantity(string(self)).compareTo(quantity('10Mi'))
-                            <= 0
+                            quantity(string(self)).compareTo(quantity('1Ki')) >= 0
+                            && quantity(string(self)).compareTo(quantity('10Mi')) <= 0
                           message: config.maxRequestBytes must be between 1Ki and 10Mi; 1536Ki is the usual value
                     logLevel:
+                      title: LogLevel
                       type: string
-                      description: How much the servers log.
+                      description: Log level of the servers.
                       enum:
                         - Debug
                         - Info
@@ -450,24 +484,29 @@ spec:
                         - Error
                       default: Info
                     autoCompaction:
+                      title: AutoCompactionSpec
                       type: object
                       description: >-
-                        How much history the members keep; they forget older revisions by themselves. Absent means a day.
-                        Clusters that were formed by an operator without this default keep all history, until this field says
-                        otherwise (status.defaults).
+                        How much key history the members keep; older revisions are compacted automatically. Defaults to
+                        one day. Clusters created by an operator release without this default keep all history until you
+                        set this field (see status.defaults).
                       required:
                         - retention
                       x-kubernetes-validations:
                         - rule: >-
-                            self.retention == '0' || (has(self.mode) && self.mode == 'revision' ? self.retention.matches('^[1-9][0-9]{0,8}$')
-                            : self.retention.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'))
+                            self.retention == '0' || (has(self.mode)
+                            && self.mode == 'revision' ? self.retention.matches('^[1-9][0-9]{0,8}$') :
+                            self.retention.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'))
                           message: >-
-                            config.autoCompaction.retention must be a time such as 1h30m or, with mode revision, a number
-                            such as "10000"; "0" keeps all history
+                            config.autoCompaction.retention must be a time such as 1h30m or, with mode revision, a
+                            number such as "10000"; "0" keeps all history
                       properties:
                         mode:
+                          title: CompactionMode
                           type: string
-                          description: 'What retention counts: time (periodic), or revisions.'
+                          description: >-
+                            Whether retention is a duration (periodic) or a number of revisions (revision), as in
+                            --auto-compaction-mode.
                           enum:
                             - periodic
                             - revision
@@ -475,39 +514,43 @@ spec:
                         retention:
                           type: string
                           description: >-
-                            How much history is kept, such as 1h; with mode revision a number in quotes. "0" keeps all of it.
+                            How much history to keep: a duration such as 1h or, with mode revision, a quoted number such
+                            as "10000". "0" disables automatic compaction.
                           minLength: 1
                           maxLength: 32
                     maxTxnOps:
                       type: integer
                       format: int32
-                      description: Most operations in one transaction.
+                      description: Maximum number of operations in one transaction.
                       minimum: 1
                       maximum: 10000
                       default: 128
                     readOnly:
                       type: boolean
                       description: >-
-                        Clients may read and watch; every change is refused, and no lease runs out. EtcdRestore makes
-                        such clusters with mode Inspect. Needs server Quorate.
+                        Makes the cluster read-only: clients can read and watch, every write is rejected, and leases do
+                        not expire. An EtcdRestore with mode Inspect creates such a cluster. Requires server Quorate.
                       default: false
                     extraArgs:
                       type: object
                       description: >-
-                        More flags of the server, without dashes, such as "corrupt-check-time": "10m". Flags that the
-                        operator or another field sets are refused.
+                        Additional server flags, without the leading dashes, such as "corrupt-check-time": "10m". Flags
+                        that the operator or another field sets are rejected.
                       maxProperties: 64
                       additionalProperties:
                         type: string
                         maxLength: 1024
                 resources:
+                  title: ResourcesSpec
                   type: object
                   description: CPU and memory of each member.
                   default: {}
                   x-kubernetes-validations:
                     - rule: >-
-                        !has(self.requests) || !has(self.limits) || ['cpu', 'memory', 'ephemeral-storage'].all(name, !(name
-                        in self.requests) || !(name in self.limits) || self.requests[name] == (name == 'cpu' ? '100m' : name == 'memory' ? '256Mi' : '')
+                        !has(self.requests) || !has(self.limits)
+                        || ['cpu', 'memory', 'ephemeral-storage'].all(name, !(name in self.requests)
+                        || !(name in self.limits)
+                        || self.requests[name] == (name == 'cpu' ? '100m' : name == 'memory' ? '256Mi' : '')
                         || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)
                       fieldPath: .requests
                       message: resources.requests must not exceed resources.limits; lower the one or raise the other
@@ -515,23 +558,23 @@ spec:
                     requests:
                       type: object
                       description: >-
-                        What is set aside for each member. Half a CPU is 500m, or "0.5" in quotes: 0.5 without them is
-                        refused. Where a limit is below the default, the limit is set aside.
+                        Resource requests of each member. Write half a CPU as 500m or as "0.5" in quotes; an unquoted
+                        0.5 is rejected. If a limit is below the default request, the limit is used as the request.
                       maxProperties: 8
+                      default:
+                        cpu: 100m
+                        memory: 256Mi
                       additionalProperties:
                         x-kubernetes-int-or-string: true
                         anyOf:
                           - type: integer
                           - type: string
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                      default:
-                        cpu: 100m
-                        memory: 256Mi
                     limits:
                       type: object
                       description: >-
-                        What each member may use at most, written as in requests. A memory limit below the size of
-                        the data lets members be killed.
+                        Resource limits of each member, in the same format as requests. Members can be OOM-killed if the
+                        memory limit is below the size of the data.
                       maxProperties: 8
                       additionalProperties:
                         x-kubernetes-int-or-string: true
@@ -540,15 +583,17 @@ spec:
                           - type: string
                         pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                 scheduling:
+                  title: SchedulingSpec
                   type: object
-                  description: Where member pods run.
+                  description: Controls which nodes the member pods run on.
                   default: {}
                   properties:
                     antiAffinity:
+                      title: AntiAffinity
                       type: string
                       description: >-
-                        Whether two members may share one value of topologyKey: Preferred avoids it, Required refuses
-                        it, None does not care.
+                        Pod anti-affinity between members. Preferred avoids placing two members in the same topologyKey
+                        domain, Required forbids it, and None sets no anti-affinity.
                       enum:
                         - Preferred
                         - Required
@@ -556,49 +601,53 @@ spec:
                       default: Preferred
                     topologyKey:
                       type: string
-                      description: Node label that tells failure domains apart.
+                      description: The node label that identifies a failure domain.
                       minLength: 1
                       default: kubernetes.io/hostname
                       maxLength: 253
                     nodeSelector:
                       type: object
-                      description: Labels a node must have.
+                      description: Labels that a node must have to run a member.
                       maxProperties: 32
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                            && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                          message: >-
+                            scheduling.nodeSelector must be labels as Kubernetes takes them: up to 63 letters, digits,
+                            dashes, dots and underscores, with a letter or digit at both ends; correct the key or the
+                            value
                       additionalProperties:
                         type: string
                         maxLength: 253
-                      x-kubernetes-validations:
-                        - rule: >-
-                            self.all(key, key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                            && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
-                          message: >-
-                            scheduling.nodeSelector must be labels as Kubernetes takes them: up to 63 letters, digits, dashes, dots and underscores,
-                            with a letter or digit at both ends; correct the key or the value
                     tolerations:
                       type: array
-                      description: Taints the pods tolerate.
+                      description: Tolerations of the member pods.
                       maxItems: 16
+                      x-kubernetes-list-type: atomic
                       items:
+                        title: Toleration
                         type: object
-                        description: One toleration.
+                        description: A toleration, as in a pod spec.
                         properties:
                           key:
                             type: string
-                            description: Taint key. Empty, with operator Exists, means every taint.
+                            description: Taint key. An empty key with operator Exists matches every taint.
                             maxLength: 253
-                          operator:
+                          operator:  # cpp: name=op type=std::string
                             type: string
-                            description: Exists or Equal.
+                            description: How the taint's value is matched. Defaults to Equal.
                             enum:
                               - Exists
                               - Equal
                           value:
                             type: string
-                            description: Taint value, with operator Equal.
+                            description: Taint value to match, with operator Equal.
                             maxLength: 253
-                          effect:
+                          effect:  # cpp: type=std::string
                             type: string
-                            description: Taint effect; empty means all of them.
+                            description: Taint effect to match. If unset, all effects match.
                             enum:
                               - NoSchedule
                               - PreferNoSchedule
@@ -606,141 +655,158 @@ spec:
                           tolerationSeconds:
                             type: integer
                             format: int64
-                            description: How long a NoExecute taint is tolerated.
-                      x-kubernetes-list-type: atomic
+                            description: How long the pod tolerates a NoExecute taint before it is evicted.
                     priorityClassName:
                       type: string
-                      description: PriorityClass of the pods.
+                      description: PriorityClass of the member pods.
                       maxLength: 253
                     rebalance:
+                      title: Automation
                       type: string
                       description: >-
-                        Auto moves a healthy member to a better node: away from a node whose loss would end the quorum, and,
-                        in a cluster of one or two, away from a node that is being drained. A fresh member there has all
-                        data before the old one goes. Manual moves none; "Off" means Manual, and needs its quotes. With
-                        antiAffinity None no member is moved. Absent means Auto. Clusters that were formed by an operator
-                        without this field move no member, until it says otherwise (status.defaults).
+                        Auto moves a healthy member away from a node whose failure would cost the cluster its quorum
+                        and, in a cluster of one or two members, away from a node that is being drained. The new member
+                        has all data before the old one is removed. Manual moves no members, and neither does
+                        antiAffinity None. "Off" is the same as Manual and must be quoted. Defaults to Auto. Clusters
+                        created by an operator release without this field move no members until you set it (see
+                        status.defaults).
                       enum:
                         - Auto
                         - 'Off'
                         - Manual
                 pod:
+                  title: PodSpec
                   type: object
-                  description: What the member pods carry besides the operator's own.
+                  description: Customizes the member pods.
                   default: {}
                   properties:
                     labels:
                       type: object
-                      description: Labels to add.
+                      description: Additional labels of the member pods.
                       maxProperties: 32
-                      additionalProperties:
-                        type: string
-                        maxLength: 253
                       x-kubernetes-validations:
                         - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
                           message: >-
-                            pod labels under quorate.dev/ and app.kubernetes.io/ belong to the operator; choose
-                            another prefix
+                            pod labels under quorate.dev/ and app.kubernetes.io/ belong to the operator; choose another
+                            prefix
                         - rule: >-
-                            self.all(key, key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                            self.all(key,
+                            key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                             && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: >-
-                            pod labels must be labels as Kubernetes takes them: up to 63 letters, digits, dashes, dots and underscores,
-                            with a letter or digit at both ends; correct the key or the value
-                    annotations:
-                      type: object
-                      description: Annotations to add.
-                      maxProperties: 32
+                            pod labels must be labels as Kubernetes takes them: up to 63 letters, digits, dashes, dots
+                            and underscores, with a letter or digit at both ends; correct the key or the value
                       additionalProperties:
                         type: string
-                        maxLength: 4096
+                        maxLength: 253
+                    annotations:
+                      type: object
+                      description: Additional annotations of the member pods.
+                      maxProperties: 32
                       x-kubernetes-validations:
                         - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
                           message: >-
                             pod annotations under quorate.dev/ and app.kubernetes.io/ belong to the operator; choose
                             another prefix
                         - rule: >-
-                            self.all(key, key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                            self.all(key,
+                            key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                           message: >-
-                            pod annotations must have keys as Kubernetes takes them, such as example.com/owner; correct the key
+                            pod annotations must have keys as Kubernetes takes them, such as example.com/owner; correct
+                            the key
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                     terminationGracePeriodSeconds:
                       type: integer
                       format: int64
-                      description: How long a pod may take to stop.
+                      description: Time in seconds that a member pod has to shut down.
                       minimum: 1
                       maximum: 3600
                       default: 30
                     userIDs:
+                      title: UserIds
                       type: string
                       description: >-
-                        Fixed runs the pods as user and group 65532. Assigned leaves both to the platform, as OpenShift
-                        wants it. Absent means what the operator was installed with, usually Fixed.
+                        Fixed runs the pods as user and group 65532. Assigned lets the platform choose both, as
+                        OpenShift requires. Defaults to the operator's setting, which is usually Fixed.
                       enum:
                         - Fixed
                         - Assigned
                     spec:
                       type: object
                       description: >-
-                        More of a pod's spec, as Kubernetes writes it, such as affinity, topologySpreadConstraints, serviceAccountName,
-                        volumes and containers. It is merged into that of each member; the container named server is the member's own.
+                        A partial pod spec that is merged into each member pod, for fields such as affinity,
+                        topologySpreadConstraints, serviceAccountName, volumes and containers. The member's own
+                        container is named server.
                       x-kubernetes-preserve-unknown-fields: true
                 services:
+                  title: ServicesSpec
                   type: object
-                  description: The Services that are made for the cluster.
+                  description: Customizes the Services of the cluster.
                   default: {}
                   properties:
                     client:
+                      title: ClientServiceSpec
                       type: object
-                      description: The Service clients use.
+                      description: The Service that clients connect to.
                       default: {}
                       properties:
                         type:
+                          title: ServiceType
                           type: string
-                          description: How it is reached.
+                          description: Type of the Service.
                           enum:
-                            - ClusterIP
+                            - ClusterIP  # cpp: name=kClusterIP
                             - NodePort
                             - LoadBalancer
                           default: ClusterIP
                         labels:
                           type: object
-                          description: Labels to add.
+                          description: Additional labels of the Service.
                           maxProperties: 32
+                          x-kubernetes-validations:
+                            - rule: >-
+                                self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                              message: >-
+                                service labels under quorate.dev/ and app.kubernetes.io/ belong to the operator; choose
+                                another prefix
+                            - rule: >-
+                                self.all(key,
+                                key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                                && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                              message: >-
+                                service labels must be labels as Kubernetes takes them: up to 63 letters, digits,
+                                dashes, dots and underscores, with a letter or digit at both ends; correct the key or
+                                the value
                           additionalProperties:
                             type: string
                             maxLength: 253
-                          x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
-                              message: >-
-                                service labels under quorate.dev/ and app.kubernetes.io/ belong to the operator;
-                                choose another prefix
-                            - rule: >-
-                                self.all(key, key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
-                                && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
-                              message: >-
-                                service labels must be labels as Kubernetes takes them: up to 63 letters, digits, dashes, dots and underscores,
-                                with a letter or digit at both ends; correct the key or the value
                         annotations:
                           type: object
-                          description: Annotations to add.
+                          description: Additional annotations of the Service.
                           maxProperties: 32
-                          additionalProperties:
-                            type: string
-                            maxLength: 4096
                           x-kubernetes-validations:
-                            - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                            - rule: >-
+                                self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
                               message: >-
                                 service annotations under quorate.dev/ and app.kubernetes.io/ belong to the operator;
                                 choose another prefix
                             - rule: >-
-                                self.all(key, key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                                self.all(key,
+                                key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                               message: >-
-                                service annotations must have keys as Kubernetes takes them, such as example.com/owner; correct the key
+                                service annotations must have keys as Kubernetes takes them, such as example.com/owner;
+                                correct the key
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
                 tls:
+                  title: TlsSpec
                   type: object
                   description: >-
-                    Encryption of clients and members. Without a word about it, the operator makes a CA for the cluster,
-                    makes all certificates and renews them. Applications find theirs in Secret NAME-connection.
+                    TLS for client and peer traffic. By default the operator creates a CA for the cluster, issues all
+                    certificates and renews them. Applications find their certificate in the Secret NAME-connection.
                   default: {}
                   x-kubernetes-validations:
                     - rule: (has(self.mode) && self.mode == 'Secrets') == has(self.secrets)
@@ -750,18 +816,20 @@ spec:
                       fieldPath: .issuerRef
                       message: tls.issuerRef goes with tls.mode CertManager; give both or neither
                     - rule: >-
-                        !has(self.caDuration) || !has(self.certDuration) || !self.caDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
-                        || !self.certDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') || duration(self.caDuration) >=
-                        duration(self.certDuration) + duration(self.certDuration)
+                        !has(self.caDuration) || !has(self.certDuration)
+                        || !self.caDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
+                        || !self.certDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
+                        || duration(self.caDuration) >= duration(self.certDuration) + duration(self.certDuration)
                       fieldPath: .caDuration
                       message: tls.caDuration must be at least twice tls.certDuration; raise the one or lower the other
                   properties:
                     mode:
+                      title: TlsMode
                       type: string
                       description: >-
-                        SelfSigned: the operator makes the certificates. Secrets: they come from tls.secrets. CertManager:
-                        cert-manager makes them with tls.issuerRef. None: clients and members speak plaintext. Can be
-                        changed while the cluster serves; status.encryption says how far that is.
+                        Source of the certificates. SelfSigned: the operator issues them. Secrets: you provide them in
+                        tls.secrets. CertManager: cert-manager issues them with tls.issuerRef. None: TLS is disabled.
+                        You can change the mode while the cluster serves; status.encryption reports the progress.
                       default: SelfSigned
                       enum:
                         - None
@@ -769,10 +837,11 @@ spec:
                         - Secrets
                         - CertManager
                     plaintextClients:
+                      title: PlaintextClients
                       type: string
                       description: >-
-                        What happens to clients without encryption after it was switched on. WhileUsed serves them until none
-                        has come for caOverlap, Allow for good, Refuse no longer.
+                        How plaintext clients are treated after TLS is enabled. WhileUsed accepts them until none has
+                        connected for caOverlap, Allow always accepts them, and Refuse rejects them.
                       enum:
                         - WhileUsed
                         - Allow
@@ -781,8 +850,8 @@ spec:
                     certDuration:
                       type: string
                       description: >-
-                        How long a certificate is valid, at least 1h. After two thirds of that time a new one is made; the
-                        members read it without a restart.
+                        Lifetime of a certificate, at least 1h. A certificate is renewed after two thirds of its
+                        lifetime, and the members reload it without a restart.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 2160h
@@ -791,83 +860,95 @@ spec:
                           message: tls.certDuration must be at least 1h; 2160h is the usual value
                     caDuration:
                       type: string
-                      description: How long the CA is valid, at least twice certDuration. It is replaced after two thirds of that time.
+                      description: >-
+                        Lifetime of the CA, at least twice certDuration. The CA is rotated after two thirds of its
+                        lifetime.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 87600h
                     caGeneration:
                       type: integer
                       format: int32
-                      description: Raise it by one to replace the CA now. Lowering it does not stop or undo a rotation.
+                      description: >-
+                        Increase this number by one to rotate the CA now. Decreasing it does not stop or undo a
+                        rotation.
                       minimum: 1
                       maximum: 1000000
                       default: 1
                     caOverlap:
                       type: string
                       description: >-
-                        When the CA is replaced: how long both are trusted before the new one signs, and again before the
-                        former one is no longer trusted. Applications must read their Secret again within that time. At most
-                        half of certDuration counts for that, except with mode Secrets. When TLS is switched on or off,
-                        clients of the former kind are served until none has come for so long.
+                        During a CA rotation, how long both CAs are trusted before the new one signs, and again before
+                        the old one is no longer trusted. Applications must reload their Secret within this time. For a
+                        rotation it is capped at half of certDuration, except with mode Secrets. When TLS is enabled or
+                        disabled, clients that use the old protocol are accepted until none has connected for this long.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 24h
                     extraSANs:
                       type: array
-                      description: More names and addresses under which clients reach the members, without a port, such as etcd.example.com.
+                      description: >-
+                        Additional DNS names and IP addresses for the server certificate, without a port, such as
+                        etcd.example.com.
                       maxItems: 32
-                      items:
+                      x-kubernetes-list-type: atomic
+                      # Earlier releases stored names that only this looser pattern matches.
+                      items:  # cpp: pattern=^[A-Za-z0-9:*][-A-Za-z0-9.:_]*$
                         type: string
                         minLength: 1
                         maxLength: 253
                         pattern: ^([A-Za-z0-9*][-A-Za-z0-9._]*|[0-9A-Fa-f]*:[0-9A-Fa-f]*:[0-9A-Fa-f:.]*)$
-                      x-kubernetes-list-type: atomic
                     secrets:
+                      title: TlsSecretsSpec
                       type: object
                       description: >-
-                        Secrets with tls.crt, tls.key and ca.crt, as cert-manager makes them. The members read a changed
-                        Secret without a restart.
+                        With mode Secrets, the Secrets that hold the certificates. Each has tls.crt, tls.key and ca.crt,
+                        as cert-manager writes them. The members reload a changed Secret without a restart.
                       required:
                         - server
                         - peer
                         - client
                       properties:
                         server:
+                          title: LocalRef
                           type: object
-                          description: "The members' certificate for clients."
+                          description: The Secret with the server certificate, which members present to clients.
                           required:
                             - name
                           properties:
                             name:
                               type: string
-                              description: Name of the Secret, in the cluster's namespace.
+                              description: Name of the Secret, in the same namespace.
                               minLength: 1
                               maxLength: 253
                         peer:
+                          title: LocalRef
                           type: object
-                          description: "The members' certificate for each other."
+                          description: The Secret with the peer certificate, which members present to each other.
                           required:
                             - name
                           properties:
                             name:
                               type: string
-                              description: Name of the Secret, in the cluster's namespace.
+                              description: Name of the Secret, in the same namespace.
                               minLength: 1
                               maxLength: 253
                         client:
+                          title: LocalRef
                           type: object
-                          description: The certificate of the operator and of applications.
+                          description: The Secret with the client certificate of the operator and of applications.
                           required:
                             - name
                           properties:
                             name:
                               type: string
-                              description: Name of the Secret, in the cluster's namespace.
+                              description: Name of the Secret, in the same namespace.
                               minLength: 1
                               maxLength: 253
                     issuerRef:
+                      title: IssuerRef
                       type: object
-                      description: The issuer that cert-manager asks for the certificates, with mode CertManager.
+                      description: With mode CertManager, the cert-manager issuer that signs the certificates.
                       required:
                         - name
                       properties:
@@ -878,52 +959,52 @@ spec:
                           maxLength: 253
                         kind:
                           type: string
-                          description: Issuer, ClusterIssuer, or the kind of an external issuer.
+                          description: 'Kind of the issuer: Issuer, ClusterIssuer, or the kind of an external issuer.'
                           maxLength: 63
                           default: Issuer
                         group:
                           type: string
-                          description: The group of its kind.
+                          description: API group of the issuer.
                           maxLength: 253
                           default: cert-manager.io
                 auth:
+                  title: AuthSpec
                   type: object
-                  description: Authentication of clients. EtcdUser and EtcdRole objects say who may do what.
+                  description: >-
+                    Client authentication and RBAC. EtcdUser and EtcdRole objects define the users and their
+                    permissions. The operator connects as the user root.
                   default: {}
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether clients need a user. Needs encryption.
+                      description: Requires clients to authenticate. TLS must be enabled.
                       default: false
                 bootstrap:
+                  title: BootstrapSpec
                   type: object
                   description: >-
-                    How the cluster starts; absent means empty. Once the cluster is formed, adopt and restore have no
-                    effect and can be removed.
+                    Where the initial data comes from. If unset, the cluster starts empty. Once the cluster is formed,
+                    adopt and restore have no effect and can be removed.
                   x-kubernetes-validations:
                     - rule: '!has(self.migrateFrom) || (!has(self.restore) && (!has(self.adopt) || !self.adopt))'
                       message: bootstrap.migrateFrom brings the data of another cluster; remove restore and adopt
                   properties:
-                    adopt:
-                      type: boolean
-                      description: >-
-                        What to do with PVCs that an earlier cluster of this name has left. true: continue with their
-                        data; without such PVCs, use restore if it is set. false: leave them alone. If the field is
-                        absent, the operator waits.
-                    restore:
+                    restore:  # cpp: unchecked
+                      title: RestoreSpec
                       type: object
                       description: >-
-                        Begin with the data of a backup, under a new cluster id. Exactly one of backupRef and storeRef.
+                        Restores a backup into the new cluster, which gets a new cluster ID. Set exactly one of
+                        backupRef and storeRef.
                       x-kubernetes-validations:
                         - rule: has(self.backupRef) != has(self.storeRef)
-                          message: bootstrap.restore needs exactly one of backupRef and storeRef; remove one or
-                            add one
+                          message: bootstrap.restore needs exactly one of backupRef and storeRef; remove one or add one
                         - rule: has(self.storeRef) == has(self.path)
                           message: bootstrap.restore.path goes with storeRef; give both or neither
                         - rule: '!has(self.time) || !has(self.revision) || self.revision == 0'
                           message: bootstrap.restore.time and revision both name a moment; remove one
                       properties:
                         backupRef:
+                          title: LocalRef
                           type: object
                           description: A completed EtcdBackup.
                           required:
@@ -935,8 +1016,11 @@ spec:
                               minLength: 1
                               maxLength: 253
                         storeRef:
+                          title: LocalRef
                           type: object
-                          description: An EtcdBackupStore, when there is no EtcdBackup object for the backup.
+                          description: >-
+                            The EtcdBackupStore to read from, when there is no EtcdBackup object for the backup.
+                            Requires path.
                           required:
                             - name
                           properties:
@@ -948,61 +1032,77 @@ spec:
                         path:
                           type: string
                           description: >-
-                            Folder of the backup below the store's prefix, with storeRef. With time or revision it can also
-                            be the folder of all backups of a cluster.
+                            With storeRef, the path of the backup relative to the store's prefix. With time or revision,
+                            it can also be the directory that holds all backups of a cluster.
                           maxLength: 512
                           minLength: 1
-                        time:
+                        time:  # cpp: type=PreciseTime
                           type: string
                           format: date-time
-                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})$
                           description: >-
-                            Restore to this time, such as 2026-11-21T07:30:00Z or 2026-11-21T08:30:00.25+01:00, with T and
-                            Z in upper case. Changes after the backup come from the cluster's archive (spec.archive).
+                            Restores to this point in time, such as 2026-11-21T07:30:00Z or
+                            2026-11-21T08:30:00.25+01:00, with T and Z in upper case. Changes after the backup are
+                            replayed from the cluster's archive (spec.archive). Set at most one of time and revision.
+                          pattern: ^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(\.[0-9]+)?(Z|[+-][0-9]{2}:[0-9]{2})$
                         revision:
                           type: integer
                           format: int64
-                          description: Return to this revision, in the same way. 0 means all that the backup has.
+                          description: >-
+                            Restores to this revision, using the archive as time does. 0 restores everything that the
+                            backup contains.
                           minimum: 0
                           default: 0
+                    adopt:
+                      type: boolean
+                      description: >-
+                        What to do with PVCs left by an earlier cluster of the same name. true reuses their data; if
+                        there are no such PVCs, restore applies if it is set. false leaves them untouched. If the field
+                        is unset and such PVCs exist, the operator waits for you to set it.
                     migrateFrom:
+                      title: MigrateSpec
                       type: object
                       description: >-
-                        Move the data of a running etcd in, by joining it, while it serves. Its members stay until
-                        repair.foreignMembers is Remove.
+                        Migrates a running etcd cluster without downtime: the new members join it. Its own members stay
+                        until you set repair.foreignMembers to Remove.
                       required:
                         - endpoints
                       properties:
                         endpoints:
                           type: array
-                          description: Client URLs of its members, such as http://etcd-0.etcd.default.svc:2379.
+                          description: Client URLs of the existing members, such as http://etcd-0.etcd.default.svc:2379.
                           minItems: 1
                           maxItems: 16
-                          items:
+                          items:  # cpp: unchecked
                             type: string
                             maxLength: 512
                             pattern: ^https?://[^/]+/*$
-                        secretRef:
+                        secretRef:  # cpp: unchecked
+                          title: LocalRef
                           type: object
-                          description: A Secret with ca.crt, tls.crt and tls.key to connect with. Absent means plaintext.
+                          description: >-
+                            A Secret with the ca.crt, tls.crt and tls.key to connect with. If unset, the operator
+                            connects without TLS.
                           required:
                             - name
                           properties:
                             name:
                               type: string
-                              description: Name of the object, in the same namespace.
+                              description: Name of the Secret, in the same namespace.
                               minLength: 1
                               maxLength: 253
                 repair:
+                  title: RepairSpec
                   type: object
-                  description: When the operator replaces members that failed.
+                  description: Controls how the operator repairs failed members.
                   default: {}
                   properties:
                     policy:
+                      title: Automation
                       type: string
                       description: >-
-                        Auto replaces failed members while the others have quorum. Manual only recreates pods on their
-                        own volumes. "Off" means Manual, and needs its quotes: YAML reads a bare Off as false.
+                        Auto replaces failed members as long as the others have quorum. Manual only recreates pods on
+                        their existing volumes. "Off" is the same as Manual and must be quoted, because YAML reads a
+                        bare Off as false.
                       enum:
                         - Auto
                         - 'Off'
@@ -1010,7 +1110,7 @@ spec:
                       default: Auto
                     gracePeriod:
                       type: string
-                      description: How long a member is unhealthy before it may count as failed.
+                      description: How long a member must be unhealthy before it can be considered failed, at least 10s.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 5m
@@ -1022,78 +1122,89 @@ spec:
                     nodeLossAfter:
                       type: string
                       description: >-
-                        How long a member's node is silent, or no ready node can attach its volume, before the member is replaced.
-                        0s, with its unit, means never.
+                        How long a member's node must be unreachable, or no ready node able to attach its volume, before
+                        the member is replaced. The minimum is 10s. 0s, written with its unit, means never.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 15m
                       x-kubernetes-validations:
-                        - rule: self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && (duration(self) == duration('0s') || duration(self) >= duration('10s'))
+                        - rule: >-
+                            self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && (duration(self) == duration('0s')
+                            || duration(self) >= duration('10s'))
                           message: >-
                             repair.nodeLossAfter must be 0s or at least 10s, in hours, minutes and seconds (a day is
                             24h); 15m suits most clusters
                     maxReplacementsPerHour:
                       type: integer
                       format: int32
-                      description: After this many replacements within an hour the operator stops and says so.
+                      description: >-
+                        Maximum number of replacements within one hour. At this limit the operator stops replacing
+                        members and reports it in the status.
                       minimum: 1
                       maximum: 20
                       default: 3
                     quorumLoss:
+                      title: Automation
                       type: string
                       description: >-
-                        When too many members have lost their data for good, the cluster can go on from the member that has
-                        the newest data left. Manual waits for a person to agree; the status says how. Auto does it once their
-                        volumes have been gone for gracePeriod, unless a backup or the archive has a newer revision than that
-                        member. "Off" means Manual, and needs its quotes.
+                        Recovery from a permanent loss of quorum, in which the cluster continues from the surviving
+                        member with the newest data. Manual waits for approval; the status shows how to give it. Auto
+                        recovers once the volumes of the lost members have been gone for gracePeriod, unless a backup or
+                        the archive has a newer revision than that member. "Off" is the same as Manual and must be
+                        quoted.
                       enum:
                         - Auto
                         - 'Off'
                         - Manual
                       default: Manual
                     totalLoss:
+                      title: Automation
                       type: string
                       description: >-
-                        When all members have lost their data for good, the cluster can begin again from its newest proven backup. Manual
-                        waits for a person to choose one; the status lists them. Auto takes the newest, once. "Off" means Manual, and
-                        needs its quotes.
+                        Disaster recovery after all members have permanently lost their data. Manual waits for you to
+                        choose a backup; the status lists them. Auto restores the newest verified backup, once. "Off" is
+                        the same as Manual and must be quoted.
                       enum:
                         - Auto
                         - 'Off'
                         - Manual
                       default: Manual
                     foreignMembers:
+                      title: ForeignMembers
                       type: string
                       description: >-
-                        Members of the etcd cluster that the operator did not add: keep them, or remove them one at a time once
-                        spec.replicas members of its own serve.
+                        What to do with etcd members that the operator did not add. Keep leaves them in the cluster.
+                        Remove removes them one at a time, once spec.replicas of the operator's own members are serving.
                       enum:
                         - Keep
                         - Remove
                       default: Keep
                 disruption:
+                  title: DisruptionSpec
                   type: object
-                  description: Protection against evictions.
+                  description: Protection against voluntary evictions, such as node drains.
                   default: {}
                   properties:
                     pdb:
                       type: boolean
                       description: >-
-                        Keep a PodDisruptionBudget that lets evictions take members only while the others keep quorum.
-                        Members of a cluster of one or two are moved to another node first; while none has room, a cluster
-                        of two cannot be drained.
+                        Maintains a PodDisruptionBudget that allows an eviction only if the other members keep quorum.
+                        In a cluster of one or two members, the member is first moved to another node. If no other node
+                        has capacity, a cluster of two blocks the drain.
                       default: true
-                maintenance:
+                maintenance:  # cpp: value
+                  title: MaintenanceSpec
                   type: object
-                  description: What the operator does for the store.
+                  description: Automatic database maintenance, and maintenance windows.
                   properties:
                     noSpace:
+                      title: Automation
                       type: string
                       description: >-
-                        When the store has reached its quota, it takes no writes (alarm NOSPACE). Auto then compacts the
-                        history up to a minute ago and disarms the alarm once there is room. Manual leaves that to you;
-                        "Off" means Manual, and needs its quotes. Absent means Auto, and Manual in clusters that keep all
-                        history by default (status.defaults).
+                        What happens when the database reaches its quota and rejects writes (alarm NOSPACE). Auto
+                        compacts the history up to one minute ago and disarms the alarm once there is space. Manual
+                        leaves that to you. "Off" is the same as Manual and must be quoted. Defaults to Auto, or to
+                        Manual in clusters that keep all history by default (see status.defaults).
                       enum:
                         - Auto
                         - 'Off'
@@ -1101,29 +1212,31 @@ spec:
                     windows:
                       type: array
                       description: >-
-                        When healthy members may be restarted or replaced, for a changed spec, for rebalancing or by an EtcdTask.
-                        Without any, at once. Repairs never wait for a window.
+                        The times at which healthy members may be restarted or replaced for a spec change, for
+                        rebalancing or by an EtcdTask. If there are no windows, that can happen at any time. Repairs
+                        never wait for a window.
                       maxItems: 16
                       items:
+                        title: WindowSpec
                         type: object
-                        description: One window.
+                        description: A recurring maintenance window.
                         required:
                           - schedule
                         properties:
                           schedule:
                             type: string
-                            description: When it begins, as five cron fields, such as 0 2 * * 6.
+                            description: When the window opens, as a five-field cron expression such as 0 2 * * 6.
                             minLength: 1
                             maxLength: 128
-                          timeZone:
+                          timeZone:  # cpp: unchecked
                             type: string
-                            description: Time zone of the schedule, such as Europe/Berlin.
+                            description: IANA time zone of the schedule, such as Europe/Berlin.
                             minLength: 1
                             maxLength: 64
                             default: UTC
                           duration:
                             type: string
-                            description: How long it lasts, 10m to 168h.
+                            description: How long the window stays open, from 10m to 168h.
                             pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                             maxLength: 32
                             default: 4h
@@ -1133,15 +1246,17 @@ spec:
                                   && duration(self) <= duration('168h')
                                 message: a maintenance window lasts between 10m and 168h
                 update:
+                  title: UpdateSpec
                   type: object
-                  description: How members are brought to a changed spec.
+                  description: Controls rolling updates.
                   default: {}
                   properties:
                     policy:
+                      title: Automation
                       type: string
                       description: >-
-                        Auto restarts or replaces members as soon as the spec asks for it. Manual waits for approval; the status has
-                        the command. "Off" means Manual, and needs its quotes.
+                        Auto starts a rolling update as soon as the spec requires one. Manual waits for approval; the
+                        status shows the command. "Off" is the same as Manual and must be quoted.
                       enum:
                         - Auto
                         - 'Off'
@@ -1149,13 +1264,16 @@ spec:
                       default: Auto
                     canary:
                       type: string
-                      description: How long the first updated member is watched before the others follow.
+                      description: How long the operator observes the first updated member before it updates the others.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 0s
-                    backupStoreRef:
+                    backupStoreRef:  # cpp: unchecked
+                      title: LocalRef
                       type: object
-                      description: An EtcdBackupStore that gets a backup before members get another image, another server or new volumes.
+                      description: >-
+                        An EtcdBackupStore. If set, the operator takes a backup there before members get another image,
+                        another server or new volumes.
                       required:
                         - name
                       properties:
@@ -1165,27 +1283,33 @@ spec:
                           minLength: 1
                           maxLength: 253
                     rollback:
+                      title: Automation
                       type: string
                       description: >-
-                        Auto brings the first member that fails on a new version back to the former one, and leaves the others alone.
-                        Manual only leaves the others alone. "Off" means Manual, and needs its quotes.
+                        What happens when the first updated member fails. Auto rolls it back to the previous version,
+                        and Manual leaves it as it is. In both cases the other members are not updated. "Off" is the
+                        same as Manual and must be quoted.
                       enum:
                         - Auto
                         - 'Off'
                         - Manual
                       default: Auto
                 archive:
+                  title: ArchiveSpec
                   type: object
-                  description: Send every change to a backup store, so that the cluster can return to any moment.
+                  description: >-
+                    Continuously archives every change to a backup store, which enables point-in-time recovery. If
+                    unset, only backups can be restored.
                   required:
                     - storeRef
                   x-kubernetes-validations:
                     - rule: '!has(self.copyStoreRef) || self.copyStoreRef.name != self.storeRef.name'
                       message: archive.copyStoreRef must name another store than archive.storeRef
                   properties:
-                    storeRef:
+                    storeRef:  # cpp: unchecked
+                      title: LocalRef
                       type: object
-                      description: The EtcdBackupStore.
+                      description: The EtcdBackupStore that holds the archive.
                       required:
                         - name
                       properties:
@@ -1196,7 +1320,7 @@ spec:
                           maxLength: 253
                     interval:
                       type: string
-                      description: The longest that a change waits before it is stored, 1s to 10m.
+                      description: Maximum time before a change is archived, from 1s to 10m.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 10s
@@ -1208,8 +1332,8 @@ spec:
                     keepFor:
                       type: string
                       description: >-
-                        How long every moment stays reachable, at least 1h. Changes that are older go, except those
-                        since the newest full backup before that time.
+                        The point-in-time recovery window, at least 1h. Older changes are deleted, except those since
+                        the newest full backup before the window.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       default: 720h
@@ -1217,10 +1341,11 @@ spec:
                         - rule: self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('1h')
                           message: archive.keepFor must be at least 1h; a day is 24h
                     copyStoreRef:
+                      title: LocalRef
                       type: object
                       description: >-
-                        A second EtcdBackupStore, which gets a copy of the archive within seconds. Give the backups the
-                        same copyStoreRef, because a return begins at one of them.
+                        A second EtcdBackupStore, to which the archive is copied within seconds. Set the same
+                        copyStoreRef on the backups, because a restore starts from one of them.
                       required:
                         - name
                       properties:
@@ -1230,28 +1355,31 @@ spec:
                           minLength: 1
                           maxLength: 253
                 networkPolicy:
+                  title: NetworkPolicySpec
                   type: object
-                  description: Who may connect to the members, besides themselves and the operator.
+                  description: Restricts who can connect to the members. The other members and the operator always can.
                   default: {}
                   properties:
                     enabled:
                       type: boolean
-                      description: Whether the operator keeps a NetworkPolicy. It needs a network plugin that enforces them.
+                      description: >-
+                        Maintains a NetworkPolicy for the members. The network plugin must enforce NetworkPolicies.
                       default: false
                     clients:
                       type: array
-                      description: Who may use the client port. Without any, every pod of the namespace.
+                      description: Who may connect to the client port. If empty, every pod in the namespace may.
                       maxItems: 64
                       items:
+                        title: NetworkPeerSpec
                         type: object
-                        description: Pods by their labels, or a range of addresses.
+                        description: Either pods, selected by labels, or an IP address range.
                         x-kubernetes-validations:
                           - rule: '!has(self.cidr) || (!has(self.pods) && !has(self.namespaces))'
                             message: a client of networkPolicy has either a cidr, or labels of pods and namespaces
                         properties:
                           pods:
                             type: object
-                            description: Labels that the pods have.
+                            description: Labels that the client pods must have. If empty, all pods match.
                             maxProperties: 16
                             additionalProperties:
                               type: string
@@ -1259,25 +1387,29 @@ spec:
                           namespaces:
                             type: object
                             description: >-
-                              Labels that the pods' namespaces have. Absent or empty means the cluster's namespace,
-                              unlike in a NetworkPolicy, where an empty selector means all namespaces.
+                              Labels that the namespaces of the client pods must have. Unset or empty means the
+                              cluster's namespace, unlike in a NetworkPolicy, where an empty selector means all
+                              namespaces.
                             maxProperties: 16
                             additionalProperties:
                               type: string
                               maxLength: 63
                           cidr:
                             type: string
-                            description: Range of addresses, such as 10.0.0.0/8.
+                            description: >-
+                              An IP address range, such as 10.0.0.0/8. It cannot be combined with pods or namespaces.
                             maxLength: 64
-                deletion:
+                deletion:  # cpp: value
+                  title: DeletionSpec
                   type: object
-                  description: What happens before a deleted cluster ends.
+                  description: What happens before the members of a deleted cluster are stopped.
                   properties:
-                    backupStoreRef:
+                    backupStoreRef:  # cpp: unchecked
+                      title: LocalRef
                       type: object
                       description: >-
-                        An EtcdBackupStore that gets a last backup. The members end once it is complete. So they do before the cluster
-                        sleeps (replicas 0), because a sleeping cluster gets no backups.
+                        An EtcdBackupStore for a final backup. The members are stopped once that backup is complete. The
+                        same happens before hibernation (replicas 0), because a hibernated cluster is not backed up.
                       required:
                         - name
                       properties:
@@ -1288,215 +1420,116 @@ spec:
                           maxLength: 253
                 paused:
                   type: boolean
-                  description: Stop all changes to this cluster, repairs included. The members keep running, and certificates are still renewed.
+                  description: >-
+                    Pauses all changes to this cluster, including repairs. The members keep running, and certificates
+                    are still renewed.
                   default: false
                 deletionProtection:
                   type: boolean
                   description: >-
-                    Whether Kubernetes refuses to delete this object, until this is false. It needs the admission policy that
-                    the chart installs, and does not protect the namespace.
+                    Makes Kubernetes reject the deletion of this object. It requires the admission policy that the Helm
+                    chart installs, and does not prevent the deletion of the namespace.
                   default: false
             status:
+              title: ClusterStatus
               type: object
-              description: What the operator observed and is doing.
+              description: The observed state of the cluster, and what the operator is doing.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 clusterID:
                   type: string
-                  description: Id of the etcd cluster, in hexadecimal. Set once, when the cluster was formed.
+                  description: The etcd cluster ID, in hexadecimal. It is set when the cluster is formed.
                   maxLength: 16
                 phase:
                   type: string
-                  description: 'One word for people. Not an API: read the conditions.'
+                  description: >-
+                    A one-word summary for display. It is not a stable API; scripts should read the conditions.
                   maxLength: 64
                 summary:
                   type: string
-                  description: 'The phase, the progress and the warnings, as kubectl get prints them. Not an API.'
+                  description: The phase, progress and warnings, as kubectl get prints them. It is not a stable API.
                   maxLength: 512
                 message:
                   type: string
-                  description: One sentence for people.
+                  description: A human-readable description of the current state.
                   maxLength: 4096
                 ready:
                   type: string
-                  description: Ready members of asked members, such as 2/3.
+                  description: Ready members out of desired members, such as 2/3.
                   maxLength: 16
                 replicas:
                   type: integer
                   format: int32
-                  description: Member pods that exist.
+                  description: Number of member pods that exist.
                 readyReplicas:
                   type: integer
                   format: int32
-                  description: Members that are voters and answer.
+                  description: Number of voting members that respond.
                 voters:
                   type: integer
                   format: int32
-                  description: Voting members in the member list.
+                  description: Number of voting members in the member list.
                 learners:
                   type: integer
                   format: int32
-                  description: Learners in the member list.
+                  description: Number of learners in the member list.
                 updatedReplicas:
                   type: integer
                   format: int32
-                  description: Members that run the present spec.
+                  description: Number of members that run the current spec.
                 selector:
                   type: string
                   description: Label selector of the member pods, for the scale subresource.
                   maxLength: 1024
                 leader:
                   type: string
-                  description: Name of the leading member.
+                  description: Name of the member that is the leader.
                   maxLength: 253
                 server:
+                  title: ServerKind
                   type: string
-                  description: The program whose versions the next two fields have.
+                  description: The server that currentVersion and newestVersion refer to.
                   enum:
                     - Quorate
                     - Etcd
                 currentVersion:
                   type: string
-                  description: Lowest version that a member runs, as spec.version counts.
+                  description: The lowest version that a member runs, comparable to spec.version.
                   maxLength: 64
                 newestVersion:
                   type: string
                   description: >-
-                    Highest version that a member has ever run. spec.version cannot fall below its minor version.
+                    The highest version that any member has ever run. spec.version cannot go below its minor version.
                   maxLength: 64
-                fullStore:
-                  type: object
-                  description: What the operator did when the store had reached its quota (alarm NOSPACE).
-                  properties:
-                    since:
-                      type: string
-                      format: date-time
-                      description: When the operator saw the alarm. Absent while there is none.
-                    revision:
-                      type: integer
-                      format: int64
-                      description: The history up to this revision is compacted, or was compacted last.
-                    compacted:
-                      type: string
-                      format: date-time
-                      description: When it was compacted.
-                    disarmed:
-                      type: string
-                      format: date-time
-                      description: When writes were allowed again.
-                growth:
-                  type: object
-                  description: How the volumes grew by themselves, as spec.storage.autoGrow lets them.
-                  properties:
-                    size:
-                      type: string
-                      description: The size that every volume gets.
-                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                      maxLength: 32
-                    time:
-                      type: string
-                      format: date-time
-                      description: When that was decided.
-                    reason:
-                      type: string
-                      description: What was nearly full, as a sentence.
-                      maxLength: 4096
-                update:
-                  type: object
-                  description: The spec that the members served with last, and the one that was given up because a member failed with it.
-                  properties:
-                    served:
-                      type: string
-                      description: Revision of the spec with which all members served last.
-                      maxLength: 64
-                    servedSpec:
-                      type: string
-                      description: The parts of that spec that pods are made from, as JSON. A member that fails with a later one goes back to it.
-                      maxLength: 65536
-                    failed:
-                      type: string
-                      description: Revision of the spec that was given up. It is not tried again until the spec changes.
-                      maxLength: 64
-                    member:
-                      type: string
-                      description: The member that failed with it.
-                      maxLength: 253
-                    reason:
-                      type: string
-                      description: How it failed, as a sentence.
-                      maxLength: 4096
-                    time:
-                      type: string
-                      format: date-time
-                      description: When it was given up.
-                    expiredApproval:
-                      type: string
-                      description: The value of the annotation quorate.dev/update, if the spec has changed since it was set. It no longer counts.
-                      maxLength: 64
-                    pendingBackup:
-                      type: string
-                      description: The EtcdBackup that precedes an update, until it starts. It is deleted if the update no longer needs it.
-                      maxLength: 253
-                    tasks:
-                      type: array
-                      description: The EtcdTasks that want to restart or replace healthy members, and whether they may do so now.
-                      maxItems: 64
-                      x-kubernetes-list-type: atomic
-                      items:
-                        type: object
-                        properties:
-                          name:
-                            type: string
-                            description: The name of the EtcdTask.
-                            maxLength: 253
-                          admitted:
-                            type: boolean
-                            description: Whether the maintenance windows and the fleet let the task disrupt a member now.
-                          waitingFor:
-                            type: string
-                            description: What the task waits for, as a sentence.
-                            maxLength: 4096
+                volumeSize:
+                  type: string
+                  description: >-
+                    The largest requested size that a member's volume has reached. spec.storage.size cannot go below it.
+                  pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                  maxLength: 32
                 defaults:
                   type: string
                   description: >-
-                    Which defaults of the spec count for this cluster, because they changed between releases. Absent means
-                    those of the first one.
+                    Which set of spec defaults applies to this cluster, because some defaults changed between releases.
+                    It is a copy of the annotation quorate.dev/defaults. Unset means the defaults of the first release.
                   maxLength: 16
-                fleet:
+                operation:  # cpp: optional
+                  title: OperationStatus
                   type: object
                   description: >-
-                    What the cluster has from the EtcdFleet that selects it. The fields of spec stay as they were
-                    written.
-                  properties:
-                    name:
-                      type: string
-                      description: The EtcdFleet. Absent while none selects the cluster.
-                      maxLength: 253
-                    defaults:
-                      type: object
-                      description: The fields of spec that come from there.
-                      x-kubernetes-preserve-unknown-fields: true
-                    problem:
-                      type: string
-                      description: What the cluster cannot take from there, and why. Absent while it can.
-                      maxLength: 32768
-                volumeSize:
-                  type: string
-                  description: The largest requested size that a member's volume has reached. spec.storage.size cannot fall below it.
-                  pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
-                  maxLength: 32
-                operation:
-                  type: object
-                  description: The planned work that is in progress, from its first step to its last. Absent while there is none.
+                    The planned operation in progress, from its first step to its last. Unset if there is none.
                   properties:
                     type:
+                      title: OperationType
                       type: string
-                      description: The kind of work.
+                      description: Type of the operation. Replace refers to the replacement of healthy members.
                       enum:
                         - Create
                         - Adopt
@@ -1516,30 +1549,36 @@ spec:
                     done:
                       type: integer
                       format: int32
-                      description: How many members or phases are done.
+                      description: Number of members or phases that are done.
                     total:
                       type: integer
                       format: int32
-                      description: How many members or phases there are; 0 if there is nothing to count.
+                      description: Total number of members or phases; 0 if there is nothing to count.
                     message:
                       type: string
-                      description: The work and its progress, as a sentence.
+                      description: >-
+                        A description of the operation and its progress, such as "Rolling update: 1 of 3 members
+                        updated".
                       maxLength: 4096
                     member:
                       type: string
-                      description: The member that is restarting or being replaced for it.
+                      description: The member that the operation is restarting or replacing.
                       maxLength: 253
                     startTime:
                       type: string
                       format: date-time
-                      description: When it started.
+                      description: When the operation started.
                 plan:
+                  title: PlanStatus
                   type: object
-                  description: What the operator is doing now, what it waits for, and what comes next.
+                  description: The operator's current step, what it is waiting for, and what comes next.
                   properties:
                     operation:
+                      title: Operation
                       type: string
-                      description: The kind of work.
+                      description: >-
+                        The kind of work that the current step belongs to. Roll is a rolling update, Grow expands
+                        volumes, MakeRoom frees space after a NOSPACE alarm, and Encrypt enables or disables TLS.
                       enum:
                         - None
                         - Bootstrap
@@ -1560,23 +1599,30 @@ spec:
                         - Encrypt
                     step:
                       type: string
-                      description: The step under way.
+                      description: The step that the operator took last or is waiting in, such as MemberAdd.
                       maxLength: 64
                     member:
                       type: string
-                      description: The member it is about.
+                      description: The member that the step applies to.
                       maxLength: 253
                     reason:
                       type: string
-                      description: Why this step, as a sentence.
+                      description: A description of why the step is needed.
                       maxLength: 4096
                     waitingFor:
                       type: string
-                      description: What has to happen before the operator goes on, as a sentence.
+                      description: >-
+                        A description of what must happen before the operator continues. Unset if it is not waiting.
                       maxLength: 4096
-                    waitReason:
+                    waitReason:  # cpp: optional
+                      title: WaitReason
                       type: string
-                      description: What the operator waits for, for programs. Absent if it does not wait, or waits for something else.
+                      description: >-
+                        What the operator is waiting for, in machine-readable form. UpdateApproval: spec.update.policy
+                        is Manual. RecoveryApproval: the cluster can continue from one member. RestoreApproval: the
+                        cluster can be restored from a backup. Fleet: its turn in the EtcdFleet. Backup: the backup
+                        before an update, hibernation or deletion. StepRefused: the API server rejected the step. Unset
+                        if the operator is not waiting, or is waiting for something that is not listed.
                       enum:
                         - UpdateApproval
                         - RecoveryApproval
@@ -1589,42 +1635,48 @@ spec:
                         - StepFailed
                     next:
                       type: string
-                      description: The steps after this one, as a sentence.
+                      description: A description of the steps that follow.
                       maxLength: 4096
                     since:
                       type: string
                       format: date-time
-                      description: Since when this step is under way.
+                      description: When the current step started.
                 members:
                   type: array
-                  description: The members, without those that are gone.
+                  description: The members of the cluster, except those that have been removed.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
                   items:
+                    title: MemberSummary
                     type: object
-                    description: One member.
+                    description: The state of one member.
                     required:
                       - name
                     properties:
                       name:
                         type: string
-                        description: Name of the EtcdMember, its pod and its host.
+                        description: Name of the EtcdMember, which is also the name of its pod and its host name.
                         maxLength: 253
                       id:
                         type: string
-                        description: Member id in hexadecimal; empty while not in the member list.
+                        description: The etcd member ID, in hexadecimal. Empty if the member is not in the member list.
                         maxLength: 16
-                      role:
+                      role:  # cpp: initial=Unknown
+                        title: MemberRole
                         type: string
-                        description: Its part in the cluster.
+                        description: The member's Raft role.
                         enum:
                           - Unstarted
                           - Learner
                           - Follower
                           - Leader
                           - Unknown
-                      phase:
+                      phase:  # cpp: optional
+                        title: MemberPhase
                         type: string
-                        description: Its state. Absent while it is stopped for hibernation.
+                        description: The member's phase, as in the status of its EtcdMember. Unset during hibernation.
                         enum:
                           - Planned
                           - Provisioning
@@ -1637,80 +1689,84 @@ spec:
                           - Gone
                       ready:
                         type: boolean
-                        description: It is a voter and answers.
+                        description: Whether the member is a voting member and responds.
                       version:
                         type: string
-                        description: Version of the server it runs.
+                        description: The server version that the member runs.
                         maxLength: 64
                       node:
                         type: string
-                        description: Node its pod runs on.
+                        description: The node that the member's pod runs on.
                         maxLength: 253
                       pvcName:
                         type: string
-                        description: Its volume claim.
+                        description: Name of the member's PVC.
                         maxLength: 253
                       alarms:
                         type: array
-                        description: Alarms it raised.
+                        description: The alarms that the member has raised.
                         maxItems: 8
+                        x-kubernetes-list-type: set
                         items:
                           type: string
                           maxLength: 64
-                        x-kubernetes-list-type: set
                       reason:
                         type: string
-                        description: What is wrong with it, as a sentence; empty when nothing is.
+                        description: A description of what is wrong with the member. Empty if nothing is wrong.
                         maxLength: 4096
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - name
                 endpoints:
+                  title: EndpointsStatus
                   type: object
                   description: Where clients connect.
                   properties:
                     client:
                       type: string
-                      description: URL of the client Service, inside the cluster.
+                      description: In-cluster URL of the client Service.
                       maxLength: 512
                     secretName:
                       type: string
                       description: >-
-                        Secret for applications: endpoints, ca.crt, tls.crt and tls.key. Absent without TLS.
+                        The connection Secret for applications, with the keys endpoints, ca.crt, tls.crt and tls.key.
+                        Unset without TLS.
                       maxLength: 253
                     members:
                       type: array
-                      description: Client URL of each member, inside the cluster.
+                      description: In-cluster client URL of each member.
                       maxItems: 32
+                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 512
-                      x-kubernetes-list-type: atomic
                 certificates:
+                  title: CertificatesStatus
                   type: object
-                  description: When certificates expire. New ones are made long before.
+                  description: When the certificates expire. They are renewed long before that.
                   properties:
                     expires:
                       type: string
                       format: date-time
-                      description: The first of the certificates of members and applications.
+                      description: The earliest expiry among the certificates of members and applications.
                     caExpires:
                       type: string
                       format: date-time
-                      description: The first of the CAs of the certificates in use, whoever made them.
+                      description: The earliest expiry among the CAs of the certificates in use, whoever issued them.
                     caGeneration:
                       type: integer
                       format: int32
-                      description: The caGeneration of the operator's CA. Absent with a CA from elsewhere.
-                encryption:
+                      description: >-
+                        The caGeneration of the operator's CA that currently signs. Unset with an external CA.
+                encryption:  # cpp: optional
+                  title: EncryptionStatus
                   type: object
-                  description: How far TLS is switched on. It can be switched on and off while the cluster serves.
+                  description: >-
+                    Progress of enabling or disabling TLS while the cluster serves. Unset until the cluster is formed.
                   properties:
-                    phase:
+                    phase:  # cpp: initial=TLS
+                      title: Encryption
                       type: string
                       description: >-
-                        Plaintext or TLS: members accept nothing else. PreferPlaintext and PreferTLS: they accept both, and
-                        speak what the word says.
+                        With Plaintext or TLS, members accept only that protocol. With PreferPlaintext or PreferTLS,
+                        they accept both and use the preferred one for their own connections.
                       enum:
                         - Plaintext
                         - PreferPlaintext
@@ -1718,73 +1774,205 @@ spec:
                         - TLS
                     waitingFor:
                       type: string
-                      description: What the next phase waits for.
+                      description: A description of what the next phase is waiting for.
                       maxLength: 4096
                     clients:
                       type: integer
                       format: int32
-                      description: Addresses of clients that lately spoke the way that is to end.
+                      description: Number of client addresses that recently used the protocol that is being phased out.
                     from:
                       type: array
-                      description: Some of these addresses.
+                      description: A sample of those addresses.
                       maxItems: 10
+                      x-kubernetes-list-type: atomic
                       items:
                         type: string
                         maxLength: 64
-                      x-kubernetes-list-type: atomic
                     lastClient:
                       type: string
                       format: date-time
-                      description: When the last of these clients was seen.
+                      description: When one of those clients was last seen.
                 backup:
+                  title: LastBackupStatus
                   type: object
-                  description: The newest good backup.
+                  description: The latest backups, and the point-in-time recovery window.
                   properties:
                     lastSuccessfulName:
                       type: string
-                      description: Name of its EtcdBackup.
+                      description: Name of the newest successful EtcdBackup.
                       maxLength: 253
                     lastSuccessfulTime:
                       type: string
                       format: date-time
-                      description: When it was complete.
+                      description: When that backup completed.
                     lastSuccessfulRevision:
                       type: integer
                       format: int64
-                      description: The revision it holds.
+                      description: The revision that this backup contains.
                     lastVerifiedName:
                       type: string
-                      description: The newest EtcdBackup that was restored in a trial and had the right data.
+                      description: Name of the newest EtcdBackup that passed a test restore.
                       maxLength: 253
                     lastVerifiedTime:
                       type: string
                       format: date-time
-                      description: When that was proven.
+                      description: When that test restore passed.
                     firstRecoverableTime:
                       type: string
                       format: date-time
-                      description: The earliest moment that the cluster can return to.
+                      description: The earliest time that the cluster can be restored to.
                     latestRecoverableTime:
                       type: string
                       format: date-time
-                      description: The latest moment that the cluster can return to.
+                      description: The latest time that the cluster can be restored to.
                     archivedRevision:
                       type: integer
                       format: int64
-                      description: The archive has every change up to this revision.
+                      description: The revision up to which the archive contains every change.
                     latestCopiedTime:
                       type: string
                       format: date-time
-                      description: The latest moment that the copy of the archive in its second store reaches.
+                      description: The latest time that the copy of the archive in the second store covers.
+                fullStore:
+                  title: FullStoreStatus
+                  type: object
+                  description: What the operator did when the database reached its quota (alarm NOSPACE).
+                  properties:
+                    since:
+                      type: string
+                      format: date-time
+                      description: When the operator first saw the alarm. Unset if the alarm is not active.
+                    revision:
+                      type: integer
+                      format: int64
+                      description: The revision up to which the history is being compacted, or was last compacted.
+                    compacted:
+                      type: string
+                      format: date-time
+                      description: When the compaction was done. Unset until then.
+                    disarmed:
+                      type: string
+                      format: date-time
+                      description: When the alarm was last disarmed, so that writes were accepted again.
+                growth:
+                  title: GrowthStatus
+                  type: object
+                  description: The latest automatic volume expansion (see spec.storage.autoGrow).
+                  properties:
+                    size:
+                      type: string
+                      description: >-
+                        The size to which every volume is expanded. Unset if there has been no automatic expansion.
+                      pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
+                      maxLength: 32
+                    time:
+                      type: string
+                      format: date-time
+                      description: When the operator decided to expand the volumes.
+                    reason:
+                      type: string
+                      description: A description of what was nearly full.
+                      maxLength: 4096
+                update:
+                  title: UpdateStatus
+                  type: object
+                  description: >-
+                    The state of rolling updates: the last spec that all members ran, an update that failed, and the
+                    tasks that wait to disrupt members.
+                  properties:
+                    served:
+                      type: string
+                      description: Revision hash of the last spec that all members served with.
+                      maxLength: 64
+                    servedSpec:
+                      type: string
+                      description: >-
+                        The parts of that spec that determine the pods, as JSON. A member that fails with a later spec
+                        is rolled back to it.
+                      maxLength: 65536
+                    failed:
+                      type: string
+                      description: >-
+                        Revision hash of the spec whose update failed. The update is not retried until the spec changes.
+                      maxLength: 64
+                    member:
+                      type: string
+                      description: The member that failed with that spec.
+                      maxLength: 253
+                    reason:
+                      type: string
+                      description: A description of how the member failed.
+                      maxLength: 4096
+                    time:
+                      type: string
+                      format: date-time
+                      description: When the update was abandoned.
+                    expiredApproval:
+                      type: string
+                      description: >-
+                        The value of the annotation quorate.dev/update, if the spec has changed since it was set. That
+                        approval is no longer valid.
+                      maxLength: 64
+                    pendingBackup:
+                      type: string
+                      description: >-
+                        The EtcdBackup that precedes an update, until it starts. It is deleted if the update no longer
+                        needs it.
+                      maxLength: 253
+                    tasks:
+                      type: array
+                      description: >-
+                        The EtcdTasks that want to restart or replace healthy members, and whether they may do so now.
+                      maxItems: 64
+                      x-kubernetes-list-type: atomic
+                      items:
+                        title: TaskAdmission
+                        type: object
+                        description: The operator's decision on one EtcdTask.
+                        properties:
+                          name:
+                            type: string
+                            description: Name of the EtcdTask.
+                            maxLength: 253
+                          admitted:
+                            type: boolean
+                            description: >-
+                              Whether the maintenance windows and the fleet allow the task to disrupt a member now.
+                          waitingFor:
+                            type: string
+                            description: A description of what the task is waiting for. Unset if it is admitted.
+                            maxLength: 4096
+                fleet:
+                  title: ClusterFleetStatus
+                  type: object
+                  description: >-
+                    What the cluster inherits from the EtcdFleet that selects it. The cluster's spec is not modified.
+                  properties:
+                    name:
+                      type: string
+                      description: Name of the EtcdFleet. Unset if no fleet selects the cluster.
+                      maxLength: 253
+                    defaults:
+                      type: object
+                      description: The spec fields that are inherited from the fleet.
+                      x-kubernetes-preserve-unknown-fields: true
+                    problem:
+                      type: string
+                      description: >-
+                        Which of the fleet's defaults the cluster cannot use, and why. Unset if there is no problem.
+                      maxLength: 32768
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -1794,11 +1982,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -1806,21 +1994,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -45,31 +46,34 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: Defaults for many clusters, and how many of them are updated at the same time.
+          description: >-
+            Shared defaults for a group of clusters, and a limit on how many of them are updated at the same time.
           required:
             - spec
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdFleet.'
+              description: 'The kind of this object: EtcdFleet.'
             metadata:
               type: object
-            spec:
+            spec:  # cpp: unchecked
+              title: FleetSpec
               type: object
-              description: What you ask for.
+              description: The clusters of the fleet, their defaults and the update limit.
               properties:
-                selector:
+                selector:  # cpp: value
+                  title: ClusterSelector
                   type: object
                   description: >-
-                    The EtcdClusters of this namespace that belong to the fleet. Without labels it selects all of
-                    them. Where two fleets select a cluster, it belongs to the one whose name comes first.
+                    Selects the EtcdClusters in this namespace that belong to the fleet. An empty selector selects all
+                    clusters. A cluster that two fleets select belongs to the one whose name sorts first.
                   properties:
                     matchLabels:
                       type: object
-                      description: Labels that a cluster must have, all of them.
+                      description: A cluster is selected if it has all of these labels.
                       maxProperties: 16
                       additionalProperties:
                         type: string
@@ -77,44 +81,48 @@ spec:
                 defaults:
                   type: object
                   description: >-
-                    A part of an EtcdCluster's spec. A cluster has these values wherever its own spec says nothing, or
-                    the same as the kind's default. The version is the lowest that a cluster runs. See kubectl explain
-                    etcdcluster.spec.
+                    A partial EtcdCluster spec (see kubectl explain etcdcluster.spec). A cluster inherits these values
+                    for the fields that its own manifest does not set. The version is a minimum: a cluster with a newer
+                    one keeps it.
                   x-kubernetes-preserve-unknown-fields: true
                 maxUpdating:
                   type: integer
                   format: int32
                   description: >-
-                    How many clusters restart or replace healthy members at the same time, for a changed spec, rebalancing or
-                    an EtcdTask. The next one begins when one is Ready again. 0 holds all of them.
+                    Maximum number of clusters that restart or replace healthy members at the same time, for a spec
+                    change, rebalancing or an EtcdTask. The next cluster starts when one is Ready again. 0 pauses all of
+                    them.
                   minimum: 0
                   maximum: 1000
                   default: 1
             status:
+              title: FleetStatus
               type: object
-              description: What the clusters of the fleet do.
+              description: The observed state of the fleet's clusters.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 defaults:
                   type: object
-                  description: The newest defaults without a mistake. Clusters take these.
+                  description: The most recent valid defaults. These are the ones that the clusters use.
                   x-kubernetes-preserve-unknown-fields: true
                 clusters:
                   type: integer
                   format: int32
-                  description: How many clusters belong to the fleet.
+                  description: Number of clusters in the fleet.
                 readyClusters:
                   type: integer
                   format: int32
-                  description: How many of them are Ready.
+                  description: Number of those clusters that are Ready.
                 updating:
                   type: array
-                  description: The clusters whose turn it is to restart members for a changed spec.
+                  description: The clusters that are currently allowed to restart members.
                   maxItems: 1000
                   items:
                     type: string
@@ -123,17 +131,19 @@ spec:
                 waiting:
                   type: integer
                   format: int32
-                  description: How many clusters wait for their turn.
+                  description: Number of clusters that are waiting for their turn.
                 phases:
                   type: object
-                  description: How many clusters are in each phase.
+                  description: Number of clusters in each phase.
                   maxProperties: 64
                   additionalProperties:
                     type: integer
                     format: int32
                 versions:
                   type: object
-                  description: How many clusters run each version. A cluster counts with its oldest member.
+                  description: >-
+                    Number of clusters that run each version. A cluster is counted under the lowest version that its
+                    members run.
                   maxProperties: 1000
                   additionalProperties:
                     type: integer
@@ -141,12 +151,15 @@ spec:
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -156,11 +169,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -168,21 +181,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type

@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -50,21 +51,22 @@ spec:
         openAPIV3Schema:
           type: object
           description: >-
-            One member of an EtcdCluster. Written by the operator only: change the EtcdCluster instead.
+            One member of an EtcdCluster. Only the operator writes this resource; edit the EtcdCluster instead.
           required:
             - spec
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdMember.'
+              description: 'The kind of this object: EtcdMember.'
             metadata:
               type: object
-            spec:
+            spec:  # cpp: unchecked
+              title: MemberSpec
               type: object
-              description: The place this member fills. Fixed, except for leave.
+              description: How the member was created. It is immutable, except that leave can be set once.
               required:
                 - clusterName
                 - clusterUID
@@ -73,7 +75,8 @@ spec:
                 - storageSize
               x-kubernetes-validations:
                 - rule: >-
-                    has(self.replaces) == has(oldSelf.replaces) && (!has(self.replaces) || self.replaces == oldSelf.replaces)
+                    has(self.replaces) == has(oldSelf.replaces) && (!has(self.replaces)
+                    || self.replaces == oldSelf.replaces)
                   message: replaces cannot be changed; members belong to the operator
                 - rule: >-
                     has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName)
@@ -84,7 +87,7 @@ spec:
               properties:
                 clusterName:
                   type: string
-                  description: The EtcdCluster this member belongs to.
+                  description: Name of the EtcdCluster that the member belongs to.
                   minLength: 1
                   maxLength: 253
                   x-kubernetes-validations:
@@ -98,11 +101,12 @@ spec:
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: clusterUID cannot be changed; members belong to the operator
-                joinMode:
+                joinMode:  # cpp: initial=Learner
+                  title: JoinMode
                   type: string
                   description: >-
-                    How the first pod starts: Seed forms the cluster, Restore forms it from a backup, Learner joins
-                    it.
+                    How the member first starts. Seed bootstraps a new cluster, Restore bootstraps it from a backup, and
+                    Learner joins the existing cluster as a learner.
                   enum:
                     - Seed
                     - Restore
@@ -110,9 +114,10 @@ spec:
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: joinMode cannot be changed; members belong to the operator
-                reason:
+                reason:  # cpp: initial=ScaleUp
+                  title: SlotReason
                   type: string
-                  description: Why this member was made.
+                  description: Why the member was created. The values are the same as for leave.reason.
                   enum:
                     - Bootstrap
                     - ScaleUp
@@ -130,30 +135,39 @@ spec:
                       message: reason cannot be changed; members belong to the operator
                 replaces:
                   type: string
-                  description: The member whose place this one takes.
+                  description: Name of the member that this one replaces.
                   maxLength: 253
                 storageSize:
                   type: string
-                  description: Size that its volume was made with. Its volume claim has the present size.
+                  description: The size with which the member's volume was created. The PVC has the current size.
                   pattern: ^([0-9]+(\.[0-9]*)?|\.[0-9]+)([eE][-+]?[0-9]+|m|k|M|G|T|P|E|Ki|Mi|Gi|Ti|Pi|Ei)?$
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: storageSize cannot be changed; members belong to the operator
-                storageClassName:
+                storageClassName:  # cpp: optional
                   type: string
-                  description: StorageClass of its volume. Absent means the default class, an empty text none.
+                  description: >-
+                    StorageClass of the member's volume. Unset means the default class, and an empty string means no
+                    class.
                   maxLength: 253
                 leave:
+                  title: LeaveSpec
                   type: object
-                  description: Set when this member is to go, before anything is done about it, and never taken
-                    back.
+                  description: >-
+                    The operator's decision to remove the member. It is recorded before the removal starts, and is never
+                    withdrawn.
                   required:
                     - reason
                   properties:
-                    reason:
+                    reason:  # cpp: initial=ScaleDown
+                      title: SlotReason
                       type: string
-                      description: Why it goes.
+                      description: >-
+                        Why the member is removed. Stuck: a new member never caught up or could not be scheduled. Move:
+                        a healthy member moves to another node. NewVolume: its volume does not match spec.storage.
+                        Recovery: the quorum was permanently lost, and the cluster continues from another member.
+                        Restore: the cluster is being restored. NewServer: it runs a different server than spec.server.
                       enum:
                         - Bootstrap
                         - ScaleUp
@@ -168,29 +182,40 @@ spec:
                         - NewServer
                     message:
                       type: string
-                      description: The evidence, as a sentence.
+                      description: A description of the evidence for the decision.
                       maxLength: 4096
                     memberID:
                       type: string
-                      description: The member this decision was about, in hexadecimal; empty when it was never added.
+                      description: >-
+                        The etcd member ID that the decision refers to, in hexadecimal. Empty if the member was never
+                        added.
                       maxLength: 16
                     time:
                       type: string
                       format: date-time
-                      description: When this was decided.
+                      description: When the decision was made.
             status:
+              title: MemberStatus
               type: object
-              description: What the operator observed.
+              description: The observed state of the member.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
-                phase:
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
+                phase:  # cpp: optional
+                  title: MemberPhase
                   type: string
-                  description: The state of this member. Absent while it is stopped for hibernation.
+                  description: >-
+                    Planned: only this object exists. Provisioning: the PVC and pod are being created and scheduled.
+                    Adding: the member is being added to the member list. Syncing: it is a learner that is catching up.
+                    Ready: it is a voting member and responds. Unhealthy: it is a voting member and does not respond.
+                    Recreating: its pod is being recreated. Leaving: it is being removed. Gone: it has left the member
+                    list, and its pod is deleted. Unset during hibernation.
                   enum:
                     - Planned
                     - Provisioning
@@ -203,62 +228,69 @@ spec:
                     - Gone
                 memberID:
                   type: string
-                  description: Its id in the member list, in hexadecimal.
+                  description: >-
+                    The etcd member ID, in hexadecimal. It is set when the member is added, and never changes.
                   maxLength: 16
                 clusterID:
                   type: string
-                  description: Id of its cluster, in hexadecimal.
+                  description: The etcd cluster ID, in hexadecimal.
                   maxLength: 16
                 podUID:
                   type: string
-                  description: UID of its pod.
+                  description: UID of the member's pod.
                   maxLength: 64
                 pvcUID:
                   type: string
-                  description: UID of its volume claim.
+                  description: >-
+                    UID of the member's PVC. It is set once; a PVC with the same name and another UID does not belong to
+                    this member.
                   maxLength: 64
                 nodeName:
                   type: string
-                  description: Node of its pod.
+                  description: The node that the member's pod runs on.
                   maxLength: 253
                 ready:
                   type: boolean
-                  description: It is a voter and answers.
+                  description: Whether the member is a voting member and responds.
                 unhealthySince:
                   type: string
                   format: date-time
-                  description: Since when it does not answer.
-                serverReport:
+                  description: >-
+                    When the member stopped responding. Unset if it is healthy or has never been a voting member.
+                serverReport:  # cpp: optional
+                  title: ServerReport
                   type: object
-                  description: How its server last ended.
+                  description: How the server process last exited.
                   properties:
                     exitCode:
                       type: integer
                       format: int32
-                      description: Exit code.
+                      description: Exit code of the process.
                     message:
                       type: string
-                      description: What it said.
+                      description: Termination message of the process.
                       maxLength: 4096
-                server:
+                server:  # cpp: optional
+                  title: MemberServer
                   type: object
-                  description: The program that answered for it last.
+                  description: The server that last responded for this member. Unset if none has.
                   properties:
                     kind:
+                      title: ServerKind
                       type: string
-                      description: Quorate's server, or etcd itself.
+                      description: Whether it is Quorate's server or upstream etcd.
                       enum:
                         - Quorate
                         - Etcd
                     version:
                       type: string
-                      description: Its version.
+                      description: The server version, comparable to spec.version of the EtcdCluster.
                       maxLength: 64
                     image:
                       type: string
-                      description: Its image.
+                      description: The server image.
                       maxLength: 1024
                 message:
                   type: string
-                  description: What it waits for or suffers from, as a sentence.
+                  description: A description of what the member is waiting for or what is wrong with it.
                   maxLength: 4096

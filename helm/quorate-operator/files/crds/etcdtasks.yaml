@@ -1,3 +1,4 @@
+# The operator's C++ types and the reference page are generated from this file; see crds/README.md.
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
@@ -41,7 +42,8 @@ spec:
       schema:
         openAPIV3Schema:
           type: object
-          description: One thing that a person wants done once with a cluster.
+          description: >-
+            A one-time maintenance operation on a cluster, such as a compaction, a defragmentation or a restart.
           required:
             - spec
           x-kubernetes-validations:
@@ -50,16 +52,18 @@ spec:
           properties:
             apiVersion:
               type: string
-              description: 'The version of this schema: quorate.dev/v1alpha1.'
+              description: 'The API version of this object: quorate.dev/v1alpha1.'
             kind:
               type: string
-              description: 'The kind: EtcdTask.'
+              description: 'The kind of this object: EtcdTask.'
             metadata:
               type: object
             spec:
+              title: TaskSpec
               type: object
               description: >-
-                What is to be done: exactly one of the fields from compact to rotateCertificates. Fixed.
+                The operation to run. Set exactly one of the fields from compact to rotateCertificates. The spec is
+                immutable.
               required:
                 - clusterRef
               x-kubernetes-validations:
@@ -68,13 +72,14 @@ spec:
                 - rule: >-
                     [has(self.compact), has(self.defragment), has(self.moveLeader), has(self.promote),
                     has(self.disarmAlarm), has(self.checkConsistency), has(self.backup), has(self.restart),
-                    has(self.replace), has(self.removeUnknownMember), has(self.recoverQuorum),
-                    has(self.undoRecovery), has(self.rotateCertificates)].filter(one, one).size() == 1
+                    has(self.replace), has(self.removeUnknownMember), has(self.recoverQuorum), has(self.undoRecovery),
+                    has(self.rotateCertificates)].filter(one, one).size() == 1
                   message: a task does exactly one thing, such as restart or backup; make an EtcdTask for each
               properties:
                 clusterRef:
+                  title: LocalRef
                   type: object
-                  description: The EtcdCluster.
+                  description: The EtcdCluster to run the task on.
                   required:
                     - name
                   properties:
@@ -84,8 +89,9 @@ spec:
                       minLength: 1
                       maxLength: 253
                 compact:
+                  title: CompactTask
                   type: object
-                  description: Remove old values of keys. Exactly one of keep and revision.
+                  description: Compacts the key history. Set exactly one of keep and revision.
                   x-kubernetes-validations:
                     - rule: has(self.keep) != has(self.revision)
                       message: compact needs exactly one of keep and revision; remove one or add one
@@ -93,78 +99,85 @@ spec:
                     keep:
                       type: string
                       description: >-
-                        How much history stays, 0s to 168h. etcd does not know the time of a revision, so the task notes
-                        the present revision and compacts up to it after this time.
+                        How much history to keep, from 0s to 168h. etcd does not record the time of a revision, so the
+                        task notes the current revision, waits this long, and then compacts up to it.
                       pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                       maxLength: 32
                       x-kubernetes-validations:
-                        - rule: >-
-                            self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self)
-                            <= duration('168h')
+                        - rule: self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) <= duration('168h')
                           message: compact.keep must be between 0s and 168h; 0s keeps no history
                     revision:
                       type: integer
                       format: int64
-                      description: The revision that stays readable; older ones go.
+                      description: The oldest revision that stays readable.
                       minimum: 1
                 defragment:
+                  title: DefragmentTask
                   type: object
                   description: >-
-                    Give the room that a compaction freed back to the file system, one member at a time, the leader
-                    last. A member of etcd does not answer meanwhile. Members of Quorate do this by themselves, and
-                    answer at once.
+                    Returns the space that compaction freed to the file system, one member at a time, with the leader
+                    last. An etcd member does not respond while it is defragmented. Quorate members reclaim space
+                    automatically, so they finish at once.
                   properties: {}
                 moveLeader:
+                  title: MoveLeaderTask
                   type: object
-                  description: Let another member lead.
+                  description: Transfers leadership to another member.
                   required:
                     - to
                   properties:
                     to:
                       type: string
-                      description: Name of the member, as in status.members of the EtcdCluster.
+                      description: Name of the new leader, as in status.members of the EtcdCluster.
                       minLength: 1
                       maxLength: 253
                 promote:
+                  title: PromoteTask
                   type: object
                   description: >-
-                    Let a learner vote, once it has nearly all data. The operator promotes the members that it adds by
-                    itself; this is for a learner that somebody else has added, or one that stays a learner.
+                    Promotes a learner to a voting member once it has nearly caught up. The operator promotes its own
+                    members automatically; use this for a learner that someone else added, or one that has remained a
+                    learner.
                   required:
                     - member
                   properties:
                     member:
                       type: string
-                      description: Its name or its id in hexadecimal, as in status.members of the EtcdCluster.
+                      description: Name or hexadecimal ID of the learner, as in status.members of the EtcdCluster.
                       minLength: 1
                       maxLength: 253
                 disarmAlarm:
+                  title: DisarmAlarmTask
                   type: object
-                  description: Take an alarm back, once its cause is gone.
+                  description: Disarms an alarm after its cause has been fixed.
                   required:
                     - type
                   properties:
                     type:
+                      title: AlarmKind
                       type: string
                       description: >-
-                        NoSpace: no writes are taken, because a store has reached its quota. Corrupt: members hold
-                        different data.
+                        The alarm to disarm. NoSpace: writes are rejected because a database has reached its quota.
+                        Corrupt: members have different data.
                       enum:
                         - NoSpace
                         - Corrupt
                 checkConsistency:
+                  title: CheckConsistencyTask
                   type: object
-                  description: Compare the data of all members at one revision.
+                  description: Compares the data of all members at the same revision.
                   properties: {}
                 backup:
+                  title: BackupTask
                   type: object
-                  description: Make an EtcdBackup with the name of this task, and follow it.
+                  description: Creates an EtcdBackup with the name of this task, and waits for its result.
                   required:
                     - storeRef
                   properties:
                     storeRef:
+                      title: LocalRef
                       type: object
-                      description: The EtcdBackupStore.
+                      description: The EtcdBackupStore that holds the backup.
                       required:
                         - name
                       properties:
@@ -174,104 +187,120 @@ spec:
                           minLength: 1
                           maxLength: 253
                 restart:
+                  title: RestartTask
                   type: object
-                  description: Restart members one at a time, the leader last, each only while all members are well.
+                  description: >-
+                    Restarts members one at a time, with the leader last. Each restart waits until all members are
+                    healthy.
                   properties:
                     members:
                       type: array
-                      description: Their names. Absent means all.
+                      description: Names of the members to restart. Defaults to all members.
                       maxItems: 16
                       items:
                         type: string
                         maxLength: 253
                 replace:
+                  title: ReplaceTask
                   type: object
-                  description: Delete a member's volume claim, so that a fresh member takes its place.
+                  description: Deletes a member's PVC, so that the operator replaces the member with a new one.
                   required:
                     - member
                   properties:
                     member:
                       type: string
-                      description: Its name, as in status.members of the EtcdCluster.
+                      description: Name of the member, as in status.members of the EtcdCluster.
                       minLength: 1
                       maxLength: 253
                 removeUnknownMember:
+                  title: RemoveUnknownMemberTask
                   type: object
-                  description: Remove a member of the etcd cluster that the operator did not add.
+                  description: Removes an etcd member that the operator did not add.
                   required:
                     - id
                   properties:
                     id:
                       type: string
-                      description: Its id in hexadecimal, as in status.members of the EtcdCluster.
+                      description: Hexadecimal ID of the member, as in status.members of the EtcdCluster.
                       pattern: ^[0-9a-f]{1,16}$
                       minLength: 1
                       maxLength: 16
                 recoverQuorum:
+                  title: RecoverQuorumTask
                   type: object
                   description: >-
-                    Agree that the cluster goes on from the member that is left, after its quorum was lost for good.
-                    Only while the status of the EtcdCluster asks for this, and says what is lost.
+                    Approves a quorum recovery: after a permanent loss of quorum, the cluster continues from the
+                    surviving member. It is valid only while the status of the EtcdCluster asks for this approval and
+                    reports what will be lost.
                   properties: {}
                 undoRecovery:
+                  title: UndoRecoveryTask
                   type: object
                   description: >-
-                    Agree that the cluster goes back to the members that its last recovery left behind, and gives up
-                    what was written since. Only while the condition RecoveryCanBeUndone of the EtcdCluster offers this.
-                    The present volumes are kept.
+                    Undoes the last quorum recovery: the cluster goes back to the members from before it, and discards
+                    the writes made since. It is valid only while the condition RecoveryCanBeUndone of the EtcdCluster
+                    offers it. The current volumes are kept.
                   properties: {}
                 rotateCertificates:
+                  title: RotateCertificatesTask
                   type: object
                   description: >-
-                    Make the certificates of members and applications anew, with new keys and the present CA. To replace
-                    the CA, raise spec.tls.caGeneration of the EtcdCluster.
+                    Reissues the certificates of members and applications with new keys, signed by the current CA. To
+                    rotate the CA, increase spec.tls.caGeneration of the EtcdCluster.
                   properties: {}
                 dryRun:
                   type: boolean
-                  description: Only say in status.plan what would be done.
+                  description: Only reports in status.plan what the task would do.
                   default: false
                 approval:
+                  title: TaskApproval
                   type: string
                   description: >-
-                    Required: it writes status.plan and begins when a person has agreed with the annotation
-                    quorate.dev/approve, whose value is the name of the EtcdCluster. Other tasks do not wait meanwhile.
+                    With Required, the task writes status.plan and starts only after you set the annotation
+                    quorate.dev/approve to the name of the EtcdCluster. It does not block other tasks while it waits.
                   enum:
                     - NotRequired
                     - Required
                   default: NotRequired
                 deadline:
                   type: string
-                  description: How long it may take once it has begun, 10s to 24h.
+                  description: Time limit from the start of the task, from 10s to 24h.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
                   default: 30m
                   x-kubernetes-validations:
                     - rule: >-
-                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self)
-                        >= duration('10s') && duration(self) <= duration('24h')
+                        self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('10s')
+                        && duration(self) <= duration('24h')
                       message: deadline must be between 10s and 24h; 30m suits most clusters
                 ttlAfterFinished:
                   type: string
-                  description: Delete this object so long after its end. Absent means that it stays. Do not set it on a task in Git, which would run again.
+                  description: >-
+                    Deletes this object this long after the task has finished. If unset, the object is kept. Do not set
+                    it on a task that is synced from Git, because the task would be recreated and run again.
                   pattern: ^([0-9]+(\.[0-9]+)?(ms|s|m|h))+$
                   maxLength: 32
             status:
+              title: TaskStatus
               type: object
-              description: What was done, and what came of it.
+              description: The progress and result of the task.
               default:
                 observedGeneration: -1
               properties:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec this status speaks of; -1 before the first look.
+                  description: >-
+                    The metadata.generation that this status describes; -1 until the operator has first reconciled the
+                    object.
                 task:
                   type: string
-                  description: The name of the field in spec that says what to do.
+                  description: Name of the spec field that selects the operation, such as restart.
                   maxLength: 64
                 phase:
+                  title: TaskPhase
                   type: string
-                  description: Where it stands. Pending means that it has not begun.
+                  description: Phase of the task. Pending means that it has not started.
                   enum:
                     - Pending
                     - AwaitingApproval
@@ -280,35 +309,37 @@ spec:
                     - Failed
                 plan:
                   type: string
-                  description: What it does, or with dryRun would do.
+                  description: A description of what the task does or, with dryRun, would do.
                   maxLength: 4096
                 startTime:
                   type: string
                   format: date-time
-                  description: When it began.
+                  description: When the task started.
                 completionTime:
                   type: string
                   format: date-time
-                  description: When it succeeded or failed.
+                  description: When the task succeeded or failed.
                 revision:
                   type: integer
                   format: int64
-                  description: The revision that a compaction goes up to, or that members are compared at.
+                  description: The revision of a compaction or a consistency check; 0 for other tasks.
                 steps:
                   type: array
-                  description: What was done with each member.
+                  description: The progress on each member.
                   maxItems: 32
                   items:
+                    title: TaskStep
                     type: object
-                    description: One member.
+                    description: The progress on one member.
                     properties:
                       member:
                         type: string
-                        description: Its name.
+                        description: Name of the member.
                         maxLength: 253
                       outcome:
+                        title: TaskOutcome
                         type: string
-                        description: Where it stands.
+                        description: State of this step.
                         enum:
                           - Pending
                           - Running
@@ -316,25 +347,28 @@ spec:
                           - Failed
                       message:
                         type: string
-                        description: What was found or done.
+                        description: A description of what was found or done.
                         maxLength: 1024
                       uid:
                         type: string
-                        description: UID of the pod or volume claim that goes.
+                        description: UID of the pod or PVC that this step deletes.
                         maxLength: 64
                 result:
                   type: string
-                  description: What came of it, and after a failure, what to do.
+                  description: A description of the result and, after a failure, of what to do.
                   maxLength: 4096
                 conditions:
                   type: array
                   description: >-
-                    The latest observations, one for each type. Read these in scripts; phase and message are for
-                    people.
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
                   maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
                   items:
+                    title: Condition
                     type: object
-                    description: One observation.
+                    description: A standard Kubernetes condition.
                     required:
                       - type
                       - status
@@ -344,11 +378,11 @@ spec:
                     properties:
                       type:
                         type: string
-                        description: What was observed, in CamelCase.
+                        description: Type of the condition, in CamelCase.
                         maxLength: 316
                       status:
                         type: string
-                        description: Whether it holds.
+                        description: Whether the condition holds.
                         enum:
                           - 'True'
                           - 'False'
@@ -356,21 +390,18 @@ spec:
                       observedGeneration:
                         type: integer
                         format: int64
-                        description: The generation of spec this was observed for.
+                        description: The metadata.generation that the condition was set for.
                         minimum: 0
                       lastTransitionTime:
                         type: string
                         format: date-time
-                        description: When status last changed.
+                        description: When the status of the condition last changed.
                       reason:
                         type: string
-                        description: Why, as one word in CamelCase.
+                        description: Reason for the status, in CamelCase.
                         maxLength: 1024
                         minLength: 1
                       message:
                         type: string
-                        description: Why, as a sentence, with what to do where something can be done.
+                        description: A human-readable explanation, including what to do if action is needed.
                         maxLength: 32768
-                  x-kubernetes-list-type: map
-                  x-kubernetes-list-map-keys:
-                    - type
