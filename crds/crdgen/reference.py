@@ -92,11 +92,11 @@ def _table(field: Field) -> str:
     return "\n".join(["| Field | Type | Description |", "|---|---|---|", *map(_row, field.properties)])
 
 
-def _rules(fields: list[Field]) -> list[str]:
+def _rules(heading: str, fields: list[Field]) -> list[str]:
     messages = dict.fromkeys(rule.message for field in fields for rule in field.rules)
     if not messages:
         return []
-    return ["Validation rules:", "\n".join(f"- {_escape(message)}" for message in messages)]
+    return [heading, "\n".join(f"- {_escape(message)}" for message in messages)]
 
 
 def _sections(field: Field) -> Iterator[str]:
@@ -107,7 +107,8 @@ def _sections(field: Field) -> Iterator[str]:
         yield f"{'###' if '.' in field.path else '##'} {field.path}"
         yield _escape(field.description)
         yield _table(field)
-        yield from _rules([field, *(child for child in field.properties if not _has_section(child))])
+        values = [child for child in field.properties if not _has_section(child)]
+        yield from _rules("Validation rules:", [field, *values])
         for child in field.properties:
             yield from _sections(child)
 
@@ -118,8 +119,8 @@ def _page(crd: Crd) -> list[str]:
         f"# {crd.kind}",
         _escape(crd.root.description),
         f"API version: `{crd.api_version}`. Scope: {crd.scope}. Short name: {_short_names(crd)}.",
-        *_rules([crd.root]),
         *(paragraph for field in crd.root.properties for paragraph in _sections(field)),
+        *_rules("## Validation rules for the whole object", [crd.root]),
     ]
 
 
