@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <set>
-#include <tuple>
 
 namespace quorate::backup {
 namespace {
@@ -52,17 +51,6 @@ Result<std::optional<Entry>> FindEarlierCluster(objectstore::ObjectStore& store,
   }
   const Entry* const earlier = EarlierCluster(backup, entries);
   return earlier == nullptr ? std::optional<Entry>() : std::optional(*earlier);
-}
-
-std::optional<Range> NewerThan(const RestorePoint& point, const std::vector<Range>& ranges) {
-  const auto newest = std::ranges::max_element(ranges, {}, [](const Range& range) {
-    return std::tuple(range.until, range.from, range.last);
-  });
-  if (newest == ranges.end()) return std::nullopt;
-  const bool same_history =
-      newest->cluster_id == point.cluster_id && newest->timeline == point.timeline;
-  const bool newer = same_history ? newest->last > point.revision : newest->until > point.at;
-  return newer ? std::optional(*newest) : std::nullopt;
 }
 
 }  // namespace quorate::backup

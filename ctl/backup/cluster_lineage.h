@@ -12,7 +12,6 @@
 #include <vector>
 
 #include "backup/catalog.h"
-#include "backup/restore_route.h"
 
 namespace quorate::backup {
 
@@ -23,16 +22,5 @@ const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& en
 // The same for the backups in a store. No archive is listed.
 Result<std::optional<Entry>> FindEarlierCluster(objectstore::ObjectStore& store,
                                                 const Manifest& backup);
-
-// RestorePoint: the state that a restore gives.
-struct RestorePoint {
-  std::string cluster_id;
-  std::string timeline;
-  std::int64_t revision = 0;
-  ArchiveTime at;
-};
-
-// The range that ends last, if it ends with other data than `point` and later. Pure.
-std::optional<Range> NewerThan(const RestorePoint& point, const std::vector<Range>& ranges);
 
 }  // namespace quorate::backup

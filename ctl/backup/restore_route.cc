@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 #include <set>
+#include <tuple>
 #include <utility>
 
 #include "base/bytes.h"
@@ -334,6 +335,17 @@ Result<Route> PlanRestore(objectstore::ObjectStore& store, const std::string& lo
   }
   return named ? RouteFromBackup(store, *named, moment, stage)
                : RouteInFolder(store, location, moment, stage);
+}
+
+std::optional<Range> NewerThan(const RestorePoint& point, const std::vector<Range>& ranges) {
+  const auto newest = std::ranges::max_element(ranges, {}, [](const Range& range) {
+    return std::tuple(range.until, range.from, range.last);
+  });
+  if (newest == ranges.end()) return std::nullopt;
+  const bool same_history =
+      newest->cluster_id == point.cluster_id && newest->timeline == point.timeline;
+  const bool newer = same_history ? newest->last > point.revision : newest->until > point.at;
+  return newer ? std::optional(*newest) : std::nullopt;
 }
 
 }  // namespace quorate::backup

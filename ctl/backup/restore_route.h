@@ -69,4 +69,15 @@ Result<Route> FindRoute(const StoreContents& contents, const Moment& moment);
 Result<Route> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
                           const Moment& moment, Stage& stage);
 
+// RestorePoint: the state that a restore gives.
+struct RestorePoint {
+  std::string cluster_id;
+  std::string timeline;
+  std::int64_t revision = 0;
+  ArchiveTime at;
+};
+
+// The range that ends last, if it ends with other data than `point` and later. Pure.
+std::optional<Range> NewerThan(const RestorePoint& point, const std::vector<Range>& ranges);
+
 }  // namespace quorate::backup

@@ -10,7 +10,7 @@
 #include "base/duration.h"
 #include "commands/archive_commands.h"
 #include "commands/backup_run.h"
-#include "commands/commands.h"
+#include "commands/own_commands.h"
 #include "commands/progress_line.h"
 #include "output/format.h"
 #include "output/go_json.h"

@@ -1,4 +1,4 @@
-// Commands: all commands of the program, with one function for each family.
+// Commands: the commands of etcdctl and etcdutl, with one function for each family.
 //
 // The commands print through the Session. The variables of their flags live as long as the Command.
 #pragma once
@@ -6,10 +6,9 @@
 #include <vector>
 
 #include "commands/command_line.h"
+#include "commands/session.h"
 
 namespace quorate::commands {
-
-struct GlobalFlags;
 
 std::vector<Command> KeyCommands();          // get, put, del, txn
 std::vector<Command> MaintenanceCommands();  // compaction, alarm, move-leader, version
@@ -28,8 +27,6 @@ Command AuthCommands();
 Command UserCommands();
 Command RoleCommands();
 Command DowngradeCommands();
-Command CheckCommand();    // check perf
-Command BackupCommands();  // only in quoratectl
-Command VerifyCommand();   // only in quoratectl
+Command CheckCommand();  // check perf
 
 }  // namespace quorate::commands

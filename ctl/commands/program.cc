@@ -10,6 +10,7 @@
 #include "commands/command_line.h"
 #include "commands/commands.h"
 #include "commands/completion.h"
+#include "commands/own_commands.h"
 
 namespace quorate::commands {
 namespace {

@@ -5,6 +5,7 @@
 
 #include "backup/cluster_lineage.h"
 #include "backup/object_names.h"
+#include "backup/restore_route.h"
 #include "commands/archive_commands.h"
 
 namespace quorate::commands {

@@ -2,7 +2,7 @@
 #include <ostream>
 
 #include "base/bytes.h"
-#include "commands/commands.h"
+#include "commands/own_commands.h"
 #include "commands/progress_line.h"
 #include "commands/session.h"
 #include "offline/verify.h"

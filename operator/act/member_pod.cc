@@ -13,6 +13,7 @@
 #include "api/cluster_defaults.h"
 #include "api/encryption.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/backup_contract.h"
 #include "base/bytes.h"
 #include "kube/resource.h"

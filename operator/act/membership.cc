@@ -2,6 +2,7 @@
 
 #include "act/steps.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "kube/resource.h"
 

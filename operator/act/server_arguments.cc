@@ -8,6 +8,7 @@
 #include "api/encryption.h"
 #include "api/extra_args.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 
 namespace quorate::act {

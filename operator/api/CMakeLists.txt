@@ -9,7 +9,7 @@ quorate_room(api
   SOURCES access_validate.cc backup_validate.cc cluster_defaults.cc cluster_identity.cc cluster_validate.cc
     defaults_record.cc
     encryption.cc extra_args.cc fitted_name.cc fleet_defaults.cc former_members.cc given_up.cc json.cc names.cc pod_piece.cc release.cc restore_record.cc
-    restore_validate.cc served_spec.cc server_validate.cc store_validate.cc task_validate.cc timeline.cc values.cc
+    restore_validate.cc served_spec.cc server_validate.cc store_validate.cc task_validate.cc timeline.cc urls.cc values.cc
     written_fields.cc
   USES base
   LINKS vendor::json)

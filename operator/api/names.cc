@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "api/encryption.h"
-
 namespace quorate::api {
 namespace {
 
@@ -11,11 +9,6 @@ std::string Join(std::string_view a, std::string_view b) {
   std::string text(a);
   text += b;
   return text;
-}
-
-std::string Url(const EtcdCluster& cluster, std::string_view host, int port) {
-  return (SpeaksTls(cluster) ? "https://" : "http://") + std::string(host) + ":" +
-         std::to_string(port);
 }
 
 }  // namespace
@@ -51,25 +44,12 @@ std::string ServiceHost(const EtcdCluster& cluster) {
   return ClientServiceName(cluster.meta.name) + "." + cluster.meta.namespace_name + ".svc";
 }
 
-std::string PeerUrl(const EtcdCluster& cluster, std::string_view member) {
-  return Url(cluster, MemberHost(cluster, member), kPeerPort);
-}
 bool HasPeerUrl(const std::vector<std::string>& urls, const EtcdCluster& cluster,
                 std::string_view member) {
   const std::string address = "://" + MemberHost(cluster, member) + ":" + std::to_string(kPeerPort);
   return std::ranges::any_of(urls, [&](const std::string& url) {
     return url == "https" + address || url == "http" + address;
   });
-}
-std::string ClientUrl(const EtcdCluster& cluster, std::string_view member) {
-  return Url(cluster, MemberHost(cluster, member), kClientPort);
-}
-std::string ServiceUrl(const EtcdCluster& cluster) {
-  return Url(cluster, ServiceHost(cluster), kClientPort);
-}
-std::string ClientUrlAt(const EtcdCluster& cluster, std::string_view host) {
-  const bool v6 = host.find(':') != std::string_view::npos;
-  return Url(cluster, v6 ? "[" + std::string(host) + "]" : std::string(host), kClientPort);
 }
 
 std::string AskedKeys(const ClientServiceSpec& spec) {

@@ -112,16 +112,10 @@ std::string ConnectionSecretName(std::string_view cluster);
 std::string MemberHost(const EtcdCluster& cluster, std::string_view member);
 // "<cluster>-client.<namespace>.svc"
 std::string ServiceHost(const EtcdCluster& cluster);
-// https or http, as every member accepts it at present (encryption.h).
-std::string PeerUrl(const EtcdCluster& cluster, std::string_view member);
-std::string ClientUrl(const EtcdCluster& cluster, std::string_view member);
-std::string ServiceUrl(const EtcdCluster& cluster);
 // Whether one of these peer URLs is that of the member, with https or http. The scheme changes when
 // TLS is switched on or off, the rest never does.
 bool HasPeerUrl(const std::vector<std::string>& urls, const EtcdCluster& cluster,
                 std::string_view member);
-// For a host that is known by its address: "https://10.0.0.1:2379".
-std::string ClientUrlAt(const EtcdCluster& cluster, std::string_view host);
 
 // The value of kAnnotationAsked for this spec; "": it asks for neither labels nor annotations.
 std::string AskedKeys(const ClientServiceSpec& spec);

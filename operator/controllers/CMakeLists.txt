@@ -13,7 +13,7 @@ quorate_room(controllers
     backup_book.cc backup_controller.cc backup_copy.cc backup_pod.cc backup_removal.cc backup_summary.cc
     backup_trial.cc base_backup.cc base_backup_controller.cc
     beginning.cc cluster_controller.cc fleet_controller.cc fleet_part.cc maintenance_windows.cc
-    member_access.cc needed_backups.cc outcome_record.cc owned_pods.cc register.cc restore_approval.cc
+    member_access.cc needed_backups.cc outcome_record.cc owned_pods.cc phases.cc register.cc restore_approval.cc
     restore_controller.cc restore_volumes.cc
     return_decision.cc return_keys.cc return_pod.cc return_steps.cc return_trial.cc role_controller.cc schedule_controller.cc second_store.cc
     store_check.cc store_controller.cc store_keys.cc store_secrets.cc task_controller.cc task_gate.cc task_members.cc task_objects.cc

@@ -11,6 +11,7 @@
 #include "api/encryption.h"
 #include "api/json.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/digest.h"

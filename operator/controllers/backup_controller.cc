@@ -9,6 +9,7 @@
 #include "api/names.h"
 #include "api/restore_record.h"
 #include "api/timeline.h"
+#include "api/urls.h"
 #include "api/validate.h"
 #include "controllers/fleet_part.h"
 #include "controllers/outcome_record.h"

@@ -12,7 +12,7 @@
 #include "controllers/fleet_part.h"
 #include "controllers/listing.h"
 #include "controllers/needed_backups.h"
-#include "controllers/return_steps.h"
+#include "controllers/phases.h"
 #include "io/clock.h"
 #include "kube/find_object.h"
 

@@ -8,6 +8,7 @@
 #include "api/json.h"
 #include "api/names.h"
 #include "api/restore_record.h"
+#include "api/urls.h"
 #include "controllers/fleet_part.h"
 #include "kube/find_object.h"
 #include "observe/facts.h"

@@ -4,7 +4,7 @@
 
 #include "api/restore_kinds.h"
 #include "controllers/listing.h"
-#include "controllers/return_decision.h"
+#include "controllers/phases.h"
 #include "kube/resource.h"
 
 namespace quorate::controllers {

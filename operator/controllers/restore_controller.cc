@@ -16,6 +16,7 @@
 #include "controllers/listing.h"
 #include "controllers/outcome_record.h"
 #include "controllers/owned_pods.h"
+#include "controllers/phases.h"
 #include "controllers/read_object.h"
 #include "controllers/restore_approval.h"
 #include "controllers/return_pod.h"

@@ -9,6 +9,7 @@
 #include "api/restore_record.h"
 #include "backup/fleet.h"
 #include "controllers/listing.h"
+#include "controllers/phases.h"
 #include "controllers/read_object.h"
 #include "controllers/return_steps.h"
 #include "io/clock.h"

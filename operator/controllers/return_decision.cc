@@ -9,6 +9,7 @@
 #include "api/restore_record.h"
 #include "api/timeline.h"
 #include "base/duration.h"
+#include "controllers/phases.h"
 #include "controllers/restore_approval.h"
 #include "controllers/restore_volumes.h"
 #include "controllers/return_keys.h"
@@ -213,11 +214,6 @@ ReturnDecision DecideReturn(const ReturnInput& input) {
                     " (spec.approveWithin), and does not keep its backup any longer; make another "
                     "EtcdRestore. The last word was: " +
                     next.status.message);
-}
-
-bool IsOver(const api::EtcdRestore& restore) {
-  return restore.status.phase == ReturnPhase::kCompleted ||
-         restore.status.phase == ReturnPhase::kFailed;
 }
 
 bool IsBefore(const api::EtcdRestore& other, const api::EtcdRestore& restore,

@@ -71,8 +71,6 @@ struct ReturnDecision {
 
 ReturnDecision DecideReturn(const ReturnInput& input);
 
-// Whether the EtcdRestore is over, well or not.
-bool IsOver(const api::EtcdRestore& restore);
 // Whether `other` has begun with the cluster, so that `restore` has to wait for it.
 bool IsBefore(const api::EtcdRestore& other, const api::EtcdRestore& restore,
               const api::EtcdCluster& cluster);

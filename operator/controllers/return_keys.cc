@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/json_text.h"
 #include "base/signature.h"
 #include "controllers/restore_approval.h"

@@ -17,14 +17,6 @@ constexpr const char* kGoesFirst =
 
 }  // namespace
 
-bool Serves(const api::EtcdCluster& cluster) {
-  const api::Operation operation = cluster.status.plan.operation;
-  const std::string id = api::RecordedClusterId(cluster);
-  return !id.empty() && cluster.status.cluster_id == id &&
-         status::IsTrue(cluster.status.conditions, "Available") &&
-         operation != api::Operation::kBootstrap && operation != api::Operation::kRestore;
-}
-
 ReturnDecision BeInPhase(const ReturnInput& input, ReturnPhase phase, const std::string& message,
                          ReturnAction action, std::string reason) {
   ReturnDecision decision;

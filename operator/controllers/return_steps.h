@@ -11,10 +11,6 @@
 
 namespace quorate::controllers {
 
-// Whether clients reach the cluster that was formed last: its first member's pod was made again
-// without the right to form one.
-bool Serves(const api::EtcdCluster& cluster);
-
 // The decision to be in this phase. reason: of the condition Complete; "": that of the phase.
 ReturnDecision BeInPhase(const ReturnInput& input, api::ReturnPhase phase,
                          const std::string& message, ReturnAction action = ReturnAction::kNone,

@@ -5,6 +5,7 @@
 
 #include "access/connection.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "kube/find_object.h"
 #include "kube/secret.h"
 #include "tls/root_secret.h"

@@ -8,6 +8,7 @@
 #include "api/encryption.h"
 #include "api/json.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "etcdclient/handshake.h"
 #include "kube/api_error.h"
 #include "kube/find_object.h"

@@ -4,6 +4,7 @@
 #include <vector>
 
 #include "api/names.h"
+#include "api/urls.h"
 
 namespace quorate::plan {
 

@@ -8,6 +8,7 @@
 #include "api/encryption.h"
 #include "api/names.h"
 #include "api/release.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "plan/auto_grow.h"
 #include "plan/full_store.h"

@@ -8,6 +8,7 @@
 #include "api/cluster_identity.h"
 #include "api/encryption.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "base/digest.h"
 #include "kube/find_object.h"

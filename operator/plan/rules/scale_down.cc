@@ -8,6 +8,7 @@
 // Members that the operator did not add leave only if spec.repair.foreignMembers is Remove, and
 // once spec.replicas of ours serve: leadership moves to one of ours, then they go one at a time.
 #include "api/names.h"
+#include "api/urls.h"
 #include "plan/rules/migration.h"
 
 namespace quorate::plan {

@@ -5,6 +5,7 @@
 #include "backup/archive_report.h"
 #include "backup/cluster_lineage.h"
 #include "backup/copy_archive.h"
+#include "backup/restore_route.h"
 #include "ctl/backup/backup_world.h"
 
 namespace quorate::backup {

@@ -4,6 +4,7 @@
 
 #include "api/cluster_defaults.h"
 #include "api/names.h"
+#include "api/urls.h"
 
 namespace quorate::api {
 namespace {

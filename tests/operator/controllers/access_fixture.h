@@ -12,6 +12,7 @@
 #include "access/connection.h"
 #include "api/json.h"
 #include "api/names.h"
+#include "api/urls.h"
 #include "controllers/authentication_controller.h"
 #include "controllers/role_controller.h"
 #include "controllers/user_controller.h"

@@ -11,6 +11,7 @@
 #include <string>
 
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "plan/plan.h"
 

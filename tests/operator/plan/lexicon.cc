@@ -7,6 +7,7 @@
 #include "api/encryption.h"
 #include "api/names.h"
 #include "api/served_spec.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "operator/plan/model.h"

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "operator/plan/scene_cluster.h"
 #include "operator/plan/words.h"

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "api/names.h"
+#include "api/urls.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "plan/auto_grow.h"
