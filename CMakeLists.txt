@@ -3,16 +3,17 @@ project(quorate VERSION 0.3.0 LANGUAGES C CXX)
 
 list(APPEND CMAKE_MODULE_PATH "${PROJECT_SOURCE_DIR}/foundation/cmake")
 include(QuorateOptions)   # warnings, sanitizers, ccache: one INTERFACE target, quorate::options
-include(QuorateVendors)   # vendor::* targets for the Debian packages of DESIGN chapter 7
+include(QuorateVendors)   # vendor::* targets for third-party packages
 include(QuoratePrecompiled)  # headers that are parsed once
 include(QuorateJoined)    # the sources of a target are compiled as one
-include(QuorateRooms)     # quorate_room(), quorate_program() and the table of allowed edges
+include(QuorateLibraries) # quorate_library() and quorate_program()
 
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/bin")
 
 enable_testing()
 add_subdirectory(foundation)
 add_subdirectory(server)
+add_subdirectory(backup)
 add_subdirectory(operator)
 add_subdirectory(ctl)
 add_subdirectory(tests)

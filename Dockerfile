@@ -11,7 +11,7 @@ FROM ${BASE} AS runtime
 RUN apt-get update -q \
  && apt-get install -q -y --no-install-recommends ca-certificates tzdata \
       libbz2-1.0 libc-ares2 libcpprest2.10 libcurl4 libfmt9 liblz4-1 libnghttp2-14 libprometheus-cpp-core1.0 \
-      libre2-9 libsnappy1v5 libspdlog1.10 libssl3 libstdc++6 libyaml-cpp0.7 libzstd1 \
+      libcctz2 libpugixml1v5 libre2-9 libsnappy1v5 libspdlog1.10 libssl3 libstdc++6 libyaml-cpp0.7 libzstd1 \
  && rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/debconf/*-old /var/log/* /usr/share/doc/* /usr/share/man/* \
       /usr/share/locale/* /usr/share/info/* /tmp/*
 RUN echo 'quorate:x:65532:65532:Quorate:/nonexistent:/usr/sbin/nologin' >> /etc/passwd \

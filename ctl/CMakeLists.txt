@@ -1,5 +1,6 @@
-foreach(room objectstore output offline backup commands app)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt")
-    add_subdirectory(${room})
-  endif()
-endforeach()
+# A library may use only libraries that are listed before it.
+add_subdirectory(output)
+add_subdirectory(cli)
+add_subdirectory(backup_commands)
+add_subdirectory(etcd_commands)
+add_subdirectory(app)

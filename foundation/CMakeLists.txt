@@ -1,5 +1,8 @@
-foreach(room base io proto net etcdclient)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${room}/CMakeLists.txt")
-    add_subdirectory(${room})
-  endif()
-endforeach()
+# A library may use only libraries that are listed before it.
+add_subdirectory(base)
+add_subdirectory(proto)
+add_subdirectory(etcdclient)
+add_subdirectory(io)
+add_subdirectory(tls)
+add_subdirectory(net)
+add_subdirectory(http)

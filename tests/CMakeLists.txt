@@ -1,9 +1,8 @@
-# tests/ mirrors the trees: tests/<tree>/<room>/CMakeLists.txt holds one quorate_test() call.
+# tests/ mirrors the source directories.
 include(QuorateTests)  # quorate_test() and quorate_test_library()
 
 # Only this file differs between checkouts; the others share ccache's results.
 add_library(quorate_test_root STATIC support/root.cc)
-target_include_directories(quorate_test_root PUBLIC ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_definitions(quorate_test_root PRIVATE QUORATE_ROOT="${PROJECT_SOURCE_DIR}" QUORATE_BIN="${PROJECT_BINARY_DIR}/bin")
 target_link_libraries(quorate_test_root PRIVATE quorate::options)
 quorate_test_library(test_support SOURCES support/name_server.cc support/network.cc support/wait.cc LINKS quorate_test_root GTest::gtest)
@@ -14,11 +13,9 @@ foreach(folder
     check sim sim/cluster contracts tidy
     model server/raft server/wire server/bolt server/storage server/wal server/snapshot server/mvcc server/lease
     server/auth server/membership server/watch server/queue server/apply server/peer server/node server/guard server/rpc server/api server/gateway server/etcd2 server/discovery server/config server/app mutants
-    operator/api operator/kube operator/runtime operator/plan operator/status operator/backup operator/tls operator/access operator/observe
-    operator/act operator/controllers operator/app operator/whole
-    ctl/objectstore ctl/offline ctl/output ctl/backup ctl/commands
+    operator/api operator/kube operator/runtime operator/cluster/plan operator/cluster/status operator/backup_plan operator/pki operator/access operator/cluster/observe
+    operator/cluster/act operator/controllers operator/app operator/whole
+    backup/objectstore backup/offline ctl/output backup/engine ctl/commands
     install docs bench conformance clients chaos e2e fuzz helm samples)
-  if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
-    add_subdirectory(${folder})
-  endif()
+  add_subdirectory(${folder})
 endforeach()

@@ -10,26 +10,26 @@
 #include <cstring>
 #include <iostream>
 
-#include "app/terminal.h"
-#include "commands/program.h"
-#include "commands/secrets.h"
-#include "commands/session.h"
-#include "io/real_clock.h"
-#include "io/real_disk.h"
+#include "ctl/app/program.h"
+#include "ctl/app/terminal.h"
+#include "ctl/cli/secrets.h"
+#include "ctl/cli/session.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
 
 namespace quorate {
 namespace {
 
-using commands::Session;
+using ctl::cli::Session;
 
 std::string ReadPassword(const std::string& prompt) {
-  return AskSecretly(std::cin, std::cout, prompt);
+  return ReadWithoutEcho(std::cin, std::cout, prompt);
 }
 
 // Overwrites passwords in the words that `ps` shows to every user of this machine. A single
 // character stays, so that the length stays secret too.
 void HideSecrets(const std::vector<std::string>& words, char** typed) {
-  for (const auto& [word, begin] : commands::FindSecrets(words)) {
+  for (const auto& [word, begin] : ctl::cli::FindSecrets(words)) {
     char* const secret = typed[word] + begin;
     const std::size_t length = std::strlen(secret);
     std::fill_n(secret, length, '\0');
@@ -90,7 +90,7 @@ int Main(int argc, char** argv) {
   Session session({clock, disk, std::cin, std::cout, std::cerr, isatty(STDERR_FILENO) == 1,
                    ReadPassword, Run, Environment, Interrupted},
                   NameOf(argv[0]));
-  const commands::Exit exit = commands::RunProgram(session, words);
+  const ctl::cli::Exit exit = ctl::app::RunProgram(session, words);
   if (!exit.text.empty()) std::cerr << "Error: " << exit.text << "\n";
   return exit.code;
 }

@@ -1,4 +1,4 @@
-#include "app/terminal.h"
+#include "ctl/app/terminal.h"
 
 #include <signal.h>
 #include <termios.h>
@@ -53,7 +53,7 @@ class Silence {
 
 }  // namespace
 
-std::string AskSecretly(std::istream& in, std::ostream& out, const std::string& prompt) {
+std::string ReadWithoutEcho(std::istream& in, std::ostream& out, const std::string& prompt) {
   out << prompt << std::flush;
   std::string line;
   {

@@ -1,4 +1,4 @@
-// AskSecretly: asks a person for a line that must not appear on the screen.
+// ReadWithoutEcho: asks a person for a line that must not appear on the screen.
 //
 // The prompt goes to `out`, and the line comes from standard input, as in etcdctl. So a script can
 // pipe a password in. If a signal ends the program meanwhile, the terminal shows what is typed
@@ -14,6 +14,6 @@
 namespace quorate {
 
 // Returns the line without blanks around it. in: reads standard input.
-std::string AskSecretly(std::istream& in, std::ostream& out, const std::string& prompt);
+std::string ReadWithoutEcho(std::istream& in, std::ostream& out, const std::string& prompt);
 
 }  // namespace quorate

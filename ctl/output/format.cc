@@ -1,10 +1,10 @@
-#include "output/format.h"
+#include "ctl/output/format.h"
 
 #include <array>
 #include <cstddef>
 #include <string>
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 constexpr std::array<std::string_view, 5> kFormats = {"simple", "json", "fields", "table",
@@ -24,4 +24,4 @@ Error NotSupported(Format format) {
                                     " not supported as output format"};
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

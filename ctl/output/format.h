@@ -4,9 +4,9 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 enum class Format : std::uint8_t { kSimple, kJson, kFields, kTable, kProtobuf };
 
@@ -22,4 +22,4 @@ Result<Format> ParseFormat(std::string_view name);
 // The error kUnimplemented "table not supported as output format".
 Error NotSupported(Format format);
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

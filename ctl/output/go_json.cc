@@ -1,13 +1,13 @@
-#include "output/go_json.h"
+#include "ctl/output/go_json.h"
 
 #include <google/protobuf/descriptor.h>
 
 #include <algorithm>
 #include <set>
 
-#include "output/text.h"
+#include "ctl/output/text.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 using google::protobuf::FieldDescriptor;
@@ -132,4 +132,4 @@ std::string JsonString(std::string_view text) {
   return out + '"';
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

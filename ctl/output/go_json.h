@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 std::string GoJson(const google::protobuf::Message& message);
 // The same without the braces; empty when all fields are.
@@ -20,4 +20,4 @@ std::string GoJsonMembers(const google::protobuf::Message& message);
 // Puts the text in quotes and escapes <, > and & as Go does.
 std::string JsonString(std::string_view text);
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -10,11 +10,11 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "output/style.h"
+#include "ctl/output/style.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 // Keys.
 Result<std::string> PrintRange(const Style& style, const etcdserverpb::RangeResponse& response,
@@ -97,4 +97,4 @@ struct FileHash {
 };
 Result<std::string> PrintFileHash(const Style& style, const FileHash& hash);
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

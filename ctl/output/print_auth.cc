@@ -1,8 +1,8 @@
 // Prints users, roles and authentication.
-#include "output/print.h"
-#include "output/text.h"
+#include "ctl/output/print.h"
+#include "ctl/output/text.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 using authpb::Permission;
@@ -81,4 +81,4 @@ Result<std::string> PrintRoles(const Style& style,
                     HeaderFields(style, response.header()) + "\"Roles\" :" + quoted + "\n");
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -1,13 +1,13 @@
 // Prints status, hash and health of endpoints, and facts on snapshot files.
 
-#include "base/bytes.h"
-#include "base/duration.h"
-#include "output/go_json.h"
-#include "output/print.h"
-#include "output/table.h"
-#include "output/text.h"
+#include "ctl/output/go_json.h"
+#include "ctl/output/print.h"
+#include "ctl/output/table.h"
+#include "ctl/output/text.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/duration.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 using etcdserverpb::StatusResponse;
@@ -229,4 +229,4 @@ Result<std::string> PrintFileHash(const Style& style, const FileHash& hash) {
   return NotSupported(style.format);
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -1,9 +1,9 @@
 // Prints keys, transactions and events.
-#include "output/go_json.h"
-#include "output/print.h"
-#include "output/text.h"
+#include "ctl/output/go_json.h"
+#include "ctl/output/print.h"
+#include "ctl/output/text.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 using etcdserverpb::ResponseOp;
@@ -134,4 +134,4 @@ Result<std::string> PrintWatch(const Style& style, const etcdserverpb::WatchResp
   return PrintPlain(style, response, WatchFields(style, response));
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

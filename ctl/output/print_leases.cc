@@ -1,10 +1,10 @@
 // Prints leases. In JSON, the header's fields stand beside the response's own, as in etcd's client
 // library.
-#include "output/go_json.h"
-#include "output/print.h"
-#include "output/text.h"
+#include "ctl/output/go_json.h"
+#include "ctl/output/print.h"
+#include "ctl/output/text.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 std::string LeaseName(std::int64_t id) {
@@ -115,4 +115,4 @@ Result<std::string> PrintLeases(const Style& style,
   return PrintPlain(style, response, fields);
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -1,11 +1,11 @@
 // Prints members and alarms.
-#include "base/bytes.h"
-#include "output/go_json.h"
-#include "output/print.h"
-#include "output/table.h"
-#include "output/text.h"
+#include "ctl/output/go_json.h"
+#include "ctl/output/print.h"
+#include "ctl/output/table.h"
+#include "ctl/output/text.h"
+#include "foundation/base/bytes.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 using etcdserverpb::Member;
@@ -151,4 +151,4 @@ Result<std::string> PrintAlarms(const Style& style, const etcdserverpb::AlarmRes
   return PrintPlain(style, response, fields);
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -1,8 +1,8 @@
-#include "output/progress.h"
+#include "ctl/output/progress.h"
 
-#include "output/text.h"
+#include "ctl/output/text.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 std::optional<std::string> Progress::Update(std::chrono::nanoseconds elapsed, std::uint64_t done,
                                             std::uint64_t total) {
@@ -18,4 +18,4 @@ std::optional<std::string> Progress::Update(std::chrono::nanoseconds elapsed, st
   return line;
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -13,7 +13,7 @@
 #include <optional>
 #include <string>
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 class Progress {
  public:
@@ -31,4 +31,4 @@ class Progress {
   std::chrono::nanoseconds next_ = std::chrono::seconds(1);  // when the next line is due
 };
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -1,10 +1,10 @@
-#include "output/style.h"
+#include "ctl/output/style.h"
 
-#include "base/bytes.h"
-#include "output/go_json.h"
-#include "output/text.h"
+#include "ctl/output/go_json.h"
+#include "ctl/output/text.h"
+#include "foundation/base/bytes.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 Result<std::string> PrintPlain(const Style& style, const google::protobuf::Message& response,
                                const std::string& fields_text) {
@@ -72,4 +72,4 @@ std::string SimpleBytes(const Style& style, std::string_view bytes) {
   return style.hex ? EscapeHex(bytes) : std::string(bytes);
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

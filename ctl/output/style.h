@@ -7,12 +7,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "output/format.h"
+#include "ctl/output/format.h"
+#include "foundation/base/result.h"
 #include "proto/mvcc.pb.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 // The output of most commands in the formats other than simple: JSON, protobuf's bytes, and
 // fields_text for the fields format.
@@ -35,4 +35,4 @@ std::string HeaderFields(const Style& style, const etcdserverpb::ResponseHeader&
 std::string SimpleKeyValue(const Style& style, const mvccpb::KeyValue& kv);
 std::string SimpleBytes(const Style& style, std::string_view bytes);
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

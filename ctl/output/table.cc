@@ -1,11 +1,11 @@
-#include "output/table.h"
+#include "ctl/output/table.h"
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "output/text.h"
+#include "ctl/output/text.h"
+#include "foundation/base/check.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 constexpr std::size_t kCellWidth = 30;  // a longer cell is broken where it has spaces
@@ -95,4 +95,4 @@ Result<std::string> PrintRows(const Style& style, const std::vector<std::string>
   return lines;
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

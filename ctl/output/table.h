@@ -4,10 +4,10 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "output/format.h"
+#include "ctl/output/format.h"
+#include "foundation/base/result.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 // Every row must have as many cells as there are headings. Headings are printed in capitals. A cell
 // of more than thirty characters is broken between words. The text ends with a newline.
@@ -20,4 +20,4 @@ Result<std::string> PrintRows(const Style& style, const std::vector<std::string>
                               const std::vector<std::vector<std::string>>& rows,
                               const std::string& json);
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

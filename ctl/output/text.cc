@@ -1,4 +1,4 @@
-#include "output/text.h"
+#include "ctl/output/text.h"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 #include <cstdio>
 #include <utility>
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 constexpr std::string_view kHexDigits = "0123456789abcdef";
@@ -305,4 +305,4 @@ std::vector<std::string> Split(std::string_view text, char separator) {
   }
 }
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

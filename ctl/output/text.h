@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 
 // Puts the text in double quotes, with escapes as in Go's source code (%q).
 std::string Quote(std::string_view text);
@@ -38,4 +38,4 @@ std::string Base64(std::string_view bytes);
 std::string Join(const std::vector<std::string>& parts, std::string_view separator);
 std::vector<std::string> Split(std::string_view text, char separator);
 
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -8,5 +8,5 @@ spec:
     name: demo
   storeRef:
     name: offsite
-  # To prove by a trial restore that it can be restored; see docs/proven-backups.md:
+  # To prove by a trial restore that it can be restored; see docs/backup/verification.md:
   # verify: Restore

@@ -1,4 +1,4 @@
-# A running etcd becomes an EtcdCluster while its clients read and write; see docs/moving-from-etcd.md.
+# A running etcd becomes an EtcdCluster while its clients read and write; see docs/operate/migration.md.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,6 +1,6 @@
 # A new cluster from a backup. The old one may still run: this one has an identity of its own. What stands under
-# bootstrap is read once, when the cluster forms; it can be removed afterwards. If it stays in Git, see docs/gitops.md.
-# To restore the old cluster itself, see docs/recovery/in-place.md.
+# bootstrap is read once, when the cluster forms; it can be removed afterwards. If it stays in Git, see docs/operate/gitops.md.
+# To restore the old cluster itself, see docs/backup/restore-in-place.md.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,5 +1,5 @@
 # The cluster "demo" returns to a backup. Nothing happens to it before you have read the plan and approved it; see
-# docs/recovery/in-place.md.
+# docs/backup/restore-in-place.md.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdRestore
 metadata:
@@ -10,5 +10,5 @@ spec:
   source:
     backupRef:
       name: demo-before-upgrade
-    # Any later moment, if the cluster has an archive (docs/any-moment.md):
+    # Any later moment, if the cluster has an archive (docs/backup/point-in-time-recovery.md):
     # time: 2026-12-24T02:30:00Z

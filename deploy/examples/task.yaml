@@ -1,4 +1,4 @@
-# Two things done once with the cluster in cluster.yaml; the second one waits for the first. See docs/tasks.md for all
+# Two things done once with the cluster in cluster.yaml; the second one waits for the first. See docs/operate/tasks.md for all
 # others.
 #
 # Do all members hold the same data?

@@ -12,7 +12,7 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
+#include "foundation/base/mutex.h"
 
 namespace quorate {
 

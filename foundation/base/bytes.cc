@@ -1,8 +1,8 @@
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
 #include <charconv>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
 namespace quorate {
 

@@ -1,4 +1,4 @@
-#include "base/content_md5.h"
+#include "foundation/base/content_md5.h"
 
 #include <openssl/evp.h>
 

@@ -1,4 +1,4 @@
-#include "base/crc32c.h"
+#include "foundation/base/crc32c.h"
 
 #include <array>
 #include <cstring>

@@ -6,7 +6,7 @@
 
 #include <cstdint>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
 namespace quorate {
 

@@ -1,8 +1,8 @@
-#include "base/digest.h"
+#include "foundation/base/digest.h"
 
 #include <openssl/evp.h>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
 namespace quorate {
 

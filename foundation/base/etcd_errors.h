@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
 namespace quorate::errors {
 
@@ -18,7 +18,7 @@ namespace quorate::errors {
   inline Error name() {                             \
     return Error{Code::code, std::string(k##name)}; \
   }
-#include "base/etcd_errors.def"
+#include "foundation/base/etcd_errors.def"
 #undef QUORATE_ERROR
 
 }  // namespace quorate::errors

@@ -19,7 +19,7 @@ enum class ExitCode : std::int32_t {
   kDiskFull = 13,
   kBadConfiguration = 14,
   kBootstrapForbidden = 15,
-  kWentBack = 16,
+  kDataRolledBack = 16,
 };
 
 }  // namespace quorate

@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-#include "base/strong_id.h"
+#include "foundation/base/strong_id.h"
 
 namespace quorate {
 

@@ -1,4 +1,4 @@
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
 
 #include <nlohmann/json.hpp>
 

@@ -1,4 +1,4 @@
-#include "base/log.h"
+#include "foundation/base/log.h"
 
 #include <fmt/format.h>
 #include <spdlog/logger.h>

@@ -21,7 +21,7 @@
 #include <type_traits>
 #include <vector>
 
-#include "base/strong_id.h"
+#include "foundation/base/strong_id.h"
 
 namespace quorate::log {
 

@@ -11,8 +11,8 @@
 #include <cstdint>
 #include <string>
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/crc32c.h"
 
 namespace quorate {
 

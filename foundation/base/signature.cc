@@ -1,4 +1,4 @@
-#include "base/signature.h"
+#include "foundation/base/signature.h"
 
 #include <openssl/bio.h>
 #include <openssl/evp.h>
@@ -9,7 +9,7 @@
 #include <array>
 #include <memory>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
 namespace quorate {
 namespace {

@@ -14,7 +14,7 @@
 //
 // A name is "room.what" and has one meaning everywhere. In shipped code the sites are constants
 // (false or nothing) and cost nothing. Only the second compilation of the rooms asks the oracle of
-// its thread: the targets quorate::<room>_sim, which quorate_room defines, with QUORATE_SIMULATED.
+// its thread: the targets quorate::<name>_sim of quorate_library, with QUORATE_SIMULATED.
 //
 // Include this file in .cc files only, never in a header.
 //

@@ -6,9 +6,8 @@
 # share ccache's results, and failed CHECKs would print the folder of the build.
 option(QUORATE_JOINED "Compile the sources of a target as one" OFF)
 
-# quorate_join(<name> <root> <variable>): the variable lists sources. A generated file that includes them takes their place.
-# <root> is a folder of the target's include path that contains them; sources that the build makes may lie outside it.
-function(quorate_join name root variable)
+# quorate_join(<name> <variable>): the variable lists sources. A generated file that includes them takes their place.
+function(quorate_join name variable)
   list(LENGTH ${variable} count)
   if(NOT QUORATE_JOINED OR count LESS 2)
     return()
@@ -24,9 +23,8 @@ function(quorate_join name root variable)
       cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${folder}")
       string(APPEND content "#include \"${source}\"\n")
     else()
-      cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${root}" OUTPUT_VARIABLE included)
       cmake_path(RELATIVE_PATH source BASE_DIRECTORY "${PROJECT_SOURCE_DIR}")
-      string(APPEND content "#include \"${included}\"  // ${source}\n")  # tests/tidy reads the comment
+      string(APPEND content "#include \"${source}\"  // ${source}\n")  # tests/tidy reads the comment
     endif()
   endforeach()
   file(CONFIGURE OUTPUT "${folder}/${name}.cc" CONTENT "${content}")

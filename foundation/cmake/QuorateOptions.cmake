@@ -1,4 +1,4 @@
-# One INTERFACE target carries every flag. Rooms link it PRIVATE, so nothing leaks.
+# One INTERFACE target carries every flag. Libraries link it PRIVATE, so nothing leaks.
 option(QUORATE_WERROR "Treat warnings as errors" ON)
 set(QUORATE_SANITIZE "" CACHE STRING "Sanitizer list, e.g. address,undefined or thread")
 

@@ -1,5 +1,5 @@
 # Precompiled headers: the headers that nearly every source includes are parsed only once. They would otherwise take half of
-# a source's compile time. There is one family of such headers for each kind of room:
+# a source's compile time. There is one family of such headers for each kind of library:
 #
 #   std         the standard library's usual headers
 #   proto       the headers of std, and etcd's messages with protobuf's headers
@@ -28,7 +28,7 @@ quorate_precompile(json <nlohmann/json.hpp>)
 quorate_precompile(proto <proto/rpc.pb.h>)
 quorate_precompile(proto_json <proto/rpc.pb.h> <nlohmann/json.hpp>)
 
-# quorate_use_precompiled(TARGET USES LINKS): gives a room the family that fits its USES and LINKS.
+# quorate_use_precompiled(TARGET USES LINKS): gives a library the family that fits its USES and LINKS.
 function(quorate_use_precompiled target uses links)
   set(family)
   if("proto" IN_LIST uses OR "etcdclient" IN_LIST uses)  # its headers include the messages

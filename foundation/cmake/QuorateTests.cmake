@@ -1,4 +1,4 @@
-# Test programs, and the libraries that several of them share. Both may use any room, and include by paths from tests/.
+# Test programs, and the libraries that several of them share. Both may use any library.
 #
 # The compiler needs three times as long for the macros of GoogleTest when it optimises. So the sources of a test
 # program are not optimised. Code that computes for long belongs into a library, which is.
@@ -14,25 +14,22 @@ foreach(family test test_json)
   target_compile_options(quorate_precompiled_${family} PRIVATE ${QUORATE_UNOPTIMISED})
 endforeach()
 
-# Of the copies of a template's function, the linker keeps the first. If a test's own objects came first, the rooms would call
+# Of the copies of a template's function, the linker keeps the first. If a test's own objects came first, the libraries would call
 # its slow copies instead of those that ship. Only mold finds a symbol in a library that stands before its user.
 if(QUORATE_LINKS_WITH_MOLD)
   string(REPLACE "<OBJECTS> -o <TARGET> <LINK_LIBRARIES>" "-o <TARGET> <LINK_LIBRARIES> <OBJECTS>"
     CMAKE_CXX_LINK_EXECUTABLE "${CMAKE_CXX_LINK_EXECUTABLE}")
 endif()
 
-# quorate_test_library(<name> SOURCES ... [USES room...] [HIDES room...] [LINKS ...]): quorate::<name>. Its users see the
-# headers of USES, and not those of HIDES. That matters because the server and the operator have headers of the same name.
+# quorate_test_library(<name> SOURCES ... [USES library...] [LINKS ...]): defines quorate::<name>.
 function(quorate_test_library name)
-  cmake_parse_arguments(L "" "" "SOURCES;USES;HIDES;LINKS" ${ARGN})
-  quorate_join(${name} "${PROJECT_SOURCE_DIR}/tests" L_SOURCES)
+  cmake_parse_arguments(L "" "" "SOURCES;USES;LINKS" ${ARGN})
+  quorate_join(${name} L_SOURCES)
   add_library(quorate_${name} STATIC EXCLUDE_FROM_ALL ${L_SOURCES})
   add_library(quorate::${name} ALIAS quorate_${name})
-  target_include_directories(quorate_${name} PUBLIC "${PROJECT_SOURCE_DIR}/tests")
-  quorate_use_precompiled(quorate_${name} "${L_USES};${L_HIDES}" "${L_LINKS}")
+  quorate_use_precompiled(quorate_${name} "${L_USES}" "${L_LINKS}")
   list(TRANSFORM L_USES PREPEND "quorate::")
-  list(TRANSFORM L_HIDES PREPEND "quorate::")
-  target_link_libraries(quorate_${name} PRIVATE ${L_HIDES} quorate::options ${L_LINKS} PUBLIC ${L_USES})
+  target_link_libraries(quorate_${name} PRIVATE quorate::options ${L_LINKS} PUBLIC ${L_USES})
 endfunction()
 
 # quorate_test(<name> [APART] SOURCES ... USES ... [LINKS ...] LABELS ... [TIMEOUT seconds] [COST number]): one
@@ -48,12 +45,11 @@ function(quorate_test name)
     set(T_COST 0)
   endif()
   list(TRANSFORM T_USES PREPEND "quorate::")
-  quorate_join(${name}_test "${PROJECT_SOURCE_DIR}/tests" T_SOURCES)
+  quorate_join(${name}_test T_SOURCES)
   add_executable(${name}_test ${T_SOURCES})
   set_target_properties(${name}_test PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
   target_link_libraries(${name}_test PRIVATE ${T_USES} quorate::test_support quorate::options ${T_LINKS} GTest::gmock_main
     quorate::proto)
-  target_include_directories(${name}_test PRIVATE "${PROJECT_SOURCE_DIR}/tests")
   target_compile_options(${name}_test PRIVATE ${QUORATE_UNOPTIMISED})
   if("vendor::json" IN_LIST T_LINKS)
     target_precompile_headers(${name}_test REUSE_FROM quorate_precompiled_test_json)

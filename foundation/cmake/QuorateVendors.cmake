@@ -1,6 +1,6 @@
 # vendor::NAME targets for the third-party packages. Their headers are SYSTEM includes, so that the compiler shows warnings
 # only for our own code.
-# A room names the vendors it owns in quorate_room(... LINKS vendor::NAME); nothing else may include their headers.
+# A library names the vendors it wraps in quorate_library(... LINKS vendor::NAME); nothing else may include their headers.
 find_package(PkgConfig REQUIRED)
 find_package(Threads REQUIRED)
 
@@ -24,6 +24,7 @@ quorate_vendor(zstd libzstd)
 quorate_vendor(zlib zlib)
 quorate_vendor(spdlog spdlog fmt)
 quorate_vendor(yaml yaml-cpp)
+quorate_vendor(pugixml pugixml)
 
 # pkg-config needs a second for each question about gRPC, because it follows every path among Abseil's libraries, and
 # pkg_check_modules asks twenty. One is enough.
@@ -96,10 +97,11 @@ endfunction()
 
 quorate_header_vendor(rocksdb rocksdb/db.h rocksdb)
 quorate_carried(vendor_rocksdb "/librocksdb\\." snappy lz4 bz2 zstd z)
-quorate_header_vendor(curl curl/curl.h)  # ctl/objectstore loads the library when it first needs it
+quorate_header_vendor(curl curl/curl.h)  # backup/objectstore loads the library when it first needs it
 quorate_header_vendor(asio boost/asio.hpp)
 quorate_header_vendor(json nlohmann/json.hpp)
 quorate_header_vendor(cli11 CLI/CLI.hpp)
+quorate_header_vendor(cctz cctz/time_zone.h cctz)
 quorate_header_vendor(resolv resolv.h resolv)
 
 # For simulations, which spend a third of their time in malloc. Nothing that ships uses it, and sanitizers bring their own.

@@ -28,9 +28,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "etcdclient/method.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/method.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::etcdclient {

@@ -1,4 +1,4 @@
-#include "etcdclient/connection.h"
+#include "foundation/etcdclient/connection.h"
 
 #include <absl/synchronization/mutex.h>
 #include <grpc/support/log.h>
@@ -15,7 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "etcdclient/endpoint.h"
+#include "foundation/etcdclient/endpoint.h"
 
 namespace quorate::etcdclient {
 namespace {

@@ -1,4 +1,4 @@
-#include "etcdclient/endpoint.h"
+#include "foundation/etcdclient/endpoint.h"
 
 #include <algorithm>
 #include <string>

@@ -1,4 +1,4 @@
-#include "etcdclient/grpc_client.h"
+#include "foundation/etcdclient/grpc_client.h"
 
 #include <grpc/support/time.h>
 #include <grpcpp/generic/generic_stub.h>
@@ -9,9 +9,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/etcd_errors.h"
-#include "etcdclient/connection.h"
-#include "etcdclient/retry.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/etcdclient/connection.h"
+#include "foundation/etcdclient/retry.h"
 
 namespace quorate::etcdclient {
 namespace {

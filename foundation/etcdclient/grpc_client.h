@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "etcdclient/client.h"
-#include "etcdclient/grpc_stream.h"
+#include "foundation/base/mutex.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/grpc_stream.h"
 
 namespace quorate::etcdclient {
 

@@ -1,4 +1,4 @@
-#include "etcdclient/grpc_stream.h"
+#include "foundation/etcdclient/grpc_stream.h"
 
 #include <grpc/support/time.h>
 #include <grpcpp/generic/generic_stub.h>
@@ -8,8 +8,8 @@
 #include <optional>
 #include <utility>
 
-#include "base/check.h"
-#include "etcdclient/connection.h"
+#include "foundation/base/check.h"
+#include "foundation/etcdclient/connection.h"
 
 namespace quorate::etcdclient {
 namespace {

@@ -9,8 +9,8 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
-#include "etcdclient/client.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
 
 namespace grpc {
 class Channel;

@@ -1,4 +1,4 @@
-#include "etcdclient/handshake.h"
+#include "foundation/etcdclient/handshake.h"
 
 #include <string_view>
 

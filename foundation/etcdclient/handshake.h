@@ -6,7 +6,7 @@
 // Thread: pure.
 #pragma once
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
 namespace quorate::etcdclient {
 

@@ -1,4 +1,4 @@
-#include "etcdclient/held_lease.h"
+#include "foundation/etcdclient/held_lease.h"
 
 namespace quorate::etcdclient {
 namespace {

@@ -18,11 +18,11 @@
 #include <memory>
 #include <thread>
 
-#include "base/ids.h"
-#include "base/mutex.h"
-#include "base/result.h"
-#include "etcdclient/client.h"
-#include "etcdclient/renewal.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/renewal.h"
 
 namespace quorate::etcdclient {
 

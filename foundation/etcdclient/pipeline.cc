@@ -1,4 +1,4 @@
-#include "etcdclient/pipeline.h"
+#include "foundation/etcdclient/pipeline.h"
 
 #include <grpc/support/time.h>
 #include <grpcpp/generic/generic_stub.h>
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-#include "etcdclient/connection.h"
+#include "foundation/etcdclient/connection.h"
 
 namespace quorate::etcdclient {
 namespace {

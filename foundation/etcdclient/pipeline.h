@@ -12,8 +12,8 @@
 #include <memory>
 #include <optional>
 
-#include "base/result.h"
-#include "etcdclient/client.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::etcdclient {
 

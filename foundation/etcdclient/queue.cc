@@ -1,9 +1,9 @@
-#include "etcdclient/queue.h"
+#include "foundation/etcdclient/queue.h"
 
 #include <utility>
 
-#include "etcdclient/watch.h"
-#include "proto/queue.h"
+#include "foundation/etcdclient/watch.h"
+#include "foundation/proto/queue.h"
 
 namespace quorate::etcdclient {
 namespace {
@@ -44,12 +44,12 @@ Status AwaitDeleted(Client& client, const std::string& key, Revision from,
 }  // namespace
 
 Place::Place(Client& client, std::string name, LeaseId lease)
-    : client_(&client), name_(std::move(name)), key_(proto::PlaceKey(name_, lease.value)) {}
+    : client_(&client), name_(std::move(name)), key_(proto::WaiterKey(name_, lease.value)) {}
 
 Result<Place> Place::Take(Client& client, const std::string& name, LeaseId lease,
                           std::string value) {
   Place place(client, name, lease);
-  const auto txn = proto::TakePlace(name, lease.value, std::move(value));
+  const auto txn = proto::MakeEnqueueTxn(name, lease.value, std::move(value));
   const auto answer = TRY(client.Txn(txn));
   place.created_ = Revision{answer.header().revision()};
   if (!answer.succeeded()) {
@@ -62,7 +62,7 @@ Result<Place> Place::Take(Client& client, const std::string& name, LeaseId lease
 }
 
 Result<std::optional<mvccpb::KeyValue>> Place::Before(Revision& now) {
-  auto answer = TRY(client_->Range(proto::FindPlaceBefore(name_, created_.value)));
+  auto answer = TRY(client_->Range(proto::MakePredecessorRange(name_, created_.value)));
   now = Revision{answer.header().revision()};
   if (answer.kvs().empty()) return std::optional<mvccpb::KeyValue>();
   return std::optional(std::move(*answer.mutable_kvs(0)));
@@ -85,7 +85,7 @@ Result<etcdserverpb::RangeResponse> Place::AwaitFront(const GoOn& go_on) {
 }
 
 Status Place::Leave() {
-  TRY(client_->Txn(proto::LeavePlace(key_, created_.value)));
+  TRY(client_->Txn(proto::MakeDequeueTxn(key_, created_.value)));
   return {};
 }
 
@@ -93,7 +93,7 @@ Status ObserveFront(Client& client, const std::string& name,
                     const std::function<Status(const etcdserverpb::RangeResponse&)>& leads,
                     const Place::GoOn& go_on) {
   while (true) {
-    auto front = TRY(client.Range(proto::FindFront(name)));
+    auto front = TRY(client.Range(proto::MakeFrontRange(name)));
     etcdserverpb::WatchCreateRequest request;
     request.set_start_revision(front.header().revision() + 1);
     if (front.kvs().empty()) {

@@ -20,9 +20,9 @@
 #include <optional>
 #include <string>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "etcdclient/client.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::etcdclient {
 

@@ -1,4 +1,4 @@
-#include "etcdclient/renewal.h"
+#include "foundation/etcdclient/renewal.h"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
-#include "etcdclient/retry.h"
+#include "foundation/etcdclient/retry.h"
 
 #include <string_view>
 
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 
 namespace quorate::etcdclient {
 namespace {

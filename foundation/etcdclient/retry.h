@@ -5,8 +5,8 @@
 // applied, and only the caller knows whether it may be applied twice.
 #pragma once
 
-#include "base/result.h"
-#include "etcdclient/method.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/method.h"
 
 namespace quorate::etcdclient {
 

@@ -1,8 +1,8 @@
-#include "etcdclient/snapshot.h"
+#include "foundation/etcdclient/snapshot.h"
 
 #include <utility>
 
-#include "base/digest.h"
+#include "foundation/base/digest.h"
 
 namespace quorate::etcdclient {
 namespace {

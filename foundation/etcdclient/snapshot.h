@@ -9,8 +9,8 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "etcdclient/client.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::etcdclient {
 

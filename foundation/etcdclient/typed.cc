@@ -3,7 +3,7 @@
 #include <chrono>
 #include <utility>
 
-#include "etcdclient/client.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::etcdclient {
 

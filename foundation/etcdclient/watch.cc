@@ -1,10 +1,10 @@
-#include "etcdclient/watch.h"
+#include "foundation/etcdclient/watch.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
 
 namespace quorate::etcdclient {
 namespace {

@@ -23,7 +23,7 @@
 #include <mutex>
 #include <optional>
 
-#include "etcdclient/client.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::etcdclient {
 

@@ -1,4 +1,4 @@
-#include "io/real_clock.h"
+#include "foundation/io/real_clock.h"
 
 namespace quorate::io {
 

@@ -1,4 +1,4 @@
-#include "io/disk.h"
+#include "foundation/io/disk.h"
 
 #include <algorithm>
 

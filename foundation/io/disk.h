@@ -23,8 +23,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/result.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/result.h"
 
 namespace quorate::io {
 

@@ -1,4 +1,4 @@
-#include "io/program.h"
+#include "foundation/io/program.h"
 
 #include <fcntl.h>
 #include <poll.h>
@@ -14,8 +14,8 @@
 #include <string_view>
 #include <system_error>
 
-#include "base/check.h"
-#include "base/duration.h"
+#include "foundation/base/check.h"
+#include "foundation/base/duration.h"
 
 namespace quorate::io {
 namespace {
@@ -59,7 +59,7 @@ bool HasTerminal() {
 class Child {
  public:
   // Starts it with `output` as its standard output. Returns 0, or the number of the system's error.
-  int Start(const ProgramCall& call, int output);
+  int Start(const ProgramOptions& call, int output);
   ~Child() {
     if (!running_) return;
     kill(leads_ ? -pid_ : pid_, SIGKILL);
@@ -107,8 +107,8 @@ std::vector<std::string> EnvironmentWith(const std::map<std::string, std::string
   return all;
 }
 
-int Child::Start(const ProgramCall& call, int output) {
-  std::vector<std::string> words = call.words;
+int Child::Start(const ProgramOptions& call, int output) {
+  std::vector<std::string> argv = call.argv;
   std::vector<std::string> variables = EnvironmentWith(call.variables);
   posix_spawn_file_actions_t files;
   posix_spawn_file_actions_init(&files);
@@ -123,8 +123,8 @@ int Child::Start(const ProgramCall& call, int output) {
   leads_ = !HasTerminal();
   posix_spawnattr_setflags(&attributes, static_cast<short>(POSIX_SPAWN_SETSIGDEF |
                                                            (leads_ ? POSIX_SPAWN_SETPGROUP : 0)));
-  const int error = posix_spawnp(&pid_, words[0].c_str(), &files, &attributes,
-                                 PointersTo(words).data(), PointersTo(variables).data());
+  const int error = posix_spawnp(&pid_, argv[0].c_str(), &files, &attributes,
+                                 PointersTo(argv).data(), PointersTo(variables).data());
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&files);
   running_ = error == 0;
@@ -138,12 +138,12 @@ Error CannotStart(const std::string& program, int error) {
   return {code, program + " cannot be started: " + std::generic_category().message(error)};
 }
 
-Error TookTooLong(const ProgramCall& call) {
+Error TookTooLong(const ProgramOptions& call) {
   return {Code::kDeadlineExceeded,
-          call.words[0] + " did not end within " + FormatDuration(call.patience)};
+          call.argv[0] + " did not end within " + FormatDuration(call.timeout)};
 }
 
-Result<std::string> ReadAll(int source, const ProgramCall& call, Deadline deadline) {
+Result<std::string> ReadAll(int source, const ProgramOptions& call, Deadline deadline) {
   std::string output;
   std::array<char, 4096> part{};
   while (true) {
@@ -156,7 +156,7 @@ Result<std::string> ReadAll(int source, const ProgramCall& call, Deadline deadli
     if (size <= 0) return output;
     output.append(part.data(), static_cast<std::size_t>(size));
     if (output.size() > call.bytes_max) {
-      return Error{Code::kResourceExhausted, call.words[0] + " printed more than " +
+      return Error{Code::kResourceExhausted, call.argv[0] + " printed more than " +
                                                  std::to_string(call.bytes_max) + " bytes"};
     }
   }
@@ -164,10 +164,10 @@ Result<std::string> ReadAll(int source, const ProgramCall& call, Deadline deadli
 
 }  // namespace
 
-Result<std::string> OutputOf(const ProgramCall& call) {
-  CHECK(!call.words.empty());
-  const std::string& program = call.words[0];
-  const Deadline deadline = std::chrono::steady_clock::now() + call.patience;
+Result<std::string> RunProgram(const ProgramOptions& call) {
+  CHECK(!call.argv.empty());
+  const std::string& program = call.argv[0];
+  const Deadline deadline = std::chrono::steady_clock::now() + call.timeout;
   std::array<int, 2> ends = {-1, -1};
   if (pipe2(ends.data(), O_CLOEXEC) != 0) return CannotStart(program, errno);
   const Descriptor source(ends[0]);

@@ -1,6 +1,6 @@
-// OutputOf: runs a program to its end, and returns what it has printed.
+// RunProgram: runs a program to its end, and returns what it has printed.
 //
-//   OutputOf({.words = {"pass", "show", "backups/2027"}});
+//   RunProgram({.words = {"pass", "show", "backups/2027"}});
 //
 // The words reach the program as they are, because no shell reads them. The program has our
 // environment, our standard error and our terminal, where it may ask a person; its standard input
@@ -18,18 +18,18 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
 namespace quorate::io {
 
-struct ProgramCall {
-  std::vector<std::string> words{};                // the program, as PATH has it, and its arguments
+struct ProgramOptions {
+  std::vector<std::string> argv{};                 // the program, as PATH has it, and its arguments
   std::map<std::string, std::string> variables{};  // beside those of our environment
-  std::chrono::milliseconds patience = std::chrono::minutes(1);  // then it is killed
-  std::size_t bytes_max = 4096;                                  // how much it may print
+  std::chrono::milliseconds timeout = std::chrono::minutes(1);  // then it is killed
+  std::size_t bytes_max = 4096;                                 // how much it may print
 };
 
 // REQUIRES: call.words has the program.
-Result<std::string> OutputOf(const ProgramCall& call);
+Result<std::string> RunProgram(const ProgramOptions& call);
 
 }  // namespace quorate::io

@@ -1,12 +1,12 @@
-#include "io/random.h"
+#include "foundation/io/random.h"
 
 #include <sys/random.h>
 
 #include <algorithm>
 #include <cstring>
 
-#include "base/check.h"
-#include "io/real_random.h"
+#include "foundation/base/check.h"
+#include "foundation/io/real_random.h"
 
 namespace quorate::io {
 

@@ -1,7 +1,7 @@
 // RealClock: the kernel's clocks.
 #pragma once
 
-#include "io/clock.h"
+#include "foundation/io/clock.h"
 
 namespace quorate::io {
 

@@ -1,4 +1,4 @@
-#include "io/real_disk.h"
+#include "foundation/io/real_disk.h"
 
 #include <dirent.h>
 #include <fcntl.h>

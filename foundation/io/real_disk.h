@@ -4,7 +4,7 @@
 // directory of the process.
 #pragma once
 
-#include "io/disk.h"
+#include "foundation/io/disk.h"
 
 namespace quorate::io {
 

@@ -1,7 +1,7 @@
 // RealRandom: numbers from getrandom(2), good enough for secrets; one system call for each number.
 #pragma once
 
-#include "io/random.h"
+#include "foundation/io/random.h"
 
 namespace quorate::io {
 

@@ -1,4 +1,4 @@
-#include "io/srv_records.h"
+#include "foundation/io/srv_records.h"
 
 #include <arpa/inet.h>
 #include <arpa/nameser.h>
@@ -15,7 +15,7 @@
 #include <tuple>
 #include <utility>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
 namespace quorate::io {
 namespace {

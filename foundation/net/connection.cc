@@ -1,4 +1,4 @@
-#include "net/connection.h"
+#include "foundation/net/connection.h"
 
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -9,8 +9,8 @@
 #include <array>
 #include <cerrno>
 
-#include "base/check.h"
-#include "net/socket_connection.h"
+#include "foundation/base/check.h"
+#include "foundation/net/socket_connection.h"
 
 namespace quorate::net {
 namespace {
@@ -43,7 +43,8 @@ void SetSocketOptions(int descriptor) {
 
 }  // namespace
 
-SocketConnection::SocketConnection(EventLoop& loop, int socket, std::unique_ptr<TlsSession> session,
+SocketConnection::SocketConnection(EventLoop& loop, int socket,
+                                   std::unique_ptr<tls::TlsSession> session,
                                    std::shared_ptr<void> guard)
     : loop_parts_(loop.impl()),
       loop_(loop),

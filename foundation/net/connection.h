@@ -19,10 +19,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "net/endpoint.h"
-#include "net/event_loop.h"
-#include "net/tls.h"
+#include "foundation/base/result.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/net/event_loop.h"
+#include "foundation/tls/tls.h"
 
 namespace quorate::net {
 
@@ -65,12 +65,12 @@ class Connection : public std::enable_shared_from_this<Connection> {
   virtual EventLoop& loop() = 0;
   virtual const std::string& remote_address() const = 0;  // "10.0.0.7:41022"; "@" for a unix socket
   virtual const std::string& local_address() const = 0;
-  virtual const std::optional<TlsPeer>& tls() const = 0;  // nullopt: plaintext
+  virtual const std::optional<tls::TlsPeer>& tls() const = 0;  // nullopt: plaintext
 };
 
 struct DialOptions {
   Endpoint endpoint;
-  std::shared_ptr<TlsClient> tls;  // required when endpoint.tls
+  std::shared_ptr<tls::TlsClient> tls;  // required when endpoint.tls
   // For name lookup, connecting and TLS handshake together.
   std::chrono::milliseconds timeout = std::chrono::seconds(5);
 };

@@ -5,7 +5,7 @@
 #include <cerrno>
 #include <cstring>
 
-#include "net/socket_connection.h"
+#include "foundation/net/socket_connection.h"
 
 namespace quorate::net {
 namespace {
@@ -106,13 +106,13 @@ class Dialing final : public Watcher, public std::enable_shared_from_this<Dialin
   }
 
   void Shake() {
-    std::unique_ptr<TlsSession> session;
+    std::unique_ptr<tls::TlsSession> session;
     if (options_.endpoint.tls) {
       if (options_.tls == nullptr) {
         Finish(Error{Code::kInvalidArgument, "dial " + trying_ + ": no TLS settings for https"});
         return;
       }
-      auto made = TlsSession::ForClient(*options_.tls, options_.endpoint.host);
+      auto made = tls::TlsSession::ForClient(*options_.tls, options_.endpoint.host);
       if (!made.ok()) {
         Finish(made.error());
         return;

@@ -1,4 +1,4 @@
-#include "net/endpoint.h"
+#include "foundation/net/endpoint.h"
 
 #include <charconv>
 

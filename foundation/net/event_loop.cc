@@ -1,4 +1,4 @@
-#include "net/event_loop.h"
+#include "foundation/net/event_loop.h"
 
 #include <pthread.h>
 #include <signal.h>
@@ -12,8 +12,8 @@
 #include <limits>
 #include <span>
 
-#include "base/check.h"
-#include "net/loop_parts.h"
+#include "foundation/base/check.h"
+#include "foundation/net/loop_parts.h"
 
 namespace quorate::net {
 namespace {

@@ -1,4 +1,4 @@
-#include "net/listener.h"
+#include "foundation/net/listener.h"
 
 #include <netinet/in.h>
 #include <sys/socket.h>
@@ -10,8 +10,8 @@
 #include <atomic>
 #include <cstring>
 
-#include "base/log.h"
-#include "net/socket_connection.h"
+#include "foundation/base/log.h"
+#include "foundation/net/socket_connection.h"
 
 namespace quorate::net {
 namespace {
@@ -131,7 +131,7 @@ struct Listener::Impl final : std::enable_shared_from_this<Listener::Impl>, Watc
   void Open(EventLoop& loop, int descriptor, std::shared_ptr<void> guard);
   void CheckClient(const std::shared_ptr<SocketConnection>& connection);
   void CheckClientNames(const std::shared_ptr<SocketConnection>& connection,
-                        const TlsSession::Names& names);
+                        const tls::TlsSession::Names& names);
   void Hand(const std::shared_ptr<SocketConnection>& connection);
   void Move(const std::shared_ptr<SocketConnection>& connection);
   bool moves() const { return options.endpoint.tls && !options.handshake_loops.empty(); }
@@ -261,9 +261,9 @@ void Listener::Impl::Take(int descriptor) {
 }
 
 void Listener::Impl::Open(EventLoop& loop, int descriptor, std::shared_ptr<void> guard) {
-  std::unique_ptr<TlsSession> session;
+  std::unique_ptr<tls::TlsSession> session;
   if (options.endpoint.tls) {
-    auto made = TlsSession::ForServer(*options.tls);
+    auto made = tls::TlsSession::ForServer(*options.tls);
     if (!made.ok()) {
       close(descriptor);
       return;
@@ -291,7 +291,7 @@ void Listener::Impl::CheckClient(const std::shared_ptr<SocketConnection>& connec
     Hand(connection);
     return;
   }
-  const TlsSession::Names names = connection->session()->peer_names();
+  const tls::TlsSession::Names names = connection->session()->peer_names();
   const std::string& remote = connection->remote_address();
   std::string host = remote.substr(0, remote.rfind(':'));
   if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
@@ -315,7 +315,7 @@ void Listener::Impl::CheckClient(const std::shared_ptr<SocketConnection>& connec
 }
 
 void Listener::Impl::CheckClientNames(const std::shared_ptr<SocketConnection>& connection,
-                                      const TlsSession::Names& names) {
+                                      const tls::TlsSession::Names& names) {
   const std::string& remote = connection->remote_address();
   std::string host = remote.substr(0, remote.rfind(':'));
   if (host.starts_with('[')) host = host.substr(1, host.size() - 2);
@@ -329,7 +329,7 @@ void Listener::Impl::CheckClientNames(const std::shared_ptr<SocketConnection>& c
     bool matches = false;
     for (const std::string& pattern : names.dns) {
       matches = matches || std::any_of(found.begin(), found.end(), [&](const std::string& name) {
-                  return HostMatches(pattern, name);
+                  return tls::HostMatches(pattern, name);
                 });
       if (matches || pattern.starts_with('*')) continue;
       const auto addresses = Resolver::ResolveNow(pattern, 0, false);

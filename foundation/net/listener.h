@@ -16,10 +16,10 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "net/connection.h"
-#include "net/endpoint.h"
-#include "net/tls.h"
+#include "foundation/base/result.h"
+#include "foundation/net/connection.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/tls/tls.h"
 
 namespace quorate::net {
 
@@ -27,8 +27,8 @@ struct ListenOptions {
   // A host name is looked up once, in Bind. An empty host, 0.0.0.0 and :: mean all IPv4 and IPv6
   // addresses.
   Endpoint endpoint;
-  bool reuse_port = false;         // sets SO_REUSEPORT: several processes may share the port
-  std::shared_ptr<TlsServer> tls;  // required when endpoint.tls
+  bool reuse_port = false;              // sets SO_REUSEPORT: several processes may share the port
+  std::shared_ptr<tls::TlsServer> tls;  // required when endpoint.tls
   // With endpoint.tls: a client that does not begin with a TLS handshake is served in plaintext.
   // This is for an http:// and an https:// URL with the same address, which etcd serves too.
   bool plain_too = false;

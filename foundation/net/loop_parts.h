@@ -24,10 +24,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/wake_batch.h"
-#include "net/event_loop.h"
-#include "net/resolver.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/wake_batch.h"
+#include "foundation/net/event_loop.h"
+#include "foundation/net/resolver.h"
 
 namespace quorate::net {
 

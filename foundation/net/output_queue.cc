@@ -1,4 +1,4 @@
-#include "net/output_queue.h"
+#include "foundation/net/output_queue.h"
 
 #include <utility>
 

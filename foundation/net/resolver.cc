@@ -1,4 +1,4 @@
-#include "net/resolver.h"
+#include "foundation/net/resolver.h"
 
 #include <arpa/inet.h>
 #include <netdb.h>
@@ -14,7 +14,7 @@
 #include <system_error>
 #include <thread>
 
-#include "base/mutex.h"
+#include "foundation/base/mutex.h"
 
 namespace quorate::net {
 namespace {

@@ -10,31 +10,31 @@
 #include <string>
 #include <utility>
 
-#include "net/connection.h"
-#include "net/loop_parts.h"
-#include "net/output_queue.h"
-#include "net/tls_session.h"
+#include "foundation/net/connection.h"
+#include "foundation/net/loop_parts.h"
+#include "foundation/net/output_queue.h"
+#include "foundation/tls/tls_session.h"
 
 namespace quorate::net {
 
 // OpenSocket: what remains of a connection that leaves its loop, for a connection on another one.
 // Closes the socket if nobody takes it.
 struct OpenSocket {
-  OpenSocket(int socket, std::unique_ptr<TlsSession> tls, std::shared_ptr<void> held)
+  OpenSocket(int socket, std::unique_ptr<tls::TlsSession> tls, std::shared_ptr<void> held)
       : descriptor(socket), session(std::move(tls)), guard(std::move(held)) {}
   ~OpenSocket();
   OpenSocket(const OpenSocket&) = delete;
   OpenSocket& operator=(const OpenSocket&) = delete;
 
   int descriptor;  // -1: taken
-  std::unique_ptr<TlsSession> session;
+  std::unique_ptr<tls::TlsSession> session;
   std::shared_ptr<void> guard;
 };
 
 class SocketConnection final : public Connection, public Watcher {
  public:
   // Takes over a connected, non-blocking socket. `guard` is destroyed when the connection closes.
-  SocketConnection(EventLoop& loop, int socket, std::unique_ptr<TlsSession> session,
+  SocketConnection(EventLoop& loop, int socket, std::unique_ptr<tls::TlsSession> session,
                    std::shared_ptr<void> guard);
   SocketConnection(EventLoop& loop, OpenSocket& socket)
       : SocketConnection(loop, std::exchange(socket.descriptor, -1), std::move(socket.session),
@@ -47,7 +47,7 @@ class SocketConnection final : public Connection, public Watcher {
   // If the other side does not begin with a TLS handshake, the connection becomes a plain one. Call
   // this before Handshake.
   void AcceptPlaintext() { may_be_plain_ = session_ != nullptr; }
-  TlsSession* session() { return session_.get(); }  // null: plaintext
+  tls::TlsSession* session() { return session_.get(); }  // null: plaintext
   // Ends this connection without closing its socket. REQUIRES: an open connection after Handshake
   // and before Start.
   std::shared_ptr<OpenSocket> Leave();
@@ -66,7 +66,7 @@ class SocketConnection final : public Connection, public Watcher {
   EventLoop& loop() override { return loop_; }
   const std::string& remote_address() const override { return remote_; }
   const std::string& local_address() const override { return local_; }
-  const std::optional<TlsPeer>& tls() const override { return peer_; }
+  const std::optional<tls::TlsPeer>& tls() const override { return peer_; }
 
  private:
   std::shared_ptr<SocketConnection> Self();
@@ -93,13 +93,13 @@ class SocketConnection final : public Connection, public Watcher {
   const std::shared_ptr<EventLoop::Impl> loop_parts_;
   EventLoop& loop_;
   std::optional<Descriptor> descriptor_;  // nullopt: closed
-  std::unique_ptr<TlsSession> session_;
+  std::unique_ptr<tls::TlsSession> session_;
   std::shared_ptr<void> guard_;
   ConnectionHandler* handler_ = nullptr;
   OutputQueue out_;  // plaintext
   std::string remote_;
   std::string local_;
-  std::optional<TlsPeer> peer_;
+  std::optional<tls::TlsPeer> peer_;
   std::function<void(Status)> handshake_done_;
   std::unique_ptr<Timer> timer_;  // for the handshake, then for idleness, in the end for closing
   bool may_be_plain_ = false;     // no byte has arrived yet that tells

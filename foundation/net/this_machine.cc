@@ -1,4 +1,4 @@
-#include "net/this_machine.h"
+#include "foundation/net/this_machine.h"
 
 #include <linux/netlink.h>
 #include <linux/rtnetlink.h>
@@ -13,7 +13,7 @@
 #include <cstring>
 #include <functional>
 
-#include "net/resolver.h"
+#include "foundation/net/resolver.h"
 
 namespace quorate::net {
 namespace {

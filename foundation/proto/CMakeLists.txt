@@ -1,5 +1,5 @@
 # Our .proto files and the code that protoc generates from them: #include "proto/rpc.pb.h". The generated headers include
-# protobuf's, so this is the only room that passes its vendor on. Both are SYSTEM includes, which cause no warnings.
+# protobuf's, so this is the only library that passes its vendor on. Both are SYSTEM includes, which cause no warnings.
 set(QUORATE_PROTO_OUT "${PROJECT_BINARY_DIR}/generated")
 find_program(QUORATE_PROTOC protoc REQUIRED)
 file(MAKE_DIRECTORY "${QUORATE_PROTO_OUT}/proto")
@@ -21,11 +21,10 @@ endforeach()
 file(CONFIGURE OUTPUT "${QUORATE_PROTO_OUT}/proto/all.pb.cc" CONTENT "${joined}")
 set_source_files_properties(${generated} PROPERTIES HEADER_FILE_ONLY ON)
 set(sources "${QUORATE_PROTO_OUT}/proto/all.pb.cc" queue.cc refusals.cc)
-quorate_join(proto "${PROJECT_SOURCE_DIR}/foundation" sources)
+quorate_join(proto sources)
 
 add_library(quorate_proto STATIC ${generated} ${sources})
 target_include_directories(quorate_proto SYSTEM PUBLIC "${QUORATE_PROTO_OUT}")
-target_include_directories(quorate_proto PUBLIC "${PROJECT_SOURCE_DIR}/foundation")
 target_link_libraries(quorate_proto PUBLIC vendor::protobuf)
 target_compile_options(quorate_proto PRIVATE -w)
 target_compile_definitions(quorate_proto PRIVATE $<$<CONFIG:Release>:NDEBUG>)  # protobuf's checks of its own generated code

@@ -1,4 +1,4 @@
-#include "proto/queue.h"
+#include "foundation/proto/queue.h"
 
 #include <array>
 #include <charconv>
@@ -31,7 +31,7 @@ std::string QueueEnd(std::string_view name) {
   return std::string(name) + "0";  // '0' is the character after '/'
 }
 
-std::string PlaceKey(std::string_view name, std::int64_t lease) {
+std::string WaiterKey(std::string_view name, std::int64_t lease) {
   std::array<char, 17> digits{};  // "-8000000000000000" is the longest
   const auto end = std::to_chars(digits.data(), digits.data() + digits.size(), lease, 16).ptr;
   return QueuePrefix(name).append(digits.data(), end);
@@ -47,8 +47,8 @@ TxnRequest IfCreatedAt(std::string key, std::int64_t created) {
   return txn;
 }
 
-TxnRequest TakePlace(std::string_view name, std::int64_t lease, std::string value) {
-  const std::string key = PlaceKey(name, lease);
+TxnRequest MakeEnqueueTxn(std::string_view name, std::int64_t lease, std::string value) {
+  const std::string key = WaiterKey(name, lease);
   TxnRequest txn = IfCreatedAt(key, 0);
   auto& put = *txn.add_success()->mutable_request_put();
   put.set_key(key);
@@ -58,17 +58,17 @@ TxnRequest TakePlace(std::string_view name, std::int64_t lease, std::string valu
   return txn;
 }
 
-TxnRequest LeavePlace(std::string key, std::int64_t created) {
+TxnRequest MakeDequeueTxn(std::string key, std::int64_t created) {
   TxnRequest txn = IfCreatedAt(key, created);
   txn.add_success()->mutable_request_delete_range()->set_key(std::move(key));
   return txn;
 }
 
-RangeRequest FindFront(std::string_view name) {
+RangeRequest MakeFrontRange(std::string_view name) {
   return FindOne(name, RangeRequest::ASCEND);
 }
 
-RangeRequest FindPlaceBefore(std::string_view name, std::int64_t created) {
+RangeRequest MakePredecessorRange(std::string_view name, std::int64_t created) {
   RangeRequest range = FindOne(name, RangeRequest::DESCEND);
   range.set_max_create_revision(created - 1);
   range.set_keys_only(true);

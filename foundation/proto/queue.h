@@ -23,19 +23,20 @@ std::string QueuePrefix(std::string_view name);
 // The end of the range of these places, for RangeRequest and WatchCreateRequest.
 std::string QueueEnd(std::string_view name);
 
-std::string PlaceKey(std::string_view name, std::int64_t lease);
+std::string WaiterKey(std::string_view name, std::int64_t lease);
 
 // A transaction that succeeds if the key was created at this revision; 0: if there is no such key.
 // The caller adds the operations.
 etcdserverpb::TxnRequest IfCreatedAt(std::string key, std::int64_t created);
 // Creates the place, or reads it if the lease has it already.
-etcdserverpb::TxnRequest TakePlace(std::string_view name, std::int64_t lease, std::string value);
+etcdserverpb::TxnRequest MakeEnqueueTxn(std::string_view name, std::int64_t lease,
+                                        std::string value);
 // Deletes the place if it still is the one that was created at this revision.
-etcdserverpb::TxnRequest LeavePlace(std::string key, std::int64_t created);
+etcdserverpb::TxnRequest MakeDequeueTxn(std::string key, std::int64_t created);
 
 // Finds the place at the front.
-etcdserverpb::RangeRequest FindFront(std::string_view name);
+etcdserverpb::RangeRequest MakeFrontRange(std::string_view name);
 // Finds the key of the place directly before the one that was created at this revision.
-etcdserverpb::RangeRequest FindPlaceBefore(std::string_view name, std::int64_t created);
+etcdserverpb::RangeRequest MakePredecessorRange(std::string_view name, std::int64_t created);
 
 }  // namespace quorate::proto

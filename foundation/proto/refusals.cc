@@ -1,4 +1,4 @@
-#include "proto/refusals.h"
+#include "foundation/proto/refusals.h"
 
 #include <google/protobuf/stubs/logging.h>
 

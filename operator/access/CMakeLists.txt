@@ -1,5 +1,4 @@
-quorate_room(access
-  HEADERS accounts.h connection.h memory.h
+quorate_library(operator_access
   SOURCES accounts.cc connection.cc
-  USES base io net proto etcdclient operator_kube operator_api
+  USES base proto etcdclient io tls operator_api operator_kube
   LINKS vendor::json)

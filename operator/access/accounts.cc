@@ -1,14 +1,14 @@
-#include "access/accounts.h"
+#include "operator/access/accounts.h"
 
 #include <algorithm>
 #include <map>
 #include <utility>
 
-#include "base/etcd_errors.h"
-#include "etcdclient/key_range.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/etcdclient/key_range.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::access {
+namespace quorate::op::access {
 namespace {
 
 using authpb::Permission;
@@ -67,7 +67,7 @@ Permissions PermissionsOf(const api::RoleSpec& role) {
   return out;
 }
 
-Result<bool> Accounts::IsOn() {
+Result<bool> Accounts::IsAuthEnabled() {
   const auto status = etcd_.Call<etcdserverpb::AuthStatusResponse>(
       etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest());
   if (!status.ok()) return Annotate(status.error(), "ask whether authentication is on");
@@ -81,7 +81,7 @@ Result<std::string> Accounts::Version() {
   return std::string(status.enabled() ? "on " : "off ") + std::to_string(status.authrevision());
 }
 
-Status Accounts::Switch(bool on) {
+Status Accounts::SetAuthEnabled(bool on) {
   if (on) {
     TRY(etcd_.Call<etcdserverpb::AuthEnableResponse>(etcdclient::kAuthEnable,
                                                      etcdserverpb::AuthEnableRequest()));
@@ -92,7 +92,7 @@ Status Accounts::Switch(bool on) {
   return {};
 }
 
-Status Accounts::KeepRole(const std::string& name, const Permissions& permissions) {
+Status Accounts::EnsureRole(const std::string& name, const Permissions& permissions) {
   etcdserverpb::AuthRoleGetRequest question;
   question.set_role(name);
   const auto role = etcd_.Call<etcdserverpb::AuthRoleGetResponse>(etcdclient::kRoleGet, question);
@@ -147,7 +147,7 @@ Status Accounts::Revoke(const std::string& role, const Permission& permission) {
   return {};
 }
 
-Status Accounts::DropRole(const std::string& name) {
+Status Accounts::RemoveRole(const std::string& name) {
   etcdserverpb::AuthRoleDeleteRequest request;
   request.set_role(name);
   const auto gone =
@@ -156,7 +156,8 @@ Status Accounts::DropRole(const std::string& name) {
   return gone.error();
 }
 
-Result<std::vector<std::string>> Accounts::KeepUser(const Account& account, bool try_password) {
+Result<std::vector<std::string>> Accounts::EnsureUser(const Account& account,
+                                                      bool verify_password) {
   etcdserverpb::AuthUserGetRequest question;
   question.set_name(account.name);
   const auto user = etcd_.Call<etcdserverpb::AuthUserGetResponse>(etcdclient::kUserGet, question);
@@ -165,7 +166,7 @@ Result<std::vector<std::string>> Accounts::KeepUser(const Account& account, bool
   }
   std::vector<std::string> have;
   if (user.ok()) have.assign(user->roles().begin(), user->roles().end());
-  const bool is_new = !user.ok() || (try_password && TRY(SetCredential(account)));
+  const bool is_new = !user.ok() || (verify_password && TRY(SetCredential(account)));
   if (is_new) {
     TRY(Add(account));
     have.clear();
@@ -224,7 +225,7 @@ Result<bool> Accounts::SetCredential(const Account& account) {
     return false;
   }
   // etcd cannot give a password to a user without one, nor take it away.
-  const Status gone = DropUser(account.name);
+  const Status gone = RemoveUser(account.name);
   // etcd deletes no root while authentication is on. The operator is root by its certificate.
   if (!gone.ok() && Is(gone.error(), errors::InvalidAuthManagement())) return false;
   TRY(gone);
@@ -240,7 +241,7 @@ Status Accounts::Add(const Account& account) {
   return {};
 }
 
-Status Accounts::DropUser(const std::string& name) {
+Status Accounts::RemoveUser(const std::string& name) {
   etcdserverpb::AuthUserDeleteRequest request;
   request.set_name(name);
   const auto gone =
@@ -249,4 +250,4 @@ Status Accounts::DropUser(const std::string& name) {
   return gone.error();
 }
 
-}  // namespace quorate::access
+}  // namespace quorate::op::access

@@ -1,8 +1,9 @@
 // Accounts: brings the users, the roles and the authentication of one cluster to what is asked for.
 //
 //   access::Accounts accounts(*client);  // a connection of the user root
-//   TRY(accounts.KeepRole("app", access::PermissionsOf(role.spec)));
-//   auto missing = TRY(accounts.KeepUser({.name = "app", .roles = {"app"}, .password = p}, true));
+//   TRY(accounts.EnsureRole("app", access::PermissionsOf(role.spec)));
+//   auto missing = TRY(accounts.EnsureUser({.name = "app", .roles = {"app"}, .password = p},
+//   true));
 //
 // Each function reads first, and writes only what differs. It may be interrupted anywhere, and then
 // be called again.
@@ -16,12 +17,12 @@
 #include <string>
 #include <vector>
 
-#include "api/access_kinds.h"
-#include "base/result.h"
-#include "etcdclient/client.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
+#include "operator/api/etcd_auth.h"
 #include "proto/auth.pb.h"
 
-namespace quorate::access {
+namespace quorate::op::access {
 
 // The user, and the role that may do everything. Operator certificates name this user.
 inline constexpr const char* kRoot = "root";
@@ -42,19 +43,19 @@ class Accounts {
   explicit Accounts(etcdclient::Client& etcd) : etcd_(etcd) {}
 
   // Whether authentication is on.
-  Result<bool> IsOn();
+  Result<bool> IsAuthEnabled();
   // A text that changes with every change of users, roles and authentication, whoever makes it.
   Result<std::string> Version();
   // To switch it on, etcd wants the user root with the role root.
-  Status Switch(bool on);
+  Status SetAuthEnabled(bool on);
 
-  Status KeepRole(const std::string& name, const Permissions& permissions);
-  Status DropRole(const std::string& name);
+  Status EnsureRole(const std::string& name, const Permissions& permissions);
+  Status RemoveRole(const std::string& name);
 
-  // Returns the roles that the cluster does not have. try_password: also log in, and set another
+  // Returns the roles that the cluster does not have. verify_password: also log in, and set another
   // password if that fails. A login is an entry in the log of etcd, so it is not for every pass.
-  Result<std::vector<std::string>> KeepUser(const Account& account, bool try_password);
-  Status DropUser(const std::string& name);
+  Result<std::vector<std::string>> EnsureUser(const Account& account, bool verify_password);
+  Status RemoveUser(const std::string& name);
 
  private:
   enum class Credential { kRight, kWrong, kOtherKind };
@@ -70,4 +71,4 @@ class Accounts {
   etcdclient::Client& etcd_;
 };
 
-}  // namespace quorate::access
+}  // namespace quorate::op::access

@@ -1,16 +1,16 @@
-#include "access/connection.h"
+#include "operator/access/connection.h"
 
 #include <array>
 #include <cstddef>
 #include <string_view>
 #include <vector>
 
-#include "api/json.h"
-#include "api/names.h"
-#include "kube/resource.h"
-#include "kube/secret.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/kube/resource.h"
+#include "operator/kube/secret.h"
 
-namespace quorate::access {
+namespace quorate::op::access {
 namespace {
 
 using kube::Json;
@@ -19,11 +19,11 @@ namespace resources = kube::resources;
 constexpr int kPasswordLetters = 32;
 
 // The place in `bundle` of the CA that signed the certificate. A new CA comes before the former
-// ones (tls/renewal.cc). nullopt: none of them did.
+// ones (operator/pki/renewal.cc). nullopt: none of them did.
 std::optional<std::size_t> SignerOf(const std::string& certificate, const std::string& bundle) {
-  const std::vector<std::string> authorities = net::SplitCertificates(bundle);
+  const std::vector<std::string> authorities = tls::SplitCertificates(bundle);
   for (std::size_t place = 0; place < authorities.size(); ++place) {
-    const auto is_signer = net::IsSignedBy({.name = "", .bytes = certificate},
+    const auto is_signer = tls::IsSignedBy({.name = "", .bytes = certificate},
                                            {.name = "", .bytes = authorities[place]});
     if (is_signer.ok() && *is_signer) return place;
   }
@@ -84,19 +84,19 @@ std::string NewPassword(io::Random& random) {
 }
 
 std::string CommonNameOf(const std::string& pem) {
-  const auto facts = net::ReadCertificateFacts({.name = "", .bytes = pem});
+  const auto facts = tls::ReadCertificateFacts({.name = "", .bytes = pem});
   return facts.ok() && !facts->empty() ? facts->front().dates.common_name : std::string();
 }
 
-std::string CertificateTrouble(const net::PemPair& pair, const std::string& common_name,
-                               const etcdclient::TlsOptions& access, api::Time now) {
+std::string ReissueReason(const tls::PemPair& pair, const std::string& common_name,
+                          const etcdclient::TlsOptions& access, api::Time now) {
   if (pair.certificate.empty() || pair.key.empty()) return "there is none yet";
-  const auto facts = net::ReadCertificateFacts({.name = "", .bytes = pair.certificate});
+  const auto facts = tls::ReadCertificateFacts({.name = "", .bytes = pair.certificate});
   if (!facts.ok() || facts->empty()) return "it is damaged";
-  const net::CertificateDates& dates = facts->front().dates;
+  const tls::CertificateDates& dates = facts->front().dates;
   if (dates.common_name != common_name) return "it has another name";
   if (now < dates.not_before) return "it is not valid yet";
-  const auto issued = dates.not_before + net::kBackdated;
+  const auto issued = dates.not_before + tls::kBackdated;
   if (now - issued >= (dates.not_after - issued) * 2 / 3) return "two thirds of its life are over";
   const auto signer = SignerOf(pair.certificate, access.ca);
   const auto signs_now = SignerOf(access.certificate, access.ca);
@@ -104,4 +104,4 @@ std::string CertificateTrouble(const net::PemPair& pair, const std::string& comm
   return "";
 }
 
-}  // namespace quorate::access
+}  // namespace quorate::op::access

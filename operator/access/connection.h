@@ -12,13 +12,13 @@
 #include <optional>
 #include <string>
 
-#include "api/access_kinds.h"
-#include "etcdclient/client.h"
-#include "io/random.h"
-#include "kube/object.h"
-#include "net/certificate.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/io/random.h"
+#include "foundation/tls/certificate.h"
+#include "operator/api/etcd_auth.h"
+#include "operator/kube/object.h"
 
-namespace quorate::access {
+namespace quorate::op::access {
 
 // On the Secret: when its password was generated.
 inline constexpr const char* kAnnotationGenerated = "quorate.dev/password-generated";
@@ -26,7 +26,7 @@ inline constexpr const char* kAnnotationGenerated = "quorate.dev/password-genera
 struct Connection {
   std::string endpoints;
   std::string trusted;  // ca.crt
-  net::PemPair pair;    // empty: there is nobody to sign it
+  tls::PemPair pair;    // empty: there is nobody to sign it
   std::string username;
   std::string password;                // "": none, or it is in a Secret of the user's own
   std::optional<api::Time> generated;  // when the password was generated
@@ -48,7 +48,7 @@ std::string CommonNameOf(const std::string& pem);
 
 // Why the certificate has to be made anew, as a sentence; "": it is good. `access` is the
 // operator's own connection: what the CA signs now is signed as its certificate is.
-std::string CertificateTrouble(const net::PemPair& pair, const std::string& common_name,
-                               const etcdclient::TlsOptions& access, api::Time now);
+std::string ReissueReason(const tls::PemPair& pair, const std::string& common_name,
+                          const etcdclient::TlsOptions& access, api::Time now);
 
-}  // namespace quorate::access
+}  // namespace quorate::op::access

@@ -1,10 +1,10 @@
 // Fields of EtcdRole, EtcdUser and their parts; see fields.h.
 #pragma once
 
-#include "api/access_kinds.h"
-#include "api/fields.h"
+#include "operator/api/etcd_auth.h"
+#include "operator/api/fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename V>
 void Fields(V& v, KeyRangeSpec& s) {
@@ -55,4 +55,4 @@ void Fields(V& v, UserStatus& s) {
   v("conditions", s.conditions);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,10 +1,10 @@
-#include "api/access_validate.h"
+#include "operator/api/access_validate.h"
 
 #include <chrono>
 
-#include "api/check.h"
+#include "operator/api/check.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 void CheckPermission(Check& check, const PermissionSpec& permission, const std::string& path) {
@@ -85,4 +85,4 @@ std::vector<Violation> ValidateChange(const EtcdUser& before, const EtcdUser& af
   return check.Take();
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

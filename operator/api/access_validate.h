@@ -5,10 +5,10 @@
 
 #include <vector>
 
-#include "api/access_kinds.h"
-#include "api/validate.h"
+#include "operator/api/etcd_auth.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 std::vector<Violation> Validate(const EtcdRole& role);
 std::vector<Violation> Validate(const EtcdUser& user);
@@ -16,4 +16,4 @@ std::vector<Violation> Validate(const EtcdUser& user);
 std::vector<Violation> ValidateChange(const EtcdRole& before, const EtcdRole& after);
 std::vector<Violation> ValidateChange(const EtcdUser& before, const EtcdUser& after);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

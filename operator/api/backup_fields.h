@@ -1,10 +1,10 @@
 // Fields of EtcdBackup, EtcdBackupSchedule and their parts; see fields.h.
 #pragma once
 
-#include "api/backup_kinds.h"
-#include "api/fields.h"
+#include "operator/api/backup_kinds.h"
+#include "operator/api/fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename V>
 void Fields(V& v, BackupSpec& s) {
@@ -118,4 +118,4 @@ void Fields(V& v, BackupScheduleStatus& s) {
   v("conditions", s.conditions);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -14,9 +14,9 @@
 #include <string>
 #include <vector>
 
-#include "api/meta.h"
+#include "operator/api/meta.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct BackupSpec {
   LocalRef cluster_ref;
@@ -177,4 +177,4 @@ struct Kind<EtcdBackupSchedule> {
   static constexpr std::string_view kPlural = "etcdbackupschedules";
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,9 +1,9 @@
 #include <chrono>
 
-#include "api/check.h"
-#include "api/validate.h"
+#include "operator/api/check.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 void CheckRun(Check& check, Duration deadline, std::int32_t retries) {
@@ -82,4 +82,4 @@ std::vector<Violation> ValidateChange(const EtcdBackup& before, const EtcdBackup
   return check.Take();
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "api/validate.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 class Check {
  public:
@@ -62,4 +62,4 @@ class Check {
   std::vector<Violation> violations_;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

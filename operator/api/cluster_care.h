@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "api/meta.h"
+#include "operator/api/meta.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct RepairSpec {
   Automation policy = Automation::kAuto;
@@ -84,4 +84,4 @@ struct DeletionSpec {
   bool operator==(const DeletionSpec&) const = default;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,10 +1,10 @@
-#include "api/cluster_defaults.h"
+#include "operator/api/cluster_defaults.h"
 
 #include <algorithm>
 
-#include "api/release.h"
+#include "operator/api/release.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 constexpr std::int64_t kQuotaBytesMax = std::int64_t{8} << 30;
@@ -66,4 +66,4 @@ std::string_view IpFamilyPolicyOf(const EtcdCluster& cluster) {
   return all_listen ? "PreferDualStack" : "SingleStack";
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "api/etcd_cluster.h"
+#include "operator/api/etcd_cluster.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 // Whether clients and members speak TLS.
 inline bool IsEncrypted(const ClusterSpec& spec) {
@@ -38,4 +38,4 @@ std::int64_t QuotaBytesOf(const ClusterSpec& spec);
 // run Quorate's server 0.1, which listens on IPv4 alone.
 std::string_view IpFamilyPolicyOf(const EtcdCluster& cluster);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,17 +1,17 @@
-#include "api/cluster_identity.h"
+#include "operator/api/cluster_identity.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "api/etcd_cluster.h"
-#include "api/fitted_name.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/truncated_name.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 std::string ScopeDigest(const EtcdCluster& cluster, std::string_view identity) {
-  return StableMark(cluster.meta.namespace_name + "/" + cluster.meta.name + "/" +
-                    std::string(identity));
+  return ShortHash(cluster.meta.namespace_name + "/" + cluster.meta.name + "/" +
+                   std::string(identity));
 }
 
 // The UIDs in the annotation, the oldest first; empty if it is absent or not for this cluster.
@@ -68,4 +68,4 @@ std::string MakeIdentityRecord(const EtcdCluster& cluster, const std::string& id
   return identity == cluster.meta.uid ? record : record + "," + cluster.meta.uid;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -15,7 +15,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct EtcdCluster;
 
@@ -43,4 +43,4 @@ bool AwaitsAdoption(const EtcdCluster& cluster);
 // takes over another one's identity counts as re-created. Later ones add the current UID.
 std::string MakeIdentityRecord(const EtcdCluster& cluster, const std::string& identity);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

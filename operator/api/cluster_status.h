@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "api/meta.h"
+#include "operator/api/meta.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct PlanStatus {
   Operation operation = Operation::kNone;
@@ -144,12 +144,12 @@ struct UpdateStatus {
 };
 
 // What an EtcdFleet adds to the cluster's own spec.
-struct FleetPartStatus {
+struct ClusterFleetStatus {
   std::string name;     // of the EtcdFleet; "": none selects the cluster
   RawObject defaults;   // the fields of spec that come from there
   std::string problem;  // sentence: what the cluster cannot take from there; "": nothing
 
-  bool operator==(const FleetPartStatus&) const = default;
+  bool operator==(const ClusterFleetStatus&) const = default;
 };
 
 struct ClusterStatus {
@@ -181,10 +181,10 @@ struct ClusterStatus {
   FullStoreStatus full_store;
   GrowthStatus growth;
   UpdateStatus update;
-  FleetPartStatus fleet;
+  ClusterFleetStatus fleet;
   std::vector<Condition> conditions;
 
   bool operator==(const ClusterStatus&) const = default;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -2,15 +2,15 @@
 #include <chrono>
 #include <optional>
 
-#include "api/check.h"
-#include "api/cluster_defaults.h"
-#include "api/extra_args.h"
-#include "api/pod_piece.h"
-#include "api/release.h"
-#include "api/server_validate.h"
-#include "api/validate.h"
+#include "operator/api/check.h"
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/extra_args.h"
+#include "operator/api/pod_overrides.h"
+#include "operator/api/release.h"
+#include "operator/api/server_validate.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using std::chrono::milliseconds;
@@ -203,7 +203,7 @@ void CheckResources(Check& check, const ClusterSpec& spec) {
 
 void CheckPods(Check& check, const ClusterSpec& spec) {
   check.Required(spec.scheduling.topology_key, "spec.scheduling.topologyKey");
-  check.Add(MemberPodPiece(spec.pod.spec).refused);
+  check.Add(MemberPodOverrides(spec.pod.spec).refused);
   check.Range(spec.pod.termination_grace_period_seconds, 1, 3600,
               "spec.pod.terminationGracePeriodSeconds");
   const auto ours = [&](const Labels& labels, std::string_view path, std::string_view what) {
@@ -414,4 +414,4 @@ std::string Describe(const std::vector<Violation>& violations) {
   return text;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -9,7 +9,7 @@
 #include <optional>
 #include <string_view>
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename E>
 struct EnumWords;
@@ -191,7 +191,7 @@ enum class BackupPhase { kPending, kRunning, kCompleted, kFailed };
 QUORATE_API_ENUM(BackupPhase, "Pending", "Running", "Completed", "Failed");
 
 // The life of an EtcdRestore.
-enum class ReturnPhase {
+enum class RestorePhase {
   kPending,
   kAwaitingApproval,
   kSafetyBackup,
@@ -199,7 +199,7 @@ enum class ReturnPhase {
   kCompleted,
   kFailed,
 };
-QUORATE_API_ENUM(ReturnPhase, "Pending", "AwaitingApproval", "SafetyBackup", "Restoring",
+QUORATE_API_ENUM(RestorePhase, "Pending", "AwaitingApproval", "SafetyBackup", "Restoring",
                  "Completed", "Failed");
 
 // Whether the present state is backed up before a cluster returns to an earlier one.
@@ -208,8 +208,8 @@ QUORATE_API_ENUM(SafetyBackup, "Required", "Skip");
 
 // The uses of an EtcdRestore: the cluster itself returns, a second one of one member shows the
 // earlier state, or selected keys are put back while the cluster serves.
-enum class ReturnMode { kInPlace, kInspect, kKeys };
-QUORATE_API_ENUM(ReturnMode, "InPlace", "Inspect", "Keys");
+enum class RestoreMode { kInPlace, kInspect, kKeys };
+QUORATE_API_ENUM(RestoreMode, "InPlace", "Inspect", "Keys");
 
 // How keys are written in a spec: as they are, or as base64, for keys that are no text.
 enum class KeyEncoding { kText, kBase64 };
@@ -225,4 +225,4 @@ QUORATE_API_ENUM(VerificationPhase, "Pending", "Running", "Passed", "Failed");
 enum class ConcurrencyPolicy { kForbid, kReplace };
 QUORATE_API_ENUM(ConcurrencyPolicy, "Forbid", "Replace");
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

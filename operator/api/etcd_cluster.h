@@ -14,11 +14,11 @@
 #include <string>
 #include <vector>
 
-#include "api/cluster_care.h"
-#include "api/cluster_status.h"
-#include "api/meta.h"
+#include "operator/api/cluster_care.h"
+#include "operator/api/cluster_status.h"
+#include "operator/api/meta.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct ImageSpec {
   std::string repository;  // without tag; "": the operator's default repository
@@ -275,4 +275,4 @@ struct Kind<EtcdCluster> {
   static constexpr std::string_view kPlural = "etcdclusters";
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -13,9 +13,9 @@
 #include <optional>
 #include <string>
 
-#include "api/meta.h"
+#include "operator/api/meta.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct LeaveSpec {
   SlotReason reason = SlotReason::kScaleDown;
@@ -87,4 +87,4 @@ struct Kind<EtcdMember> {
   static constexpr std::string_view kPlural = "etcdmembers";
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

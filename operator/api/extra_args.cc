@@ -1,4 +1,4 @@
-#include "api/extra_args.h"
+#include "operator/api/extra_args.h"
 
 #include <algorithm>
 #include <array>
@@ -6,7 +6,7 @@
 #include <string>
 #include <utility>
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 constexpr std::string_view kOperator = "the operator";
@@ -244,4 +244,4 @@ ExtraArgs ExtraArgsOf(const ClusterSpec& spec) {
   return args;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

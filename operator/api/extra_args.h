@@ -11,10 +11,10 @@
 #include <string_view>
 #include <vector>
 
-#include "api/etcd_cluster.h"
-#include "api/validate.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 enum class FlagType { kText, kBool, kNumber, kDuration };
 
@@ -33,4 +33,4 @@ struct ExtraArgs {
 
 ExtraArgs ExtraArgsOf(const ClusterSpec& spec);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

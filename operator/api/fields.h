@@ -6,10 +6,10 @@
 // in the API.
 #pragma once
 
-#include "api/etcd_cluster.h"
-#include "api/etcd_member.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/etcd_member.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename V>
 void Fields(V& v, OwnerReference& o) {
@@ -406,7 +406,7 @@ void Fields(V& v, UpdateStatus& s) {
 }
 
 template <typename V>
-void Fields(V& v, FleetPartStatus& s) {
+void Fields(V& v, ClusterFleetStatus& s) {
   v("name", s.name);
   v("defaults", s.defaults);
   v("problem", s.problem);
@@ -497,4 +497,4 @@ void Fields(V& v, MemberStatus& s) {
   v("message", s.message);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

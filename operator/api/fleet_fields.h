@@ -1,11 +1,11 @@
 // Fields of EtcdFleet and its parts; see fields.h.
 #pragma once
 
-#include "api/backup_fields.h"
-#include "api/fields.h"
-#include "api/fleet_kinds.h"
+#include "operator/api/backup_fields.h"
+#include "operator/api/etcd_fleet.h"
+#include "operator/api/fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename V>
 void Fields(V& v, FleetSpec& s) {
@@ -27,4 +27,4 @@ void Fields(V& v, FleetStatus& s) {
   v("conditions", s.conditions);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,4 +1,4 @@
-#include "api/json.h"
+#include "operator/api/json.h"
 
 #include <cstdint>
 #include <limits>
@@ -8,17 +8,17 @@
 #include <string_view>
 #include <utility>
 
-#include "api/access_fields.h"
-#include "api/backup_fields.h"
-#include "api/fields.h"
-#include "api/fleet_fields.h"
-#include "api/restore_fields.h"
-#include "api/store_fields.h"
-#include "api/task_fields.h"
-#include "api/written_fields.h"
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
+#include "operator/api/access_fields.h"
+#include "operator/api/backup_fields.h"
+#include "operator/api/fields.h"
+#include "operator/api/fleet_fields.h"
+#include "operator/api/restore_fields.h"
+#include "operator/api/store_fields.h"
+#include "operator/api/task_fields.h"
+#include "operator/api/written_fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using Json = nlohmann::json;
@@ -338,4 +338,4 @@ QUORATE_API_KIND(EtcdFleet);
 QUORATE_API_KIND(EtcdRole);
 QUORATE_API_KIND(EtcdUser);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -11,12 +11,12 @@
 
 #include <nlohmann/json_fwd.hpp>
 
-#include "api/backup_kinds.h"
-#include "api/etcd_cluster.h"
-#include "api/etcd_member.h"
-#include "base/result.h"
+#include "foundation/base/result.h"
+#include "operator/api/backup_kinds.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/etcd_member.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 // A whole object, apiVersion and kind included. An object of another kind or apiVersion is refused.
 template <typename T>
@@ -31,4 +31,4 @@ nlohmann::json ToJson(const T& object);
 template <typename T>
 nlohmann::json StatusToJson(const T& object);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

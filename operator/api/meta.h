@@ -14,10 +14,10 @@
 #include <string_view>
 #include <vector>
 
-#include "api/enums.h"
-#include "api/values.h"
+#include "operator/api/enums.h"
+#include "operator/api/values.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 inline constexpr std::string_view kGroup = "quorate.dev";
 inline constexpr std::string_view kVersion = "v1alpha1";
@@ -82,4 +82,4 @@ struct SecretKeyRef {
   bool operator==(const SecretKeyRef&) const = default;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,8 +1,8 @@
-#include "api/names.h"
+#include "operator/api/names.h"
 
 #include <algorithm>
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 std::string Join(std::string_view a, std::string_view b) {
@@ -91,4 +91,4 @@ std::string MemberSelector(std::string_view cluster_uid) {
          std::string(kLabelComponent) + "=member";
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -7,10 +7,10 @@
 #include <string_view>
 #include <vector>
 
-#include "api/etcd_cluster.h"
-#include "api/etcd_member.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/etcd_member.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 // Labels on pods, volumes, services and member slots.
 inline constexpr std::string_view kLabelCluster = "quorate.dev/cluster";  // cluster name
@@ -132,4 +132,4 @@ Labels MemberPodAnnotations();
 // The selector for member pods: "quorate.dev/cluster-uid=...,app.kubernetes.io/component=member".
 std::string MemberSelector(std::string_view cluster_uid);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,8 +1,8 @@
-#include "api/release.h"
+#include "operator/api/release.h"
 
 #include <charconv>
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 Release ReleaseOf(std::string_view version) {
   Release release;
@@ -16,4 +16,4 @@ Release ReleaseOf(std::string_view version) {
   return release;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -6,7 +6,7 @@
 #include <compare>
 #include <string_view>
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct Release {
   int major = 0;
@@ -22,4 +22,4 @@ struct Release {
 // Zeros where the text has no number. What follows the third one, as in 0.2.0-rc.1, does not count.
 Release ReleaseOf(std::string_view version);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,11 +1,11 @@
 // Fields of EtcdRestore and its parts; see fields.h.
 #pragma once
 
-#include "api/access_fields.h"
-#include "api/fields.h"
-#include "api/restore_kinds.h"
+#include "operator/api/access_fields.h"
+#include "operator/api/etcd_restore.h"
+#include "operator/api/fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename V>
 void Fields(V& v, SafetyBackupSpec& s) {
@@ -22,7 +22,7 @@ void Fields(V& v, KeySelection& s) {
 }
 
 template <typename V>
-void Fields(V& v, ReturnSpec& s) {
+void Fields(V& v, EtcdRestoreSpec& s) {
   v("clusterRef", s.cluster_ref);
   v("mode", s.mode);
   v("source", s.source);
@@ -54,7 +54,7 @@ void Fields(V& v, TestRestoreStatus& s) {
 }
 
 template <typename V>
-void Fields(V& v, ReturnStatus& s) {
+void Fields(V& v, EtcdRestoreStatus& s) {
   v("observedGeneration", s.observed_generation);
   v("phase", s.phase);
   v("plan", s.plan);
@@ -72,4 +72,4 @@ void Fields(V& v, ReturnStatus& s) {
   v("conditions", s.conditions);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

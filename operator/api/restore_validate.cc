@@ -1,11 +1,11 @@
-#include "api/restore_validate.h"
+#include "operator/api/restore_validate.h"
 
 #include <chrono>
 #include <regex>
 
-#include "api/check.h"
+#include "operator/api/check.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 // As for clusters, because mode Inspect makes one of this name.
@@ -41,7 +41,7 @@ void CheckSelection(Check& check, const KeySelection& keys, const std::string& p
 
 std::vector<Violation> Validate(const EtcdRestore& restore) {
   Check check;
-  const ReturnSpec& spec = restore.spec;
+  const EtcdRestoreSpec& spec = restore.spec;
   check.That(
       IsRestoreName(restore.meta.name), "metadata.name",
       "metadata.name must be at most 40 lower-case letters, digits and dashes, beginning with "
@@ -49,9 +49,9 @@ std::vector<Violation> Validate(const EtcdRestore& restore) {
   check.Required(spec.cluster_ref.name, "spec.clusterRef.name");
   check.That(spec.source.has_value() != spec.undo, "spec",
              "a restore needs exactly one of source and undo; remove one or add one");
-  check.That(spec.mode == ReturnMode::kInPlace || !spec.undo, "spec",
+  check.That(spec.mode == RestoreMode::kInPlace || !spec.undo, "spec",
              "undo goes with mode InPlace; the other modes need a source");
-  check.That((spec.mode == ReturnMode::kKeys) == !spec.keys.empty(), "spec",
+  check.That((spec.mode == RestoreMode::kKeys) == !spec.keys.empty(), "spec",
              "keys go with mode Keys; give both or neither");
   for (std::size_t i = 0; i < spec.keys.size(); ++i) {
     CheckSelection(check, spec.keys[i], "spec.keys[" + std::to_string(i) + "]");
@@ -82,4 +82,4 @@ std::vector<Violation> ValidateChange(const EtcdRestore& before, const EtcdResto
   return check.Take();
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

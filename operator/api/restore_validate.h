@@ -5,13 +5,13 @@
 
 #include <vector>
 
-#include "api/restore_kinds.h"
-#include "api/validate.h"
+#include "operator/api/etcd_restore.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 std::vector<Violation> Validate(const EtcdRestore& restore);
 
 std::vector<Violation> ValidateChange(const EtcdRestore& before, const EtcdRestore& after);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

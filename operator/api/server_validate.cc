@@ -1,13 +1,13 @@
-#include "api/server_validate.h"
+#include "operator/api/server_validate.h"
 
 #include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <string_view>
 
-#include "api/release.h"
+#include "operator/api/release.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 constexpr int kOldestEtcd = 5;  // 3.5
@@ -65,4 +65,4 @@ void CheckServerChange(Check& check, const EtcdCluster& before, const EtcdCluste
              "members run; go there in steps");
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

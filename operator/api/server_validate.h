@@ -8,12 +8,12 @@
 // Thread: pure functions.
 #pragma once
 
-#include "api/check.h"
+#include "operator/api/check.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 void CheckServer(Check& check, const ClusterSpec& spec);
 // REQUIRES: the cluster is formed.
 void CheckServerChange(Check& check, const EtcdCluster& before, const EtcdCluster& after);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

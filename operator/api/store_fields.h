@@ -1,10 +1,10 @@
 // Fields of EtcdBackupStore and its parts; see fields.h.
 #pragma once
 
-#include "api/fields.h"
-#include "api/store_kinds.h"
+#include "operator/api/etcd_backup_store.h"
+#include "operator/api/fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename V>
 void Fields(V& v, ServerSideEncryptionSpec& s) {
@@ -113,4 +113,4 @@ void Fields(V& v, BackupStoreStatus& s) {
   v("conditions", s.conditions);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -2,11 +2,11 @@
 #include <array>
 #include <regex>
 
-#include "api/check.h"
-#include "api/pod_piece.h"
-#include "api/validate.h"
+#include "operator/api/check.h"
+#include "operator/api/pod_overrides.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 constexpr std::int64_t kTextMax = 512;
@@ -176,7 +176,7 @@ std::vector<Violation> Validate(const EtcdBackupStore& store) {
   if (spec.gcs) CheckGcs(check, *spec.gcs);
   if (spec.azure) CheckAzure(check, *spec.azure);
   if (spec.pvc) CheckPvc(check, *spec.pvc);
-  check.Add(StorePodPiece(spec.pod.spec).refused);
+  check.Add(StorePodOverrides(spec.pod.spec).refused);
   if (spec.encryption) CheckEncryption(check, *spec.encryption);
   check.QuantityText(spec.upload_limit, "spec.uploadLimit");
   if (spec.compression_level) {
@@ -185,4 +185,4 @@ std::vector<Violation> Validate(const EtcdBackupStore& store) {
   return check.Take();
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

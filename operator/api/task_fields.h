@@ -1,10 +1,10 @@
 // Fields of EtcdTask and its parts; see fields.h.
 #pragma once
 
-#include "api/fields.h"
-#include "api/task_kinds.h"
+#include "operator/api/etcd_task.h"
+#include "operator/api/fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 template <typename V>
 void Fields(V& v, CompactTask& s) {
@@ -106,4 +106,4 @@ void Fields(V& v, TaskStatus& s) {
   v("conditions", s.conditions);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

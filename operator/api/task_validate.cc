@@ -1,10 +1,10 @@
-#include "api/task_validate.h"
+#include "operator/api/task_validate.h"
 
 #include <chrono>
 
-#include "api/check.h"
+#include "operator/api/check.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 void CheckCompaction(Check& check, const CompactTask& compact) {
@@ -32,7 +32,7 @@ void CheckMembers(Check& check, const TaskSpec& spec) {
 
 }  // namespace
 
-std::vector<std::string> WorkNames(const TaskSpec& spec) {
+std::vector<std::string> TaskTypeNames(const TaskSpec& spec) {
   std::vector<std::string> names;
   const auto add = [&names](bool is_there, const char* name) {
     if (is_there) names.emplace_back(name);
@@ -59,7 +59,7 @@ std::vector<Violation> Validate(const EtcdTask& task) {
   check.That(task.meta.name.size() <= 57, "metadata.name",
              "metadata.name must be at most 57 characters; choose a shorter name");
   check.Required(spec.cluster_ref.name, "spec.clusterRef.name");
-  check.That(WorkNames(spec).size() == 1, "spec",
+  check.That(TaskTypeNames(spec).size() == 1, "spec",
              "a task does exactly one thing, such as restart or backup; make an EtcdTask for each");
   if (spec.compact) CheckCompaction(check, *spec.compact);
   CheckMembers(check, spec);
@@ -76,4 +76,4 @@ std::vector<Violation> ValidateChange(const EtcdTask& before, const EtcdTask& af
   return check.Take();
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -6,16 +6,16 @@
 #include <string>
 #include <vector>
 
-#include "api/task_kinds.h"
-#include "api/validate.h"
+#include "operator/api/etcd_task.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 std::vector<Violation> Validate(const EtcdTask& task);
 
 std::vector<Violation> ValidateChange(const EtcdTask& before, const EtcdTask& after);
 
 // The names of the fields that say what to do, such as "restart". A valid task has exactly one.
-std::vector<std::string> WorkNames(const TaskSpec& spec);
+std::vector<std::string> TaskTypeNames(const TaskSpec& spec);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

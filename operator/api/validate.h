@@ -10,12 +10,12 @@
 #include <string>
 #include <vector>
 
-#include "api/backup_kinds.h"
-#include "api/etcd_cluster.h"
-#include "api/etcd_member.h"
-#include "api/store_kinds.h"
+#include "operator/api/backup_kinds.h"
+#include "operator/api/etcd_backup_store.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/etcd_member.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 struct Violation {
   std::string path;     // "spec.replicas"
@@ -42,4 +42,4 @@ std::vector<Violation> ValidateChange(const EtcdBackup& before, const EtcdBackup
 // "spec.a: message; spec.b: message"; "" when there are none.
 std::string Describe(const std::vector<Violation>& violations);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

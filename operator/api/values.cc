@@ -1,4 +1,4 @@
-#include "api/values.h"
+#include "operator/api/values.h"
 
 #include <array>
 #include <cctype>
@@ -7,9 +7,9 @@
 #include <cstdlib>
 #include <limits>
 
-#include "base/duration.h"
+#include "foundation/base/duration.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using Days = std::chrono::sys_days;
@@ -236,4 +236,4 @@ std::optional<Duration> ParseDuration(std::string_view text) {
   return std::chrono::floor<Duration>(*duration);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

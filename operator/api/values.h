@@ -13,7 +13,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 using Time = std::chrono::sys_seconds;
 using PreciseTime = std::chrono::sys_time<std::chrono::microseconds>;  // of a restore point
@@ -66,4 +66,4 @@ std::optional<PreciseTime> ParsePreciseTime(std::string_view text);
 std::string FormatDuration(Duration duration);
 std::optional<Duration> ParseDuration(std::string_view text);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

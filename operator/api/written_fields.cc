@@ -1,12 +1,12 @@
-#include "api/written_fields.h"
+#include "operator/api/written_fields.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "api/cluster_identity.h"
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
+#include "operator/api/cluster_identity.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using Json = nlohmann::json;
@@ -92,4 +92,4 @@ std::vector<std::string> OverriddenFields(const EtcdCluster& cluster) {
   return paths;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -14,9 +14,9 @@
 #include <string_view>
 #include <vector>
 
-#include "api/etcd_cluster.h"
+#include "operator/api/etcd_cluster.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 // On the EtcdCluster: the result of OverriddenFields, separated by commas.
 inline constexpr std::string_view kAnnotationFleetOverrides = "quorate.dev/fleet-overrides";
@@ -28,4 +28,4 @@ WrittenFields WrittenFieldsOf(const nlohmann::json& cluster);
 // reclaim policies are never among them. They are recorded together with the cluster's identity.
 std::vector<std::string> OverriddenFields(const EtcdCluster& cluster);
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

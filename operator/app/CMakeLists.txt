@@ -1,9 +1,10 @@
-quorate_room(app
-  HEADERS archive_answers.h etcd_metrics.h http_endpoint.h live_world.h member_versions.h process_facts.h run.h wiring.h
-  SOURCES archive_answers.cc etcd_metrics.cc http_endpoint.cc member_versions.cc process_facts.cc run.cc wiring.cc
-  USES base io net etcdclient operator_kube operator_runtime operator_config operator_api
-    operator_plan operator_status operator_backup operator_observe operator_act
-    operator_controllers
+quorate_library(operator_app
+  SOURCES archiver_status_client.cc etcd_metrics.cc http_endpoint.cc member_status.cc process_facts.cc register.cc run.cc
+    wiring.cc
+  USES base io net http operator_api operator_kube operator_backup_plan operator_plan operator_pki operator_act
+    operator_observe operator_config operator_runtime operator_controllers operator_controllers_auth
+    operator_controllers_backup operator_controllers_task operator_controllers_cluster operator_controllers_fleet
+    operator_controllers_restore
   LINKS vendor::json)
 target_compile_definitions(quorate_operator_app PRIVATE QUORATE_VERSION="${PROJECT_VERSION}")
 

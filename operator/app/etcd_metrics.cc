@@ -1,11 +1,11 @@
-#include "app/etcd_metrics.h"
+#include "operator/app/etcd_metrics.h"
 
 #include <algorithm>
 #include <string>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 // The label in 'etcd_server_id{server_id="8e9e05c52164694d"} 1'; "": there is no such line.
@@ -19,8 +19,8 @@ std::string LabelOf(std::string_view text, std::string_view series) {
 
 }  // namespace
 
-MemberAnswer ReadEtcdMetrics(std::string_view text) {
-  MemberAnswer answer;
+MemberReport ReadEtcdMetrics(std::string_view text) {
+  MemberReport answer;
   answer.version = LabelOf(text, "etcd_server_version{server_version");
   answer.server.version = answer.version;
   answer.server.id = MemberId{ParseHex(LabelOf(text, "etcd_server_id{server_id")).value_or(0)};
@@ -28,4 +28,4 @@ MemberAnswer ReadEtcdMetrics(std::string_view text) {
   return answer;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

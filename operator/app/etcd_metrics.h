@@ -9,11 +9,11 @@
 
 #include <string_view>
 
-#include "app/member_versions.h"
+#include "operator/app/member_status.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 // An empty version: these are not the metrics of an etcd.
-MemberAnswer ReadEtcdMetrics(std::string_view text);
+MemberReport ReadEtcdMetrics(std::string_view text);
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -1,30 +1,30 @@
-#include "app/http_endpoint.h"
+#include "operator/app/http_endpoint.h"
 
 #include <chrono>
 #include <utility>
 
-#include "base/log.h"
-#include "net/endpoint.h"
+#include "foundation/base/log.h"
+#include "foundation/net/endpoint.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
-net::HttpServerOptions ServerOptions() {
-  net::HttpServerOptions options;
+http::HttpServerOptions ServerOptions() {
+  http::HttpServerOptions options;
   options.header_bytes_max = 16 << 10;
   options.header_timeout = std::chrono::seconds(10);
   options.idle_timeout = std::chrono::minutes(2);
   return options;
 }
 
-void Answer(const runtime::Health& health, net::HttpExchange& exchange) {
-  const net::HttpRequest& request = exchange.request();
+void Answer(const runtime::Health& health, http::HttpExchange& exchange) {
+  const http::HttpRequest& request = exchange.request();
   if (request.method != "GET" && request.method != "HEAD") {
-    exchange.Respond(net::HttpResponse::Text(405, "method not allowed; use GET"));
+    exchange.Respond(http::HttpResponse::Text(405, "method not allowed; use GET"));
     return;
   }
   const runtime::Health::Answer answer = health.Get(request.target);
-  net::HttpResponse response;
+  http::HttpResponse response;
   response.status = answer.status;
   response.headers = {{"Content-Type", answer.content_type}};
   response.body = answer.body;
@@ -34,7 +34,7 @@ void Answer(const runtime::Health& health, net::HttpExchange& exchange) {
 }  // namespace
 
 HttpEndpoint::HttpEndpoint(const runtime::Health& health)
-    : server_(ServerOptions(), [&health](const std::shared_ptr<net::HttpExchange>& exchange) {
+    : server_(ServerOptions(), [&health](const std::shared_ptr<http::HttpExchange>& exchange) {
         Answer(health, *exchange);
       }) {}
 
@@ -61,4 +61,4 @@ std::string HttpEndpoint::address() const {
   return net::ToHostPort(listener_->local());
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

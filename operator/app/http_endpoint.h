@@ -7,13 +7,13 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
-#include "net/event_loop.h"
-#include "net/http_server.h"
-#include "net/listener.h"
-#include "runtime/health.h"
+#include "foundation/base/result.h"
+#include "foundation/http/http_server.h"
+#include "foundation/net/event_loop.h"
+#include "foundation/net/listener.h"
+#include "operator/runtime/health.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 class HttpEndpoint {
  public:
@@ -30,8 +30,8 @@ class HttpEndpoint {
  private:
   explicit HttpEndpoint(const runtime::Health& health);
 
-  net::HttpServer server_;
+  http::HttpServer server_;
   std::unique_ptr<net::Listener> listener_;
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

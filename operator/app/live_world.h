@@ -4,16 +4,16 @@
 // Thread: as for Observer and Actor.
 #pragma once
 
-#include "act/actor.h"
-#include "app/member_versions.h"
-#include "controllers/cluster_world.h"
-#include "observe/observer.h"
+#include "operator/app/member_status.h"
+#include "operator/cluster/act/actor.h"
+#include "operator/cluster/observe/observer.h"
+#include "operator/controllers/cluster/cluster_world.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
-class LiveWorld final : public controllers::ClusterWorld {
+class LiveWorld final : public controllers::cluster::ClusterWorld {
  public:
-  LiveWorld(observe::Observer& observer, MemberVersions& versions, act::Actor& actor)
+  LiveWorld(observe::Observer& observer, MemberStatusCache& versions, act::Actor& actor)
       : observer_(observer), versions_(versions), actor_(actor) {}
 
   Result<plan::Observed> Observe(const plan::Desired& desired, kube::Reader& reader) override {
@@ -29,8 +29,8 @@ class LiveWorld final : public controllers::ClusterWorld {
 
  private:
   observe::Observer& observer_;
-  MemberVersions& versions_;
+  MemberStatusCache& versions_;
   act::Actor& actor_;
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -4,15 +4,15 @@
 #include <string>
 #include <vector>
 
-#include "app/run.h"
-#include "config/options.h"
+#include "operator/app/run.h"
+#include "operator/config/options.h"
 
 namespace {
 
 extern "C" char** environ;
 
-quorate::config::Environment ReadEnvironment() {
-  quorate::config::Environment out;
+quorate::op::config::Environment ReadEnvironment() {
+  quorate::op::config::Environment out;
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string text = *entry;
     const std::size_t equals = text.find('=');
@@ -24,19 +24,19 @@ quorate::config::Environment ReadEnvironment() {
 }  // namespace
 
 int main(int argc, char** argv) {
-  const auto options = quorate::config::ParseOptions(
+  const auto options = quorate::op::config::ParseOptions(
       std::vector<std::string>(argv + 1, argv + argc), ReadEnvironment());
   if (!options.ok()) {
     std::cerr << "quorate-operator: " << options.error().message << "\n";
     return 2;
   }
   if (options->show_help) {
-    std::cout << quorate::config::HelpText();
+    std::cout << quorate::op::config::HelpText();
     return 0;
   }
   if (options->show_version) {
     std::cout << "quorate-operator " << QUORATE_VERSION << "\n";
     return 0;
   }
-  return quorate::app::RunOperator(*options);
+  return quorate::op::app::RunOperator(*options);
 }

@@ -1,4 +1,4 @@
-#include "app/process_facts.h"
+#include "operator/app/process_facts.h"
 
 #include <dirent.h>
 #include <sys/resource.h>
@@ -7,7 +7,7 @@
 #include <fstream>
 #include <string>
 
-namespace quorate::app::of_operator {
+namespace quorate::op::app {
 namespace {
 
 double Seconds(const timeval& time) {
@@ -68,4 +68,4 @@ runtime::ProcessFacts ReadProcessFacts() {
   return facts;
 }
 
-}  // namespace quorate::app::of_operator
+}  // namespace quorate::op::app

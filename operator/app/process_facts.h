@@ -3,14 +3,12 @@
 // Thread: any.
 #pragma once
 
-#include "runtime/metrics.h"
+#include "operator/runtime/metrics.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 // Apart from the names of the server's room app: a test links both programs.
-inline namespace of_operator {
 
 // Reads /proc; a figure that cannot be read is 0.
 runtime::ProcessFacts ReadProcessFacts();
 
-}  // namespace of_operator
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -1,4 +1,4 @@
-#include "app/run.h"
+#include "operator/app/run.h"
 
 #include <pthread.h>
 #include <unistd.h>
@@ -12,19 +12,19 @@
 #include <thread>
 #include <utility>
 
-#include "app/archive_answers.h"
-#include "app/http_endpoint.h"
-#include "app/process_facts.h"
-#include "app/wiring.h"
-#include "base/bytes.h"
-#include "base/log.h"
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "io/real_random.h"
-#include "kube/config.h"
-#include "kube/rest_client.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "foundation/io/real_random.h"
+#include "operator/app/archiver_status_client.h"
+#include "operator/app/http_endpoint.h"
+#include "operator/app/process_facts.h"
+#include "operator/app/wiring.h"
+#include "operator/kube/config.h"
+#include "operator/kube/rest_client.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 constexpr int kExitCannotWork = 1;
@@ -123,9 +123,9 @@ int RunOperator(const config::Options& options) {
   };
   net::EventLoop loop("http");
   loop.Start();
-  net::HttpClient members(loop, {});
-  wiring_options.ask_versions = AskOverHttp(members);
-  wiring_options.ask_archive = AskArchiveOverHttp(members);
+  http::HttpClient members(loop, {});
+  wiring_options.ask_versions = MakeMemberStatusClient(members);
+  wiring_options.ask_archive = MakeArchiverStatusClient(members);
   Wiring wiring(**http, clock, disk, random, std::move(wiring_options));
   wiring.metrics().AboutProgram(QUORATE_VERSION, ReadProcessFacts);
 
@@ -150,4 +150,4 @@ int RunOperator(const config::Options& options) {
   return kExitLostLease;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -3,11 +3,11 @@
 // Thread: the main thread, before any other thread starts, because signals are blocked first.
 #pragma once
 
-#include "config/options.h"
+#include "operator/config/options.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 // Returns the exit code: 0 stopped by a signal, 1 cannot work, 3 lost the leader lease.
 int RunOperator(const config::Options& options);
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

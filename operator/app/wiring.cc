@@ -1,16 +1,16 @@
-#include "app/wiring.h"
+#include "operator/app/wiring.h"
 
 #include <utility>
 
-#include "act/actor.h"
-#include "app/live_world.h"
-#include "controllers/register.h"
-#include "kube/client.h"
-#include "runtime/events.h"
-#include "runtime/leader.h"
-#include "runtime/metrics.h"
+#include "operator/app/live_world.h"
+#include "operator/app/register.h"
+#include "operator/cluster/act/actor.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/events.h"
+#include "operator/runtime/leader.h"
+#include "operator/runtime/metrics.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 // A request to renew the lease must fail well before the renew deadline, to leave time for another
@@ -33,11 +33,11 @@ api::UserIds UserIdsOf(const config::Options& options) {
   return options.member_user_ids == "assigned" ? api::UserIds::kAssigned : api::UserIds::kFixed;
 }
 
-tls::AskMembers CertificatesBy(const AskVersions& ask) {
+pki::FetchMemberReports CertificatesBy(const FetchMemberStatuses& ask) {
   if (!ask) return {};
   return [ask](const std::vector<std::string>& urls) {
-    std::vector<tls::MemberAnswer> answers;
-    for (MemberAnswer& answer : ask(urls)) {
+    std::vector<pki::MemberReport> answers;
+    for (MemberReport& answer : ask(urls)) {
       answers.push_back({std::move(answer.certificates), std::move(answer.callers)});
     }
     return answers;
@@ -65,24 +65,24 @@ struct Wiring::Parts {
   kube::Client client;
   runtime::EventRecorder events;
   runtime::ControlLoops loops;
-  tls::Keychain keychain;
+  pki::CertificateStore cert_store;
   observe::Observer observer;
-  MemberVersions versions;
+  MemberStatusCache versions;
   act::Actor actor;
   LiveWorld world;
-  controllers::ArchiveController archive;
-  controllers::ClusterController cluster;
-  controllers::BackupController backup;
-  controllers::ScheduleController schedule;
-  controllers::StoreController store;
-  controllers::RestoreController restore;
+  controllers::backup::ArchiveController archive;
+  controllers::cluster::ClusterController cluster;
+  controllers::backup::BackupController backup;
+  controllers::backup::ScheduleController schedule;
+  controllers::backup::StoreController store;
+  controllers::restore::RestoreController restore;
   controllers::MemberAccess members;
-  controllers::TaskController task;
-  controllers::AuthenticationController authentication;
-  controllers::RoleController role;
-  controllers::UserController user;
-  controllers::FleetController fleet;
-  controllers::BaseBackupController base_backup;
+  controllers::task::TaskController task;
+  controllers::auth::AuthenticationController authentication;
+  controllers::auth::RoleController role;
+  controllers::auth::UserController user;
+  controllers::fleet::FleetController fleet;
+  controllers::backup::BaseBackupController base_backup;
   runtime::Health health;
 };
 
@@ -97,12 +97,12 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Ran
       events(client, clock, {.instance = wiring.options.pod_name}),
       loops(client, clock, random, metrics, election.get(),
             {.namespaces = wiring.options.namespaces, .workers = wiring.options.workers}),
-      keychain(client, clock, CertificatesBy(wiring.ask_versions)),
-      observer(wiring.connect, keychain, clock, random,
+      cert_store(client, clock, CertificatesBy(wiring.ask_versions)),
+      observer(wiring.connect, cert_store, clock, random,
                {.by_pod_ip = wiring.members_by_pod_ip,
                 .operator_namespace = wiring.options.pod_namespace}),
       versions(wiring.ask_versions),
-      actor(client, keychain, wiring.connect, clock, {}),
+      actor(client, cert_store, wiring.connect, clock, {}),
       world(observer, versions, actor),
       archive(client, loops.caches(), clock, events, wiring.options.server_image_repository,
               UserIdsOf(wiring.options), wiring.ask_archive),
@@ -119,7 +119,7 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Ran
             UserIdsOf(wiring.options)),
       restore(client, loops.caches(), clock, events, wiring.options.server_image_repository,
               UserIdsOf(wiring.options)),
-      members(loops.caches(), keychain, wiring.connect, wiring.members_by_pod_ip),
+      members(loops.caches(), cert_store, wiring.connect, wiring.members_by_pod_ip),
       task(client, loops.caches(), members, clock, events),
       authentication(client, members, clock, random, events),
       role(client, loops.caches(), members, clock, events),
@@ -127,8 +127,8 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Ran
       fleet(client, loops.caches(), clock, events),
       base_backup(client, loops.caches(), clock, events, archive.answers()),
       health(metrics) {
-  controllers::Register(loops, {cluster, backup, schedule, store, archive, restore, task,
-                                authentication, role, user, fleet, base_backup});
+  app::Register(loops, {cluster, backup, schedule, store, archive, restore, task, authentication,
+                        role, user, fleet, base_backup});
   loops.AddChecks(health);
 }
 
@@ -157,4 +157,4 @@ const runtime::Health& Wiring::health() const {
   return parts_->health;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -11,26 +11,26 @@
 #include <memory>
 #include <string>
 
-#include "app/member_versions.h"
-#include "config/options.h"
-#include "controllers/archive_controller.h"
-#include "io/clock.h"
-#include "io/disk.h"
-#include "io/random.h"
-#include "kube/http.h"
-#include "observe/observer.h"
-#include "runtime/control_loops.h"
-#include "runtime/health.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
+#include "foundation/io/random.h"
+#include "operator/app/member_status.h"
+#include "operator/cluster/observe/observer.h"
+#include "operator/config/options.h"
+#include "operator/controllers/backup/archive_controller.h"
+#include "operator/kube/http.h"
+#include "operator/runtime/control_loops.h"
+#include "operator/runtime/health.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 struct WiringOptions {
   config::Options options;
   std::string identity;         // names this process as the holder of the lease
   std::string lease_namespace;  // where the lease is
   observe::Connector connect;
-  AskVersions ask_versions;             // may be empty: then no member is asked
-  controllers::AskArchive ask_archive;  // may be empty: then no archive is asked
+  FetchMemberStatuses ask_versions;               // may be empty: then no member is asked
+  controllers::backup::PollArchiver ask_archive;  // may be empty: then no archive is asked
   bool members_by_pod_ip = true;
 };
 
@@ -51,4 +51,4 @@ class Wiring {
   std::unique_ptr<Parts> parts_;
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

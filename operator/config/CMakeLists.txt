@@ -1,1 +1,2 @@
-quorate_room(config HEADERS options.h SOURCES options.cc USES base)
+quorate_library(operator_config SOURCES options.cc
+  USES base)

@@ -1,4 +1,4 @@
-#include "config/options.h"
+#include "operator/config/options.h"
 
 #include <algorithm>
 #include <charconv>
@@ -6,9 +6,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/duration.h"
+#include "foundation/base/duration.h"
 
-namespace quorate::config::of_operator {
+namespace quorate::op::config {
 namespace {
 
 struct Flag {
@@ -301,4 +301,4 @@ std::string HelpText() {
   return text;
 }
 
-}  // namespace quorate::config::of_operator
+}  // namespace quorate::op::config

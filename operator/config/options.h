@@ -13,11 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::config {
+namespace quorate::op::config {
 // Apart from the names of the server's room config: a test links both programs.
-inline namespace of_operator {
 
 struct Options {
   // empty: $KUBECONFIG, ~/.kube/config, or the pod's own account
@@ -56,5 +55,4 @@ Result<Options> ParseOptions(const std::vector<std::string>& arguments,
 // The text that --help prints.
 std::string HelpText();
 
-}  // namespace of_operator
-}  // namespace quorate::config
+}  // namespace quorate::op::config

@@ -7,13 +7,13 @@
 #include <string>
 #include <utility>
 
-#include "api/access_kinds.h"
-#include "api/json.h"
-#include "kube/client.h"
-#include "runtime/events.h"
-#include "status/conditions.h"
+#include "operator/api/etcd_auth.h"
+#include "operator/api/json.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/events.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 // Readiness: the condition Ready of an EtcdUser or EtcdRole.
 struct Readiness {
@@ -45,9 +45,9 @@ inline Status SetAccessFinalizer(kube::Client& live, const kube::Resource& resou
 
 // Writes the status if it changed since `before`, with an event when Ready becomes False.
 template <typename T>
-Status TellReadiness(kube::Client& live, runtime::EventRecorder& events,
-                     const kube::Resource& resource, const T& before, T after,
-                     const Readiness& readiness, api::Time now) {
+Status WriteReadiness(kube::Client& live, runtime::EventRecorder& events,
+                      const kube::Resource& resource, const T& before, T after,
+                      const Readiness& readiness, api::Time now) {
   status::Conditions conditions(after.status.conditions, after.meta.generation, now);
   conditions.Set("Ready", readiness.holds, readiness.reason, readiness.message);
   after.status.conditions = conditions.Take();
@@ -63,4 +63,4 @@ Status TellReadiness(kube::Client& live, runtime::EventRecorder& events,
   return {};
 }
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

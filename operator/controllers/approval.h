@@ -7,10 +7,10 @@
 
 #include <string>
 
-#include "api/meta.h"
-#include "api/restore_kinds.h"
+#include "operator/api/etcd_restore.h"
+#include "operator/api/meta.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 inline bool IsApproved(const api::ObjectMeta& object, const std::string& cluster) {
   const auto approval = object.annotations.find(std::string(api::kAnnotationApprove));
@@ -24,4 +24,4 @@ inline std::string ApprovalCommand(const std::string& kind, const api::ObjectMet
          object.name + " " + std::string(api::kAnnotationApprove) + "=" + cluster;
 }
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

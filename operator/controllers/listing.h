@@ -11,11 +11,11 @@
 #include <string_view>
 #include <vector>
 
-#include "api/json.h"
-#include "base/log.h"
-#include "kube/reader.h"
+#include "foundation/base/log.h"
+#include "operator/api/json.h"
+#include "operator/kube/reader.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 // If `wanted` is set, it chooses among the objects before they are parsed, which is what costs time
 // where there are thousands.
@@ -39,4 +39,4 @@ Result<std::vector<T>> ListObjects(kube::Reader& reader, const kube::Resource& r
   return out;
 }
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,26 +1,29 @@
-#include "controllers/member_access.h"
+#include "operator/controllers/member_access.h"
 
 #include <utility>
 
-#include "access/accounts.h"
-#include "api/cluster_identity.h"
-#include "api/encryption.h"
-#include "api/json.h"
-#include "api/names.h"
-#include "api/restore_record.h"
-#include "api/urls.h"
-#include "controllers/fleet_part.h"
-#include "kube/find_object.h"
-#include "observe/facts.h"
-#include "status/conditions.h"
+#include "operator/access/accounts.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/cluster/observe/facts.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/kube/find_object.h"
+#include "operator/model/encryption.h"
+#include "operator/model/restore_record.h"
+#include "operator/model/urls.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 namespace resources = kube::resources;
 
-MemberAccess::MemberAccess(kube::Reader& cached, tls::Keychain& keychain, Connector connect,
-                           bool by_pod_ip)
-    : cached_(cached), keychain_(keychain), connect_(std::move(connect)), by_pod_ip_(by_pod_ip) {}
+MemberAccess::MemberAccess(kube::Reader& cached, pki::CertificateStore& cert_store,
+                           Connector connect, bool by_pod_ip)
+    : cached_(cached),
+      cert_store_(cert_store),
+      connect_(std::move(connect)),
+      by_pod_ip_(by_pod_ip) {}
 
 Result<std::optional<api::EtcdCluster>> MemberAccess::FindCluster(const std::string& ns,
                                                                   const std::string& name) const {
@@ -33,7 +36,7 @@ Result<std::optional<api::EtcdCluster>> MemberAccess::FindCluster(const std::str
 
 std::optional<Obstacle> MemberAccess::ObstacleOf(const api::EtcdCluster& cluster) {
   const std::string name = "EtcdCluster " + cluster.meta.name;
-  if (!api::SpeaksTls(cluster)) {
+  if (!model::UsesTls(cluster)) {
     return Obstacle{"NotEncrypted", name +
                                         " speaks plaintext, so passwords would cross the network "
                                         "readable; users need a cluster with encryption"};
@@ -49,19 +52,19 @@ std::optional<Obstacle> MemberAccess::ObstacleOf(const api::EtcdCluster& cluster
   return std::nullopt;
 }
 
-std::string MemberAccess::DataOf(const api::EtcdCluster& cluster) {
-  return cluster.meta.uid + "/" + api::RecordedClusterId(cluster);
+std::string MemberAccess::DataIdentityOf(const api::EtcdCluster& cluster) {
+  return cluster.meta.uid + "/" + model::RecordedClusterId(cluster);
 }
 
-Result<Way> MemberAccess::Connect(const api::EtcdCluster& cluster) const {
-  Way way;
-  const auto tls = keychain_.Access(cluster);
-  if (!tls && api::SpeaksTls(cluster)) {
-    way.obstacle = {"NoCertificate", "the certificates of EtcdCluster " + cluster.meta.name +
-                                         " cannot be read at present; its status says why"};
-    return way;
+Result<AdminConnection> MemberAccess::Connect(const api::EtcdCluster& cluster) const {
+  AdminConnection admin;
+  const auto tls = cert_store_.Access(cluster);
+  if (!tls && model::UsesTls(cluster)) {
+    admin.obstacle = {"NoCertificate", "the certificates of EtcdCluster " + cluster.meta.name +
+                                           " cannot be read at present; its status says why"};
+    return admin;
   }
-  way.tls = tls.value_or(etcdclient::TlsOptions());
+  admin.tls = tls.value_or(etcdclient::TlsOptions());
   std::vector<std::string> endpoints;
   const auto pods = TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
                                      api::MemberSelector(api::IdentityOf(cluster))));
@@ -69,35 +72,35 @@ Result<Way> MemberAccess::Connect(const api::EtcdCluster& cluster) const {
     const plan::PodFacts facts = observe::PodFactsOf(*pod);
     if (!facts.ready || facts.terminating || facts.role == "learner") continue;
     const std::string ip = kube::Text(*pod, "/status/podIP");
-    endpoints.push_back(by_pod_ip_ ? api::ClientUrlAt(cluster, ip)
-                                   : api::ClientUrl(cluster, kube::Name(*pod)));
+    endpoints.push_back(by_pod_ip_ ? model::ClientUrlAt(cluster, ip)
+                                   : model::ClientUrl(cluster, kube::Name(*pod)));
   }
   if (endpoints.empty()) {
-    way.obstacle = {"ClusterNotAvailable",
-                    "no member of EtcdCluster " + cluster.meta.name + " is ready; wait for one"};
-    return way;
+    admin.obstacle = {"ClusterNotAvailable",
+                      "no member of EtcdCluster " + cluster.meta.name + " is ready; wait for one"};
+    return admin;
   }
-  way.etcd = TRY(connect_({.endpoints = std::move(endpoints), .tls = tls}));
-  return way;
+  admin.etcd = TRY(connect_({.endpoints = std::move(endpoints), .tls = tls}));
+  return admin;
 }
 
-Result<Way> MemberAccess::Reach(const api::EtcdCluster& cluster) const {
+Result<AdminConnection> MemberAccess::ConnectIfAvailable(const api::EtcdCluster& cluster) const {
   const auto obstacle = ObstacleOf(cluster);
   if (!obstacle) return Connect(cluster);
-  Way way;
-  way.tls = keychain_.Access(cluster).value_or(etcdclient::TlsOptions());
-  way.obstacle = *obstacle;
-  return way;
+  AdminConnection admin;
+  admin.tls = cert_store_.Access(cluster).value_or(etcdclient::TlsOptions());
+  admin.obstacle = *obstacle;
+  return admin;
 }
 
-std::string MemberAccess::AccountsIn(const api::EtcdCluster& cluster, api::Time now) const {
+std::string MemberAccess::AuthVersionOf(const api::EtcdCluster& cluster, api::Time now) const {
   if (!cluster.spec.auth.enabled) return "";
   const kube::ObjectRef ref{cluster.meta.namespace_name, cluster.meta.name};
   return accounts_.Of(kube::ToString(ref), now, [&]() -> std::optional<std::string> {
     if (ObstacleOf(cluster)) return std::nullopt;
-    const auto way = Connect(cluster);
-    if (!way.ok() || !way->etcd) return std::nullopt;
-    auto version = access::Accounts(*way->etcd).Version();
+    const auto admin = Connect(cluster);
+    if (!admin.ok() || !admin->etcd) return std::nullopt;
+    auto version = access::Accounts(*admin->etcd).Version();
     if (!version.ok()) return std::nullopt;
     return *std::move(version);
   });
@@ -111,12 +114,12 @@ Result<std::string> MemberAccess::Remove(
     const std::string& ns, const std::string& cluster,
     const std::function<Status(etcdclient::Client&)>& remove) const {
   const auto found = TRY(FindCluster(ns, cluster));
-  if (!found || !api::SpeaksTls(*found)) return std::string();
+  if (!found || !model::UsesTls(*found)) return std::string();
   if (const auto obstacle = ObstacleOf(*found)) return obstacle->message;
-  const Way way = TRY(Connect(*found));
-  if (!way.etcd) return way.obstacle.message;
-  const Status gone = remove(*way.etcd);
+  const AdminConnection admin = TRY(Connect(*found));
+  if (!admin.etcd) return admin.obstacle.message;
+  const Status gone = remove(*admin.etcd);
   return gone.ok() ? std::string() : gone.error().message;
 }
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

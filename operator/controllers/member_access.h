@@ -10,20 +10,20 @@
 #include <optional>
 #include <string>
 
-#include "access/memory.h"
-#include "api/etcd_cluster.h"
-#include "base/result.h"
-#include "etcdclient/client.h"
-#include "kube/reader.h"
-#include "tls/keychain.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
+#include "operator/access/ttl_cache.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/kube/reader.h"
+#include "operator/pki/certificate_store.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 // Users and roles are not watched in etcd, so they are looked at again after a while: when all was
-// well, and when something was in the way or was changed. For passwords see TriedPasswords.
-inline constexpr std::chrono::minutes kAccessLook{5};
-inline constexpr std::chrono::seconds kAccessRetry{30};
-inline constexpr std::chrono::hours kPasswordLook{6};
+// well, and when something was in the way or was changed. For passwords see VerifiedPasswords.
+inline constexpr std::chrono::minutes kAccessResyncInterval{5};
+inline constexpr std::chrono::seconds kAccessRetryInterval{30};
+inline constexpr std::chrono::hours kPasswordVerifyInterval{6};
 
 // Why something is not possible now.
 struct Obstacle {
@@ -32,7 +32,7 @@ struct Obstacle {
 };
 
 // A connection, or why there is none.
-struct Way {
+struct AdminConnection {
   std::unique_ptr<etcdclient::Client> etcd;  // nullptr: see `obstacle`
   etcdclient::TlsOptions tls;                // that it uses; empty: there are no certificates
   Obstacle obstacle;
@@ -45,7 +45,8 @@ class MemberAccess {
       std::function<Result<std::unique_ptr<etcdclient::Client>>(etcdclient::Options options)>;
 
   // by_pod_ip: as for observe::Observer.
-  MemberAccess(kube::Reader& cached, tls::Keychain& keychain, Connector connect, bool by_pod_ip);
+  MemberAccess(kube::Reader& cached, pki::CertificateStore& cert_store, Connector connect,
+               bool by_pod_ip);
 
   // nullopt: there is none, or it is being deleted.
   Result<std::optional<api::EtcdCluster>> FindCluster(const std::string& ns,
@@ -55,15 +56,15 @@ class MemberAccess {
   static std::optional<Obstacle> ObstacleOf(const api::EtcdCluster& cluster);
   // Names the data that a cluster has now. It changes with each return to an earlier state, which
   // has other users and passwords.
-  static std::string DataOf(const api::EtcdCluster& cluster);
+  static std::string DataIdentityOf(const api::EtcdCluster& cluster);
   // Also without encryption.
-  Result<Way> Connect(const api::EtcdCluster& cluster) const;
-  // Connect(), unless ObstacleOf() names an obstacle. Way::tls is there all the same if the cluster
-  // has certificates, because those of its users are kept current in the meantime.
-  Result<Way> Reach(const api::EtcdCluster& cluster) const;
+  Result<AdminConnection> Connect(const api::EtcdCluster& cluster) const;
+  // Connect(), unless ObstacleOf() names an obstacle. AdminConnection::tls is there all the same if
+  // the cluster has certificates, because those of its users are kept current in the meantime.
+  Result<AdminConnection> ConnectIfAvailable(const api::EtcdCluster& cluster) const;
   // A text that changes with every change of users and roles in etcd, whoever makes it. etcd is
   // asked at most twice a minute, and only while users restrict somebody (spec.auth.enabled).
-  std::string AccountsIn(const api::EtcdCluster& cluster, api::Time now) const;
+  std::string AuthVersionOf(const api::EtcdCluster& cluster, api::Time now) const;
   // The cluster is gone.
   void Forget(const kube::ObjectRef& cluster) const;
   // Takes something away from a cluster. Returns why it is still there, as a sentence; "": it is
@@ -73,10 +74,10 @@ class MemberAccess {
 
  private:
   kube::Reader& cached_;
-  tls::Keychain& keychain_;
+  pki::CertificateStore& cert_store_;
   const Connector connect_;
   const bool by_pod_ip_;
-  mutable access::Recent accounts_{kAccessRetry};
+  mutable access::TtlCache accounts_{kAccessRetryInterval};
 };
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

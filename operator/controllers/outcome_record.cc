@@ -1,12 +1,12 @@
-#include "controllers/outcome_record.h"
+#include "operator/controllers/outcome_record.h"
 
 #include <string>
 #include <utility>
 
-#include "base/json_text.h"
-#include "kube/find_object.h"
+#include "foundation/base/json_text.h"
+#include "operator/kube/find_object.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using kube::Json;
@@ -76,4 +76,4 @@ Result<bool> RestoreOutcome(kube::Client& live, runtime::EventRecorder& events,
   return true;
 }
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -8,10 +8,10 @@
 // Thread: any.
 #pragma once
 
-#include "kube/client.h"
-#include "runtime/events.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/events.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 // {"name": NAME, "status": {...}}, as JSON.
 inline constexpr const char* kAnnotationOutcome = "quorate.dev/outcome";
@@ -36,4 +36,4 @@ bool AwaitsOutcome(const kube::Json& object);
 Result<bool> RestoreOutcome(kube::Client& live, runtime::EventRecorder& events,
                             const kube::Resource& resource, const kube::Json& object);
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

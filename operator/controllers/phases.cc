@@ -1,23 +1,23 @@
-#include "controllers/phases.h"
+#include "operator/controllers/phases.h"
 
 #include <string>
 
-#include "api/restore_record.h"
-#include "status/conditions.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/model/restore_record.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
-bool Serves(const api::EtcdCluster& cluster) {
+bool IsServing(const api::EtcdCluster& cluster) {
   const api::Operation operation = cluster.status.plan.operation;
-  const std::string id = api::RecordedClusterId(cluster);
+  const std::string id = model::RecordedClusterId(cluster);
   return !id.empty() && cluster.status.cluster_id == id &&
          status::IsTrue(cluster.status.conditions, "Available") &&
          operation != api::Operation::kBootstrap && operation != api::Operation::kRestore;
 }
 
-bool IsOver(const api::EtcdRestore& restore) {
-  return restore.status.phase == api::ReturnPhase::kCompleted ||
-         restore.status.phase == api::ReturnPhase::kFailed;
+bool IsFinished(const api::EtcdRestore& restore) {
+  return restore.status.phase == api::RestorePhase::kCompleted ||
+         restore.status.phase == api::RestorePhase::kFailed;
 }
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -3,16 +3,16 @@
 // Thread: pure.
 #pragma once
 
-#include "api/etcd_cluster.h"
-#include "api/restore_kinds.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/etcd_restore.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 // Whether clients can reach the most recently formed cluster: its first member's pod has been
 // re-created without the bootstrap flags.
-bool Serves(const api::EtcdCluster& cluster);
+bool IsServing(const api::EtcdCluster& cluster);
 
 // Whether the EtcdRestore has completed or failed.
-bool IsOver(const api::EtcdRestore& restore);
+bool IsFinished(const api::EtcdRestore& restore);
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -6,11 +6,11 @@
 #include <optional>
 #include <utility>
 
-#include "api/json.h"
-#include "kube/find_object.h"
-#include "runtime/events.h"
+#include "operator/api/json.h"
+#include "operator/kube/find_object.h"
+#include "operator/runtime/events.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 // nullopt: it is gone, or its fields cannot be read. The schema should have refused such an object,
 // and not even a status can be written, so an event says what is wrong.
@@ -26,4 +26,4 @@ Result<std::optional<T>> ReadObject(kube::Reader& reader, runtime::EventRecorder
   return std::optional<T>();
 }
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -6,10 +6,10 @@
 
 #include <utility>
 
-#include "kube/api_error.h"
-#include "kube/client.h"
+#include "operator/kube/api_error.h"
+#include "operator/kube/client.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 // Makes `controller`, an OwnerReference(), the controller of `object`, and keeps its other owners.
 // Sends no request if it already is, or if the object is being deleted. Ok if the object is gone.
@@ -32,4 +32,4 @@ inline Status Adopt(Client& client, const Resource& resource, const Json& object
   return {};
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

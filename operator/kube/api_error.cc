@@ -1,14 +1,14 @@
-#include "kube/api_error.h"
+#include "operator/kube/api_error.h"
 
 #include <algorithm>
 #include <array>
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "base/json_text.h"
-#include "kube/object.h"
+#include "foundation/base/json_text.h"
+#include "operator/kube/object.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 struct Row {
@@ -140,4 +140,4 @@ Error MakeStatusError(std::string_view status_json, std::string_view what) {
   return FromStatus(body, 0, what);
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

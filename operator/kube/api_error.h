@@ -9,10 +9,10 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/result.h"
-#include "kube/http.h"
+#include "foundation/base/result.h"
+#include "operator/kube/http.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 enum class Reason : std::uint8_t {
   kUnknown,       // code kUnknown
@@ -69,4 +69,4 @@ Error MakeApiError(const HttpResponse& response, std::string_view what);
 // The Error for a Status object; the text of a watch's ERROR event is one.
 Error MakeStatusError(std::string_view status_json, std::string_view what);
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

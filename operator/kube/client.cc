@@ -1,12 +1,12 @@
-#include "kube/client.h"
+#include "operator/kube/client.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/json_text.h"
-#include "io/clock.h"
+#include "foundation/base/json_text.h"
+#include "foundation/io/clock.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 // The longest time without requests that a Retry-After of a 429 or 503 can cause.
@@ -284,4 +284,4 @@ void Client::NoteRetryAfter(const HttpResponse& response) {
   silent_until_.store((clock_.Now() + silence).time_since_epoch().count());
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -20,19 +20,19 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "kube/api_error.h"
-#include "kube/http.h"
-#include "kube/object.h"
-#include "kube/reader.h"
-#include "kube/resource.h"
-#include "kube/watch.h"
+#include "foundation/base/result.h"
+#include "operator/kube/api_error.h"
+#include "operator/kube/http.h"
+#include "operator/kube/object.h"
+#include "operator/kube/reader.h"
+#include "operator/kube/resource.h"
+#include "operator/kube/watch.h"
 
 namespace quorate::io {
 class Clock;
 }  // namespace quorate::io
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 struct ListOptions {
   std::string label_selector;
@@ -142,4 +142,4 @@ class Client : public Reader {
   std::atomic<std::int64_t> silent_until_{0};
 };
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

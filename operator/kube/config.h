@@ -15,13 +15,13 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
 namespace quorate::io {
 class Disk;
 }  // namespace quorate::io
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 // A text that is either given directly or read from a file each time it is needed. Both empty:
 // there is none.
@@ -67,4 +67,4 @@ Result<ConnectionConfig> ParseKubeconfig(std::string_view text, std::string_view
 Result<ConnectionConfig> InClusterConfig(io::Disk& disk, const Environment& environment,
                                          const std::string& root);
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

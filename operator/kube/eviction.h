@@ -9,9 +9,9 @@
 
 #include <string>
 
-#include "kube/client.h"
+#include "operator/kube/client.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 // uid: a precondition; "": none.
 inline Status Evict(Client& client, const ObjectRef& pod, const std::string& uid) {
@@ -23,4 +23,4 @@ inline Status Evict(Client& client, const ObjectRef& pod, const std::string& uid
   return {};
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -6,10 +6,10 @@
 #include <optional>
 #include <utility>
 
-#include "kube/api_error.h"
-#include "kube/reader.h"
+#include "operator/kube/api_error.h"
+#include "operator/kube/reader.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 // nullopt: there is no such object.
 inline Result<std::optional<Json>> FindObject(Reader& reader, const Resource& resource,
@@ -20,4 +20,4 @@ inline Result<std::optional<Json>> FindObject(Reader& reader, const Resource& re
   return object.error();
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

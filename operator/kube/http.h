@@ -17,9 +17,9 @@
 #include <optional>
 #include <string>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 struct HttpRequest {
   std::string method = "GET";
@@ -76,4 +76,4 @@ class Http {
                                            std::chrono::milliseconds quiet_max) = 0;
 };
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

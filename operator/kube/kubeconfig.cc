@@ -5,11 +5,11 @@
 #include <utility>
 #include <vector>
 
-#include "io/disk.h"
-#include "kube/config.h"
-#include "kube/secret.h"
+#include "foundation/io/disk.h"
+#include "operator/kube/config.h"
+#include "operator/kube/secret.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 constexpr std::string_view kServiceAccountRoot = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -243,4 +243,4 @@ Result<ConnectionConfig> InClusterConfig(io::Disk& disk, const Environment& envi
   return config;
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,11 +1,11 @@
-#include "kube/object.h"
+#include "operator/kube/object.h"
 
 #include <array>
 #include <charconv>
 #include <cstdio>
 #include <set>
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 std::string Unescape(std::string_view token) {
@@ -278,4 +278,4 @@ bool LabelsMatch(const std::map<std::string, std::string>& labels, std::string_v
   return true;
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

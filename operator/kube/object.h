@@ -14,9 +14,9 @@
 #include <string>
 #include <string_view>
 
-#include "kube/resource.h"
+#include "operator/kube/resource.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 using Json = nlohmann::json;
 
@@ -56,4 +56,4 @@ std::optional<std::chrono::system_clock::time_point> ParseTime(std::string_view 
 // selector is not valid.
 bool LabelsMatch(const std::map<std::string, std::string>& labels, std::string_view selector);
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -10,11 +10,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "kube/object.h"
-#include "kube/resource.h"
+#include "foundation/base/result.h"
+#include "operator/kube/object.h"
+#include "operator/kube/resource.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 // Shared and never changed, so that a cache can return its objects without copying them.
 using ObjectPtr = std::shared_ptr<const Json>;
@@ -31,4 +31,4 @@ class Reader {
                                               std::string_view label_selector) = 0;
 };
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,6 +1,6 @@
-#include "kube/resource.h"
+#include "operator/kube/resource.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 bool IsUnreserved(char c) {
@@ -49,4 +49,4 @@ std::string ToString(const ObjectRef& ref) {
   return ref.ns.empty() ? ref.name : ref.ns + "/" + ref.name;
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 struct Resource {
   std::string_view group;  // empty for the core group
@@ -88,4 +88,4 @@ inline constexpr Resource kEtcdFleets{kQuorateGroup, kQuorateVersion, "etcdfleet
 inline constexpr Resource kEtcdRoles{kQuorateGroup, kQuorateVersion, "etcdroles", "EtcdRole"};
 
 }  // namespace resources
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,4 +1,4 @@
-#include "kube/rest_client.h"
+#include "operator/kube/rest_client.h"
 
 #include <utility>
 // <utility> must come before Boost 1.74, which needs it, but does not include it.
@@ -14,12 +14,12 @@
 #include <mutex>
 #include <optional>
 
-#include "base/log.h"
-#include "base/mutex.h"
-#include "io/clock.h"
-#include "io/disk.h"
+#include "foundation/base/log.h"
+#include "foundation/base/mutex.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 // Certificates and key for TLS handshakes, as text, read from their files.
 struct TlsIdentity {
@@ -518,4 +518,4 @@ Result<HttpResponse> RestClient::Impl::SendOnce(const HttpRequest& request,
   }
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -14,15 +14,15 @@
 
 #include <memory>
 
-#include "kube/config.h"
-#include "kube/http.h"
+#include "operator/kube/config.h"
+#include "operator/kube/http.h"
 
 namespace quorate::io {
 class Clock;
 class Disk;
 }  // namespace quorate::io
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 class RestClient : public Http {
  public:
@@ -44,4 +44,4 @@ class RestClient : public Http {
   std::shared_ptr<Impl> impl_;  // shared with streams that are still open
 };
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

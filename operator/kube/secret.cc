@@ -1,6 +1,6 @@
-#include "kube/secret.h"
+#include "operator/kube/secret.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 std::optional<std::string> DecodeBase64(std::string_view text) {
   std::string out;
@@ -39,4 +39,4 @@ std::string SecretValue(const Json& secret, const std::string& key) {
   return found == data.end() ? std::string() : DecodeBase64(found->second).value_or("");
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

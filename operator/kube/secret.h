@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "kube/object.h"
+#include "operator/kube/object.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 // Takes both alphabets of base64, and line breaks. nullopt: another character is in the text.
 std::optional<std::string> DecodeBase64(std::string_view text);
@@ -19,4 +19,4 @@ std::optional<std::string> DecodeBase64(std::string_view text);
 // The plain value of this key; "": there is none, or it is damaged.
 std::string SecretValue(const Json& secret, const std::string& key);
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,11 +1,11 @@
-#include "kube/watch.h"
+#include "operator/kube/watch.h"
 
 #include <utility>
 
-#include "base/json_text.h"
-#include "kube/api_error.h"
+#include "foundation/base/json_text.h"
+#include "operator/kube/api_error.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 WatchStream::WatchStream(std::unique_ptr<HttpStream> stream, std::string what)
     : stream_(std::move(stream)), what_(std::move(what)) {}
@@ -61,4 +61,4 @@ Result<WatchEvent> WatchStream::Parse(const std::string& line) const {
   return out;
 }
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

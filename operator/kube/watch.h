@@ -13,11 +13,11 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
-#include "kube/http.h"
-#include "kube/object.h"
+#include "foundation/base/result.h"
+#include "operator/kube/http.h"
+#include "operator/kube/object.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 
 struct WatchOptions {
   std::string label_selector;
@@ -51,4 +51,4 @@ class WatchStream {
   const std::string what_;  // "watch pods", for error texts
 };
 
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -6,9 +6,9 @@
 #include <algorithm>
 #include <chrono>
 
-#include "io/random.h"
+#include "foundation/io/random.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class Backoff {
  public:
@@ -33,4 +33,4 @@ class Backoff {
   std::chrono::milliseconds current_{0};  // 0: no failure since Reset()
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

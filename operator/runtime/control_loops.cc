@@ -1,12 +1,12 @@
-#include "runtime/control_loops.h"
+#include "operator/runtime/control_loops.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
-#include "base/log.h"
+#include "foundation/base/check.h"
+#include "foundation/base/log.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 // Everything that belongs to one kind: its store, its reflectors (one for each namespace), and the
 // controllers that follow it.
@@ -90,7 +90,7 @@ void ControlLoops::Watch(const kube::Resource& resource, const std::string& labe
   sources_.push_back(std::move(source));
 }
 
-void ControlLoops::BeginWithout(const kube::Resource& resource) {
+void ControlLoops::MarkOptional(const kube::Resource& resource) {
   const auto known = std::ranges::find_if(
       sources_, [&](const auto& source) { return source->resource == resource; });
   CHECK(known != sources_.end());
@@ -222,4 +222,4 @@ bool ControlLoops::WaitForTurn(std::chrono::milliseconds patience) {
   return !stopped_;
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

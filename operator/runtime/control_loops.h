@@ -17,14 +17,14 @@
 #include <thread>
 #include <vector>
 
-#include "base/mutex.h"
-#include "runtime/controller.h"
-#include "runtime/health.h"
-#include "runtime/leader.h"
-#include "runtime/reflector.h"
-#include "runtime/watched_namespaces.h"
+#include "foundation/base/mutex.h"
+#include "operator/runtime/controller.h"
+#include "operator/runtime/health.h"
+#include "operator/runtime/leader.h"
+#include "operator/runtime/reflector.h"
+#include "operator/runtime/watched_namespaces.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class ControlLoops {
  public:
@@ -51,7 +51,7 @@ class ControlLoops {
 
   // The controllers begin even if objects of this kind cannot be listed, because its definition or
   // the right to it is missing. They follow it as soon as they can. REQUIRES: the kind is watched.
-  void BeginWithout(const kube::Resource& resource);
+  void MarkOptional(const kube::Resource& resource);
 
   Caches& caches() { return caches_; }
   void AddChecks(Health& health);
@@ -92,4 +92,4 @@ class ControlLoops {
   bool stopped_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

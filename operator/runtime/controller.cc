@@ -1,11 +1,11 @@
-#include "runtime/controller.h"
+#include "operator/runtime/controller.h"
 
 #include <utility>
 
-#include "base/log.h"
-#include "kube/api_error.h"
+#include "foundation/base/log.h"
+#include "operator/kube/api_error.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 Controller::Controller(std::string name, Reconciler& reconciler, io::Clock& clock, Metrics& metrics,
                        WorkQueue::Options queue)
@@ -44,4 +44,4 @@ bool Controller::ProcessOne(std::chrono::milliseconds patience) {
   return true;
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

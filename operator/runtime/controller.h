@@ -12,11 +12,11 @@
 #include <optional>
 #include <string>
 
-#include "base/result.h"
-#include "runtime/metrics.h"
-#include "runtime/work_queue.h"
+#include "foundation/base/result.h"
+#include "operator/runtime/metrics.h"
+#include "operator/runtime/work_queue.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 struct Requeue {
   std::optional<std::chrono::milliseconds> after;  // absent: only when something changes
@@ -49,4 +49,4 @@ class Controller {
   WorkQueue queue_;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

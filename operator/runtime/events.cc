@@ -1,13 +1,13 @@
-#include "runtime/events.h"
+#include "operator/runtime/events.h"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/log.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 using kube::Json;
@@ -107,4 +107,4 @@ void EventRecorder::Forget(io::Clock::Instant now) {
   if (budgets_.size() > kBudgetsMost) budgets_.clear();
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -17,11 +17,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/mutex.h"
-#include "io/clock.h"
-#include "kube/client.h"
+#include "foundation/base/mutex.h"
+#include "foundation/io/clock.h"
+#include "operator/kube/client.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 enum class EventType : std::uint8_t { kNormal, kWarning };
 
@@ -63,4 +63,4 @@ class EventRecorder {
   std::uint64_t serial_ QUORATE_GUARDED_BY(mutex_) = 0;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,10 +1,10 @@
-#include "runtime/health.h"
+#include "operator/runtime/health.h"
 
 #include <algorithm>
 
-#include "runtime/metrics.h"
+#include "operator/runtime/metrics.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 Health::Answer RunChecks(const std::vector<Health::Check>& checks, std::string_view only,
@@ -55,4 +55,4 @@ Health::Answer Health::Get(std::string_view target) const {
   return {404, "text/plain; charset=utf-8", "not found\n"};
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

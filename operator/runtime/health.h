@@ -13,7 +13,7 @@
 #include <string_view>
 #include <vector>
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class Metrics;
 
@@ -44,4 +44,4 @@ class Health {
   std::vector<Check> ready_;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,9 +1,9 @@
-#include "runtime/informer.h"
+#include "operator/runtime/informer.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 Informer::Informer(Options options, io::Random& random)
     : options_(std::move(options)), random_(random), backoff_({}) {}
@@ -142,4 +142,4 @@ void Informer::ReplaceAll() {
   known_ = std::exchange(listing_, {});
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

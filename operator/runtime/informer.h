@@ -17,12 +17,12 @@
 #include <string>
 #include <vector>
 
-#include "io/clock.h"
-#include "io/random.h"
-#include "kube/client.h"
-#include "runtime/backoff.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/random.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/backoff.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 // One change of a collection. An added object has no `before`, a deleted one no `after`.
 struct Change {
@@ -96,4 +96,4 @@ class Informer {
   std::string trouble_;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,12 +1,12 @@
-#include "runtime/leader.h"
+#include "operator/runtime/leader.h"
 
 #include <utility>
 
-#include "base/check.h"
-#include "base/json_text.h"
-#include "base/log.h"
+#include "foundation/base/check.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/log.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 using kube::Json;
 
@@ -120,4 +120,4 @@ Json LeaderElection::MakeSpec(const Json* old) const {
   return spec;
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -16,12 +16,12 @@
 #include <chrono>
 #include <string>
 
-#include "base/result.h"
-#include "io/clock.h"
-#include "io/random.h"
-#include "kube/client.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/random.h"
+#include "operator/kube/client.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class LeaderElection {
  public:
@@ -67,4 +67,4 @@ class LeaderElection {
   io::Clock::Instant seen_at_{};  // when it changed
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,4 +1,4 @@
-#include "runtime/metrics.h"
+#include "operator/runtime/metrics.h"
 
 #include <prometheus/counter.h>
 #include <prometheus/gauge.h>
@@ -10,9 +10,9 @@
 #include <optional>
 #include <utility>
 
-#include "base/mutex.h"
+#include "foundation/base/mutex.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 using prometheus::BuildCounter;
@@ -274,4 +274,4 @@ std::string Metrics::Render() const {
   return prometheus::TextSerializer().Serialize(impl_->registry.Collect());
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -12,9 +12,9 @@
 #include <string>
 #include <string_view>
 
-#include "runtime/work_queue.h"
+#include "operator/runtime/work_queue.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 // Figures of the kernel about this process.
 struct ProcessFacts {
@@ -73,4 +73,4 @@ class Metrics {
   const std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

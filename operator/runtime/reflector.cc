@@ -1,11 +1,11 @@
-#include "runtime/reflector.h"
+#include "operator/runtime/reflector.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/log.h"
+#include "foundation/base/log.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 Reflector::Reflector(kube::Client& client, io::Clock& clock, io::Random& random,
                      Informer::Options options, Store& store, OnChange on_change)
@@ -138,4 +138,4 @@ void Reflector::Note(const Error& error) {
             {{"resource", informer_.options().resource.plural}, {"error", error.message}});
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

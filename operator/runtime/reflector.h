@@ -11,12 +11,12 @@
 #include <optional>
 #include <string>
 
-#include "base/mutex.h"
-#include "kube/client.h"
-#include "runtime/informer.h"
-#include "runtime/store.h"
+#include "foundation/base/mutex.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/informer.h"
+#include "operator/runtime/store.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class Reflector {
  public:
@@ -64,4 +64,4 @@ class Reflector {
   std::shared_ptr<kube::WatchStream> watch_ QUORATE_GUARDED_BY(mutex_);
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,11 +1,11 @@
-#include "runtime/store.h"
+#include "operator/runtime/store.h"
 
 #include <algorithm>
 #include <optional>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 struct Equality {
@@ -113,4 +113,4 @@ Result<std::vector<kube::ObjectPtr>> Caches::List(const kube::Resource& resource
   return it->second->List(ns, label_selector);
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

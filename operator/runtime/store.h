@@ -21,11 +21,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/mutex.h"
-#include "kube/reader.h"
-#include "runtime/informer.h"
+#include "foundation/base/mutex.h"
+#include "operator/kube/reader.h"
+#include "operator/runtime/informer.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class Store {
  public:
@@ -73,4 +73,4 @@ class Caches : public kube::Reader {
   std::map<kube::Resource, std::unique_ptr<Store>> stores_;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,10 +1,10 @@
-#include "runtime/watched_namespaces.h"
+#include "operator/runtime/watched_namespaces.h"
 
 #include <algorithm>
 
-#include "base/log.h"
+#include "foundation/base/log.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 void WatchedNamespaces::Add(const std::string& ns, const Reflector& reflector) {
   kinds_[ns].push_back({&reflector, false});
@@ -62,4 +62,4 @@ void WatchedNamespaces::Report() {
   }
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

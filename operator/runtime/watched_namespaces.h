@@ -15,10 +15,10 @@
 #include <string>
 #include <vector>
 
-#include "runtime/metrics.h"
-#include "runtime/reflector.h"
+#include "operator/runtime/metrics.h"
+#include "operator/runtime/reflector.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class WatchedNamespaces {
  public:
@@ -53,4 +53,4 @@ class WatchedNamespaces {
   std::map<std::string, State> reported_;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,10 +1,10 @@
-#include "runtime/work_queue.h"
+#include "operator/runtime/work_queue.h"
 
 #include <algorithm>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 void WorkQueue::Add(const kube::ObjectRef& ref) {
   {
@@ -124,4 +124,4 @@ void WorkQueue::PromoteDue() {
   }
 }
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

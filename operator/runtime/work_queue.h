@@ -15,11 +15,11 @@
 #include <optional>
 #include <set>
 
-#include "base/mutex.h"
-#include "io/clock.h"
-#include "kube/resource.h"
+#include "foundation/base/mutex.h"
+#include "foundation/io/clock.h"
+#include "operator/kube/resource.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 
 class WorkQueue {
  public:
@@ -76,4 +76,4 @@ class WorkQueue {
   bool closed_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -1,19 +1,19 @@
-#include "api/auth_service.h"
+#include "server/api/auth_service.h"
 
 #include <memory>
 #include <string>
 #include <utility>
 
-#include "api/gate.h"
-#include "apply/request.h"
-#include "auth/password.h"
-#include "base/etcd_errors.h"
-#include "base/log.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/log.h"
 #include "proto/raft_internal.pb.h"
 #include "proto/rpc.pb.h"
-#include "rpc/host_list.h"
+#include "server/api/gate.h"
+#include "server/apply/request.h"
+#include "server/auth/password.h"
+#include "server/rpc/host_list.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using apply::RequestField;
@@ -89,7 +89,7 @@ void ProposeLogin(const Context& context, const CallPtr& call, const LoginReques
                   std::uint64_t revision) {
   etcdserverpb::InternalAuthenticateRequest login;
   login.set_name(request->name());
-  login.set_simple_token(context.tokens->DrawLetters());
+  login.set_simple_token(context.tokens->GenerateTokenPrefix());
   const std::uint64_t id = context.node->NextRequestId();
   context.node->Propose(
       id, apply::MakeRequest(RequestField::kAuthenticate, login.SerializeAsString(), id),
@@ -103,7 +103,7 @@ void ProposeLogin(const Context& context, const CallPtr& call, const LoginReques
 }
 
 void CheckPassword(const State& state, const CallPtr& call, const LoginRequest& request) {
-  auto login = state.book().BeginLogin(request->name());
+  auto login = state.auth_store().BeginLogin(request->name());
   if (!login.ok()) return Refuse(state, call, request, login.error());
   WorkOnPassword(
       state, call,
@@ -168,4 +168,4 @@ void RegisterAuth(rpc::Router& router, const Context& context) {
       "RoleRevokePermission", kServed);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

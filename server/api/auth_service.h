@@ -5,11 +5,11 @@
 // or hashes it before the request is proposed. server/auth/README.md has the steps of a login.
 #pragma once
 
-#include "api/context.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterAuth(rpc::Router& router, const Context& context);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,13 +1,13 @@
-#include "api/client_snapshot_stream.h"
+#include "server/api/client_snapshot_stream.h"
 
 #include <algorithm>
 #include <string>
 #include <utility>
 
-#include "base/fields.h"
-#include "membership/version.h"
+#include "foundation/base/fields.h"
+#include "server/membership/version.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 // etcd's pieces are 32 KiB. Each piece costs both sides about 10 us, and every client accepts
@@ -57,14 +57,14 @@ bool ClientSnapshotStream::SendPiece(std::string_view piece) {
   fields::AppendUnlessZero(message, 2, static_cast<std::int64_t>(remaining_));
   fields::AppendText(message, 3, piece);
   fields::AppendText(message, 4, membership::kStorageVersion);
-  if (!AwaitRoom()) return false;
+  if (!AwaitBufferSpace()) return false;
   stream_->Send(std::move(message));
   return true;
 }
 
 // Waits until the stream has room for another piece. Drained() comes only when half of the buffered
 // bytes are sent, and a client that is slower than that still has `patience` for each piece.
-bool ClientSnapshotStream::AwaitRoom() {
+bool ClientSnapshotStream::AwaitBufferSpace() {
   const auto full = [this] { return stream_->buffered_bytes() > kBufferedBytesMax; };
   MutexLock lock(mutex_);
   std::chrono::nanoseconds waited{};
@@ -80,4 +80,4 @@ bool ClientSnapshotStream::AwaitRoom() {
   return !cancelled_;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

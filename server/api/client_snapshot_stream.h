@@ -16,14 +16,14 @@
 #include <memory>
 #include <string_view>
 
-#include "api/context.h"
-#include "base/digest.h"
-#include "base/mutex.h"
-#include "rpc/call.h"
+#include "foundation/base/digest.h"
+#include "foundation/base/mutex.h"
+#include "server/api/context.h"
+#include "server/rpc/call.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
-constexpr std::chrono::seconds kSnapshotPatience{60};
+constexpr std::chrono::seconds kSnapshotSendTimeout{60};
 
 class ClientSnapshotStream final : public SnapshotSink {
  public:
@@ -43,7 +43,7 @@ class ClientSnapshotStream final : public SnapshotSink {
 
  private:
   bool SendPiece(std::string_view piece);
-  bool AwaitRoom();
+  bool AwaitBufferSpace();
 
   const std::shared_ptr<rpc::Stream> stream_;
   const std::chrono::nanoseconds patience_;
@@ -56,4 +56,4 @@ class ClientSnapshotStream final : public SnapshotSink {
   bool cancelled_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,17 +1,17 @@
-#include "api/cluster_service.h"
+#include "server/api/cluster_service.h"
 
 #include <algorithm>
 #include <chrono>
 #include <memory>
 #include <utility>
 
-#include "api/asker.h"
-#include "api/gate.h"
-#include "membership/ids.h"
-#include "membership/initial_cluster.h"
 #include "proto/rpc.pb.h"
+#include "server/api/caller_identity.h"
+#include "server/api/gate.h"
+#include "server/membership/ids.h"
+#include "server/membership/initial_cluster.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using membership::Member;
@@ -87,8 +87,8 @@ void Add(const Context& context, const CallPtr& call,
   std::sort(member.peer_urls.begin(), member.peer_urls.end());
   member.is_learner = request.islearner();
   member.id = membership::MakeMemberId(member.peer_urls, "", context.environment->unix_seconds());
-  WhenRoot(context, call,
-           [&context, call, member = std::move(member)] { AddMember(context, call, member); });
+  RunIfRoot(context, call,
+            [&context, call, member = std::move(member)] { AddMember(context, call, member); });
 }
 
 template <typename Response>
@@ -258,4 +258,4 @@ void AnswerPeerPromote(const Context& context, MemberId member,
   });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

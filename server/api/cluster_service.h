@@ -8,11 +8,11 @@
 #include <functional>
 #include <string>
 
-#include "api/context.h"
-#include "membership/member.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/membership/member.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterCluster(rpc::Router& router, const Context& context);
 
@@ -27,4 +27,4 @@ void AnswerPeerPromote(const Context& context, MemberId member,
 // loop.
 void AnswerPeerMembers(const Context& context, std::function<void(std::string)> done);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -19,22 +19,22 @@
 #include <utility>
 #include <vector>
 
-#include "api/usage.h"
-#include "apply/answer.h"
-#include "apply/applier.h"
-#include "auth/tokens.h"
-#include "base/result.h"
-#include "io/random.h"
-#include "lease/lessor.h"
-#include "membership/cluster.h"
-#include "membership/reconfig_check.h"
-#include "mvcc/store.h"
-#include "node/node.h"
-#include "rpc/call.h"
-#include "rpc/router.h"
-#include "watch/hub.h"
+#include "foundation/base/result.h"
+#include "foundation/io/random.h"
+#include "server/api/usage.h"
+#include "server/apply/answer.h"
+#include "server/apply/applier.h"
+#include "server/auth/tokens.h"
+#include "server/lease/lessor.h"
+#include "server/membership/cluster.h"
+#include "server/membership/reconfig_check.h"
+#include "server/mvcc/store.h"
+#include "server/node/node.h"
+#include "server/rpc/call.h"
+#include "server/rpc/router.h"
+#include "server/watch/hub.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 // SnapshotSink: takes a snapshot piece by piece, on a background thread that it may block.
 class SnapshotSink {
@@ -180,7 +180,7 @@ struct State : Context {
   lease::Lessor* lessor = nullptr;
   watch::Hub* hub = nullptr;
 
-  const auth::Book& book() const { return applier->book(); }
+  const auth::AuthStore& auth_store() const { return applier->auth_store(); }
 
   State() = default;
 };
@@ -211,4 +211,4 @@ inline const apply::Quota& Context::quota() const {
   return state().applier->quota();
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

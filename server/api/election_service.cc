@@ -1,18 +1,18 @@
-#include "api/election_service.h"
+#include "server/api/election_service.h"
 
 #include <memory>
 #include <string>
 #include <utility>
 
-#include "api/gate.h"
-#include "api/inner_call.h"
-#include "api/queue_member.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/proto/queue.h"
 #include "proto/election.pb.h"
-#include "proto/queue.h"
-#include "queue/observer.h"
+#include "server/api/gate.h"
+#include "server/api/inner_call.h"
+#include "server/api/queue_member.h"
+#include "server/queue/observer.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using etcdserverpb::TxnResponse;
@@ -22,11 +22,11 @@ constexpr std::size_t kLeadersQueuedBytesMax = 4 << 20;
 
 void Campaign(const Context& context, const CallPtr& call, v3electionpb::CampaignRequest request) {
   const std::string& name = request.name();
-  queue::Wish wish{.name = name,
-                   .lease = LeaseId{request.lease()},
-                   .value = std::move(*request.mutable_value()),
-                   .election = true};
-  AnswerAtFront(context, call, std::move(wish), [name](const queue::Front& front) {
+  queue::EnqueueRequest enqueue{.name = name,
+                                .lease = LeaseId{request.lease()},
+                                .value = std::move(*request.mutable_value()),
+                                .election = true};
+  RespondAtFront(context, call, std::move(enqueue), [name](const queue::Front& front) {
     v3electionpb::CampaignResponse response;
     *response.mutable_header() = front.header;
     response.mutable_leader()->set_name(name);
@@ -45,7 +45,7 @@ void ProclaimWith(const Context& context, const CallPtr& call,
   put.set_key(leader.key());
   put.set_value(request.value());
   put.set_lease(lease.value);
-  AskInside(context, call, txn, [call](const Result<TxnResponse>& answer) {
+  CallInternally(context, call, txn, [call](const Result<TxnResponse>& answer) {
     if (!answer.ok()) return call->Fail(answer.error());
     if (!answer->succeeded()) return call->Fail(errors::ElectionNotLeader());
     v3electionpb::ProclaimResponse response;
@@ -60,36 +60,37 @@ void Proclaim(const Context& context, const CallPtr& call,
   if (!request.has_leader()) return call->Fail(errors::MissingLeaderKey());
   const LeaseId lease{request.leader().lease()};
   if (lease != LeaseId{}) return ProclaimWith(context, call, request, lease);
-  AskInside(context, call, queue::NewLease(),
-            [&context, call, request](const Result<etcdserverpb::LeaseGrantResponse>& answer) {
-              if (!answer.ok()) return call->Fail(answer.error());
-              ProclaimWith(context, call, request, LeaseId{answer->id()});
-            });
+  CallInternally(context, call, queue::NewLease(),
+                 [&context, call, request](const Result<etcdserverpb::LeaseGrantResponse>& answer) {
+                   if (!answer.ok()) return call->Fail(answer.error());
+                   ProclaimWith(context, call, request, LeaseId{answer->id()});
+                 });
 }
 
 void Leader(const Context& context, const CallPtr& call,
             const v3electionpb::LeaderRequest& request) {
-  AskInside(context, call, proto::FindFront(request.name()),
-            [call](const Result<etcdserverpb::RangeResponse>& answer) {
-              if (!answer.ok()) return call->Fail(answer.error());
-              if (answer->kvs().empty()) return call->Fail(errors::ElectionNoLeader());
-              v3electionpb::LeaderResponse response;
-              *response.mutable_header() = answer->header();
-              *response.mutable_kv() = answer->kvs(0);
-              call->Reply(response.SerializeAsString());
-            });
+  CallInternally(context, call, proto::MakeFrontRange(request.name()),
+                 [call](const Result<etcdserverpb::RangeResponse>& answer) {
+                   if (!answer.ok()) return call->Fail(answer.error());
+                   if (answer->kvs().empty()) return call->Fail(errors::ElectionNoLeader());
+                   v3electionpb::LeaderResponse response;
+                   *response.mutable_header() = answer->header();
+                   *response.mutable_kv() = answer->kvs(0);
+                   call->Reply(response.SerializeAsString());
+                 });
 }
 
 void Resign(const Context& context, const CallPtr& call,
             const v3electionpb::ResignRequest& request) {
   if (!request.has_leader()) return call->Fail(errors::MissingLeaderKey());
-  AskInside(context, call, proto::LeavePlace(request.leader().key(), request.leader().rev()),
-            [call](const Result<TxnResponse>& answer) {
-              if (!answer.ok()) return call->Fail(answer.error());
-              v3electionpb::ResignResponse response;
-              *response.mutable_header() = answer->header();
-              call->Reply(response.SerializeAsString());
-            });
+  CallInternally(context, call,
+                 proto::MakeDequeueTxn(request.leader().key(), request.leader().rev()),
+                 [call](const Result<TxnResponse>& answer) {
+                   if (!answer.ok()) return call->Fail(answer.error());
+                   v3electionpb::ResignResponse response;
+                   *response.mutable_header() = answer->header();
+                   call->Reply(response.SerializeAsString());
+                 });
 }
 
 std::shared_ptr<queue::Observer> MakeObserver(const State& state, const StreamPtr& stream,
@@ -161,4 +162,4 @@ void RegisterElection(rpc::Router& router, const Context& context, LeaderWatch& 
   router.MakeEndless("/v3electionpb.Election/Campaign");
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

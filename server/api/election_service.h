@@ -4,12 +4,12 @@
 // its key is what it proclaims. Campaign waits until the client leads; it holds no thread.
 #pragma once
 
-#include "api/context.h"
-#include "api/leader_watch.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/api/leader_watch.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterElection(rpc::Router& router, const Context& context, LeaderWatch& leader_watch);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,4 +1,4 @@
-#include "api/exposition.h"
+#include "server/api/exposition.h"
 
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
@@ -7,7 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 using prometheus::ClientMetric;
 using prometheus::MetricType;
@@ -57,4 +57,4 @@ std::string Exposition::Text() const {
   return prometheus::TextSerializer().Serialize(families_->list);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -13,7 +13,7 @@
 #include <string>
 #include <utility>
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 using Label = std::pair<std::string, std::string>;  // name, value
 using Labels = std::initializer_list<Label>;
@@ -41,4 +41,4 @@ class Exposition {
   std::unique_ptr<Families> families_;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

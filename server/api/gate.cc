@@ -1,12 +1,12 @@
-#include "api/gate.h"
+#include "server/api/gate.h"
 
 #include <google/protobuf/message.h>
 
-#include "api/asker.h"
-#include "api/read_only.h"
-#include "auth/tokens.h"
+#include "server/api/caller_identity.h"
+#include "server/api/read_only.h"
+#include "server/auth/tokens.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using Type = ClientVersions::Type;
@@ -38,10 +38,10 @@ bool TokenIsNew(const Context& context, const rpc::Call& call) {
 void RunIfAllowed(const Context& context, CallPtr call, Needs needs,
                   void (*handler)(const Context&, CallPtr)) {
   if (needs == Needs::kRoot) {
-    return WhenRoot(context, call, [&context, call, handler] { handler(context, call); });
+    return RunIfRoot(context, call, [&context, call, handler] { handler(context, call); });
   }
   if (needs == Needs::kUser) {
-    if (Status named = CheckNamed(context, *call); !named.ok()) {
+    if (Status named = CheckAuthenticated(context, *call); !named.ok()) {
       return call->Fail(std::move(named).error());
     }
   }
@@ -114,4 +114,4 @@ void ProposeAs(const auth::Caller& caller, const Context& context, CallPtr call,
       [call = std::move(call)](Result<std::string> answer) { call->Answer(std::move(answer)); });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -23,18 +23,18 @@
 #include <type_traits>
 #include <utility>
 
-#include "api/context.h"
-#include "apply/request.h"
-#include "base/etcd_errors.h"
-#include "base/result.h"
-#include "rpc/call.h"
-#include "rpc/router.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/result.h"
+#include "server/api/context.h"
+#include "server/apply/request.h"
+#include "server/rpc/call.h"
+#include "server/rpc/router.h"
 
 namespace google::protobuf {
 class Message;
 }  // namespace google::protobuf
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 using CallPtr = std::shared_ptr<rpc::UnaryCall>;
 using StreamPtr = std::shared_ptr<rpc::Stream>;
@@ -155,4 +155,4 @@ void Gate::Unary(std::string_view method) const {
   });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,4 +1,4 @@
-#include "api/grpc_metrics.h"
+#include "server/api/grpc_metrics.h"
 
 #include <google/protobuf/descriptor.h>
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 // The codes by number, spelled as in Go.
@@ -78,4 +78,4 @@ void CollectGrpc(const rpc::Router& router, Exposition& out) {
   }
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,13 +1,13 @@
 // GrpcMetrics: counts and outcomes of the clients' calls, under the names of go-grpc-prometheus.
 #pragma once
 
-#include "api/exposition.h"
-#include "rpc/router.h"
+#include "server/api/exposition.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 // Every method has a series for every code from the start. A series that began with its first error
 // would hide that error from a rate.
 void CollectGrpc(const rpc::Router& router, Exposition& out);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

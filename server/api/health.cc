@@ -1,15 +1,15 @@
-#include "api/health.h"
+#include "server/api/health.h"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
+#include "foundation/base/log.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
-using ExchangePtr = std::shared_ptr<net::HttpExchange>;
+using ExchangePtr = std::shared_ptr<http::HttpExchange>;
 using Verdict = std::function<void(Status)>;
 
 // The values of a query parameter that may be repeated. `present` is set when the parameter occurs.
@@ -30,8 +30,8 @@ bool Contains(const std::vector<std::string>& values, std::string_view value) {
   return std::find(values.begin(), values.end(), value) != values.end();
 }
 
-net::HttpResponse MethodNotAllowed() {
-  net::HttpResponse response = net::HttpResponse::Text(405, "Method Not Allowed");
+http::HttpResponse MethodNotAllowed() {
+  http::HttpResponse response = http::HttpResponse::Text(405, "Method Not Allowed");
   response.headers.Set("Allow", "GET");
   return response;
 }
@@ -56,9 +56,9 @@ void RespondHealth(const Context& context, const ExchangePtr& exchange, const st
   if (!healthy) {
     context.usage.failed_health_checks.Write(net::EventLoop::Now(), log::Level::kWarn,
                                              "serving /health false", {{"reason", reason}});
-    return exchange->Respond(net::HttpResponse::Text(503, body));
+    return exchange->Respond(http::HttpResponse::Text(503, body));
   }
-  net::HttpResponse response;
+  http::HttpResponse response;
   response.headers.Set("Content-Type", "text/plain; charset=utf-8");
   response.body = body;
   exchange->Respond(std::move(response));
@@ -144,10 +144,10 @@ class Report : public std::enable_shared_from_this<Report> {
       context_.usage.failed_health_checks.Write(
           net::EventLoop::Now(), log::Level::kError, "Health check error",
           {{"output", lines_}, {"path", exchange_->request().path()}});
-      return exchange_->Respond(net::HttpResponse::Text(503, lines_));
+      return exchange_->Respond(http::HttpResponse::Text(503, lines_));
     }
     // Text() adds the newline at the end.
-    exchange_->Respond(net::HttpResponse::Text(200, verbose_ ? lines_ + "ok" : "ok"));
+    exchange_->Respond(http::HttpResponse::Text(200, verbose_ ? lines_ + "ok" : "ok"));
   }
 
   const Context& context_;
@@ -189,4 +189,4 @@ void RegisterHealth(rpc::Router& router, const Context& context) {
   RegisterChecks(router, context, "/readyz", kReady);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

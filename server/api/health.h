@@ -10,10 +10,10 @@
 
 #include <array>
 
-#include "api/context.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 struct HealthCheckName {
   const char* type;
@@ -28,4 +28,4 @@ inline constexpr std::array<HealthCheckName, 5> kHealthChecks = {{{"livez", "ser
 
 void RegisterHealth(rpc::Router& router, const Context& context);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,14 +1,14 @@
-#include "api/health_service.h"
+#include "server/api/health_service.h"
 
 #include <memory>
 #include <string>
 #include <utility>
 
-#include "api/gate.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 #include "proto/health.pb.h"
+#include "server/api/gate.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using grpc::health::v1::HealthCheckRequest;
@@ -66,4 +66,4 @@ void RegisterGrpcHealth(rpc::Router& router, const Context& context, LeaderWatch
       /*endless=*/true);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

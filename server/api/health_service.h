@@ -5,12 +5,12 @@
 // holds up nobody. /health and /readyz (health.h) say more about a member.
 #pragma once
 
-#include "api/context.h"
-#include "api/leader_watch.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/api/leader_watch.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterGrpcHealth(rpc::Router& router, const Context& context, LeaderWatch& leader_watch);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,23 +1,23 @@
-#include "api/info.h"
+#include "server/api/info.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "base/json_text.h"
-#include "membership/version.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/crc32c.h"
+#include "foundation/base/json_text.h"
 #include "proto/rpc.pb.h"
+#include "server/membership/version.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 const char* const kQuorateVersion = QUORATE_VERSION;
 
 namespace {
 
 using Json = nlohmann::ordered_json;
-using ExchangePtr = std::shared_ptr<net::HttpExchange>;
+using ExchangePtr = std::shared_ptr<http::HttpExchange>;
 
 constexpr auto kLookInterval = std::chrono::milliseconds(100);
 constexpr int kLooks = 300;  // half a minute
@@ -120,7 +120,7 @@ class LongPolls : public std::enable_shared_from_this<LongPolls> {
     Look(state, std::move(exchange), std::move(since), kLooks);
   }
   static void Answer(const State& state, const ExchangePtr& exchange) {
-    exchange->Respond(net::HttpResponse::Json(200, StatusJson(state)));
+    exchange->Respond(http::HttpResponse::Json(200, StatusJson(state)));
   }
 
  private:
@@ -163,12 +163,12 @@ std::string VersionJson(const membership::Cluster& cluster, const membership::Ve
 void RegisterInfo(rpc::Router& router, const Context& context) {
   router.Http("/version", [&context](const ExchangePtr& exchange) {
     if (exchange->request().method != "GET") {
-      net::HttpResponse refusal = net::HttpResponse::Text(405, "Method Not Allowed");
+      http::HttpResponse refusal = http::HttpResponse::Text(405, "Method Not Allowed");
       refusal.headers.Set("Allow", "GET");
       return exchange->Respond(std::move(refusal));
     }
     exchange->Respond(
-        net::HttpResponse::Json(200, VersionJson(*context.cluster, membership::kEtcdVersion)));
+        http::HttpResponse::Json(200, VersionJson(*context.cluster, membership::kEtcdVersion)));
   });
   router.Http("/quorate/status", [&context, polls = std::make_shared<LongPolls>()](
                                      const ExchangePtr& exchange) {
@@ -180,4 +180,4 @@ void RegisterInfo(rpc::Router& router, const Context& context) {
   });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

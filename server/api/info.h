@@ -1,16 +1,16 @@
 // Info: the HTTP pages on which a member describes itself: /version and /quorate/status.
 //
 // /quorate/status is one JSON object with everything that an operator needs to know about a member.
-// The member answers it without a quorum, and on the metrics listener too. docs/status.md lists its
-// fields.
+// The member answers it without a quorum, and on the metrics listener too.
+// docs/reference/status-endpoint.md lists its fields.
 #pragma once
 
 #include <string>
 
-#include "api/context.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterInfo(rpc::Router& router, const Context& context);
 
@@ -20,4 +20,4 @@ std::string VersionJson(const membership::Cluster& cluster, const membership::Ve
 
 extern const char* const kQuorateVersion;
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

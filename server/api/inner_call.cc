@@ -1,11 +1,11 @@
-#include "api/inner_call.h"
+#include "server/api/inner_call.h"
 
 #include <optional>
 
-#include "base/check.h"
-#include "rpc/router.h"
+#include "foundation/base/check.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 class InnerCall final : public rpc::UnaryCall {
@@ -30,7 +30,7 @@ class InnerCall final : public rpc::UnaryCall {
     return outer_->deadline();
   }
   const std::string& remote_address() const override { return outer_->remote_address(); }
-  const std::optional<net::TlsPeer>& tls() const override { return outer_->tls(); }
+  const std::optional<tls::TlsPeer>& tls() const override { return outer_->tls(); }
   net::EventLoop& loop() const override { return outer_->loop(); }
 
   // It goes on when the client has gone: it may be the request that cleans up.
@@ -54,12 +54,12 @@ class InnerCall final : public rpc::UnaryCall {
 
 }  // namespace
 
-void SendInside(const Context& context, OuterCall call, std::string_view path, std::string request,
-                std::function<void(Result<std::string>)> answer) {
+void CallInternallyEncoded(const Context& context, OuterCall call, std::string_view path,
+                           std::string request, std::function<void(Result<std::string>)> answer) {
   const auto* method = context.router->FindMethod(path);
   CHECK(method != nullptr && method->second.unary != nullptr);
   method->second.unary(std::make_shared<InnerCall>(method->first, std::move(call),
                                                    std::move(request), std::move(answer)));
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,7 +1,8 @@
 // InnerCall: a request of KV or Lease that a service makes for its client, inside the client's
 // call.
 //
-//   AskInside(context, call, range, [call](const Result<etcdserverpb::RangeResponse>& answer) {
+//   CallInternally(context, call, range, [call](const Result<etcdserverpb::RangeResponse>& answer)
+//   {
 //     ...
 //   });
 //
@@ -19,18 +20,18 @@
 #include <string_view>
 #include <utility>
 
-#include "api/context.h"
-#include "base/result.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
-#include "rpc/call.h"
+#include "server/api/context.h"
+#include "server/rpc/call.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 using OuterCall = std::shared_ptr<const rpc::Call>;
 
 // The same with encoded messages. REQUIRES: a unary method is registered for the path.
-void SendInside(const Context& context, OuterCall call, std::string_view path, std::string request,
-                std::function<void(Result<std::string>)> answer);
+void CallInternallyEncoded(const Context& context, OuterCall call, std::string_view path,
+                           std::string request, std::function<void(Result<std::string>)> answer);
 
 // The method for each type of request.
 template <typename Request>
@@ -57,15 +58,16 @@ struct InnerMethod<etcdserverpb::LeaseGrantRequest> {
 };
 
 template <typename Request, typename Answer>
-void AskInside(const Context& context, OuterCall call, const Request& request, Answer answer) {
+void CallInternally(const Context& context, OuterCall call, const Request& request, Answer answer) {
   using Response = typename InnerMethod<Request>::Response;
-  SendInside(context, std::move(call), InnerMethod<Request>::kPath, request.SerializeAsString(),
-             [answer = std::move(answer)](const Result<std::string>& bytes) {
-               if (!bytes.ok()) return answer(Result<Response>(bytes.error()));
-               Response response;
-               response.ParseFromString(*bytes);
-               answer(Result<Response>(std::move(response)));
-             });
+  CallInternallyEncoded(context, std::move(call), InnerMethod<Request>::kPath,
+                        request.SerializeAsString(),
+                        [answer = std::move(answer)](const Result<std::string>& bytes) {
+                          if (!bytes.ok()) return answer(Result<Response>(bytes.error()));
+                          Response response;
+                          response.ParseFromString(*bytes);
+                          answer(Result<Response>(std::move(response)));
+                        });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

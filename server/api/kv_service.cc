@@ -1,17 +1,17 @@
-#include "api/kv_service.h"
+#include "server/api/kv_service.h"
 
 #include <utility>
 
-#include "api/asker.h"
-#include "api/gate.h"
-#include "api/range_stream.h"
-#include "apply/auth_requests.h"
-#include "apply/check.h"
-#include "apply/request.h"
-#include "apply/write_size.h"
 #include "proto/rpc.pb.h"
+#include "server/api/caller_identity.h"
+#include "server/api/gate.h"
+#include "server/api/range_stream.h"
+#include "server/apply/auth_requests.h"
+#include "server/apply/check.h"
+#include "server/apply/request.h"
+#include "server/apply/write_size.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using rpc::UnaryCall;
@@ -34,7 +34,7 @@ void ContinueRange(const State& state, CallPtr call, std::shared_ptr<mvcc::Range
   const Result<bool> done = task->Step(kSliceKeys);
   if (!done.ok()) return call->Fail(done.error());
   if (*done) {
-    const Status unchanged = state.book().CheckUnchanged(caller);
+    const Status unchanged = state.auth_store().CheckUnchanged(caller);
     if (!unchanged.ok()) return call->Fail(unchanged.error());
     return call->Reply(task->Take().body);
   }
@@ -46,9 +46,9 @@ void ContinueRange(const State& state, CallPtr call, std::shared_ptr<mvcc::Range
 
 void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeRequest& request,
                const Caller& known) {
-  Caller caller = IdentifyAgain(state, *call, known);
+  Caller caller = Reidentify(state, *call, known);
   if (!caller.ok()) return call->Fail(std::move(caller).error());
-  const Status allowed = state.book().CheckAccess(
+  const Status allowed = state.auth_store().CheckAccess(
       *caller, auth::Access::kRead, KeyRange::FromEtcd(request.key(), request.range_end()));
   if (!allowed.ok()) return call->Fail(allowed.error());
   if (request.range_end().empty()) {
@@ -62,18 +62,18 @@ void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeReques
 
 Status CheckRights(const State& state, const Caller& caller,
                    const etcdserverpb::TxnRequest& request) {
-  if (!state.book().enabled()) return {};
-  return auth::CheckTxn(state.book(), *caller, request, apply::KeysOfLeases(*state.lessor));
+  if (!state.auth_store().enabled()) return {};
+  return auth::CheckTxn(state.auth_store(), *caller, request, apply::KeysOfLeases(*state.lessor));
 }
 
 void ReadTxn(const State& state, const CallPtr& call, const etcdserverpb::TxnRequest& request,
              const Caller& known) {
-  const Caller caller = IdentifyAgain(state, *call, known);
+  const Caller caller = Reidentify(state, *call, known);
   if (!caller.ok()) return call->Fail(caller.error());
   const Status allowed = CheckRights(state, caller, request);
   if (!allowed.ok()) return call->Fail(allowed.error());
   // A transaction without keys asks for no permission, but a signed token can still be too old.
-  const Status unchanged = state.book().CheckUnchanged(*caller);
+  const Status unchanged = state.auth_store().CheckUnchanged(*caller);
   if (!unchanged.ok()) return call->Fail(unchanged.error());
   call->Answer(state.applier->reads().Txn(request, state.node->term()));
 }
@@ -111,7 +111,7 @@ void RefuseOverQuota(const Context& context, const CallPtr& call, Check check) {
   if (!context.tokens->enabled()) return refuse();
   context.OnLoop([call, refuse, check = std::move(check),
                   known = Identify(context, *call)](const State& state) {
-    const Caller caller = IdentifyAgain(state, *call, known);
+    const Caller caller = Reidentify(state, *call, known);
     if (!caller.ok()) return call->Fail(caller.error());
     const Status allowed = check(state, *caller);
     if (!allowed.ok()) return call->Fail(allowed.error());
@@ -135,7 +135,7 @@ void Put(const Context& context, const CallPtr& call) {
     // The key points into the call.
     const auth::PutFacts facts{.key = put->key, .lease = put->lease, .prev_kv = put->prev_kv};
     return RefuseOverQuota(context, call, [facts](const State& state, const auth::Caller& caller) {
-      return auth::CheckPut(state.book(), caller, facts, apply::KeysOfLeases(*state.lessor));
+      return auth::CheckPut(state.auth_store(), caller, facts, apply::KeysOfLeases(*state.lessor));
     });
   }
   // Nearly always the client's own bytes are exactly what was understood of them.
@@ -147,10 +147,10 @@ void Put(const Context& context, const CallPtr& call) {
 // when it applies the entry, and reads nothing.
 void ProposeLargeDelete(const State& state, const CallPtr& call,
                         const etcdserverpb::DeleteRangeRequest& request, const Caller& known) {
-  const Caller caller = IdentifyAgain(state, *call, known);
+  const Caller caller = Reidentify(state, *call, known);
   if (!caller.ok()) return call->Fail(caller.error());
   const KeyRange keys = KeyRange::FromEtcd(request.key(), request.range_end());
-  if (state.book().CheckAccess(*caller, auth::Access::kRead, keys).ok()) {
+  if (state.auth_store().CheckAccess(*caller, auth::Access::kRead, keys).ok()) {
     const Status fits = apply::CheckWriteSize(request, *state.store, WriteLimitsOf(state));
     if (!fits.ok()) return call->Fail(fits.error());
   }
@@ -184,7 +184,7 @@ bool AlarmsRefuse(const Context& context, const etcdserverpb::TxnRequest& reques
 // A transaction that would read too much (apply/write_size.h) must not come into the log either.
 void ProposeAllowed(const State& state, const CallPtr& call,
                     const etcdserverpb::TxnRequest& request, const Caller& known) {
-  const Caller caller = IdentifyAgain(state, *call, known);
+  const Caller caller = Reidentify(state, *call, known);
   if (!caller.ok()) return call->Fail(caller.error());
   if (!AlarmsRefuse(state, request)) {
     const Status allowed = CheckRights(state, caller, request);
@@ -204,7 +204,7 @@ void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest r
   }
   // Without a key there is no permission to check, so nothing else would ask for a user.
   if (!apply::NamesKey(request)) {
-    if (Status named = CheckNamed(context, *call); !named.ok()) {
+    if (Status named = CheckAuthenticated(context, *call); !named.ok()) {
       return call->Fail(std::move(named).error());
     }
   }
@@ -264,4 +264,4 @@ void RegisterKv(rpc::Router& router, const Context& context) {
   gate.Unary<Compact>("Compact", Served::kByVoters, Needs::kRoot);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

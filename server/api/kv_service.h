@@ -5,14 +5,14 @@
 // single reader cannot block the loop.
 #pragma once
 
-#include "api/context.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 // Proposes the NOSPACE alarm for this member, unless such an alarm is raised already.
 void RaiseNoSpace(const Context& context);
 
 void RegisterKv(rpc::Router& router, const Context& context);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

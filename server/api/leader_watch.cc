@@ -1,8 +1,8 @@
-#include "api/leader_watch.h"
+#include "server/api/leader_watch.h"
 
 #include <utility>
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void LeaderWatch::Register(const std::shared_ptr<rpc::Stream>& stream, std::function<void()> end) {
   if (stream->metadata("hasleader") != "true") return;
@@ -25,4 +25,4 @@ void LeaderWatch::Poll() {
   for (const Watched& watched : ended) watched.end();
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

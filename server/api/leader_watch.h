@@ -9,11 +9,11 @@
 #include <memory>
 #include <vector>
 
-#include "api/context.h"
-#include "base/mutex.h"
-#include "rpc/call.h"
+#include "foundation/base/mutex.h"
+#include "server/api/context.h"
+#include "server/rpc/call.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class LeaderWatch {
  public:
@@ -42,4 +42,4 @@ class LeaderWatch {
   std::vector<Watched> streams_ QUORATE_GUARDED_BY(mutex_);
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,4 +1,4 @@
-#include "api/lease_service.h"
+#include "server/api/lease_service.h"
 
 #include <atomic>
 #include <deque>
@@ -6,16 +6,16 @@
 #include <utility>
 #include <vector>
 
-#include "api/asker.h"
-#include "api/gate.h"
-#include "api/kv_service.h"
-#include "apply/auth_requests.h"
-#include "apply/request.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 #include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
+#include "server/api/caller_identity.h"
+#include "server/api/gate.h"
+#include "server/api/kv_service.h"
+#include "server/apply/auth_requests.h"
+#include "server/apply/request.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using etcdserverpb::LeaseKeepAliveRequest;
@@ -52,13 +52,13 @@ Result<auth::Caller> CheckLeases(const State& state, const rpc::Call& call,
                                  const Result<auth::Caller>& known, auth::Access access,
                                  std::span<const LeaseId> leases) {
   if (!state.tokens->enabled()) return auth::Caller{};
-  const auth::Caller caller = TRY(IdentifyAgain(state, call, known));
+  const auth::Caller caller = TRY(Reidentify(state, call, known));
   TRY(state.tokens->CheckUser(caller));
-  auth::Caller checked{caller.user, state.book().revision()};
-  if (state.book().CheckRoot(caller).ok()) return checked;
+  auth::Caller checked{caller.user, state.auth_store().revision()};
+  if (state.auth_store().CheckRoot(caller).ok()) return checked;
   const auth::LeaseKeys keys = apply::KeysOfLeases(*state.lessor);
   for (const LeaseId lease : leases) {
-    TRY(auth::CheckLease(state.book(), caller, access, lease, keys));
+    TRY(auth::CheckLease(state.auth_store(), caller, access, lease, keys));
   }
   return checked;
 }
@@ -98,7 +98,7 @@ void AskLeaderForTimeToLive(const Context& context, CallPtr call,
         leasepb::LeaseInternalResponse response;
         if (body.ok() && response.ParseFromString(*body)) {
           context.OnLoop([call, response = std::move(response), caller](const State& state) {
-            const Status unchanged = state.book().CheckUnchanged(caller);
+            const Status unchanged = state.auth_store().CheckUnchanged(caller);
             if (!unchanged.ok()) return call->Fail(unchanged.error());
             call->Reply(Relayed(state, response.leasetimetoliveresponse()));
           });
@@ -126,7 +126,7 @@ void AnswerTimeToLiveAsLeader(const Context& context, const CallPtr& call,
                  if (!state->lessor->primary()) {
                    return AskLeaderForTimeToLive(*state, call, request, caller);
                  }
-                 const Status unchanged = state->book().CheckUnchanged(caller);
+                 const Status unchanged = state->auth_store().CheckUnchanged(caller);
                  if (!unchanged.ok()) return call->Fail(unchanged.error());
                  call->Reply(TimeToLiveHere(*state, request).SerializeAsString());
                });
@@ -365,4 +365,4 @@ void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAns
                });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -8,11 +8,11 @@
 #include <functional>
 #include <string>
 
-#include "api/context.h"
-#include "api/leader_watch.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/api/leader_watch.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterLease(rpc::Router& router, const Context& context, LeaderWatch& leader_watch);
 
@@ -23,4 +23,4 @@ using PeerAnswer = std::function<void(Result<std::string>)>;
 void AnswerPeerKeepAlive(const Context& context, std::string_view body, PeerAnswer done);
 void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAnswer done);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

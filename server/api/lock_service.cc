@@ -1,19 +1,20 @@
-#include "api/lock_service.h"
+#include "server/api/lock_service.h"
 
 #include <string>
 #include <utility>
 
-#include "api/gate.h"
-#include "api/inner_call.h"
-#include "api/queue_member.h"
 #include "proto/lock.pb.h"
+#include "server/api/gate.h"
+#include "server/api/inner_call.h"
+#include "server/api/queue_member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 void Lock(const Context& context, const CallPtr& call, v3lockpb::LockRequest request) {
-  queue::Wish wish{.name = std::move(*request.mutable_name()), .lease = LeaseId{request.lease()}};
-  AnswerAtFront(context, call, std::move(wish), [](const queue::Front& front) {
+  queue::EnqueueRequest enqueue{.name = std::move(*request.mutable_name()),
+                                .lease = LeaseId{request.lease()}};
+  RespondAtFront(context, call, std::move(enqueue), [](const queue::Front& front) {
     v3lockpb::LockResponse response;
     *response.mutable_header() = front.header;
     response.set_key(front.key);
@@ -24,13 +25,13 @@ void Lock(const Context& context, const CallPtr& call, v3lockpb::LockRequest req
 void Unlock(const Context& context, const CallPtr& call, const v3lockpb::UnlockRequest& request) {
   etcdserverpb::DeleteRangeRequest deletion;
   deletion.set_key(request.key());
-  AskInside(context, call, deletion,
-            [call](const Result<etcdserverpb::DeleteRangeResponse>& answer) {
-              if (!answer.ok()) return call->Fail(answer.error());
-              v3lockpb::UnlockResponse response;
-              *response.mutable_header() = answer->header();
-              call->Reply(response.SerializeAsString());
-            });
+  CallInternally(context, call, deletion,
+                 [call](const Result<etcdserverpb::DeleteRangeResponse>& answer) {
+                   if (!answer.ok()) return call->Fail(answer.error());
+                   v3lockpb::UnlockResponse response;
+                   *response.mutable_header() = answer->header();
+                   call->Reply(response.SerializeAsString());
+                 });
 }
 
 }  // namespace
@@ -42,4 +43,4 @@ void RegisterLock(rpc::Router& router, const Context& context) {
   router.MakeEndless("/v3lockpb.Lock/Lock");
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

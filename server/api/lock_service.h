@@ -4,11 +4,11 @@
 // until then; it holds no thread.
 #pragma once
 
-#include "api/context.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterLock(rpc::Router& router, const Context& context);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,19 +1,19 @@
-#include "api/maintenance_service.h"
+#include "server/api/maintenance_service.h"
 
 #include <utility>
 
-#include "api/asker.h"
-#include "api/client_snapshot_stream.h"
-#include "api/gate.h"
-#include "apply/request.h"
-#include "base/etcd_errors.h"
-#include "base/log.h"
-#include "membership/downgrade.h"
-#include "membership/version.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/log.h"
 #include "proto/membership.pb.h"
 #include "proto/rpc.pb.h"
+#include "server/api/caller_identity.h"
+#include "server/api/client_snapshot_stream.h"
+#include "server/api/gate.h"
+#include "server/apply/request.h"
+#include "server/membership/downgrade.h"
+#include "server/membership/version.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 constexpr std::size_t kHashRowsPerTurn = 2000;
@@ -33,8 +33,9 @@ void Alarm(const Context& context, const CallPtr& call, const etcdserverpb::Alar
     etcdserverpb::AlarmRequest proposed = request;
     ProposeFor(context, call, apply::RequestField::kAlarm, proposed);
   };
-  if (request.action() != etcdserverpb::AlarmRequest::GET) return WhenRoot(context, call, propose);
-  if (const auto named = CheckNamed(context, *call); !named.ok()) return call->Fail(named.error());
+  if (request.action() != etcdserverpb::AlarmRequest::GET) return RunIfRoot(context, call, propose);
+  if (const auto named = CheckAuthenticated(context, *call); !named.ok())
+    return call->Fail(named.error());
   propose();
 }
 
@@ -183,7 +184,7 @@ void Downgrade(const Context& context, CallPtr call,
 }
 
 void Snapshot(const Context& context, const StreamPtr& stream) {
-  auto sink = std::make_shared<ClientSnapshotStream>(stream, kSnapshotPatience);
+  auto sink = std::make_shared<ClientSnapshotStream>(stream, kSnapshotSendTimeout);
   const std::weak_ptr<ClientSnapshotStream> weak = sink;
   stream->OnDrained([weak] {
     if (const auto alive = weak.lock()) alive->Drained();
@@ -198,7 +199,7 @@ void Snapshot(const Context& context, const StreamPtr& stream) {
     const auto caller = Identify(context, *open);
     if (!caller.ok()) return open->Finish(caller.error());
     context.OnLoop([sink = std::move(sink), open, caller = *caller](const State& state) {
-      quorate::Status allowed = state.book().CheckRoot(caller);
+      quorate::Status allowed = state.auth_store().CheckRoot(caller);
       if (!allowed.ok()) return open->Finish(std::move(allowed));
       state.environment->StreamSnapshot(sink);
     });
@@ -241,4 +242,4 @@ void ComputeHashKv(const State& state, Revision at, std::function<void(Result<Ha
   ContinueHash(state, std::move(*task), std::move(done));
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

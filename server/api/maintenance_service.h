@@ -7,11 +7,11 @@
 #include <functional>
 #include <optional>
 
-#include "api/context.h"
-#include "membership/version.h"
-#include "rpc/router.h"
+#include "server/api/context.h"
+#include "server/membership/version.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RegisterMaintenance(rpc::Router& router, const Context& context);
 
@@ -23,4 +23,4 @@ void ProposeDowngrade(const Context& context, std::optional<membership::Version>
 using HashKv = mvcc::HashTask::Hash;
 void ComputeHashKv(const State& state, Revision at, std::function<void(Result<HashKv>)> done);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,18 +1,18 @@
-#include "api/metrics.h"
+#include "server/api/metrics.h"
 
 #include <algorithm>
 #include <array>
 #include <memory>
 #include <utility>
 
-#include "api/exposition.h"
-#include "api/grpc_metrics.h"
-#include "api/health.h"
-#include "api/info.h"
-#include "base/bytes.h"
-#include "membership/version.h"
+#include "foundation/base/bytes.h"
+#include "server/api/exposition.h"
+#include "server/api/grpc_metrics.h"
+#include "server/api/health.h"
+#include "server/api/info.h"
+#include "server/membership/version.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 constexpr double kFirstBucket = 0.001;
@@ -251,7 +251,7 @@ void DurationHistogram::Observe(std::chrono::nanoseconds duration) {
 // text is made, on the connection's loop, so that a scrape delays no heartbeat.
 void RegisterMetrics(rpc::Router& router, const Context& context, const Counters& counters,
                      const rpc::Server& clients) {
-  router.Http("/metrics", [&](const std::shared_ptr<net::HttpExchange>& exchange) {
+  router.Http("/metrics", [&](const std::shared_ptr<http::HttpExchange>& exchange) {
     context.OnLoop([&context, &counters, &clients, exchange](const State& state) {
       auto out = std::make_shared<Exposition>();
       CollectServer(state, counters, *out);
@@ -264,7 +264,7 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
         CollectTraffic(context, *out);
         CollectProcess(context, *out);
         CollectGrpc(clients.router(), *out);
-        net::HttpResponse response;
+        http::HttpResponse response;
         response.headers.Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8");
         response.body = out->Text();
         exchange->Respond(std::move(response));
@@ -273,4 +273,4 @@ void RegisterMetrics(rpc::Router& router, const Context& context, const Counters
   });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -14,11 +14,11 @@
 #include <cstdint>
 #include <string>
 
-#include "api/context.h"
-#include "rpc/router.h"
-#include "rpc/server.h"
+#include "server/api/context.h"
+#include "server/rpc/router.h"
+#include "server/rpc/server.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 // DurationHistogram: with the buckets of etcd's disk metrics: 1 ms, doubled thirteen times.
 class DurationHistogram {
@@ -54,4 +54,4 @@ struct Counters {
 void RegisterMetrics(rpc::Router& router, const Context& context, const Counters& counters,
                      const rpc::Server& clients);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

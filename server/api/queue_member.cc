@@ -1,19 +1,19 @@
-#include "api/queue_member.h"
+#include "server/api/queue_member.h"
 
 #include <memory>
 
-#include "queue/waiter.h"
+#include "server/queue/waiter.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
-void AnswerAtFront(const Context& context, const CallPtr& call, queue::Wish wish,
-                   std::function<std::string(const queue::Front&)> encode) {
+void RespondAtFront(const Context& context, const CallPtr& call, queue::EnqueueRequest enqueue,
+                    std::function<std::string(const queue::Front&)> encode) {
   // OnCancel keeps the waiter, which keeps the call, until the call has ended.
   const auto waiter = std::make_shared<std::shared_ptr<queue::Waiter>>();
-  context.OnLoop([waiter, call, wish = std::move(wish),
+  context.OnLoop([waiter, call, enqueue = std::move(enqueue),
                   encode = std::move(encode)](const State& state) mutable {
     *waiter = std::make_shared<queue::Waiter>(
-        std::make_unique<QueueMember>(state, call), std::move(wish),
+        std::make_unique<QueueMember>(state, call), std::move(enqueue),
         [call, encode = std::move(encode)](const Result<queue::Front>& front) {
           if (!front.ok()) return call->Fail(front.error());
           call->Reply(encode(*front));
@@ -25,4 +25,4 @@ void AnswerAtFront(const Context& context, const CallPtr& call, queue::Wish wish
   });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

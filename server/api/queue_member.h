@@ -7,13 +7,13 @@
 #include <string>
 #include <utility>
 
-#include "api/context.h"
-#include "api/gate.h"
-#include "api/inner_call.h"
-#include "queue/member.h"
-#include "queue/place.h"
+#include "server/api/context.h"
+#include "server/api/gate.h"
+#include "server/api/inner_call.h"
+#include "server/queue/contender.h"
+#include "server/queue/member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class QueueMember final : public queue::Member {
  public:
@@ -37,10 +37,10 @@ class QueueMember final : public queue::Member {
  private:
   template <typename Request, typename Response>
   void AskOnLoop(const Request& request, Answer<Response> answer) {
-    AskInside(state_, call_, request,
-              [&state = state_, answer = std::move(answer)](const Result<Response>& result) {
-                state.node->Post([answer, result] { answer(result); });
-              });
+    CallInternally(state_, call_, request,
+                   [&state = state_, answer = std::move(answer)](const Result<Response>& result) {
+                     state.node->Post([answer, result] { answer(result); });
+                   });
   }
 
   const State& state_;
@@ -49,7 +49,7 @@ class QueueMember final : public queue::Member {
 
 // Queues for the client, and answers its call with encode(front) when it is at the front. If the
 // client gives up before, its place is given up too. Call it inside the handler.
-void AnswerAtFront(const Context& context, const CallPtr& call, queue::Wish wish,
-                   std::function<std::string(const queue::Front&)> encode);
+void RespondAtFront(const Context& context, const CallPtr& call, queue::EnqueueRequest enqueue,
+                    std::function<std::string(const queue::Front&)> encode);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

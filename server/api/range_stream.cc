@@ -1,15 +1,15 @@
-#include "api/range_stream.h"
+#include "server/api/range_stream.h"
 
 #include <string>
 #include <utility>
 
-#include "api/asker.h"
-#include "apply/check.h"
-#include "base/etcd_errors.h"
-#include "base/fields.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
+#include "server/api/caller_identity.h"
+#include "server/apply/check.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 // About how long the rows of one message are. Every client accepts messages of 4 MiB.
@@ -40,9 +40,9 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
 
   void Begin(const State& state, etcdserverpb::RangeRequest request,
              const Result<auth::Caller>& known) {
-    auto caller = IdentifyAgain(state, *stream_, known);
+    auto caller = Reidentify(state, *stream_, known);
     if (!caller.ok()) return stream_->Finish(std::move(caller).error());
-    const Status allowed = state.book().CheckAccess(
+    const Status allowed = state.auth_store().CheckAccess(
         *caller, auth::Access::kRead, KeyRange::FromEtcd(request.key(), request.range_end()));
     if (!allowed.ok()) return stream_->Finish(allowed);
     caller_ = std::move(*caller);
@@ -81,7 +81,7 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
 
   void Take(const State& state, mvcc::RangeAnswer page) {
     // The caller's rights can have changed since the stream began.
-    const Status unchanged = state.book().CheckUnchanged(caller_);
+    const Status unchanged = state.auth_store().CheckUnchanged(caller_);
     if (!unchanged.ok()) return stream_->Finish(unchanged);
     if (revision_ == Revision{}) revision_ = page.revision;
     if (request_.revision() <= 0) request_.set_revision(revision_.value);
@@ -157,4 +157,4 @@ void RangeStream(const Context& context, const StreamPtr& stream) {
   });
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

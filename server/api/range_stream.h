@@ -10,11 +10,11 @@
 // Source: etcd 3.7 server/etcdserver/v3_server.go (rangeStream), api/v3rpc/key.go (checks).
 #pragma once
 
-#include "api/context.h"
-#include "api/gate.h"
+#include "server/api/context.h"
+#include "server/api/gate.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 void RangeStream(const Context& context, const StreamPtr& stream);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,13 +1,13 @@
-#include "api/read_only.h"
+#include "server/api/read_only.h"
 
 #include <algorithm>
 #include <array>
 #include <string_view>
 
-#include "apply/check.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/check.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 constexpr std::string_view kOperatorMetadata = "quorate-operator";
@@ -79,4 +79,4 @@ Status CheckReadOnly(rpc::UnaryCall& call) {
                "quorate: this cluster is read-only and takes no changes (--quorate-read-only)"};
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

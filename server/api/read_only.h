@@ -10,12 +10,12 @@
 // Thread: any; the request is only read.
 #pragma once
 
-#include "base/result.h"
-#include "rpc/call.h"
+#include "foundation/base/result.h"
+#include "server/rpc/call.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 // Errors: kFailedPrecondition if the call would change something that it may not.
 Status CheckReadOnly(rpc::UnaryCall& call);
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,6 +1,6 @@
-#include "api/usage.h"
+#include "server/api/usage.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 constexpr const char* kOther = "other";
@@ -73,4 +73,4 @@ void ClientVersions::ForEach(
   }
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

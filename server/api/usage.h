@@ -11,10 +11,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/line_limit.h"
-#include "base/mutex.h"
+#include "foundation/base/log_rate_limiter.h"
+#include "foundation/base/mutex.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 // ClientVersions: counts calls by the API version that the client names (metadata
 // client-api-version).
@@ -66,9 +66,9 @@ struct Usage {
   std::atomic<std::uint64_t> reads_failed{0};  // reads that no majority confirmed
   Outcomes promotions;  // promotions of learners, decided by this member as leader
   // Log lines that any client can cause.
-  log::LineLimit bad_tokens;
-  log::LineLimit failed_logins;
-  log::LineLimit failed_health_checks;
+  log::LogRateLimiter bad_tokens;
+  log::LogRateLimiter failed_logins;
+  log::LogRateLimiter failed_health_checks;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,17 +1,17 @@
-#include "api/watch_service.h"
+#include "server/api/watch_service.h"
 
 #include <algorithm>
 #include <atomic>
 #include <utility>
 
-#include "api/asker.h"
-#include "api/gate.h"
-#include "base/bytes.h"
-#include "base/etcd_errors.h"
-#include "base/fields.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
+#include "server/api/caller_identity.h"
+#include "server/api/gate.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 // How many bytes a stream may have queued before its watchers must wait.
@@ -56,11 +56,11 @@ std::string GoText(const Error& error) {
 std::string WhyNot(const State& state, const etcdserverpb::WatchCreateRequest& request,
                    const rpc::Call& call, const Result<auth::Caller>& known) {
   if (!state.tokens->enabled()) return {};
-  const auto caller = IdentifyAgain(state, call, known);
+  const auto caller = Reidentify(state, call, known);
   if (!caller.ok()) return GoText(caller.error());
   const std::string_view key = request.key().empty() ? kFirstKey : std::string_view(request.key());
-  const Status allowed = state.book().CheckAccess(*caller, auth::Access::kRead,
-                                                  KeyRange::FromEtcd(key, request.range_end()));
+  const Status allowed = state.auth_store().CheckAccess(
+      *caller, auth::Access::kRead, KeyRange::FromEtcd(key, request.range_end()));
   return allowed.ok() ? "" : GoText(allowed.error());
 }
 
@@ -236,4 +236,4 @@ void RegisterWatch(rpc::Router& router, const Context& context, LeaderWatch& lea
       /*endless=*/true);
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,12 +1,12 @@
-#include "app/authentication.h"
+#include "server/app/authentication.h"
 
 #include <string>
 
-#include "app/room_options.h"
-#include "auth/password.h"
-#include "base/log.h"
+#include "foundation/base/log.h"
+#include "server/app/room_options.h"
+#include "server/auth/password.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 Result<std::unique_ptr<auth::Tokens>> MakeTokens(const config::Options& options, io::Disk& disk,
                                                  const io::Clock& clock, io::Random& random) {
@@ -26,4 +26,4 @@ Result<std::unique_ptr<auth::Tokens>> MakeTokens(const config::Options& options,
   return tokens;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

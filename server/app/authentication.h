@@ -6,16 +6,16 @@
 
 #include <memory>
 
-#include "auth/tokens.h"
-#include "base/result.h"
-#include "config/options.h"
-#include "io/clock.h"
-#include "io/disk.h"
-#include "io/random.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
+#include "foundation/io/random.h"
+#include "server/auth/tokens.h"
+#include "server/config/options.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 Result<std::unique_ptr<auth::Tokens>> MakeTokens(const config::Options& options, io::Disk& disk,
                                                  const io::Clock& clock, io::Random& random);
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

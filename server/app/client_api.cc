@@ -1,24 +1,24 @@
-#include "app/client_api.h"
+#include "server/app/client_api.h"
 
 #include <functional>
 #include <utility>
 
-#include "api/auth_service.h"
-#include "api/cluster_service.h"
-#include "api/election_service.h"
-#include "api/health.h"
-#include "api/health_service.h"
-#include "api/info.h"
-#include "api/kv_service.h"
-#include "api/lease_service.h"
-#include "api/lock_service.h"
-#include "api/maintenance_service.h"
-#include "api/watch_service.h"
-#include "app/tls_pages.h"
-#include "etcd2/discovery_service.h"
-#include "etcd2/members_page.h"
+#include "server/api/auth_service.h"
+#include "server/api/cluster_service.h"
+#include "server/api/election_service.h"
+#include "server/api/health.h"
+#include "server/api/health_service.h"
+#include "server/api/info.h"
+#include "server/api/kv_service.h"
+#include "server/api/lease_service.h"
+#include "server/api/lock_service.h"
+#include "server/api/maintenance_service.h"
+#include "server/api/watch_service.h"
+#include "server/etcd2/discovery_service.h"
+#include "server/etcd2/members_handler.h"
+#include "server/listeners/tls_status.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 ClientApi::ClientApi(const Parts& parts)
     : client_snapshots_(ClientSnapshots::Parts{
@@ -61,7 +61,8 @@ void ClientApi::Stop() {
   passwords_.Stop();
 }
 
-void ClientApi::Register(Ports& ports, const api::Counters& counters, const MemberTls& tls) {
+void ClientApi::Register(listeners::Ports& ports, const api::Counters& counters,
+                         const listeners::MemberTls& tls) {
   rpc::Router& router = ports.client_router();
   api::RegisterKv(router, context_);
   api::RegisterLease(router, context_, leader_watch_);
@@ -77,11 +78,11 @@ void ClientApi::Register(Ports& ports, const api::Counters& counters, const Memb
     const auto pages = std::make_shared<rpc::Router>();
     api::RegisterInfo(*pages, context_);
     api::RegisterMetrics(*pages, context_, counters, ports.client_server());
-    ServeWithTls(*each, pages, tls, ports.census());
+    listeners::ServeWithTls(*each, pages, tls, ports.client_tracker());
   }
 }
 
-void ClientApi::RegisterGateway(Ports& ports, gateway::Options options) {
+void ClientApi::RegisterGateway(listeners::Ports& ports, gateway::Options options) {
   options.certificates_name_users = [this] {
     return context_.limits.client_cert_auth && context_.tokens->enabled();
   };
@@ -90,11 +91,11 @@ void ClientApi::RegisterGateway(Ports& ports, gateway::Options options) {
   }
 }
 
-void ClientApi::RegisterEtcd2(Ports& ports, bool discovery_service) {
+void ClientApi::RegisterEtcd2(listeners::Ports& ports, bool discovery_service) {
   for (rpc::Router* each : {&ports.client_router(), &ports.http_router()}) {
-    etcd2::RegisterMembersPage(*each, context_);
+    etcd2::RegisterMembersHandler(*each, context_);
     if (discovery_service) etcd2::RegisterDiscoveryService(*each, context_);
   }
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

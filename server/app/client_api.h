@@ -10,25 +10,25 @@
 #include <optional>
 #include <string>
 
-#include "api/context.h"
-#include "api/leader_watch.h"
-#include "api/metrics.h"
-#include "app/client_snapshots.h"
-#include "app/fair_background.h"
-#include "app/machine.h"
-#include "app/member_tls.h"
-#include "app/peer_client.h"
-#include "app/ports.h"
-#include "app/server_environment.h"
-#include "auth/tokens.h"
-#include "gateway/gateway.h"
-#include "io/clock.h"
-#include "io/disk.h"
-#include "io/random.h"
-#include "node/driver.h"
-#include "peer/transport.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
+#include "foundation/io/random.h"
+#include "server/api/context.h"
+#include "server/api/leader_watch.h"
+#include "server/api/metrics.h"
+#include "server/app/client_snapshots.h"
+#include "server/app/server_environment.h"
+#include "server/auth/tokens.h"
+#include "server/gateway/gateway.h"
+#include "server/listeners/member_tls.h"
+#include "server/listeners/ports.h"
+#include "server/node/driver.h"
+#include "server/peer/transport.h"
+#include "server/peerclient/peer_client.h"
+#include "server/process/fair_thread_pool.h"
+#include "server/statemachine/machine.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 class ClientApi {
  public:
@@ -39,15 +39,15 @@ class ClientApi {
     std::chrono::nanoseconds request_timeout;
     const io::Clock* clock;
     io::Disk* disk;
-    Ports* ports;
-    PeerClient* peers;
+    listeners::Ports* ports;
+    peerclient::PeerClient* peers;
     peer::Transport* transport;
-    Machine* machine;
+    statemachine::Machine* machine;
     node::Driver* driver;
     auth::Tokens* tokens;
     io::Random* random;
     const api::Counters* counters;
-    MemberTls tls;
+    listeners::MemberTls tls;
     std::optional<gateway::Options> gateway;  // nullopt: no JSON API
     bool discovery_service;                   // whether other clusters may begin here
   };
@@ -61,15 +61,16 @@ class ClientApi {
   void Stop();
 
  private:
-  void Register(Ports& ports, const api::Counters& counters, const MemberTls& tls);
-  void RegisterGateway(Ports& ports, gateway::Options options);
-  void RegisterEtcd2(Ports& ports, bool discovery_service);
+  void Register(listeners::Ports& ports, const api::Counters& counters,
+                const listeners::MemberTls& tls);
+  void RegisterGateway(listeners::Ports& ports, gateway::Options options);
+  void RegisterEtcd2(listeners::Ports& ports, bool discovery_service);
 
   ClientSnapshots client_snapshots_;
   ServerEnvironment environment_;
   api::State context_;
   api::LeaderWatch leader_watch_;
-  FairBackground passwords_{"passwords", 2};  // last: ends first
+  process::FairThreadPool passwords_{"passwords", 2};  // last: ends first
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,12 +1,12 @@
-#include "app/client_snapshots.h"
+#include "server/app/client_snapshots.h"
 
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/log.h"
-#include "snapshot/export.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
+#include "server/snapshot/export.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 Error Installing() {
@@ -69,4 +69,4 @@ Status ClientSnapshots::Serve(std::shared_ptr<storage::Reader> view,
   });
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -15,11 +15,11 @@
 #include <functional>
 #include <memory>
 
-#include "api/context.h"
-#include "app/background.h"
-#include "storage/backend.h"
+#include "server/api/context.h"
+#include "server/process/background.h"
+#include "server/storage/backend.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 class ClientSnapshots {
  public:
@@ -45,7 +45,8 @@ class ClientSnapshots {
   const Parts parts_;
   std::deque<std::shared_ptr<api::SnapshotSink>> waiting_;
   std::size_t served_ = 0;
-  Background threads_{"snapshots", kServedMax, Background::Pace::kGivesWay};  // last: ends first
+  process::Background threads_{"snapshots", kServedMax,
+                               process::Background::Pace::kGivesWay};  // last: ends first
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

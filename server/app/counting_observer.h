@@ -4,11 +4,11 @@
 // Thread: as node::Observer and guard::Observer; the counters from any.
 #pragma once
 
-#include "api/metrics.h"
-#include "guard/observer.h"
-#include "node/observer.h"
+#include "server/api/metrics.h"
+#include "server/guard/observer.h"
+#include "server/node/observer.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 class CountingObserver final : public node::Observer, public guard::Observer {
  public:
@@ -33,4 +33,4 @@ class CountingObserver final : public node::Observer, public guard::Observer {
   api::Counters counters_;
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,4 +1,4 @@
-#include "app/etcd_guard.h"
+#include "server/app/etcd_guard.h"
 
 #include <chrono>
 #include <limits>
@@ -6,23 +6,23 @@
 #include <thread>
 #include <utility>
 
-#include "app/boot.h"
-#include "app/member_tls.h"
-#include "app/name_lookup.h"
-#include "app/peer_client.h"
-#include "base/log.h"
-#include "guard/ownership.h"
-#include "io/real_disk.h"
-#include "net/event_loop.h"
-#include "wal/reader.h"
-#include "wal/repair.h"
-#include "wal/segment.h"
-#include "wal/writer.h"
+#include "foundation/base/log.h"
+#include "foundation/io/real_disk.h"
+#include "foundation/net/event_loop.h"
+#include "server/boot/boot.h"
+#include "server/guard/ownership.h"
+#include "server/listeners/member_tls.h"
+#include "server/peerclient/peer_client.h"
+#include "server/process/name_lookup.h"
+#include "server/wal/reader.h"
+#include "server/wal/repair.h"
+#include "server/wal/segment.h"
+#include "server/wal/writer.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
-using Outcome = Result<std::optional<Ending>>;
+using Outcome = Result<std::optional<guard::ExitReason>>;
 
 // The end of the log, from its newest mark on.
 Result<wal::Contents> ReadEnd(io::Disk& disk, const std::string& directory) {
@@ -47,25 +47,26 @@ Status CommitWholeLog(io::Disk& disk, const std::string& directory, wal::Content
   return writer->Sync();
 }
 
-Outcome CheckDirectory(const config::Options& options, io::Disk& disk, const AskMembers& ask,
+Outcome CheckDirectory(const config::Options& options, io::Disk& disk, const boot::AskMembers& ask,
                        const membership::LookUp& look_up) {
   const std::string member = options.data_dir + "/member";
   if (TRY(io::Exists(disk, member + "/store"))) {
-    return std::optional(Ending{ExitCode::kDataUnusable,
-                                options.data_dir +
-                                    " holds the data of a Quorate member, which etcd cannot read; "
-                                    "let a fresh member take its place"});
+    return std::optional(guard::ExitReason{
+        ExitCode::kDataUnusable, options.data_dir +
+                                     " holds the data of a Quorate member, which etcd cannot read; "
+                                     "let a fresh member take its place"});
   }
   if (!TRY(wal::HasLog(disk, options.wal_dir))) {
     if (TRY(io::Exists(disk, member + "/snap/db"))) {
-      return std::optional(
-          Ending{ExitCode::kDataUnusable, "there is a database in " + member + " but no log in " +
-                                              options.wal_dir +
-                                              "; bring the log back, or add a fresh member"});
+      return std::optional(guard::ExitReason{
+          ExitCode::kDataUnusable, "there is a database in " + member + " but no log in " +
+                                       options.wal_dir +
+                                       "; bring the log back, or add a fresh member"});
     }
-    auto formed = Form(options, ask, look_up);
-    if (auto* ending = std::get_if<Ending>(&formed)) return std::optional(std::move(*ending));
-    return std::optional<Ending>();
+    auto formed = boot::Form(options, ask, look_up);
+    if (auto* ending = std::get_if<guard::ExitReason>(&formed))
+      return std::optional(std::move(*ending));
+    return std::optional<guard::ExitReason>();
   }
   wal::Contents log = TRY(ReadEnd(disk, options.wal_dir));
   if (auto other = guard::RefuseOtherCluster(options.expected_cluster_id, log.metadata.cluster,
@@ -73,33 +74,34 @@ Outcome CheckDirectory(const config::Options& options, io::Disk& disk, const Ask
     return other;
   }
   if (options.force_new_cluster) TRY(CommitWholeLog(disk, options.wal_dir, std::move(log)));
-  return std::optional<Ending>();
+  return std::optional<guard::ExitReason>();
 }
 
 }  // namespace
 
-std::optional<Ending> CheckBeforeEtcd(const config::Options& options, io::Disk& disk,
-                                      const AskMembers& ask, const membership::LookUp& look_up) {
+std::optional<guard::ExitReason> CheckBeforeEtcd(const config::Options& options, io::Disk& disk,
+                                                 const boot::AskMembers& ask,
+                                                 const membership::LookUp& look_up) {
   Outcome outcome = CheckDirectory(options, disk, ask, look_up);
-  return outcome.ok() ? *std::move(outcome) : ToEnding(outcome.error());
+  return outcome.ok() ? *std::move(outcome) : boot::ToExitReason(outcome.error());
 }
 
-std::optional<Ending> GuardEtcd(const config::Options& options) {
-  auto tls = MakeMemberTls(options);
-  if (auto* failed = std::get_if<Ending>(&tls)) return std::move(*failed);
+std::optional<guard::ExitReason> GuardEtcd(const config::Options& options) {
+  auto tls = listeners::MakeMemberTls(options);
+  if (auto* failed = std::get_if<guard::ExitReason>(&tls)) return std::move(*failed);
   net::EventLoop loop("peers");
   loop.Start();
-  std::optional<Ending> ending;
+  std::optional<guard::ExitReason> ending;
   {
-    PeerClient peers(loop, std::get<MemberTls>(tls).to_peers);
+    peerclient::PeerClient peers(loop, std::get<listeners::MemberTls>(tls).to_peers);
     io::RealDisk disk;
-    const NameLookup look_up([] {
+    const process::NameLookup look_up([] {
       std::this_thread::sleep_for(std::chrono::seconds(1));
       return true;
     });
     ending = CheckBeforeEtcd(
         options, disk,
-        [&peers](const MembersQuestion& question, const TakeAnswer& take) {
+        [&peers](const boot::MembersQuestion& question, const boot::TakeAnswer& take) {
           peers.AskMembers(question, take);
         },
         look_up);
@@ -109,4 +111,4 @@ std::optional<Ending> GuardEtcd(const config::Options& options) {
   return ending;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -10,25 +10,25 @@
 //              the whole log counts as committed from then on. etcd would drop the entries that it
 //              does not know to be committed, and clients may have been told that they are.
 //
-// Errors: an Ending, as a Quorate member would have it; nullopt: etcd may start.
+// Errors: an ExitReason, as a Quorate member would have it; nullopt: etcd may start.
 // Thread: main.
 #pragma once
 
 #include <optional>
 
-#include "app/exit.h"
-#include "app/formation.h"
-#include "config/options.h"
-#include "io/disk.h"
+#include "foundation/io/disk.h"
+#include "server/boot/formation.h"
+#include "server/config/options.h"
+#include "server/process/exit.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 // REQUIRES: the options are Complete().
-std::optional<Ending> GuardEtcd(const config::Options& options);
+std::optional<guard::ExitReason> GuardEtcd(const config::Options& options);
 
 // The same without a network of its own.
-std::optional<Ending> CheckBeforeEtcd(const config::Options& options, io::Disk& disk,
-                                      const AskMembers& ask,
-                                      const membership::LookUp& look_up = {});
+std::optional<guard::ExitReason> CheckBeforeEtcd(const config::Options& options, io::Disk& disk,
+                                                 const boot::AskMembers& ask,
+                                                 const membership::LookUp& look_up = {});
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -11,20 +11,20 @@
 #include <fstream>
 #include <optional>
 
-#include "api/info.h"
-#include "app/etcd_guard.h"
-#include "app/exit.h"
-#include "app/server.h"
-#include "base/exit_code.h"
-#include "base/log.h"
-#include "base/result.h"
-#include "config/config_file.h"
-#include "config/flag_table.h"
-#include "config/parse.h"
-#include "config/validate.h"
-#include "membership/version.h"
-#include "net/this_machine.h"
-#include "proto/refusals.h"
+#include "foundation/base/exit_code.h"
+#include "foundation/base/log.h"
+#include "foundation/base/result.h"
+#include "foundation/net/this_machine.h"
+#include "foundation/proto/refusals.h"
+#include "server/api/info.h"
+#include "server/app/etcd_guard.h"
+#include "server/app/server.h"
+#include "server/config/config_file.h"
+#include "server/config/flag_table.h"
+#include "server/config/parse.h"
+#include "server/config/validate.h"
+#include "server/membership/version.h"
+#include "server/process/exit.h"
 
 extern char** environ;  // NOLINT: POSIX's name
 
@@ -45,21 +45,21 @@ std::map<std::string, std::string> Environment() {
 void PrintVersion() {
   utsname system{};
   uname(&system);
-  std::printf("etcd Version: %s\n", membership::kEtcdVersion.ToString().c_str());
+  std::printf("etcd Version: %s\n", server::membership::kEtcdVersion.ToString().c_str());
   std::printf("Git SHA: %s\n", "quorate");
   std::printf("Go Version: none (C++ %ld)\n", __cplusplus);
   std::printf("Go OS/Arch: linux/%s\n",
               std::string_view(system.machine) == "x86_64" ? "amd64" : system.machine);
-  std::printf("Quorate Version: %s\n", api::kQuorateVersion);
+  std::printf("Quorate Version: %s\n", server::api::kQuorateVersion);
 }
 
-app::Ending CommandLineEnding(const config::ParseError& error) {
+server::guard::ExitReason CommandLineEnding(const server::config::ParseError& error) {
   const auto code = error.exit_code == 2 ? ExitCode::kBadCommandLine : ExitCode::kBadConfiguration;
   return {code, error.message};
 }
 
 // Adds the name of the configuration file to the warnings about it.
-void TellAbout(const config::ParseOutcome& outcome, config::Options& options) {
+void TellAbout(const server::config::ParseOutcome& outcome, server::config::Options& options) {
   for (std::string& warning : options.warnings) warning.insert(0, outcome.config_file + ": ");
   if (!options.refused_when_new.empty()) {
     options.refused_when_new = outcome.config_file + ": " + options.refused_when_new;
@@ -85,31 +85,34 @@ Result<std::string> ReadConfigFile(const std::string& name) {
   }
   std::ifstream file(name);
   if (!file) return cannot(std::strerror(errno));
-  std::string text(config::kConfigFileBytesMax + 1, '\0');  // enough to see that it is too large
+  std::string text(server::config::kConfigFileBytesMax + 1,
+                   '\0');  // enough to see that it is too large
   file.read(text.data(), static_cast<std::streamsize>(text.size()));
   text.resize(static_cast<std::size_t>(file.gcount()));
   return text;
 }
 
 // Options from the command line, the environment or the file they name.
-std::variant<config::Options, app::Ending> ReadOptions(int argc, char** argv) {
-  auto outcome = config::ParseCommandLine({argv + 1, argv + argc}, Environment());
+std::variant<server::config::Options, server::guard::ExitReason> ReadOptions(int argc,
+                                                                             char** argv) {
+  auto outcome = server::config::ParseCommandLine({argv + 1, argv + argc}, Environment());
   if (!outcome.errors.empty()) return CommandLineEnding(outcome.errors.front());
   if (outcome.config_file.empty() || outcome.options.print_help || outcome.options.print_version) {
     return std::move(outcome.options);
   }
   const Result<std::string> text = ReadConfigFile(outcome.config_file);
-  if (!text.ok()) return app::Ending{ExitCode::kBadConfiguration, text.error().message};
-  auto options = config::ParseConfigFile(*text);
+  if (!text.ok())
+    return server::guard::ExitReason{ExitCode::kBadConfiguration, text.error().message};
+  auto options = server::config::ParseConfigFile(*text);
   if (!options.ok()) {
-    return app::Ending{ExitCode::kBadConfiguration,
-                       outcome.config_file + ": " + options.error().message};
+    return server::guard::ExitReason{ExitCode::kBadConfiguration,
+                                     outcome.config_file + ": " + options.error().message};
   }
   TellAbout(outcome, *options);
   return std::move(*options);
 }
 
-bool ConfigureLog(const config::Options& options) {
+bool ConfigureLog(const server::config::Options& options) {
   log::Options log;
   log::ParseLevel(options.log_level, &log.level);
   log.format = options.log_format == "console" ? log::Format::kConsole : log::Format::kJson;
@@ -132,32 +135,36 @@ bool ConfigureLog(const config::Options& options) {
 
 // After Stop everything that must last is on disk. So the process ends here, without the
 // destructors of its libraries, which have blocked a stopping member for ever.
-[[noreturn]] void EndBecauseOf(const app::Ending& ending) {
-  const int code = app::Report(ending);
+[[noreturn]] void EndBecauseOf(const server::guard::ExitReason& ending) {
+  const int code = server::process::Report(ending);
   std::fflush(nullptr);
   _exit(code);
 }
 
-int Serve(config::Options options) {
-  if (const Status complete = config::Complete(options, net::DefaultHost()); !complete.ok()) {
-    return app::Report({ExitCode::kBadConfiguration, complete.error().message});
+int Serve(server::config::Options options) {
+  if (const Status complete = server::config::Complete(options, net::DefaultHost());
+      !complete.ok()) {
+    return server::process::Report({ExitCode::kBadConfiguration, complete.error().message});
   }
   if (!ConfigureLog(options)) {
-    return app::Report({ExitCode::kBadConfiguration,
-                        "cannot open an output of --log-outputs; use stderr, stdout or a file that "
-                        "can be written"});
+    return server::process::Report(
+        {ExitCode::kBadConfiguration,
+         "cannot open an output of --log-outputs; use stderr, stdout or a file that "
+         "can be written"});
   }
   for (const std::string& warning : options.warnings) log::Warn(warning);
   if (!options.refused_when_new.empty()) log::Warn(options.refused_when_new);
-  log::Info("starting Quorate", {{"etcd-version", membership::kEtcdVersion.ToString()},
-                                 {"quorate-version", api::kQuorateVersion},
+  log::Info("starting Quorate", {{"etcd-version", server::membership::kEtcdVersion.ToString()},
+                                 {"quorate-version", server::api::kQuorateVersion},
                                  {"name", options.name},
                                  {"data-dir", options.data_dir},
                                  {"initial-cluster-token", options.initial_cluster_token}});
-  if (options.guard_etcd) return app::Report(app::GuardEtcd(options).value_or(app::Ending{}));
-  app::Server server(std::move(options));
-  const std::optional<app::Ending> not_started = server.Start();
-  const app::Ending ending = not_started ? *not_started : server.Wait();
+  if (options.guard_etcd)
+    return server::process::Report(
+        server::app::GuardEtcd(options).value_or(server::guard::ExitReason{}));
+  server::app::Server server(std::move(options));
+  const std::optional<server::guard::ExitReason> not_started = server.Start();
+  const server::guard::ExitReason ending = not_started ? *not_started : server.Wait();
   server.Stop();
   if (ending.code != ExitCode::kOk) EndBecauseOf(ending);
   EndBySignal(server.signal());
@@ -167,10 +174,11 @@ int Main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   proto::MuteRefusals();
   auto read = ReadOptions(argc, argv);
-  if (auto* ending = std::get_if<app::Ending>(&read)) return app::Report(*ending);
-  auto& options = std::get<config::Options>(read);
+  if (auto* ending = std::get_if<server::guard::ExitReason>(&read))
+    return server::process::Report(*ending);
+  auto& options = std::get<server::config::Options>(read);
   if (options.print_help) {
-    std::fputs(config::HelpText().c_str(), stdout);
+    std::fputs(server::config::HelpText().c_str(), stdout);
     return 0;
   }
   if (options.print_version) {

@@ -1,13 +1,13 @@
-#include "app/make_guard.h"
+#include "server/app/make_guard.h"
 
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "api/maintenance_service.h"
-#include "app/run_after.h"
+#include "server/api/maintenance_service.h"
+#include "server/process/run_after.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 // ProcessEnvironment: this process, as the guards see it.
@@ -27,12 +27,12 @@ class ProcessEnvironment final : public guard::Environment {
     api::ComputeHashKv(*parts_.context, at, std::move(done));
   }
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override {
-    RunAfter(*parts_.loop, delay, std::move(task));
+    process::RunAfter(*parts_.loop, delay, std::move(task));
   }
   void RunInBackground(std::function<void()> task) override {
     parts_.background->Run(std::move(task));
   }
-  void End(Ending ending) override { parts_.end(std::move(ending)); }
+  void End(guard::ExitReason ending) override { parts_.end(std::move(ending)); }
 
  private:
   const GuardParts parts_;
@@ -47,10 +47,10 @@ std::unique_ptr<guard::Guard> MakeGuard(const GuardParts& parts,
                      .node = parts.context->node,
                      .applier = parts.context->applier,
                      .cluster = parts.context->cluster,
-                     .recollection = parts.recollection,
+                     .incarnation_log = parts.incarnation_log,
                      .observer = parts.observer,
                      .environment = std::make_shared<ProcessEnvironment>(parts)},
       options);
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

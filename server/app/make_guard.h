@@ -5,25 +5,25 @@
 #include <functional>
 #include <memory>
 
-#include "api/context.h"
-#include "app/background.h"
-#include "app/peer_client.h"
-#include "guard/guard.h"
-#include "net/event_loop.h"
+#include "foundation/net/event_loop.h"
+#include "server/api/context.h"
+#include "server/guard/guard.h"
+#include "server/peerclient/peer_client.h"
+#include "server/process/background.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 // All borrowed.
 struct GuardParts {
   net::EventLoop* loop;
-  PeerClient* peers;
+  peerclient::PeerClient* peers;
   const api::State* context;
-  guard::Recollection* recollection;
-  Background* background;
+  guard::IncarnationLog* incarnation_log;
+  process::Background* background;
   guard::Observer* observer;
-  std::function<void(Ending)> end;
+  std::function<void(guard::ExitReason)> end;
 };
 std::unique_ptr<guard::Guard> MakeGuard(const GuardParts& parts,
                                         const guard::CorruptionCheckOptions& options);
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

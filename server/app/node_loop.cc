@@ -1,11 +1,11 @@
-#include "app/node_loop.h"
+#include "server/app/node_loop.h"
 
 #include <pthread.h>
 
 #include <chrono>
 #include <utility>
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 constexpr std::chrono::seconds kLogPatience{1};
@@ -99,4 +99,4 @@ void NodeLoop::Ended() {
   change_.notify_all();
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

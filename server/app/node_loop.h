@@ -11,12 +11,12 @@
 #include <memory>
 #include <thread>
 
-#include "base/mutex.h"
-#include "base/wake_batch.h"
-#include "net/event_loop.h"
-#include "node/driver.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/wake_batch.h"
+#include "foundation/net/event_loop.h"
+#include "server/node/driver.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 class NodeLoop {
  public:
@@ -62,4 +62,4 @@ class NodeLoop {
   bool over_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,13 +1,13 @@
-#include "app/node_network.h"
+#include "server/app/node_network.h"
 
 #include <span>
 #include <string>
 #include <utility>
 
-#include "guard/ownership.h"
-#include "snapshot/import.h"
+#include "server/guard/ownership.h"
+#include "server/snapshot/import.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 // SourceBody: the node's snapshot as the transport wants it.
@@ -80,9 +80,9 @@ bool NodeNetwork::TellsRemoved() const {
 bool NodeNetwork::TakesStranger(MemberId member) {
   const node::Driver* driver = driver_;
   if (driver == nullptr) return false;
-  const guard::Caller caller = guard::JudgeCaller(*cluster_.roster(), driver->status(), member);
+  const guard::Caller caller = guard::ClassifyCaller(*cluster_.roster(), driver->status(), member);
   if (caller == guard::Caller::kForgotten) end_(guard::ForgottenMember(self_, member));
   return caller == guard::Caller::kNew;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

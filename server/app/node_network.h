@@ -14,13 +14,13 @@
 #include <optional>
 #include <vector>
 
-#include "app/exit.h"
-#include "membership/cluster.h"
-#include "node/driver.h"
-#include "node/network.h"
-#include "peer/transport.h"
+#include "server/membership/cluster.h"
+#include "server/node/driver.h"
+#include "server/node/network.h"
+#include "server/peer/transport.h"
+#include "server/process/exit.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 class NodeNetwork final : public node::Network, private peer::Events {
  public:
@@ -30,7 +30,7 @@ class NodeNetwork final : public node::Network, private peer::Events {
     io::Disk* disk;
     peer::Background background;
     const membership::Cluster* cluster;
-    std::function<void(Ending)> end;  // called when this process must end
+    std::function<void(guard::ExitReason)> end;  // called when this process must end
   };
 
   NodeNetwork(peer::Options options, const Parts& parts);
@@ -63,9 +63,9 @@ class NodeNetwork final : public node::Network, private peer::Events {
 
   const membership::Cluster& cluster_;
   const MemberId self_;
-  const std::function<void(Ending)> end_;
+  const std::function<void(guard::ExitReason)> end_;
   std::atomic<node::Driver*> driver_{nullptr};
   peer::Transport transport_;  // last: it reports to the members above until it is gone
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

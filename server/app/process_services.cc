@@ -1,33 +1,33 @@
-#include "app/process_services.h"
+#include "server/app/process_services.h"
 
 #include <string>
 #include <utility>
 
-#include "app/incoming.h"
-#include "app/revocation.h"
-#include "app/run_after.h"
-#include "app/snapshot_file.h"
-#include "membership/v2_store.h"
-#include "peer/snapshot_receiver.h"
+#include "server/membership/v2_store.h"
+#include "server/peer/snapshot_receiver.h"
+#include "server/process/run_after.h"
+#include "server/statemachine/incoming.h"
+#include "server/statemachine/revocation.h"
+#include "server/statemachine/snapshot_file.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 std::shared_ptr<node::SnapshotSource> ProcessServices::MakeSnapshot(
     std::shared_ptr<storage::Reader> view) {
   const std::string path = parts_.transport->options().snapshot_directory + "/tmp-send-" +
                            std::to_string(++snapshot_files_);
-  return std::make_shared<SnapshotFile>(
+  return std::make_shared<statemachine::SnapshotFile>(
       std::move(view), membership::ToV2Store(*parts_.cluster->roster()), *parts_.disk, path);
 }
 
 void ProcessServices::ReadSnapshot(const raft::SnapshotMetadata& metadata,
                                    storage::Backend& backend,
-                                   std::function<void(Result<Incoming>)> done) {
+                                   std::function<void(Result<statemachine::Incoming>)> done) {
   const auto read = [disk = parts_.disk, driver = parts_.driver,
                      path = peer::ReceivedPath(parts_.transport->options(), metadata.index),
                      metadata, &backend, done = std::move(done)] {
-    auto incoming =
-        std::make_shared<Result<Incoming>>(ReadIncoming(*disk, path, metadata, backend));
+    auto incoming = std::make_shared<Result<statemachine::Incoming>>(
+        statemachine::ReadIncoming(*disk, path, metadata, backend));
     driver->Post([incoming, done] { done(std::move(*incoming)); });
   };
   if (!parts_.background->Run(read)) read();
@@ -38,18 +38,18 @@ void ProcessServices::ForgetSnapshot(const raft::SnapshotMetadata& metadata,
   auto forget = [disk = parts_.disk, directory = parts_.transport->options().snapshot_directory,
                  index = metadata.index, former = std::move(former)]() mutable {
     former.reset();
-    RemoveReceived(*disk, directory, index);
+    statemachine::RemoveReceived(*disk, directory, index);
   };
   if (!parts_.background->Run(forget)) forget();
 }
 
 void ProcessServices::RevokeLease(LeaseId lease) {
-  RevokeWhileLeading(*parts_.driver, *parts_.tokens, lease);
+  statemachine::RevokeWhileLeading(*parts_.driver, *parts_.tokens, lease);
 }
 
 void ProcessServices::After(std::chrono::nanoseconds delay, std::function<void()> task) {
-  RunAfter(*parts_.loop, delay,
-           [driver = parts_.driver, task = std::move(task)] { driver->Post(task); });
+  process::RunAfter(*parts_.loop, delay,
+                    [driver = parts_.driver, task = std::move(task)] { driver->Post(task); });
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -8,23 +8,23 @@
 #include <functional>
 #include <memory>
 
-#include "app/background.h"
-#include "app/machine.h"
-#include "apply/applier.h"
-#include "io/disk.h"
-#include "net/event_loop.h"
-#include "node/driver.h"
-#include "peer/transport.h"
+#include "foundation/io/disk.h"
+#include "foundation/net/event_loop.h"
+#include "server/apply/applier.h"
+#include "server/node/driver.h"
+#include "server/peer/transport.h"
+#include "server/process/background.h"
+#include "server/statemachine/machine.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
-class ProcessServices final : public MachineServices, public apply::Waiters {
+class ProcessServices final : public statemachine::MachineServices, public apply::Waiters {
  public:
   // All borrowed.
   struct Parts {
     net::EventLoop* loop = nullptr;
     io::Disk* disk = nullptr;
-    Background* background = nullptr;
+    process::Background* background = nullptr;
     const peer::Transport* transport = nullptr;
     const membership::Cluster* cluster = nullptr;
     node::Driver* driver = nullptr;
@@ -37,7 +37,7 @@ class ProcessServices final : public MachineServices, public apply::Waiters {
   std::shared_ptr<node::SnapshotSource> MakeSnapshot(
       std::shared_ptr<storage::Reader> view) override;
   void ReadSnapshot(const raft::SnapshotMetadata& snapshot, storage::Backend& backend,
-                    std::function<void(Result<Incoming>)> done) override;
+                    std::function<void(Result<statemachine::Incoming>)> done) override;
   void ForgetSnapshot(const raft::SnapshotMetadata& snapshot,
                       std::shared_ptr<void> former) override;
   void RevokeLease(LeaseId lease) override;
@@ -50,4 +50,4 @@ class ProcessServices final : public MachineServices, public apply::Waiters {
   std::uint64_t snapshot_files_ = 0;  // made so far
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

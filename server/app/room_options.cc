@@ -1,15 +1,15 @@
-#include "app/room_options.h"
+#include "server/app/room_options.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "app/boot.h"
-#include "app/process_facts.h"
-#include "app/rejections.h"
-#include "auth/password.h"
-#include "membership/version.h"
+#include "server/auth/password.h"
+#include "server/boot/boot.h"
+#include "server/duties/rejections.h"
+#include "server/membership/version.h"
+#include "server/process/process_facts.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 constexpr std::size_t kFrameOverhead = 512 * 1024;
@@ -23,7 +23,7 @@ constexpr std::uint64_t kTokenTtlMax = 1'000'000'000;  // seconds: 30 years
 // How many connections one listener keeps open: the file descriptors of the process, minus those
 // that the member needs for itself.
 Result<std::size_t> ConnectionsMax() {
-  const std::uint64_t files = ReadProcessFacts().open_files_max;
+  const std::uint64_t files = process::ReadProcessFacts().open_files_max;
   if (files > kReservedFiles) return static_cast<std::size_t>(files - kReservedFiles);
   return Error{Code::kFailedPrecondition,
                "file descriptor limit of etcd process is too low, and should be set higher than "
@@ -75,7 +75,7 @@ node::LogWriter::Parts LogParts(const config::Options& options) {
 }
 
 peer::Options PeerOptions(const config::Options& options, const apply::Identity& self,
-                          std::shared_ptr<net::TlsClient> tls) {
+                          std::shared_ptr<tls::TlsClient> tls) {
   peer::Options peer;
   peer.self = self.member;
   peer.cluster = self.cluster;
@@ -84,12 +84,13 @@ peer::Options PeerOptions(const config::Options& options, const apply::Identity&
   peer.min_cluster_version = membership::kMinClusterVersion.ToString();
   peer.dial_timeout = std::chrono::seconds(1) + options.election_timeout;
   peer.tls = std::move(tls);
-  peer.snapshot_directory = SnapshotDirectory(options);
+  peer.snapshot_directory = boot::SnapshotDirectory(options);
   return peer;
 }
 
-MachineOptions MakeMachineOptions(const config::Options& options, const apply::Identity& self) {
-  MachineOptions machine;
+statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
+                                                const apply::Identity& self) {
+  statemachine::MachineOptions machine;
   machine.cluster = self.cluster;
   machine.self = self.member;
   machine.max_learners = options.max_learners;
@@ -134,7 +135,7 @@ guard::CorruptionCheckOptions CorruptionOptions(const config::Options& options) 
   return checks;
 }
 
-AutoCompactionOptions CompactionOptions(const config::Options& options) {
+duties::AutoCompactionOptions CompactionOptions(const config::Options& options) {
   return {.period = options.auto_compaction_period, .revisions = options.auto_compaction_revisions};
 }
 
@@ -145,11 +146,12 @@ Result<auth::TokenOptions> AuthOptions(const config::Options& options) {
   return parsed;
 }
 
-Result<Ports::Options> PortOptions(const config::Options& options, const MemberTls& tls) {
+Result<listeners::Ports::Options> PortOptions(const config::Options& options,
+                                              const listeners::MemberTls& tls) {
   net::ListenOptions listen;
   listen.connections_max = TRY(ConnectionsMax());
   listen.reuse_port = options.reuse_port;
-  Ports::Options ports;
+  listeners::Ports::Options ports;
   ports.peer_urls = options.listen_peer_urls;
   ports.client_urls = options.listen_client_urls;
   ports.client_http_urls = options.listen_client_http_urls;
@@ -157,14 +159,14 @@ Result<Ports::Options> PortOptions(const config::Options& options, const MemberT
   ports.peers = listen;
   ports.peers.tls = tls.peers;
   ports.peers.plain_too = options.plaintext_peers;
-  ports.peers.on_rejected = LogRejections("peer");
+  ports.peers.on_rejected = duties::LogRejections("peer");
   ports.clients = listen;
   ports.clients.tls = tls.clients;
-  ports.clients.on_rejected = LogRejections("client");
+  ports.clients.on_rejected = duties::LogRejections("client");
   ports.rpc = RpcOptions(options);
   ports.cors = options.cors;
   ports.hosts = options.host_whitelist;
   return ports;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,41 +1,41 @@
-#include "app/server.h"
+#include "server/app/server.h"
 
 #include <chrono>
 #include <csignal>
 #include <cstdlib>
 #include <utility>
 
-#include "api/kv_service.h"
-#include "app/authentication.h"
-#include "app/background.h"
-#include "app/boot.h"
-#include "app/client_api.h"
-#include "app/counting_observer.h"
-#include "app/duties.h"
-#include "app/machine.h"
-#include "app/make_guard.h"
-#include "app/member_tls.h"
-#include "app/name_lookup.h"
-#include "app/node_loop.h"
-#include "app/node_network.h"
-#include "app/peer_client.h"
-#include "app/plaintext_peers.h"
-#include "app/ports.h"
-#include "app/process_services.h"
-#include "app/publication.h"
-#include "app/replay.h"
-#include "app/reserve_keeper.h"
-#include "app/room_options.h"
-#include "app/termination.h"
-#include "base/log.h"
-#include "guard/ownership.h"
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "io/real_random.h"
-#include "net/this_machine.h"
-#include "node/driver.h"
+#include "foundation/base/log.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "foundation/io/real_random.h"
+#include "foundation/net/this_machine.h"
+#include "server/api/kv_service.h"
+#include "server/app/authentication.h"
+#include "server/app/client_api.h"
+#include "server/app/counting_observer.h"
+#include "server/app/make_guard.h"
+#include "server/app/node_loop.h"
+#include "server/app/node_network.h"
+#include "server/app/process_services.h"
+#include "server/app/room_options.h"
+#include "server/boot/boot.h"
+#include "server/duties/periodic_tasks.h"
+#include "server/duties/publication.h"
+#include "server/duties/reserve_monitor.h"
+#include "server/guard/ownership.h"
+#include "server/listeners/member_tls.h"
+#include "server/listeners/plaintext_peers.h"
+#include "server/listeners/ports.h"
+#include "server/node/driver.h"
+#include "server/peerclient/peer_client.h"
+#include "server/process/background.h"
+#include "server/process/name_lookup.h"
+#include "server/process/termination.h"
+#include "server/statemachine/machine.h"
+#include "server/statemachine/replay.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 void TellServiceManager() {
@@ -53,16 +53,16 @@ struct Server::Impl {
   explicit Impl(config::Options given) : options(std::move(given)) {}
   ~Impl() { Stop(); }
 
-  std::optional<Ending> Start();
-  std::optional<Ending> OpenTls();
-  std::optional<Ending> BindPorts();
-  std::optional<Ending> OpenData();
-  std::optional<Ending> OpenState(Boot& boot);
-  void MakeNetwork(const Boot& boot);
-  std::optional<Ending> OpenNode(Boot& boot);
-  void MakeApi(const Boot& boot);
-  net::HttpServer::Handler PeerHandler();
-  std::optional<Ending> Greet();
+  std::optional<guard::ExitReason> Start();
+  std::optional<guard::ExitReason> OpenTls();
+  std::optional<guard::ExitReason> BindPorts();
+  std::optional<guard::ExitReason> OpenData();
+  std::optional<guard::ExitReason> OpenState(boot::Boot& boot);
+  void MakeNetwork(const boot::Boot& boot);
+  std::optional<guard::ExitReason> OpenNode(boot::Boot& boot);
+  void MakeApi(const boot::Boot& boot);
+  http::HttpServer::Handler PeerHandler();
+  std::optional<guard::ExitReason> Greet();
   void Run();
   void ServeClients();
 
@@ -73,7 +73,7 @@ struct Server::Impl {
   void CloseData();
 
   const config::Options options;
-  Termination termination;
+  process::Termination termination;
   io::RealClock clock;
   io::RealRandom random;
   io::RealDisk disk;
@@ -81,28 +81,28 @@ struct Server::Impl {
 
   // In the order in which they are made, each from those above it; only `services` gets its parts
   // later. After a failed start, those that were not made yet are null.
-  MemberTls tls;
-  std::unique_ptr<Ports> ports;
-  std::unique_ptr<PeerClient> peers;
-  std::unique_ptr<Background> background;
-  std::unique_ptr<Background> log_chores;
+  listeners::MemberTls tls;
+  std::unique_ptr<listeners::Ports> ports;
+  std::unique_ptr<peerclient::PeerClient> peers;
+  std::unique_ptr<process::Background> background;
+  std::unique_ptr<process::Background> log_chores;
   std::unique_ptr<io::File> lock;
-  std::unique_ptr<guard::Recollection> recollection;
+  std::unique_ptr<guard::IncarnationLog> incarnation_log;
   ProcessServices services;
   std::unique_ptr<auth::Tokens> tokens;
-  std::unique_ptr<Machine> machine;
+  std::unique_ptr<statemachine::Machine> machine;
   node::PeerUrls known;  // of a fresh member: the others, until the log names them
   std::unique_ptr<NodeNetwork> network;
   std::unique_ptr<node::Driver> driver;
   std::unique_ptr<ClientApi> client_api;
   std::unique_ptr<guard::Guard> guard;
-  std::unique_ptr<Duties> duties;
+  std::unique_ptr<duties::PeriodicTasks> duties;
   std::unique_ptr<NodeLoop> node_loop;
-  std::unique_ptr<Publication> publication;
+  std::unique_ptr<duties::Publication> publication;
   bool stopped = false;
 };
 
-std::optional<Ending> Server::Impl::Start() {
+std::optional<guard::ExitReason> Server::Impl::Start() {
   if (auto failed = OpenTls()) return failed;
   if (auto failed = BindPorts()) return failed;
   if (auto failed = OpenData()) return failed;
@@ -114,33 +114,35 @@ std::optional<Ending> Server::Impl::Start() {
   return std::nullopt;
 }
 
-std::optional<Ending> Server::Impl::OpenTls() {
-  auto made = MakeMemberTls(options);
-  if (auto* failed = std::get_if<Ending>(&made)) return std::move(*failed);
-  tls = std::move(std::get<MemberTls>(made));
+std::optional<guard::ExitReason> Server::Impl::OpenTls() {
+  auto made = listeners::MakeMemberTls(options);
+  if (auto* failed = std::get_if<guard::ExitReason>(&made)) return std::move(*failed);
+  tls = std::move(std::get<listeners::MemberTls>(made));
   return std::nullopt;
 }
 
-std::optional<Ending> Server::Impl::BindPorts() {
+std::optional<guard::ExitReason> Server::Impl::BindPorts() {
   const auto port_options = PortOptions(options, tls);
-  if (!port_options.ok()) return Ending{ExitCode::kStartFailed, port_options.error().message};
-  auto bound = Ports::Bind(*port_options);
-  if (!bound.ok()) return Ending{ExitCode::kStartFailed, bound.error().message};
+  if (!port_options.ok())
+    return guard::ExitReason{ExitCode::kStartFailed, port_options.error().message};
+  auto bound = listeners::Ports::Bind(*port_options);
+  if (!bound.ok()) return guard::ExitReason{ExitCode::kStartFailed, bound.error().message};
   ports = std::move(*bound);
-  peers = std::make_unique<PeerClient>(ports->peer_loop(), tls.to_peers);
-  background = std::make_unique<Background>("background", 2);
-  log_chores = std::make_unique<Background>("log-chores", 1);
+  peers = std::make_unique<peerclient::PeerClient>(ports->peer_loop(), tls.to_peers);
+  background = std::make_unique<process::Background>("background", 2);
+  log_chores = std::make_unique<process::Background>("log-chores", 1);
   return std::nullopt;
 }
 
-std::optional<Ending> Server::Impl::OpenData() {
-  const AskMembers ask = [this](const MembersQuestion& question, const TakeAnswer& take) {
+std::optional<guard::ExitReason> Server::Impl::OpenData() {
+  const boot::AskMembers ask = [this](const boot::MembersQuestion& question,
+                                      const boot::TakeAnswer& take) {
     ports->ServePeers();  // members that form the cluster with us ask as well
     peers->AskMembers(question, take);
   };
-  const NameLookup look_up([this] { return termination.Pause(std::chrono::seconds(1)); });
+  const process::NameLookup look_up([this] { return termination.Pause(std::chrono::seconds(1)); });
   const auto pause = [this](std::chrono::milliseconds time) { return termination.Pause(time); };
-  const FindMembers find = [&](bool again) {
+  const boot::FindMembers find = [&](bool again) {
     return discovery::FindCluster(options.discovery,
                                   {.name = options.name,
                                    .peer_urls = options.initial_advertise_peer_urls,
@@ -148,13 +150,13 @@ std::optional<Ending> Server::Impl::OpenData() {
                                    .again = again},
                                   {.loop = ports->peer_loop(), .pause = pause, .look_up = look_up});
   };
-  auto booted = BootMember(options, disk, ask, find, look_up, pause);
-  if (auto* failed = std::get_if<Ending>(&booted)) {
+  auto booted = boot::BootMember(options, disk, ask, find, look_up, pause);
+  if (auto* failed = std::get_if<guard::ExitReason>(&booted)) {
     return failed->code == ExitCode::kOk ? termination.Wait() : *failed;  // for the signal's number
   }
-  Boot& boot = std::get<Boot>(booted);
+  boot::Boot& boot = std::get<boot::Boot>(booted);
   lock = std::move(boot.lock);
-  recollection = std::move(boot.recollection);
+  incarnation_log = std::move(boot.incarnation_log);
   if (auto failed = OpenState(boot)) return failed;
   peers->SetCluster(boot.cluster, boot.self);
   MakeNetwork(boot);
@@ -163,24 +165,25 @@ std::optional<Ending> Server::Impl::OpenData() {
   return std::nullopt;
 }
 
-std::optional<Ending> Server::Impl::OpenState(Boot& boot) {
+std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
   auto made = MakeTokens(options, disk, clock, random);
-  if (!made.ok()) return Ending{ExitCode::kBadConfiguration, made.error().message};
+  if (!made.ok()) return guard::ExitReason{ExitCode::kBadConfiguration, made.error().message};
   tokens = std::move(*made);
-  auto opened = Machine::Open(MakeMachineOptions(options, {boot.cluster, boot.self}),
-                              std::move(boot.backend), clock, services, *tokens);
-  if (!opened.ok()) return ToEnding(opened.error());
+  auto opened = statemachine::Machine::Open(MakeMachineOptions(options, {boot.cluster, boot.self}),
+                                            std::move(boot.backend), clock, services, *tokens);
+  if (!opened.ok()) return boot::ToExitReason(opened.error());
   machine = std::move(*opened);
   const auto roster = machine->cluster().roster();
-  if (RemovedForGood(*roster, boot.self, boot.start)) {
-    return Ending{ExitCode::kRemoved,
-                  "the member has been permanently removed from the cluster; to use this machine "
-                  "again, add a new member and start it with an empty data directory"};
+  if (statemachine::RemovedForGood(*roster, boot.self, boot.start)) {
+    return guard::ExitReason{
+        ExitCode::kRemoved,
+        "the member has been permanently removed from the cluster; to use this machine "
+        "again, add a new member and start it with an empty data directory"};
   }
   return guard::RefuseForeignName(options.name, *roster, boot.start, boot.self, options.data_dir);
 }
 
-void Server::Impl::MakeNetwork(const Boot& boot) {
+void Server::Impl::MakeNetwork(const boot::Boot& boot) {
   network = std::make_unique<NodeNetwork>(
       PeerOptions(options, {boot.cluster, boot.self}, tls.to_peers),
       NodeNetwork::Parts{
@@ -190,14 +193,14 @@ void Server::Impl::MakeNetwork(const Boot& boot) {
           .background =
               [this](std::function<void()> task) { return background->Run(std::move(task)); },
           .cluster = &machine->cluster(),
-          .end = [this](Ending reason) { termination.End(std::move(reason)); }});
+          .end = [this](guard::ExitReason reason) { termination.End(std::move(reason)); }});
   for (const membership::Member& member : boot.known_members) {
     if (member.id != boot.self) known[member.id] = member.peer_urls;
   }
   network->UpdatePeers(known);
 }
 
-std::optional<Ending> Server::Impl::OpenNode(Boot& boot) {
+std::optional<guard::ExitReason> Server::Impl::OpenNode(boot::Boot& boot) {
   node::Driver::Parts parts;
   parts.self = boot.self;
   parts.start = std::move(boot.start);
@@ -212,12 +215,12 @@ std::optional<Ending> Server::Impl::OpenNode(Boot& boot) {
   parts.random = &random;
   parts.observer = &observer;
   parts.on_exit = [this](node::Exit exit, const std::string& text) {
-    const Ending reason{exit, text};
-    if (exit == node::Exit::kWentBack) guard::CondemnOrLog(*recollection, reason);
+    const guard::ExitReason reason{exit, text};
+    if (exit == node::Exit::kDataRolledBack) guard::RecordVerdictOrLog(*incarnation_log, reason);
     termination.End(reason);
   };
   auto opened = node::Driver::Open(std::move(parts), NodeOptions(options));
-  if (!opened.ok()) return ToEnding(opened.error());
+  if (!opened.ok()) return boot::ToExitReason(opened.error());
   driver = std::move(*opened);
   services.SetParts({.loop = &ports->peer_loop(),
                      .disk = &disk,
@@ -231,7 +234,7 @@ std::optional<Ending> Server::Impl::OpenNode(Boot& boot) {
   return std::nullopt;
 }
 
-void Server::Impl::MakeApi(const Boot& boot) {
+void Server::Impl::MakeApi(const boot::Boot& boot) {
   client_api = std::make_unique<ClientApi>(
       ClientApi::Parts{.identity = {boot.cluster, boot.self},
                        .limits = ApiLimits(options),
@@ -250,34 +253,36 @@ void Server::Impl::MakeApi(const Boot& boot) {
                        .tls = tls,
                        .gateway = GatewayOptions(options),
                        .discovery_service = options.discovery_service});
-  KeepReserve(ports->peer_loop(), *background, machine->applier().quota(), boot.reserve,
-              [this] { driver->Post([this] { api::RaiseNoSpace(client_api->context()); }); });
-  guard =
-      MakeGuard(GuardParts{.loop = &ports->peer_loop(),
-                           .peers = peers.get(),
-                           .context = &client_api->context(),
-                           .recollection = recollection.get(),
-                           .background = background.get(),
-                           .observer = &observer,
-                           .end = [this](Ending reason) { termination.End(std::move(reason)); }},
-                CorruptionOptions(options));
+  duties::MonitorReserve(
+      ports->peer_loop(), *background, machine->applier().quota(), boot.reserve,
+      [this] { driver->Post([this] { api::RaiseNoSpace(client_api->context()); }); });
+  guard = MakeGuard(
+      GuardParts{.loop = &ports->peer_loop(),
+                 .peers = peers.get(),
+                 .context = &client_api->context(),
+                 .incarnation_log = incarnation_log.get(),
+                 .background = background.get(),
+                 .observer = &observer,
+                 .end = [this](guard::ExitReason reason) { termination.End(std::move(reason)); }},
+      CorruptionOptions(options));
 }
 
-net::HttpServer::Handler Server::Impl::PeerHandler() {
-  auto handler = MakePeerHandler(client_api->context(), network->transport(), *guard);
+http::HttpServer::Handler Server::Impl::PeerHandler() {
+  auto handler = listeners::MakePeerHandler(client_api->context(), network->transport(), *guard);
   const bool both = options.plaintext_peers && tls.peers != nullptr;
   if (!both) return handler;
-  return RefuseNeedlessPlaintext(std::move(handler), machine->cluster(), options.initial_cluster);
+  return listeners::RefuseNeedlessPlaintext(std::move(handler), machine->cluster(),
+                                            options.initial_cluster);
 }
 
 // Runs before this member votes or acknowledges anything. With --force-new-cluster there are no
 // other members to ask, unless this start begins a new member (`known`), where the flag has no
 // effect.
-std::optional<Ending> Server::Impl::Greet() {
+std::optional<guard::ExitReason> Server::Impl::Greet() {
   node::PeerUrls others = options.force_new_cluster ? node::PeerUrls() : machine->Peers();
   if (others.empty()) others = known;
   const auto begun = guard->Begin(random.Next(), others, options.election_timeout);
-  return begun.ok() ? *begun : ToEnding(begun.error());
+  return begun.ok() ? *begun : boot::ToExitReason(begun.error());
 }
 
 void Server::Impl::Run() {
@@ -285,27 +290,27 @@ void Server::Impl::Run() {
   node_loop = std::make_unique<NodeLoop>(loop, *driver);
   node_loop->Start();
   loop.Post([this, &loop] {
-    duties =
-        std::make_unique<Duties>(Duties::Parts{.loop = &loop,
-                                               .clock = &clock,
-                                               .context = &client_api->context(),
-                                               .leader_watch = &client_api->leader_watch(),
-                                               .peers = peers.get(),
-                                               .election_timeout = options.election_timeout,
-                                               .downgrade_interval = options.downgrade_check_time},
-                                 CompactionOptions(options));
+    duties = std::make_unique<duties::PeriodicTasks>(
+        duties::PeriodicTasks::Parts{.loop = &loop,
+                                     .clock = &clock,
+                                     .context = &client_api->context(),
+                                     .leader_watch = &client_api->leader_watch(),
+                                     .peers = peers.get(),
+                                     .election_timeout = options.election_timeout,
+                                     .downgrade_interval = options.downgrade_check_time},
+        CompactionOptions(options));
     duties->Start();
     guard->Start();
   });
-  publication = std::make_unique<Publication>(
-      Publication::Parts{.loop = &loop,
-                         .driver = driver.get(),
-                         .cluster = &machine->cluster(),
-                         .cluster_id = client_api->context().identity.cluster,
-                         .self = client_api->context().identity.member,
-                         .name = options.name,
-                         .client_urls = options.advertise_client_urls,
-                         .done = [this] { ServeClients(); }});
+  publication = std::make_unique<duties::Publication>(
+      duties::Publication::Parts{.loop = &loop,
+                                 .driver = driver.get(),
+                                 .cluster = &machine->cluster(),
+                                 .cluster_id = client_api->context().identity.cluster,
+                                 .self = client_api->context().identity.member,
+                                 .name = options.name,
+                                 .client_urls = options.advertise_client_urls,
+                                 .done = [this] { ServeClients(); }});
   publication->Begin();
 }
 
@@ -362,8 +367,8 @@ void Server::Impl::CloseData() {
     const Status flushed = machine->Close();
     if (!flushed.ok()) log::Warn("failed to flush the store", {{"error", flushed.error().message}});
   }
-  if (recollection != nullptr) {
-    const Status saved = recollection->SaveChanges();
+  if (incarnation_log != nullptr) {
+    const Status saved = incarnation_log->SaveChanges();
     if (!saved.ok()) {
       log::Warn("failed to save what is known of the members", {{"error", saved.error().message}});
     }
@@ -377,11 +382,11 @@ void Server::Impl::CloseData() {
 Server::Server(config::Options options) : impl_(std::make_unique<Impl>(std::move(options))) {}
 Server::~Server() = default;
 
-std::optional<Ending> Server::Start() {
+std::optional<guard::ExitReason> Server::Start() {
   return impl_->Start();
 }
-Ending Server::Wait() {
-  Ending ending = impl_->termination.Wait();
+guard::ExitReason Server::Wait() {
+  guard::ExitReason ending = impl_->termination.Wait();
   if (signal() == SIGTERM) impl_->ServeOn();
   return ending;
 }
@@ -392,4 +397,4 @@ int Server::signal() const {
   return impl_->termination.signal();
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

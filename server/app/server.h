@@ -26,10 +26,10 @@
 #include <memory>
 #include <optional>
 
-#include "app/exit.h"
-#include "config/options.h"
+#include "server/config/options.h"
+#include "server/process/exit.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 class Server {
  public:
@@ -37,10 +37,10 @@ class Server {
   ~Server();
 
   // Returns nullopt when the member runs, otherwise why it cannot. kOk: a signal came before.
-  std::optional<Ending> Start();
+  std::optional<guard::ExitReason> Start();
   // Blocks until a signal (then kOk, and signal() says which) or a fatal reason ends the member.
   // After SIGTERM it serves on for --quorate-shutdown-delay.
-  Ending Wait();
+  guard::ExitReason Wait();
   void Stop();
   int signal() const;  // the signal that ended Start or Wait; 0: none
 
@@ -49,4 +49,4 @@ class Server {
   std::unique_ptr<Impl> impl_;
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,14 +1,14 @@
-#include "app/server_environment.h"
+#include "server/app/server_environment.h"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "app/process_facts.h"
-#include "app/run_after.h"
-#include "snapshot/content_hash.h"
+#include "server/process/process_facts.h"
+#include "server/process/run_after.h"
+#include "server/snapshot/content_hash.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 // A connection counts for the strict rules of membership changes when it has been open this long.
@@ -79,7 +79,7 @@ api::SystemFacts ServerEnvironment::facts() const {
 }
 
 api::ProcessFacts ServerEnvironment::process() const {
-  return ReadProcessFacts();
+  return process::ReadProcessFacts();
 }
 
 std::vector<api::PeerTraffic> ServerEnvironment::traffic() const {
@@ -113,8 +113,8 @@ void ServerEnvironment::HashContent(std::function<void(Result<std::uint32_t>)> d
 }
 
 void ServerEnvironment::After(std::chrono::nanoseconds delay, std::function<void()> task) {
-  RunAfter(*parts_.loop, delay,
-           [driver = parts_.driver, task = std::move(task)] { driver->Post(task); });
+  process::RunAfter(*parts_.loop, delay,
+                    [driver = parts_.driver, task = std::move(task)] { driver->Post(task); });
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -12,18 +12,18 @@
 #include <utility>
 #include <vector>
 
-#include "api/context.h"
-#include "app/client_snapshots.h"
-#include "app/fair_background.h"
-#include "app/leader_client.h"
-#include "app/machine.h"
-#include "app/peer_client.h"
-#include "io/clock.h"
-#include "io/disk.h"
-#include "node/driver.h"
-#include "peer/transport.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
+#include "server/api/context.h"
+#include "server/app/client_snapshots.h"
+#include "server/node/driver.h"
+#include "server/peer/transport.h"
+#include "server/peerclient/leader_client.h"
+#include "server/peerclient/peer_client.h"
+#include "server/process/fair_thread_pool.h"
+#include "server/statemachine/machine.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 
 class ServerEnvironment final : public api::Environment {
  public:
@@ -34,12 +34,12 @@ class ServerEnvironment final : public api::Environment {
     io::Disk* disk;
     net::EventLoop* loop;
     ClientSnapshots* client_snapshots;
-    PeerClient* peers;
+    peerclient::PeerClient* peers;
     peer::Transport* transport;
     node::Driver* driver;
-    Machine* machine;
+    statemachine::Machine* machine;
     std::chrono::nanoseconds request_timeout;
-    FairBackground* passwords;
+    process::FairThreadPool* passwords;
   };
   explicit ServerEnvironment(const Parts& parts);
 
@@ -60,7 +60,7 @@ class ServerEnvironment final : public api::Environment {
  private:
   const Parts parts_;
   const std::int64_t started_;
-  LeaderClient leader_;
+  peerclient::LeaderClient leader_;
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,12 +1,12 @@
-#include "apply/alarms.h"
+#include "server/apply/alarms.h"
 
 #include <algorithm>
 #include <string>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 using storage::Family;
@@ -66,4 +66,4 @@ void Alarms::Refresh() {
   }
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

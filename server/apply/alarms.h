@@ -11,12 +11,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "storage/backend.h"
-#include "storage/batch.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/storage/backend.h"
+#include "server/storage/batch.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 // The numbers are those of etcdserverpb.AlarmType.
 enum class AlarmKind : std::uint8_t { kNone = 0, kNoSpace = 1, kCorrupt = 2 };
@@ -44,4 +44,4 @@ class Alarms {
   std::atomic<bool> raised_[3] = {};
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,8 +1,8 @@
-#include "apply/answer.h"
+#include "server/apply/answer.h"
 
-#include "base/fields.h"
+#include "foundation/base/fields.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 std::string MakeHeader(const Identity& identity, Revision revision, Term term) {
   std::string out;
@@ -28,4 +28,4 @@ std::string MakeAnswer(std::string_view header, std::string_view body) {
   return out;
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 // Identity: the part of a response header that never changes.
 struct Identity {
@@ -37,4 +37,4 @@ struct Reply {
 // A whole response: field 1 with these header bytes, then the body.
 std::string MakeAnswer(std::string_view header, std::string_view body = {});
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,12 +1,12 @@
-#include "apply/applier.h"
+#include "server/apply/applier.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "apply/carry_out.h"
-#include "base/site.h"
+#include "foundation/base/site.h"
+#include "server/apply/dispatch.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 // For each row that a compaction step may handle, a hash step may read four: hashing a row is far
@@ -32,7 +32,7 @@ Applier::Applier(const Parts& parts, const Options& options)
           .cluster = *parts.cluster,
           .quota = Quota(options.quota_bytes),
           .compaction_hashes = CompactionHashes(*parts.store, [this] { return CommitAt(before_); }),
-          .book = auth::Book(*parts.tokens),
+          .auth_store = auth::AuthStore(*parts.tokens),
           .write_response_bytes_max = options.write_response_bytes_max},
       reads_(*parts.store, identity_),
       reclamation_(*parts.backend, *parts.store, state_.quota),
@@ -52,7 +52,7 @@ Status Applier::Reload() {
 Status Applier::Load() {
   UpdateQuota();
   TRY(state_.alarms.Load(backend_));
-  TRY(state_.book.Load(backend_));
+  TRY(state_.auth_store.Load(backend_));
   auth_revision_owed_ = true;
   return {};
 }
@@ -68,7 +68,7 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
   Outcome outcome;
   if (Skips(entry)) return outcome;
   const std::size_t first_op = state_.batch.ops().size();
-  if (std::exchange(auth_revision_owed_, false)) state_.book.StoreRevision(state_.batch);
+  if (std::exchange(auth_revision_owed_, false)) state_.auth_store.StoreRevision(state_.batch);
   if (entry.data.empty()) {
     state_hash_.Fold(entry.index, entry.term, state_.batch, first_op);
     return outcome;
@@ -80,7 +80,7 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
   request.awaited = outcome.request_id != 0 && waiters_.Waits(outcome.request_id);
   QUORATE_CRASH_SITE("apply.before_entry");
   Result<Reply> reply =
-      readable.ok() ? CarryOut(request, state_) : Result<Reply>(state_.Fail(readable.error()));
+      readable.ok() ? ApplyRequest(request, state_) : Result<Reply>(state_.Fail(readable.error()));
   if (!state_.fatal.ok()) outcome.fatal = state_.fatal;
   // A compaction may have committed the batch, which then has fewer operations than before.
   state_hash_.Fold(entry.index, entry.term, state_.batch,
@@ -174,4 +174,4 @@ Result<bool> Applier::CheckpointStep(std::size_t keys_max) {
   return complete;
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -23,24 +23,24 @@
 #include <string_view>
 #include <vector>
 
-#include "apply/answer.h"
-#include "apply/outcome.h"
-#include "apply/reads.h"
-#include "apply/reclamation.h"
-#include "apply/response_budget.h"
-#include "apply/state.h"
-#include "apply/state_hash.h"
-#include "auth/book.h"
-#include "auth/tokens.h"
-#include "base/ids.h"
-#include "base/result.h"
-#include "lease/lessor.h"
-#include "membership/cluster.h"
-#include "mvcc/store.h"
-#include "raft/types.h"
-#include "storage/backend.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/apply/answer.h"
+#include "server/apply/outcome.h"
+#include "server/apply/reads.h"
+#include "server/apply/reclamation.h"
+#include "server/apply/response_budget.h"
+#include "server/apply/state.h"
+#include "server/apply/state_hash.h"
+#include "server/auth/auth_store.h"
+#include "server/auth/tokens.h"
+#include "server/lease/lessor.h"
+#include "server/membership/cluster.h"
+#include "server/mvcc/store.h"
+#include "server/raft/types.h"
+#include "server/storage/backend.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 struct Options {
   ClusterId cluster;
@@ -113,7 +113,7 @@ class Applier {
 
   const Reads& reads() const { return reads_; }
   const Alarms& alarms() const { return state_.alarms; }  // Raised() from any thread
-  const auth::Book& book() const { return state_.book; }
+  const auth::AuthStore& auth_store() const { return state_.auth_store; }
   // The api checks the quota before proposing: it refuses the request and raises the alarm. Any
   // thread.
   const Quota& quota() const { return state_.quota; }
@@ -148,4 +148,4 @@ class Applier {
   std::vector<Deferred> deferred_;
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,4 +1,4 @@
-#include "apply/check.h"
+#include "server/apply/check.h"
 
 #include <algorithm>
 #include <set>
@@ -6,9 +6,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 using etcdserverpb::RequestOp;
@@ -183,4 +183,4 @@ bool IsSerializable(const etcdserverpb::TxnRequest& request) {
                        [](const RequestOp& op) { return op.request_range().serializable(); });
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

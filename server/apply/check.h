@@ -7,11 +7,11 @@
 
 #include <cstddef>
 
-#include "apply/request.h"
-#include "base/result.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/request.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 Status CheckRange(const etcdserverpb::RangeRequest& request);
 Status CheckPut(const PutView& request);
@@ -34,4 +34,4 @@ bool IsReadOnly(const etcdserverpb::TxnRequest& request);
 // Whether every range of a read-only transaction may be answered from this member's state alone.
 bool IsSerializable(const etcdserverpb::TxnRequest& request);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,14 +1,14 @@
-#include "apply/cluster_requests.h"
+#include "server/apply/cluster_requests.h"
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
-#include "base/fields.h"
-#include "membership/version.h"
-#include "storage/schema.h"
+#include "foundation/base/fields.h"
+#include "server/membership/version.h"
+#include "server/storage/schema.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 Result<Reply> ChangeAlarm(const etcdserverpb::AlarmRequest& request, State& state) {
   const auto kind = static_cast<AlarmKind>(request.alarm());
@@ -63,4 +63,4 @@ Result<Reply> SetDowngrade(const membershippb::DowngradeInfoSetRequest& request,
   return Reply{};
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -6,13 +6,13 @@
 // Thread: the raft+apply loop.
 #pragma once
 
-#include "apply/answer.h"
-#include "apply/state.h"
-#include "base/result.h"
+#include "foundation/base/result.h"
 #include "proto/membership.pb.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/answer.h"
+#include "server/apply/state.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 // Raises, clears or lists alarms.
 Result<Reply> ChangeAlarm(const etcdserverpb::AlarmRequest& request, State& state);
@@ -24,4 +24,4 @@ Result<Reply> SetMemberAttributes(const membershippb::ClusterMemberAttrSetReques
                                   State& state);
 Result<Reply> SetDowngrade(const membershippb::DowngradeInfoSetRequest& request, State& state);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,8 +1,8 @@
-#include "apply/compaction_hashes.h"
+#include "server/apply/compaction_hashes.h"
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 bool CompactionHashes::Wants(Revision at) const {
   // There is nothing to hash before the first revision, and StartHash takes 0 for the present.
@@ -37,4 +37,4 @@ const mvcc::HashTask::Hash* CompactionHashes::Find(Revision at) const {
   return nullptr;
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -19,11 +19,11 @@
 #include <memory>
 #include <utility>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "mvcc/store.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/mvcc/store.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 class CompactionHashes {
  public:
@@ -55,4 +55,4 @@ class CompactionHashes {
   std::deque<mvcc::HashTask::Hash> kept_;
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

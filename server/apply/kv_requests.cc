@@ -1,12 +1,12 @@
-#include "apply/kv_requests.h"
+#include "server/apply/kv_requests.h"
 
 #include <string>
 #include <utility>
 
-#include "apply/txn.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
+#include "server/apply/txn.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 // In all of these, every member makes the change. The quota and the response budget are this
 // member's own settings, so they may only turn the answer into an error.
@@ -57,4 +57,4 @@ Result<Reply> Compact(const etcdserverpb::CompactionRequest& request, State& sta
   return reply;
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -3,14 +3,14 @@
 // Thread: the raft+apply loop.
 #pragma once
 
-#include "apply/answer.h"
-#include "apply/request.h"
-#include "apply/response_budget.h"
-#include "apply/state.h"
-#include "base/result.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/answer.h"
+#include "server/apply/request.h"
+#include "server/apply/response_budget.h"
+#include "server/apply/state.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 Result<Reply> Put(const PutView& request, State& state);
 Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State& state,
@@ -18,4 +18,4 @@ Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State
 Result<Reply> Txn(const etcdserverpb::TxnRequest& request, State& state, ResponseBudget budget);
 Result<Reply> Compact(const etcdserverpb::CompactionRequest& request, State& state);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

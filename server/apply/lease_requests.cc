@@ -1,13 +1,13 @@
-#include "apply/lease_requests.h"
+#include "server/apply/lease_requests.h"
 
 #include <cstdint>
 #include <string>
 #include <vector>
 
-#include "base/etcd_errors.h"
-#include "base/fields.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/fields.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 Result<Reply> GrantLease(const etcdserverpb::LeaseGrantRequest& request, State& state) {
   const bool fits = state.quota.Admits(kLeaseCost);
@@ -36,4 +36,4 @@ Result<Reply> CheckpointLeases(const etcdserverpb::LeaseCheckpointRequest& reque
   return Reply{.revision = state.store.revision()};
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -3,12 +3,12 @@
 // Thread: the raft+apply loop.
 #pragma once
 
-#include "apply/answer.h"
-#include "apply/state.h"
-#include "base/result.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/answer.h"
+#include "server/apply/state.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 Result<Reply> GrantLease(const etcdserverpb::LeaseGrantRequest& request, State& state);
 // Also deletes the lease's keys, all in one revision.
@@ -16,4 +16,4 @@ Result<Reply> RevokeLease(const etcdserverpb::LeaseRevokeRequest& request, State
 // Notes the remaining time of leases, so that a new leader does not begin them anew.
 Result<Reply> CheckpointLeases(const etcdserverpb::LeaseCheckpointRequest& request, State& state);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -6,10 +6,10 @@
 #include <cstdint>
 #include <string>
 
-#include "base/result.h"
-#include "raft/types.h"
+#include "foundation/base/result.h"
+#include "server/raft/types.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 struct Outcome {
   std::uint64_t request_id = 0;  // 0: no client can wait for this entry
@@ -26,4 +26,4 @@ struct ChangeOutcome {
   bool removed_self = false;
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

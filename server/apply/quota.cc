@@ -1,8 +1,8 @@
-#include "apply/quota.h"
+#include "server/apply/quota.h"
 
 #include <algorithm>
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 constexpr std::uint64_t kPutOverhead = 256;
@@ -47,4 +47,4 @@ bool Quota::Admits(std::uint64_t cost) const {
   return used() + cost < static_cast<std::uint64_t>(shown_limit_);
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -17,7 +17,7 @@
 
 #include "proto/rpc.pb.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 inline constexpr std::int64_t kQuotaDefault = std::int64_t{2} << 30U;
 inline constexpr std::uint64_t kLeaseCost = 64;
@@ -59,4 +59,4 @@ class Quota {
   std::atomic<std::uint64_t> disk_looks_{0};
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,11 +1,11 @@
-#include "apply/reads.h"
+#include "server/apply/reads.h"
 
-#include "apply/check.h"
-#include "apply/txn.h"
-#include "base/check.h"
-#include "mvcc/range.h"
+#include "foundation/base/check.h"
+#include "server/apply/check.h"
+#include "server/apply/txn.h"
+#include "server/mvcc/range.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 Result<std::string> Reads::Range(const etcdserverpb::RangeRequest& request, Term term) const {
   const mvcc::RangeAnswer answer = TRY(store_.Range(mvcc::RangeQuery::FromProto(request)));
@@ -25,4 +25,4 @@ Result<std::string> Reads::Txn(const etcdserverpb::TxnRequest& request, Term ter
   return MakeAnswer(MakeHeader(identity_, reply.revision, term), reply.body);
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

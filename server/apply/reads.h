@@ -10,13 +10,13 @@
 #include <memory>
 #include <string>
 
-#include "apply/answer.h"
-#include "base/ids.h"
-#include "base/result.h"
-#include "mvcc/store.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/answer.h"
+#include "server/mvcc/store.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 class Reads {
  public:
@@ -36,4 +36,4 @@ class Reads {
   const Identity identity_;
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

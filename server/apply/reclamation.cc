@@ -1,17 +1,17 @@
-#include "apply/reclamation.h"
+#include "server/apply/reclamation.h"
 
 #include <optional>
 #include <utility>
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 bool Reclamation::Step() {
   if (running_ && !Ended()) return true;
   const Revision finished = store_.finished_compact_revision();
   const bool by_itself = quota_.disk_scarce() && finished != reclaimed_;
-  if (askers_.empty() && !by_itself) return false;
+  if (pending_.empty() && !by_itself) return false;
   if (finished < store_.compact_revision()) return true;  // the rows must be removed first
-  served_ = std::exchange(askers_, {});
+  served_ = std::exchange(pending_, {});
   reclaimed_ = finished;
   running_ = true;
   backend_.Reclaim();
@@ -32,4 +32,4 @@ bool Reclamation::Ended() {
   return true;
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -12,13 +12,13 @@
 #include <functional>
 #include <vector>
 
-#include "apply/quota.h"
-#include "base/ids.h"
-#include "base/result.h"
-#include "mvcc/store.h"
-#include "storage/backend.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/apply/quota.h"
+#include "server/mvcc/store.h"
+#include "server/storage/backend.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 class Reclamation {
  public:
@@ -29,7 +29,7 @@ class Reclamation {
 
   // Calls `done` when the rows that are compacted by now have left the files. Errors: the
   // backend's.
-  void Ask(Done done) { askers_.push_back(std::move(done)); }
+  void Ask(Done done) { pending_.push_back(std::move(done)); }
 
   // Starts the work, or looks whether it has ended. Returns true when it must be called again soon.
   bool Step();
@@ -40,8 +40,8 @@ class Reclamation {
   storage::Backend& backend_;
   const mvcc::Store& store_;
   const Quota& quota_;
-  std::vector<Done> askers_;  // waiting for the next run
-  std::vector<Done> served_;  // waiting for the present run
+  std::vector<Done> pending_;  // waiting for the next run
+  std::vector<Done> served_;   // waiting for the present run
   bool running_ = false;
   // The askers are answered when disk_looks() has reached this; 0: the backend is still at work.
   std::uint64_t answer_at_ = 0;
@@ -49,4 +49,4 @@ class Reclamation {
   Revision reclaimed_{-2};
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

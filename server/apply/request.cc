@@ -1,11 +1,11 @@
-#include "apply/request.h"
+#include "server/apply/request.h"
 
 #include <google/protobuf/io/coded_stream.h>
 
-#include "base/fields.h"
+#include "foundation/base/fields.h"
 #include "proto/raft_internal.pb.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 constexpr std::uint32_t kHeaderField = 100;
@@ -135,4 +135,4 @@ std::size_t PutSize(const PutView& put) {
          number(put.ignore_lease ? 1 : 0);
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -14,16 +14,16 @@
 #include <string>
 #include <string_view>
 
-#include "auth/caller.h"
-#include "base/ids.h"
+#include "foundation/base/ids.h"
+#include "server/auth/caller.h"
 
 namespace etcdserverpb {
 class InternalRaftRequest;
 }  // namespace etcdserverpb
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
-// The field numbers of InternalRaftRequest for the requests that CarryOut (carry_out.h) knows.
+// The field numbers of InternalRaftRequest for the requests that ApplyRequest (dispatch.h) knows.
 enum class RequestField : std::uint32_t {
   kNone = 0,  // an entry without a request
   kV2 = 2,
@@ -98,4 +98,4 @@ std::optional<PutView> DecodePut(std::string_view bytes);
 std::string EncodePut(const PutView& put);
 std::size_t PutSize(const PutView& put);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

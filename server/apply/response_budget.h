@@ -9,7 +9,7 @@
 
 #include <cstddef>
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 // The default of --quorate-max-write-response-bytes.
 inline constexpr std::size_t kWriteResponseBytesDefault = std::size_t{64} << 20U;
@@ -37,4 +37,4 @@ class ResponseBudget {
   bool exceeded_ = false;
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,6 +1,6 @@
-#include "apply/state.h"
+#include "server/apply/state.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 Error State::Fail(Error error) {
   fatal = error;
@@ -13,4 +13,4 @@ Error Unsupported(const std::string& what) {
                                          "from the cluster, or run a version that supports it"};
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -6,17 +6,17 @@
 
 #include <string>
 
-#include "apply/alarms.h"
-#include "apply/compaction_hashes.h"
-#include "apply/quota.h"
-#include "auth/book.h"
-#include "base/result.h"
-#include "lease/lessor.h"
-#include "membership/cluster.h"
-#include "mvcc/store.h"
-#include "storage/batch.h"
+#include "foundation/base/result.h"
+#include "server/apply/alarms.h"
+#include "server/apply/compaction_hashes.h"
+#include "server/apply/quota.h"
+#include "server/auth/auth_store.h"
+#include "server/lease/lessor.h"
+#include "server/membership/cluster.h"
+#include "server/mvcc/store.h"
+#include "server/storage/batch.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 struct State {
   storage::Batch& batch;  // the turn's, shared with the store
@@ -25,7 +25,7 @@ struct State {
   membership::Cluster& cluster;
   Quota quota;
   CompactionHashes compaction_hashes;
-  auth::Book book;
+  auth::AuthStore auth_store;
   std::size_t write_response_bytes_max;  // see response_budget.h
   Alarms alarms = {};
   // Not ok: this state can no longer be trusted, so the process must stop.
@@ -39,4 +39,4 @@ struct State {
 // wrong data, so it belongs into State::Fail.
 Error Unsupported(const std::string& what);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,9 +1,9 @@
-#include "apply/state_hash.h"
+#include "server/apply/state_hash.h"
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/crc32c.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 void StateHash::Fold(LogIndex index, Term term, const storage::Batch& batch, std::size_t first_op) {
   const std::uint64_t place = index.value % kWindow;
@@ -34,4 +34,4 @@ void StateHash::Mix(std::uint64_t value) {
   running_ ^= running_ >> 29U;
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -15,10 +15,10 @@
 #include <cstdint>
 #include <deque>
 
-#include "base/ids.h"
-#include "storage/batch.h"
+#include "foundation/base/ids.h"
+#include "server/storage/batch.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 class StateHash {
  public:
@@ -45,4 +45,4 @@ class StateHash {
   std::deque<Window> windows_;
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

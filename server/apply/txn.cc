@@ -1,4 +1,4 @@
-#include "apply/txn.h"
+#include "server/apply/txn.h"
 
 #include <algorithm>
 #include <compare>
@@ -6,13 +6,13 @@
 #include <optional>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/etcd_errors.h"
-#include "base/fields.h"
-#include "mvcc/range.h"
-#include "mvcc/record.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/fields.h"
+#include "server/mvcc/range.h"
+#include "server/mvcc/record.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 using etcdserverpb::Compare;
@@ -368,4 +368,4 @@ Error AppliedWithoutResponse(Revision revision, const ResponseBudget& budget) {
                                    " bytes (--quorate-max-write-response-bytes); do not repeat it"};
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

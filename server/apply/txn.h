@@ -11,15 +11,15 @@
 #include <string>
 #include <vector>
 
-#include "apply/answer.h"
-#include "apply/request.h"
-#include "apply/response_budget.h"
-#include "base/result.h"
-#include "mvcc/lease_book.h"
-#include "mvcc/store.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/answer.h"
+#include "server/apply/request.h"
+#include "server/apply/response_budget.h"
+#include "server/mvcc/lease_book.h"
+#include "server/mvcc/store.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 // Errors: compacted or future revision of a range; lease not found; key not found for ignore_value
 //   or ignore_lease. After these nothing has changed. kDataLoss: the store failed, and the process
@@ -48,4 +48,4 @@ Result<std::string> ApplyDeleteRange(const etcdserverpb::DeleteRangeRequest& req
 // kUnknown: clients take kResourceExhausted for "nothing happened", and may retry on kUnavailable.
 Error AppliedWithoutResponse(Revision revision, const ResponseBudget& budget);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

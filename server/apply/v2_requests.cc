@@ -1,13 +1,13 @@
-#include "apply/v2_requests.h"
+#include "server/apply/v2_requests.h"
 
 #include <string>
 
-#include "apply/request.h"
-#include "apply/state.h"
-#include "base/bytes.h"
-#include "membership/member.h"
+#include "foundation/base/bytes.h"
+#include "server/apply/request.h"
+#include "server/apply/state.h"
+#include "server/membership/member.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 constexpr std::string_view kVersionPath = "/0/version";
@@ -54,4 +54,4 @@ Result<etcdserverpb::InternalRaftRequest> TranslateV2(std::string_view entry) {
   return request;
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -9,13 +9,13 @@
 
 #include <string_view>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 #include "proto/raft_internal.pb.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 // Translates the entry into the request that newer members write for the same. Errors: it is any
 // other request of that store, or none at all. REQUIRES: FieldOf(entry) is kV2.
 Result<etcdserverpb::InternalRaftRequest> TranslateV2(std::string_view entry);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,11 +1,11 @@
-#include "apply/write_size.h"
+#include "server/apply/write_size.h"
 
 #include <algorithm>
 #include <string>
 
-#include "apply/txn.h"
+#include "server/apply/txn.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 // The tags, lengths, revisions, version and lease of a key-value pair, about at most.
@@ -148,4 +148,4 @@ Status CheckWriteSize(const etcdserverpb::DeleteRangeRequest& request, const mvc
   return estimate.Check();
 }
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

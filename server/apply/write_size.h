@@ -14,11 +14,11 @@
 
 #include <cstddef>
 
-#include "base/result.h"
-#include "mvcc/store.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/mvcc/store.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 struct WriteLimits {
   std::size_t request_bytes_max = 0;   // --max-request-bytes, so also the largest value
@@ -35,4 +35,4 @@ Status CheckWriteSize(const etcdserverpb::TxnRequest& request, mvcc::Store& stor
 Status CheckWriteSize(const etcdserverpb::DeleteRangeRequest& request, const mvcc::Store& store,
                       const WriteLimits& limits);
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

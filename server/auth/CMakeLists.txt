@@ -1,7 +1,5 @@
-quorate_room(auth
-  HEADERS base64.h book.h caller.h jwt.h password.h permission.h request_check.h signing_key.h simple_tokens.h tokens.h
-    user_revisions.h
-  SOURCES base64.cc book.cc book_changes.cc jwt.cc password.cc permission.cc request_check.cc signing_key.cc
+quorate_library(auth
+  SOURCES base64.cc auth_store.cc auth_store_changes.cc jwt.cc password.cc permission.cc request_check.cc signing_key.cc
     simple_tokens.cc tokens.cc user_revisions.cc
-  USES base io net storage proto
+  USES base proto io tls storage
   LINKS vendor::json vendor::openssl vendor::crypt)

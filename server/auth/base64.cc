@@ -1,8 +1,8 @@
-#include "auth/base64.h"
+#include "server/auth/base64.h"
 
 #include <cstddef>
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 constexpr std::string_view kStandardLetters =
@@ -54,4 +54,4 @@ std::optional<std::string> DecodeBase64(std::string_view text, Base64 form) {
   return bytes;
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 enum class Base64 : std::uint8_t { kStandard, kUrl };
 
@@ -20,4 +20,4 @@ std::string EncodeBase64(std::string_view bytes, Base64 form);
 // nullopt: the text does not have that form. As in Go, unused bits of the last letter may be set.
 std::optional<std::string> DecodeBase64(std::string_view text, Base64 form);
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

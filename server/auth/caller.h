@@ -9,7 +9,7 @@
 #include <cstdint>
 #include <string>
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 struct Caller {
   std::string user;
@@ -20,4 +20,4 @@ struct Caller {
   bool operator==(const Caller&) const = default;
 };
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

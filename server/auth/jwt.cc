@@ -1,14 +1,14 @@
-#include "auth/jwt.h"
+#include "server/auth/jwt.h"
 
 #include <array>
 #include <cmath>
 #include <cstdint>
 #include <nlohmann/json.hpp>
 
-#include "auth/base64.h"
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
+#include "server/auth/base64.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 using Json = nlohmann::json;
@@ -99,4 +99,4 @@ std::optional<Caller> ReadJwt(const SigningKey& key, std::string_view token, Wal
   return Caller{user->get<std::string>(), static_cast<std::uint64_t>(number)};
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -12,11 +12,11 @@
 #include <string>
 #include <string_view>
 
-#include "auth/caller.h"
-#include "auth/signing_key.h"
-#include "base/result.h"
+#include "foundation/base/result.h"
+#include "server/auth/caller.h"
+#include "server/auth/signing_key.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 using WallTime = std::chrono::system_clock::time_point;
 
@@ -27,4 +27,4 @@ Result<std::string> MakeJwt(const SigningKey& key, const Caller& caller, WallTim
 // lacks a claim.
 std::optional<Caller> ReadJwt(const SigningKey& key, std::string_view token, WallTime now);
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

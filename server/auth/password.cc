@@ -1,15 +1,15 @@
-#include "auth/password.h"
+#include "server/auth/password.h"
 
 #include <crypt.h>
 
 #include <memory>
 
-#include "auth/base64.h"
-#include "base/check.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
 #include "proto/rpc.pb.h"
+#include "server/auth/base64.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 constexpr std::size_t kPasswordBytesMax = 72;  // bcrypt reads no more
@@ -96,4 +96,4 @@ Status HashPasswordOf(etcdserverpb::AuthUserChangePasswordRequest& request, int 
   return ReplacePassword(request, cost, random);
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -18,15 +18,15 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "io/random.h"
+#include "foundation/base/result.h"
+#include "foundation/io/random.h"
 
 namespace etcdserverpb {
 class AuthUserAddRequest;
 class AuthUserChangePasswordRequest;
 }  // namespace etcdserverpb
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 inline constexpr int kBcryptCostMin = 4;
 inline constexpr int kBcryptCostMax = 31;
@@ -52,4 +52,4 @@ Status HashPasswordOf(etcdserverpb::AuthUserAddRequest& request, int cost, io::R
 Status HashPasswordOf(etcdserverpb::AuthUserChangePasswordRequest& request, int cost,
                       io::Random& random);
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -1,9 +1,9 @@
-#include "auth/permission.h"
+#include "server/auth/permission.h"
 
 #include <iterator>
 #include <utility>
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 constexpr std::string_view kFirstKey("\0", 1);  // no key is empty
@@ -72,4 +72,4 @@ bool IsGrantable(std::string_view key, std::string_view range_end) {
   return keys.single || keys.unbounded || key < range_end;
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

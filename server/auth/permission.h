@@ -18,10 +18,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 #include "proto/auth.pb.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 enum class Access : std::uint8_t { kRead, kWrite };
 
@@ -54,4 +54,4 @@ class Permissions {
 // greater than the key.
 bool IsGrantable(std::string_view key, std::string_view range_end);
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

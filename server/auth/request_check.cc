@@ -1,8 +1,8 @@
-#include "auth/request_check.h"
+#include "server/auth/request_check.h"
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 using etcdserverpb::InternalRaftRequest;
@@ -15,22 +15,22 @@ PutFacts FactsOf(const etcdserverpb::PutRequest& put) {
 // The checks of one request, for one caller.
 class Check {
  public:
-  Check(const Book& book, const Caller& caller, const LeaseKeys& lease_keys)
-      : book_(book), caller_(caller), lease_keys_(lease_keys) {}
+  Check(const AuthStore& auth_store, const Caller& caller, const LeaseKeys& lease_keys)
+      : auth_store_(auth_store), caller_(caller), lease_keys_(lease_keys) {}
 
   // For Range, DeleteRange, Compare and Put alike.
   template <typename Request>
   Status Keys(Access access, const Request& request) const {
-    return book_.CheckAccess(caller_, access,
-                             KeyRange::FromEtcd(request.key(), request.range_end()));
+    return auth_store_.CheckAccess(caller_, access,
+                                   KeyRange::FromEtcd(request.key(), request.range_end()));
   }
 
   Status Put(const PutFacts& put) const {
     const KeyRange key = KeyRange::FromEtcd(put.key, "");
-    TRY(book_.CheckAccess(caller_, Access::kWrite, key));
+    TRY(auth_store_.CheckAccess(caller_, Access::kWrite, key));
     // With a key attached, the lease could end only together with keys that others protect.
     TRY(Lease(Access::kWrite, put.lease));
-    if (put.prev_kv) TRY(book_.CheckAccess(caller_, Access::kRead, key));
+    if (put.prev_kv) TRY(auth_store_.CheckAccess(caller_, Access::kRead, key));
     return {};
   }
 
@@ -49,9 +49,9 @@ class Check {
   }
 
   Status Lease(Access access, LeaseId lease) const {
-    if (book_.CheckRoot(caller_).ok()) return {};
+    if (auth_store_.CheckRoot(caller_).ok()) return {};
     for (const std::string& key : lease_keys_(lease)) {
-      TRY(book_.CheckAccess(caller_, access, KeyRange::FromEtcd(key, "")));
+      TRY(auth_store_.CheckAccess(caller_, access, KeyRange::FromEtcd(key, "")));
     }
     return {};
   }
@@ -73,7 +73,7 @@ class Check {
     return {};
   }
 
-  const Book& book_;
+  const AuthStore& auth_store_;
   const Caller& caller_;
   const LeaseKeys& lease_keys_;
 };
@@ -94,11 +94,11 @@ Caller CallerOf(const InternalRaftRequest& request) {
   return {request.header().username(), request.header().auth_revision()};
 }
 
-Status CheckEntry(const Book& book, const Caller& caller, const InternalRaftRequest& request,
-                  const LeaseKeys& lease_keys) {
-  if (!book.enabled()) return {};
-  if (NeedsRoot(request)) return book.CheckRoot(caller);
-  const Check check(book, caller, lease_keys);
+Status CheckEntry(const AuthStore& auth_store, const Caller& caller,
+                  const InternalRaftRequest& request, const LeaseKeys& lease_keys) {
+  if (!auth_store.enabled()) return {};
+  if (NeedsRoot(request)) return auth_store.CheckRoot(caller);
+  const Check check(auth_store, caller, lease_keys);
   if (request.has_put()) return check.Put(FactsOf(request.put()));
   if (request.has_range()) return check.Keys(Access::kRead, request.range());
   if (request.has_delete_range()) return check.DeleteRange(request.delete_range());
@@ -108,27 +108,28 @@ Status CheckEntry(const Book& book, const Caller& caller, const InternalRaftRequ
   }
   // All users may ask about themselves and about the roles that they have.
   if (request.has_auth_user_get() && request.auth_user_get().name() != caller.user) {
-    return book.CheckRoot(caller);
+    return auth_store.CheckRoot(caller);
   }
-  if (request.has_auth_role_get() && !book.HasRole(caller.user, request.auth_role_get().role())) {
-    return book.CheckRoot(caller);
+  if (request.has_auth_role_get() &&
+      !auth_store.HasRole(caller.user, request.auth_role_get().role())) {
+    return auth_store.CheckRoot(caller);
   }
   return {};
 }
 
-Status CheckPut(const Book& book, const Caller& caller, const PutFacts& put,
+Status CheckPut(const AuthStore& auth_store, const Caller& caller, const PutFacts& put,
                 const LeaseKeys& lease_keys) {
-  return Check(book, caller, lease_keys).Put(put);
+  return Check(auth_store, caller, lease_keys).Put(put);
 }
 
-Status CheckTxn(const Book& book, const Caller& caller, const etcdserverpb::TxnRequest& request,
-                const LeaseKeys& lease_keys) {
-  return Check(book, caller, lease_keys).Txn(request);
+Status CheckTxn(const AuthStore& auth_store, const Caller& caller,
+                const etcdserverpb::TxnRequest& request, const LeaseKeys& lease_keys) {
+  return Check(auth_store, caller, lease_keys).Txn(request);
 }
 
-Status CheckLease(const Book& book, const Caller& caller, Access access, LeaseId lease,
+Status CheckLease(const AuthStore& auth_store, const Caller& caller, Access access, LeaseId lease,
                   const LeaseKeys& lease_keys) {
-  return Check(book, caller, lease_keys).Lease(access, lease);
+  return Check(auth_store, caller, lease_keys).Lease(access, lease);
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -17,15 +17,15 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/book.h"
-#include "auth/caller.h"
-#include "auth/permission.h"
-#include "base/ids.h"
-#include "base/result.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
 #include "proto/raft_internal.pb.h"
 #include "proto/rpc.pb.h"
+#include "server/auth/auth_store.h"
+#include "server/auth/caller.h"
+#include "server/auth/permission.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 // The keys attached to a lease; none when there is no such lease.
 using LeaseKeys = std::function<std::vector<std::string>(LeaseId)>;
@@ -33,7 +33,7 @@ using LeaseKeys = std::function<std::vector<std::string>(LeaseId)>;
 // The caller in the header of an entry.
 Caller CallerOf(const etcdserverpb::InternalRaftRequest& request);
 
-Status CheckEntry(const Book& book, const Caller& caller,
+Status CheckEntry(const AuthStore& auth_store, const Caller& caller,
                   const etcdserverpb::InternalRaftRequest& request, const LeaseKeys& lease_keys);
 
 // For a put whose entry was read without a message object.
@@ -42,16 +42,16 @@ struct PutFacts {
   LeaseId lease;
   bool prev_kv = false;
 };
-Status CheckPut(const Book& book, const Caller& caller, const PutFacts& put,
+Status CheckPut(const AuthStore& auth_store, const Caller& caller, const PutFacts& put,
                 const LeaseKeys& lease_keys);
 
 // For a transaction that is a read.
-Status CheckTxn(const Book& book, const Caller& caller, const etcdserverpb::TxnRequest& request,
-                const LeaseKeys& lease_keys);
+Status CheckTxn(const AuthStore& auth_store, const Caller& caller,
+                const etcdserverpb::TxnRequest& request, const LeaseKeys& lease_keys);
 
 // Whether the caller may read or write every key attached to the lease. Renewing a lease or ending
 // it is writing; asking for its keys is reading.
-Status CheckLease(const Book& book, const Caller& caller, Access access, LeaseId lease,
+Status CheckLease(const AuthStore& auth_store, const Caller& caller, Access access, LeaseId lease,
                   const LeaseKeys& lease_keys);
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

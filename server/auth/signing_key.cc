@@ -1,4 +1,4 @@
-#include "auth/signing_key.h"
+#include "server/auth/signing_key.h"
 
 #include <openssl/bn.h>
 #include <openssl/crypto.h>
@@ -14,11 +14,11 @@
 #include <cstdint>
 #include <utility>
 
-#include "base/check.h"
-#include "base/etcd_errors.h"
-#include "net/pem_file.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/tls/pem_file.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 enum class KeyFamily : std::uint8_t { kHmac, kRsa, kRsaPss, kEcdsa, kEd25519 };
 
@@ -32,9 +32,9 @@ struct Method {
 
 namespace {
 
-using Digesting = std::unique_ptr<EVP_MD_CTX, net::FreeWith<EVP_MD_CTX_free>>;
-using Number = std::unique_ptr<BIGNUM, net::FreeWith<BN_free>>;
-using EcdsaSignature = std::unique_ptr<ECDSA_SIG, net::FreeWith<ECDSA_SIG_free>>;
+using Digesting = std::unique_ptr<EVP_MD_CTX, tls::FreeWith<EVP_MD_CTX_free>>;
+using Number = std::unique_ptr<BIGNUM, tls::FreeWith<BN_free>>;
+using EcdsaSignature = std::unique_ptr<ECDSA_SIG, tls::FreeWith<ECDSA_SIG_free>>;
 
 // Errors that stay in the thread's queue would look like errors of the next TLS connection there.
 struct ErrorsCleared {
@@ -72,7 +72,7 @@ Error Unusable(std::string_view what) {
   return Error{Code::kInvalidArgument, std::string(what)};
 }
 
-bool IsGiven(const net::PemFile& file) {
+bool IsGiven(const tls::PemFile& file) {
   return !file.name.empty() || !file.bytes.empty();
 }
 
@@ -86,10 +86,10 @@ bool Fits(const EVP_PKEY* key, const Method& method) {
          method.curve == curve.data();
 }
 
-Result<net::KeyHandle> Fitting(Result<net::KeyHandle> key, const net::PemFile& file,
+Result<tls::KeyHandle> Fitting(Result<tls::KeyHandle> key, const tls::PemFile& file,
                                const Method& method) {
   if (!key.ok() || Fits(key->get(), method)) return key;
-  return net::BadFile(file.name, "its key does not fit sign-method=" + std::string(method.name) +
+  return tls::BadFile(file.name, "its key does not fit sign-method=" + std::string(method.name) +
                                      "; name the method for which the key was made");
 }
 
@@ -140,7 +140,7 @@ struct SigningKey::State {
 
   Method method;
   std::string secret;  // of kHmac
-  net::KeyHandle key;  // of the other families
+  tls::KeyHandle key;  // of the other families
   bool can_sign = true;
 };
 
@@ -149,8 +149,8 @@ SigningKey::~SigningKey() = default;
 SigningKey::SigningKey(SigningKey&&) noexcept = default;
 SigningKey& SigningKey::operator=(SigningKey&&) noexcept = default;
 
-Result<SigningKey> SigningKey::Load(std::string_view method, const net::PemFile& private_key,
-                                    const net::PemFile& public_key) {
+Result<SigningKey> SigningKey::Load(std::string_view method, const tls::PemFile& private_key,
+                                    const tls::PemFile& public_key) {
   const ErrorsCleared cleared;
   const auto* const known = std::find_if(kMethods.begin(), kMethods.end(),
                                          [&](const Method& each) { return each.name == method; });
@@ -166,15 +166,15 @@ Result<SigningKey> SigningKey::Load(std::string_view method, const net::PemFile&
   }
   state->can_sign = IsGiven(private_key);
   if (!state->can_sign && !IsGiven(public_key)) return Unusable("auth: missing key data");
-  net::KeyHandle public_half;
+  tls::KeyHandle public_half;
   if (IsGiven(public_key)) {
-    public_half = TRY(Fitting(net::ParsePublicKey(public_key), public_key, *known));
+    public_half = TRY(Fitting(tls::ParsePublicKey(public_key), public_key, *known));
   }
   if (!state->can_sign) {
     state->key = std::move(public_half);
     return SigningKey(std::move(state));
   }
-  state->key = TRY(Fitting(net::ParsePrivateKey(private_key), private_key, *known));
+  state->key = TRY(Fitting(tls::ParsePrivateKey(private_key), private_key, *known));
   if (public_half != nullptr && EVP_PKEY_eq(state->key.get(), public_half.get()) != 1) {
     return Unusable("auth: public and private keys don't match");
   }
@@ -230,4 +230,4 @@ bool SigningKey::Verify(std::string_view text, std::string_view signature) const
                           text.size()) == 1;
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

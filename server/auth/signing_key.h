@@ -15,18 +15,18 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "net/certificate.h"
+#include "foundation/base/result.h"
+#include "foundation/tls/certificate.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 class SigningKey {
  public:
-  // The keys may be saved in any way that net/pem_file.h lists. One of them may be {}: a public key
-  // alone can only check signatures. The HS methods take any bytes as `private_key` and ignore
-  // `public_key`. Errors name the file and never quote a key.
-  static Result<SigningKey> Load(std::string_view method, const net::PemFile& private_key,
-                                 const net::PemFile& public_key);
+  // The keys may be saved in any way that foundation/tls/pem_file.h lists. One of them may be {}: a
+  // public key alone can only check signatures. The HS methods take any bytes as `private_key` and
+  // ignore `public_key`. Errors name the file and never quote a key.
+  static Result<SigningKey> Load(std::string_view method, const tls::PemFile& private_key,
+                                 const tls::PemFile& public_key);
   ~SigningKey();
   SigningKey(SigningKey&&) noexcept;
   SigningKey& operator=(SigningKey&&) noexcept;
@@ -44,4 +44,4 @@ class SigningKey {
   std::unique_ptr<const State> state_;
 };
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -1,4 +1,4 @@
-#include "auth/simple_tokens.h"
+#include "server/auth/simple_tokens.h"
 
 #include <charconv>
 #include <cstddef>
@@ -6,7 +6,7 @@
 #include <system_error>
 #include <utility>
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 constexpr std::string_view kLetters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
@@ -15,7 +15,7 @@ constexpr std::chrono::seconds kSweepInterval{1};
 
 }  // namespace
 
-std::string MakeTokenLetters(io::Random& random) {
+std::string MakeTokenPrefix(io::Random& random) {
   std::string letters;
   while (letters.size() < kLetterCount) letters += kLetters[random.Below(kLetters.size())];
   return letters;
@@ -73,4 +73,4 @@ void SimpleTokens::Clear() {
   tokens_.clear();
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

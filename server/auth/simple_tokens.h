@@ -15,15 +15,15 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "base/ids.h"
-#include "base/mutex.h"
-#include "io/clock.h"
-#include "io/random.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/mutex.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/random.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 // The letters of a new token. The member that proposes an Authenticate entry draws them.
-std::string MakeTokenLetters(io::Random& random);
+std::string MakeTokenPrefix(io::Random& random);
 // REQUIRES: `index`, which is that of the token's entry, is above 0.
 std::string MakeSimpleToken(std::string_view letters, LogIndex index);
 // The index of the entry that makes the token; nullopt when the text is no simple token.
@@ -53,4 +53,4 @@ class SimpleTokens {
   io::Clock::Instant next_sweep_ QUORATE_GUARDED_BY(mutex_) = {};  // when Add drops expired ones
 };
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

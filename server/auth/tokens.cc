@@ -1,15 +1,15 @@
-#include "auth/tokens.h"
+#include "server/auth/tokens.h"
 
 #include <map>
 #include <utility>
 
-#include "auth/jwt.h"
-#include "base/bytes.h"
-#include "base/digest.h"
-#include "base/duration.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "foundation/base/duration.h"
+#include "foundation/base/etcd_errors.h"
+#include "server/auth/jwt.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 using Kind = TokenOptions::Kind;
@@ -55,9 +55,9 @@ std::string_view WithoutBearer(std::string_view token) {
   return token;
 }
 
-Result<net::PemFile> ReadKey(io::Disk& disk, const std::string& file) {
-  if (file.empty()) return net::PemFile{};
-  return net::PemFile{file, TRY(io::ReadFile(disk, file))};
+Result<tls::PemFile> ReadKey(io::Disk& disk, const std::string& file) {
+  if (file.empty()) return tls::PemFile{};
+  return tls::PemFile{file, TRY(io::ReadFile(disk, file))};
 }
 
 }  // namespace
@@ -90,8 +90,8 @@ Result<std::unique_ptr<Tokens>> Tokens::Make(const TokenOptions& options, io::Di
                                              const io::Clock& clock, io::Random& random) {
   std::optional<SigningKey> key;
   if (options.kind == Kind::kJwt) {
-    const net::PemFile private_key = TRY(ReadKey(disk, options.private_key_file));
-    const net::PemFile public_key = TRY(ReadKey(disk, options.public_key_file));
+    const tls::PemFile private_key = TRY(ReadKey(disk, options.private_key_file));
+    const tls::PemFile public_key = TRY(ReadKey(disk, options.public_key_file));
     key = TRY(SigningKey::Load(options.method, private_key, public_key));
   }
   return std::make_unique<Tokens>(clock, random, options, std::move(key));
@@ -117,7 +117,7 @@ Result<Caller> Tokens::Identify(const Credentials& credentials) {
   return Caller{std::string(*credentials.common_name), revision()};
 }
 
-Result<Caller> Tokens::IdentifyAgain(const Credentials& credentials, Result<Caller> before) {
+Result<Caller> Tokens::Reidentify(const Credentials& credentials, Result<Caller> before) {
   const bool is_signed = credentials.token && key_;
   if (is_signed && before.ok() && users_.IsOutdated(*before)) return errors::AuthOldRevision();
   if (is_signed || (before.ok() && before->revision == revision())) return before;
@@ -152,8 +152,8 @@ Caller Tokens::Root() const {
   return enabled() ? Caller{std::string(kRootUser), revision()} : Caller{};
 }
 
-std::string Tokens::DrawLetters() {
-  return options_.kind == Kind::kSimple ? MakeTokenLetters(random_) : "";
+std::string Tokens::GenerateTokenPrefix() {
+  return options_.kind == Kind::kSimple ? MakeTokenPrefix(random_) : "";
 }
 
 void Tokens::SetState(bool enabled, std::uint64_t revision) {
@@ -193,4 +193,4 @@ std::string Fingerprint(std::string_view token) {
   return ToHex(Sha256::Of(token)).substr(0, 12);
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -25,17 +25,17 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/caller.h"
-#include "auth/signing_key.h"
-#include "auth/simple_tokens.h"
-#include "auth/user_revisions.h"
-#include "base/ids.h"
-#include "base/result.h"
-#include "io/clock.h"
-#include "io/disk.h"
-#include "io/random.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
+#include "foundation/io/random.h"
+#include "server/auth/caller.h"
+#include "server/auth/signing_key.h"
+#include "server/auth/simple_tokens.h"
+#include "server/auth/user_revisions.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 struct TokenOptions {
   enum class Kind : std::uint8_t { kNone, kSimple, kJwt };
@@ -81,7 +81,7 @@ class Tokens {
   Result<Caller> Identify(const Credentials& credentials);
   // For a call that has waited since: what Identify would say now. Signatures are not checked
   // again, so this is quick enough for the loop.
-  Result<Caller> IdentifyAgain(const Credentials& credentials, Result<Caller> before);
+  Result<Caller> Reidentify(const Credentials& credentials, Result<Caller> before);
   // Whether the caller is a user that exists. A certificate can have any name.
   Status CheckUser(const Caller& caller) const;
   // The entry that will make a simple token which is not known yet; 0 for every other text.
@@ -91,12 +91,12 @@ class Tokens {
   Caller Root() const;
 
   // What to put into an Authenticate entry as `simple_token`; "" when tokens are not simple.
-  std::string DrawLetters();
+  std::string GenerateTokenPrefix();
 
   bool enabled() const { return enabled_.load(); }
   std::uint64_t revision() const { return revision_.load(); }
 
-  // The rest is for Book, on the loop.
+  // The rest is for AuthStore, on the loop.
 
   // Without authentication no simple token stays valid.
   void SetState(bool enabled, std::uint64_t revision);
@@ -129,4 +129,4 @@ class Tokens {
 // Twelve hex digits that tell tokens apart in a log.
 std::string Fingerprint(std::string_view token);
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -1,6 +1,6 @@
-#include "auth/user_revisions.h"
+#include "server/auth/user_revisions.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 void UserRevisions::Set(std::string_view user, std::uint64_t revision) {
   MutexLock lock(mutex_);
@@ -31,4 +31,4 @@ bool UserRevisions::IsOutdated(const Caller& caller) const {
   return caller.revision < (found == since_.end() ? last_removal_ : found->second);
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -15,10 +15,10 @@
 #include <string_view>
 #include <vector>
 
-#include "auth/caller.h"
-#include "base/mutex.h"
+#include "foundation/base/mutex.h"
+#include "server/auth/caller.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 class UserRevisions {
  public:
@@ -38,4 +38,4 @@ class UserRevisions {
   std::uint64_t last_removal_ QUORATE_GUARDED_BY(mutex_) = 0;
 };
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -1,4 +1,3 @@
-quorate_room(bolt
-  HEADERS format.h reader.h writer.h
+quorate_library(bolt
   SOURCES reader.cc writer.cc
   USES base io)

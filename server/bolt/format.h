@@ -10,7 +10,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 
 inline constexpr std::uint64_t kPageBytes = 4096;  // in the files that we write
 inline constexpr std::uint32_t kMagic = 0xED0CDAED;
@@ -65,4 +65,4 @@ inline std::uint64_t MetaChecksum(std::string_view bytes) {
   return hash;
 }
 
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

@@ -1,11 +1,11 @@
-#include "bolt/reader.h"
+#include "server/bolt/reader.h"
 
 #include <algorithm>
 #include <span>
 
-#include "bolt/format.h"
+#include "server/bolt/format.h"
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 namespace {
 
 constexpr std::size_t kDepthMax = 64;
@@ -214,4 +214,4 @@ Status Cursor::Take(Level& leaf) {
   return {};
 }
 
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

@@ -17,10 +17,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "io/disk.h"
+#include "foundation/base/result.h"
+#include "foundation/io/disk.h"
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 
 struct Bucket {
   std::string name;
@@ -101,4 +101,4 @@ class Cursor {
   std::string_view value_;
 };
 
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

@@ -1,12 +1,12 @@
-#include "bolt/writer.h"
+#include "server/bolt/writer.h"
 
 #include <algorithm>
 #include <concepts>
 #include <utility>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 namespace {
 
 // Etcd fills its sequential buckets to the same degree.
@@ -278,4 +278,4 @@ Result<Layout> WriteFile(io::Disk& disk, std::string_view path,
   return layout;
 }
 
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

@@ -25,12 +25,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/result.h"
-#include "bolt/format.h"
-#include "io/disk.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/result.h"
+#include "foundation/io/disk.h"
+#include "server/bolt/format.h"
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 
 // Sink: writes the next bytes of the file. The first call continues at page 2.
 using Sink = std::function<Status(Bytes)>;
@@ -113,4 +113,4 @@ std::string MetaPages(const Layout& layout);
 Result<Layout> WriteFile(io::Disk& disk, std::string_view path,
                          const std::function<Status(Writer&)>& fill);
 
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

@@ -1,4 +1,4 @@
-#include "config/config_file.h"
+#include "server/config/config_file.h"
 
 #include <yaml-cpp/depthguard.h>
 #include <yaml-cpp/yaml.h>
@@ -11,11 +11,11 @@
 #include <map>
 #include <utility>
 
-#include "config/flag_table.h"
-#include "config/flag_values.h"
-#include "config/text_file.h"
+#include "server/config/flag_table.h"
+#include "server/config/flag_values.h"
+#include "server/config/text_file.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 // The sections of etcd's file, and the prefix that the flags of their keys have.
@@ -242,4 +242,4 @@ Result<Options> ParseConfigFile(const std::string& bytes) {
   return options;
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

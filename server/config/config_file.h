@@ -8,14 +8,14 @@
 
 #include <string>
 
-#include "base/result.h"
-#include "config/options.h"
+#include "foundation/base/result.h"
+#include "server/config/options.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 // Parsing YAML takes up to a hundred times its size in memory.
 inline constexpr std::size_t kConfigFileBytesMax = std::size_t{1} << 20U;
 
 Result<Options> ParseConfigFile(const std::string& bytes);
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

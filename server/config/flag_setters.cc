@@ -1,11 +1,11 @@
-#include "config/flag_setters.h"
+#include "server/config/flag_setters.h"
 
 #include <cctype>
 
-#include "base/bytes.h"
-#include "base/log.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 // The feature gates of etcd 3.6. A gate for something that is not built is accepted with a warning,
@@ -184,4 +184,4 @@ Status SetFeatureGates(Options& options, std::string_view value) {
   return {};
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -16,12 +16,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
-#include "config/flag_values.h"
-#include "config/options.h"
-#include "membership/initial_cluster.h"
+#include "foundation/base/result.h"
+#include "server/config/flag_values.h"
+#include "server/config/options.h"
+#include "server/membership/initial_cluster.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 // Why the flags and feature gates for lease checkpoints have no effect.
 inline constexpr std::string_view kNoCheckpoints =
@@ -124,4 +124,4 @@ Status SetLogger(Options& options, std::string_view value);
 Status SetClusterId(Options& options, std::string_view value);
 Status SetFeatureGates(Options& options, std::string_view value);
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

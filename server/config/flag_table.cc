@@ -1,12 +1,12 @@
-#include "config/flag_table.h"
+#include "server/config/flag_table.h"
 
 #include <array>
 #include <string>
 
-#include "config/flag_setters.h"
-#include "config/flag_values.h"
+#include "server/config/flag_setters.h"
+#include "server/config/flag_values.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 using Set = Status (*)(Options&, std::string_view);
@@ -380,4 +380,4 @@ bool Options::IsSet(std::string_view flag) const {
   return false;
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

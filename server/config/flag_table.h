@@ -8,10 +8,10 @@
 #include <span>
 #include <string_view>
 
-#include "base/result.h"
-#include "config/options.h"
+#include "foundation/base/result.h"
+#include "server/config/options.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 enum class FlagKind { kWorks, kNoEffect };
 
@@ -43,4 +43,4 @@ Status SetFlag(Options& options, const Flag& flag, std::string_view value);
 // The text of --help.
 std::string HelpText();
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

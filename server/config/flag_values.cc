@@ -1,12 +1,12 @@
-#include "config/flag_values.h"
+#include "server/config/flag_values.h"
 
 #include <charconv>
 #include <limits>
 #include <utility>
 
-#include "base/duration.h"
+#include "foundation/base/duration.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 // Removes the prefix that names the base (0x, 0o, 0b or a leading 0), and returns the base.
@@ -87,4 +87,4 @@ std::vector<std::string> SplitCommas(std::string_view text) {
   }
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -7,9 +7,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 Error BadFlag(std::string text);  // kInvalidArgument
 
@@ -21,4 +21,4 @@ Result<std::int64_t> ParseSigned(std::string_view text);
 Result<std::chrono::nanoseconds> ParseDuration(std::string_view text);
 std::vector<std::string> SplitCommas(std::string_view text);
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

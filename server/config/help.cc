@@ -1,6 +1,6 @@
-#include "config/flag_table.h"
+#include "server/config/flag_table.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 constexpr std::size_t kHelpColumn = 42;
@@ -43,4 +43,4 @@ std::string HelpText() {
   return out;
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -13,10 +13,10 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "discovery/options.h"
+#include "foundation/base/ids.h"
+#include "server/discovery/options.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 // TlsFlags: the TLS flags of one kind of listeners, for clients or for peers. config/tls.h makes
 // net's options of them.
@@ -151,4 +151,4 @@ struct Options {
   bool IsSet(std::string_view flag) const;
 };
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

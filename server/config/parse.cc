@@ -1,15 +1,15 @@
-#include "config/parse.h"
+#include "server/config/parse.h"
 
 #include <algorithm>
 #include <array>
 #include <optional>
 #include <set>
 
-#include "config/flag_table.h"
-#include "config/old_addresses.h"
-#include "config/text_file.h"
+#include "server/config/flag_table.h"
+#include "server/config/legacy_address_flags.h"
+#include "server/config/text_file.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 constexpr std::string_view kEnvironmentPrefix = "ETCD_";
@@ -106,7 +106,7 @@ class Parser {
       }
       if (argument->name == "h") argument->name = "help";
       const bool is_config = argument->name == kConfigFile;
-      const bool is_old = OldAddresses::Knows(argument->name);
+      const bool is_old = LegacyAddressFlags::Knows(argument->name);
       const Flag* flag = is_config || is_old ? nullptr : FindFlag(argument->name);
       if (!is_config && !is_old && flag == nullptr) {
         if (IgnoredAsByEtcd(argument->name)) continue;
@@ -134,7 +134,7 @@ class Parser {
   }
 
   void Take(const Flag* flag, const std::string& name, const std::string& value) {
-    if (OldAddresses::Knows(name)) return TakeOld(name, value);
+    if (LegacyAddressFlags::Knows(name)) return TakeOld(name, value);
     if (flag == nullptr) {
       outcome_.config_file = value;
       return;
@@ -163,7 +163,7 @@ class Parser {
 
   void CheckEncoding(const Flag& flag, const std::string& source, const std::string& value) {
     if (std::find(kInMessages.begin(), kInMessages.end(), flag.name) == kInMessages.end()) return;
-    const std::string fault = FaultOf(value);
+    const std::string fault = EncodingErrorOf(value);
     if (!fault.empty()) outcome_.options.refused_when_new = source + ": " + fault;
   }
 
@@ -225,7 +225,7 @@ class Parser {
   const std::map<std::string, std::string>& environment_;
   std::set<std::string> given_;                 // canonical names
   std::map<std::string, std::string> spelled_;  // canonical name -> the user's spelling
-  OldAddresses old_addresses_;
+  LegacyAddressFlags old_addresses_;
   std::vector<ParseError> refusals_;
   ParseOutcome outcome_;
 };
@@ -237,4 +237,4 @@ ParseOutcome ParseCommandLine(const std::vector<std::string>& arguments,
   return Parser(arguments, environment).Run();
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -12,10 +12,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "config/options.h"
+#include "foundation/base/result.h"
+#include "server/config/options.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 // ParseError: why a start is refused, and the exit code, as in etcd: 2 for a command line that
 // cannot be read, 1 for values that are not allowed.
@@ -36,4 +36,4 @@ struct ParseOutcome {
 ParseOutcome ParseCommandLine(const std::vector<std::string>& arguments,
                               const std::map<std::string, std::string>& environment);
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -1,10 +1,10 @@
-#include "config/text_file.h"
+#include "server/config/text_file.h"
 
 #include <algorithm>
 #include <array>
 #include <cstdint>
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 void AppendUtf8(std::string& out, std::uint32_t point) {
@@ -121,7 +121,7 @@ std::string WithUnixLineEnds(std::string_view text) {
 
 }  // namespace
 
-std::string FaultOf(std::string_view value) {
+std::string EncodingErrorOf(std::string_view value) {
   for (std::size_t at = 0; at < value.size();) {
     const std::size_t size = CharacterAt(value.substr(at));
     if (size == 0) {
@@ -145,7 +145,7 @@ TextFile ReadText(std::string_view bytes) {
     const auto control = std::find_if(here.begin(), here.end(), [](char c) {
       return (static_cast<unsigned char>(c) < 0x20 && c != '\t') || c == 0x7f;
     });
-    if (const std::string fault = FaultOf(here); !fault.empty()) {
+    if (const std::string fault = EncodingErrorOf(here); !fault.empty()) {
       file.fault = "line " + std::to_string(line) + ": " + fault;
     } else if (control != here.end()) {
       file.fault = "line " + std::to_string(line) + ": control character " + HexByte(*control) +
@@ -157,4 +157,4 @@ TextFile ReadText(std::string_view bytes) {
   return file;
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -9,7 +9,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 struct TextFile {
   std::string text;
@@ -21,6 +21,6 @@ struct TextFile {
 TextFile ReadText(std::string_view bytes);
 
 // Makes the same check for a single value: returns "" or `byte 0xfc is not UTF-8; ...`.
-std::string FaultOf(std::string_view value);
+std::string EncodingErrorOf(std::string_view value);
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

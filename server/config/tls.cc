@@ -1,13 +1,13 @@
-#include "config/tls.h"
+#include "server/config/tls.h"
 
 #include <algorithm>
 #include <chrono>
 
-#include "config/flag_values.h"
-#include "net/certificate.h"
-#include "net/endpoint.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/tls/certificate.h"
+#include "server/config/flag_values.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 using Urls = std::vector<std::string>;
@@ -20,7 +20,7 @@ Urls Joined(Urls urls, const Urls& more) {
 }
 
 bool AnyAsksForTls(const Urls& urls) {
-  return std::any_of(urls.begin(), urls.end(), AsksForTls);
+  return std::any_of(urls.begin(), urls.end(), IsTlsUrl);
 }
 
 // As in etcd, --auto-tls counts only if there is no certificate. Then it replaces the other flags
@@ -37,12 +37,12 @@ std::string PeerFixtures(const Options& options) {
   return options.data_dir + "/fixtures/peer";
 }
 
-net::TlsServerOptions ServerSide(const Options& options, const TlsFlags& flags,
+tls::TlsServerOptions ServerSide(const Options& options, const TlsFlags& flags,
                                  const std::string& fixtures) {
-  net::TlsServerOptions tls;
+  tls::TlsServerOptions tls;
   if (IsSelfSigned(flags)) {
-    tls.cert_file = net::SelfSignedCertificate(fixtures);
-    tls.key_file = net::SelfSignedKey(fixtures);
+    tls.cert_file = tls::SelfSignedCertificate(fixtures);
+    tls.key_file = tls::SelfSignedKey(fixtures);
   } else {
     tls.cert_file = flags.cert_file;
     tls.key_file = flags.key_file;
@@ -58,9 +58,9 @@ net::TlsServerOptions ServerSide(const Options& options, const TlsFlags& flags,
   return tls;
 }
 
-net::TlsClientOptions ToPeers(const Options& options) {
+tls::TlsClientOptions ToPeers(const Options& options) {
   const TlsFlags& flags = options.peer_tls;
-  net::TlsClientOptions tls;
+  tls::TlsClientOptions tls;
   tls.min_version = options.tls_min_version;
   tls.max_version = options.tls_max_version;
   tls.cipher_suites = options.cipher_suites;
@@ -90,18 +90,18 @@ Status KeepFor(const Options& options, const TlsFlags& flags, const Urls& urls,
     hosts.push_back(endpoint.host);
   }
   constexpr std::uint64_t kHoursOfYear = std::uint64_t{365} * 24;
-  return net::KeepSelfSigned(fixtures, hosts,
+  return tls::KeepSelfSigned(fixtures, hosts,
                              std::chrono::hours(options.self_signed_cert_validity * kHoursOfYear));
 }
 
 // These are checked even if nothing asks for TLS.
 Status CheckProtocols(Options& options) {
-  TRY(net::CheckTlsVersions(options.tls_min_version, options.tls_max_version));
+  TRY(tls::CheckTlsVersions(options.tls_min_version, options.tls_max_version));
   if (options.tls_min_version == "TLS1.3" && !options.cipher_suites.empty()) {
     return BadFlag("cipher suites cannot be configured when only TLS1.3 is enabled");
   }
-  TRY(net::CheckCipherSuites(options.cipher_suites));
-  for (const std::string& suite : net::UnusedCipherSuites(options.cipher_suites)) {
+  TRY(tls::CheckCipherSuites(options.cipher_suites));
+  for (const std::string& suite : tls::UnusedCipherSuites(options.cipher_suites)) {
     options.warnings.push_back("the cipher suite " + suite +
                                " is broken and never used; remove it from --cipher-suites");
   }
@@ -166,7 +166,7 @@ Status CheckPeers(Options& options) {
                    flags.client_key_file + ", cert: " + flags.client_cert_file + "]");
   }
   for (const std::string& url : options.listen_peer_urls) {
-    if (!AsksForTls(url)) {
+    if (!IsTlsUrl(url)) {
       WarnOfPlaintext(options, flags, url, "HTTP", "--peer-client-cert-auth");
     } else if (!flags.HasCertificate() && !flags.auto_tls) {
       return BadFlag("cannot listen on TLS for " + url.substr(url.find("://") + 3) +
@@ -184,7 +184,7 @@ Status CheckClients(Options& options) {
   TRY(CheckSelfSigned(options, flags, "client"));
   for (const std::string& url :
        Joined(options.listen_client_urls, options.listen_client_http_urls)) {
-    if (!AsksForTls(url)) {
+    if (!IsTlsUrl(url)) {
       WarnOfPlaintext(options, flags, url, "http or unix", "--client-cert-auth");
     } else if (!has_certificate) {
       return BadFlag("TLS key/cert (--cert-file, --key-file) must be provided for client url " +
@@ -200,7 +200,7 @@ Status CheckClients(Options& options) {
 
 }  // namespace
 
-bool AsksForTls(std::string_view url) {
+bool IsTlsUrl(std::string_view url) {
   return url.starts_with("https://") || url.starts_with("unixs://");
 }
 
@@ -220,7 +220,7 @@ TlsOptions MakeTls(const Options& options) {
   return tls;
 }
 
-Status KeepSelfSignedCertificates(const Options& options) {
+Status EnsureSelfSignedCertificates(const Options& options) {
   TRY(KeepFor(options, options.peer_tls, options.listen_peer_urls, PeerFixtures(options)));
   return KeepFor(options, options.client_tls,
                  Joined(Joined(options.listen_client_urls, options.listen_client_http_urls),
@@ -237,9 +237,9 @@ Status CheckTls(Options& options) {
   TRY(CheckPeers(options));
   TRY(CheckClients(options));
   const TlsOptions tls = MakeTls(options);
-  if (tls.peers) TRY(net::Validate(*tls.peers));
-  if (tls.clients) TRY(net::Validate(*tls.clients));
-  return net::Validate(tls.to_peers);
+  if (tls.peers) TRY(tls::Validate(*tls.peers));
+  if (tls.clients) TRY(tls::Validate(*tls.clients));
+  return tls::Validate(tls.to_peers);
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

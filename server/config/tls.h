@@ -1,8 +1,8 @@
 // Tls: turns the TLS flags into net's options, after checks like etcd's.
 //
-//   TRY(KeepSelfSignedCertificates(options));  // for --auto-tls and --peer-auto-tls
+//   TRY(EnsureSelfSignedCertificates(options));  // for --auto-tls and --peer-auto-tls
 //   const TlsOptions tls = MakeTls(options);
-//   if (tls.clients) listen.tls = TRY(net::TlsServer::Make(*tls.clients));
+//   if (tls.clients) listen.tls = TRY(tls::TlsServer::Make(*tls.clients));
 //
 // REQUIRES: the options are Complete().
 #pragma once
@@ -10,31 +10,31 @@
 #include <optional>
 #include <string_view>
 
-#include "base/result.h"
-#include "config/options.h"
-#include "net/tls.h"
+#include "foundation/base/result.h"
+#include "foundation/tls/tls.h"
+#include "server/config/options.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 struct TlsOptions {
   // For the https:// and unixs:// URLs of --listen-client-urls, --listen-client-http-urls and
   // --listen-metrics-urls; nullopt: there are none.
-  std::optional<net::TlsServerOptions> clients;
-  std::optional<net::TlsServerOptions> peers;  // the same for --listen-peer-urls
+  std::optional<tls::TlsServerOptions> clients;
+  std::optional<tls::TlsServerOptions> peers;  // the same for --listen-peer-urls
   // For connections to other members. They may have https:// URLs even if this member has none.
-  net::TlsClientOptions to_peers;
+  tls::TlsClientOptions to_peers;
 };
 TlsOptions MakeTls(const Options& options);
 
 // Makes the certificates to which MakeTls refers for --auto-tls and --peer-auto-tls, in fixtures/
 // of the data directory. Keeps those that are there and have not expired.
-Status KeepSelfSignedCertificates(const Options& options);
+Status EnsureSelfSignedCertificates(const Options& options);
 
 // Checks what can be checked without reading the files, and adds warnings. Complete() calls this.
 // Errors: InvalidArgument with etcd's texts.
 Status CheckTls(Options& options);
 
 // Whether the URL is https:// or unixs://.
-bool AsksForTls(std::string_view url);
+bool IsTlsUrl(std::string_view url);
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -1,4 +1,4 @@
-#include "config/validate.h"
+#include "server/config/validate.h"
 
 #include <algorithm>
 #include <array>
@@ -7,11 +7,11 @@
 #include <optional>
 #include <type_traits>
 
-#include "config/flag_values.h"
-#include "config/tls.h"
-#include "net/resolver.h"
+#include "foundation/net/resolver.h"
+#include "server/config/flag_values.h"
+#include "server/config/tls.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 std::string Join(const std::vector<std::string>& parts, const std::string& separator) {
@@ -206,7 +206,7 @@ void AdvertiseHost(Options& options, const std::string& host) {
   const auto replace = [&](std::vector<std::string>& advertised, const char* by_default,
                            const std::string& listens) {
     if (advertised != std::vector<std::string>{by_default} || HostOf(listens) != "0.0.0.0") return;
-    advertised = {(AsksForTls(listens) ? "https://" : "http://") + bracketed +
+    advertised = {(IsTlsUrl(listens) ? "https://" : "http://") + bracketed +
                   listens.substr(listens.rfind(':'))};
     options.warnings.push_back("listening on 0.0.0.0: " + advertised.front() +
                                " is advertised, the address of the default route");
@@ -256,7 +256,7 @@ Status Complete(Options& options, const std::string& default_host) {
   AdvertiseHost(options, default_host);
   std::sort(options.initial_advertise_peer_urls.begin(), options.initial_advertise_peer_urls.end());
   FillPaths(options);
-  if (options.discovery.asked_for()) return {};
+  if (options.discovery.enabled()) return {};
   if (options.initial_cluster.empty()) {
     for (const std::string& url : options.initial_advertise_peer_urls) {
       options.initial_cluster +=
@@ -270,4 +270,4 @@ Status Complete(Options& options, const std::string& default_host) {
   return {};
 }
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -5,10 +5,10 @@
 
 #include <string>
 
-#include "base/result.h"
-#include "config/options.h"
+#include "foundation/base/result.h"
+#include "server/config/options.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 
 // Fills data_dir, wal_dir and initial_cluster when they are empty, and sorts the URL lists.
 // initial_cluster stays empty when a discovery shall find the members. Returns the first error that
@@ -18,4 +18,4 @@ namespace quorate::config {
 // listens on 0.0.0.0, this address replaces localhost in the advertised URLs.
 Status Complete(Options& options, const std::string& default_host = "");
 
-}  // namespace quorate::config
+}  // namespace quorate::server::config

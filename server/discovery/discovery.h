@@ -16,23 +16,23 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "discovery/options.h"
-#include "discovery/waiting.h"
-#include "io/srv_records.h"
-#include "membership/initial_cluster.h"
-#include "net/event_loop.h"
+#include "foundation/base/result.h"
+#include "foundation/io/srv_records.h"
+#include "foundation/net/event_loop.h"
+#include "server/discovery/options.h"
+#include "server/discovery/waiting.h"
+#include "server/membership/initial_cluster.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
-struct Newcomer {
+struct JoiningMember {
   std::string name;
   std::vector<std::string> peer_urls;  // that it advertises
   std::string cluster_token;           // --initial-cluster-token
   bool again = false;  // an earlier start may have registered it, and was interrupted
 };
 
-struct Surroundings {
+struct Environment {
   net::EventLoop& loop;
   Pause pause;
   membership::LookUp look_up;
@@ -44,8 +44,8 @@ struct FoundCluster {
   std::string cluster_token;    // from which the ids are made
 };
 
-// REQUIRES: options.asked_for().
-Result<FoundCluster> FindCluster(const Options& options, const Newcomer& newcomer,
-                                 const Surroundings& surroundings);
+// REQUIRES: options.enabled().
+Result<FoundCluster> FindCluster(const Options& options, const JoiningMember& joining,
+                                 const Environment& environment);
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

@@ -1,4 +1,4 @@
-#include "discovery/dns_cluster.h"
+#include "server/discovery/dns_cluster.h"
 
 #include <algorithm>
 #include <cctype>
@@ -6,10 +6,10 @@
 #include <map>
 #include <utility>
 
-#include "base/log.h"
-#include "net/endpoint.h"
+#include "foundation/base/log.h"
+#include "foundation/net/endpoint.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 std::string Lowercase(std::string text) {
@@ -19,7 +19,7 @@ std::string Lowercase(std::string text) {
 
 class DnsSearch {
  public:
-  DnsSearch(const Options& options, const DnsQuestion& question, const Pause& pause)
+  DnsSearch(const Options& options, const DnsQuery& question, const Pause& pause)
       : options_(options), question_(question), pause_(pause) {}
 
   Result<std::string> Run() {
@@ -123,7 +123,7 @@ class DnsSearch {
   }
 
   const Options& options_;
-  const DnsQuestion& question_;
+  const DnsQuery& question_;
   const Pause& pause_;
   std::vector<net::Endpoint> own_;
   std::vector<net::Endpoint> found_;
@@ -134,9 +134,9 @@ class DnsSearch {
 
 }  // namespace
 
-Result<std::string> FindInDns(const Options& options, const DnsQuestion& question,
+Result<std::string> FindInDns(const Options& options, const DnsQuery& question,
                               const Pause& pause) {
   return DnsSearch(options, question, pause).Run();
 }
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

@@ -16,15 +16,15 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "discovery/options.h"
-#include "discovery/waiting.h"
-#include "io/srv_records.h"
-#include "membership/initial_cluster.h"
+#include "foundation/base/result.h"
+#include "foundation/io/srv_records.h"
+#include "server/discovery/options.h"
+#include "server/discovery/waiting.h"
+#include "server/membership/initial_cluster.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
-struct DnsQuestion {
+struct DnsQuery {
   std::string name;                    // of the member that asks
   std::vector<std::string> peer_urls;  // that it advertises
   membership::LookUp look_up;          // called only if no record has the same text as a peer URL
@@ -32,7 +32,6 @@ struct DnsQuestion {
 };
 
 // Returns the members in the form of --initial-cluster.
-Result<std::string> FindInDns(const Options& options, const DnsQuestion& question,
-                              const Pause& pause);
+Result<std::string> FindInDns(const Options& options, const DnsQuery& question, const Pause& pause);
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

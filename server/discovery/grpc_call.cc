@@ -1,4 +1,4 @@
-#include "discovery/grpc_call.h"
+#include "server/discovery/grpc_call.h"
 
 #include <nghttp2/nghttp2.h>
 
@@ -9,10 +9,10 @@
 #include <string_view>
 #include <utility>
 
-#include "base/bytes.h"
-#include "net/connection.h"
+#include "foundation/base/bytes.h"
+#include "foundation/net/connection.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 constexpr std::size_t kPrefixBytes = 5;  // a flag for compression, then the length, big-endian
@@ -237,4 +237,4 @@ std::future<Result<std::string>> CallGrpc(net::EventLoop& loop, GrpcRequest requ
   return answer;
 }
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

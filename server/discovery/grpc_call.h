@@ -14,16 +14,16 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
-#include "net/endpoint.h"
-#include "net/event_loop.h"
-#include "net/tls.h"
+#include "foundation/base/result.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/net/event_loop.h"
+#include "foundation/tls/tls.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
 struct GrpcRequest {
   net::Endpoint endpoint;
-  std::shared_ptr<net::TlsClient> tls;  // needed if endpoint.tls
+  std::shared_ptr<tls::TlsClient> tls;  // needed if endpoint.tls
   std::string method;                   // "/etcdserverpb.KV/Range"
   std::string message;                  // encoded
   std::string token;                    // etcd's token of a user who has logged in; "": none
@@ -34,4 +34,4 @@ struct GrpcRequest {
 // Returns the encoded answer.
 std::future<Result<std::string>> CallGrpc(net::EventLoop& loop, GrpcRequest request);
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

@@ -1,4 +1,4 @@
-#include "discovery/join.h"
+#include "server/discovery/join.h"
 
 #include <algorithm>
 #include <charconv>
@@ -7,10 +7,10 @@
 #include <cstdint>
 #include <utility>
 
-#include "base/log.h"
-#include "membership/initial_cluster.h"
+#include "foundation/base/log.h"
+#include "server/membership/initial_cluster.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 using Members = std::vector<Registry::Member>;
@@ -149,4 +149,4 @@ Result<std::string> Join(Registry& registry, const Registry::Member& self, bool 
   return Joining(registry, self, pause).Run(again);
 }
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

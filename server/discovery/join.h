@@ -10,11 +10,11 @@
 
 #include <string>
 
-#include "base/result.h"
-#include "discovery/registry.h"
-#include "discovery/waiting.h"
+#include "foundation/base/result.h"
+#include "server/discovery/registry.h"
+#include "server/discovery/waiting.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
 // Returns the members in the form of --initial-cluster.
 //
@@ -22,4 +22,4 @@ namespace quorate::discovery {
 Result<std::string> Join(Registry& registry, const Registry::Member& self, bool again,
                          const Pause& pause);
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

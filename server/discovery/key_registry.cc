@@ -1,4 +1,4 @@
-#include "discovery/key_registry.h"
+#include "server/discovery/key_registry.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,11 +8,11 @@
 #include <utility>
 #include <vector>
 
-#include "discovery/grpc_call.h"
-#include "net/tls.h"
+#include "foundation/tls/tls.h"
 #include "proto/rpc.pb.h"
+#include "server/discovery/grpc_call.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 std::string_view WithoutBlanks(std::string_view text) {
@@ -36,7 +36,7 @@ Result<net::Endpoint> EndpointOf(const std::string& given, bool tls_without_sche
 class KeyRegistry final : public Registry {
  public:
   KeyRegistry(const Options& options, std::vector<net::Endpoint> endpoints,
-              std::shared_ptr<net::TlsClient> tls, net::EventLoop& loop, const Pause& pause)
+              std::shared_ptr<tls::TlsClient> tls, net::EventLoop& loop, const Pause& pause)
       : endpoints_(std::move(endpoints)), loop_(loop), pause_(pause), user_(options.user) {
     template_.tls = std::move(tls);
     template_.dial_timeout = std::chrono::ceil<std::chrono::milliseconds>(options.dial_timeout);
@@ -157,18 +157,18 @@ Result<std::unique_ptr<Registry>> OpenKeyRegistry(const Options& options, net::E
   for (const std::string& text : options.endpoints) {
     endpoints.push_back(TRY(EndpointOf(text, wants_tls)));
   }
-  std::shared_ptr<net::TlsClient> tls;
+  std::shared_ptr<tls::TlsClient> tls;
   if (std::any_of(endpoints.begin(), endpoints.end(), [](const auto& each) { return each.tls; })) {
-    net::TlsClientOptions files;
+    tls::TlsClientOptions files;
     files.cert_file = options.cert_file;
     files.key_file = options.key_file;
     files.trusted_ca_file = options.trusted_ca_file;
     files.insecure_skip_verify = options.insecure_skip_verify;
     files.alpn = {"h2"};
-    tls = TRY(net::TlsClient::Make(std::move(files)));
+    tls = TRY(tls::TlsClient::Make(std::move(files)));
   }
   return std::unique_ptr<Registry>(
       std::make_unique<KeyRegistry>(options, std::move(endpoints), std::move(tls), loop, pause));
 }
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

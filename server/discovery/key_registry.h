@@ -10,17 +10,17 @@
 
 #include <memory>
 
-#include "base/result.h"
-#include "discovery/options.h"
-#include "discovery/registry.h"
-#include "discovery/waiting.h"
-#include "net/event_loop.h"
+#include "foundation/base/result.h"
+#include "foundation/net/event_loop.h"
+#include "server/discovery/options.h"
+#include "server/discovery/registry.h"
+#include "server/discovery/waiting.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
 // Reads the TLS files, and connects to nothing yet. `loop` and `pause` must outlive the registry.
 // Errors: InvalidArgument for an endpoint that cannot be parsed, and those of net::TlsClient.
 Result<std::unique_ptr<Registry>> OpenKeyRegistry(const Options& options, net::EventLoop& loop,
                                                   const Pause& pause);
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
 struct Options {
   // DNS: --discovery-srv and --discovery-srv-name.
@@ -32,7 +32,7 @@ struct Options {
 
   // Whether the members register somewhere to find each other, so that a start has to wait.
   bool registers() const { return !url.empty() || !endpoints.empty(); }
-  bool asked_for() const { return registers() || !domain.empty(); }
+  bool enabled() const { return registers() || !domain.empty(); }
 };
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

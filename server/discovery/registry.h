@@ -10,9 +10,9 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
 class Registry {
  public:
@@ -34,4 +34,4 @@ class Registry {
   virtual Status Register(const Member& member) = 0;
 };
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

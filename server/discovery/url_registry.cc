@@ -1,4 +1,4 @@
-#include "discovery/url_registry.h"
+#include "server/discovery/url_registry.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,14 +8,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/json_nesting.h"
-#include "base/json_text.h"
-#include "base/log.h"
-#include "net/endpoint.h"
-#include "net/http_client.h"
-#include "net/tls.h"
+#include "foundation/base/json_nesting.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/log.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/tls/tls.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 constexpr auto kPatience = std::chrono::seconds(5);
@@ -78,11 +78,11 @@ std::uint64_t NumberField(const nlohmann::json& object, const char* name) {
 class UrlRegistry final : public Registry {
  public:
   UrlRegistry(Location place, std::optional<net::Endpoint> proxy,
-              std::shared_ptr<net::TlsClient> tls, net::EventLoop& loop, const Pause& pause)
+              std::shared_ptr<tls::TlsClient> tls, net::EventLoop& loop, const Pause& pause)
       : place_(std::move(place)),
         proxy_(std::move(proxy)),
         pause_(pause),
-        client_(loop, net::HttpClientOptions{.tls = std::move(tls)}) {}
+        client_(loop, http::HttpClientOptions{.tls = std::move(tls)}) {}
 
   std::string SizeKey() const override {
     return net::ToUrl(place_.endpoint) + place_.path + "/_config/size";
@@ -127,11 +127,11 @@ class UrlRegistry final : public Registry {
   // Returns the "node" of the answer.
   Result<nlohmann::json> Ask(const std::string& method, const std::string& below,
                              const std::string& form) {
-    const net::HttpResponse answer = TRY(Fetch(method, below, form));
+    const http::HttpResponse answer = TRY(Fetch(method, below, form));
     if (answer.status >= 500) {
       return Error{Code::kUnavailable, "client: etcd member " + net::ToUrl(place_.endpoint) +
                                            " returns server error [" +
-                                           std::string(net::ReasonPhrase(answer.status)) + "]"};
+                                           std::string(http::ReasonPhrase(answer.status)) + "]"};
     }
     if (!CheckNesting(answer.body).ok()) return NoRegistry(answer.status);
     const auto json = ParseJson(answer.body);
@@ -156,21 +156,21 @@ class UrlRegistry final : public Registry {
                      std::to_string(status) + " for " + place_.path + "; " + kHowToGetAUrl};
   }
 
-  Result<net::HttpResponse> Fetch(const std::string& method, const std::string& below,
-                                  const std::string& form) {
+  Result<http::HttpResponse> Fetch(const std::string& method, const std::string& below,
+                                   const std::string& form) {
     Location place = place_;
     place.path += below;
     for (int redirects = 0; redirects <= kRedirectsMax; ++redirects) {
-      net::HttpResponse answer = TRY(FetchOnce(place, method, form));
+      http::HttpResponse answer = TRY(FetchOnce(place, method, form));
       if (answer.status < 300 || answer.status >= 400) return answer;
       place = TRY(ParseLocation(std::string(answer.headers.Get("Location"))));
     }
     return Error{Code::kUnavailable, "client: too many redirects"};
   }
 
-  Result<net::HttpResponse> FetchOnce(const Location& place, const std::string& method,
-                                      const std::string& form) {
-    net::HttpRequest request;
+  Result<http::HttpResponse> FetchOnce(const Location& place, const std::string& method,
+                                       const std::string& form) {
+    http::HttpRequest request;
     request.method = method;
     request.target = place.path.empty() ? "/" : place.path;
     request.headers.Set("Host", net::ToHostPort(place.endpoint));
@@ -179,17 +179,17 @@ class UrlRegistry final : public Registry {
       request.body = form;
     }
     if (proxy_) request.target = net::ToUrl(place.endpoint) + request.target;
-    const auto promise = std::make_shared<std::promise<Result<net::HttpResponse>>>();
+    const auto promise = std::make_shared<std::promise<Result<http::HttpResponse>>>();
     client_.Fetch(
         proxy_.value_or(place.endpoint), std::move(request), kPatience, kJsonBytesMax,
-        [promise](Result<net::HttpResponse> answer) { promise->set_value(std::move(answer)); });
+        [promise](Result<http::HttpResponse> answer) { promise->set_value(std::move(answer)); });
     return Await(promise->get_future(), pause_);
   }
 
   const Location place_;
   const std::optional<net::Endpoint> proxy_;
   const Pause& pause_;
-  net::HttpClient client_;
+  http::HttpClient client_;
 };
 
 // A host:port without a scheme is meant as http.
@@ -221,9 +221,9 @@ Result<std::unique_ptr<Registry>> OpenUrlRegistry(const std::string& url, const 
   }
   auto through = TRY(ProxyOf(proxy, url));
   // With the CAs of the system. A redirect may lead to https, too.
-  auto tls = TRY(net::TlsClient::Make({}));
+  auto tls = TRY(tls::TlsClient::Make({}));
   return std::unique_ptr<Registry>(std::make_unique<UrlRegistry>(
       std::move(place), std::move(through), std::move(tls), loop, pause));
 }
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

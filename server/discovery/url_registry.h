@@ -10,16 +10,16 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
-#include "discovery/registry.h"
-#include "discovery/waiting.h"
-#include "net/event_loop.h"
+#include "foundation/base/result.h"
+#include "foundation/net/event_loop.h"
+#include "server/discovery/registry.h"
+#include "server/discovery/waiting.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
 // proxy: an HTTP proxy that makes the requests; "": none. `loop` and `pause` must outlive the
 // registry. Errors: InvalidArgument for a URL that cannot be used.
 Result<std::unique_ptr<Registry>> OpenUrlRegistry(const std::string& url, const std::string& proxy,
                                                   net::EventLoop& loop, const Pause& pause);
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

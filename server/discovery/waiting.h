@@ -5,9 +5,9 @@
 #include <functional>
 #include <future>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 
 // Waits for this time. Returns false, at once, when the process must end.
 using Pause = std::function<bool(std::chrono::milliseconds)>;
@@ -26,4 +26,4 @@ Result<T> Await(std::future<Result<T>> answer, const Pause& pause) {
   return answer.get();
 }
 
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

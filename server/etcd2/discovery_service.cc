@@ -1,4 +1,4 @@
-#include "etcd2/discovery_service.h"
+#include "server/etcd2/discovery_service.h"
 
 #include <array>
 #include <charconv>
@@ -11,19 +11,19 @@
 #include <system_error>
 #include <utility>
 
-#include "api/inner_call.h"
-#include "base/bytes.h"
-#include "etcd2/form.h"
-#include "etcd2/key_answer.h"
-#include "etcd2/next_change.h"
-#include "etcd2/page_call.h"
-#include "etcd2/place.h"
-#include "net/http.h"
-#include "net/http_server.h"
-#include "proto/queue.h"
+#include "foundation/base/bytes.h"
+#include "foundation/http/http.h"
+#include "foundation/http/http_server.h"
+#include "foundation/proto/queue.h"
 #include "proto/rpc.pb.h"
+#include "server/api/inner_call.h"
+#include "server/etcd2/form.h"
+#include "server/etcd2/key_path.h"
+#include "server/etcd2/key_response.h"
+#include "server/etcd2/next_change.h"
+#include "server/etcd2/v2_call.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 namespace {
 
 using etcdserverpb::TxnResponse;
@@ -39,7 +39,7 @@ bool IsSize(const std::string& text) {
 
 // PutQuery: a key to write, as the client has asked for it.
 struct PutQuery {
-  std::string key;  // as in a Place
+  std::string key;  // as in a KeyPath
   std::string value;
   bool create = false;  // only if there is no such key
 };
@@ -57,16 +57,16 @@ Status CheckOptions(const Form& form) {
   return {};
 }
 
-Result<PutQuery> QueryOf(const Place& place, const Form& form) {
+Result<PutQuery> QueryOf(const KeyPath& key_path, const Form& form) {
   TRY(CheckOptions(form));
   if (TRY(form.IsTrue("prevExist"))) {
     return Error{Code::kInvalidArgument, "\"prevExist\" can only be false in a discovery service"};
   }
   const std::string* const value = form.Find("value");
-  PutQuery query{.key = place.key,
+  PutQuery query{.key = key_path.key,
                  .value = value == nullptr ? "" : *value,
                  .create = form.Find("prevExist") != nullptr};
-  if (place.key.ends_with("/_config/size") && !IsSize(query.value)) {
+  if (key_path.key.ends_with("/_config/size") && !IsSize(query.value)) {
     return Error{Code::kInvalidArgument,
                  "invalid value for \"value\": expected the number of members"};
   }
@@ -84,7 +84,7 @@ etcdserverpb::TxnRequest RequestFor(const PutQuery& query) {
   return txn;
 }
 
-net::HttpResponse AnswerPut(const PutQuery& query, const TxnResponse& answer) {
+http::HttpResponse AnswerPut(const PutQuery& query, const TxnResponse& answer) {
   const std::int64_t index = answer.header().revision();
   if (!answer.succeeded()) return Refuse(kKeyExists, query.key, index);
   const etcdserverpb::PutResponse& put = answer.responses(0).response_put();
@@ -99,24 +99,24 @@ net::HttpResponse AnswerPut(const PutQuery& query, const TxnResponse& answer) {
                       {.action = action, .now = now, .before = before}, index);
 }
 
-void Write(const api::Context& context, const ExchangePtr& exchange, const Place& place,
+void Write(const api::Context& context, const ExchangePtr& exchange, const KeyPath& key_path,
            const std::string& body) {
-  if (place.folder) return exchange->Respond(Refuse(kNotAFile, place.key));
+  if (key_path.folder) return exchange->Respond(Refuse(kNotAFile, key_path.key));
   Form form;
   Status read = form.Add(body);  // first, because it counts more than the query
   if (read.ok()) read = form.Add(exchange->request().query());
   if (!read.ok()) return exchange->Respond(Refuse(kBadForm, read.error().message));
-  Result<PutQuery> query = QueryOf(place, form);
+  Result<PutQuery> query = QueryOf(key_path, form);
   if (!query.ok()) return exchange->Respond(Refuse(kBadField, query.error().message));
   const etcdserverpb::TxnRequest request = RequestFor(*query);
-  api::AskInside(
-      context, std::make_shared<PageCall>(exchange), request,
+  api::CallInternally(
+      context, std::make_shared<V2Call>(exchange), request,
       [exchange, query = std::move(*query)](const Result<TxnResponse>& answer) {
         exchange->Respond(answer.ok() ? AnswerPut(query, *answer) : RefuseFor(answer.error()));
       });
 }
 
-void Read(const api::Context& context, const ExchangePtr& exchange, const Place& place) {
+void Read(const api::Context& context, const ExchangePtr& exchange, const KeyPath& key_path) {
   Form form;
   Status fault = form.Add(exchange->request().query());
   if (!fault.ok()) return exchange->Respond(Refuse(kBadForm, fault.error().message));
@@ -126,32 +126,32 @@ void Read(const api::Context& context, const ExchangePtr& exchange, const Place&
   if (!since.ok()) return exchange->Respond(Refuse(kBadIndex, since.error().message));
   const Result<bool> wait = form.IsTrue("wait");
   if (!wait.ok()) return exchange->Respond(Refuse(kBadField, wait.error().message));
-  if (*wait) return AwaitChange(context, exchange, place, *since);
-  api::AskInside(
-      context, std::make_shared<PageCall>(exchange), RangeOf(place),
-      [exchange, place](const Result<etcdserverpb::RangeResponse>& answer) {
-        exchange->Respond(answer.ok() ? AnswerGet(place, *answer) : RefuseFor(answer.error()));
+  if (*wait) return AwaitChange(context, exchange, key_path, *since);
+  api::CallInternally(
+      context, std::make_shared<V2Call>(exchange), RangeOf(key_path),
+      [exchange, key_path](const Result<etcdserverpb::RangeResponse>& answer) {
+        exchange->Respond(answer.ok() ? AnswerGet(key_path, *answer) : RefuseFor(answer.error()));
       });
 }
 
-net::HttpResponse MethodRefused(const char* allowed) {
-  net::HttpResponse refusal = net::HttpResponse::Text(405, "Method Not Allowed");
+http::HttpResponse MethodRefused(const char* allowed) {
+  http::HttpResponse refusal = http::HttpResponse::Text(405, "Method Not Allowed");
   refusal.headers.Set("Allow", allowed);
   return refusal;
 }
 
 void ServeKeys(const api::Context& context, const ExchangePtr& exchange) {
-  const net::HttpRequest& request = exchange->request();
+  const http::HttpRequest& request = exchange->request();
   const bool write = request.method == "PUT";
   if (!write && request.method != "GET") return exchange->Respond(MethodRefused("GET,PUT"));
-  const std::optional<Place> place = FindPlace(request.path());
-  if (!place) {
+  const std::optional<KeyPath> key_path = ParseKeyPath(request.path());
+  if (!key_path) {
     return exchange->Respond(Refuse(kKeyNotFound, request.path().substr(kKeys.size())));
   }
-  if (!write) return Read(context, exchange, *place);
+  if (!write) return Read(context, exchange, *key_path);
   exchange->ReadBody(kFormBytesMax,
-                     [&context, exchange, place = *place](const Result<std::string>& body) {
-                       if (body.ok()) return Write(context, exchange, place, *body);
+                     [&context, exchange, key_path = *key_path](const Result<std::string>& body) {
+                       if (body.ok()) return Write(context, exchange, key_path, *body);
                        exchange->Respond(Refuse(kBadForm, body.error().message));
                      });
 }
@@ -165,7 +165,7 @@ void ServeNew(const api::Context& context, const ExchangePtr& exchange) {
   const std::string size = given == nullptr || given->empty() ? "3" : *given;
   if (!read.ok() || !IsSize(size)) {
     return exchange->Respond(
-        net::HttpResponse::Text(400, "invalid size; use /new?size=N for N members"));
+        http::HttpResponse::Text(400, "invalid size; use /new?size=N for N members"));
   }
   std::string key(kRegistries[0]);
   std::string token;
@@ -174,15 +174,15 @@ void ServeNew(const api::Context& context, const ExchangePtr& exchange) {
   key += ToHex(token);
   std::string url = exchange->connection().tls() ? "https://" : "http://";
   url.append(exchange->request().headers.Get("Host")).append(kKeys).append(key);
-  api::AskInside(context, std::make_shared<PageCall>(exchange),
-                 RequestFor({.key = key + "/_config/size", .value = size, .create = true}),
-                 [exchange, url](const Result<TxnResponse>& answer) {
-                   if (!answer.ok()) return exchange->Respond(RefuseFor(answer.error()));
-                   net::HttpResponse response;
-                   response.headers.Set("Content-Type", "text/plain; charset=utf-8");
-                   response.body = url;
-                   exchange->Respond(std::move(response));
-                 });
+  api::CallInternally(context, std::make_shared<V2Call>(exchange),
+                      RequestFor({.key = key + "/_config/size", .value = size, .create = true}),
+                      [exchange, url](const Result<TxnResponse>& answer) {
+                        if (!answer.ok()) return exchange->Respond(RefuseFor(answer.error()));
+                        http::HttpResponse response;
+                        response.headers.Set("Content-Type", "text/plain; charset=utf-8");
+                        response.body = url;
+                        exchange->Respond(std::move(response));
+                      });
 }
 
 }  // namespace
@@ -195,4 +195,4 @@ void RegisterDiscoveryService(rpc::Router& pages, const api::Context& context) {
   pages.Http("/new", [&context](const ExchangePtr& exchange) { ServeNew(context, exchange); });
 }
 
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

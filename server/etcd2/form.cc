@@ -1,4 +1,4 @@
-#include "etcd2/form.h"
+#include "server/etcd2/form.h"
 
 #include <algorithm>
 #include <array>
@@ -6,9 +6,9 @@
 #include <optional>
 #include <system_error>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 namespace {
 
 Result<std::string> Decode(std::string_view text) {
@@ -79,4 +79,4 @@ Result<std::int64_t> Form::Number(std::string_view name) const {
   return number;
 }
 
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

@@ -11,9 +11,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 
 class Form {
  public:
@@ -31,4 +31,4 @@ class Form {
   std::vector<std::pair<std::string, std::string>> fields_;
 };
 
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

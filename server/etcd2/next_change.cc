@@ -1,18 +1,19 @@
-#include "etcd2/next_change.h"
+#include "server/etcd2/next_change.h"
 
 #include <utility>
 
-#include "api/inner_call.h"
-#include "etcd2/key_answer.h"
+#include "server/api/inner_call.h"
+#include "server/etcd2/key_response.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 namespace {
 
 // nullptr: none of the keys is shown.
-const mvccpb::KeyValue* OldestChange(const Place& place, const etcdserverpb::RangeResponse& found) {
+const mvccpb::KeyValue* OldestChange(const KeyPath& key_path,
+                                     const etcdserverpb::RangeResponse& found) {
   const mvccpb::KeyValue* oldest = nullptr;
   for (const mvccpb::KeyValue& kv : found.kvs()) {
-    if (!Shows(place, kv.key())) continue;
+    if (!Shows(key_path, kv.key())) continue;
     if (oldest == nullptr || kv.mod_revision() < oldest->mod_revision()) oldest = &kv;
   }
   return oldest;
@@ -20,21 +21,22 @@ const mvccpb::KeyValue* OldestChange(const Place& place, const etcdserverpb::Ran
 
 }  // namespace
 
-NextChange::NextChange(const api::State& state, ExchangePtr exchange, Place place,
+NextChange::NextChange(const api::State& state, ExchangePtr exchange, KeyPath key_path,
                        std::int64_t since)
     : state_(state),
       exchange_(std::move(exchange)),
-      call_(std::make_shared<PageCall>(exchange_)),
-      place_(std::move(place)),
+      call_(std::make_shared<V2Call>(exchange_)),
+      key_path_(std::move(key_path)),
       since_(since) {}
 
-void NextChange::Look() {
-  etcdserverpb::RangeRequest request = RangeOf(place_);
+void NextChange::Refresh() {
+  etcdserverpb::RangeRequest request = RangeOf(key_path_);
   request.set_min_mod_revision(since_);
-  api::AskInside(state_, call_, request,
-                 [self = shared_from_this()](const Result<etcdserverpb::RangeResponse>& answer) {
-                   self->state_.node->Post([self, answer] { self->Found(answer); });
-                 });
+  api::CallInternally(
+      state_, call_, request,
+      [self = shared_from_this()](const Result<etcdserverpb::RangeResponse>& answer) {
+        self->state_.node->Post([self, answer] { self->Found(answer); });
+      });
 }
 
 void NextChange::Found(const Result<etcdserverpb::RangeResponse>& answer) {
@@ -43,7 +45,7 @@ void NextChange::Found(const Result<etcdserverpb::RangeResponse>& answer) {
   const std::int64_t index = answer->header().revision();
   if (since_ == 0) {
     since_ = index + 1;
-  } else if (const mvccpb::KeyValue* change = OldestChange(place_, *answer)) {
+  } else if (const mvccpb::KeyValue* change = OldestChange(key_path_, *answer)) {
     const bool created = change->create_revision() == change->mod_revision();
     return exchange_->Respond(
         AnswerChange(200, {.action = created ? "create" : "set", .now = *change}, index));
@@ -52,7 +54,7 @@ void NextChange::Found(const Result<etcdserverpb::RangeResponse>& answer) {
 }
 
 void NextChange::Watch(std::int64_t from) {
-  const etcdserverpb::RangeRequest range = RangeOf(place_);
+  const etcdserverpb::RangeRequest range = RangeOf(key_path_);
   watch::CreateRequest request;
   request.key = range.key();
   request.range_end = range.range_end();
@@ -70,7 +72,7 @@ bool NextChange::Offer(watch::Response& response) {
   state_.node->Post([self = shared_from_this()] {
     if (self->given_up_) return;
     self->StopWatching();
-    self->Look();
+    self->Refresh();
   });
   return true;
 }
@@ -85,16 +87,16 @@ void NextChange::GiveUp() {
   StopWatching();
 }
 
-void AwaitChange(const api::Context& context, const ExchangePtr& exchange, const Place& place,
+void AwaitChange(const api::Context& context, const ExchangePtr& exchange, const KeyPath& key_path,
                  std::int64_t since) {
   const auto change = std::make_shared<std::shared_ptr<NextChange>>();
-  context.OnLoop([change, exchange, place, since](const api::State& state) {
-    *change = std::make_shared<NextChange>(state, exchange, place, since);
-    (*change)->Look();
+  context.OnLoop([change, exchange, key_path, since](const api::State& state) {
+    *change = std::make_shared<NextChange>(state, exchange, key_path, since);
+    (*change)->Refresh();
   });
   exchange->OnCancel([&context, change] {
     context.OnLoop([change](const api::State& /*state*/) { (*change)->GiveUp(); });
   });
 }
 
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

@@ -15,21 +15,21 @@
 #include <memory>
 #include <optional>
 
-#include "api/context.h"
-#include "base/result.h"
-#include "etcd2/page_call.h"
-#include "etcd2/place.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
-#include "watch/hub.h"
+#include "server/api/context.h"
+#include "server/etcd2/key_path.h"
+#include "server/etcd2/v2_call.h"
+#include "server/watch/hub.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 
 class NextChange final : public watch::Sink, public std::enable_shared_from_this<NextChange> {
  public:
   // since: the lowest index of a change that counts; 0: the next change from now on.
-  NextChange(const api::State& state, ExchangePtr exchange, Place place, std::int64_t since);
+  NextChange(const api::State& state, ExchangePtr exchange, KeyPath key_path, std::int64_t since);
 
-  void Look();
+  void Refresh();
   // The client has gone.
   void GiveUp();
 
@@ -43,8 +43,8 @@ class NextChange final : public watch::Sink, public std::enable_shared_from_this
 
   const api::State& state_;
   const ExchangePtr exchange_;
-  const std::shared_ptr<const PageCall> call_;
-  const Place place_;
+  const std::shared_ptr<const V2Call> call_;
+  const KeyPath key_path_;
   std::int64_t since_;
   std::optional<watch::StreamId> watch_;
   bool woken_ = false;  // the end of this watch is posted
@@ -52,7 +52,7 @@ class NextChange final : public watch::Sink, public std::enable_shared_from_this
 };
 
 // Answers the request with the next change. Call it inside the handler.
-void AwaitChange(const api::Context& context, const ExchangePtr& exchange, const Place& place,
+void AwaitChange(const api::Context& context, const ExchangePtr& exchange, const KeyPath& key_path,
                  std::int64_t since);
 
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

@@ -5,13 +5,13 @@
 #include <set>
 #include <utility>
 
-#include "auth/base64.h"
-#include "base/fields.h"
-#include "gateway/json_reader.h"
-#include "gateway/json_scanner.h"
-#include "gateway/transcoder.h"
+#include "foundation/base/fields.h"
+#include "server/auth/base64.h"
+#include "server/gateway/json_reader.h"
+#include "server/gateway/json_scanner.h"
+#include "server/gateway/transcoder.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 using google::protobuf::Descriptor;
@@ -231,4 +231,4 @@ Result<std::string> MessageFromJson(std::string_view json, const Descriptor& typ
                                              std::to_string(bytes_max) + ")"};
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

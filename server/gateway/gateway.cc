@@ -1,29 +1,29 @@
-#include "gateway/gateway.h"
+#include "server/gateway/gateway.h"
 
 #include <memory>
 #include <string>
 #include <string_view>
 #include <utility>
 
-#include "gateway/error_answer.h"
-#include "gateway/json_values.h"
-#include "gateway/routes.h"
-#include "gateway/stream_call.h"
-#include "gateway/transcoder.h"
-#include "gateway/unary_call.h"
-#include "rpc/grpc_wire.h"
+#include "server/gateway/error_response.h"
+#include "server/gateway/json_values.h"
+#include "server/gateway/routes.h"
+#include "server/gateway/stream_call.h"
+#include "server/gateway/transcoder.h"
+#include "server/gateway/unary_call.h"
+#include "server/rpc/grpc_wire.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
-using ExchangePtr = std::shared_ptr<net::HttpExchange>;
+using ExchangePtr = std::shared_ptr<http::HttpExchange>;
 
 constexpr std::string_view kPrefix = "/v3/";
 constexpr std::string_view kFormerPrefix = "/v3beta/";
 constexpr std::size_t kJsonBytesPerByte = 8;
 
 // From the header Grpc-Timeout.
-Result<Deadline> DeadlineOf(const net::HttpRequest& request) {
+Result<Deadline> DeadlineOf(const http::HttpRequest& request) {
   const std::string_view timeout = request.headers.Get("Grpc-Timeout");
   if (timeout.empty()) return Deadline();
   const auto parsed = rpc::ParseTimeout(timeout);
@@ -51,15 +51,15 @@ class Gateway {
 
   void Serve(const ExchangePtr& exchange) const {
     const Status served = TryToServe(exchange);
-    if (!served.ok()) exchange->Respond(ErrorAnswer(served.error()));
+    if (!served.ok()) exchange->Respond(ErrorResponse(served.error()));
   }
 
  private:
   Status TryToServe(const ExchangePtr& exchange) const {
-    const net::HttpRequest& request = exchange->request();
+    const http::HttpRequest& request = exchange->request();
     const auto& tls = exchange->connection().tls();
     if (tls && !tls->common_name.empty() && options_.certificates_name_users()) {
-      exchange->Respond(net::HttpResponse::Text(
+      exchange->Respond(http::HttpResponse::Text(
           400,
           "CommonName of client sending a request against gateway will be ignored and not used as "
           "expected"));
@@ -94,7 +94,7 @@ class Gateway {
     exchange->ReadBody(json_bytes_max, [start = std::move(start), &method,
                                         bytes_max](const Result<std::string>& body) {
       auto message = body.ok() ? OnlyMessage(*body, *start.route, bytes_max) : body;
-      if (!message.ok()) return start.exchange->Respond(ErrorAnswer(message.error()));
+      if (!message.ok()) return start.exchange->Respond(ErrorResponse(message.error()));
       if (method.unary) {
         CallUnary(start, method.unary, std::move(*message));
       } else {
@@ -116,4 +116,4 @@ void Register(rpc::Router& pages, const rpc::Router& methods, const Options& opt
   }
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

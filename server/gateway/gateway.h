@@ -8,7 +8,7 @@
 // websockets, which etcd offers for streams, are not supported.
 //
 // The bodies are JSON whatever Content-Type says. transcoder.h has the form of the messages,
-// error_answer.h that of errors, stream_call.h that of streams.
+// error_response.h that of errors, stream_call.h that of streams.
 //
 // Thread: Register before the routers are used.
 // Source: etcd server/embed/serve.go; grpc-gateway runtime (behaviour).
@@ -17,9 +17,9 @@
 #include <cstddef>
 #include <functional>
 
-#include "rpc/router.h"
+#include "server/rpc/router.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 struct Options {
   // Limit for a request in protobuf's encoding, as rpc::ServerOptions has it. Its JSON may be eight
@@ -35,4 +35,4 @@ struct Options {
 // outlive the last request.
 void Register(rpc::Router& pages, const rpc::Router& methods, const Options& options);
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -1,8 +1,8 @@
-#include "gateway/http_call.h"
+#include "server/gateway/http_call.h"
 
 #include <utility>
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 // etcd's server knows by this name that a call came through the gateway.
@@ -74,4 +74,4 @@ void HttpCall::Ended(int code) {
   DropCallbacks();
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -17,20 +17,20 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "gateway/routes.h"
-#include "net/event_loop.h"
-#include "net/http_server.h"
-#include "rpc/call.h"
-#include "rpc/method_counters.h"
+#include "foundation/base/result.h"
+#include "foundation/http/http_server.h"
+#include "foundation/net/event_loop.h"
+#include "server/gateway/routes.h"
+#include "server/rpc/call.h"
+#include "server/rpc/method_counters.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 using Deadline = std::optional<std::chrono::steady_clock::time_point>;
 
 // CallStart: what is known of a call before its messages.
 struct CallStart {
-  std::shared_ptr<net::HttpExchange> exchange;
+  std::shared_ptr<http::HttpExchange> exchange;
   const Route* route;
   rpc::MethodCounters* counters;  // of its method
   bool timed;                     // whether counters want to know how long it takes
@@ -53,7 +53,7 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
   bool has_metadata(std::string_view name) const;
   const Deadline& deadline() const { return start_.deadline; }
   const std::string& remote_address() const { return remote_address_; }
-  const std::optional<net::TlsPeer>& tls() const { return tls_; }
+  const std::optional<tls::TlsPeer>& tls() const { return tls_; }
   net::EventLoop& loop() const { return start_.exchange->loop(); }
   bool cancelled() const { return cancelled_.load(std::memory_order_acquire); }
 
@@ -62,8 +62,8 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
   bool ClaimAnswer() { return !answered_.exchange(true); }
 
  protected:
-  net::HttpExchange& exchange() const { return *start_.exchange; }
-  const std::shared_ptr<net::HttpExchange>& shared_exchange() const { return start_.exchange; }
+  http::HttpExchange& exchange() const { return *start_.exchange; }
+  const std::shared_ptr<http::HttpExchange>& shared_exchange() const { return start_.exchange; }
   rpc::MethodCounters& counters() const { return *start_.counters; }
   // Whether nothing has ended the call yet.
   bool open() const { return open_; }
@@ -82,7 +82,7 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
 
   const CallStart start_;
   const std::string remote_address_;
-  const std::optional<net::TlsPeer> tls_;
+  const std::optional<tls::TlsPeer> tls_;
   net::Timer timer_;
   std::chrono::steady_clock::time_point began_;
   bool open_ = true;
@@ -102,7 +102,7 @@ class CallHandle : public Interface {
   bool has_metadata(std::string_view name) const override { return call_->has_metadata(name); }
   Deadline deadline() const override { return call_->deadline(); }
   const std::string& remote_address() const override { return call_->remote_address(); }
-  const std::optional<net::TlsPeer>& tls() const override { return call_->tls(); }
+  const std::optional<tls::TlsPeer>& tls() const override { return call_->tls(); }
   net::EventLoop& loop() const override { return call_->loop(); }
   bool cancelled() const override { return call_->cancelled(); }
   void OnCancel(std::function<void()> cancelled) override { call_->OnCancel(std::move(cancelled)); }
@@ -113,4 +113,4 @@ class CallHandle : public Interface {
 
 inline constexpr std::string_view kNoAnswer = "handler gave no answer";
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -1,11 +1,11 @@
-#include "gateway/json_reader.h"
+#include "server/gateway/json_reader.h"
 
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "gateway/json_text.h"
+#include "foundation/base/bytes.h"
+#include "server/gateway/json_text.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 constexpr std::string_view kBetween = " \t\r\n,:";
@@ -150,4 +150,4 @@ std::string JsonReader::Position(std::size_t at) const {
   return "(line " + std::to_string(line) + ":" + std::to_string(column) + "): ";
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

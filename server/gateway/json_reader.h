@@ -13,9 +13,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 struct JsonToken {
   enum class Kind : std::uint8_t {
@@ -64,4 +64,4 @@ class JsonReader {
   std::size_t at_ = 0;
 };
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

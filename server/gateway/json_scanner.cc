@@ -1,9 +1,9 @@
-#include "gateway/json_scanner.h"
+#include "server/gateway/json_scanner.h"
 
-#include "base/bytes.h"
-#include "gateway/json_text.h"
+#include "foundation/base/bytes.h"
+#include "server/gateway/json_text.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 constexpr std::size_t kNestingMax = 10'000;  // as in Go
@@ -239,4 +239,4 @@ void JsonScanner::Fail(char c, std::string_view where) {
   error_ += where;
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -16,7 +16,7 @@
 #include <string_view>
 #include <vector>
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 class JsonScanner {
  public:
@@ -74,4 +74,4 @@ class JsonScanner {
   std::string error_;
 };
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

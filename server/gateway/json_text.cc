@@ -1,6 +1,6 @@
-#include "gateway/json_text.h"
+#include "server/gateway/json_text.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 constexpr std::string_view kShortEscaped = "\"\\\b\f\n\r\t";
@@ -78,4 +78,4 @@ void AppendCharacter(std::string& out, std::uint32_t point) {
   append_rest(0);
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

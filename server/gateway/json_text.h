@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 // Appends the text with its quotes, as protobuf's Go library writes it. Bytes that are not UTF-8
 // become U+FFFD.
@@ -21,4 +21,4 @@ std::size_t CharacterLength(std::string_view text);
 // REQUIRES: a code point of Unicode, which is no surrogate.
 void AppendCharacter(std::string& out, std::uint32_t point);
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

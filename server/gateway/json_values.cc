@@ -1,8 +1,8 @@
-#include "gateway/json_values.h"
+#include "server/gateway/json_values.h"
 
 #include <utility>
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 Result<std::optional<std::string>> JsonValues::Next() {
   scanned_ += scanner_.Scan(std::string_view(input_).substr(scanned_));
@@ -21,4 +21,4 @@ Result<std::optional<std::string>> JsonValues::Next() {
   return std::optional<std::string>(std::move(value));
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

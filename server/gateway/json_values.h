@@ -18,10 +18,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "gateway/json_scanner.h"
+#include "foundation/base/result.h"
+#include "server/gateway/json_scanner.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 class JsonValues {
  public:
@@ -42,4 +42,4 @@ class JsonValues {
   bool ended_ = false;
 };
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

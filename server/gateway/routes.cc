@@ -1,16 +1,16 @@
-#include "gateway/routes.h"
+#include "server/gateway/routes.h"
 
 #include <algorithm>
 #include <array>
 #include <map>
 #include <string>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 #include "proto/election.pb.h"
 #include "proto/lock.pb.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 struct Row {
@@ -97,4 +97,4 @@ const Route* FindRoute(std::string_view path) {
   return found == kRoutes.end() ? nullptr : &found->second;
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

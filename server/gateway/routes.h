@@ -8,7 +8,7 @@
 
 #include <string_view>
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 struct Route {
   std::string_view path;    // "/v3/kv/put"
@@ -20,4 +20,4 @@ struct Route {
 // Null: etcd has no such path. The route itself is static data.
 const Route* FindRoute(std::string_view path);
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

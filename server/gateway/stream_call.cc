@@ -1,13 +1,13 @@
-#include "gateway/stream_call.h"
+#include "server/gateway/stream_call.h"
 
 #include <optional>
 #include <utility>
 
-#include "gateway/error_answer.h"
-#include "gateway/json_values.h"
-#include "gateway/transcoder.h"
+#include "server/gateway/error_response.h"
+#include "server/gateway/json_values.h"
+#include "server/gateway/transcoder.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 class HttpStream final : public HttpCall {
@@ -189,7 +189,7 @@ void HttpStream::Write(std::string_view message) {
 
 void HttpStream::StartAnswer(int status) {
   if (std::exchange(started_, true)) return;
-  net::Headers headers = {{"Content-Type", "application/json"}};
+  http::Headers headers = {{"Content-Type", "application/json"}};
   if (status == 200) headers.Set("Grpc-Metadata-Content-Type", "application/grpc");
   exchange().StartResponse(status, std::move(headers));
 }
@@ -223,4 +223,4 @@ void CallBidiStream(CallStart start, const rpc::StreamHandler& handler,
   call->DeliverBody();
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

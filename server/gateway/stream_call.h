@@ -9,10 +9,10 @@
 #include <cstddef>
 #include <string>
 
-#include "gateway/http_call.h"
-#include "rpc/router.h"
+#include "server/gateway/http_call.h"
+#include "server/rpc/router.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 // For a method whose client sends one message.
 void CallServerStream(CallStart start, const rpc::StreamHandler& handler, std::string request);
@@ -27,4 +27,4 @@ struct StreamLimits {
 // in etcd.
 void CallBidiStream(CallStart start, const rpc::StreamHandler& handler, const StreamLimits& limits);
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

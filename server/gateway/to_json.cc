@@ -4,12 +4,12 @@
 #include <span>
 #include <vector>
 
-#include "auth/base64.h"
-#include "base/fields.h"
-#include "gateway/json_text.h"
-#include "gateway/transcoder.h"
+#include "foundation/base/fields.h"
+#include "server/auth/base64.h"
+#include "server/gateway/json_text.h"
+#include "server/gateway/transcoder.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 using google::protobuf::Descriptor;
@@ -127,4 +127,4 @@ bool IsText(const FieldDescriptor& field) {
   return field.file()->package() == "etcdserverpb" && !kBytes.contains(field.name());
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -23,9 +23,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 // REQUIRES: `json` is one value of JsonValues.
 Result<std::string> MessageFromJson(std::string_view json, const google::protobuf::Descriptor& type,
@@ -37,4 +37,4 @@ std::string JsonFromMessage(std::string_view message, const google::protobuf::De
 // Whether etcd declares this field, whose type is bytes, as a text.
 bool IsText(const google::protobuf::FieldDescriptor& field);
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -1,12 +1,12 @@
-#include "gateway/unary_call.h"
+#include "server/gateway/unary_call.h"
 
 #include <utility>
 
-#include "gateway/error_answer.h"
-#include "gateway/large_answer.h"
-#include "gateway/transcoder.h"
+#include "server/gateway/error_response.h"
+#include "server/gateway/large_response.h"
+#include "server/gateway/transcoder.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 constexpr std::size_t kLargeBytes = std::size_t{1} << 20;
@@ -36,17 +36,17 @@ class HttpUnary final : public HttpCall {
  private:
   void Send(std::string_view message) {
     counters().sent.fetch_add(1, std::memory_order_relaxed);
-    net::HttpResponse response =
-        net::HttpResponse::Json(200, JsonFromMessage(message, *route().type->output_type()));
+    http::HttpResponse response =
+        http::HttpResponse::Json(200, JsonFromMessage(message, *route().type->output_type()));
     response.headers.Set("Grpc-Metadata-Content-Type", "application/grpc");
     Ended(0);
     if (response.body.size() < kLargeBytes) return exchange().Respond(std::move(response));
-    SendLargeAnswer(shared_exchange(), std::move(response));
+    SendLargeResponse(shared_exchange(), std::move(response));
   }
 
   void SendError(const Error& error) override {
     Ended(static_cast<int>(error.code));
-    exchange().Respond(ErrorAnswer(error));
+    exchange().Respond(ErrorResponse(error));
   }
 
   std::string request_;
@@ -72,4 +72,4 @@ void CallUnary(CallStart start, const rpc::UnaryHandler& handler, std::string re
   handler(std::make_shared<UnaryHandle>(std::move(call)));
 }
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

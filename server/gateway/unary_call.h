@@ -5,12 +5,12 @@
 
 #include <string>
 
-#include "gateway/http_call.h"
-#include "rpc/router.h"
+#include "server/gateway/http_call.h"
+#include "server/rpc/router.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 
 // request: the encoded message.
 void CallUnary(CallStart start, const rpc::UnaryHandler& handler, std::string request);
 
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -12,17 +12,17 @@
 #include <string>
 #include <vector>
 
-#include "apply/applier.h"
-#include "base/ids.h"
-#include "base/result.h"
-#include "guard/ending.h"
-#include "guard/observer.h"
-#include "guard/recollection.h"
-#include "membership/cluster.h"
-#include "mvcc/store.h"
-#include "node/node.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/apply/applier.h"
+#include "server/guard/exit_reason.h"
+#include "server/guard/incarnation_log.h"
+#include "server/guard/observer.h"
+#include "server/membership/cluster.h"
+#include "server/mvcc/store.h"
+#include "server/node/node.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 using HashKv = mvcc::HashTask::Hash;
 
@@ -50,7 +50,7 @@ class Environment {
   virtual void RunInBackground(std::function<void()> task) = 0;
 
   // This process must end.
-  virtual void End(Ending ending) = 0;
+  virtual void End(ExitReason ending) = 0;
 };
 
 struct Context {
@@ -58,9 +58,9 @@ struct Context {
   node::Node* node;
   apply::Applier* applier;             // loop only
   const membership::Cluster* cluster;  // roster() from any thread
-  Recollection* recollection;
+  IncarnationLog* incarnation_log;
   Observer* observer;
   std::shared_ptr<Environment> environment;
 };
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -1,13 +1,13 @@
-#include "guard/corruption_check.h"
+#include "server/guard/corruption_check.h"
 
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "base/json_text.h"
-#include "base/log.h"
-#include "guard/peer_json.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/log.h"
+#include "server/guard/peer_json.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -136,11 +136,11 @@ void CorruptionCheck::Finish(Round& round) {
   const bool equal = vote.kind == MajorityVote::Kind::kEqual;
   // Without a majority, a member that has not answered yet may decide the next check.
   if (!equal && (complete || vote.kind == MajorityVote::Kind::kMinority)) {
-    return response_.Execute({Question::Kind::kHashKv, round.own.revision.value}, round.answers,
+    return response_.Execute({HashQuery::Kind::kHashKv, round.own.revision.value}, round.answers,
                              vote);
   }
   if (equal && complete) context_.observer->HashCheckEqual();
   round.done(equal && complete);
 }
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -20,10 +20,10 @@
 #include <memory>
 #include <string>
 
-#include "guard/context.h"
-#include "guard/divergence_response.h"
+#include "server/guard/context.h"
+#include "server/guard/divergence_response.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 struct CorruptionCheckOptions {
   bool initial = true;                  // feature gate InitialCorruptCheck
@@ -72,4 +72,4 @@ class CorruptionCheck {
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

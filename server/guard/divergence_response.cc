@@ -1,16 +1,16 @@
-#include "guard/divergence_response.h"
+#include "server/guard/divergence_response.h"
 
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "apply/request.h"
-#include "base/bytes.h"
-#include "base/json_text.h"
-#include "base/log.h"
-#include "guard/peer_json.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/log.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/request.h"
+#include "server/guard/peer_json.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -18,8 +18,8 @@ using Json = nlohmann::ordered_json;
 constexpr std::string_view kStateHashName = "stateHash";
 constexpr std::string_view kHashKvName = "hashKV";
 
-std::string TextOf(const Question& question) {
-  return question.kind == Question::Kind::kStateHash
+std::string TextOf(const HashQuery& question) {
+  return question.kind == HashQuery::Kind::kStateHash
              ? "the effects of the " + std::to_string(apply::StateHash::kWindow) +
                    " entries up to index " + std::to_string(question.at)
              : "HashKV at revision " + std::to_string(question.at);
@@ -27,7 +27,7 @@ std::string TextOf(const Question& question) {
 
 }  // namespace
 
-void DivergenceResponse::Execute(const Question& question,
+void DivergenceResponse::Execute(const HashQuery& question,
                                  const std::map<MemberId, std::uint64_t>& answers,
                                  const MajorityVote& vote) {
   if (vote.kind == MajorityVote::Kind::kEqual) return;
@@ -43,21 +43,21 @@ void DivergenceResponse::Execute(const Question& question,
                                        {"hash", ToHex(value)},
                                        {"majority", ToHex(vote.right)}});
     if (member == context_.self) {
-      EndSelf(question, value, vote.right);
+      ExitDiverged(question, value, vote.right);
     } else {
-      Blame(member, question, value, vote.right);
+      ReportDivergence(member, question, value, vote.right);
     }
   }
 }
 
-void DivergenceResponse::Blame(MemberId member, const Question& question, std::uint64_t value,
-                               std::uint64_t right) {
+void DivergenceResponse::ReportDivergence(MemberId member, const HashQuery& question,
+                                          std::uint64_t value, std::uint64_t right) {
   const auto roster = context_.cluster->roster();
   const membership::Member* found = roster->Find(member);
   if (found == nullptr) return;
   const Json body = {
       {"kind",
-       std::string(question.kind == Question::Kind::kStateHash ? kStateHashName : kHashKvName)},
+       std::string(question.kind == HashQuery::Kind::kStateHash ? kStateHashName : kHashKvName)},
       {"at", question.at},
       {"hash", ToHex(value)},
       {"majority", ToHex(right)}};
@@ -91,35 +91,36 @@ void DivergenceResponse::RaiseCorrupt(MemberId member) {
       });
 }
 
-void DivergenceResponse::EndSelf(const Question& question, std::uint64_t value,
-                                 std::uint64_t right) {
-  const Ending ending{ExitCode::kDataUnusable,
-                      "this member has diverged: " + TextOf(question) + " gives " + ToHex(value) +
-                          " here, but " + ToHex(right) +
-                          " on a majority; its data is kept as it is. Remove this member and add "
-                          "it anew with an empty data directory"};
-  CondemnOrLog(*context_.recollection, ending);
+void DivergenceResponse::ExitDiverged(const HashQuery& question, std::uint64_t value,
+                                      std::uint64_t right) {
+  const ExitReason ending{
+      ExitCode::kDataUnusable,
+      "this member has diverged: " + TextOf(question) + " gives " + ToHex(value) + " here, but " +
+          ToHex(right) +
+          " on a majority; its data is kept as it is. Remove this member and add "
+          "it anew with an empty data directory"};
+  RecordVerdictOrLog(*context_.incarnation_log, ending);
   context_.environment->End(ending);
 }
 
-Status DivergenceResponse::Examine(const Question& question, std::uint64_t own, std::uint64_t value,
-                                   std::uint64_t right) {
+Status DivergenceResponse::Examine(const HashQuery& question, std::uint64_t own,
+                                   std::uint64_t value, std::uint64_t right) {
   if (own != value || own == right) {
     return Error{Code::kFailedPrecondition, "it holds " + ToHex(own) + " here"};
   }
   context_.observer->Diverged();
-  EndSelf(question, own, right);
+  ExitDiverged(question, own, right);
   return {};
 }
 
 void DivergenceResponse::Answer(std::string_view body, std::function<void(Status)> done) {
-  const auto accusation = ParseAccusation(body);
+  const auto accusation = ParseDivergenceVerdict(body);
   if (!accusation.ok()) return done(accusation.error());
   const std::uint64_t value = accusation->hash;
   const std::uint64_t right = accusation->majority;
-  Question question{Question::Kind::kStateHash, accusation->at};
+  HashQuery question{HashQuery::Kind::kStateHash, accusation->at};
   if (accusation->hash_kv) {
-    question.kind = Question::Kind::kHashKv;
+    question.kind = HashQuery::Kind::kHashKv;
     return context_.environment->ComputeHashKv(
         Revision{question.at},
         [this, question, value, right, done = std::move(done)](const Result<HashKv>& hash) {
@@ -134,4 +135,4 @@ void DivergenceResponse::Answer(std::string_view body, std::function<void(Status
   done(Error{Code::kFailedPrecondition, "that window is not known here"});
 }
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -20,14 +20,14 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
-#include "guard/context.h"
-#include "guard/majority_vote.h"
+#include "foundation/base/ids.h"
+#include "server/guard/context.h"
+#include "server/guard/majority_vote.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 // The question that all members answered.
-struct Question {
+struct HashQuery {
   enum class Kind : std::uint8_t { kStateHash, kHashKv };
   Kind kind = Kind::kStateHash;
   std::int64_t at = 0;  // the window's last index; the revision
@@ -38,7 +38,7 @@ class DivergenceResponse {
   explicit DivergenceResponse(const Context& context) : context_(context) {}
 
   // Acts on the vote. answers: the hash that each member gave.
-  void Execute(const Question& question, const std::map<MemberId, std::uint64_t>& answers,
+  void Execute(const HashQuery& question, const std::map<MemberId, std::uint64_t>& answers,
                const MajorityVote& vote);
 
   // POST /quorate/verdict: the leader says that this member has diverged. `done` gets ok when that
@@ -46,14 +46,15 @@ class DivergenceResponse {
   void Answer(std::string_view body, std::function<void(Status)> done);
 
  private:
-  void Blame(MemberId member, const Question& question, std::uint64_t value, std::uint64_t right);
+  void ReportDivergence(MemberId member, const HashQuery& question, std::uint64_t value,
+                        std::uint64_t right);
   void RaiseCorrupt(MemberId member);
-  void EndSelf(const Question& question, std::uint64_t value, std::uint64_t right);
-  Status Examine(const Question& question, std::uint64_t own, std::uint64_t value,
+  void ExitDiverged(const HashQuery& question, std::uint64_t value, std::uint64_t right);
+  Status Examine(const HashQuery& question, std::uint64_t own, std::uint64_t value,
                  std::uint64_t right);
 
   const Context& context_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -1,8 +1,8 @@
-#include "guard/guard.h"
+#include "server/guard/guard.h"
 
 #include <utility>
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 Guard::Guard(const Context& context, const CorruptionCheckOptions& options)
     : context_(context),
@@ -10,11 +10,11 @@ Guard::Guard(const Context& context, const CorruptionCheckOptions& options)
       state_check_(context_, response_),
       corruption_check_(context_, response_, options) {}
 
-Result<std::optional<Ending>> Guard::Begin(
+Result<std::optional<ExitReason>> Guard::Begin(
     std::uint64_t nonce, const std::map<MemberId, std::vector<std::string>>& others,
     std::chrono::nanoseconds patience) {
-  HelloResult result = TRY(BeginLife(
-      *context_.recollection, nonce, context_.node->status(), others, patience,
+  HelloResult result = TRY(BeginIncarnation(
+      *context_.incarnation_log, nonce, context_.node->status(), others, patience,
       [this](const std::vector<std::string>& urls, std::string body,
              std::function<void(Result<std::string>)> done) {
         context_.environment->PostTo(urls, "/quorate/hello", std::move(body), std::move(done));
@@ -37,7 +37,7 @@ void Guard::Stop() {
 void Guard::Answer(const std::string& path, const std::string& body,
                    std::function<void(Result<std::string>)> done) {
   if (path == "/quorate/hello") {
-    return done(AnswerHello(*context_.recollection, context_.node->status(),
+    return done(AnswerHello(*context_.incarnation_log, context_.node->status(),
                             *context_.cluster->roster(), body));
   }
   if (path == "/quorate/state") {
@@ -55,4 +55,4 @@ void Guard::Answer(const std::string& path, const std::string& body,
   done(Error{Code::kNotFound, "404 page not found"});
 }
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

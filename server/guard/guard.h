@@ -1,8 +1,9 @@
 // Guard: notices a data directory that is too old, and a state that has diverged.
 //
-//   BeginLife         at the start: is this directory as new as the others remember? (hello.h)
-//   StateCheck        each thousand entries: did they do the same everywhere? (state_check.h)
-//   CorruptionCheck   HashKV: is the history the same everywhere? (corruption_check.h)
+//   BeginIncarnation         at the start: is this directory as new as the others remember?
+//   (hello.h) StateCheck        each thousand entries: did they do the same everywhere?
+//   (state_check.h) CorruptionCheck   HashKV: is the history the same everywhere?
+//   (corruption_check.h)
 //
 // Its paths on the peer port are Quorate's own. A member that runs etcd answers them with 404,
 // which counts as unknown, and never asks them:
@@ -27,13 +28,13 @@
 #include <string>
 #include <vector>
 
-#include "guard/context.h"
-#include "guard/corruption_check.h"
-#include "guard/divergence_response.h"
-#include "guard/hello.h"
-#include "guard/state_check.h"
+#include "server/guard/context.h"
+#include "server/guard/corruption_check.h"
+#include "server/guard/divergence_response.h"
+#include "server/guard/hello.h"
+#include "server/guard/state_check.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 class Guard {
  public:
@@ -43,9 +44,9 @@ class Guard {
 
   // Begins a life and asks the other members, for at most `patience`. Returns an ending when this
   // member must not start. An error: the disk does not take the number of the life.
-  Result<std::optional<Ending>> Begin(std::uint64_t nonce,
-                                      const std::map<MemberId, std::vector<std::string>>& others,
-                                      std::chrono::nanoseconds patience);
+  Result<std::optional<ExitReason>> Begin(
+      std::uint64_t nonce, const std::map<MemberId, std::vector<std::string>>& others,
+      std::chrono::nanoseconds patience);
 
   void Start();
   void Stop();
@@ -63,4 +64,4 @@ class Guard {
   CorruptionCheck corruption_check_;
 };
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

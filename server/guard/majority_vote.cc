@@ -1,8 +1,8 @@
-#include "guard/majority_vote.h"
+#include "server/guard/majority_vote.h"
 
 #include <cstddef>
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 MajorityVote CountVotes(const std::map<MemberId, std::uint64_t>& answers,
                         const std::set<MemberId>& voters) {
@@ -23,4 +23,4 @@ MajorityVote CountVotes(const std::map<MemberId, std::uint64_t>& answers,
   return vote;
 }
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

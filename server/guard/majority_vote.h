@@ -12,9 +12,9 @@
 #include <set>
 #include <vector>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 struct MajorityVote {
   enum class Kind : std::uint8_t { kEqual, kMinority, kUndecided };
@@ -27,4 +27,4 @@ struct MajorityVote {
 MajorityVote CountVotes(const std::map<MemberId, std::uint64_t>& answers,
                         const std::set<MemberId>& voters);
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

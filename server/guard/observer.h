@@ -6,7 +6,7 @@
 
 #include <cstddef>
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 class Observer {
  public:
@@ -26,4 +26,4 @@ class Observer {
   virtual void Diverged() = 0;
 };
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -1,13 +1,13 @@
-#include "guard/ownership.h"
+#include "server/guard/ownership.h"
 
 #include <map>
 
-#include "apply/request.h"
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 #include "proto/membership.pb.h"
-#include "wire/raftpb.h"
+#include "server/apply/request.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using Names = std::map<MemberId, std::string>;
@@ -54,38 +54,38 @@ Result<std::unique_ptr<io::File>> LockDirectory(io::Disk& disk,
   return std::unique_ptr<io::File>();
 }
 
-std::optional<Ending> RefuseOtherCluster(std::optional<ClusterId> expected, ClusterId cluster,
-                                         std::string_view data_dir) {
+std::optional<ExitReason> RefuseOtherCluster(std::optional<ClusterId> expected, ClusterId cluster,
+                                             std::string_view data_dir) {
   if (!expected || *expected == cluster) return std::nullopt;
-  return Ending{ExitCode::kWrongIdentity,
-                "the data directory " + std::string(data_dir) + " belongs to cluster " +
-                    ToHex(cluster.value) + ", not to the expected " + ToHex(expected->value) +
-                    "; mount the right volume, or correct --quorate-expected-cluster-id"};
+  return ExitReason{ExitCode::kWrongIdentity,
+                    "the data directory " + std::string(data_dir) + " belongs to cluster " +
+                        ToHex(cluster.value) + ", not to the expected " + ToHex(expected->value) +
+                        "; mount the right volume, or correct --quorate-expected-cluster-id"};
 }
 
-std::optional<Ending> RefuseForeignName(std::string_view name, const membership::Roster& roster,
-                                        const raft::Start& start, MemberId self,
-                                        std::string_view data_dir) {
+std::optional<ExitReason> RefuseForeignName(std::string_view name, const membership::Roster& roster,
+                                            const raft::Start& start, MemberId self,
+                                            std::string_view data_dir) {
   const auto names = NamesOf(roster, start);
   if (!names.contains(self)) return std::nullopt;
   for (const auto& [id, other] : names) {
     if (id == self || other != name) continue;
-    return Ending{ExitCode::kWrongIdentity,
-                  "the data directory " + std::string(data_dir) + " belongs to member " +
-                      ToHex(self.value) + ", but " + std::string(name) + " is member " +
-                      ToHex(id.value) + "; mount that member's own volume, or correct --name"};
+    return ExitReason{ExitCode::kWrongIdentity,
+                      "the data directory " + std::string(data_dir) + " belongs to member " +
+                          ToHex(self.value) + ", but " + std::string(name) + " is member " +
+                          ToHex(id.value) + "; mount that member's own volume, or correct --name"};
   }
   return std::nullopt;
 }
 
-Caller JudgeCaller(const membership::Roster& roster, const node::RaftStatus& status,
-                   MemberId caller) {
+Caller ClassifyCaller(const membership::Roster& roster, const node::RaftStatus& status,
+                      MemberId caller) {
   if (!roster.MustKnow(status.self, caller)) return Caller::kNew;
   return status.applied < status.durable ? Caller::kUnclear : Caller::kForgotten;
 }
 
-Ending ForgottenMember(MemberId self, MemberId caller) {
-  return {ExitCode::kWentBack,
+ExitReason ForgottenMember(MemberId self, MemberId caller) {
+  return {ExitCode::kDataRolledBack,
           "member " + ToHex(caller.value) + " of this cluster calls, but the data directory of " +
               ToHex(self.value) +
               ", its only voter, has never heard of it: the directory was emptied or restored "
@@ -93,4 +93,4 @@ Ending ForgottenMember(MemberId self, MemberId caller) {
               "directory; if you restored the whole cluster, stop the members of the old one"};
 }
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

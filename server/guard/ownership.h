@@ -13,31 +13,31 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "guard/ending.h"
-#include "io/disk.h"
-#include "membership/cluster.h"
-#include "node/node.h"
-#include "raft/core.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/io/disk.h"
+#include "server/guard/exit_reason.h"
+#include "server/membership/cluster.h"
+#include "server/node/node.h"
+#include "server/raft/core.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 // The lock, to be held while this process uses the directory; nullptr: another process holds it.
 Result<std::unique_ptr<io::File>> LockDirectory(io::Disk& disk,
                                                 const std::string& member_directory);
 
 // An ending when the directory belongs to another cluster than --quorate-expected-cluster-id says.
-std::optional<Ending> RefuseOtherCluster(std::optional<ClusterId> expected, ClusterId cluster,
-                                         std::string_view data_dir);
+std::optional<ExitReason> RefuseOtherCluster(std::optional<ClusterId> expected, ClusterId cluster,
+                                             std::string_view data_dir);
 
 // An ending when another member of this cluster has our name: then the data directory belongs to a
 // different member. The store may be far behind, so the committed entries in `start` count, too. If
 // the directory does not know its own member yet, it may still list members that were removed
 // since, and nothing is refused.
-std::optional<Ending> RefuseForeignName(std::string_view name, const membership::Roster& roster,
-                                        const raft::Start& start, MemberId self,
-                                        std::string_view data_dir);
+std::optional<ExitReason> RefuseForeignName(std::string_view name, const membership::Roster& roster,
+                                            const raft::Start& start, MemberId self,
+                                            std::string_view data_dir);
 
 // What it means for this directory when a member contacts us that the transport does not know.
 enum class Caller : std::uint8_t {
@@ -45,10 +45,10 @@ enum class Caller : std::uint8_t {
   kUnclear,    // our log may name it, but is not applied yet: it may try again
   kForgotten,  // our log is complete and must have named it: this directory has lost data
 };
-Caller JudgeCaller(const membership::Roster& roster, const node::RaftStatus& status,
-                   MemberId caller);
+Caller ClassifyCaller(const membership::Roster& roster, const node::RaftStatus& status,
+                      MemberId caller);
 // The ending for kForgotten. It is not a final verdict: after a restore of the whole cluster it may
 // be enough to stop the members of the old one.
-Ending ForgottenMember(MemberId self, MemberId caller);
+ExitReason ForgottenMember(MemberId self, MemberId caller);
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

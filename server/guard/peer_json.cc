@@ -1,15 +1,15 @@
-#include "guard/peer_json.h"
+#include "server/guard/peer_json.h"
 
 #include <charconv>
 #include <nlohmann/json.hpp>
 #include <optional>
 #include <string>
 
-#include "base/bytes.h"
-#include "base/json_nesting.h"
-#include "base/json_text.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/json_nesting.h"
+#include "foundation/base/json_text.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using Message = nlohmann::json;
@@ -40,7 +40,7 @@ std::string ReadText(const Message& object, const char* name) {
 
 }  // namespace
 
-Result<Revision> ParseHashKvQuestion(std::string_view json) {
+Result<Revision> ParseHashKvRequest(std::string_view json) {
   const Message object = TRY(ParseMessage(json));
   return Revision{TRY(ReadNumber(object, "revision"))};
 }
@@ -53,9 +53,9 @@ Result<HashKvAnswer> ParseHashKvAnswer(std::string_view json) {
                       TRY(ReadNumber(object, "hash_revision"))};
 }
 
-Result<std::map<MemberId, Known>> ParseStateQuestion(std::string_view json) {
+Result<std::map<MemberId, MemberRecord>> ParseStateRequest(std::string_view json) {
   const Message object = TRY(ParseMessage(json));
-  std::map<MemberId, Known> acknowledged;
+  std::map<MemberId, MemberRecord> acknowledged;
   const auto told = object.find("acknowledged");
   if (told == object.end() || !told->is_object()) return acknowledged;
   for (const auto& [id, known] : told->items()) {
@@ -84,10 +84,10 @@ Result<StateAnswer> ParseStateAnswer(std::string_view json) {
   return answer;
 }
 
-Result<Accusation> ParseAccusation(std::string_view json) {
+Result<DivergenceVerdict> ParseDivergenceVerdict(std::string_view json) {
   const Message object = TRY(ParseMessage(json));
   if (!object.contains("at")) return Malformed();
-  Accusation accusation;
+  DivergenceVerdict accusation;
   accusation.at = TRY(ReadNumber(object, "at"));
   accusation.hash_kv = ReadText(object, "kind") == "hashKV";
   accusation.hash = ParseHex(ReadText(object, "hash")).value_or(0);
@@ -95,4 +95,4 @@ Result<Accusation> ParseAccusation(std::string_view json) {
   return accusation;
 }
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -13,14 +13,14 @@
 #include <map>
 #include <string_view>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "guard/recollection.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/guard/incarnation_log.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 // GET /members/hashkv: the question's revision.
-Result<Revision> ParseHashKvQuestion(std::string_view json);
+Result<Revision> ParseHashKvRequest(std::string_view json);
 
 struct HashKvAnswer {
   std::uint64_t hash = 0;
@@ -30,7 +30,7 @@ struct HashKvAnswer {
 Result<HashKvAnswer> ParseHashKvAnswer(std::string_view json);
 
 // POST /quorate/state: what each member has acknowledged, as the leader knows it.
-Result<std::map<MemberId, Known>> ParseStateQuestion(std::string_view json);
+Result<std::map<MemberId, MemberRecord>> ParseStateRequest(std::string_view json);
 
 struct StateAnswer {
   LogIndex applied;
@@ -39,12 +39,12 @@ struct StateAnswer {
 Result<StateAnswer> ParseStateAnswer(std::string_view json);
 
 // POST /quorate/verdict: a member's hash differs from the majority's.
-struct Accusation {
+struct DivergenceVerdict {
   bool hash_kv = false;  // HashKV; otherwise the hash of what entries did
   std::int64_t at = 0;   // a revision for HashKV; otherwise an index
   std::uint64_t hash = 0;
   std::uint64_t majority = 0;
 };
-Result<Accusation> ParseAccusation(std::string_view json);
+Result<DivergenceVerdict> ParseDivergenceVerdict(std::string_view json);
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -1,16 +1,16 @@
-#include "guard/state_check.h"
+#include "server/guard/state_check.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/json_text.h"
-#include "base/log.h"
-#include "guard/hello.h"
-#include "guard/peer_json.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/log.h"
+#include "server/guard/hello.h"
+#include "server/guard/peer_json.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -25,7 +25,7 @@ constexpr std::uint64_t kTicksOfSilence = 60;
 }  // namespace
 
 void StateCheck::Stop() {
-  NoteProgress(*context_.recollection, context_.node->status());
+  NoteProgress(*context_.incarnation_log, context_.node->status());
   alive_.reset();
 }
 
@@ -35,10 +35,10 @@ void StateCheck::Tick() {
     if (!alive.expired()) Tick();
   });
   const node::RaftStatus status = context_.node->status();
-  NoteProgress(*context_.recollection, status);
+  NoteProgress(*context_.incarnation_log, status);
   const auto roster = context_.cluster->roster();
   for (const MemberId removed : roster->removed) {
-    context_.recollection->Forget(removed);
+    context_.incarnation_log->Forget(removed);
   }
   if (status.role == raft::Role::kLeader) {
     Lead(status);
@@ -87,7 +87,7 @@ std::string StateCheck::MakeQuestion() const {
   Json acknowledged = Json::object();
   const auto roster = context_.cluster->roster();
   for (const auto& [id, member] : roster->members) {
-    const Known known = context_.recollection->Of(id);
+    const MemberRecord known = context_.incarnation_log->Of(id);
     acknowledged[ToHex(id.value)] = {{"index", known.index.value}, {"term", known.term.value}};
   }
   const Json question = {{"from", ToHex(context_.self.value)},
@@ -96,12 +96,12 @@ std::string StateCheck::MakeQuestion() const {
 }
 
 Result<std::string> StateCheck::Answer(std::string_view body) {
-  const auto acknowledged = TRY(ParseStateQuestion(body));
+  const auto acknowledged = TRY(ParseStateRequest(body));
   const auto roster = context_.cluster->roster();
   for (const auto& [id, known] : acknowledged) {
-    if (roster->members.contains(id)) context_.recollection->Note(id, known);
+    if (roster->members.contains(id)) context_.incarnation_log->Note(id, known);
   }
-  for (const MemberId removed : roster->removed) context_.recollection->Forget(removed);
+  for (const MemberId removed : roster->removed) context_.incarnation_log->Forget(removed);
   Json windows = Json::object();
   for (const auto& window : context_.applier->state_hash().windows()) {
     windows[std::to_string(window.end.value)] = ToHex(window.hash);
@@ -149,7 +149,7 @@ void StateCheck::JudgeWindows() {
     const bool more = compared.answers.size() + compared.unknown.size() < roster->members.size();
     if (vote.kind == MajorityVote::Kind::kUndecided && more) continue;
     compared.judged = true;
-    response_.Execute({Question::Kind::kStateHash, static_cast<std::int64_t>(end.value)},
+    response_.Execute({HashQuery::Kind::kStateHash, static_cast<std::int64_t>(end.value)},
                       compared.answers, vote);
   }
 }
@@ -178,12 +178,12 @@ void StateCheck::Retire() {
 void StateCheck::SaveSometimes() {
   if (ticks_ < saved_at_ + kTicksBetweenSaves) return;
   saved_at_ = ticks_;
-  context_.environment->RunInBackground([recollection = context_.recollection] {
-    const Status saved = recollection->SaveChanges();
+  context_.environment->RunInBackground([incarnation_log = context_.incarnation_log] {
+    const Status saved = incarnation_log->SaveChanges();
     if (!saved.ok()) {
       log::Warn("failed to save what is known of the members", {{"error", saved.error().message}});
     }
   });
 }
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -2,10 +2,10 @@
 // what each of them has acknowledged.
 //
 // Once a second, when there is something new, the leader sends each member POST /quorate/state. The
-// question carries the acknowledgements (see Recollection), and the answer has the member's windows
-// (apply::StateHash). A window is compared as soon as two members have answered for it. A member
-// that lags is asked again. A window stays unknown for a member that runs etcd, and for one that
-// applied the window but has no hash of it, because it restarted in between.
+// question carries the acknowledgements (see IncarnationLog), and the answer has the member's
+// windows (apply::StateHash). A window is compared as soon as two members have answered for it. A
+// member that lags is asked again. A window stays unknown for a member that runs etcd, and for one
+// that applied the window but has no hash of it, because it restarted in between.
 //
 // Ownership: borrows both.
 // Thread: the peer loop, which is the raft+apply loop.
@@ -18,10 +18,10 @@
 #include <string>
 #include <string_view>
 
-#include "guard/context.h"
-#include "guard/divergence_response.h"
+#include "server/guard/context.h"
+#include "server/guard/divergence_response.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 
 class StateCheck {
  public:
@@ -64,4 +64,4 @@ class StateCheck {
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

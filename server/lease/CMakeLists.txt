@@ -1,4 +1,3 @@
-quorate_room(lease
-  HEADERS lessor.h
+quorate_library(lease
   SOURCES lessor.cc
-  USES base io storage proto)
+  USES base proto io storage mvcc)

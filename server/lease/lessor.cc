@@ -1,14 +1,14 @@
-#include "lease/lessor.h"
+#include "server/lease/lessor.h"
 
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/etcd_errors.h"
-#include "base/site.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/site.h"
 #include "proto/lease.pb.h"
 
-namespace quorate::lease {
+namespace quorate::server::lease {
 namespace {
 
 using storage::Family;
@@ -196,4 +196,4 @@ void Lessor::Queue(LeaseId id, Lease& lease, Instant at) {
   if (at != kNever) queue_.emplace(at, id);
 }
 
-}  // namespace quorate::lease
+}  // namespace quorate::server::lease

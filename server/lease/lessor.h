@@ -22,14 +22,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "io/clock.h"
-#include "mvcc/lease_book.h"
-#include "storage/backend.h"
-#include "storage/batch.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "server/mvcc/lease_book.h"
+#include "server/storage/backend.h"
+#include "server/storage/batch.h"
 
-namespace quorate::lease {
+namespace quorate::server::lease {
 
 inline constexpr std::int64_t kTtlMax = 9'000'000'000;  // seconds
 
@@ -118,4 +118,4 @@ class Lessor final : public mvcc::LeaseBook {
   std::set<std::pair<Instant, LeaseId>> queue_;  // the running leases, while primary
 };
 
-}  // namespace quorate::lease
+}  // namespace quorate::server::lease

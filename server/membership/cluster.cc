@@ -1,12 +1,12 @@
-#include "membership/cluster.h"
+#include "server/membership/cluster.h"
 
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/etcd_errors.h"
-#include "membership/downgrade.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
+#include "server/membership/downgrade.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 using raft::ConfChangeType;
@@ -207,4 +207,4 @@ void Cluster::Publish(std::shared_ptr<const Roster> next) {
   roster_ = std::move(next);
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

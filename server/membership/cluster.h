@@ -18,16 +18,16 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/mutex.h"
-#include "base/result.h"
-#include "membership/member.h"
-#include "membership/version.h"
-#include "raft/types.h"
-#include "storage/backend.h"
-#include "storage/batch.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/result.h"
+#include "server/membership/member.h"
+#include "server/membership/version.h"
+#include "server/raft/types.h"
+#include "server/storage/backend.h"
+#include "server/storage/batch.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 struct Roster {
   ClusterId cluster_id;
@@ -82,4 +82,4 @@ class Cluster {
   std::shared_ptr<const Roster> roster_ QUORATE_GUARDED_BY(mutex_);
 };
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

@@ -1,11 +1,11 @@
-#include "membership/downgrade.h"
+#include "server/membership/downgrade.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 // Whether Go's semver package accepts what stands behind the three numbers: "-rc.1+build".
@@ -74,4 +74,4 @@ Version AnnouncedVersion(const Roster& roster) {
   return roster.version ? std::max(*roster.version, kEtcdVersion) : kEtcdVersion;
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

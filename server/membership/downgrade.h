@@ -16,10 +16,10 @@
 #include <string_view>
 #include <vector>
 
-#include "membership/cluster.h"
-#include "membership/version.h"
+#include "server/membership/cluster.h"
+#include "server/membership/version.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 // The answer of a member to GET /version.
 struct MemberVersion {
@@ -47,4 +47,4 @@ bool IsDowngraded(const Roster& roster, const std::vector<MemberVersion>& others
 // announces less than it.
 Version AnnouncedVersion(const Roster& roster);
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

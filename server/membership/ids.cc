@@ -1,11 +1,11 @@
-#include "membership/ids.h"
+#include "server/membership/ids.h"
 
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/digest.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 MemberId MakeMemberId(std::vector<std::string> peer_urls, const std::string& token,
                       std::optional<std::int64_t> unix_seconds) {
@@ -24,4 +24,4 @@ ClusterId MakeClusterId(std::vector<MemberId> members) {
   return ClusterId{ReadBigEndian64(Sha1(text))};
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

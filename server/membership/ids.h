@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 // First 8 bytes, big-endian, of SHA-1(sorted URLs, concatenated + token + decimal unix seconds).
 //   token         the cluster token at bootstrap; empty for a member added at run time
@@ -26,4 +26,4 @@ MemberId MakeMemberId(std::vector<std::string> peer_urls, const std::string& tok
 // First 8 bytes, big-endian, of SHA-1(member ids sorted ascending, 8 bytes big-endian each).
 ClusterId MakeClusterId(std::vector<MemberId> members);
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

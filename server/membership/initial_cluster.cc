@@ -1,4 +1,4 @@
-#include "membership/initial_cluster.h"
+#include "server/membership/initial_cluster.h"
 
 #include <algorithm>
 #include <cctype>
@@ -6,9 +6,9 @@
 #include <optional>
 #include <set>
 
-#include "membership/ids.h"
+#include "server/membership/ids.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 Error Bad(std::string text) {
@@ -245,4 +245,4 @@ Result<std::vector<Member>> MatchExisting(const std::vector<Member>& local,
   return matched;
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

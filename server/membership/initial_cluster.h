@@ -13,10 +13,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/result.h"
-#include "membership/member.h"
+#include "foundation/base/result.h"
+#include "server/membership/member.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 using UrlsByName = std::map<std::string, std::vector<std::string>>;  // URLs sorted
 
@@ -58,4 +58,4 @@ Result<std::vector<Member>> MatchExisting(const std::vector<Member>& local,
                                           const std::vector<Member>& running,
                                           const LookUp& look_up = {});
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

@@ -1,11 +1,11 @@
-#include "membership/member.h"
+#include "server/membership/member.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -126,4 +126,4 @@ Result<ChangeContext> ParseChangeContext(std::string_view json) {
   });
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

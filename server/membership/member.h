@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 struct Member {
   MemberId id;
@@ -46,4 +46,4 @@ struct ChangeContext {
 std::string ToJson(const ChangeContext& context);
 Result<ChangeContext> ParseChangeContext(std::string_view json);
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

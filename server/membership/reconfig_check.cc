@@ -1,10 +1,10 @@
-#include "membership/reconfig_check.h"
+#include "server/membership/reconfig_check.h"
 
 #include <algorithm>
 
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 std::size_t QuorumOf(std::size_t voters) {
@@ -66,4 +66,4 @@ Status CheckRemove(const std::vector<Member>& members, MemberId target, const Li
   return {};
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

@@ -8,10 +8,10 @@
 #include <set>
 #include <vector>
 
-#include "base/result.h"
-#include "membership/member.h"
+#include "foundation/base/result.h"
+#include "server/membership/member.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 struct Liveness {
   MemberId self;
@@ -28,4 +28,4 @@ Status CheckPromote(const std::vector<Member>& members);
 // started voters have a quorum.
 Status CheckRemove(const std::vector<Member>& members, MemberId target, const Liveness& liveness);
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

@@ -1,12 +1,12 @@
-#include "membership/v2_store.h"
+#include "server/membership/v2_store.h"
 
 #include <nlohmann/json.hpp>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/json_text.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/json_text.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 using Json = nlohmann::ordered_json;
@@ -86,4 +86,4 @@ std::string ToV2Store(const Roster& roster) {
   return DumpJson(store);
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

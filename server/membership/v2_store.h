@@ -16,10 +16,10 @@
 
 #include <string>
 
-#include "membership/cluster.h"
+#include "server/membership/cluster.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 std::string ToV2Store(const Roster& roster);
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

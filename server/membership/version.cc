@@ -1,8 +1,8 @@
-#include "membership/version.h"
+#include "server/membership/version.h"
 
 #include <charconv>
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 std::string Version::ToString() const {
   return std::to_string(major) + "." + std::to_string(minor) + "." + std::to_string(patch);
@@ -24,4 +24,4 @@ std::optional<Version> ParseVersion(std::string_view text) {
   return version;
 }
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

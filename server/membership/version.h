@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 
 struct Version {
   int major = 0;
@@ -30,4 +30,4 @@ inline constexpr Version kMinClusterVersion{3, 0, 0};
 // The storage schema of the snapshot files that this server writes.
 inline constexpr std::string_view kStorageVersion = "3.6.0";
 
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

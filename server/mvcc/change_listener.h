@@ -6,10 +6,10 @@
 #include <span>
 #include <string_view>
 
-#include "base/ids.h"
-#include "mvcc/revision_id.h"
+#include "foundation/base/ids.h"
+#include "server/mvcc/revision_id.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 // Change: one put or deletion of a transaction.
 struct Change {
@@ -27,4 +27,4 @@ class ChangeListener {
   virtual void OnChanges(Revision revision, std::span<const Change> changes) = 0;
 };
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

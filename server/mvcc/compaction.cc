@@ -3,14 +3,14 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/crc32c.h"
-#include "base/etcd_errors.h"
-#include "base/site.h"
-#include "mvcc/store.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/crc32c.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/site.h"
+#include "server/mvcc/store.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 using storage::Family;
 
@@ -189,4 +189,4 @@ Result<bool> HashTask::Step(std::size_t rows_max) {
   return !cursor_->Valid();
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

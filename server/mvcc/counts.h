@@ -3,7 +3,7 @@
 
 #include <cstdint>
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 struct StoreCounts {
   std::uint64_t puts = 0;
@@ -14,4 +14,4 @@ struct StoreCounts {
   std::uint64_t operations = 0;  // in the latest write transaction
 };
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,12 +1,12 @@
-#include "mvcc/entry_arena.h"
+#include "server/mvcc/entry_arena.h"
 
 #include <algorithm>
 #include <cstring>
 #include <new>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 std::size_t HistoryBytes(std::size_t capacity) {
@@ -98,4 +98,4 @@ void KeyEntry::DropHistory(EntryArena& arena, std::size_t count) {
   }
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

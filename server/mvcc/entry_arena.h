@@ -15,10 +15,10 @@
 #include <string_view>
 #include <vector>
 
-#include "mvcc/revision_id.h"
-#include "storage/schema.h"
+#include "server/mvcc/revision_id.h"
+#include "server/storage/schema.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 // Stamp: a revision, whether it is a tombstone, and the length of its value, in 16 bytes.
 class Stamp {
@@ -98,4 +98,4 @@ class EntryArena {
   std::size_t memory_bytes_ = 0;
 };
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,14 +1,14 @@
-#include "mvcc/index_checkpoint.h"
+#include "server/mvcc/index_checkpoint.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/crc32c.h"
-#include "base/fields.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/crc32c.h"
+#include "foundation/base/fields.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 using storage::Family;
@@ -282,4 +282,4 @@ Status ReadDropped(const storage::Reader& reader, Revision begin,
   return cursor->status();
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -36,12 +36,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "mvcc/key_index.h"
-#include "storage/backend.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/mvcc/key_index.h"
+#include "server/storage/backend.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 struct CheckpointHead {
   std::uint64_t generation = 0;
@@ -87,4 +87,4 @@ void NoteDropped(RevisionId tombstone, std::string_view key, storage::Batch* bat
 Status ReadDropped(const storage::Reader& reader, Revision begin,
                    const std::function<void(RevisionId, std::string_view)>& visit);
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

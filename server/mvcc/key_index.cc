@@ -1,8 +1,8 @@
-#include "mvcc/key_index.h"
+#include "server/mvcc/key_index.h"
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 KeyIndex::KeyIndex() = default;
 
@@ -192,4 +192,4 @@ void KeyIndex::SetLease(KeyEntry& entry, LeaseId lease) {
   leases_.emplace(&entry, lease);
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -17,11 +17,11 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "mvcc/entry_arena.h"
-#include "mvcc/key_tree.h"
-#include "mvcc/revision_id.h"
+#include "server/mvcc/entry_arena.h"
+#include "server/mvcc/key_tree.h"
+#include "server/mvcc/revision_id.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 struct LatestRecord {
   RevisionId id;
@@ -221,4 +221,4 @@ bool KeyIndex::CompactEntry(KeyEntry& entry, Revision at, Dead dead) {
   return true;
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,11 +1,11 @@
-#include "mvcc/key_tree.h"
+#include "server/mvcc/key_tree.h"
 
 #include <algorithm>
 #include <cstring>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 // Node: up to 64 slots in key order. An inner node over four children, for example:
 //
@@ -551,4 +551,4 @@ void KeyTree::VerifyNode(const Node* node, std::size_t height, const KeyEntry* l
   }
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

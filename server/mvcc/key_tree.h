@@ -17,10 +17,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/bytes.h"
-#include "mvcc/entry_arena.h"
+#include "foundation/base/bytes.h"
+#include "server/mvcc/entry_arena.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 class KeyTree {
   struct Node;
@@ -147,4 +147,4 @@ class KeyTree {
   std::size_t found_slot_ = 0;
 };
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -5,9 +5,9 @@
 
 #include <string_view>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 class LeaseBook {
  public:
@@ -20,4 +20,4 @@ class LeaseBook {
   virtual void Detach(LeaseId lease, std::string_view key) = 0;
 };
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,16 +1,16 @@
-#include "mvcc/range.h"
+#include "server/mvcc/range.h"
 
 #include <algorithm>
 #include <string>
 #include <utility>
 #include <vector>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/fields.h"
-#include "mvcc/store.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/fields.h"
+#include "server/mvcc/store.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 constexpr unsigned kKvsField = 2;
@@ -308,4 +308,4 @@ RangeAnswer RangeTask::Take() {
   return std::move(answer_);
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

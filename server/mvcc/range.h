@@ -8,11 +8,11 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
-#include "base/result.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 struct RangeQuery {
   enum class Order { kNone, kAscend, kDescend };
@@ -59,4 +59,4 @@ struct RangeAnswer {
 // and not at all when a filter excludes it.
 Status AppendTo(const RangeQuery& query, std::string_view record, RangeAnswer* answer);
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

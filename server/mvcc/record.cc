@@ -1,10 +1,10 @@
-#include "mvcc/record.h"
+#include "server/mvcc/record.h"
 
 #include <cstring>
 
-#include "base/fields.h"
+#include "foundation/base/fields.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 // Tags of KeyValue's fields: number << 3 | wire type.
@@ -90,4 +90,4 @@ bool Decode(std::string_view bytes, Record* record) {
   return !reader.malformed();
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -13,9 +13,9 @@
 #include <string>
 #include <string_view>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 struct Record {
   std::string_view key;
@@ -33,4 +33,4 @@ std::string Encode(const Record& record);
 // Returns false when the bytes are not a KeyValue. Unknown fields are skipped.
 bool Decode(std::string_view bytes, Record* record);
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

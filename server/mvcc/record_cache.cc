@@ -1,6 +1,6 @@
-#include "mvcc/record_cache.h"
+#include "server/mvcc/record_cache.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 void RecordCache::Add(RevisionId id, std::string_view record) {
   if (record.size() > kRecordBytesMax) return;
@@ -18,4 +18,4 @@ std::size_t RecordCache::PlaceOf(RevisionId id) {
   return static_cast<std::size_t>(id.main.value + id.sub) % kPlaces;
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

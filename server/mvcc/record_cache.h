@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "mvcc/revision_id.h"
+#include "server/mvcc/revision_id.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 class RecordCache {
  public:
@@ -32,4 +32,4 @@ class RecordCache {
   std::vector<Place> places_ = std::vector<Place>(kPlaces);
 };
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,12 +1,12 @@
-#include "mvcc/restore.h"
+#include "server/mvcc/restore.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
-#include "mvcc/record.h"
+#include "foundation/base/bytes.h"
+#include "server/mvcc/record.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 using storage::Family;
@@ -87,4 +87,4 @@ Result<Restored> Restore(const storage::Reader& reader) {
   return restored;
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

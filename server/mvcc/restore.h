@@ -15,12 +15,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "mvcc/index_checkpoint.h"
-#include "mvcc/key_index.h"
-#include "storage/backend.h"
+#include "foundation/base/result.h"
+#include "server/mvcc/index_checkpoint.h"
+#include "server/mvcc/key_index.h"
+#include "server/storage/backend.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 Error DamagedStore(std::string_view what);  // kDataLoss
 
@@ -36,4 +36,4 @@ struct Restored {
 
 Result<Restored> Restore(const storage::Reader& reader);
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,9 +1,9 @@
-#include "mvcc/revision_id.h"
+#include "server/mvcc/revision_id.h"
 
-#include "base/bytes.h"
-#include "storage/schema.h"
+#include "foundation/base/bytes.h"
+#include "server/storage/schema.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 constexpr std::size_t kNameBytes = 17;
@@ -39,4 +39,4 @@ std::optional<DecodedRow> DecodeRowName(std::string_view text) {
   return row;
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

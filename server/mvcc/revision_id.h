@@ -10,9 +10,9 @@
 #include <optional>
 #include <string_view>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 struct RevisionId {
   Revision main;  // 0: no revision
@@ -39,4 +39,4 @@ struct DecodedRow {
 // nullopt: the text is not a row name.
 std::optional<DecodedRow> DecodeRowName(std::string_view text);
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,14 +1,14 @@
-#include "mvcc/store.h"
+#include "server/mvcc/store.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/etcd_errors.h"
-#include "base/fields.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/fields.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 using storage::Family;
@@ -148,4 +148,4 @@ void Store::Committed() {
   committed_revision_ = revision_;
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -27,20 +27,20 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "mvcc/change_listener.h"
-#include "mvcc/counts.h"
-#include "mvcc/index_checkpoint.h"
-#include "mvcc/key_index.h"
-#include "mvcc/lease_book.h"
-#include "mvcc/range.h"
-#include "mvcc/record.h"
-#include "mvcc/record_cache.h"
-#include "mvcc/restore.h"
-#include "storage/backend.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/mvcc/change_listener.h"
+#include "server/mvcc/counts.h"
+#include "server/mvcc/index_checkpoint.h"
+#include "server/mvcc/key_index.h"
+#include "server/mvcc/lease_book.h"
+#include "server/mvcc/range.h"
+#include "server/mvcc/record.h"
+#include "server/mvcc/record_cache.h"
+#include "server/mvcc/restore.h"
+#include "server/storage/backend.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 class HashTask;
 class RangeTask;
@@ -296,4 +296,4 @@ class HashTask {
   std::unique_ptr<storage::Cursor> cursor_;
 };
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

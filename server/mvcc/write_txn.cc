@@ -1,7 +1,7 @@
-#include "base/check.h"
-#include "mvcc/store.h"
+#include "foundation/base/check.h"
+#include "server/mvcc/store.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 using storage::Family;
 
@@ -115,4 +115,4 @@ void WriteTxn::Tell() {
   store_.listener_->OnChanges(main_, changes);
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,10 +1,10 @@
-#include "node/departure.h"
+#include "server/node/departure.h"
 
 #include <utility>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 void Departure::BeginTransfer(MemberId target, Node::Done done, Instant now) {
   CHECK(!transfer_);
@@ -33,4 +33,4 @@ void Departure::NoteRemoved(Instant now) {
   if (!ends_at_) ends_at_ = now + options_.stay_max;  // time to tell the others
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -12,12 +12,12 @@
 #include <optional>
 #include <utility>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "io/clock.h"
-#include "node/node.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "server/node/node.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class Departure {
  public:
@@ -67,4 +67,4 @@ class Departure {
   std::optional<Instant> ends_at_;   // set: this member was removed, and its process ends then
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

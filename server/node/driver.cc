@@ -1,18 +1,18 @@
-#include "node/driver.h"
+#include "server/node/driver.h"
 
 #include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/etcd_errors.h"
-#include "base/log.h"
-#include "base/site.h"
-#include "base/wake_batch.h"
-#include "raft/quorum.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/log.h"
+#include "foundation/base/site.h"
+#include "foundation/base/wake_batch.h"
+#include "server/raft/quorum.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 // One turn takes at most so many Effects from the core, so that it soon looks at its inbox again.
@@ -214,7 +214,7 @@ bool Driver::Busy() const {
 }
 
 Driver::Instant Driver::next_due() const {
-  if (const auto due = pacing_.commit_notice_due()) return std::min(next_tick_, *due);
+  if (const auto due = batch_policy_.commit_notice_due()) return std::min(next_tick_, *due);
   const Instant listens_until = first_election_.listens_until();
   return now_ < listens_until ? std::min(next_tick_, listens_until) : next_tick_;
 }
@@ -233,7 +233,7 @@ void Driver::TakeArrivals() {
   writes_.NoteCommit(arrivals_.commit);
   if (arrivals_.written != 0) {
     writes_.NoteWritten(arrivals_.written, now_);
-    if (!writes_.running()) pacing_.NoteWritten(arrivals_.written_at.value_or(now_));
+    if (!writes_.running()) batch_policy_.NoteWritten(arrivals_.written_at.value_or(now_));
     core_.Persisted(arrivals_.written);
     InstallIfDurable();
   }
@@ -251,22 +251,23 @@ void Driver::TakeArrivals() {
   RunReads();
 }
 
-// Whether this leader keeps back the next proposals, its own and those of followers (pacing.h).
+// Whether this leader keeps back the next proposals, its own and those of followers
+// (batch_policy.h).
 bool Driver::Gathering() const {
   if (core_.role() != raft::Role::kLeader || QUORATE_SITE("node.no_gathering")) return false;
   const bool writes = writes_.running() && !writes_.StalledFor(kWriteAwaitedMax, now_);
-  return pacing_.Gathering(now_, core_.committed(), writes, proposer_.queued_bytes());
+  return batch_policy_.Gathering(now_, core_.committed(), writes, proposer_.queued_bytes());
 }
 
 void Driver::Pace() {
   const bool leads = core_.role() == raft::Role::kLeader;
-  pacing_.NoteBatch(now_, leads, core_.committed(), core_.last_index());
+  batch_policy_.NoteBatch(now_, leads, core_.committed(), core_.last_index());
   const bool awaited = std::any_of(arrivals_.messages.begin(), arrivals_.messages.end(),
                                    [](const raft::Message& message) {
                                      return message.type == raft::MessageType::kProp ||
                                             message.type == raft::MessageType::kReadIndex;
                                    });
-  core_.DelayCommitNotice(pacing_.DelaysCommitNotice(now_, leads, awaited));
+  core_.DelayCommitNotice(batch_policy_.DelaysCommitNotice(now_, leads, awaited));
 }
 
 // The end of a write wakes the loop only if something waits for it; else the next turn notes it.
@@ -510,11 +511,12 @@ void Driver::AnswerEverybody() {
 }
 
 void Driver::FailWentBack(LogIndex acknowledged) {
-  Fail(Exit::kWentBack, "the data directory went back in time: its log ends at index " +
-                            std::to_string(core_.last_index().value) +
-                            ", but the leader has its acknowledgement of everything up to " +
-                            std::to_string(acknowledged.value) +
-                            "; remove this member and add it anew with an empty data directory");
+  Fail(Exit::kDataRolledBack,
+       "the data directory went back in time: its log ends at index " +
+           std::to_string(core_.last_index().value) +
+           ", but the leader has its acknowledgement of everything up to " +
+           std::to_string(acknowledged.value) +
+           "; remove this member and add it anew with an empty data directory");
 }
 
 void Driver::Fail(const Error& error) {
@@ -534,4 +536,4 @@ void Driver::Fail(Exit exit, std::string text) {
   if (on_exit_) on_exit_(exit, std::move(text));
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -24,29 +24,29 @@
 #include <string>
 #include <vector>
 
-#include "io/clock.h"
-#include "io/random.h"
-#include "node/applying.h"
-#include "node/departure.h"
-#include "node/first_election.h"
-#include "node/inbox.h"
-#include "node/log_writer.h"
-#include "node/lost_proposals.h"
-#include "node/marks.h"
-#include "node/network.h"
-#include "node/node.h"
-#include "node/observer.h"
-#include "node/pacing.h"
-#include "node/proposer.h"
-#include "node/read_gate.h"
-#include "node/request_ids.h"
-#include "node/snapshots.h"
-#include "node/state_machine.h"
-#include "node/status_board.h"
-#include "node/writes.h"
-#include "raft/core.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/random.h"
+#include "server/node/apply_queue.h"
+#include "server/node/batch_policy.h"
+#include "server/node/departure.h"
+#include "server/node/first_election.h"
+#include "server/node/inbox.h"
+#include "server/node/log_writer.h"
+#include "server/node/lost_proposals.h"
+#include "server/node/marks.h"
+#include "server/node/network.h"
+#include "server/node/node.h"
+#include "server/node/observer.h"
+#include "server/node/proposer.h"
+#include "server/node/published_status.h"
+#include "server/node/read_gate.h"
+#include "server/node/request_ids.h"
+#include "server/node/snapshots.h"
+#include "server/node/state_machine.h"
+#include "server/node/writes.h"
+#include "server/raft/core.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 struct Options {
   std::chrono::milliseconds heartbeat_interval{100};  // --heartbeat-interval; one tick
@@ -122,7 +122,7 @@ class Driver final : public Node {
   // Whether a turn would do something now.
   bool Busy() const;
   // When a turn is due although nothing arrives: at the next tick, or when a commit index has
-  // waited long enough for an append (pacing.h).
+  // waited long enough for an append (batch_policy.h).
   io::Clock::Instant next_due() const;
   std::chrono::nanoseconds time_to_due() const { return next_due() - clock_.Now(); }
   Inbox& inbox() { return inbox_; }
@@ -204,7 +204,7 @@ class Driver final : public Node {
   Inbox inbox_;
   std::unique_ptr<LogWriter> log_writer_;
   RequestIds ids_;
-  StatusBoard status_;
+  PublishedStatus status_;
 
   // What this member's raft decides, and what waits for its decisions.
   raft::Core core_;
@@ -212,12 +212,12 @@ class Driver final : public Node {
   LostProposals lost_;
   ReadGate gate_;
   Writes writes_;
-  Applying applying_;
+  ApplyQueue applying_;
   Snapshots snapshots_;
 
   // When something is due that raft does not decide.
   FirstElection first_election_;
-  Pacing pacing_;
+  BatchPolicy batch_policy_;
   Marks marks_;
   Departure departure_;
 
@@ -232,4 +232,4 @@ class Driver final : public Node {
   bool stopped_ = false;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

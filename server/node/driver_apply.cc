@@ -4,14 +4,14 @@
 #include <optional>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/etcd_errors.h"
-#include "base/log.h"
-#include "base/site.h"
-#include "node/driver.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/log.h"
+#include "foundation/base/site.h"
+#include "server/node/driver.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 constexpr std::size_t kEntriesBetweenLooksAtTheClock = 16;
@@ -33,7 +33,7 @@ void Driver::Write(raft::Effects& effects) {
   write.hard_state = writes_.TakeHardState();
   write.number = effects.write_number;
   write.lone = IsLone(write);
-  if (!writes_.running()) pacing_.NoteWriting(now_);
+  if (!writes_.running()) batch_policy_.NoteWriting(now_);
   writes_.NoteSubmitted(effects.write_number, now_);
   QUORATE_CRASH_SITE("node.before_submit");
   log_writer_->Submit(std::move(write));
@@ -269,4 +269,4 @@ void Driver::MaybeMark() {
             {{"local-member-id", ToHex(self_.value)}, {"compact-index", upto}});
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

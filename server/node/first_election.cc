@@ -1,8 +1,8 @@
-#include "node/first_election.h"
+#include "server/node/first_election.h"
 
 #include <algorithm>
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 bool FirstElection::CampaignsAlone(Instant now, const std::vector<MemberId>& voters) {
   if (decided_alone_ || now < listens_until_) return false;
@@ -22,4 +22,4 @@ bool FirstElection::CampaignsEarly(MemberId leader, const std::vector<MemberId>&
   return true;
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -15,10 +15,10 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/ids.h"
-#include "io/clock.h"
+#include "foundation/base/ids.h"
+#include "foundation/io/clock.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class FirstElection {
  public:
@@ -47,4 +47,4 @@ class FirstElection {
   std::int64_t ticks_connected_ = 0;  // in a row, to a majority
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -1,12 +1,12 @@
-#include "node/inbox.h"
+#include "server/node/inbox.h"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-#include "base/site.h"
+#include "foundation/base/site.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 std::size_t BytesOf(const raft::Message& message) {
@@ -142,4 +142,4 @@ void Inbox::Arrived() {
   if (wake_) wake_();
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

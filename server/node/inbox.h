@@ -20,14 +20,14 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
-#include "base/wake_batch.h"
-#include "io/clock.h"
-#include "node/node.h"
-#include "raft/types.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/result.h"
+#include "foundation/base/wake_batch.h"
+#include "foundation/io/clock.h"
+#include "server/node/node.h"
+#include "server/raft/types.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 struct Proposal {
   std::uint64_t id = 0;
@@ -111,4 +111,4 @@ class Inbox {
   bool asked_to_wake_ = true;  // the last WakeForWritten; of the loop, so it needs no lock
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -1,16 +1,16 @@
-#include "node/log_writer.h"
+#include "server/node/log_writer.h"
 
 #include <time.h>
 
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
-#include "base/log.h"
-#include "base/site.h"
-#include "wal/segment.h"
+#include "foundation/base/check.h"
+#include "foundation/base/log.h"
+#include "foundation/base/site.h"
+#include "server/wal/segment.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 // Never reached: uncommitted entries are bounded in bytes, and the loop submits few writes a turn.
@@ -160,4 +160,4 @@ void LogWriter::Fail(Error error) {
   failed_(std::move(error));
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -36,15 +36,15 @@
 #include <string>
 #include <vector>
 
-#include "base/bounded_queue.h"
-#include "base/result.h"
-#include "io/clock.h"
-#include "io/disk.h"
-#include "node/observer.h"
-#include "raft/types.h"
-#include "wal/writer.h"
+#include "foundation/base/bounded_queue.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
+#include "server/node/observer.h"
+#include "server/raft/types.h"
+#include "server/wal/writer.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 // Written in this order: mark, entries, hard state.
 struct LogWrite {
@@ -132,4 +132,4 @@ class LogWriter {
   std::uint64_t syncs_ = 0;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -1,8 +1,8 @@
-#include "node/lost_proposals.h"
+#include "server/node/lost_proposals.h"
 
 #include <utility>
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 void LostProposals::NoteLeaderEnded(Term term, std::uint64_t forwarded) {
   ended_term_ = term;
@@ -39,4 +39,4 @@ bool LostProposals::MetLeaderFailure(Instant started) const {
   return started > leader_since_ - 2 * election_timeout_ && started < leader_since_;
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

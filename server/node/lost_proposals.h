@@ -20,10 +20,10 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/ids.h"
-#include "io/clock.h"
+#include "foundation/base/ids.h"
+#include "foundation/io/clock.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class LostProposals {
  public:
@@ -67,4 +67,4 @@ class LostProposals {
   std::optional<Missing> missing_;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -1,11 +1,11 @@
-#include "node/marks.h"
+#include "server/node/marks.h"
 
 #include <algorithm>
 #include <iterator>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 constexpr std::uint64_t kMarkEveryWhenShort = 100;  // entries, while the disk is nearly full
@@ -63,4 +63,4 @@ LogIndex Marks::DropTo(LogIndex applied, std::uint64_t spared, LogIndex too_old)
   return std::min(mark_, std::max(upto, too_old));
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

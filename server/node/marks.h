@@ -11,10 +11,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "server/raft/types.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class Marks {
  public:
@@ -60,4 +60,4 @@ class Marks {
   ConfStates conf_states_;  // since the last mark; ascending
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

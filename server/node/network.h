@@ -11,12 +11,12 @@
 #include <optional>
 #include <vector>
 
-#include "base/ids.h"
-#include "io/clock.h"
-#include "node/state_machine.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "foundation/io/clock.h"
+#include "server/node/state_machine.h"
+#include "server/raft/types.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class Network {
  public:
@@ -37,4 +37,4 @@ class Network {
   virtual std::optional<io::Clock::Instant> ConnectedSince(MemberId member) const = 0;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -18,12 +18,12 @@
 #include <string>
 #include <vector>
 
-#include "base/exit_code.h"
-#include "base/ids.h"
-#include "base/result.h"
-#include "raft/types.h"
+#include "foundation/base/exit_code.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/raft/types.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 // The state of raft that the API and /quorate/status show; a consistent copy.
 struct RaftStatus {
@@ -92,4 +92,4 @@ class Node {
   virtual bool is_learner() const = 0;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -8,7 +8,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class Observer {
  public:
@@ -25,4 +25,4 @@ class Observer {
   virtual void Proposals(std::size_t waiting, std::uint64_t failed) = 0;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

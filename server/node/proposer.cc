@@ -1,10 +1,10 @@
-#include "node/proposer.h"
+#include "server/node/proposer.h"
 
 #include <utility>
 
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 void Proposer::Take(Proposal&& proposal, Instant now) {
   const bool fits =
@@ -134,4 +134,4 @@ void Proposer::FailAll(const Error& error) {
   while (!waiters_.empty()) Refuse(waiters_.begin()->first, error);
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -4,8 +4,8 @@
 // went out is never proposed again, since it may still be committed. Each proposal is answered
 // once: when its entry is applied, or with an error, such as a timeout.
 //
-// While a leader gathers proposals for its next write (pacing.h), proposals that followers have
-// forwarded wait here, too. Their clients wait at the followers.
+// While a leader gathers proposals for its next write (batch_policy.h), proposals that followers
+// have forwarded wait here, too. Their clients wait at the followers.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -16,12 +16,12 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/result.h"
-#include "io/clock.h"
-#include "node/inbox.h"
-#include "raft/core.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "server/node/inbox.h"
+#include "server/raft/core.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 struct ProposerLimits {
   std::size_t waiting_max = 65536;            // proposals without an answer
@@ -96,4 +96,4 @@ class Proposer {
   std::uint64_t forwarded_ = 0;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

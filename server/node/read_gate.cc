@@ -1,12 +1,12 @@
-#include "node/read_gate.h"
+#include "server/node/read_gate.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/etcd_errors.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 void ReadGate::RunSerializable() {
   for (const Node::Done& read : std::exchange(serializable_, {})) read({});
@@ -94,4 +94,4 @@ void ReadGate::ExpireIn(std::vector<Read>& reads, Instant now) {
   Fail(expired, errors::TimedOut());
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -25,12 +25,12 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "io/clock.h"
-#include "node/node.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+#include "server/node/node.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class ReadGate {
  public:
@@ -93,4 +93,4 @@ class ReadGate {
   std::deque<Confirmed> confirmed_;    // indexes ascend
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -12,9 +12,9 @@
 #include <atomic>
 #include <cstdint>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class RequestIds {
  public:
@@ -31,4 +31,4 @@ class RequestIds {
   std::atomic<std::uint64_t> last_;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

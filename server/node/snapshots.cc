@@ -1,10 +1,10 @@
-#include "node/snapshots.h"
+#include "server/node/snapshots.h"
 
 #include <utility>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 void Snapshots::Receive(raft::Snapshot snapshot, std::uint64_t write) {
   received_ = std::move(snapshot);
@@ -24,4 +24,4 @@ std::optional<raft::SnapshotMetadata> Snapshots::EndInstalling(LogIndex index) {
   return std::exchange(received_, std::nullopt)->metadata;
 }
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

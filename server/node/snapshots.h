@@ -11,11 +11,11 @@
 #include <cstdint>
 #include <optional>
 
-#include "base/ids.h"
-#include "node/writes.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "server/node/writes.h"
+#include "server/raft/types.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class Snapshots {
  public:
@@ -45,4 +45,4 @@ class Snapshots {
   bool installing_ = false;                 // this one or an older one
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

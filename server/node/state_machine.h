@@ -21,12 +21,12 @@
 #include <string>
 #include <vector>
 
-#include "apply/outcome.h"
-#include "base/ids.h"
-#include "base/result.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/apply/outcome.h"
+#include "server/raft/types.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 // SnapshotSource: a consistent state, read from begin to end by the thread that sends it.
 class SnapshotSource {
@@ -85,4 +85,4 @@ class StateMachine {
   virtual Result<bool> Work(std::vector<Outcome>& finished) = 0;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -16,11 +16,11 @@
 #include <optional>
 #include <utility>
 
-#include "base/ids.h"
-#include "io/clock.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "foundation/io/clock.h"
+#include "server/raft/types.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 
 class Writes {
  public:
@@ -70,4 +70,4 @@ class Writes {
   LogIndex awaited_commit_;
 };
 
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -1,12 +1,12 @@
-#include "peer/frames.h"
+#include "server/peer/frames.h"
 
 #include <optional>
 #include <utility>
 
-#include "base/bytes.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 using raft::Message;
@@ -228,4 +228,4 @@ std::unique_ptr<FrameDecoder> MakeDecoder(StreamKind kind, MemberId from, Member
   return std::make_unique<MessageDecoder>();
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

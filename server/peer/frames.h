@@ -18,11 +18,11 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/raft/types.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 inline constexpr std::uint64_t kFrameBytesMax = std::uint64_t{512} << 20U;
 
@@ -47,4 +47,4 @@ std::unique_ptr<FrameEncoder> MakeEncoder(StreamKind kind);
 // from: the member that writes the stream; to: this member.
 std::unique_ptr<FrameDecoder> MakeDecoder(StreamKind kind, MemberId from, MemberId to);
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

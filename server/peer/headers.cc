@@ -1,11 +1,11 @@
-#include "peer/headers.h"
+#include "server/peer/headers.h"
 
 #include <charconv>
 #include <utility>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 // major.minor of a version text; {0, 0} when there is none.
@@ -26,8 +26,8 @@ std::string_view OrOldest(std::string_view version) {
 
 }  // namespace
 
-net::Headers RequestHeaders(const Options& options) {
-  net::Headers headers = AnswerHeaders(options);
+http::Headers RequestHeaders(const Options& options) {
+  http::Headers headers = AnswerHeaders(options);
   headers.Set(kFromHeader, ToHex(options.self.value));
   std::string urls;
   for (const std::string& url : options.peer_urls) urls += (urls.empty() ? "" : ",") + url;
@@ -35,13 +35,13 @@ net::Headers RequestHeaders(const Options& options) {
   return headers;
 }
 
-net::Headers AnswerHeaders(const Options& options) {
+http::Headers AnswerHeaders(const Options& options) {
   return {{kClusterIdHeader, ToHex(options.cluster.value)},
           {kVersionHeader, options.version},
           {kMinVersionHeader, options.min_cluster_version}};
 }
 
-std::optional<std::string> Refusal(const Options& options, const net::Headers& request) {
+std::optional<std::string> Refusal(const Options& options, const http::Headers& request) {
   const auto remote = MajorMinor(OrOldest(request.Get(kVersionHeader)));
   const auto remote_min = MajorMinor(OrOldest(request.Get(kMinVersionHeader)));
   if (remote < MajorMinor(options.min_cluster_version) ||
@@ -52,7 +52,7 @@ std::optional<std::string> Refusal(const Options& options, const net::Headers& r
   return std::nullopt;
 }
 
-std::optional<std::string> StreamRefusal(const Options& options, const net::Headers& request) {
+std::optional<std::string> StreamRefusal(const Options& options, const http::Headers& request) {
   if (request.Get(kToHeader) != ToHex(options.self.value)) return kToMismatch;
   return std::nullopt;
 }
@@ -65,4 +65,4 @@ Status CheckSnapshotSha256(std::string_view received, std::string_view expected)
                                     std::string(expected)};
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -8,10 +8,10 @@
 #include <string>
 #include <string_view>
 
-#include "net/http.h"
-#include "peer/options.h"
+#include "foundation/http/http.h"
+#include "server/peer/options.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 inline constexpr const char* kClusterIdHeader = "X-Etcd-Cluster-ID";
 inline constexpr const char* kFromHeader = "X-Server-From";
@@ -31,20 +31,20 @@ inline constexpr const char* kIncompatibleVersion = "incompatible version";
 inline constexpr const char* kToMismatch = "to field mismatch";
 
 // The headers of a request to another member.
-net::Headers RequestHeaders(const Options& options);
+http::Headers RequestHeaders(const Options& options);
 // The headers of an answer.
-net::Headers AnswerHeaders(const Options& options);
+http::Headers AnswerHeaders(const Options& options);
 
 // Why a request must be refused (412), or nothing.
-std::optional<std::string> Refusal(const Options& options, const net::Headers& request);
+std::optional<std::string> Refusal(const Options& options, const http::Headers& request);
 // Why a request for a stream must be refused (412), or nothing. The frames of a stream do not name
 // their receiver, so the request must: the requester may want the member that had this address
 // before.
-std::optional<std::string> StreamRefusal(const Options& options, const net::Headers& request);
+std::optional<std::string> StreamRefusal(const Options& options, const http::Headers& request);
 // An error when a received database differs from the one that was sent. Nothing of it may be kept
 // then; the sender begins again.
 //   received: the SHA-256 of the received bytes, 32 raw bytes
 //   expected: the value of kSnapshotSha256Header; empty when the sender gave none
 Status CheckSnapshotSha256(std::string_view received, std::string_view expected);
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -9,12 +9,12 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "net/tls.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/tls/tls.h"
+#include "server/raft/types.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 struct Options {
   MemberId self;
@@ -23,7 +23,7 @@ struct Options {
   std::string version = "3.6.14";      // major.minor.patch, as X-Server-Version
   std::string min_cluster_version = "3.0.0";
   std::chrono::milliseconds dial_timeout = std::chrono::seconds(2);  // 1 s + election timeout
-  std::shared_ptr<net::TlsClient> tls;  // needed for members with https:// URLs
+  std::shared_ptr<tls::TlsClient> tls;  // needed for members with https:// URLs
   // A stream that is silent for longer is dropped.
   std::chrono::milliseconds read_timeout = std::chrono::seconds(5);
   // How many bytes of POST /raft bodies may be in memory together. Beyond that the answer is 503,
@@ -75,4 +75,4 @@ class Events {
 // Runs slow work (reading and writing snapshot files) beside the loop.
 using Background = std::function<bool(std::function<void()>)>;
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

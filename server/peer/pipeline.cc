@@ -1,12 +1,12 @@
-#include "peer/pipeline.h"
+#include "server/peer/pipeline.h"
 
 #include <utility>
 
-#include "net/endpoint.h"
-#include "peer/headers.h"
-#include "wire/raftpb.h"
+#include "foundation/net/endpoint.h"
+#include "server/peer/headers.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 constexpr auto kPostPatience = std::chrono::seconds(5);
@@ -18,7 +18,7 @@ constexpr int kNoContent = 204;
 
 // Shared with the requests in flight, which may outlive the pipeline.
 struct Pipeline::State {
-  net::HttpClient& client;
+  http::HttpClient& client;
   const Options& options;
   const MemberId peer;
   Events& events;
@@ -29,7 +29,7 @@ struct Pipeline::State {
   std::size_t in_flight = 0;
 };
 
-Pipeline::Pipeline(net::HttpClient& client, const Options& options, MemberId peer, Events& events,
+Pipeline::Pipeline(http::HttpClient& client, const Options& options, MemberId peer, Events& events,
                    std::shared_ptr<Traffic> traffic)
     : state_(std::make_shared<State>(
           State{client, options, peer, events, std::move(traffic), {}, 0, {}, 0})) {}
@@ -49,7 +49,7 @@ bool Pipeline::Post(const raft::Message& message) {
 void Pipeline::Pump(const std::shared_ptr<State>& state) {
   while (state->in_flight < kInFlightMax && !state->waiting.empty() && !state->urls.empty()) {
     const auto endpoint = net::ParseUrl(state->urls[state->next_url % state->urls.size()]);
-    net::HttpRequest request;
+    http::HttpRequest request;
     request.method = "POST";
     request.target = "/raft";
     request.headers = RequestHeaders(state->options);
@@ -60,13 +60,13 @@ void Pipeline::Pump(const std::shared_ptr<State>& state) {
     ++state->in_flight;
     state->traffic->sent_bytes += request.body.size();
     state->client.Fetch(*endpoint, std::move(request), kPostPatience, kPostAnswerBytesMax,
-                        [weak = std::weak_ptr<State>(state)](Result<net::HttpResponse> answer) {
+                        [weak = std::weak_ptr<State>(state)](Result<http::HttpResponse> answer) {
                           if (const auto alive = weak.lock()) Finish(alive, std::move(answer));
                         });
   }
 }
 
-void Pipeline::Finish(const std::shared_ptr<State>& state, Result<net::HttpResponse> answer) {
+void Pipeline::Finish(const std::shared_ptr<State>& state, Result<http::HttpResponse> answer) {
   --state->in_flight;
   const bool delivered = answer.ok() && answer->status == kNoContent;
   if (!delivered) {
@@ -81,4 +81,4 @@ void Pipeline::Finish(const std::shared_ptr<State>& state, Result<net::HttpRespo
   Pump(state);
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -10,15 +10,15 @@
 #include <string>
 #include <vector>
 
-#include "net/http_client.h"
-#include "peer/options.h"
-#include "peer/traffic.h"
+#include "foundation/http/http_client.h"
+#include "server/peer/options.h"
+#include "server/peer/traffic.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 class Pipeline {
  public:
-  Pipeline(net::HttpClient& client, const Options& options, MemberId peer, Events& events,
+  Pipeline(http::HttpClient& client, const Options& options, MemberId peer, Events& events,
            std::shared_ptr<Traffic> traffic);
 
   void SetUrls(std::vector<std::string> urls);
@@ -31,9 +31,9 @@ class Pipeline {
 
   struct State;
   static void Pump(const std::shared_ptr<State>& state);
-  static void Finish(const std::shared_ptr<State>& state, Result<net::HttpResponse> answer);
+  static void Finish(const std::shared_ptr<State>& state, Result<http::HttpResponse> answer);
 
   std::shared_ptr<State> state_;
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

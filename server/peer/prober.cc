@@ -1,11 +1,11 @@
-#include "peer/prober.h"
+#include "server/peer/prober.h"
 
 #include <chrono>
 #include <utility>
 
-#include "net/endpoint.h"
+#include "foundation/net/endpoint.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 constexpr auto kInterval = std::chrono::seconds(10);  // shorter than idle connections are kept
@@ -24,11 +24,11 @@ void Prober::Probe() {
   timer_.Set(kInterval, [this] { Probe(); });
   const auto endpoint = net::ParseUrl(url_);
   if (!endpoint.ok()) return;
-  net::HttpRequest request;
+  http::HttpRequest request;
   request.target = "/raft/probing";
   client_.Fetch(*endpoint, std::move(request), kProbePatience, kProbeAnswerBytesMax,
                 [this, alive = std::weak_ptr<int>(alive_),
-                 begun = net::EventLoop::Now()](const Result<net::HttpResponse>& answer) {
+                 begun = net::EventLoop::Now()](const Result<http::HttpResponse>& answer) {
                   if (alive.expired()) return;
                   const bool answered = answer.ok() && answer->status == 200;
                   const bool was_warm = std::exchange(warm_, answered);
@@ -38,4 +38,4 @@ void Prober::Probe() {
                 });
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

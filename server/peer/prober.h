@@ -11,15 +11,15 @@
 #include <string>
 #include <vector>
 
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "peer/traffic.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/event_loop.h"
+#include "server/peer/traffic.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 class Prober {
  public:
-  Prober(net::EventLoop& loop, net::HttpClient& client, Traffic& traffic)
+  Prober(net::EventLoop& loop, http::HttpClient& client, Traffic& traffic)
       : client_(client), traffic_(traffic), timer_(loop) {}
 
   // From now on probes the first of these URLs.
@@ -28,7 +28,7 @@ class Prober {
  private:
   void Probe();
 
-  net::HttpClient& client_;
+  http::HttpClient& client_;
   Traffic& traffic_;
   net::Timer timer_;
   std::string url_;
@@ -36,4 +36,4 @@ class Prober {
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

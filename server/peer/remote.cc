@@ -1,10 +1,10 @@
-#include "peer/remote.h"
+#include "server/peer/remote.h"
 
 #include <utility>
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
-Remote::Remote(net::EventLoop& loop, net::HttpClient& client, const io::Clock& clock,
+Remote::Remote(net::EventLoop& loop, http::HttpClient& client, const io::Clock& clock,
                const Options& options, MemberId id, Events& events)
     : loop_(loop),
       client_(client),
@@ -73,8 +73,8 @@ void Remote::Flush() {
   traffic_->sent_bytes += append_writer_.Flush() + message_writer_.Flush();
 }
 
-void Remote::Attach(StreamKind kind, std::shared_ptr<net::HttpExchange> exchange,
-                    net::Headers headers) {
+void Remote::Attach(StreamKind kind, std::shared_ptr<http::HttpExchange> exchange,
+                    http::Headers headers) {
   StreamWriter& writer = kind == StreamKind::kAppend ? append_writer_ : message_writer_;
   writer.Attach(std::move(exchange), std::move(headers));
 }
@@ -96,4 +96,4 @@ void Remote::ConnectionChanged(StreamReader::Change change) {
   if (change == StreamReader::Change::kNobodyThere && !connected) events_.OnGone(id_);
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -11,18 +11,18 @@
 #include <string>
 #include <vector>
 
-#include "io/clock.h"
-#include "peer/pipeline.h"
-#include "peer/prober.h"
-#include "peer/stream_reader.h"
-#include "peer/stream_writer.h"
-#include "peer/traffic.h"
+#include "foundation/io/clock.h"
+#include "server/peer/pipeline.h"
+#include "server/peer/prober.h"
+#include "server/peer/stream_reader.h"
+#include "server/peer/stream_writer.h"
+#include "server/peer/traffic.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 class Remote {
  public:
-  Remote(net::EventLoop& loop, net::HttpClient& client, const io::Clock& clock,
+  Remote(net::EventLoop& loop, http::HttpClient& client, const io::Clock& clock,
          const Options& options, MemberId id, Events& events);
 
   void SetUrls(const std::vector<std::string>& urls);
@@ -34,7 +34,7 @@ class Remote {
   // False: neither a stream nor a request took the message; raft should know.
   bool Send(const raft::Message& message);
   void Flush();
-  void Attach(StreamKind kind, std::shared_ptr<net::HttpExchange> exchange, net::Headers headers);
+  void Attach(StreamKind kind, std::shared_ptr<http::HttpExchange> exchange, http::Headers headers);
 
   // Since when at least one stream from the member has been connected; nullopt while none is. Any
   // thread.
@@ -51,7 +51,7 @@ class Remote {
   void ConnectionChanged(StreamReader::Change change);
 
   net::EventLoop& loop_;
-  net::HttpClient& client_;
+  http::HttpClient& client_;
   const io::Clock& clock_;
   const Options& options_;
   const MemberId id_;
@@ -71,4 +71,4 @@ class Remote {
   std::unique_ptr<StreamReader> retired_message_reader_;
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -1,16 +1,16 @@
-#include "peer/snapshot_receiver.h"
+#include "server/peer/snapshot_receiver.h"
 
 #include <optional>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/digest.h"
-#include "base/log.h"
-#include "net/event_loop.h"
-#include "peer/headers.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "foundation/base/log.h"
+#include "foundation/net/event_loop.h"
+#include "server/peer/headers.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 // etcd's limit for the message before the database.
@@ -22,7 +22,7 @@ constexpr std::size_t kWriteBytes = 1 << 20;
 class Reception : public std::enable_shared_from_this<Reception> {
  public:
   Reception(const Options& options, io::Disk& disk, const Background& background, Events& events,
-            std::shared_ptr<net::HttpExchange> exchange, Receptions receptions)
+            std::shared_ptr<http::HttpExchange> exchange, Receptions receptions)
       : options_(options),
         disk_(disk),
         background_(background),
@@ -85,7 +85,7 @@ class Reception : public std::enable_shared_from_this<Reception> {
   void Refuse(int status, const char* text) {
     refused_ = true;
     buffer_.clear();
-    exchange_->Respond(net::HttpResponse::Text(status, text));
+    exchange_->Respond(http::HttpResponse::Text(status, text));
   }
 
   void BodyEnded(const Status& status) {
@@ -141,7 +141,7 @@ class Reception : public std::enable_shared_from_this<Reception> {
     std::vector<raft::Message> messages;
     messages.push_back(std::move(*message_));
     events_.OnMessages(messages);
-    net::HttpResponse answer;
+    http::HttpResponse answer;
     answer.status = 204;
     exchange_->Respond(std::move(answer));
   }
@@ -183,7 +183,7 @@ class Reception : public std::enable_shared_from_this<Reception> {
   const Background& background_;
   Events& events_;
   net::EventLoop& loop_;
-  const std::shared_ptr<net::HttpExchange> exchange_;
+  const std::shared_ptr<http::HttpExchange> exchange_;
   const std::string expected_sha256_;  // empty: the sender gave none
   const Receptions receptions_;
   Sha256 sha256_;  // of what was written
@@ -201,10 +201,11 @@ class Reception : public std::enable_shared_from_this<Reception> {
 }  // namespace
 
 void ReceiveSnapshot(const Options& options, io::Disk& disk, const Background& background,
-                     Events& events, std::shared_ptr<net::HttpExchange> exchange,
+                     Events& events, std::shared_ptr<http::HttpExchange> exchange,
                      Receptions receptions) {
   if (*receptions >= kReceptionsMax) {
-    return exchange->Respond(net::HttpResponse::Text(503, "too many snapshots at once; try again"));
+    return exchange->Respond(
+        http::HttpResponse::Text(503, "too many snapshots at once; try again"));
   }
   std::make_shared<Reception>(options, disk, background, events, std::move(exchange),
                               std::move(receptions))
@@ -217,4 +218,4 @@ std::string ReceivedPath(const Options& options, LogIndex index) {
   return options.snapshot_directory + "/" + hex + ".snap.db";
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -12,11 +12,11 @@
 #include <atomic>
 #include <memory>
 
-#include "io/disk.h"
-#include "net/http_server.h"
-#include "peer/options.h"
+#include "foundation/http/http_server.h"
+#include "foundation/io/disk.h"
+#include "server/peer/options.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 // How many snapshots are being received now. Each holds a buffer and writes a file as large as the
 // store, so further ones are refused with 503; the sender tries again.
@@ -25,10 +25,10 @@ inline constexpr int kReceptionsMax = 2;
 
 // REQUIRES: the request's headers were checked.
 void ReceiveSnapshot(const Options& options, io::Disk& disk, const Background& background,
-                     Events& events, std::shared_ptr<net::HttpExchange> exchange,
+                     Events& events, std::shared_ptr<http::HttpExchange> exchange,
                      Receptions receptions);
 
 // "%016x.snap.db": the file of a received snapshot.
 std::string ReceivedPath(const Options& options, LogIndex index);
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -1,14 +1,14 @@
-#include "peer/snapshot_sender.h"
+#include "server/peer/snapshot_sender.h"
 
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/log.h"
-#include "net/endpoint.h"
-#include "peer/headers.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
+#include "foundation/net/endpoint.h"
+#include "server/peer/headers.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 constexpr std::size_t kPieceBytes = 256 * 1024;
@@ -29,13 +29,13 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
         to_(to),
         done_(std::move(done)) {}
 
-  void Start(net::HttpClient& client, const net::Endpoint& endpoint, net::HttpRequest request,
+  void Start(http::HttpClient& client, const net::Endpoint& endpoint, http::HttpRequest request,
              std::string head) {
-    net::HttpCallOptions options;
+    http::HttpCallOptions options;
     options.stream_body = true;
     options.read_timeout = kAnswerPatience;
-    net::HttpCallEvents events;
-    events.on_head = [self = shared_from_this()](const net::HttpResponse& answer) {
+    http::HttpCallEvents events;
+    events.on_head = [self = shared_from_this()](const http::HttpResponse& answer) {
       self->status_ = answer.status;
     };
     events.on_end = [self = shared_from_this()](const Status& status) { self->End(status); };
@@ -100,7 +100,7 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
   const std::shared_ptr<SnapshotBody> body_;
   const MemberId to_;
   std::function<void(bool)> done_;
-  std::shared_ptr<net::HttpCall> call_;
+  std::shared_ptr<http::HttpCall> call_;
   int status_ = 0;
   bool reading_ = false;
   bool finished_ = false;
@@ -115,7 +115,7 @@ void FailAfterPause(net::EventLoop& loop, std::function<void(bool)> done) {
 
 }  // namespace
 
-void SendSnapshot(net::EventLoop& loop, net::HttpClient& client, const Options& options,
+void SendSnapshot(net::EventLoop& loop, http::HttpClient& client, const Options& options,
                   const Background& background, const std::string& url,
                   const raft::Message& message, std::shared_ptr<SnapshotBody> body,
                   std::function<void(bool)> done) {
@@ -136,7 +136,7 @@ void SendSnapshot(net::EventLoop& loop, net::HttpClient& client, const Options& 
       std::string head;
       AppendBigEndian64(head, wire::MessageSize(message));
       wire::AppendMessage(head, message);
-      net::HttpRequest request;
+      http::HttpRequest request;
       request.method = "POST";
       request.target = "/raft/snapshot";
       request.headers = RequestHeaders(options);
@@ -153,4 +153,4 @@ void SendSnapshot(net::EventLoop& loop, net::HttpClient& client, const Options& 
   if (!accepted) done(false);
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

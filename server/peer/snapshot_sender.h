@@ -10,15 +10,15 @@
 #include <memory>
 #include <string>
 
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "peer/options.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/event_loop.h"
+#include "server/peer/options.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
-void SendSnapshot(net::EventLoop& loop, net::HttpClient& client, const Options& options,
+void SendSnapshot(net::EventLoop& loop, http::HttpClient& client, const Options& options,
                   const Background& background, const std::string& url,
                   const raft::Message& message, std::shared_ptr<SnapshotBody> body,
                   std::function<void(bool delivered)> done);
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

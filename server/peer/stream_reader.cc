@@ -1,14 +1,14 @@
-#include "peer/stream_reader.h"
+#include "server/peer/stream_reader.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/log.h"
-#include "net/endpoint.h"
-#include "peer/headers.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
+#include "foundation/net/endpoint.h"
+#include "server/peer/headers.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 // The pause between two attempts.
@@ -22,7 +22,7 @@ bool UsesTls(const std::vector<std::string>& urls) {
   return !urls.empty() && urls.front().starts_with("https://");
 }
 
-StreamReader::StreamReader(net::EventLoop& loop, net::HttpClient& client, const Options& options,
+StreamReader::StreamReader(net::EventLoop& loop, http::HttpClient& client, const Options& options,
                            StreamKind kind, MemberId peer, Events& events, Traffic& traffic,
                            std::function<void(Change)> connection_changed)
     : options_(options),
@@ -58,7 +58,7 @@ void StreamReader::Dial() {
   began_with_tls_ = UsesTls(urls_);
   const auto endpoint = net::ParseUrl(urls_[next_url_++ % urls_.size()]);
   if (!endpoint.ok()) return Retry(kRedialInterval);
-  net::HttpRequest request;
+  http::HttpRequest request;
   request.target = std::string(PathOf(kind_)) + "/" + ToHex(options_.self.value);
   request.headers = RequestHeaders(options_);
   request.headers.Set(kToHeader, ToHex(peer_.value));
@@ -68,8 +68,8 @@ void StreamReader::Dial() {
   status_ = 0;
   generation_ = std::make_shared<int>(0);
   const std::weak_ptr<int> alive = generation_;
-  net::HttpCallEvents events;
-  events.on_head = [this, alive](const net::HttpResponse& head) {
+  http::HttpCallEvents events;
+  events.on_head = [this, alive](const http::HttpResponse& head) {
     if (!alive.expired()) OnHead(head);
   };
   events.on_data = [this, alive](std::string_view bytes) {
@@ -78,13 +78,13 @@ void StreamReader::Dial() {
   events.on_end = [this, alive](const Status& status) {
     if (!alive.expired()) OnEnd(status);
   };
-  net::HttpCallOptions options;
+  http::HttpCallOptions options;
   options.head_timeout = options_.read_timeout;
   options.read_timeout = options_.read_timeout;
   call_ = client_.Start(*endpoint, std::move(request), options, std::move(events));
 }
 
-void StreamReader::OnHead(const net::HttpResponse& head) {
+void StreamReader::OnHead(const http::HttpResponse& head) {
   status_ = head.status;
   if (status_ != 200) return;
   connected_ = true;
@@ -156,4 +156,4 @@ void StreamReader::Retry(std::chrono::milliseconds delay) {
   timer_.Set(delay, [this] { Dial(); });
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -20,13 +20,13 @@
 #include <string>
 #include <vector>
 
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "peer/frames.h"
-#include "peer/options.h"
-#include "peer/traffic.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/event_loop.h"
+#include "server/peer/frames.h"
+#include "server/peer/options.h"
+#include "server/peer/traffic.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 bool UsesTls(const std::vector<std::string>& urls);
 
@@ -38,7 +38,7 @@ class StreamReader {
     kNobodyThere,  // after the end of the stream, the next attempt got no answer
   };
 
-  StreamReader(net::EventLoop& loop, net::HttpClient& client, const Options& options,
+  StreamReader(net::EventLoop& loop, http::HttpClient& client, const Options& options,
                StreamKind kind, MemberId peer, Events& events, Traffic& traffic,
                std::function<void(Change)> connection_changed);
   ~StreamReader();
@@ -55,7 +55,7 @@ class StreamReader {
 
  private:
   void Dial();
-  void OnHead(const net::HttpResponse& head);
+  void OnHead(const http::HttpResponse& head);
   void OnData(std::string_view bytes);
   void OnEnd(const Status& status);
   void Retry(std::chrono::milliseconds delay);
@@ -63,14 +63,14 @@ class StreamReader {
   const Options& options_;
   const StreamKind kind_;
   const MemberId peer_;
-  net::HttpClient& client_;
+  http::HttpClient& client_;
   Events& events_;
   Traffic& traffic_;
   const std::function<void(Change)> connection_changed_;
   net::Timer timer_;
   std::vector<std::string> urls_;
   std::size_t next_url_ = 0;
-  std::shared_ptr<net::HttpCall> call_;
+  std::shared_ptr<http::HttpCall> call_;
   std::shared_ptr<int> generation_;  // of the present call; callbacks of earlier calls are ignored
   std::unique_ptr<FrameDecoder> decoder_;
   std::vector<raft::Message> messages_;
@@ -84,4 +84,4 @@ class StreamReader {
   std::string last_complaint_;  // the same text is logged once, not at each attempt
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -1,10 +1,10 @@
-#include "peer/stream_writer.h"
+#include "server/peer/stream_writer.h"
 
 #include <utility>
 
-#include "peer/headers.h"
+#include "server/peer/headers.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 // Unsent bytes beyond which messages are dropped.
@@ -21,7 +21,7 @@ StreamWriter::~StreamWriter() {
   Close();
 }
 
-void StreamWriter::Attach(std::shared_ptr<net::HttpExchange> exchange, net::Headers headers) {
+void StreamWriter::Attach(std::shared_ptr<http::HttpExchange> exchange, http::Headers headers) {
   if (!exchange->request().headers.Get(kRenewsHeader).empty()) EndInOrder();
   Close();
   exchange_ = std::move(exchange);
@@ -76,4 +76,4 @@ void StreamWriter::Beat() {
   timer_.Set(heartbeat_, [this] { Beat(); });
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -15,12 +15,12 @@
 #include <string>
 #include <vector>
 
-#include "net/event_loop.h"
-#include "net/http_server.h"
-#include "peer/frames.h"
-#include "peer/options.h"
+#include "foundation/http/http_server.h"
+#include "foundation/net/event_loop.h"
+#include "server/peer/frames.h"
+#include "server/peer/options.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 class StreamWriter {
  public:
@@ -28,7 +28,7 @@ class StreamWriter {
                std::function<void()> lost);
   ~StreamWriter();
 
-  void Attach(std::shared_ptr<net::HttpExchange> exchange, net::Headers headers);
+  void Attach(std::shared_ptr<http::HttpExchange> exchange, http::Headers headers);
   void Close();
   bool attached() const { return exchange_ != nullptr; }
 
@@ -44,7 +44,7 @@ class StreamWriter {
   const StreamKind kind_;
   const std::chrono::nanoseconds heartbeat_;
   net::Timer timer_;
-  std::shared_ptr<net::HttpExchange> exchange_;
+  std::shared_ptr<http::HttpExchange> exchange_;
   std::unique_ptr<FrameEncoder> encoder_;
   std::string buffer_;
   const std::function<void()> lost_;
@@ -53,4 +53,4 @@ class StreamWriter {
   std::shared_ptr<int> generation_;  // of the present stream; late calls for older ones are ignored
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

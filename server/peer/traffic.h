@@ -10,7 +10,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 struct Traffic {
   static constexpr std::size_t kBuckets = 16;  // of round trips: up to 0.1 ms, doubled each time
@@ -32,4 +32,4 @@ struct Traffic {
   std::atomic<std::uint64_t> round_trip_nanoseconds{0};
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -1,28 +1,28 @@
-#include "peer/transport.h"
+#include "server/peer/transport.h"
 
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/log.h"
-#include "peer/headers.h"
-#include "peer/snapshot_receiver.h"
-#include "peer/snapshot_sender.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
+#include "server/peer/headers.h"
+#include "server/peer/snapshot_receiver.h"
+#include "server/peer/snapshot_sender.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 constexpr std::size_t kStrangersMax = 16;
 constexpr const char* kNotForUsToTell = "a voter tells more; try again";
 constexpr const char* kStranger = "not a member that this one knows; try again";
 
-void Respond(net::HttpExchange& exchange, const Options& options, int status,
+void Respond(http::HttpExchange& exchange, const Options& options, int status,
              std::string_view text) {
-  net::HttpResponse response = net::HttpResponse::Text(status, text);
-  const net::Headers headers = AnswerHeaders(options);
+  http::HttpResponse response = http::HttpResponse::Text(status, text);
+  const http::Headers headers = AnswerHeaders(options);
   for (const auto& [name, value] : headers.fields()) response.headers.Set(name, value);
   exchange.Respond(std::move(response));
 }
@@ -94,10 +94,10 @@ std::string_view LastPart(std::string_view path) {
 
 Transport::Transport(Options options, Parts parts)
     : options_(std::move(options)), parts_(std::move(parts)) {
-  net::HttpClientOptions client;
+  http::HttpClientOptions client;
   client.tls = options_.tls;
   client.dial_timeout = options_.dial_timeout;
-  client_ = std::make_unique<net::HttpClient>(*parts_.loop, client);
+  client_ = std::make_unique<http::HttpClient>(*parts_.loop, client);
 }
 
 Transport::~Transport() {
@@ -204,11 +204,11 @@ Remote* Transport::Find(MemberId member) {
   return stranger == strangers_.end() ? nullptr : stranger->second.get();
 }
 
-void Transport::Serve(std::shared_ptr<net::HttpExchange> exchange) {
+void Transport::Serve(std::shared_ptr<http::HttpExchange> exchange) {
   const std::string_view path = exchange->request().path();
   if (alive_ == nullptr) return Respond(*exchange, options_, 503, "server stopped");
   if (path == "/raft/probing") {
-    exchange->Respond(net::HttpResponse::Json(
+    exchange->Respond(http::HttpResponse::Json(
         200, R"({"OK":true,"Now":")" + Rfc3339(parts_.clock->WallNow()) + R"("})"));
   } else if (path == "/raft") {
     if (!Refused(*exchange, "POST")) ServeMessage(exchange);
@@ -223,7 +223,7 @@ void Transport::Serve(std::shared_ptr<net::HttpExchange> exchange) {
   }
 }
 
-bool Transport::Refused(net::HttpExchange& exchange, const char* method) {
+bool Transport::Refused(http::HttpExchange& exchange, const char* method) {
   if (exchange.request().method != method) {
     Respond(exchange, options_, 405, "Method Not Allowed");
     return true;
@@ -239,7 +239,7 @@ bool Transport::Refused(net::HttpExchange& exchange, const char* method) {
   return true;
 }
 
-void Transport::ServeStream(std::shared_ptr<net::HttpExchange> exchange) {
+void Transport::ServeStream(std::shared_ptr<http::HttpExchange> exchange) {
   const std::string_view path = exchange->request().path();
   const auto from = ParseHex(LastPart(path));
   const bool append = path.starts_with(PathOf(StreamKind::kAppend));
@@ -278,7 +278,7 @@ void Transport::ServeStream(std::shared_ptr<net::HttpExchange> exchange) {
                  AnswerHeaders(options_));
 }
 
-void Transport::ServeMessage(const std::shared_ptr<net::HttpExchange>& exchange) {
+void Transport::ServeMessage(const std::shared_ptr<http::HttpExchange>& exchange) {
   const auto body = std::make_shared<PostedBody>(posted_bytes_);
   exchange->StreamBody(
       [this, exchange, body](std::string_view bytes) {
@@ -294,7 +294,7 @@ void Transport::ServeMessage(const std::shared_ptr<net::HttpExchange>& exchange)
       });
 }
 
-void Transport::TakeMessage(net::HttpExchange& exchange, std::string body) {
+void Transport::TakeMessage(http::HttpExchange& exchange, std::string body) {
   auto buffer = std::make_shared<const std::string>(std::move(body));
   auto message = wire::DecodeMessage(buffer, *buffer);
   if (!message.ok()) return Respond(exchange, options_, 400, "error unmarshalling raft message");
@@ -311,10 +311,10 @@ void Transport::TakeMessage(net::HttpExchange& exchange, std::string body) {
   std::vector<raft::Message> messages;
   messages.push_back(std::move(*message));
   parts_.events->OnMessages(messages);
-  net::HttpResponse answer;
+  http::HttpResponse answer;
   answer.status = 204;
   answer.headers = AnswerHeaders(options_);
   exchange.Respond(std::move(answer));
 }
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

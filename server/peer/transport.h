@@ -16,18 +16,18 @@
 #include <string>
 #include <vector>
 
-#include "base/line_limit.h"
-#include "base/mutex.h"
-#include "io/clock.h"
-#include "io/disk.h"
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "net/http_server.h"
-#include "peer/options.h"
-#include "peer/remote.h"
-#include "peer/snapshot_receiver.h"
+#include "foundation/base/log_rate_limiter.h"
+#include "foundation/base/mutex.h"
+#include "foundation/http/http_client.h"
+#include "foundation/http/http_server.h"
+#include "foundation/io/clock.h"
+#include "foundation/io/disk.h"
+#include "foundation/net/event_loop.h"
+#include "server/peer/options.h"
+#include "server/peer/remote.h"
+#include "server/peer/snapshot_receiver.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 using PeerUrls = std::map<MemberId, std::vector<std::string>>;
 
@@ -64,7 +64,7 @@ class Transport {
   void Stop();
 
   // Answers a request under /raft. On the loop.
-  void Serve(std::shared_ptr<net::HttpExchange> exchange);
+  void Serve(std::shared_ptr<http::HttpExchange> exchange);
 
   const Options& options() const { return options_; }
 
@@ -74,14 +74,14 @@ class Transport {
   void SendNow(std::vector<raft::Message>& messages);
   RemotePtr MakeRemote(MemberId member);
   Remote* Find(MemberId member);
-  void ServeStream(std::shared_ptr<net::HttpExchange> exchange);
-  void ServeMessage(const std::shared_ptr<net::HttpExchange>& exchange);
-  void TakeMessage(net::HttpExchange& exchange, std::string body);
-  bool Refused(net::HttpExchange& exchange, const char* method);
+  void ServeStream(std::shared_ptr<http::HttpExchange> exchange);
+  void ServeMessage(const std::shared_ptr<http::HttpExchange>& exchange);
+  void TakeMessage(http::HttpExchange& exchange, std::string body);
+  bool Refused(http::HttpExchange& exchange, const char* method);
 
   const Options options_;
   const Parts parts_;
-  std::unique_ptr<net::HttpClient> client_;
+  std::unique_ptr<http::HttpClient> client_;
   std::map<MemberId, RemotePtr> remotes_;  // loop only
   // Members that contacted us (X-PeerURLs) before our log named them.
   std::map<MemberId, RemotePtr> strangers_;  // loop only
@@ -89,8 +89,8 @@ class Transport {
   std::map<MemberId, RemotePtr> shared_ QUORATE_GUARDED_BY(mutex_);  // remotes_, for other threads
   const std::shared_ptr<std::size_t> posted_bytes_ = std::make_shared<std::size_t>(0);
   const Receptions receptions_ = std::make_shared<std::atomic<int>>(0);
-  log::LineLimit refusals_;
+  log::LogRateLimiter refusals_;
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

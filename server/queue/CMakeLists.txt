@@ -1,4 +1,3 @@
-quorate_room(queue
-  HEADERS member.h observer.h place.h waiter.h
-  SOURCES observer.cc place.cc waiter.cc
+quorate_library(queue
+  SOURCES observer.cc contender.cc waiter.cc
   USES base proto watch)

@@ -7,11 +7,11 @@
 
 #include <functional>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
-#include "watch/hub.h"
+#include "server/watch/hub.h"
 
-namespace quorate::queue {
+namespace quorate::server::queue {
 
 class Member {
  public:
@@ -31,4 +31,4 @@ class Member {
   virtual watch::Hub& hub() = 0;
 };
 
-}  // namespace quorate::queue
+}  // namespace quorate::server::queue

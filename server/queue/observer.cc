@@ -1,10 +1,10 @@
-#include "queue/observer.h"
+#include "server/queue/observer.h"
 
 #include <utility>
 
-#include "proto/queue.h"
+#include "foundation/proto/queue.h"
 
-namespace quorate::queue {
+namespace quorate::server::queue {
 namespace {
 
 etcdserverpb::WatchResponse Decode(const watch::Response& response) {
@@ -17,8 +17,8 @@ etcdserverpb::WatchResponse Decode(const watch::Response& response) {
 
 }  // namespace
 
-void Observer::Look() {
-  member_->Ask(proto::FindFront(name_),
+void Observer::Refresh() {
+  member_->Ask(proto::MakeFrontRange(name_),
                [self = shared_from_this()](const Result<etcdserverpb::RangeResponse>& answer) {
                  if (self->closed_) return;
                  if (answer.ok()) return self->Found(*answer);
@@ -62,7 +62,7 @@ bool Observer::Offer(watch::Response& response) {
   if (moving_) return true;
   // The history that this watch needs was compacted.
   if (response.canceled) {
-    Then(&Observer::Look);
+    Then(&Observer::Refresh);
     return true;
   }
   if (response.events.empty()) return true;
@@ -70,7 +70,7 @@ bool Observer::Offer(watch::Response& response) {
   const auto decoded = Decode(response);
   for (const mvccpb::Event& event : decoded.events()) {
     if (event.type() == mvccpb::Event::DELETE) {
-      Then(&Observer::Look);
+      Then(&Observer::Refresh);
       return true;
     }
     if (empty_) {
@@ -108,4 +108,4 @@ void Observer::Close() {
   StopWatching();
 }
 
-}  // namespace quorate::queue
+}  // namespace quorate::server::queue

@@ -13,12 +13,12 @@
 #include <optional>
 #include <string>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 #include "proto/rpc.pb.h"
-#include "queue/member.h"
-#include "watch/hub.h"
+#include "server/queue/member.h"
+#include "server/watch/hub.h"
 
-namespace quorate::queue {
+namespace quorate::server::queue {
 
 class Observer final : public watch::Sink, public std::enable_shared_from_this<Observer> {
  public:
@@ -32,7 +32,7 @@ class Observer final : public watch::Sink, public std::enable_shared_from_this<O
   Observer(std::unique_ptr<Member> member, std::string name, Client client)
       : member_(std::move(member)), name_(std::move(name)), client_(std::move(client)) {}
 
-  void Start() { Look(); }
+  void Start() { Refresh(); }
   // Nothing is called any more.
   void Close();
   // `has_room` returns true again.
@@ -42,7 +42,7 @@ class Observer final : public watch::Sink, public std::enable_shared_from_this<O
   bool HasRoom() const override { return client_.has_room(); }
 
  private:
-  void Look();
+  void Refresh();
   void Found(const etcdserverpb::RangeResponse& answer);
   void AwaitFirst(Revision from);
   void Follow(const std::string& key, Revision from);
@@ -59,4 +59,4 @@ class Observer final : public watch::Sink, public std::enable_shared_from_this<O
   bool closed_ = false;
 };
 
-}  // namespace quorate::queue
+}  // namespace quorate::server::queue

@@ -1,14 +1,14 @@
-#include "queue/waiter.h"
+#include "server/queue/waiter.h"
 
 #include <utility>
 
-namespace quorate::queue {
+namespace quorate::server::queue {
 
 void Waiter::Start() {
-  if (!given_up_) Go(place_.Begin());
+  if (!given_up_) Go(contender_.Begin());
 }
 
-void Waiter::Go(const Place::Step& step) {
+void Waiter::Go(const Contender::Step& step) {
   if (given_up_) return Leave();
   std::visit([this](const auto& next) { Take(next); }, step);
 }
@@ -16,7 +16,7 @@ void Waiter::Go(const Place::Step& step) {
 template <typename Request>
 void Waiter::Ask(const Request& request) {
   member_->Ask(request, [self = shared_from_this()](const auto& answer) {
-    self->Go(answer.ok() ? self->place_.Answered(*answer) : Place::Step(answer.error()));
+    self->Go(answer.ok() ? self->contender_.Answered(*answer) : Contender::Step(answer.error()));
   });
 }
 
@@ -37,7 +37,7 @@ bool Waiter::Offer(watch::Response& response) {
   member_->Post([self = shared_from_this()] {
     if (self->given_up_) return;
     self->StopWatching();
-    self->Go(self->place_.Look());
+    self->Go(self->contender_.FindPredecessor());
   });
   return true;
 }
@@ -69,8 +69,8 @@ void Waiter::GiveUp() {
 
 // If this fails, the place ends with its lease.
 void Waiter::Leave() {
-  const auto request = place_.Leave();
+  const auto request = contender_.Leave();
   if (request.has_value()) member_->Ask(*request, [](const Result<etcdserverpb::TxnResponse>&) {});
 }
 
-}  // namespace quorate::queue
+}  // namespace quorate::server::queue

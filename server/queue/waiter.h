@@ -1,4 +1,4 @@
-// Waiter: takes the steps of a Place for one client, until the client is at the front.
+// Waiter: takes the steps of a Contender for one client, until the client is at the front.
 //
 // A client that waits costs memory and nothing else: one watch of the key before its own, which is
 // a key that nobody writes. No thread and no timer belongs to it.
@@ -11,19 +11,19 @@
 #include <memory>
 #include <optional>
 
-#include "base/result.h"
-#include "queue/member.h"
-#include "queue/place.h"
-#include "watch/hub.h"
+#include "foundation/base/result.h"
+#include "server/queue/contender.h"
+#include "server/queue/member.h"
+#include "server/watch/hub.h"
 
-namespace quorate::queue {
+namespace quorate::server::queue {
 
 class Waiter final : public watch::Sink, public std::enable_shared_from_this<Waiter> {
  public:
   using Done = std::function<void(Result<Front>)>;
 
-  Waiter(std::unique_ptr<Member> member, Wish wish, Done done)
-      : member_(std::move(member)), place_(std::move(wish)), done_(std::move(done)) {}
+  Waiter(std::unique_ptr<Member> member, EnqueueRequest enqueue, Done done)
+      : member_(std::move(member)), contender_(std::move(enqueue)), done_(std::move(done)) {}
 
   // Calls `done` once: at the front, or after an error. After an error the place has been given up.
   void Start();
@@ -44,17 +44,17 @@ class Waiter final : public watch::Sink, public std::enable_shared_from_this<Wai
 
   template <typename Request>
   void Ask(const Request& request);
-  void Go(const Place::Step& step);
+  void Go(const Contender::Step& step);
   void StopWatching();
   void Leave();
   void End(Result<Front> result);
 
   const std::unique_ptr<Member> member_;
-  Place place_;
+  Contender contender_;
   Done done_;
   std::optional<watch::StreamId> watch_;
   bool woken_ = false;  // the end of this watch is posted
   bool given_up_ = false;
 };
 
-}  // namespace quorate::queue
+}  // namespace quorate::server::queue

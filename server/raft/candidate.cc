@@ -1,7 +1,7 @@
 // A candidate's turn: count votes, or give way to a leader of its term.
-#include "raft/core.h"
+#include "server/raft/core.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 void Core::StepCandidate(Message& message) {
   switch (message.type) {
@@ -29,4 +29,4 @@ void Core::StepCandidate(Message& message) {
   }
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

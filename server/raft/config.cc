@@ -1,10 +1,10 @@
-#include "raft/config.h"
+#include "server/raft/config.h"
 
 #include <algorithm>
 #include <utility>
 #include <vector>
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 bool Has(const std::vector<MemberId>& sorted, MemberId id) {
@@ -87,4 +87,4 @@ bool Config::IsLearner(MemberId id) const {
   return Has(learners_, id);
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

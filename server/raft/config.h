@@ -11,11 +11,11 @@
 
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/raft/types.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 class Config {
  public:
@@ -41,4 +41,4 @@ class Config {
   std::vector<MemberId> learners_;
 };
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,15 +1,15 @@
-#include "raft/core.h"
+#include "server/raft/core.h"
 
 #include <algorithm>
 #include <limits>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/site.h"
-#include "raft/quorum.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/site.h"
+#include "server/raft/quorum.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 Status Core::Validate(const Options& options, const Start& start) {
   if (options.id.value == 0) return Error{Code::kInvalidArgument, "member id is 0"};
@@ -411,4 +411,4 @@ void Core::Drop(const Message& message, std::string_view why) {
                                   ToHex(message.from.value) + ": " + std::string(why));
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

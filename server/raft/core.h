@@ -28,17 +28,17 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "raft/config.h"
-#include "raft/log.h"
-#include "raft/progress.h"
-#include "raft/read_index.h"
-#include "raft/types.h"
-#include "raft/waiting_changes.h"
-#include "raft/write_gate.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/raft/config.h"
+#include "server/raft/log.h"
+#include "server/raft/progress.h"
+#include "server/raft/read_index.h"
+#include "server/raft/types.h"
+#include "server/raft/waiting_changes.h"
+#include "server/raft/write_gate.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 // Context of a vote request that the leader itself asked for: voters then ignore its lease.
 inline constexpr std::string_view kTransferContext = "CampaignTransfer";
@@ -289,4 +289,4 @@ class Core {
   Given given_;
 };
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -3,12 +3,12 @@
 #include <string>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/site.h"
-#include "raft/core.h"
-#include "raft/quorum.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/site.h"
+#include "server/raft/core.h"
+#include "server/raft/quorum.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 void Core::BecomeFollower(Term term, MemberId leader) {
   const bool was_leader = role_ == Role::kLeader;
@@ -208,4 +208,4 @@ bool Core::InLease() const {
   return options_.check_quorum && leader_.value != 0 && election_elapsed_ < options_.election_ticks;
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -4,11 +4,11 @@
 #include <string>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/site.h"
-#include "raft/core.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/site.h"
+#include "server/raft/core.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 void Core::StepFollower(Message& message) {
   switch (message.type) {
@@ -158,4 +158,4 @@ Proposed Core::ForwardProposals(std::span<Entry> entries) {
   return Proposed::kForwarded;
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -3,13 +3,13 @@
 #include <string>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/site.h"
-#include "raft/core.h"
-#include "raft/quorum.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/site.h"
+#include "server/raft/core.h"
+#include "server/raft/quorum.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 constexpr const char* kIgnoredChange = "ignored a configuration change: another is not applied yet";
@@ -297,4 +297,4 @@ void Core::ConfigChanged() {
   MaybeCommit();  // a smaller majority may have been reached already
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

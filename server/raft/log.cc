@@ -1,12 +1,12 @@
-#include "raft/log.h"
+#include "server/raft/log.h"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 constexpr std::uint64_t kEntryOverheadBytes = 16;
@@ -181,4 +181,4 @@ LogIndex Log::LastConfChange(LogIndex from, LogIndex to, std::size_t nth) const 
   return LogIndex{0};
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -21,10 +21,10 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "server/raft/types.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 struct Position {
   LogIndex index;
@@ -123,4 +123,4 @@ class Log {
 // The size of an entry for all limits: its data and a fixed number of bytes for the rest.
 std::uint64_t SizeOf(const Entry& entry);
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,8 +1,8 @@
-#include "raft/progress.h"
+#include "server/raft/progress.h"
 
 #include <algorithm>
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 void Progress::BecomeProbe() {
   // Continue after a snapshot that arrived, and otherwise after the last acknowledged entry.
@@ -91,4 +91,4 @@ void Progress::Free(LogIndex upto) {
   }
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -22,9 +22,9 @@
 #include <deque>
 #include <string>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 struct ProgressLimits {
   std::size_t messages_max = 512;  // unacknowledged messages with entries, per member
@@ -96,4 +96,4 @@ class Progress {
   std::uint64_t inflight_bytes_ = 0;
 };
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,12 +1,12 @@
-#include "raft/quorum.h"
+#include "server/raft/quorum.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <vector>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 LogIndex CommittedIndex(std::vector<LogIndex>& acked) {
   if (acked.empty()) return LogIndex{0};
@@ -24,4 +24,4 @@ Vote CountVotes(std::size_t voters, std::size_t granted, std::size_t rejected) {
   return Vote::kPending;
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

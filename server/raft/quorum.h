@@ -8,9 +8,9 @@
 #include <cstdint>
 #include <vector>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 // How many of `voters` members make a majority; 1 for an empty set, so that it decides nothing.
 constexpr std::size_t Majority(std::size_t voters) {
@@ -26,4 +26,4 @@ enum class Vote : std::uint8_t { kPending, kWon, kLost };
 // How an election among `voters` members stands. REQUIRES: granted + rejected <= voters.
 Vote CountVotes(std::size_t voters, std::size_t granted, std::size_t rejected);
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,12 +1,12 @@
-#include "raft/read_index.h"
+#include "server/raft/read_index.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
-#include "raft/quorum.h"
+#include "foundation/base/bytes.h"
+#include "server/raft/quorum.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 void ReadIndexQueue::Add(ReadRequest request, LogIndex commit) {
   if (batches_.empty() || batches_.back().sent) {
@@ -52,4 +52,4 @@ std::vector<ReadIndexQueue::Ready> ReadIndexQueue::Answer(MemberId from, std::st
   return ready;
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -18,9 +18,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 struct ReadRequest {
   MemberId from;        // the member that asked; the leader itself for local reads
@@ -68,4 +68,4 @@ class ReadIndexQueue {
   std::size_t size_ = 0;
 };
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

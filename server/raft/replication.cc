@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/site.h"
-#include "raft/core.h"
-#include "raft/quorum.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/site.h"
+#include "server/raft/core.h"
+#include "server/raft/quorum.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 // Messages to one member in one turn, so that a member that lags far behind does not delay the
@@ -120,4 +120,4 @@ void Core::BroadcastHeartbeat() {
   }
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -3,10 +3,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/check.h"
-#include "raft/core.h"
+#include "foundation/base/check.h"
+#include "server/raft/core.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 void Number(std::string& out, std::uint64_t number) {
@@ -159,4 +159,4 @@ void Core::AppendState(std::string& out) const {
   }
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

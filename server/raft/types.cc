@@ -1,10 +1,10 @@
-#include "raft/types.h"
+#include "server/raft/types.h"
 
 #include <array>
 #include <cstddef>
 #include <string_view>
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 std::string_view ToString(MessageType type) {
   static constexpr std::array<std::string_view, kMessageTypeLast + 1> kNames = {
@@ -50,4 +50,4 @@ std::string_view ToString(Role role) {
   return "unknown";
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -17,9 +17,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 // Immutable bytes with a shared owner. Empty means raftpb's nil: the field is absent on the wire.
 class Payload {
@@ -183,4 +183,4 @@ struct Note {
   std::string text;
 };
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,9 +1,9 @@
-#include "raft/waiting_changes.h"
+#include "server/raft/waiting_changes.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 bool WaitingChanges::Add(Entry change) {
   if (changes_.size() >= kMax) return false;
@@ -18,4 +18,4 @@ std::size_t WaitingChanges::Age() {
   return forgotten;
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -11,9 +11,9 @@
 #include <deque>
 #include <string>
 
-#include "raft/types.h"
+#include "server/raft/types.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 class WaitingChanges {
  public:
@@ -37,4 +37,4 @@ class WaitingChanges {
   std::deque<Change> changes_;
 };
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,11 +1,11 @@
-#include "raft/write_gate.h"
+#include "server/raft/write_gate.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 void WriteGate::Add(Message message) {
   if (!held_.empty() && message.type == MessageType::kAppResp && !message.reject) {
@@ -44,4 +44,4 @@ std::optional<Term> WriteGate::TakeOwnVote() {
   return std::exchange(own_vote_, std::nullopt)->term;
 }
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

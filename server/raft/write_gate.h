@@ -15,10 +15,10 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "server/raft/types.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 
 class WriteGate {
  public:
@@ -60,4 +60,4 @@ class WriteGate {
   std::optional<OwnVote> own_vote_;
 };
 
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

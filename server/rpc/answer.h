@@ -13,10 +13,10 @@
 #include <string_view>
 #include <utility>
 
-#include "rpc/answer_budget.h"
-#include "rpc/send_queue.h"
+#include "server/rpc/answer_budget.h"
+#include "server/rpc/send_queue.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class Answer {
  public:
@@ -61,4 +61,4 @@ class Answer {
   std::string text_;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class AnswerBudget {
  public:
@@ -59,4 +59,4 @@ class AnswerBudget {
   std::atomic<std::uint64_t> refusals_{0};
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -20,10 +20,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "net/connection.h"
+#include "foundation/base/result.h"
+#include "foundation/net/connection.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class Call {
  public:
@@ -39,7 +39,7 @@ class Call {
   // itself ends the call with DeadlineExceeded and reports the call as cancelled.
   virtual std::optional<std::chrono::steady_clock::time_point> deadline() const = 0;
   virtual const std::string& remote_address() const = 0;
-  virtual const std::optional<net::TlsPeer>& tls() const = 0;  // nullopt: plaintext
+  virtual const std::optional<tls::TlsPeer>& tls() const = 0;  // nullopt: plaintext
   virtual net::EventLoop& loop() const = 0;
 
   // Whether the client has reset the stream or disconnected, or the deadline has passed. Any
@@ -92,4 +92,4 @@ class Stream : public Call {
   virtual void ResumeMessages() = 0;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

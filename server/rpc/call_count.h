@@ -9,10 +9,10 @@
 #include <chrono>
 #include <utility>
 
-#include "net/event_loop.h"
-#include "rpc/method_counters.h"
+#include "foundation/net/event_loop.h"
+#include "server/rpc/method_counters.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class CallCount {
  public:
@@ -37,4 +37,4 @@ class CallCount {
   std::chrono::steady_clock::time_point began_ = kNotTimed;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

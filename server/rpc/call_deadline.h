@@ -8,9 +8,9 @@
 #include <chrono>
 #include <optional>
 
-#include "rpc/loop_context.h"
+#include "server/rpc/loop_context.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class CallDeadline {
  public:
@@ -33,4 +33,4 @@ class CallDeadline {
   std::optional<LoopContext::DeadlineKey> key_;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

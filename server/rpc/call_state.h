@@ -10,7 +10,7 @@
 #include <atomic>
 #include <cstddef>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class CallState {
  public:
@@ -37,4 +37,4 @@ class CallState {
   std::atomic<std::size_t> buffered_{0};
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

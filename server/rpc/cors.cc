@@ -1,16 +1,16 @@
-#include "rpc/cors.h"
+#include "server/rpc/cors.h"
 
 #include <utility>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
-class OpenExchange final : public net::HttpExchange {
+class OpenExchange final : public http::HttpExchange {
  public:
-  OpenExchange(std::shared_ptr<net::HttpExchange> inner, std::string origin)
+  OpenExchange(std::shared_ptr<http::HttpExchange> inner, std::string origin)
       : inner_(std::move(inner)), origin_(std::move(origin)) {}
 
-  const net::HttpRequest& request() const override { return inner_->request(); }
+  const http::HttpRequest& request() const override { return inner_->request(); }
   const net::Connection& connection() const override { return inner_->connection(); }
   net::EventLoop& loop() override { return inner_->loop(); }
   void ReadBody(std::size_t bytes_max, std::function<void(Result<std::string>)> done) override {
@@ -21,11 +21,11 @@ class OpenExchange final : public net::HttpExchange {
     inner_->StreamBody(std::move(data), std::move(done));
   }
   void ResumeBody() override { inner_->ResumeBody(); }
-  void Respond(net::HttpResponse response) override {
+  void Respond(http::HttpResponse response) override {
     AddHeaders(response.headers);
     inner_->Respond(std::move(response));
   }
-  void StartResponse(int status, net::Headers headers) override {
+  void StartResponse(int status, http::Headers headers) override {
     AddHeaders(headers);
     inner_->StartResponse(status, std::move(headers));
   }
@@ -39,21 +39,21 @@ class OpenExchange final : public net::HttpExchange {
   }
 
  private:
-  void AddHeaders(net::Headers& headers) const {
+  void AddHeaders(http::Headers& headers) const {
     headers.Set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE");
     headers.Set("Access-Control-Allow-Origin", origin_);
     headers.Set("Access-Control-Allow-Headers", "accept, content-type, authorization");
   }
 
-  const std::shared_ptr<net::HttpExchange> inner_;
+  const std::shared_ptr<http::HttpExchange> inner_;
   const std::string origin_;
 };
 
 }  // namespace
 
-std::shared_ptr<net::HttpExchange> AllowOrigin(std::shared_ptr<net::HttpExchange> exchange,
-                                               std::string origin) {
+std::shared_ptr<http::HttpExchange> AllowOrigin(std::shared_ptr<http::HttpExchange> exchange,
+                                                std::string origin) {
   return std::make_shared<OpenExchange>(std::move(exchange), std::move(origin));
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

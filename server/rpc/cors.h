@@ -4,13 +4,13 @@
 #include <memory>
 #include <string>
 
-#include "net/http_server.h"
+#include "foundation/http/http_server.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 // Returns the same exchange, whose answers now tell the browser that pages of `origin` may read
 // them ("*": pages of any origin).
-std::shared_ptr<net::HttpExchange> AllowOrigin(std::shared_ptr<net::HttpExchange> exchange,
-                                               std::string origin);
+std::shared_ptr<http::HttpExchange> AllowOrigin(std::shared_ptr<http::HttpExchange> exchange,
+                                                std::string origin);
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,6 +1,6 @@
-#include "rpc/grpc_wire.h"
+#include "server/rpc/grpc_wire.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 std::optional<std::chrono::nanoseconds> ParseTimeout(std::string_view text) {
   using std::chrono::nanoseconds;
@@ -59,4 +59,4 @@ std::array<char, kPrefixBytes> MakePrefix(std::size_t message_bytes) {
           static_cast<char>(message_bytes >> 8U), static_cast<char>(message_bytes)};
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -11,7 +11,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 inline constexpr std::size_t kPrefixBytes = 5;  // compressed flag, then length, big-endian
 
@@ -32,4 +32,4 @@ inline std::uint32_t LengthAt(std::string_view prefix) {
   return byte(1) << 24U | byte(2) << 16U | byte(3) << 8U | byte(4);
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,10 +1,10 @@
-#include "rpc/gzip.h"
+#include "server/rpc/gzip.h"
 
 #include <zlib.h>
 
 #include <algorithm>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::size_t kStepBytes = std::size_t{64} << 10;
@@ -68,4 +68,4 @@ Result<std::string> Gunzip(std::string_view packed, std::size_t bytes_max) {
   }
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

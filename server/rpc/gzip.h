@@ -5,13 +5,13 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 // Returns the unpacked bytes. Errors, in grpc-go's words: kInternal when `packed` is not gzip or
 // ends too early; kResourceExhausted as soon as there are more than bytes_max unpacked bytes, so
 // that a small message cannot fill the memory.
 Result<std::string> Gunzip(std::string_view packed, std::size_t bytes_max);
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

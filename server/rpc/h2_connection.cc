@@ -1,4 +1,4 @@
-#include "rpc/h2_connection.h"
+#include "server/rpc/h2_connection.h"
 
 #include <array>
 #include <cstring>
@@ -6,10 +6,10 @@
 #include <optional>
 #include <vector>
 
-#include "base/check.h"
-#include "base/log.h"
+#include "foundation/base/check.h"
+#include "foundation/base/log.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 // Written to the connection, but not yet taken by the socket.
@@ -398,7 +398,7 @@ void H2Connection::CountOutput(std::size_t added) {
 void H2Connection::WatchOutput() {
   output_timer_.Set(options_.output_patience, [this] {
     if (failed_) return;
-    const UnreadOutput::Client client = output_.Look();
+    const UnreadOutput::Client client = output_.Check();
     if (client == UnreadOutput::Client::kReads) WatchOutput();
     if (client == UnreadOutput::Client::kStuck) FailForOutput();
   });
@@ -471,4 +471,4 @@ void H2Connection::FinishDrain() {
   MarkDirty();
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

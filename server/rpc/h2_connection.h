@@ -20,17 +20,17 @@
 #include <utility>
 #include <vector>
 
-#include "net/connection.h"
-#include "rpc/answer_budget.h"
-#include "rpc/h2_stream.h"
-#include "rpc/keepalive.h"
-#include "rpc/loop_context.h"
-#include "rpc/ping_limit.h"
-#include "rpc/server.h"
-#include "rpc/stream_list.h"
-#include "rpc/unread_output.h"
+#include "foundation/net/connection.h"
+#include "server/rpc/answer_budget.h"
+#include "server/rpc/h2_stream.h"
+#include "server/rpc/keepalive.h"
+#include "server/rpc/loop_context.h"
+#include "server/rpc/ping_limit.h"
+#include "server/rpc/server.h"
+#include "server/rpc/stream_list.h"
+#include "server/rpc/unread_output.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class H2Connection final : public net::ConnectionHandler,
                            public std::enable_shared_from_this<H2Connection> {
@@ -122,4 +122,4 @@ class H2Connection final : public net::ConnectionHandler,
   net::Timer output_timer_;  // runs while the client's reading is watched
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

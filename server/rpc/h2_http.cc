@@ -2,12 +2,12 @@
 #include <algorithm>
 #include <cctype>
 
-#include "rpc/h2_connection.h"
-#include "rpc/h2_stream.h"
+#include "server/rpc/h2_connection.h"
+#include "server/rpc/h2_stream.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
-void H2Stream::SendHttpHeaders(int status, const net::Headers& headers, bool body_follows) {
+void H2Stream::SendHttpHeaders(int status, const http::Headers& headers, bool body_follows) {
   if (connection_ == nullptr || !answer_.Start()) return;
   if (!body_follows) answer_.Finish(0, {});
   std::vector<std::pair<std::string, std::string>> fields;
@@ -43,4 +43,4 @@ void H2Stream::Reset() {
   if (connection_ != nullptr) connection_->ResetStream(*this, NGHTTP2_INTERNAL_ERROR);
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,10 +1,10 @@
-#include "rpc/h2_stream.h"
+#include "server/rpc/h2_stream.h"
 
-#include "rpc/grpc_wire.h"
-#include "rpc/h2_connection.h"
-#include "rpc/handles.h"
+#include "server/rpc/grpc_wire.h"
+#include "server/rpc/h2_connection.h"
+#include "server/rpc/handles.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 H2Stream::H2Stream(H2Connection& connection, std::int32_t id)
     : connection_(&connection),
@@ -316,4 +316,4 @@ void H2Stream::Sent() {
   if (connection_ != nullptr && !answer_.finished() && on.drained) on.drained();
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

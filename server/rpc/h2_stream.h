@@ -1,8 +1,8 @@
 // H2Stream: one HTTP/2 stream: the incoming request and the outgoing answer.
 //
 // When its headers are complete, the stream becomes a unary call, a gRPC stream or a plain HTTP
-// request. Handlers use it through the handles of rpc/call.h and net/http_server.h. These handles
-// queue actions, which the loop applies.
+// request. Handlers use it through the handles of rpc/call.h and foundation/http/http_server.h.
+// These handles queue actions, which the loop applies.
 //
 // The stream joins parts that know nothing of each other:
 //   RequestHeaders                  what the client asks for
@@ -27,20 +27,20 @@
 #include <string>
 #include <string_view>
 
-#include "net/connection.h"
-#include "net/http.h"
-#include "rpc/answer.h"
-#include "rpc/call_count.h"
-#include "rpc/call_deadline.h"
-#include "rpc/call_state.h"
-#include "rpc/loop_context.h"
-#include "rpc/request_body.h"
-#include "rpc/request_headers.h"
-#include "rpc/request_messages.h"
-#include "rpc/router.h"
-#include "rpc/stream_list.h"
+#include "foundation/http/http.h"
+#include "foundation/net/connection.h"
+#include "server/rpc/answer.h"
+#include "server/rpc/call_count.h"
+#include "server/rpc/call_deadline.h"
+#include "server/rpc/call_state.h"
+#include "server/rpc/loop_context.h"
+#include "server/rpc/request_body.h"
+#include "server/rpc/request_headers.h"
+#include "server/rpc/request_messages.h"
+#include "server/rpc/router.h"
+#include "server/rpc/stream_list.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class H2Stream : public std::enable_shared_from_this<H2Stream> {
  public:
@@ -108,7 +108,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   Callbacks on;
 
   // These are for HTTP handles only.
-  void SendHttpHeaders(int status, const net::Headers& headers, bool body_follows);
+  void SendHttpHeaders(int status, const http::Headers& headers, bool body_follows);
   RequestBody& body() { return body_; }
   void WantBody();
   void ResumeBody();
@@ -149,4 +149,4 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   Answer answer_;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,6 +1,6 @@
-#include "rpc/handles.h"
+#include "server/rpc/handles.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::string_view kNoAnswer = "handler gave no answer";
@@ -29,7 +29,7 @@ class CallHandle : public Interface {
   const std::string& remote_address() const override {
     return stream_->connection().remote_address();
   }
-  const std::optional<net::TlsPeer>& tls() const override { return stream_->connection().tls(); }
+  const std::optional<tls::TlsPeer>& tls() const override { return stream_->connection().tls(); }
   net::EventLoop& loop() const override { return stream_->context().loop; }
   bool cancelled() const override { return stream_->cancelled(); }
   void OnCancel(std::function<void()> cancelled) override {
@@ -91,7 +91,7 @@ class StreamHandle final : public CallHandle<Stream> {
   void ResumeMessages() override { stream_->Do(Action::Kind::kResume); }
 };
 
-class HttpHandle final : public net::HttpExchange {
+class HttpHandle final : public http::HttpExchange {
  public:
   explicit HttpHandle(std::shared_ptr<H2Stream> stream)
       : stream_(std::move(stream)), request_(stream_->headers().ToHttpRequest()) {}
@@ -102,7 +102,7 @@ class HttpHandle final : public net::HttpExchange {
   HttpHandle(const HttpHandle&) = delete;
   HttpHandle& operator=(const HttpHandle&) = delete;
 
-  const net::HttpRequest& request() const override { return request_; }
+  const http::HttpRequest& request() const override { return request_; }
   const net::Connection& connection() const override { return stream_->connection(); }
   net::EventLoop& loop() override { return stream_->context().loop; }
 
@@ -142,7 +142,7 @@ class HttpHandle final : public net::HttpExchange {
     stream_->DoRun([stream = stream_] { stream->ResumeBody(); });
   }
 
-  void Respond(net::HttpResponse response) override {
+  void Respond(http::HttpResponse response) override {
     if (!stream_->ClaimAnswer()) return;
     response.headers.Set("content-length", std::to_string(response.body.size()));
     const bool body = !response.body.empty() && request_.method != "HEAD";
@@ -151,7 +151,7 @@ class HttpHandle final : public net::HttpExchange {
     });
     if (body) stream_->Do(Action::Kind::kReply, std::move(response.body));
   }
-  void StartResponse(int status, net::Headers headers) override {
+  void StartResponse(int status, http::Headers headers) override {
     stream_->DoRun([stream = stream_, status, headers = std::move(headers)] {
       stream->SendHttpHeaders(status, headers, true);
     });
@@ -179,7 +179,7 @@ class HttpHandle final : public net::HttpExchange {
 
  private:
   const std::shared_ptr<H2Stream> stream_;
-  const net::HttpRequest request_;
+  const http::HttpRequest request_;
 };
 
 }  // namespace
@@ -192,8 +192,8 @@ std::shared_ptr<Stream> MakeStreamHandle(std::shared_ptr<H2Stream> stream) {
   return std::make_shared<StreamHandle>(std::move(stream));
 }
 
-std::shared_ptr<net::HttpExchange> MakeHttpHandle(std::shared_ptr<H2Stream> stream) {
+std::shared_ptr<http::HttpExchange> MakeHttpHandle(std::shared_ptr<H2Stream> stream) {
   return std::make_shared<HttpHandle>(std::move(stream));
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

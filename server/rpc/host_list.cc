@@ -1,11 +1,11 @@
-#include "rpc/host_list.h"
+#include "server/rpc/host_list.h"
 
 #include <utility>
 #include <vector>
 
-#include "base/log.h"
+#include "foundation/base/log.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::string_view kAnswerBegin = R"(
@@ -24,14 +24,14 @@ This requirement has been added to help prevent "DNS Rebinding" attacks (CVE-201
 
 HostList::HostList(std::set<std::string, std::less<>> hosts) : hosts_(std::move(hosts)) {}
 
-bool HostList::Admit(net::HttpExchange& exchange) const {
+bool HostList::Admit(http::HttpExchange& exchange) const {
   if (exchange.connection().tls().has_value() || hosts_.contains("*")) return true;
   const std::string host(WithoutPort(exchange.request().headers.Get("Host")));
   if (hosts_.contains(host)) return true;
   lines_->Write(net::EventLoop::Now(), log::Level::kWarn,
                 "rejecting HTTP request to prevent DNS rebinding attacks", {{"host", host}});
   exchange.Respond(
-      net::HttpResponse::Text(421, std::string(kAnswerBegin) + host + std::string(kAnswerEnd)));
+      http::HttpResponse::Text(421, std::string(kAnswerBegin) + host + std::string(kAnswerEnd)));
   return false;
 }
 
@@ -47,4 +47,4 @@ std::string_view WithoutPort(std::string_view host) {
   return name.find_first_of("[]") == std::string_view::npos ? name : host;
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -14,10 +14,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/line_limit.h"
-#include "net/http_server.h"
+#include "foundation/base/log_rate_limiter.h"
+#include "foundation/http/http_server.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class HostList {
  public:
@@ -25,15 +25,15 @@ class HostList {
   explicit HostList(std::set<std::string, std::less<>> hosts);
 
   // Returns false if the request names another host; it is answered with status 421 then.
-  bool Admit(net::HttpExchange& exchange) const;
+  bool Admit(http::HttpExchange& exchange) const;
 
  private:
   const std::set<std::string, std::less<>> hosts_;
-  const std::unique_ptr<log::LineLimit> lines_ = std::make_unique<log::LineLimit>();
+  const std::unique_ptr<log::LogRateLimiter> lines_ = std::make_unique<log::LogRateLimiter>();
 };
 
 // Returns the host of a Host header without its port, as Go's net.SplitHostPort finds it: "::1" for
 // "[::1]:2379". A text of another form is returned as it is.
 std::string_view WithoutPort(std::string_view host);
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -11,7 +11,7 @@
 #include <cstdint>
 #include <utility>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class Keepalive {
  public:
@@ -42,4 +42,4 @@ class Keepalive {
   bool pinged_ = false;  // and the answer did not come yet
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,9 +1,9 @@
-#include "rpc/loop_context.h"
+#include "server/rpc/loop_context.h"
 
-#include "rpc/h2_connection.h"
-#include "rpc/h2_stream.h"
+#include "server/rpc/h2_connection.h"
+#include "server/rpc/h2_stream.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 void LoopContext::Push(Action action) {
   {
@@ -90,4 +90,4 @@ void LoopContext::ExpireDeadlines() {
   ArmDeadlines();
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -14,12 +14,12 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "base/result.h"
-#include "base/wake_batch.h"
-#include "net/event_loop.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/result.h"
+#include "foundation/base/wake_batch.h"
+#include "foundation/net/event_loop.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class H2Stream;
 class H2Connection;
@@ -83,4 +83,4 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
   std::unique_ptr<net::Timer> timer_;  // null after Shut
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

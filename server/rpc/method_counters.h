@@ -9,7 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 struct MethodCounters {
   static constexpr std::size_t kCodes = 17;  // OK to UNAUTHENTICATED
@@ -38,4 +38,4 @@ struct MethodCounters {
   std::atomic<std::uint64_t> nanoseconds{0};
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -10,7 +10,7 @@
 #include <chrono>
 #include <utility>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class PingLimit {
  public:
@@ -43,4 +43,4 @@ class PingLimit {
   bool data_sent_ = false;  // since the last ping
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

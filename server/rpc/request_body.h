@@ -15,9 +15,9 @@
 #include <string_view>
 #include <utility>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class RequestBody {
  public:
@@ -59,4 +59,4 @@ class RequestBody {
   bool paused_ = false;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

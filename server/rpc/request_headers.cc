@@ -1,6 +1,6 @@
-#include "rpc/request_headers.h"
+#include "server/rpc/request_headers.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::size_t kHeaderBytesMax = std::size_t{64} << 10;
@@ -45,8 +45,8 @@ std::string_view RequestHeaders::Get(std::string_view name) const {
   return entry == nullptr ? std::string_view() : TextOf(entry->value);
 }
 
-net::HttpRequest RequestHeaders::ToHttpRequest() const {
-  net::HttpRequest request;
+http::HttpRequest RequestHeaders::ToHttpRequest() const {
+  http::HttpRequest request;
   request.method = method();
   request.target = path();
   if (authority_.size != 0) request.headers.Add("host", TextOf(authority_));
@@ -56,4 +56,4 @@ net::HttpRequest RequestHeaders::ToHttpRequest() const {
   return request;
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -13,9 +13,9 @@
 #include <string_view>
 #include <vector>
 
-#include "net/http.h"
+#include "foundation/http/http.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class RequestHeaders {
  public:
@@ -32,7 +32,7 @@ class RequestHeaders {
   bool Has(std::string_view name) const { return Find(name) != nullptr; }
 
   // The request as handlers of plain HTTP get it, without its body. ":authority" becomes "host".
-  net::HttpRequest ToHttpRequest() const;
+  http::HttpRequest ToHttpRequest() const;
 
  private:
   struct Part {  // of text_
@@ -59,4 +59,4 @@ class RequestHeaders {
   bool is_grpc_ = false;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,10 +1,10 @@
-#include "rpc/request_messages.h"
+#include "server/rpc/request_messages.h"
 
 #include <algorithm>
 
-#include "rpc/gzip.h"
+#include "server/rpc/gzip.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 // How much memory is reserved for a message before its bytes have come.
@@ -58,4 +58,4 @@ void RequestMessages::Clear() {
   taken_ = 0;
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -16,10 +16,10 @@
 #include <string_view>
 #include <utility>
 
-#include "base/result.h"
-#include "rpc/grpc_wire.h"
+#include "foundation/base/result.h"
+#include "server/rpc/grpc_wire.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class RequestMessages {
  public:
@@ -79,4 +79,4 @@ class RequestMessages {
   bool delivering_ = false;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

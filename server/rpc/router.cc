@@ -1,9 +1,9 @@
-#include "rpc/router.h"
+#include "server/rpc/router.h"
 
-#include "base/check.h"
-#include "rpc/cors.h"
+#include "foundation/base/check.h"
+#include "server/rpc/cors.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 // Splits "/package.Service/Method" into "package.Service" and "Method"; both are empty when
@@ -63,7 +63,7 @@ Error Router::UnknownMethod(std::string_view path) const {
           "unknown method " + std::string(method) + " for service " + std::string(service)};
 }
 
-void Router::ServeHttp(std::shared_ptr<net::HttpExchange> exchange) const {
+void Router::ServeHttp(std::shared_ptr<http::HttpExchange> exchange) const {
   if (hosts_ && !hosts_->Admit(*exchange)) return;
   if (!origins_.empty()) {
     std::string origin = "*";
@@ -73,7 +73,7 @@ void Router::ServeHttp(std::shared_ptr<net::HttpExchange> exchange) const {
   }
   const HttpHandler* handler = FindHttp(exchange->request().path());
   if (handler == nullptr) {
-    return exchange->Respond(net::HttpResponse::Text(404, "404 page not found"));
+    return exchange->Respond(http::HttpResponse::Text(404, "404 page not found"));
   }
   (*handler)(std::move(exchange));
 }
@@ -88,4 +88,4 @@ const HttpHandler* Router::FindHttp(std::string_view path) const {
   return nullptr;
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

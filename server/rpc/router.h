@@ -15,16 +15,16 @@
 #include <string_view>
 #include <utility>
 
-#include "net/http_server.h"
-#include "rpc/call.h"
-#include "rpc/host_list.h"
-#include "rpc/method_counters.h"
+#include "foundation/http/http_server.h"
+#include "server/rpc/call.h"
+#include "server/rpc/host_list.h"
+#include "server/rpc/method_counters.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 using UnaryHandler = std::function<void(std::shared_ptr<UnaryCall>)>;
 using StreamHandler = std::function<void(std::shared_ptr<Stream>)>;
-using HttpHandler = net::HttpServer::Handler;
+using HttpHandler = http::HttpServer::Handler;
 
 class Router {
  public:
@@ -59,7 +59,7 @@ class Router {
   // The error that grpc-go gives for a path without a method.
   Error UnknownMethod(std::string_view path) const;
   // Calls the handler of the request's path.
-  void ServeHttp(std::shared_ptr<net::HttpExchange> exchange) const;
+  void ServeHttp(std::shared_ptr<http::HttpExchange> exchange) const;
 
  private:
   const HttpHandler* FindHttp(std::string_view path) const;
@@ -71,4 +71,4 @@ class Router {
   std::optional<HostList> hosts_;  // nullopt: any host
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,8 +1,8 @@
-#include "rpc/send_queue.h"
+#include "server/rpc/send_queue.h"
 
 #include <algorithm>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::size_t kShareMin = std::size_t{16} << 10;  // larger messages are shared, not copied
@@ -70,4 +70,4 @@ void SendQueue::Clear() {
   bytes_ = 0;
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

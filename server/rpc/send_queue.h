@@ -15,10 +15,10 @@
 #include <utility>
 #include <vector>
 
-#include "net/connection.h"
-#include "rpc/grpc_wire.h"
+#include "foundation/net/connection.h"
+#include "server/rpc/grpc_wire.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class SendQueue {
  public:
@@ -57,4 +57,4 @@ class SendQueue {
   bool drained_taken_ = false;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,13 +1,13 @@
-#include "rpc/server.h"
+#include "server/rpc/server.h"
 
 #include <algorithm>
 #include <unordered_map>
 #include <vector>
 
-#include "base/mutex.h"
-#include "rpc/h2_connection.h"
+#include "foundation/base/mutex.h"
+#include "server/rpc/h2_connection.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -65,7 +65,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
         router(std::move(server_router)),
         counters(std::make_shared<ServerCounters>()),
         budget(std::make_shared<AnswerBudget>(options.answers_bytes_max)),
-        http(options.http, [this](std::shared_ptr<net::HttpExchange> exchange) {
+        http(options.http, [this](std::shared_ptr<http::HttpExchange> exchange) {
           router->ServeHttp(std::move(exchange));
         }) {}
 
@@ -164,7 +164,7 @@ struct Server::Impl : std::enable_shared_from_this<Server::Impl> {
   std::unordered_map<const void*, std::shared_ptr<ProtocolDetector>> detectors
       QUORATE_GUARDED_BY(mutex);
   bool draining QUORATE_GUARDED_BY(mutex) = false;
-  net::HttpServer http;
+  http::HttpServer http;
 };
 
 Status Validate(const ServerOptions& options) {
@@ -243,4 +243,4 @@ std::size_t Server::connection_count() const {
   return impl_->connections.size() + impl_->http.connection_count();
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

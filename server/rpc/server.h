@@ -17,12 +17,12 @@
 #include <cstdint>
 #include <memory>
 
-#include "base/result.h"
-#include "net/connection.h"
-#include "net/http_server.h"
-#include "rpc/router.h"
+#include "foundation/base/result.h"
+#include "foundation/http/http_server.h"
+#include "foundation/net/connection.h"
+#include "server/rpc/router.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 struct ServerOptions {
   // Largest request message; in etcd --max-request-bytes + 512 KiB. A larger one gets
@@ -59,7 +59,7 @@ struct ServerOptions {
   bool serve_http = true;  // false: gRPC only
   // Measures how long calls take (--metrics=extensive), which reads the clock twice for each call.
   bool time_calls = false;
-  net::HttpServerOptions http;
+  http::HttpServerOptions http;
 };
 
 Status Validate(const ServerOptions& options);
@@ -96,4 +96,4 @@ class Server {
   std::shared_ptr<Impl> impl_;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -9,7 +9,7 @@
 #include <memory>
 #include <utility>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 template <typename Stream>
 class StreamList {
@@ -44,4 +44,4 @@ class StreamList {
   Stream* first_ = nullptr;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,9 +1,9 @@
-#include "rpc/unread_output.h"
+#include "server/rpc/unread_output.h"
 
 #include <algorithm>
 #include <string>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::size_t kSmallAnswer = std::size_t{64} << 10;
@@ -22,7 +22,7 @@ void UnreadOutput::StartPatience() {
   refusals_before_ = budget_->refusals();
 }
 
-UnreadOutput::Client UnreadOutput::Look() {
+UnreadOutput::Client UnreadOutput::Check() {
   watched_ = bytes_ > little_;
   if (!watched_) return Client::kCaughtUp;
   const bool much = bytes_ > bytes_max_ || budget_->refusals() != refusals_before_;
@@ -47,4 +47,4 @@ Status UnreadOutput::MayAnswer(std::size_t bytes, AnswerBudget::Share& share) co
   return {};
 }
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

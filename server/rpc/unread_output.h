@@ -14,18 +14,18 @@
 #include <memory>
 #include <utility>
 
-#include "base/result.h"
-#include "rpc/answer_budget.h"
-#include "rpc/server.h"
+#include "foundation/base/result.h"
+#include "server/rpc/answer_budget.h"
+#include "server/rpc/server.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class UnreadOutput {
  public:
   UnreadOutput(const ServerOptions& options, std::shared_ptr<AnswerBudget> budget);
 
   // Bytes were queued, or sent or dropped: then `added` wraps round. Returns true when the looks
-  // must begin: Look() after one output_patience.
+  // must begin: Check() after one output_patience.
   bool Count(std::size_t added) {
     bytes_ += added;
     if (static_cast<std::ptrdiff_t>(added) < 0) {
@@ -42,7 +42,7 @@ class UnreadOutput {
     kReads,     // look again after another output_patience
     kStuck,     // close the connection
   };
-  Client Look();
+  Client Check();
 
   // Whether an answer of this size may be queued. If it needs a part of the budget, `share` gets
   // that part.
@@ -64,4 +64,4 @@ class UnreadOutput {
   std::uint64_t refusals_before_ = 0;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

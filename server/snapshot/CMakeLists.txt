@@ -1,5 +1,4 @@
-quorate_room(snapshot
-  HEADERS buckets.h conf_state.h content_hash.h export.h import.h snap_file.h
+quorate_library(snapshot
   SOURCES conf_state.cc content_hash.cc export.cc import.cc snap_file.cc
-  USES base io raft wire storage bolt
+  USES base io storage raft wire bolt
   LINKS vendor::json)

@@ -7,9 +7,9 @@
 #include <array>
 #include <string_view>
 
-#include "storage/schema.h"
+#include "server/storage/schema.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 
 struct BucketRows {
   std::string_view bucket;
@@ -34,4 +34,4 @@ inline constexpr std::array kBuckets = {
     BucketRows{"meta", storage::Family::kMeta, "", "", ""},
 };
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

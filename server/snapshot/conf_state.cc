@@ -1,10 +1,10 @@
-#include "snapshot/conf_state.h"
+#include "server/snapshot/conf_state.h"
 
 #include <nlohmann/json.hpp>
 
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 void AppendIds(std::string& out, std::string_view name, const std::vector<MemberId>& ids) {
@@ -58,4 +58,4 @@ Result<raft::ConfState> ParseConfState(std::string_view json) {
   return state;
 }
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

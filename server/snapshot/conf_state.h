@@ -9,12 +9,12 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "raft/types.h"
+#include "foundation/base/result.h"
+#include "server/raft/types.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 
 std::string ToJson(const raft::ConfState& state);
 Result<raft::ConfState> ParseConfState(std::string_view json);
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

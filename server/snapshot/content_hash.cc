@@ -1,10 +1,10 @@
-#include "snapshot/content_hash.h"
+#include "server/snapshot/content_hash.h"
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "snapshot/buckets.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/crc32c.h"
+#include "server/snapshot/buckets.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 bool MayDiffer(storage::Family family, std::string_view key) {
@@ -36,4 +36,4 @@ Result<bool> ContentHash::Step(std::size_t rows_max) {
   return true;
 }
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

@@ -15,10 +15,10 @@
 #include <memory>
 #include <utility>
 
-#include "base/result.h"
-#include "storage/backend.h"
+#include "foundation/base/result.h"
+#include "server/storage/backend.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 
 class ContentHash {
  public:
@@ -35,4 +35,4 @@ class ContentHash {
   std::uint32_t hash_ = 0;
 };
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

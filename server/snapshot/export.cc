@@ -1,13 +1,13 @@
-#include "snapshot/export.h"
+#include "server/snapshot/export.h"
 
 #include <algorithm>
 #include <vector>
 
-#include "base/digest.h"
-#include "bolt/format.h"
-#include "snapshot/buckets.h"
+#include "foundation/base/digest.h"
+#include "server/bolt/format.h"
+#include "server/snapshot/buckets.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 constexpr std::string_view kStorageVersionValue = "3.6.0";
@@ -122,4 +122,4 @@ Result<std::string> WriteFile(const storage::Reader& view, const bolt::Layout& l
   return sha256;
 }
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

@@ -13,10 +13,10 @@
 
 #include <string>
 
-#include "bolt/writer.h"
-#include "storage/backend.h"
+#include "server/bolt/writer.h"
+#include "server/storage/backend.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 
 // Reads the revisions only when there are few, or when so many were deleted recently that the
 // store's own figures would make the file much longer.
@@ -34,4 +34,4 @@ Result<std::string> WriteFile(const storage::Reader& view, io::Disk& disk, std::
 Result<std::string> WriteFile(const storage::Reader& view, const bolt::Layout& layout,
                               io::Disk& disk, std::string_view path, bool with_digest);
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

@@ -1,18 +1,18 @@
-#include "snapshot/import.h"
+#include "server/snapshot/import.h"
 
 #include <algorithm>
 #include <nlohmann/json.hpp>
 #include <set>
 
-#include "base/bytes.h"
-#include "base/json_text.h"
-#include "base/site.h"
-#include "bolt/reader.h"
-#include "snapshot/buckets.h"
-#include "snapshot/conf_state.h"
-#include "snapshot/snap_file.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/site.h"
+#include "server/bolt/reader.h"
+#include "server/snapshot/buckets.h"
+#include "server/snapshot/conf_state.h"
+#include "server/snapshot/snap_file.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 constexpr std::size_t kBatchBytes = 1U << 20U;
@@ -215,4 +215,4 @@ Result<std::optional<Imported>> TakeOverEtcd(io::Disk& disk, std::string_view me
   return imported;
 }
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

@@ -15,11 +15,11 @@
 #include <string>
 #include <vector>
 
-#include "io/disk.h"
-#include "raft/types.h"
-#include "storage/backend.h"
+#include "foundation/io/disk.h"
+#include "server/raft/types.h"
+#include "server/storage/backend.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 
 struct Imported {
   storage::LogPosition position;  // consistent_index and term of the file
@@ -57,4 +57,4 @@ Result<std::optional<Imported>> TakeOverEtcd(io::Disk& disk, std::string_view me
                                              const raft::SnapshotMetadata& newest_mark,
                                              storage::Backend& store);
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

@@ -1,10 +1,10 @@
-#include "snapshot/snap_file.h"
+#include "server/snapshot/snap_file.h"
 
-#include "base/crc32c.h"
-#include "base/fields.h"
-#include "wire/raftpb.h"
+#include "foundation/base/crc32c.h"
+#include "foundation/base/fields.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 constexpr std::size_t kDigits = 16;
@@ -69,4 +69,4 @@ Result<std::optional<raft::SnapshotMetadata>> FindSnapFile(io::Disk& disk,
   return std::optional<raft::SnapshotMetadata>();
 }
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

@@ -8,10 +8,10 @@
 #include <optional>
 #include <string>
 
-#include "io/disk.h"
-#include "raft/types.h"
+#include "foundation/io/disk.h"
+#include "server/raft/types.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 
 // "0000000000000002-00000000000003e8.snap": term, index.
 std::string SnapFileName(Term term, LogIndex index);
@@ -27,4 +27,4 @@ Result<std::optional<raft::SnapshotMetadata>> FindSnapFile(io::Disk& disk,
                                                            std::string_view directory,
                                                            LogIndex index);
 
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

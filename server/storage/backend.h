@@ -22,12 +22,12 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "storage/batch.h"
-#include "storage/schema.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/storage/batch.h"
+#include "server/storage/schema.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 // Cursor: walks rows in key order. Stands on a row while Valid().
 class Cursor {
@@ -127,4 +127,4 @@ class Backend : public Reader {
   virtual Status health() const = 0;
 };
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -1,6 +1,6 @@
-#include "storage/batch.h"
+#include "server/storage/batch.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 namespace {
 constexpr std::size_t kKeptBytesMax = std::size_t{4} << 20;
 }  // namespace
@@ -26,4 +26,4 @@ void Batch::Append(Family family, Kind kind, std::string_view key, std::string_v
   buffer_.append(value);
 }
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -16,9 +16,9 @@
 #include <string_view>
 #include <vector>
 
-#include "storage/schema.h"
+#include "server/storage/schema.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 class Batch {
  public:
@@ -65,4 +65,4 @@ class Batch {
   std::vector<Op> ops_;
 };
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -1,12 +1,12 @@
-#include "storage/memory_backend.h"
+#include "server/storage/memory_backend.h"
 
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/site.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/site.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 namespace {
 
 class MemoryCursor final : public Cursor {
@@ -203,4 +203,4 @@ std::uint64_t MemoryBackend::disk_bytes() const {
   return bytes_;
 }
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -17,10 +17,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/mutex.h"
-#include "storage/backend.h"
+#include "foundation/base/mutex.h"
+#include "server/storage/backend.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 struct MemoryRows {
   std::map<std::string, std::string, std::less<>> map;
@@ -76,4 +76,4 @@ class MemoryBackend : public Backend {
   std::uint64_t bytes_ QUORATE_GUARDED_BY(mutex_) = 0;  // keys and values of live rows
 };
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -1,6 +1,6 @@
-#include "storage/options.h"
+#include "server/storage/options.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 Status Validate(const Options& options) {
   constexpr std::size_t kMebi = std::size_t{1} << 20;
@@ -19,4 +19,4 @@ Status Validate(const Options& options) {
   return {};
 }
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

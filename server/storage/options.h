@@ -4,9 +4,9 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/result.h"
+#include "foundation/base/result.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 struct Options {
   // Unflushed revisions in memory before a flush starts. Bounds the raft log that a restart
@@ -24,4 +24,4 @@ struct Options {
 
 Status Validate(const Options& options);
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

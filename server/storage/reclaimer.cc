@@ -1,16 +1,16 @@
-#include "storage/reclaimer.h"
+#include "server/storage/reclaimer.h"
 
 #include <rocksdb/env.h>
 
 #include <utility>
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 Reclaimer::Reclaimer(RocksEngine& engine) : engine_(engine) {}
 
 Reclaimer::~Reclaimer() {
   canceled_ = true;
-  engine_.room().Close();
+  engine_.compaction_space().Close();
   MutexLock lock(mutex_);
   changed_.notify_all();
   while (started_) changed_.wait(mutex_);
@@ -35,9 +35,9 @@ void Reclaimer::Start(void* reclaimer) {
 
 void Reclaimer::Run() {
   while (!canceled_) {
-    engine_.room().Hurry(true);
+    engine_.compaction_space().SetUrgent(true);
     Status done = Work();
-    engine_.room().Hurry(false);
+    engine_.compaction_space().SetUrgent(false);
     MutexLock lock(mutex_);
     last_ = std::move(done);
     running_ = false;
@@ -59,4 +59,4 @@ Status Reclaimer::Work() {
   return {};
 }
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -7,18 +7,18 @@
 // Only rocks_backend.cc and reclaimer.cc include this.
 //
 // Ownership: borrows the engine, which must outlive it. The destructor stops a running compaction
-// and closes the engine's CompactionRoom, so the engine must be closed next.
+// and closes the engine's CompactionSpace, so the engine must be closed next.
 // Thread: one; the work has its own.
 #pragma once
 
 #include <atomic>
 #include <optional>
 
-#include "base/mutex.h"
-#include "base/result.h"
-#include "storage/rocks_engine.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/result.h"
+#include "server/storage/rocks_engine.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 class Reclaimer {
  public:
@@ -45,4 +45,4 @@ class Reclaimer {
   Status last_ QUORATE_GUARDED_BY(mutex_);
 };
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -1,4 +1,4 @@
-#include "storage/rocks_backend.h"
+#include "server/storage/rocks_backend.h"
 
 #include <rocksdb/utilities/checkpoint.h>
 #include <rocksdb/write_batch.h>
@@ -7,12 +7,12 @@
 #include <system_error>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "storage/reclaimer.h"
-#include "storage/rocks_engine.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "server/storage/reclaimer.h"
+#include "server/storage/rocks_engine.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 namespace {
 
 namespace fs = std::filesystem;
@@ -402,4 +402,4 @@ Result<std::unique_ptr<Reader>> OpenRocksReader(const std::string& path) {
       std::make_unique<RocksFiles>(TRY(RocksEngine::OpenReadOnly(shown))));
 }
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -19,11 +19,11 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
-#include "storage/backend.h"
-#include "storage/options.h"
+#include "foundation/base/result.h"
+#include "server/storage/backend.h"
+#include "server/storage/options.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 // Opens the store at `path`, and creates it when there is none. Errors: kDataLoss for damage (says
 // which file), kUnavailable when another process holds the store, kResourceExhausted when the disk
@@ -34,4 +34,4 @@ Result<std::unique_ptr<Backend>> OpenRocksBackend(const std::string& path, const
 // an adoption, this shows the store that the next start will adopt. Errors: kNotFound, kDataLoss.
 Result<std::unique_ptr<Reader>> OpenRocksReader(const std::string& path);
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -1,4 +1,4 @@
-#include "storage/rocks_engine.h"
+#include "server/storage/rocks_engine.h"
 
 #include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
@@ -15,9 +15,9 @@
 #include <system_error>
 #include <utility>
 
-#include "base/log.h"
+#include "foundation/base/log.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 namespace {
 
 // RocksDB insists on a family called "default"; kMeta lives there.
@@ -36,8 +36,9 @@ std::uint64_t FileBytes(rocksdb::DB& db) {
 
 class Listener final : public rocksdb::EventListener {
  public:
-  Listener(std::shared_ptr<FlushProgress> progress, std::shared_ptr<CompactionRoom> room)
-      : progress_(std::move(progress)), room_(std::move(room)) {}
+  Listener(std::shared_ptr<FlushProgress> progress,
+           std::shared_ptr<CompactionSpace> compaction_space)
+      : progress_(std::move(progress)), compaction_space_(std::move(compaction_space)) {}
 
   // Every commit writes kMeta last, so the newest flushed sequence number of this family is the end
   // of a commit. The atomic flush has written the other families up to there before it calls this.
@@ -46,11 +47,11 @@ class Listener final : public rocksdb::EventListener {
     progress_->SetFileBytes(FileBytes(*db));
   }
   void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
-    room_->Await();
+    compaction_space_->Await();
   }
   void OnTableFileCreationStarted(const rocksdb::TableFileCreationBriefInfo& info) override {
     if (info.reason == rocksdb::TableFileCreationReason::kCompaction) {
-      room_->Announce(info.file_path);
+      compaction_space_->Announce(info.file_path);
     }
   }
   void OnCompactionCompleted(rocksdb::DB* db, const rocksdb::CompactionJobInfo&) override {
@@ -58,7 +59,7 @@ class Listener final : public rocksdb::EventListener {
   }
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
     if (reason == rocksdb::BackgroundErrorReason::kCompaction && status->IsNoSpace()) {
-      room_->Stopped();
+      compaction_space_->Stopped();
       log::Warn("the disk has no room to compact the store; it is tried again when there is more");
       *status = rocksdb::Status::OK();  // no data is lost
       return;
@@ -74,7 +75,7 @@ class Listener final : public rocksdb::EventListener {
 
  private:
   const std::shared_ptr<FlushProgress> progress_;
-  const std::shared_ptr<CompactionRoom> room_;
+  const std::shared_ptr<CompactionSpace> compaction_space_;
 };
 
 // Discards the engine's log, because a read-only open must write no file.
@@ -269,10 +270,10 @@ Result<std::unique_ptr<RocksEngine>> RocksEngine::Open(const std::string& path,
   if (failed) return Error{Code::kInternal, "create " + path + ": " + failed.message()};
 
   rocksdb::DBOptions database = DatabaseOptions(options);
-  auto room = std::make_shared<CompactionRoom>(path, options.disk_kept_bytes);
-  std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(MakeFileSystem(room));
+  auto compaction_space = std::make_shared<CompactionSpace>(path, options.disk_kept_bytes);
+  std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(MakeFileSystem(compaction_space));
   database.env = env.get();
-  database.listeners.push_back(std::make_shared<Listener>(progress, room));
+  database.listeners.push_back(std::make_shared<Listener>(progress, compaction_space));
   const auto families = Families(options);
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   rocksdb::DB* db = nullptr;
@@ -287,7 +288,7 @@ Result<std::unique_ptr<RocksEngine>> RocksEngine::Open(const std::string& path,
   progress->SetFileBytes(FileBytes(*db));
   std::unique_ptr<RocksEngine> engine = Own(db, std::move(handles));
   engine->env_ = std::move(env);
-  engine->room_ = std::move(room);
+  engine->compaction_space_ = std::move(compaction_space);
   return engine;
 }
 
@@ -321,10 +322,10 @@ std::unique_ptr<RocksEngine> RocksEngine::Own(rocksdb::DB* db,
 
 RocksEngine::~RocksEngine() {
   if (!db_) return;
-  if (room_) room_->Close();
+  if (compaction_space_) compaction_space_->Close();
   for (auto* handle : handles_) db_->DestroyColumnFamilyHandle(handle);
   rocksdb::CancelAllBackgroundWork(db_.get(), true);
   db_->Close();
 }
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

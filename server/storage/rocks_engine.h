@@ -14,14 +14,14 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/mutex.h"
-#include "base/result.h"
-#include "storage/backend.h"
-#include "storage/compaction_room.h"
-#include "storage/options.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/mutex.h"
+#include "foundation/base/result.h"
+#include "server/storage/backend.h"
+#include "server/storage/compaction_space.h"
+#include "server/storage/options.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 // Our error for the engine's; never call it with an ok status.
 Error ToError(const rocksdb::Status& status, std::string_view context);
@@ -77,7 +77,7 @@ class RocksEngine {
     return {handles_.begin(), handles_.end()};
   }
   // REQUIRES: opened with Open, not with OpenReadOnly.
-  CompactionRoom& room() const { return *room_; }
+  CompactionSpace& compaction_space() const { return *compaction_space_; }
 
  private:
   RocksEngine() = default;
@@ -86,10 +86,10 @@ class RocksEngine {
   static std::unique_ptr<RocksEngine> Own(rocksdb::DB* db,
                                           std::vector<rocksdb::ColumnFamilyHandle*> handles);
 
-  std::shared_ptr<CompactionRoom> room_;  // null after OpenReadOnly
-  std::unique_ptr<rocksdb::Env> env_;     // the database's; null: the default one
+  std::shared_ptr<CompactionSpace> compaction_space_;  // null after OpenReadOnly
+  std::unique_ptr<rocksdb::Env> env_;                  // the database's; null: the default one
   std::unique_ptr<rocksdb::DB> db_;
   std::array<rocksdb::ColumnFamilyHandle*, kFamilyCount> handles_{};
 };
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

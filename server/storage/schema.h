@@ -23,7 +23,7 @@
 #include <cstdint>
 #include <string_view>
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 
 enum class Family : std::uint8_t { kRev, kMeta, kLease, kAuth, kAlarm, kMember, kIndex };
 
@@ -59,4 +59,4 @@ inline constexpr std::string_view kClusterPrefix = "c/";
 inline constexpr std::string_view kClusterVersion = "c/clusterVersion";
 inline constexpr std::string_view kDowngrade = "c/downgrade";
 
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -8,10 +8,10 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "raft/types.h"
+#include "foundation/base/ids.h"
+#include "server/raft/types.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 // The member and cluster that own the log; repeated at the start of each segment.
 struct Metadata {
@@ -55,4 +55,4 @@ struct Contents {
   std::optional<TornTail> torn;  // set: call RepairTail before a Writer opens the log
 };
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

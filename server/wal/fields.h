@@ -8,9 +8,9 @@
 #include <optional>
 #include <string_view>
 
-#include "base/fields.h"
+#include "foundation/base/fields.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 // Takes a field with this tag byte, and the number after it, off the front of bytes.
 inline std::optional<std::uint64_t> TakeField(std::string_view& bytes, char tag) {
@@ -22,4 +22,4 @@ inline std::optional<std::uint64_t> TakeField(std::string_view& bytes, char tag)
   return number;
 }
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -1,9 +1,9 @@
-#include "wal/payloads.h"
+#include "server/wal/payloads.h"
 
-#include "wal/fields.h"
-#include "wire/raftpb.h"
+#include "server/wal/fields.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 std::string EncodeMetadata(const Metadata& metadata) {
   std::string out;
@@ -42,4 +42,4 @@ Result<SnapshotMark> DecodeSnapshotMark(std::string_view bytes) {
   return mark;
 }
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -9,10 +9,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "wal/contents.h"
+#include "foundation/base/result.h"
+#include "server/wal/contents.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 std::string EncodeMetadata(const Metadata& metadata);
 Result<Metadata> DecodeMetadata(std::string_view bytes);
@@ -20,4 +20,4 @@ Result<Metadata> DecodeMetadata(std::string_view bytes);
 std::string EncodeSnapshotMark(const SnapshotMark& mark);
 Result<SnapshotMark> DecodeSnapshotMark(std::string_view bytes);
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

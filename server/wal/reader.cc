@@ -1,15 +1,15 @@
-#include "wal/reader.h"
+#include "server/wal/reader.h"
 
 #include <algorithm>
 #include <functional>
 
-#include "base/bytes.h"
-#include "wal/payloads.h"
-#include "wal/record.h"
-#include "wal/segment.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "server/wal/payloads.h"
+#include "server/wal/record.h"
+#include "server/wal/segment.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 using Outcome = FrameCursor::Outcome;
@@ -255,4 +255,4 @@ Result<Contents> Replay(io::Disk& disk, std::string_view directory, const Snapsh
   return contents;
 }
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -14,10 +14,10 @@
 
 #include <vector>
 
-#include "io/disk.h"
-#include "wal/contents.h"
+#include "foundation/io/disk.h"
+#include "server/wal/contents.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 // The snapshot marks that lie within the committed log, oldest first.
 Result<std::vector<SnapshotMark>> ValidSnapshots(io::Disk& disk, std::string_view directory);
@@ -31,4 +31,4 @@ Result<std::vector<SnapshotMark>> NewestSnapshots(io::Disk& disk, std::string_vi
 // Reads the log after `start`, which must be one of its marks: index and term are compared.
 Result<Contents> Replay(io::Disk& disk, std::string_view directory, const SnapshotMark& start);
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -1,12 +1,12 @@
-#include "wal/record.h"
+#include "server/wal/record.h"
 
 #include <algorithm>
 #include <optional>
 
-#include "base/crc32c.h"
-#include "wal/fields.h"
+#include "foundation/base/crc32c.h"
+#include "server/wal/fields.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 constexpr std::uint64_t kSectorBytes = 512;  // a disk writes a sector completely or not at all
@@ -220,4 +220,4 @@ FrameCursor::Outcome FrameCursor::JudgeBadRecord(std::uint64_t frame_end, std::s
   return Torn("a write lost a sector");
 }
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

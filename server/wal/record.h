@@ -12,7 +12,7 @@
 #include <string>
 #include <string_view>
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 enum class RecordType : std::uint8_t {
   kMetadata = 1,
@@ -66,4 +66,4 @@ class FrameCursor {
   std::string_view reason_;
 };
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -1,8 +1,8 @@
-#include "wal/repair.h"
+#include "server/wal/repair.h"
 
-#include "base/site.h"
+#include "foundation/base/site.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 Status RepairTail(io::Disk& disk, const TornTail& torn) {
   TRY(io::CopyFile(disk, torn.path, torn.path + ".broken"));
@@ -14,4 +14,4 @@ Status RepairTail(io::Disk& disk, const TornTail& torn) {
   return file->Sync();
 }
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

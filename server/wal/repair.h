@@ -6,11 +6,11 @@
 // Thread: any; nobody may write meanwhile.
 #pragma once
 
-#include "io/disk.h"
-#include "wal/contents.h"
+#include "foundation/io/disk.h"
+#include "server/wal/contents.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 Status RepairTail(io::Disk& disk, const TornTail& torn);
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -1,11 +1,11 @@
-#include "wal/segment.h"
+#include "server/wal/segment.h"
 
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/site.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/site.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 constexpr std::size_t kDigits = 16;
@@ -87,4 +87,4 @@ Result<std::size_t> PurgeSegments(io::Disk& disk, std::string_view directory, st
   return removed;
 }
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

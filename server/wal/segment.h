@@ -14,10 +14,10 @@
 #include <string_view>
 #include <vector>
 
-#include "base/ids.h"
-#include "io/disk.h"
+#include "foundation/base/ids.h"
+#include "foundation/io/disk.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 // A segment of this size is closed and the next one begins: 64 MB, as in etcd.
 inline constexpr std::uint64_t kSegmentBytes = 64'000'000;
@@ -43,4 +43,4 @@ Result<bool> HasLog(io::Disk& disk, std::string_view directory);
 // beside another purge.
 Result<std::size_t> PurgeSegments(io::Disk& disk, std::string_view directory, std::size_t keep);
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

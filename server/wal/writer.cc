@@ -1,14 +1,14 @@
-#include "wal/writer.h"
+#include "server/wal/writer.h"
 
 #include <algorithm>
 
-#include "base/check.h"
-#include "base/site.h"
-#include "wal/payloads.h"
-#include "wal/record.h"
-#include "wire/raftpb.h"
+#include "foundation/base/check.h"
+#include "foundation/base/site.h"
+#include "server/wal/payloads.h"
+#include "server/wal/record.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 // A segment is begun under one of these names. Two threads make segments, so each has its own.
@@ -244,4 +244,4 @@ Status Writer::Poison(Status status) {
   return status;
 }
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -21,12 +21,12 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "io/disk.h"
-#include "wal/contents.h"
-#include "wal/segment.h"
+#include "foundation/base/mutex.h"
+#include "foundation/io/disk.h"
+#include "server/wal/contents.h"
+#include "server/wal/segment.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 struct WriterOptions {
   std::uint64_t segment_bytes = kSegmentBytes;
@@ -124,4 +124,4 @@ class Writer {
   bool spare_name_taken_ QUORATE_GUARDED_BY(spare_mutex_) = false;
 };
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

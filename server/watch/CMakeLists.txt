@@ -1,4 +1,3 @@
-quorate_room(watch
-  HEADERS event.h hub.h matcher.h
+quorate_library(watch
   SOURCES catch_up.cc event.cc hub.cc matcher.cc
-  USES base mvcc proto)
+  USES base mvcc)

@@ -3,12 +3,12 @@
 #include <iterator>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "mvcc/record.h"
-#include "watch/hub.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "server/mvcc/record.h"
+#include "server/watch/hub.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 namespace {
 
 // A round may read at least so many rows for each revision that was written since the last one.
@@ -198,4 +198,4 @@ void Hub::FinishRound(Round& round) {
   }
 }
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

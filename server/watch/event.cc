@@ -1,10 +1,10 @@
-#include "watch/event.h"
+#include "server/watch/event.h"
 
 #include <cstdint>
 
-#include "base/fields.h"
+#include "foundation/base/fields.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 namespace {
 
 constexpr unsigned kEventsField = 11;  // of WatchResponse
@@ -32,4 +32,4 @@ EventBytes EncodeEvent(bool deleted, std::string_view record, std::string_view p
   return bytes;
 }
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

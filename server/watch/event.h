@@ -5,9 +5,9 @@
 #include <string>
 #include <string_view>
 
-#include "mvcc/revision_id.h"
+#include "server/mvcc/revision_id.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 
 // Field "events" of WatchResponse with its tag and length. So a response is made by putting the
 // bytes of its events behind its other fields.
@@ -16,4 +16,4 @@ using EventBytes = std::shared_ptr<const std::string>;
 // `record` and `previous` are KeyValue bytes; an empty `previous` is left out.
 EventBytes EncodeEvent(bool deleted, std::string_view record, std::string_view previous);
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

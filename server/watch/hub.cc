@@ -1,15 +1,15 @@
-#include "watch/hub.h"
+#include "server/watch/hub.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/etcd_errors.h"
-#include "base/site.h"
-#include "mvcc/record.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/site.h"
+#include "server/mvcc/record.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 namespace {
 
 constexpr std::int64_t kNoWatch = -1;  // the watch id in responses that concern no single watch
@@ -254,4 +254,4 @@ Hub::Stream* Hub::FindStream(StreamId stream) {
   return found->second.get();
 }
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

@@ -34,14 +34,14 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "base/result.h"
-#include "mvcc/change_listener.h"
-#include "mvcc/store.h"
-#include "watch/event.h"
-#include "watch/matcher.h"
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/mvcc/change_listener.h"
+#include "server/mvcc/store.h"
+#include "server/watch/event.h"
+#include "server/watch/matcher.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 
 // Response: one WatchResponse for a stream; the api adds the header and may fragment it.
 struct Response {
@@ -196,4 +196,4 @@ class Hub final : public mvcc::ChangeListener {
   Revision round_revision_;
 };
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

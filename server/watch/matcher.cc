@@ -1,12 +1,12 @@
-#include "watch/matcher.h"
+#include "server/watch/matcher.h"
 
 #include <algorithm>
 #include <compare>
 #include <utility>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 namespace {
 
 bool Unbounded(std::string_view range_end) {
@@ -175,4 +175,4 @@ bool Matcher::EraseNode(NodePtr& at, const Node& target) {
   return erased;
 }
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

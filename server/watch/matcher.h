@@ -16,10 +16,10 @@
 #include <unordered_map>
 #include <vector>
 
-#include "base/ids.h"
-#include "watch/event.h"
+#include "foundation/base/ids.h"
+#include "server/watch/event.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 
 // Watcher: one watch of one stream.
 struct Watcher {
@@ -79,4 +79,4 @@ class Matcher {
   std::uint64_t draws_ = 0;  // for priorities: a fixed sequence serves as well as chance
 };
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

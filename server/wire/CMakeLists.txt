@@ -1,4 +1,3 @@
-quorate_room(wire
-  HEADERS raftpb.h
+quorate_library(wire
   SOURCES decode.cc encode.cc
   USES base raft)

@@ -3,10 +3,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/fields.h"
-#include "wire/raftpb.h"
+#include "foundation/base/fields.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::wire {
+namespace quorate::server::wire {
 namespace {
 
 Error Malformed(std::string_view what) {
@@ -212,4 +212,4 @@ Result<raft::Snapshot> DecodeSnapshot(std::string_view bytes) {
   return DecodeSnapshot(nullptr, bytes);
 }
 
-}  // namespace quorate::wire
+}  // namespace quorate::server::wire

@@ -1,10 +1,10 @@
 // The encoding half of raftpb.h.
 #include <cstdint>
 
-#include "base/fields.h"
-#include "wire/raftpb.h"
+#include "foundation/base/fields.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::wire {
+namespace quorate::server::wire {
 namespace {
 
 std::size_t ConfStateSize(const raft::ConfState& state) {
@@ -135,4 +135,4 @@ std::string EncodeSnapshot(const raft::Snapshot& snapshot) {
   return out;
 }
 
-}  // namespace quorate::wire
+}  // namespace quorate::server::wire

@@ -18,10 +18,10 @@
 #include <string>
 #include <string_view>
 
-#include "base/result.h"
-#include "raft/types.h"
+#include "foundation/base/result.h"
+#include "server/raft/types.h"
 
-namespace quorate::wire {
+namespace quorate::server::wire {
 
 using Buffer = std::shared_ptr<const std::string>;
 
@@ -44,4 +44,4 @@ Result<raft::ConfState> DecodeConfState(std::string_view bytes);
 Result<raft::ConfChange> DecodeConfChange(std::string_view bytes);
 Result<raft::Snapshot> DecodeSnapshot(std::string_view bytes);
 
-}  // namespace quorate::wire
+}  // namespace quorate::server::wire

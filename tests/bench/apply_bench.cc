@@ -16,14 +16,14 @@
 #include <string>
 #include <vector>
 
-#include "apply/applier.h"
-#include "apply/request.h"
-#include "base/check.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
-#include "storage/rocks_backend.h"
-#include "watch/hub.h"
+#include "foundation/base/check.h"
+#include "server/apply/applier.h"
+#include "server/apply/request.h"
+#include "server/storage/memory_backend.h"
+#include "server/storage/rocks_backend.h"
+#include "server/watch/hub.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
 namespace {
 
@@ -46,47 +46,47 @@ double ResidentMebibytes() {
   return static_cast<double>(resident) * 4096 / (1 << 20);
 }
 
-class Everybody final : public apply::Waiters {
+class Everybody final : public server::apply::Waiters {
  public:
   bool Waits(std::uint64_t) const override { return true; }
 };
 
 class Member {
  public:
-  explicit Member(storage::Backend& backend) : backend_(backend) {
-    store_ = mvcc::Store::Open({&backend_, &batch_, &lessor_}).value();
-    hub_ = std::make_unique<watch::Hub>(*store_);
-    applier_ = apply::Applier::Open({.backend = &backend_,
-                                     .batch = &batch_,
-                                     .store = store_.get(),
-                                     .lessor = &lessor_,
-                                     .cluster = &cluster_,
-                                     .tokens = &tokens_,
-                                     .waiters = &waiters_},
-                                    {.cluster = ClusterId{1}, .member = MemberId{1}})
+  explicit Member(server::storage::Backend& backend) : backend_(backend) {
+    store_ = server::mvcc::Store::Open({&backend_, &batch_, &lessor_}).value();
+    hub_ = std::make_unique<server::watch::Hub>(*store_);
+    applier_ = server::apply::Applier::Open({.backend = &backend_,
+                                             .batch = &batch_,
+                                             .store = store_.get(),
+                                             .lessor = &lessor_,
+                                             .cluster = &cluster_,
+                                             .tokens = &tokens_,
+                                             .waiters = &waiters_},
+                                            {.cluster = ClusterId{1}, .member = MemberId{1}})
                    .value();
   }
-  void Apply(apply::RequestField field, const std::string& message) {
+  void Apply(server::apply::RequestField field, const std::string& message) {
     ++index_;
-    raft::Entry entry;
+    server::raft::Entry entry;
     entry.term = Term{2};
     entry.index = LogIndex{index_};
-    entry.data = raft::Payload(apply::MakeRequest(field, message, index_));
-    const apply::Outcome outcome = applier_->ApplyEntry(entry);
+    entry.data = server::raft::Payload(server::apply::MakeRequest(field, message, index_));
+    const server::apply::Outcome outcome = applier_->ApplyEntry(entry);
     CHECK(outcome.answered && outcome.response.ok());
   }
 
-  storage::Backend& backend_;
-  storage::Batch batch_;
+  server::storage::Backend& backend_;
+  server::storage::Batch batch_;
   sim::Clock clock_;
   sim::Prng random_{1};
-  auth::Tokens tokens_{clock_, random_};
-  lease::Lessor lessor_{{}, clock_};
-  membership::Cluster cluster_{ClusterId{1}, 1};
+  server::auth::Tokens tokens_{clock_, random_};
+  server::lease::Lessor lessor_{{}, clock_};
+  server::membership::Cluster cluster_{ClusterId{1}, 1};
   Everybody waiters_;
-  std::unique_ptr<mvcc::Store> store_;
-  std::unique_ptr<watch::Hub> hub_;
-  std::unique_ptr<apply::Applier> applier_;
+  std::unique_ptr<server::mvcc::Store> store_;
+  std::unique_ptr<server::watch::Hub> hub_;
+  std::unique_ptr<server::apply::Applier> applier_;
   std::uint64_t index_ = 0;
 };
 
@@ -129,7 +129,7 @@ void PutAll(Member& member, const std::vector<std::string>& keys, const std::str
   }
   const Stage stage(name, keys.size());
   for (std::size_t i = 0; i < messages.size(); ++i) {
-    member.Apply(apply::RequestField::kPut, messages[i]);
+    member.Apply(server::apply::RequestField::kPut, messages[i]);
     if (i % turn == turn - 1) CHECK(member.applier_->Commit().ok());
   }
   CHECK(member.applier_->Commit().ok());
@@ -174,15 +174,15 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
   {
     etcdserverpb::CompactionRequest compact;
     compact.set_revision(member.store_->revision().value);
-    member.Apply(apply::RequestField::kCompaction, compact.SerializeAsString());
+    member.Apply(server::apply::RequestField::kCompaction, compact.SerializeAsString());
     CHECK(member.applier_->Commit().ok());
     const Stage stage("compaction, a row", keys.size() * 2);
     while (member.applier_->maintenance_due()) CHECK(member.applier_->Maintain(500).ok());
   }
   {
     const Stage stage("reopen, a row", keys.size());
-    CHECK(member.backend_.Flush(storage::Backend::Wait::kYes).ok());
-    mvcc::Store::Open({&member.backend_, &member.batch_, &member.lessor_}).value();
+    CHECK(member.backend_.Flush(server::storage::Backend::Wait::kYes).ok());
+    server::mvcc::Store::Open({&member.backend_, &member.batch_, &member.lessor_}).value();
   }
 }
 
@@ -196,7 +196,7 @@ int main(int argc, char** argv) {
   const std::size_t value_bytes = number(3, 256);
   const std::size_t turn = std::max<std::size_t>(number(4, 16), 1);
   if (argc > 1 && std::string(argv[1]) == "memory") {
-    storage::MemoryBackend backend(std::make_shared<storage::MemoryStorage>());
+    server::storage::MemoryBackend backend(std::make_shared<server::storage::MemoryStorage>());
     Member member(backend);
     Run(member, keys, value_bytes, turn);
     return 0;
@@ -204,7 +204,7 @@ int main(int argc, char** argv) {
   std::string root = (std::filesystem::temp_directory_path() / "quorate-bench-XXXXXX").string();
   CHECK(mkdtemp(root.data()) != nullptr);
   {
-    const auto backend = storage::OpenRocksBackend(root + "/store", {}).value();
+    const auto backend = server::storage::OpenRocksBackend(root + "/store", {}).value();
     Member member(*backend);
     Run(member, keys, value_bytes, turn);
   }

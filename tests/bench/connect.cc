@@ -1,8 +1,8 @@
-#include "bench/connect.h"
+#include "tests/bench/connect.h"
 
 #include <string>
 
-#include "io/real_disk.h"
+#include "foundation/io/real_disk.h"
 
 namespace quorate::bench {
 namespace {

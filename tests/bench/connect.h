@@ -1,9 +1,9 @@
 // ClientOptions: the members and certificates that a run of quorate-bench was told.
 #pragma once
 
-#include "base/result.h"
-#include "bench/flags.h"
-#include "etcdclient/client.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/bench/flags.h"
 
 namespace quorate::bench {
 

@@ -1,4 +1,4 @@
-#include "bench/failover.h"
+#include "tests/bench/failover.h"
 
 #include <signal.h>
 
@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "bench/requests.h"
-#include "etcdclient/method.h"
-#include "io/real_clock.h"
+#include "foundation/etcdclient/method.h"
+#include "foundation/io/real_clock.h"
+#include "tests/bench/requests.h"
 
 namespace quorate::bench {
 namespace {

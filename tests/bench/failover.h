@@ -5,8 +5,8 @@
 // `seconds`. The run ends when every put was answered or timed out.
 #pragma once
 
-#include "bench/flags.h"
-#include "etcdclient/pipeline.h"
+#include "foundation/etcdclient/pipeline.h"
+#include "tests/bench/flags.h"
 
 namespace quorate::bench {
 

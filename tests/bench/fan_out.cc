@@ -1,4 +1,4 @@
-#include "bench/fan_out.h"
+#include "tests/bench/fan_out.h"
 
 #include <chrono>
 #include <iostream>
@@ -6,11 +6,11 @@
 #include <string>
 #include <vector>
 
-#include "base/result.h"
-#include "bench/connect.h"
-#include "bench/latencies.h"
-#include "etcdclient/client.h"
-#include "io/real_clock.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/io/real_clock.h"
+#include "tests/bench/connect.h"
+#include "tests/bench/latencies.h"
 
 namespace quorate::bench {
 namespace {

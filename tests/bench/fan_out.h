@@ -5,7 +5,7 @@
 // the put's start to the last event.
 #pragma once
 
-#include "bench/flags.h"
+#include "tests/bench/flags.h"
 
 namespace quorate::bench {
 

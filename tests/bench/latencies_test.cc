@@ -1,4 +1,4 @@
-#include "bench/latencies.h"
+#include "tests/bench/latencies.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "bench/load.h"
+#include "tests/bench/load.h"
 
 #include <algorithm>
 #include <chrono>
@@ -6,9 +6,9 @@
 #include <optional>
 #include <vector>
 
-#include "bench/latencies.h"
-#include "io/real_clock.h"
-#include "io/real_random.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_random.h"
+#include "tests/bench/latencies.h"
 
 namespace quorate::bench {
 namespace {

@@ -5,9 +5,9 @@
 // a stall is not hidden.
 #pragma once
 
-#include "bench/flags.h"
-#include "bench/requests.h"
-#include "etcdclient/pipeline.h"
+#include "foundation/etcdclient/pipeline.h"
+#include "tests/bench/flags.h"
+#include "tests/bench/requests.h"
 
 namespace quorate::bench {
 

@@ -39,7 +39,7 @@ def free_port():
 
 
 class Certificates:
-    """A CA and what it has issued for the members and for one client, as docs/security.md does it."""
+    """A CA and what it has issued for the members and for one client, as docs/standalone/tls.md does it."""
 
     def __init__(self, folder):
         self.folder = folder

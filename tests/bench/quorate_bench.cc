@@ -8,14 +8,14 @@
 #include <iostream>
 #include <string>
 
-#include "bench/connect.h"
-#include "bench/failover.h"
-#include "bench/fan_out.h"
-#include "bench/flags.h"
-#include "bench/load.h"
-#include "etcdclient/pipeline.h"
-#include "etcdclient/snapshot.h"
-#include "io/real_clock.h"
+#include "foundation/etcdclient/pipeline.h"
+#include "foundation/etcdclient/snapshot.h"
+#include "foundation/io/real_clock.h"
+#include "tests/bench/connect.h"
+#include "tests/bench/failover.h"
+#include "tests/bench/fan_out.h"
+#include "tests/bench/flags.h"
+#include "tests/bench/load.h"
 
 namespace quorate::bench {
 namespace {

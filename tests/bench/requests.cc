@@ -1,9 +1,9 @@
-#include "bench/requests.h"
+#include "tests/bench/requests.h"
 
 #include <cstring>
 #include <vector>
 
-#include "etcdclient/method.h"
+#include "foundation/etcdclient/method.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::bench {

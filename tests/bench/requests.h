@@ -8,10 +8,10 @@
 #include <memory>
 #include <string>
 
-#include "base/result.h"
-#include "bench/flags.h"
-#include "etcdclient/pipeline.h"
-#include "io/random.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/pipeline.h"
+#include "foundation/io/random.h"
+#include "tests/bench/flags.h"
 
 namespace quorate::bench {
 

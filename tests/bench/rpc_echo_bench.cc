@@ -20,14 +20,14 @@
 #include <thread>
 #include <vector>
 
-#include "base/bounded_queue.h"
-#include "net/listener.h"
-#include "rpc/grpc_wire.h"
-#include "rpc/server.h"
+#include "foundation/base/bounded_queue.h"
+#include "foundation/net/listener.h"
+#include "server/rpc/grpc_wire.h"
+#include "server/rpc/server.h"
 
 namespace {
 
-using quorate::rpc::UnaryCall;
+using quorate::server::rpc::UnaryCall;
 
 double ThreadCpuMicros() {
   rusage usage{};
@@ -51,7 +51,7 @@ class EchoClient {
       std::perror("connect");
       std::exit(1);
     }
-    const auto prefix = quorate::rpc::MakePrefix(request_bytes);
+    const auto prefix = quorate::server::rpc::MakePrefix(request_bytes);
     request_.assign(prefix.data(), prefix.size());
     request_.append(request_bytes, 'x');
     nghttp2_session_callbacks* callbacks = nullptr;
@@ -154,7 +154,7 @@ int main(int argc, char** argv) {
       for (const auto& call : batch) call->Reply(std::string(28, 'r'));
     }
   });
-  auto router = std::make_shared<quorate::rpc::Router>();
+  auto router = std::make_shared<quorate::server::rpc::Router>();
   router->Unary("/etcdserverpb.KV/Put", [&](const std::shared_ptr<UnaryCall>& call) {
     if (other_thread) {
       queue.TryPush(call);
@@ -168,7 +168,7 @@ int main(int argc, char** argv) {
   double micros = 0;
   double wall = 0;
   {
-    quorate::rpc::Server server({}, router);
+    quorate::server::rpc::Server server({}, router);
     quorate::net::ListenOptions listen;
     listen.endpoint = quorate::net::ParseHostPort("127.0.0.1:0").value();
     auto listener = quorate::net::Listener::Bind({&loop}, listen).value();

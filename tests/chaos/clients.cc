@@ -1,4 +1,4 @@
-#include "chaos/clients.h"
+#include "tests/chaos/clients.h"
 
 #include <algorithm>
 #include <chrono>

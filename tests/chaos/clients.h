@@ -16,8 +16,8 @@
 #include <thread>
 #include <vector>
 
-#include "chaos/cluster.h"
-#include "check/history.h"
+#include "tests/chaos/cluster.h"
+#include "tests/check/history.h"
 
 namespace quorate::chaos {
 

@@ -1,4 +1,4 @@
-#include "chaos/cluster.h"
+#include "tests/chaos/cluster.h"
 
 #include <csignal>
 #include <filesystem>
@@ -7,7 +7,7 @@
 #include <thread>
 #include <utility>
 
-#include "support/wait.h"
+#include "tests/support/wait.h"
 
 namespace quorate::chaos {
 namespace {

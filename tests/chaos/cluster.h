@@ -13,9 +13,9 @@
 #include <string>
 #include <vector>
 
-#include "chaos/network.h"
-#include "etcdclient/client.h"
-#include "peers/process.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/chaos/network.h"
+#include "tests/peers/process.h"
 
 namespace quorate::chaos {
 

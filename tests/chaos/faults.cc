@@ -1,13 +1,13 @@
-#include "chaos/faults.h"
+#include "tests/chaos/faults.h"
 
 #include <chrono>
 #include <cstdio>
 #include <thread>
 #include <utility>
 
-#include "chaos/say.h"
-#include "etcdclient/snapshot.h"
-#include "support/wait.h"
+#include "foundation/etcdclient/snapshot.h"
+#include "tests/chaos/say.h"
+#include "tests/support/wait.h"
 
 namespace quorate::chaos {
 namespace {

@@ -15,9 +15,9 @@
 #include <string>
 #include <vector>
 
-#include "chaos/clients.h"
-#include "chaos/cluster.h"
-#include "chaos/network.h"
+#include "tests/chaos/clients.h"
+#include "tests/chaos/cluster.h"
+#include "tests/chaos/network.h"
 
 namespace quorate::chaos {
 

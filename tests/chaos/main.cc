@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "chaos/cluster.h"
-#include "chaos/faults.h"
-#include "chaos/network.h"
-#include "chaos/round.h"
-#include "peers/process.h"
+#include "tests/chaos/cluster.h"
+#include "tests/chaos/faults.h"
+#include "tests/chaos/network.h"
+#include "tests/chaos/round.h"
+#include "tests/peers/process.h"
 
 namespace quorate::chaos {
 namespace {

@@ -1,4 +1,4 @@
-#include "chaos/network.h"
+#include "tests/chaos/network.h"
 
 #include <fcntl.h>
 #include <sched.h>
@@ -14,8 +14,8 @@
 #include <cstring>
 #include <filesystem>
 
-#include "peers/process.h"
-#include "support/root.h"
+#include "tests/peers/process.h"
+#include "tests/support/root.h"
 
 namespace quorate::chaos {
 namespace {

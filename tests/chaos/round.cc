@@ -1,4 +1,4 @@
-#include "chaos/round.h"
+#include "tests/chaos/round.h"
 
 #include <algorithm>
 #include <chrono>
@@ -8,16 +8,16 @@
 #include <thread>
 #include <vector>
 
-#include "chaos/clients.h"
-#include "chaos/cluster.h"
-#include "chaos/faults.h"
-#include "chaos/network.h"
-#include "chaos/say.h"
-#include "check/leases.h"
-#include "check/linearizable.h"
-#include "check/registers.h"
-#include "check/watches.h"
-#include "support/wait.h"
+#include "tests/chaos/clients.h"
+#include "tests/chaos/cluster.h"
+#include "tests/chaos/faults.h"
+#include "tests/chaos/network.h"
+#include "tests/chaos/say.h"
+#include "tests/check/leases.h"
+#include "tests/check/linearizable.h"
+#include "tests/check/registers.h"
+#include "tests/check/watches.h"
+#include "tests/support/wait.h"
 
 namespace quorate::chaos {
 namespace {

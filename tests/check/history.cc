@@ -1,4 +1,4 @@
-#include "check/history.h"
+#include "tests/check/history.h"
 
 #include <algorithm>
 #include <string_view>

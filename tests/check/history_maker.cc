@@ -1,4 +1,4 @@
-#include "check/history_maker.h"
+#include "tests/check/history_maker.h"
 
 namespace quorate::check {
 

@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "check/history.h"
+#include "tests/check/history.h"
 
 namespace quorate::check {
 

@@ -1,4 +1,4 @@
-#include "check/lease_ends.h"
+#include "tests/check/lease_ends.h"
 
 #include <algorithm>
 

@@ -15,9 +15,9 @@
 #include <set>
 #include <vector>
 
-#include "check/history.h"
-#include "check/linearizable.h"
-#include "check/real_time.h"
+#include "tests/check/history.h"
+#include "tests/check/linearizable.h"
+#include "tests/check/real_time.h"
 
 namespace quorate::check {
 

@@ -1,12 +1,12 @@
-#include "check/leases.h"
+#include "tests/check/leases.h"
 
 #include <algorithm>
 #include <map>
 #include <set>
 #include <string>
 
-#include "check/lease_ends.h"
-#include "check/real_time.h"
+#include "tests/check/lease_ends.h"
+#include "tests/check/real_time.h"
 
 namespace quorate::check {
 namespace {

@@ -1,8 +1,8 @@
-#include "check/leases.h"
+#include "tests/check/leases.h"
 
 #include <gtest/gtest.h>
 
-#include "check/history_maker.h"
+#include "tests/check/history_maker.h"
 
 namespace quorate::check {
 namespace {

@@ -1,4 +1,4 @@
-#include "check/linearizable.h"
+#include "tests/check/linearizable.h"
 
 #include <algorithm>
 #include <functional>
@@ -9,7 +9,7 @@
 #include <unordered_map>
 #include <utility>
 
-#include "check/real_time.h"
+#include "tests/check/real_time.h"
 
 namespace quorate::check {
 namespace {

@@ -18,8 +18,8 @@
 #include <cstdint>
 #include <vector>
 
-#include "check/history.h"
-#include "check/model.h"
+#include "tests/check/history.h"
+#include "tests/check/model.h"
 
 namespace quorate::check {
 

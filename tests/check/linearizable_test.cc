@@ -1,8 +1,8 @@
-#include "check/linearizable.h"
+#include "tests/check/linearizable.h"
 
 #include <gmock/gmock.h>
 
-#include "check/history_maker.h"
+#include "tests/check/history_maker.h"
 
 namespace quorate::check {
 namespace {

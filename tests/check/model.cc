@@ -1,4 +1,4 @@
-#include "check/model.h"
+#include "tests/check/model.h"
 
 #include <algorithm>
 #include <limits>

@@ -1,4 +1,4 @@
-#include "check/real_time.h"
+#include "tests/check/real_time.h"
 
 #include <algorithm>
 #include <map>

@@ -7,8 +7,8 @@
 #include <utility>
 #include <vector>
 
-#include "check/history.h"
-#include "check/linearizable.h"
+#include "tests/check/history.h"
+#include "tests/check/linearizable.h"
 
 namespace quorate::check {
 

@@ -1,4 +1,4 @@
-#include "check/registers.h"
+#include "tests/check/registers.h"
 
 #include <algorithm>
 #include <cstdint>
@@ -9,8 +9,8 @@
 #include <unordered_map>
 #include <utility>
 
-#include "check/linearizable.h"
-#include "check/model.h"
+#include "tests/check/linearizable.h"
+#include "tests/check/model.h"
 
 namespace quorate::check {
 namespace {

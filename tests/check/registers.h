@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-#include "check/history.h"
+#include "tests/check/history.h"
 
 namespace quorate::check {
 

@@ -1,8 +1,8 @@
-#include "check/registers.h"
+#include "tests/check/registers.h"
 
 #include <gtest/gtest.h>
 
-#include "check/history_maker.h"
+#include "tests/check/history_maker.h"
 
 namespace quorate::check {
 namespace {

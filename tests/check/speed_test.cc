@@ -3,10 +3,10 @@
 
 #include <random>
 
-#include "check/history_maker.h"
-#include "check/leases.h"
-#include "check/linearizable.h"
-#include "check/watches.h"
+#include "tests/check/history_maker.h"
+#include "tests/check/leases.h"
+#include "tests/check/linearizable.h"
+#include "tests/check/watches.h"
 
 namespace quorate::check {
 namespace {

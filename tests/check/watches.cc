@@ -1,4 +1,4 @@
-#include "check/watches.h"
+#include "tests/check/watches.h"
 
 #include <algorithm>
 #include <set>

@@ -13,8 +13,8 @@
 #include <cstddef>
 #include <vector>
 
-#include "check/history.h"
-#include "check/linearizable.h"
+#include "tests/check/history.h"
+#include "tests/check/linearizable.h"
 
 namespace quorate::check {
 

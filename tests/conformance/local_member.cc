@@ -1,34 +1,34 @@
-#include "local_member.h"
+#include "tests/conformance/local_member.h"
 
-#include "apply/check.h"
-#include "base/check.h"
+#include "foundation/base/check.h"
+#include "server/apply/check.h"
 
 namespace quorate::test {
 
-using apply::RequestField;
+using server::apply::RequestField;
 
 LocalMember::LocalMember() {
-  store_ = mvcc::Store::Open({&backend_, &batch_, &lessor_}).value();
-  hub_ = std::make_unique<watch::Hub>(*store_);
-  applier_ = apply::Applier::Open({.backend = &backend_,
-                                   .batch = &batch_,
-                                   .store = store_.get(),
-                                   .lessor = &lessor_,
-                                   .cluster = &cluster_,
-                                   .tokens = &tokens_,
-                                   .waiters = this},
-                                  {.cluster = ClusterId{1}, .member = MemberId{1}})
+  store_ = server::mvcc::Store::Open({&backend_, &batch_, &lessor_}).value();
+  hub_ = std::make_unique<server::watch::Hub>(*store_);
+  applier_ = server::apply::Applier::Open({.backend = &backend_,
+                                           .batch = &batch_,
+                                           .store = store_.get(),
+                                           .lessor = &lessor_,
+                                           .cluster = &cluster_,
+                                           .tokens = &tokens_,
+                                           .waiters = this},
+                                          {.cluster = ClusterId{1}, .member = MemberId{1}})
                  .value();
 }
 
 template <typename Response>
 Result<Response> LocalMember::Propose(RequestField field, const std::string& message) {
   ++index_;
-  raft::Entry entry;
+  server::raft::Entry entry;
   entry.term = Term{2};
   entry.index = LogIndex{index_};
-  entry.data = raft::Payload(apply::MakeRequest(field, message, index_));
-  apply::Outcome outcome = applier_->ApplyEntry(entry);
+  entry.data = server::raft::Payload(server::apply::MakeRequest(field, message, index_));
+  server::apply::Outcome outcome = applier_->ApplyEntry(entry);
   CHECK(outcome.fatal.ok());
   CHECK(outcome.answered && outcome.request_id == index_);
   CHECK(applier_->Commit().ok());
@@ -41,7 +41,7 @@ Result<Response> LocalMember::Propose(RequestField field, const std::string& mes
 }
 
 Result<etcdserverpb::RangeResponse> LocalMember::Range(const etcdserverpb::RangeRequest& request) {
-  TRY(apply::CheckRange(request));
+  TRY(server::apply::CheckRange(request));
   const std::string bytes = TRY(applier_->reads().Range(request, Term{2}));
   etcdserverpb::RangeResponse response;
   CHECK(response.ParseFromString(bytes));
@@ -51,20 +51,20 @@ Result<etcdserverpb::RangeResponse> LocalMember::Range(const etcdserverpb::Range
 
 Result<etcdserverpb::PutResponse> LocalMember::Put(const etcdserverpb::PutRequest& request) {
   const std::string bytes = request.SerializeAsString();
-  TRY(apply::CheckPut(*apply::DecodePut(bytes)));
+  TRY(server::apply::CheckPut(*server::apply::DecodePut(bytes)));
   return Propose<etcdserverpb::PutResponse>(RequestField::kPut, bytes);
 }
 
 Result<etcdserverpb::DeleteRangeResponse> LocalMember::DeleteRange(
     const etcdserverpb::DeleteRangeRequest& request) {
-  TRY(apply::CheckDeleteRange(request));
+  TRY(server::apply::CheckDeleteRange(request));
   return Propose<etcdserverpb::DeleteRangeResponse>(RequestField::kDeleteRange,
                                                     request.SerializeAsString());
 }
 
 Result<etcdserverpb::TxnResponse> LocalMember::Txn(const etcdserverpb::TxnRequest& request) {
-  TRY(apply::CheckTxn(request, 128));
-  if (!apply::IsReadOnly(request)) {
+  TRY(server::apply::CheckTxn(request, 128));
+  if (!server::apply::IsReadOnly(request)) {
     return Propose<etcdserverpb::TxnResponse>(RequestField::kTxn, request.SerializeAsString());
   }
   const std::string bytes = TRY(applier_->reads().Txn(request, Term{2}));
@@ -97,9 +97,9 @@ Result<etcdserverpb::LeaseRevokeResponse> LocalMember::LeaseRevoke(std::int64_t 
                                                     request.SerializeAsString());
 }
 
-Result<mvcc::HashTask::Hash> LocalMember::HashKv(std::int64_t revision) {
+Result<server::mvcc::HashTask::Hash> LocalMember::HashKv(std::int64_t revision) {
   if (const auto* kept = applier_->compaction_hashes().Find(Revision{revision})) {
-    mvcc::HashTask::Hash hash = *kept;
+    server::mvcc::HashTask::Hash hash = *kept;
     hash.current = store_->revision();
     return hash;
   }

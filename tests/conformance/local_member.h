@@ -7,17 +7,17 @@
 #include <memory>
 #include <string>
 
-#include "apply/applier.h"
-#include "apply/request.h"
 #include "proto/rpc.pb.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
-#include "watch/hub.h"
+#include "server/apply/applier.h"
+#include "server/apply/request.h"
+#include "server/storage/memory_backend.h"
+#include "server/watch/hub.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::test {
 
-class LocalMember final : public apply::Waiters {
+class LocalMember final : public server::apply::Waiters {
  public:
   LocalMember();
 
@@ -29,28 +29,28 @@ class LocalMember final : public apply::Waiters {
   Result<etcdserverpb::CompactionResponse> Compact(std::int64_t revision);
   Result<etcdserverpb::LeaseGrantResponse> LeaseGrant(std::int64_t id, std::int64_t ttl);
   Result<etcdserverpb::LeaseRevokeResponse> LeaseRevoke(std::int64_t id);
-  Result<mvcc::HashTask::Hash> HashKv(std::int64_t revision);
+  Result<server::mvcc::HashTask::Hash> HashKv(std::int64_t revision);
 
-  mvcc::Store& store() { return *store_; }
-  watch::Hub& hub() { return *hub_; }
-  lease::Lessor& lessor() { return lessor_; }
+  server::mvcc::Store& store() { return *store_; }
+  server::watch::Hub& hub() { return *hub_; }
+  server::lease::Lessor& lessor() { return lessor_; }
 
   bool Waits(std::uint64_t) const override { return true; }
 
  private:
   template <typename Response>
-  Result<Response> Propose(apply::RequestField field, const std::string& message);
+  Result<Response> Propose(server::apply::RequestField field, const std::string& message);
 
   sim::Clock clock_;
   sim::Prng random_{1};
-  auth::Tokens tokens_{clock_, random_};
-  storage::MemoryBackend backend_{std::make_shared<storage::MemoryStorage>()};
-  storage::Batch batch_;
-  lease::Lessor lessor_{{}, clock_};
-  membership::Cluster cluster_{ClusterId{1}, 1};
-  std::unique_ptr<mvcc::Store> store_;
-  std::unique_ptr<watch::Hub> hub_;
-  std::unique_ptr<apply::Applier> applier_;
+  server::auth::Tokens tokens_{clock_, random_};
+  server::storage::MemoryBackend backend_{std::make_shared<server::storage::MemoryStorage>()};
+  server::storage::Batch batch_;
+  server::lease::Lessor lessor_{{}, clock_};
+  server::membership::Cluster cluster_{ClusterId{1}, 1};
+  std::unique_ptr<server::mvcc::Store> store_;
+  std::unique_ptr<server::watch::Hub> hub_;
+  std::unique_ptr<server::apply::Applier> applier_;
   std::uint64_t index_ = 0;
 };
 

@@ -1,4 +1,4 @@
-#include "random_requests.h"
+#include "tests/conformance/random_requests.h"
 
 #include <algorithm>
 

@@ -6,11 +6,11 @@
 #include <chrono>
 #include <cstdlib>
 
-#include "etcdclient/client.h"
-#include "etcdclient/watch.h"
-#include "local_member.h"
-#include "peers/etcd.h"
-#include "random_requests.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/watch.h"
+#include "tests/conformance/local_member.h"
+#include "tests/conformance/random_requests.h"
+#include "tests/peers/etcd.h"
 
 namespace quorate::test {
 namespace {
@@ -125,9 +125,9 @@ TEST_P(StateMachineTest, AnswersEveryRequestAsEtcdDoes) {
 }
 
 // Collects what a stream of our hub hears, as one response.
-class Collector final : public watch::Sink {
+class Collector final : public server::watch::Sink {
  public:
-  bool Offer(watch::Response& response) override {
+  bool Offer(server::watch::Response& response) override {
     for (const auto& event : response.events) bytes += *event;
     return true;
   }
@@ -143,7 +143,7 @@ TEST_P(StateMachineTest, WatchersHearTheSameEvents) {
   auto theirs = etcdclient::Watch::Start(*client_, request);
   ASSERT_TRUE(theirs.ok()) << theirs.error().message;
   Collector live;
-  const watch::StreamId stream = local_.hub().Open(live);
+  const server::watch::StreamId stream = local_.hub().Open(live);
   local_.hub().Create(stream,
                       {.key = request.key(), .range_end = request.range_end(), .prev_kv = true});
   for (int step = 0; step < 300 && !HasFailure(); ++step) Step();
@@ -174,7 +174,7 @@ TEST_P(StateMachineTest, WatchersOfThePastHearTheSameEvents) {
   auto theirs = etcdclient::Watch::Start(*client_, request);
   ASSERT_TRUE(theirs.ok());
   Collector past;
-  const watch::StreamId stream = local_.hub().Open(past);
+  const server::watch::StreamId stream = local_.hub().Open(past);
   local_.hub().Create(stream, {.key = "a",
                                .range_end = request.range_end(),
                                .start_revision = request.start_revision(),

@@ -6,12 +6,12 @@
 #include <map>
 #include <random>
 
-#include "base/bytes.h"
-#include "storage/memory_backend.h"
-#include "storage/rocks_backend.h"
-#include "support/wait.h"
+#include "foundation/base/bytes.h"
+#include "server/storage/memory_backend.h"
+#include "server/storage/rocks_backend.h"
+#include "tests/support/wait.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 namespace {
 
 // A store that can be crashed: everything that was not flushed is gone.
@@ -374,4 +374,4 @@ INSTANTIATE_TEST_SUITE_P(Backends, BackendContract, testing::Values("memory", "r
                          [](const auto& instance) { return instance.param; });
 
 }  // namespace
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

@@ -5,10 +5,10 @@
 #include <memory>
 #include <set>
 
-#include "io/real_clock.h"
-#include "io/real_random.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_random.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
 namespace quorate {
 namespace {

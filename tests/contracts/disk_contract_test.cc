@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "io/real_disk.h"
-#include "sim/disk.h"
+#include "foundation/io/real_disk.h"
+#include "tests/sim/disk.h"
 
 namespace quorate {
 namespace {

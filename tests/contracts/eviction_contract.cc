@@ -1,28 +1,28 @@
 // An eviction ends a pod unless its disruption budget needs it.
 #include <gtest/gtest.h>
 
-#include "contracts/kube_contract.h"
-#include "kube/eviction.h"
+#include "operator/kube/eviction.h"
+#include "tests/contracts/kube_contract.h"
 
 namespace quorate::test {
 namespace {
 
-using kube::Json;
-using kube::Reason;
-namespace resources = kube::resources;
+using op::kube::Json;
+using op::kube::Reason;
+namespace resources = op::kube::resources;
 
 // A pod that serves on a node, as far as the API server knows.
 Json PutServingPod(KubeWorld& world, const std::string& name) {
-  Json pod = kube::MakeObject(resources::kPods, {world.ns, name});
+  Json pod = op::kube::MakeObject(resources::kPods, {world.ns, name});
   pod["metadata"]["labels"]["app"] = "a";
   pod["spec"] = {{"nodeName", "n"}, {"containers", {{{"name", "main"}, {"image", "none"}}}}};
   EXPECT_TRUE(world.client.Create(resources::kPods, pod).ok());
   const Json ready{{"phase", "Running"},
                    {"conditions", Json::array({{{"type", "Ready"}, {"status", "True"}}})}};
-  kube::PatchOptions options;
+  op::kube::PatchOptions options;
   options.subresource = "status";
   const auto served = world.client.Patch(resources::kPods, {world.ns, name},
-                                         kube::PatchType::kMerge, {{"status", ready}}, options);
+                                         op::kube::PatchType::kMerge, {{"status", ready}}, options);
   EXPECT_TRUE(served.ok()) << served.error().message;
   return served.ok() ? *served : Json();
 }
@@ -31,23 +31,24 @@ Json PutServingPod(KubeWorld& world, const std::string& name) {
 
 void EvictionsObeyTheBudget(KubeWorld& world) {
   const Json pod = PutServingPod(world, "a");
-  Json budget = kube::MakeObject(resources::kPodDisruptionBudgets, {world.ns, "b"});
+  Json budget = op::kube::MakeObject(resources::kPodDisruptionBudgets, {world.ns, "b"});
   budget["spec"] = {{"minAvailable", 1}, {"selector", {{"matchLabels", {{"app", "a"}}}}}};
   ASSERT_TRUE(world.client.Create(resources::kPodDisruptionBudgets, budget).ok());
-  const Status refused = kube::Evict(world.client, {world.ns, "a"}, kube::Uid(pod));
+  const Status refused = op::kube::Evict(world.client, {world.ns, "a"}, op::kube::Uid(pod));
   ASSERT_FALSE(refused.ok());
-  EXPECT_EQ(kube::ReasonOf(refused.error()), Reason::kTooManyRequests) << refused.error().message;
+  EXPECT_EQ(op::kube::ReasonOf(refused.error()), Reason::kTooManyRequests)
+      << refused.error().message;
   ASSERT_TRUE(world.client.Delete(resources::kPodDisruptionBudgets, {world.ns, "b"}, {}).ok())
       << "the refusal stops no other request";
-  const Status another = kube::Evict(world.client, {world.ns, "a"}, "another");
+  const Status another = op::kube::Evict(world.client, {world.ns, "a"}, "another");
   ASSERT_FALSE(another.ok());
-  EXPECT_TRUE(kube::IsConflict(another.error())) << another.error().message;
-  const Status evicted = kube::Evict(world.client, {world.ns, "a"}, kube::Uid(pod));
+  EXPECT_TRUE(op::kube::IsConflict(another.error())) << another.error().message;
+  const Status evicted = op::kube::Evict(world.client, {world.ns, "a"}, op::kube::Uid(pod));
   EXPECT_TRUE(evicted.ok()) << evicted.error().message;
   const auto ending = world.client.Get(resources::kPods, {world.ns, "a"});
-  EXPECT_TRUE(ending.ok() && kube::IsDeleting(*ending));
-  const Status none = kube::Evict(world.client, {world.ns, "nobody"}, "");
-  EXPECT_TRUE(!none.ok() && kube::IsNotFound(none.error()));
+  EXPECT_TRUE(ending.ok() && op::kube::IsDeleting(*ending));
+  const Status none = op::kube::Evict(world.client, {world.ns, "nobody"}, "");
+  EXPECT_TRUE(!none.ok() && op::kube::IsNotFound(none.error()));
 }
 
 }  // namespace quorate::test

@@ -1,4 +1,4 @@
-#include "contracts/kube_contract.h"
+#include "tests/contracts/kube_contract.h"
 
 #include <gtest/gtest.h>
 
@@ -7,32 +7,32 @@
 namespace quorate::test {
 namespace {
 
-using kube::Client;
-using kube::Json;
-using kube::ListOptions;
-using kube::ObjectRef;
-using kube::PatchType;
-using kube::Reason;
-using kube::Resource;
-using kube::WatchEvent;
-using kube::WatchOptions;
-using kube::WatchStream;
-namespace resources = kube::resources;
+using op::kube::Client;
+using op::kube::Json;
+using op::kube::ListOptions;
+using op::kube::ObjectRef;
+using op::kube::PatchType;
+using op::kube::Reason;
+using op::kube::Resource;
+using op::kube::WatchEvent;
+using op::kube::WatchOptions;
+using op::kube::WatchStream;
+namespace resources = op::kube::resources;
 
 Json ConfigMap(const KubeWorld& world, const std::string& name, const std::string& value = "1") {
-  Json object = kube::MakeObject(resources::kConfigMaps, {world.ns, name});
+  Json object = op::kube::MakeObject(resources::kConfigMaps, {world.ns, name});
   object["data"]["key"] = value;
   return object;
 }
 
 Json Widget(const KubeWorld& world, const std::string& name, int size) {
-  Json object = kube::MakeObject(kWidgets, {world.ns, name});
+  Json object = op::kube::MakeObject(kWidgets, {world.ns, name});
   object["spec"]["size"] = size;
   return object;
 }
 
 Json Pod(const KubeWorld& world, const std::string& name) {
-  Json object = kube::MakeObject(resources::kPods, {world.ns, name});
+  Json object = op::kube::MakeObject(resources::kPods, {world.ns, name});
   object["spec"]["containers"] = {{{"name", "main"}, {"image", "none"}}};
   return object;
 }
@@ -50,14 +50,14 @@ T Must(Result<T> result) {
     EXPECT_TRUE(status_.ok()) << (status_.ok() ? "" : status_.error().message); \
   } while (false)
 
-#define EXPECT_REFUSED(reason, expr)                                         \
-  do {                                                                       \
-    const auto result_ = (expr);                                             \
-    EXPECT_FALSE(result_.ok());                                              \
-    if (!result_.ok()) {                                                     \
-      EXPECT_EQ(ToString(kube::ReasonOf(result_.error())), ToString(reason)) \
-          << result_.error().message;                                        \
-    }                                                                        \
+#define EXPECT_REFUSED(reason, expr)                                             \
+  do {                                                                           \
+    const auto result_ = (expr);                                                 \
+    EXPECT_FALSE(result_.ok());                                                  \
+    if (!result_.ok()) {                                                         \
+      EXPECT_EQ(ToString(op::kube::ReasonOf(result_.error())), ToString(reason)) \
+          << result_.error().message;                                            \
+    }                                                                            \
   } while (false)
 
 // The next change, bookmarks left out; kIdle after five seconds without one.
@@ -88,12 +88,12 @@ std::unique_ptr<WatchStream> WatchFrom(KubeWorld& world, const Resource& resourc
 
 void CreateGivesIdentity(KubeWorld& world) {
   const Json made = Must(world.client.Create(resources::kConfigMaps, ConfigMap(world, "a")));
-  EXPECT_NE(kube::Uid(made), "");
-  EXPECT_NE(kube::ResourceVersion(made), "");
-  EXPECT_TRUE(kube::ParseTime(kube::Text(made, "/metadata/creationTimestamp")));
-  EXPECT_EQ(kube::Text(made, "/data/key"), "1");
+  EXPECT_NE(op::kube::Uid(made), "");
+  EXPECT_NE(op::kube::ResourceVersion(made), "");
+  EXPECT_TRUE(op::kube::ParseTime(op::kube::Text(made, "/metadata/creationTimestamp")));
+  EXPECT_EQ(op::kube::Text(made, "/data/key"), "1");
   const Json got = Must(world.client.Get(resources::kConfigMaps, {world.ns, "a"}));
-  EXPECT_EQ(kube::Uid(got), kube::Uid(made));
+  EXPECT_EQ(op::kube::Uid(got), op::kube::Uid(made));
   EXPECT_REFUSED(Reason::kAlreadyExists,
                  world.client.Create(resources::kConfigMaps, ConfigMap(world, "a")));
 }
@@ -104,7 +104,7 @@ void GeneratedNamesDiffer(KubeWorld& world) {
     Json object = ConfigMap(world, "");
     object["metadata"].erase("name");
     object["metadata"]["generateName"] = "gen-";
-    names.insert(kube::Name(Must(world.client.Create(resources::kConfigMaps, object))));
+    names.insert(op::kube::Name(Must(world.client.Create(resources::kConfigMaps, object))));
   }
   EXPECT_EQ(names.size(), 3U);
   EXPECT_TRUE(names.begin()->starts_with("gen-"));
@@ -136,11 +136,11 @@ void StaleUpdateConflicts(KubeWorld& world) {
   Json changed = first;
   changed["data"]["key"] = "2";
   const Json second = Must(world.client.Update(resources::kConfigMaps, changed));
-  EXPECT_NE(kube::ResourceVersion(second), kube::ResourceVersion(first));
+  EXPECT_NE(op::kube::ResourceVersion(second), op::kube::ResourceVersion(first));
   changed["data"]["key"] = "3";
   EXPECT_REFUSED(Reason::kConflict, world.client.Update(resources::kConfigMaps, changed));
   const Json same = Must(world.client.Update(resources::kConfigMaps, second));
-  EXPECT_EQ(kube::ResourceVersion(same), kube::ResourceVersion(second));
+  EXPECT_EQ(op::kube::ResourceVersion(same), op::kube::ResourceVersion(second));
 }
 
 void CustomUpdateNeedsAVersion(KubeWorld& world) {
@@ -155,20 +155,20 @@ void StatusIsWrittenApart(KubeWorld& world) {
   object["status"]["ready"] = 7;
   const Json made = Must(world.client.Create(kWidgets, object));
   EXPECT_FALSE(made.contains("status"));
-  EXPECT_EQ(kube::Number(made, "/metadata/generation"), 1);
+  EXPECT_EQ(op::kube::Number(made, "/metadata/generation"), 1);
   Json status = made;
   status["status"]["ready"] = 3;
   status["spec"]["size"] = 99;
   const Json told = Must(world.client.UpdateStatus(kWidgets, status));
-  EXPECT_EQ(kube::Number(told, "/status/ready"), 3);
-  EXPECT_EQ(kube::Number(told, "/spec/size"), 1);
-  EXPECT_EQ(kube::Number(told, "/metadata/generation"), 1);
+  EXPECT_EQ(op::kube::Number(told, "/status/ready"), 3);
+  EXPECT_EQ(op::kube::Number(told, "/spec/size"), 1);
+  EXPECT_EQ(op::kube::Number(told, "/metadata/generation"), 1);
   Json spec = told;
   spec["spec"]["size"] = 2;
   spec.erase("status");
   const Json grown = Must(world.client.Update(kWidgets, spec));
-  EXPECT_EQ(kube::Number(grown, "/status/ready"), 3);
-  EXPECT_EQ(kube::Number(grown, "/metadata/generation"), 2);
+  EXPECT_EQ(op::kube::Number(grown, "/status/ready"), 3);
+  EXPECT_EQ(op::kube::Number(grown, "/metadata/generation"), 2);
 }
 
 void ListsInPages(KubeWorld& world) {
@@ -185,7 +185,7 @@ void ListsInPages(KubeWorld& world) {
   EXPECT_NE(page.continue_token, "");
   const auto all = Must(world.client.ListAll(resources::kConfigMaps, world.ns, options));
   EXPECT_EQ(all.items.size(), 5U);
-  EXPECT_EQ(kube::Text(all.items.at(0), "/kind"), "ConfigMap");
+  EXPECT_EQ(op::kube::Text(all.items.at(0), "/kind"), "ConfigMap");
   const auto count = [&](const char* selector) {
     return Must(world.client.List(resources::kConfigMaps, world.ns, selector)).size();
   };
@@ -207,16 +207,16 @@ void WatchTellsChangesInOrder(KubeWorld& world) {
   EXPECT_OK(world.client.Delete(kWidgets, {world.ns, "w"}, {}));
   WatchEvent event = NextChange(*watch);
   EXPECT_EQ(event.kind, WatchEvent::Kind::kAdded);
-  EXPECT_EQ(event.resource_version, kube::ResourceVersion(made));
-  EXPECT_EQ(kube::Text(event.object, "/kind"), "Widget");
+  EXPECT_EQ(event.resource_version, op::kube::ResourceVersion(made));
+  EXPECT_EQ(op::kube::Text(event.object, "/kind"), "Widget");
   event = NextChange(*watch);
   EXPECT_EQ(event.kind, WatchEvent::Kind::kModified);
-  EXPECT_EQ(kube::Number(event.object, "/spec/size"), 2);
+  EXPECT_EQ(op::kube::Number(event.object, "/spec/size"), 2);
   event = NextChange(*watch);
   EXPECT_EQ(event.kind, WatchEvent::Kind::kDeleted);
-  EXPECT_EQ(kube::Uid(event.object), kube::Uid(made));
+  EXPECT_EQ(op::kube::Uid(event.object), op::kube::Uid(made));
   // A second watch from the middle tells the rest again.
-  auto again = WatchFrom(world, kWidgets, kube::ResourceVersion(made));
+  auto again = WatchFrom(world, kWidgets, op::kube::ResourceVersion(made));
   EXPECT_EQ(NextChange(*again).kind, WatchEvent::Kind::kModified);
   EXPECT_EQ(NextChange(*again).kind, WatchEvent::Kind::kDeleted);
 }
@@ -226,7 +226,7 @@ void WatchWithoutVersionStartsWithWhatIs(KubeWorld& world) {
   auto watch = WatchFrom(world, kWidgets, "");
   const WatchEvent event = NextChange(*watch);
   EXPECT_EQ(event.kind, WatchEvent::Kind::kAdded);
-  EXPECT_EQ(kube::Name(event.object), "w");
+  EXPECT_EQ(op::kube::Name(event.object), "w");
 }
 
 void WatchFollowsASelector(KubeWorld& world) {
@@ -272,12 +272,12 @@ void MergePatchChangesAndRemoves(KubeWorld& world) {
   const ObjectRef ref{world.ns, "a"};
   const Json patched = Must(world.client.Patch(resources::kConfigMaps, ref, PatchType::kMerge,
                                                {{"data", {{"key", nullptr}, {"other", "2"}}}}, {}));
-  EXPECT_EQ(kube::Text(patched, "/data/other"), "2");
-  EXPECT_EQ(kube::Find(patched, "/data/key"), nullptr);
+  EXPECT_EQ(op::kube::Text(patched, "/data/other"), "2");
+  EXPECT_EQ(op::kube::Find(patched, "/data/key"), nullptr);
   EXPECT_REFUSED(
       Reason::kConflict,
       world.client.Patch(resources::kConfigMaps, ref, PatchType::kMerge,
-                         {{"metadata", {{"resourceVersion", kube::ResourceVersion(made)}}},
+                         {{"metadata", {{"resourceVersion", op::kube::ResourceVersion(made)}}},
                           {"data", {{"other", "3"}}}},
                          {}));
 }
@@ -290,7 +290,7 @@ void JsonPatchTests(KubeWorld& world) {
   const auto apply = [&] {
     return world.client.Patch(resources::kConfigMaps, ref, PatchType::kJson, patch, {});
   };
-  EXPECT_EQ(kube::Text(Must(apply()), "/data/key"), "2");
+  EXPECT_EQ(op::kube::Text(Must(apply()), "/data/key"), "2");
   EXPECT_REFUSED(Reason::kInvalid, apply());
 }
 
@@ -299,17 +299,17 @@ void ApplyOwnsWhatItNames(KubeWorld& world) {
   object["metadata"]["labels"]["team"] = "blue";
   const Json made = Must(world.client.Apply(kWidgets, object, {}));
   const Json same = Must(world.client.Apply(kWidgets, object, {}));
-  EXPECT_EQ(kube::ResourceVersion(same), kube::ResourceVersion(made));
+  EXPECT_EQ(op::kube::ResourceVersion(same), op::kube::ResourceVersion(made));
   // Somebody else adds a field; our next apply leaves it, and takes back what it no longer names.
   EXPECT_OK(world.client.Patch(kWidgets, {world.ns, "w"}, PatchType::kMerge,
                                {{"spec", {{"color", "red"}}}}, {"", "someone", true, false}));
   object["metadata"].erase("labels");
   object["spec"]["size"] = 2;
   const Json next = Must(world.client.Apply(kWidgets, object, {}));
-  EXPECT_EQ(kube::Label(next, "team"), "");
-  EXPECT_EQ(kube::Text(next, "/spec/color"), "red");
-  EXPECT_EQ(kube::Number(next, "/spec/size"), 2);
-  EXPECT_EQ(kube::Uid(next), kube::Uid(made));
+  EXPECT_EQ(op::kube::Label(next, "team"), "");
+  EXPECT_EQ(op::kube::Text(next, "/spec/color"), "red");
+  EXPECT_EQ(op::kube::Number(next, "/spec/size"), 2);
+  EXPECT_EQ(op::kube::Uid(next), op::kube::Uid(made));
 }
 
 void ApplyConflictsUnlessForced(KubeWorld& world) {
@@ -318,23 +318,23 @@ void ApplyConflictsUnlessForced(KubeWorld& world) {
                  world.client.Apply(kWidgets, Widget(world, "w", 2), {"", "second", false, false}));
   const Json taken =
       Must(world.client.Apply(kWidgets, Widget(world, "w", 2), {"", "second", true, false}));
-  EXPECT_EQ(kube::Number(taken, "/spec/size"), 2);
+  EXPECT_EQ(op::kube::Number(taken, "/spec/size"), 2);
   // The same value from the first owner is shared ownership, not a conflict.
   EXPECT_OK(world.client.Apply(kWidgets, Widget(world, "w", 2), {"", "first", false, false}));
 }
 
 void ApplyWritesStatusApart(KubeWorld& world) {
   EXPECT_OK(world.client.Create(kWidgets, Widget(world, "w", 1)));
-  Json status = kube::MakeObject(kWidgets, {world.ns, "w"});
+  Json status = op::kube::MakeObject(kWidgets, {world.ns, "w"});
   status["status"]["ready"] = 1;
   status["status"]["conditions"] = {{{"type", "Ready"}, {"status", "True"}}};
   Json told = Must(world.client.Apply(kWidgets, status, {"status", "", true, false}));
-  EXPECT_EQ(kube::Number(told, "/status/ready"), 1);
-  EXPECT_EQ(kube::Number(told, "/spec/size"), 1);
+  EXPECT_EQ(op::kube::Number(told, "/status/ready"), 1);
+  EXPECT_EQ(op::kube::Number(told, "/spec/size"), 1);
   status["status"].erase("ready");
   told = Must(world.client.Apply(kWidgets, status, {"status", "", true, false}));
-  EXPECT_EQ(kube::Find(told, "/status/ready"), nullptr);
-  EXPECT_EQ(kube::Text(told, "/status/conditions/0/status"), "True");
+  EXPECT_EQ(op::kube::Find(told, "/status/ready"), nullptr);
+  EXPECT_EQ(op::kube::Text(told, "/status/conditions/0/status"), "True");
   status["metadata"]["name"] = "nothing";
   EXPECT_REFUSED(Reason::kNotFound,
                  world.client.Apply(kWidgets, status, {"status", "", true, false}));
@@ -375,7 +375,7 @@ void AnotherUidIsInvalid(KubeWorld& world) {
   EXPECT_REFUSED(Reason::kInvalid,
                  world.client.Patch(kWidgets, {world.ns, "w"}, PatchType::kMerge,
                                     {{"metadata", {{"uid", other}}}, {"spec", {{"size", 2}}}}, {}));
-  Json status = kube::MakeObject(kWidgets, {world.ns, "w"});
+  Json status = op::kube::MakeObject(kWidgets, {world.ns, "w"});
   status["metadata"]["uid"] = other;
   status["status"]["ready"] = 1;
   EXPECT_OK(world.client.Apply(kWidgets, status, {"status", "", true, false}));
@@ -385,13 +385,13 @@ void AnotherUidIsInvalid(KubeWorld& world) {
                  world.client.Apply(kWidgets, status, {"status", "", true, false}));
   const auto told = world.client.ApplyStatus(kWidgets, status);
   EXPECT_TRUE(told.ok() && !*told) << "it is another object's";
-  status["metadata"]["uid"] = kube::Uid(Must(world.client.Get(kWidgets, {world.ns, "w"})));
+  status["metadata"]["uid"] = op::kube::Uid(Must(world.client.Get(kWidgets, {world.ns, "w"})));
   EXPECT_TRUE(Must(world.client.ApplyStatus(kWidgets, status)).has_value());
-  EXPECT_EQ(*kube::Find(Must(world.client.Get(kWidgets, {world.ns, "w"})), "/status/ready"), 2);
+  EXPECT_EQ(*op::kube::Find(Must(world.client.Get(kWidgets, {world.ns, "w"})), "/status/ready"), 2);
 }
 
 void AnEndingNamespaceTakesNothingNew(KubeWorld& world) {
-  Json ns = kube::MakeObject(resources::kNamespaces, {"", world.ns + "-ends"});
+  Json ns = op::kube::MakeObject(resources::kNamespaces, {"", world.ns + "-ends"});
   ns["metadata"]["finalizers"] = {"contract.quorate.dev/hold"};
   EXPECT_OK(world.client.Create(resources::kNamespaces, ns));
   EXPECT_OK(world.client.Delete(resources::kNamespaces, {"", world.ns + "-ends"}, {}));
@@ -406,13 +406,13 @@ void AnEndingNamespaceTakesNothingNew(KubeWorld& world) {
 void DeleteObeysPreconditions(KubeWorld& world) {
   const Json made = Must(world.client.Create(resources::kConfigMaps, ConfigMap(world, "a")));
   const ObjectRef ref{world.ns, "a"};
-  kube::DeleteOptions options;
+  op::kube::DeleteOptions options;
   options.uid = "00000000-0000-0000-0000-000000000000";
   EXPECT_REFUSED(Reason::kConflict, world.client.Delete(resources::kConfigMaps, ref, options));
-  options.uid = kube::Uid(made);
+  options.uid = op::kube::Uid(made);
   options.resource_version = "1";
   EXPECT_REFUSED(Reason::kConflict, world.client.Delete(resources::kConfigMaps, ref, options));
-  options.resource_version = kube::ResourceVersion(made);
+  options.resource_version = op::kube::ResourceVersion(made);
   EXPECT_OK(world.client.Delete(resources::kConfigMaps, ref, options));
   EXPECT_REFUSED(Reason::kNotFound, world.client.Get(resources::kConfigMaps, ref));
 }
@@ -421,11 +421,11 @@ void FinalizersKeepAnObject(KubeWorld& world) {
   Json object = Widget(world, "w", 1);
   object["metadata"]["finalizers"] = {"contract.quorate.dev/hold"};
   object = Must(world.client.Create(kWidgets, object));
-  auto watch = WatchFrom(world, kWidgets, kube::ResourceVersion(object));
+  auto watch = WatchFrom(world, kWidgets, op::kube::ResourceVersion(object));
   EXPECT_OK(world.client.Delete(kWidgets, {world.ns, "w"}, {}));
   Json held = Must(world.client.Get(kWidgets, {world.ns, "w"}));
-  EXPECT_TRUE(kube::IsDeleting(held));
-  EXPECT_EQ(kube::Number(held, "/metadata/generation"), 2);
+  EXPECT_TRUE(op::kube::IsDeleting(held));
+  EXPECT_EQ(op::kube::Number(held, "/metadata/generation"), 2);
   Json more = held;
   more["metadata"]["finalizers"].push_back("contract.quorate.dev/another");
   EXPECT_REFUSED(Reason::kInvalid, world.client.Update(kWidgets, more));
@@ -438,27 +438,27 @@ void FinalizersKeepAnObject(KubeWorld& world) {
 
 void ForegroundDeletionWaits(KubeWorld& world) {
   EXPECT_OK(world.client.Create(kWidgets, Widget(world, "w", 1)));
-  kube::DeleteOptions options;
-  options.propagation = kube::Propagation::kForeground;
+  op::kube::DeleteOptions options;
+  options.propagation = op::kube::Propagation::kForeground;
   EXPECT_OK(world.client.Delete(kWidgets, {world.ns, "w"}, options));
-  EXPECT_TRUE(
-      kube::HasFinalizer(Must(world.client.Get(kWidgets, {world.ns, "w"})), "foregroundDeletion"));
+  EXPECT_TRUE(op::kube::HasFinalizer(Must(world.client.Get(kWidgets, {world.ns, "w"})),
+                                     "foregroundDeletion"));
 }
 
 void ClaimsAreProtected(KubeWorld& world) {
-  Json claim = kube::MakeObject(resources::kPersistentVolumeClaims, {world.ns, "data"});
+  Json claim = op::kube::MakeObject(resources::kPersistentVolumeClaims, {world.ns, "data"});
   claim["spec"] = {{"accessModes", {"ReadWriteOnce"}},
                    {"resources", {{"requests", {{"storage", "1Gi"}}}}}};
   const Json made = Must(world.client.Create(resources::kPersistentVolumeClaims, claim));
-  EXPECT_EQ(kube::Text(made, "/status/phase"), "Pending");
+  EXPECT_EQ(op::kube::Text(made, "/status/phase"), "Pending");
   EXPECT_OK(world.client.Delete(resources::kPersistentVolumeClaims, {world.ns, "data"}, {}));
-  EXPECT_TRUE(kube::IsDeleting(
+  EXPECT_TRUE(op::kube::IsDeleting(
       Must(world.client.Get(resources::kPersistentVolumeClaims, {world.ns, "data"}))));
 }
 
 void UnscheduledPodsGoAtOnce(KubeWorld& world) {
   const Json made = Must(world.client.Create(resources::kPods, Pod(world, "p")));
-  EXPECT_EQ(kube::Text(made, "/status/phase"), "Pending");
+  EXPECT_EQ(op::kube::Text(made, "/status/phase"), "Pending");
   EXPECT_OK(world.client.Delete(resources::kPods, {world.ns, "p"}, {}));
   EXPECT_REFUSED(Reason::kNotFound, world.client.Get(resources::kPods, {world.ns, "p"}));
 }
@@ -469,35 +469,35 @@ void BoundPodsGoWhenTheKubeletSaysSo(KubeWorld& world) {
   pod = Must(world.client.Create(resources::kPods, pod));
   const ObjectRef ref{world.ns, "p"};
   EXPECT_OK(world.client.Delete(resources::kPods, ref, {}));
-  EXPECT_TRUE(kube::IsDeleting(Must(world.client.Get(resources::kPods, ref))));
-  kube::DeleteOptions now;
-  now.uid = kube::Uid(pod);
+  EXPECT_TRUE(op::kube::IsDeleting(Must(world.client.Get(resources::kPods, ref))));
+  op::kube::DeleteOptions now;
+  now.uid = op::kube::Uid(pod);
   now.grace_seconds = 0;
   EXPECT_OK(world.client.Delete(resources::kPods, ref, now));
   EXPECT_REFUSED(Reason::kNotFound, world.client.Get(resources::kPods, ref));
 }
 
 void SecretsTakeText(KubeWorld& world) {
-  Json secret = kube::MakeObject(resources::kSecrets, {world.ns, "s"});
+  Json secret = op::kube::MakeObject(resources::kSecrets, {world.ns, "s"});
   secret["stringData"]["password"] = "open sesame!";
   const Json made = Must(world.client.Create(resources::kSecrets, secret));
-  EXPECT_EQ(kube::Text(made, "/data/password"), "b3BlbiBzZXNhbWUh");
+  EXPECT_EQ(op::kube::Text(made, "/data/password"), "b3BlbiBzZXNhbWUh");
   EXPECT_FALSE(made.contains("stringData"));
 }
 
 void ServicesGetAnAddress(KubeWorld& world) {
-  Json service = kube::MakeObject(resources::kServices, {world.ns, "s"});
+  Json service = op::kube::MakeObject(resources::kServices, {world.ns, "s"});
   service["spec"]["ports"] = {{{"name", "client"}, {"port", 2379}}};
   const Json made = Must(world.client.Create(resources::kServices, service));
-  EXPECT_NE(kube::Text(made, "/spec/clusterIP"), "");
+  EXPECT_NE(op::kube::Text(made, "/spec/clusterIP"), "");
   service["metadata"]["name"] = "headless";
   service["spec"]["clusterIP"] = "None";
   const Json headless = Must(world.client.Create(resources::kServices, service));
-  EXPECT_EQ(kube::Text(headless, "/spec/clusterIP"), "None");
+  EXPECT_EQ(op::kube::Text(headless, "/spec/clusterIP"), "None");
 }
 
 void OneHolderOfALease(KubeWorld& world) {
-  Json lease = kube::MakeObject(resources::kLeases, {world.ns, "leader"});
+  Json lease = op::kube::MakeObject(resources::kLeases, {world.ns, "leader"});
   lease["spec"] = {{"holderIdentity", "a"}, {"leaseDurationSeconds", 15}};
   const Json made = Must(world.client.Create(resources::kLeases, lease));
   Json mine = made;
@@ -509,7 +509,7 @@ void OneHolderOfALease(KubeWorld& world) {
 }
 
 void EventsAreTaken(KubeWorld& world) {
-  Json event = kube::MakeObject(resources::kEvents, {world.ns, "w.1"});
+  Json event = op::kube::MakeObject(resources::kEvents, {world.ns, "w.1"});
   event.update({{"eventTime", "2026-11-21T07:30:00.000001Z"},
                 {"reportingController", "quorate.dev/operator"},
                 {"reportingInstance", "quorate-operator-0"},

@@ -9,15 +9,15 @@
 #include <string>
 #include <vector>
 
-#include "kube/client.h"
+#include "operator/kube/client.h"
 
 namespace quorate::test {
 
 // A kind of our own, so that the suite does not depend on the operator's.
-inline constexpr kube::Resource kWidgets{"contract.quorate.dev", "v1", "widgets", "Widget"};
+inline constexpr op::kube::Resource kWidgets{"contract.quorate.dev", "v1", "widgets", "Widget"};
 
 struct KubeWorld {
-  kube::Client& client;
+  op::kube::Client& client;
   std::string ns;  // an empty namespace, one for each check
   // Simulated time passes; in the real world it does so by itself.
   std::function<void(std::chrono::seconds)> pass_time;
@@ -32,6 +32,6 @@ const std::vector<KubeCheck>& KubeContract();
 void EvictionsObeyTheBudget(KubeWorld& world);  // one of them
 
 // The CustomResourceDefinition of kWidgets.
-kube::Json WidgetDefinition();
+op::kube::Json WidgetDefinition();
 
 }  // namespace quorate::test

@@ -1,11 +1,11 @@
-#include "contracts/kube_contract.h"
+#include "tests/contracts/kube_contract.h"
 
 namespace quorate::test {
 
-using kube::Json;
-namespace resources = kube::resources;
+using op::kube::Json;
+namespace resources = op::kube::resources;
 
-kube::Json WidgetDefinition() {
+op::kube::Json WidgetDefinition() {
   const Json open{{"type", "object"}, {"x-kubernetes-preserve-unknown-fields", true}};
   Json conditions{{"type", "array"},
                   {"items", open},
@@ -15,8 +15,8 @@ kube::Json WidgetDefinition() {
   conditions["items"]["required"] = {"type"};
   Json status = open;
   status["properties"]["conditions"] = conditions;
-  Json object =
-      kube::MakeObject(resources::kCustomResourceDefinitions, {"", "widgets.contract.quorate.dev"});
+  Json object = op::kube::MakeObject(resources::kCustomResourceDefinitions,
+                                     {"", "widgets.contract.quorate.dev"});
   object["spec"] = {
       {"group", std::string(kWidgets.group)},
       {"scope", "Namespaced"},

@@ -132,7 +132,7 @@ options() {
 
 # The rows of QUORATE_EDGES as docs/architecture.md writes them: a tree's own rooms without its name, behind ";".
 edges() {
-  sed -n '/^set(QUORATE_EDGES/,/^)/p' foundation/cmake/QuorateRooms.cmake | grep -oE '"[^"]+"' | tr -d '"' |
+  sed -n '/^set(QUORATE_EDGES/,/^)/p' foundation/cmake/QuorateLibraries.cmake | grep -oE '"[^"]+"' | tr -d '"' |
     awk -F: '{ n = split($2, deps, ","); room = $1; tree = ""; own = ""; other = ""
       if (match(room, /^(operator|ctl)_/)) { tree = substr(room, 1, RLENGTH); room = substr(room, RLENGTH + 1) }
       for (i = 1; i <= n; i++) {
@@ -154,7 +154,7 @@ tables() {
     ! grep -qrF "\"$field\"" server/api || complain "docs/differences.md: /metrics has $field"
   done
   local code page
-  code=$(grep -ohE '\{"[A-Za-z]+", |(json|status)\["[A-Za-z]+"\]' server/api/info.cc server/app/tls_pages.cc |
+  code=$(grep -ohE '\{"[A-Za-z]+", |(json|status)\["[A-Za-z]+"\]' server/api/info.cc server/listeners/tls_status.cc |
     grep -oE '"[A-Za-z]+"' | tr -d '"' |
     grep -vxE 'etcdserver|etcdcluster|storage|quorate' | sort -u)
   page=$(grep -oE '^\| `[A-Za-z]+` \|' docs/status.md | tr -d '|` ' | sort -u; printf 'member\nalarm\n')
@@ -163,13 +163,13 @@ tables() {
   while read -r row; do
     grep -qF -- "$row" server/README.md || complain "server/README.md has no exit code $row"
   done < <(join -t: <(grep -oE 'k[A-Za-z]+ = [0-9]+' foundation/base/exit_code.h | sed 's/ = /:/' | sort) \
-    <(grep -A1 -E 'case ExitCode::' server/app/exit.cc | tr -d '\n' | grep -oE 'k[A-Za-z]+: +return "[^"]+"' |
+    <(grep -A1 -E 'case ExitCode::' server/process/exit.cc | tr -d '\n' | grep -oE 'k[A-Za-z]+: +return "[^"]+"' |
       sed -E 's/: +return "/:/; s/"$//' | sort) | awk -F: '{ print "| " $2 " | " $3 " |" }')
 }
 
 words() {
   local word page=operator/README.md
-  for word in $(sed -n '/^using Step/,/;/p' operator/plan/step.h | tr -d '\n' | sed 's/.*<//; s/>.*//; s/,/ /g') \
+  for word in $(sed -n '/^using Step/,/;/p' operator/cluster/plan/step.h | tr -d '\n' | sed 's/.*<//; s/>.*//; s/,/ /g') \
     $(ls tests/transcripts/plan); do
     grep -qF -- "\`$word\`" $page || complain "$page does not name $word"
   done

@@ -5,7 +5,7 @@
 #
 # `<!-- check: m3 -->` before a block means: this is typed on the machine of m3. All machines are addresses of this one's
 # loopback network, and /var/lib/quorate is a scratch folder. `m3 fails`: the block must fail. The blocks with
-# `<!-- check: kubectl -->` are run by tests/e2e/stories/recovery.sh; there is no block without a mark.
+# `<!-- check: kubectl -->` are run by tests/e2e/cases/recovery.sh; there is no block without a mark.
 #
 # lose_PAGE makes what has happened before somebody opens the page, and back_PAGE looks whether its commands have helped.
 set -euo pipefail

@@ -27,9 +27,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
-#include "etcdclient/client.h"
-#include "support/files.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/support/files.h"
 
 namespace quorate {
 namespace {

@@ -1,4 +1,4 @@
-# lib.sh: the small language in which the stories are told. Sourced by story.sh, which sets the paths.
+# lib.sh: the small language in which the stories are told. Sourced by run.sh, which sets the paths.
 #
 # A story runs in a namespace of its own ($NS). expect_* fail the story at once with a text that says what was seen;
 # wait_for polls until a command succeeds. Nothing sleeps for a guess.

@@ -1,9 +1,7 @@
-# quorate_fuzz(<name> [ALONE] USES room... [SOURCES file...] [ALSO room...] [LINKS ...]): targets/<name>.cc, see target.h.
-#   SOURCES  files of a room taken by themselves, so that the fuzz preset need not compile a heavy one as a whole;
-#            the room is named in ALSO, which every other preset links instead
-#   ALONE    its room has names that another tree's room of that name has too: never in one program with others
-# In the fuzz preset each is a program, and together they are the target fuzz_targets; elsewhere all are one test, but for
-# those that stand alone.
+# quorate_fuzz(<name> USES library... [SOURCES file...] [ALSO library...] [LINKS ...]): targets/<name>.cc, see target.h.
+#   SOURCES  files of a library taken by themselves, so that the fuzz preset need not compile a heavy one as a whole;
+#            the library is named in ALSO, which every other preset links instead
+# In the fuzz preset each is a program, and together they are the target fuzz_targets; elsewhere all are one test.
 set(replay_objects)
 set(fuzz_targets)
 add_custom_target(fuzz_targets)
@@ -11,22 +9,15 @@ add_custom_target(fuzz_targets)
 if(QUORATE_SANITIZE MATCHES fuzzer)
   add_library(quorate_fuzz_entry STATIC entry.cc target.cc)
   target_link_libraries(quorate_fuzz_entry PUBLIC quorate::base PRIVATE quorate::options)
-  target_include_directories(quorate_fuzz_entry PUBLIC "${PROJECT_SOURCE_DIR}/tests")
 endif()
 
 function(quorate_fuzz name)
   set(fuzz_targets ${fuzz_targets} ${name} PARENT_SCOPE)
-  cmake_parse_arguments(F "ALONE" "" "USES;SOURCES;ALSO;LINKS" ${ARGN})
+  cmake_parse_arguments(F "" "" "USES;SOURCES;ALSO;LINKS" ${ARGN})
   list(TRANSFORM F_USES PREPEND "quorate::")
   list(TRANSFORM F_ALSO PREPEND "quorate::")
-  if(F_ALONE AND NOT QUORATE_SANITIZE MATCHES fuzzer)
-    list(TRANSFORM F_USES REPLACE "^quorate::" "")
-    quorate_test(fuzz_replay_${name} SOURCES replay_test.cc target.cc targets/${name}.cc USES ${F_USES} LABELS unit)
-    return()
-  endif()
   if(NOT QUORATE_SANITIZE MATCHES fuzzer)
-    add_library(quorate_replay_${name} OBJECT targets/${name}.cc)  # alone: the trees have folders of the same name
-    target_include_directories(quorate_replay_${name} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+    add_library(quorate_replay_${name} OBJECT targets/${name}.cc)
     target_link_libraries(quorate_replay_${name} PRIVATE ${F_USES} ${F_ALSO} quorate::proto quorate::options ${F_LINKS})
     quorate_use_precompiled(quorate_replay_${name} proto "${F_LINKS}")
     set(replay_objects ${replay_objects} quorate_replay_${name} PARENT_SCOPE)
@@ -35,57 +26,49 @@ function(quorate_fuzz name)
   list(TRANSFORM F_SOURCES PREPEND "${PROJECT_SOURCE_DIR}/")
   add_executable(fuzz_${name} targets/${name}.cc ${F_SOURCES})
   set_target_properties(fuzz_${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/fuzz")
-  foreach(tree server operator ctl)  # for SOURCES and what they include; the rooms' own follow with USES
-    foreach(file IN LISTS F_SOURCES)
-      if(file MATCHES "^${PROJECT_SOURCE_DIR}/${tree}/")
-        target_include_directories(fuzz_${name} PRIVATE "${PROJECT_SOURCE_DIR}/${tree}")
-      endif()
-    endforeach()
-  endforeach()
   target_link_libraries(fuzz_${name} PRIVATE ${F_USES} quorate_fuzz_entry quorate::options ${F_LINKS})
   target_link_options(fuzz_${name} PRIVATE -fsanitize=fuzzer)
   add_dependencies(fuzz_targets fuzz_${name})
 endfunction()
 
 add_library(quorate_fuzz_session STATIC session.cc)
-target_include_directories(quorate_fuzz_session PUBLIC "${PROJECT_SOURCE_DIR}/tests")
-target_link_libraries(quorate_fuzz_session PUBLIC quorate::net PRIVATE quorate::options)
+target_link_libraries(quorate_fuzz_session PUBLIC quorate::http PRIVATE quorate::options)
 add_library(quorate::fuzz_session ALIAS quorate_fuzz_session)
 
 quorate_fuzz(apply USES apply wire sim)
 quorate_fuzz(auth USES auth sim)
 quorate_fuzz(backup_manifest USES base io LINKS vendor::json vendor::openssl vendor::zstd
-  SOURCES ctl/backup/manifest.cc ctl/backup/seal.cc ctl/backup/zstd_stream.cc ALSO ctl_backup)
+  SOURCES backup/snapshot/manifest.cc backup/codec/seal.cc backup/codec/zstd_stream.cc ALSO backup_snapshot)
 quorate_fuzz(bolt USES snapshot bolt storage sim)
 quorate_fuzz(config USES config)
 quorate_fuzz(ctl_text USES base proto
-  SOURCES ctl/commands/numbers.cc ctl/commands/txn_text.cc ctl/output/text.cc foundation/etcdclient/endpoint.cc
-  ALSO ctl_commands ctl_output etcdclient)
-quorate_fuzz(etcd2_keys USES base proto SOURCES server/etcd2/form.cc server/etcd2/place.cc ALSO etcd2)
+  SOURCES ctl/cli/numbers.cc ctl/etcd_commands/txn_text.cc ctl/output/text.cc foundation/etcdclient/endpoint.cc
+  ALSO ctl_cli ctl_output etcdclient ctl_etcd_commands)
+quorate_fuzz(etcd2_keys USES base proto SOURCES server/etcd2/form.cc server/etcd2/key_path.cc ALSO etcd2)
 quorate_fuzz(gateway_json USES gateway proto)
-quorate_fuzz(http_client USES net)
-quorate_fuzz(http_server USES net fuzz_session)
+quorate_fuzz(http_client USES http)
+quorate_fuzz(http_server USES net fuzz_session http)
 quorate_fuzz(key_index USES mvcc)
 quorate_fuzz(kube_answers USES base io sim LINKS vendor::json vendor::yaml ALSO operator_kube
   SOURCES operator/kube/api_error.cc operator/kube/client.cc operator/kube/kubeconfig.cc operator/kube/object.cc
     operator/kube/resource.cc operator/kube/secret.cc operator/kube/watch.cc)
 quorate_fuzz(kube_facts USES base io proto operator_api operator_plan LINKS vendor::json ALSO operator_kube operator_observe
-  SOURCES operator/kube/object.cc operator/kube/resource.cc operator/observe/facts.cc
-    operator/observe/server_facts.cc)
+  SOURCES operator/kube/object.cc operator/kube/resource.cc operator/cluster/observe/facts.cc
+    operator/cluster/observe/server_facts.cc)
 quorate_fuzz(manifests USES operator_api LINKS vendor::json)
 quorate_fuzz(membership USES membership)
-quorate_fuzz(operator_options ALONE USES base operator_config)
+quorate_fuzz(operator_options USES base operator_config)
 quorate_fuzz(peer_frames USES peer wire)
 quorate_fuzz(peer_http USES peer sim fuzz_session)
 quorate_fuzz(peer_json USES base io sim LINKS vendor::json
-  SOURCES server/guard/peer_json.cc server/guard/recollection.cc ALSO guard)
+  SOURCES server/guard/peer_json.cc server/guard/incarnation_log.cc ALSO guard)
 quorate_fuzz(pem USES net LINKS vendor::openssl)
 quorate_fuzz(raft_codec USES wire)
 quorate_fuzz(raft_step USES raft)
 quorate_fuzz(requests USES apply)
 quorate_fuzz(rpc_session USES rpc fuzz_session)
-quorate_fuzz(s3_text USES base io SOURCES ctl/objectstore/aws_settings.cc ctl/objectstore/s3_text.cc ALSO ctl_objectstore)
-quorate_fuzz(schedules USES operator_backup)
+quorate_fuzz(s3_text USES base io SOURCES backup/objectstore/aws_settings.cc backup/objectstore/s3_text.cc ALSO backup_objectstore)
+quorate_fuzz(schedules USES operator_backup_plan)
 quorate_fuzz(snapshot_files USES snapshot sim)
 quorate_fuzz(store_rows USES apply sim)
 quorate_fuzz(wal_read USES wal sim)

@@ -2,9 +2,9 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "base/check.h"
-#include "base/log.h"
-#include "fuzz/target.h"
+#include "foundation/base/check.h"
+#include "foundation/base/log.h"
+#include "tests/fuzz/target.h"
 
 extern "C" int LLVMFuzzerInitialize(int*, char***);
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size);

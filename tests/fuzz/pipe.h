@@ -16,9 +16,9 @@
 #include <string_view>
 #include <utility>
 
-#include "fuzz/feed.h"
-#include "net/connection.h"
-#include "net/event_loop.h"
+#include "foundation/net/connection.h"
+#include "foundation/net/event_loop.h"
+#include "tests/fuzz/feed.h"
 
 namespace quorate::fuzz {
 
@@ -61,7 +61,7 @@ class Pipe final : public net::Connection {
   net::EventLoop& loop() override { return loop_; }
   const std::string& remote_address() const override { return address_; }
   const std::string& local_address() const override { return address_; }
-  const std::optional<net::TlsPeer>& tls() const override { return tls_; }
+  const std::optional<tls::TlsPeer>& tls() const override { return tls_; }
 
  private:
   std::shared_ptr<Pipe> Self() { return std::static_pointer_cast<Pipe>(shared_from_this()); }
@@ -95,7 +95,7 @@ class Pipe final : public net::Connection {
 
   net::EventLoop& loop_;
   const std::string address_ = "127.0.0.1:1";
-  const std::optional<net::TlsPeer> tls_;
+  const std::optional<tls::TlsPeer> tls_;
   net::ConnectionHandler* handler_ = nullptr;
   std::string pending_;
   std::size_t buffered_ = 0;

@@ -7,8 +7,8 @@
 #include <iterator>
 #include <string>
 
-#include "fuzz/target.h"
-#include "support/root.h"
+#include "tests/fuzz/target.h"
+#include "tests/support/root.h"
 
 namespace quorate::fuzz {
 namespace {

@@ -1,5 +1,5 @@
-#include "fuzz/pipe.h"
-#include "net/loop_parts.h"
+#include "foundation/net/loop_parts.h"
+#include "tests/fuzz/pipe.h"
 
 namespace quorate::fuzz {
 

@@ -24,7 +24,7 @@ render --set metrics.monitors.enabled=true --set metrics.monitors.labels.release
 [ "$(grep -c '^    interval: 15s' "$WORK/rendered")" = 2 ] || fail "metrics.monitors.interval does not reach both"
 has '^  name: x-quorate-operator-metrics' "the operator has no Service for its metrics"
 has '^    any: true' "members of other namespaces are left out"
-grep -q 'Port("metrics", api::kMetricsPort)' "$ROOT/operator/act/services.cc" || fail "the members' Service has no such port"
+grep -q 'Port("metrics", api::kMetricsPort)' "$ROOT/operator/cluster/act/services.cc" || fail "the members' Service has no such port"
 render --set metrics.monitors.enabled=true --set 'watchNamespaces={a,b}' >"$WORK/rendered"
 has '^    matchNames:' "namespaces that the operator does not watch are asked, too"
 

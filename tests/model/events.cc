@@ -1,7 +1,7 @@
 // What may happen in a state, within the scenario's limits.
 #include <algorithm>
 
-#include "model/space.h"
+#include "tests/model/space.h"
 
 namespace quorate::model {
 

@@ -1,12 +1,12 @@
-#include "model/member.h"
+#include "tests/model/member.h"
 
 #include <algorithm>
 #include <memory>
 #include <sstream>
 #include <utility>
 
-#include "base/check.h"
-#include "wire/raftpb.h"
+#include "foundation/base/check.h"
+#include "server/wire/raftpb.h"
 
 namespace quorate::model {
 namespace {
@@ -15,17 +15,17 @@ namespace {
 // end of its leader's lease, because the "random" number is always 1.
 constexpr std::uint32_t kElectionTicks = 2;
 
-std::optional<raft::ConfChange> DecodeChange(std::string_view text) {
+std::optional<server::raft::ConfChange> DecodeChange(std::string_view text) {
   std::istringstream in{std::string(text)};
   int type = 0;
-  raft::ConfChange change;
+  server::raft::ConfChange change;
   if (!(in >> type >> change.member.value)) return std::nullopt;
-  change.type = static_cast<raft::ConfChangeType>(type);
+  change.type = static_cast<server::raft::ConfChangeType>(type);
   return change;
 }
 
-raft::Options MakeOptions(const Settings& settings, MemberId id) {
-  raft::Options options;
+server::raft::Options MakeOptions(const Settings& settings, MemberId id) {
+  server::raft::Options options;
   options.id = id;
   options.heartbeat_ticks = 1;
   options.election_ticks = kElectionTicks;
@@ -36,8 +36,8 @@ raft::Options MakeOptions(const Settings& settings, MemberId id) {
   return options;
 }
 
-raft::Start MakeStart(const Disk& disk) {
-  raft::Start start;
+server::raft::Start MakeStart(const Disk& disk) {
+  server::raft::Start start;
   start.hard_state = disk.hard_state;
   start.conf_state = disk.conf_state;
   start.applied = disk.compacted.index;
@@ -52,13 +52,13 @@ std::string Number(std::uint64_t number) {
 
 }  // namespace
 
-bool Disk::Has(raft::Position position) const {
+bool Disk::Has(server::raft::Position position) const {
   if (position.index <= compacted.index) return true;
   if (position.index > last()) return false;
   return entries[position.index - compacted.index - 1].term == position.term;
 }
 
-std::string EncodeChange(const raft::ConfChange& change) {
+std::string EncodeChange(const server::raft::ConfChange& change) {
   return Number(static_cast<std::uint64_t>(change.type)) + " " + Number(change.member.value);
 }
 
@@ -72,7 +72,7 @@ Member::Member(const Settings& settings, MemberId id, Disk disk)
 }
 
 bool Member::Can(Event::Kind kind) const {
-  const bool leads = core_->role() == raft::Role::kLeader;
+  const bool leads = core_->role() == server::raft::Role::kLeader;
   switch (kind) {
     case Event::Kind::kDeliver:
     case Event::Kind::kCrash:
@@ -96,8 +96,8 @@ bool Member::Can(Event::Kind kind) const {
   return false;
 }
 
-Outcome Member::Do(const Settings& settings, const Event& event, const raft::Message* message,
-                   const std::string& payload) {
+Outcome Member::Do(const Settings& settings, const Event& event,
+                   const server::raft::Message* message, const std::string& payload) {
   Outcome outcome;
   switch (event.kind) {
     case Event::Kind::kDeliver:
@@ -113,12 +113,12 @@ Outcome Member::Do(const Settings& settings, const Event& event, const raft::Mes
       core_->Tick();
       break;
     case Event::Kind::kPropose: {
-      raft::Payload value(payload);
+      server::raft::Payload value(payload);
       core_->Propose({&value, 1});
       break;
     }
     case Event::Kind::kChange:
-      core_->ProposeConfChange(raft::Payload(payload));
+      core_->ProposeConfChange(server::raft::Payload(payload));
       break;
     case Event::Kind::kRead:
       core_->ReadIndex(payload);
@@ -145,7 +145,7 @@ Outcome Member::Do(const Settings& settings, const Event& event, const raft::Mes
 
 // Lets time pass until the timer would have run out, not beyond.
 void Member::Tick(std::uint32_t ticks) {
-  const raft::Role before = core_->role();
+  const server::raft::Role before = core_->role();
   const Term term = core_->term();
   for (std::uint32_t i = 0; i < ticks && core_->role() == before && core_->term() == term; ++i) {
     core_->Tick();
@@ -155,7 +155,7 @@ void Member::Tick(std::uint32_t ticks) {
 // What is not durable is lost; the member starts from its disk.
 void Member::Crash(const Settings& settings, Outcome& outcome) {
   const MemberId id = core_->id();
-  const Status valid = raft::Core::Validate(MakeOptions(settings, id), MakeStart(disk_));
+  const Status valid = server::raft::Core::Validate(MakeOptions(settings, id), MakeStart(disk_));
   if (!valid.ok()) {
     outcome.violation = "member " + Number(id.value) + " cannot restart: " + valid.error().message;
     return;
@@ -171,15 +171,15 @@ void Member::Crash(const Settings& settings, Outcome& outcome) {
 void Member::Settle(const Settings& settings, Outcome& outcome) {
   while (true) {
     if (core_->HasEffects()) {
-      raft::Effects effects = core_->TakeEffects();
-      for (raft::Note& note : effects.notes) outcome.notes.push_back(std::move(note.text));
-      for (raft::Message& message : effects.messages) {
+      server::raft::Effects effects = core_->TakeEffects();
+      for (server::raft::Note& note : effects.notes) outcome.notes.push_back(std::move(note.text));
+      for (server::raft::Message& message : effects.messages) {
         CheckPromises(message, outcome);
         outcome.sent.push_back(std::move(message));
       }
-      for (raft::ReadState& read : effects.reads) outcome.reads.push_back(std::move(read));
+      for (server::raft::ReadState& read : effects.reads) outcome.reads.push_back(std::move(read));
       for (MemberId to : effects.snapshot_requests) SendSnapshot(to, outcome);
-      for (raft::Entry& entry : effects.committed) to_apply_.push_back(std::move(entry));
+      for (server::raft::Entry& entry : effects.committed) to_apply_.push_back(std::move(entry));
       if (effects.snapshot) to_apply_.clear();
       if (effects.write_number != 0 || effects.hard_state) writes_.push_back(std::move(effects));
     } else if (!writes_.empty() && (!settings.slow_disk || writes_.front().write_number == 0)) {
@@ -193,25 +193,25 @@ void Member::Settle(const Settings& settings, Outcome& outcome) {
 }
 
 // What a message says must be on the disk already.
-void Member::CheckPromises(const raft::Message& message, Outcome& outcome) const {
+void Member::CheckPromises(const server::raft::Message& message, Outcome& outcome) const {
   const std::string who = "member " + Number(core_->id().value);
-  if (message.type == raft::MessageType::kVoteResp && !message.reject &&
+  if (message.type == server::raft::MessageType::kVoteResp && !message.reject &&
       (disk_.hard_state.term < message.term ||
        (disk_.hard_state.term == message.term && disk_.hard_state.vote != message.to))) {
     outcome.violation = who + " sends a vote that is not durable";
   }
   // (An acknowledgement of an earlier term may be of entries that were replaced since.)
-  if (message.type == raft::MessageType::kAppResp && !message.reject &&
+  if (message.type == server::raft::MessageType::kAppResp && !message.reject &&
       message.term == core_->term() && message.index > disk_.last()) {
     outcome.violation = who + " acknowledges entries that are not durable";
   }
 }
 
 void Member::CompleteWrite(Outcome& outcome) {
-  raft::Effects write = std::move(writes_.front());
+  server::raft::Effects write = std::move(writes_.front());
   writes_.erase(writes_.begin());
   if (write.snapshot) {
-    const raft::SnapshotMetadata& metadata = write.snapshot->metadata;
+    const server::raft::SnapshotMetadata& metadata = write.snapshot->metadata;
     disk_.entries.clear();
     disk_.compacted = {metadata.index, metadata.term};
     disk_.conf_state = conf_state_ = metadata.conf_state;
@@ -224,8 +224,8 @@ void Member::CompleteWrite(Outcome& outcome) {
     disk_.entries.insert(disk_.entries.end(), write.entries.begin(), write.entries.end());
   }
   if (write.hard_state) {
-    const raft::HardState& old = disk_.hard_state;
-    const raft::HardState& now = *write.hard_state;
+    const server::raft::HardState& old = disk_.hard_state;
+    const server::raft::HardState& now = *write.hard_state;
     if (now.term < old.term ||
         (now.term == old.term && old.vote.value != 0 && now.vote != old.vote)) {
       outcome.violation = "member " + Number(core_->id().value) + " forgets its term or vote";
@@ -239,12 +239,12 @@ void Member::CompleteWrite(Outcome& outcome) {
 // As the driver has it: a change counts once the commit index that covers it is durable.
 bool Member::MayApply() const {
   if (to_apply_.empty()) return false;
-  const raft::Entry& entry = to_apply_.front();
-  return entry.type == raft::EntryType::kNormal || entry.index <= disk_.hard_state.commit;
+  const server::raft::Entry& entry = to_apply_.front();
+  return entry.type == server::raft::EntryType::kNormal || entry.index <= disk_.hard_state.commit;
 }
 
 void Member::ApplyOldest(Outcome& outcome) {
-  const raft::Entry entry = std::move(to_apply_.front());
+  const server::raft::Entry entry = std::move(to_apply_.front());
   to_apply_.erase(to_apply_.begin());
   const std::string who = "member " + Number(core_->id().value);
   if (entry.index != applied_ + 1) outcome.violation = who + " applies out of order";
@@ -252,9 +252,10 @@ void Member::ApplyOldest(Outcome& outcome) {
     outcome.violation = who + " applies an entry that is not durable";
   }
   applied_ = entry.index;
-  if (entry.type != raft::EntryType::kNormal) {
-    Result<raft::ConfState> after = core_->ApplyConfChange(*DecodeChange(entry.data.view()));
-    if (!after.ok()) after = core_->ApplyConfChange(raft::ConfChange{});
+  if (entry.type != server::raft::EntryType::kNormal) {
+    Result<server::raft::ConfState> after =
+        core_->ApplyConfChange(*DecodeChange(entry.data.view()));
+    if (!after.ok()) after = core_->ApplyConfChange(server::raft::ConfChange{});
     conf_state_ = *after;
   }
   if (to_apply_.empty()) core_->Applied(applied_);
@@ -271,7 +272,7 @@ void Member::Compact() {
 }
 
 void Member::SendSnapshot(MemberId to, Outcome& outcome) {
-  raft::Snapshot snapshot;
+  server::raft::Snapshot snapshot;
   snapshot.metadata.index = applied_;
   snapshot.metadata.term = core_->TermAt(applied_).value_or(Term{0});
   snapshot.metadata.conf_state = conf_state_;
@@ -287,29 +288,29 @@ std::string Member::StateBytes() const {
   };
   const auto add_entries = [&](const auto& entries) {
     out.push_back(static_cast<char>(entries.size()));
-    for (const raft::Entry& entry : entries) {
+    for (const server::raft::Entry& entry : entries) {
       std::string bytes;
-      wire::AppendEntry(bytes, entry);
+      server::wire::AppendEntry(bytes, entry);
       add(bytes);
     }
   };
-  add(wire::EncodeHardState(disk_.hard_state));
-  add(wire::EncodeConfState(disk_.conf_state));
-  add(wire::EncodeConfState(conf_state_));
+  add(server::wire::EncodeHardState(disk_.hard_state));
+  add(server::wire::EncodeConfState(disk_.conf_state));
+  add(server::wire::EncodeConfState(conf_state_));
   add(Number(disk_.compacted.index.value) + "/" + Number(disk_.compacted.term.value) + "/" +
       Number(applied_.value));
   add_entries(disk_.entries);
   add_entries(to_apply_);
   out.push_back(static_cast<char>(writes_.size()));
-  for (const raft::Effects& write : writes_) {
+  for (const server::raft::Effects& write : writes_) {
     out.push_back(static_cast<char>(write.write_number != 0));
     add_entries(write.entries);
-    add(write.hard_state ? wire::EncodeHardState(*write.hard_state) : "");
-    raft::Message snapshot;
+    add(write.hard_state ? server::wire::EncodeHardState(*write.hard_state) : "");
+    server::raft::Message snapshot;
     if (write.snapshot) {
-      snapshot.snapshot = std::make_shared<const raft::Snapshot>(*write.snapshot);
+      snapshot.snapshot = std::make_shared<const server::raft::Snapshot>(*write.snapshot);
     }
-    add(wire::EncodeMessage(snapshot));
+    add(server::wire::EncodeMessage(snapshot));
   }
   return out;
 }
@@ -326,15 +327,15 @@ std::string Member::Text() const {
   return text;
 }
 
-std::string Text(const raft::Message& message) {
+std::string Text(const server::raft::Message& message) {
   std::string text(ToString(message.type));
   text += " " + Number(message.from.value) + "->" + Number(message.to.value) + " term " +
           Number(message.term.value);
   if (message.index.value != 0) text += " index " + Number(message.index.value);
   if (message.log_term.value != 0) text += " log term " + Number(message.log_term.value);
-  for (const raft::Entry& entry : message.entries) {
+  for (const server::raft::Entry& entry : message.entries) {
     text += " [" + Number(entry.index.value) + "/" + Number(entry.term.value) + " " +
-            (entry.type == raft::EntryType::kNormal ? "'" : "change '") +
+            (entry.type == server::raft::EntryType::kNormal ? "'" : "change '") +
             std::string(entry.data.view()) + "']";
   }
   if (message.commit.value != 0) text += " commit " + Number(message.commit.value);

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "base/ids.h"
-#include "raft/core.h"
+#include "foundation/base/ids.h"
+#include "server/raft/core.h"
 
 namespace quorate::model {
 
@@ -45,19 +45,19 @@ struct Event {
 };
 
 struct Disk {
-  raft::HardState hard_state;
-  raft::Position compacted;    // the state machine's snapshot
-  raft::ConfState conf_state;  // as of compacted
-  std::vector<raft::Entry> entries;
+  server::raft::HardState hard_state;
+  server::raft::Position compacted;    // the state machine's snapshot
+  server::raft::ConfState conf_state;  // as of compacted
+  std::vector<server::raft::Entry> entries;
 
   LogIndex last() const { return compacted.index + entries.size(); }
-  bool Has(raft::Position position) const;
+  bool Has(server::raft::Position position) const;
 };
 
 // What an event brought about beside the new member.
 struct Outcome {
-  std::vector<raft::Message> sent;
-  std::vector<raft::ReadState> reads;
+  std::vector<server::raft::Message> sent;
+  std::vector<server::raft::ReadState> reads;
   std::vector<std::string> notes;
   std::string violation;  // of what one member alone can break; empty: none
 };
@@ -69,10 +69,10 @@ class Member {
   // Whether the event can happen here. A delivery always can.
   bool Can(Event::Kind kind) const;
   // `payload`: the message for kDeliver, what to propose for kPropose, kChange and kRead.
-  Outcome Do(const Settings& settings, const Event& event, const raft::Message* message,
+  Outcome Do(const Settings& settings, const Event& event, const server::raft::Message* message,
              const std::string& payload);
 
-  const raft::Core& core() const { return *core_; }
+  const server::raft::Core& core() const { return *core_; }
   const Disk& disk() const { return disk_; }
   LogIndex applied() const { return applied_; }
   std::string StateBytes() const;
@@ -82,23 +82,24 @@ class Member {
   void Crash(const Settings& settings, Outcome& outcome);
   void Tick(std::uint32_t ticks);
   void Settle(const Settings& settings, Outcome& outcome);
-  void CheckPromises(const raft::Message& message, Outcome& outcome) const;
+  void CheckPromises(const server::raft::Message& message, Outcome& outcome) const;
   void CompleteWrite(Outcome& outcome);
   bool MayApply() const;
   void ApplyOldest(Outcome& outcome);
   void Compact();
   void SendSnapshot(MemberId to, Outcome& outcome);
 
-  std::optional<raft::Core> core_;  // always one; optional, because a Core cannot be assigned
+  std::optional<server::raft::Core>
+      core_;  // always one; optional, because a Core cannot be assigned
   Disk disk_;
-  std::vector<raft::Effects> writes_;  // given out, not durable; oldest first
-  std::vector<raft::Entry> to_apply_;
+  std::vector<server::raft::Effects> writes_;  // given out, not durable; oldest first
+  std::vector<server::raft::Entry> to_apply_;
   LogIndex applied_;
-  raft::ConfState conf_state_;  // as of applied_
+  server::raft::ConfState conf_state_;  // as of applied_
 };
 
 // The configuration change in the model's own encoding: "<type> <member>".
-std::string EncodeChange(const raft::ConfChange& change);
-std::string Text(const raft::Message& message);
+std::string EncodeChange(const server::raft::ConfChange& change);
+std::string Text(const server::raft::Message& message);
 
 }  // namespace quorate::model

@@ -8,7 +8,7 @@
 #include <cstdlib>
 #include <iostream>
 
-#include "model/scenarios.h"
+#include "tests/model/scenarios.h"
 
 namespace quorate::model {
 namespace {

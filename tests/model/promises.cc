@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <string>
 
-#include "model/space.h"
-#include "raft/quorum.h"
+#include "server/raft/quorum.h"
+#include "tests/model/space.h"
 
 namespace quorate::model {
 namespace {
@@ -13,7 +13,7 @@ std::string Name(const Member& member) {
 }
 
 bool Leads(const Member& member) {
-  return member.core().role() == raft::Role::kLeader;
+  return member.core().role() == server::raft::Role::kLeader;
 }
 
 }  // namespace
@@ -21,7 +21,7 @@ bool Leads(const Member& member) {
 std::string Space::Check(const State& before, const State& after, std::size_t at,
                          const Event& event, const Step& step, Past& past) const {
   if (!step.violation.empty()) return step.violation;
-  for (const raft::ReadState& read : step.reads) {
+  for (const server::raft::ReadState& read : step.reads) {
     const std::size_t number = static_cast<std::size_t>(read.context[0] - '0');
     if (read.index.value < past.reads[number]) {
       return "linearizable read: " + Name(MemberOf(after, at)) + " may serve it at index " +
@@ -40,7 +40,7 @@ std::string Space::Check(const State& before, const State& after, std::size_t at
 }
 
 std::string Space::CheckLeader(const Member& before, const Member& after, Past& past) const {
-  const raft::Core& core = after.core();
+  const server::raft::Core& core = after.core();
   if (!Leads(after) || (Leads(before) && before.core().term() == core.term())) return {};
   std::uint8_t& leader = past.leaders[core.term().value];
   if (leader != 0) {
@@ -61,7 +61,7 @@ std::string Space::CheckLeader(const Member& before, const Member& after, Past& 
 
 std::string Space::CheckCommit(const State& state, const Member& before, const Member& after,
                                const Event& event, Past& past) const {
-  const raft::Core& core = after.core();
+  const server::raft::Core& core = after.core();
   const LogIndex committed = core.committed();
   if (event.kind != Event::Kind::kCrash && committed < before.core().committed()) {
     return Name(after) + " takes back its commit index";
@@ -88,7 +88,7 @@ std::string Space::CheckCommit(const State& state, const Member& before, const M
   const auto holders = std::count_if(voters.begin(), voters.end(), [&](MemberId voter) {
     return MemberOf(state, voter.value - 1).disk().Has({committed, core.term()});
   });
-  if (static_cast<std::size_t>(holders) < raft::Majority(voters.size())) {
+  if (static_cast<std::size_t>(holders) < server::raft::Majority(voters.size())) {
     return "durability: " + Name(after) + " committed entry " + std::to_string(committed.value) +
            ", which is on the disks of " + std::to_string(holders) + " voters";
   }
@@ -97,10 +97,10 @@ std::string Space::CheckCommit(const State& state, const Member& before, const M
 
 std::string Space::CheckLogs(const State& state, std::size_t at) const {
   const Member& mine = MemberOf(state, at);
-  const raft::Core& core = mine.core();
+  const server::raft::Core& core = mine.core();
   for (std::size_t other = 0; other < scenario_.members; ++other) {
     if (other == at) continue;
-    const raft::Core& theirs = MemberOf(state, other).core();
+    const server::raft::Core& theirs = MemberOf(state, other).core();
     const LogIndex low = std::max(core.first_index(), theirs.first_index()) - 1;
     bool same = false;
     for (LogIndex i = std::min(core.last_index(), theirs.last_index()); i >= low && i.value > 0;
@@ -141,12 +141,12 @@ std::string Space::CheckSurvivor(const State& state) const {
 // Changes are made one at a time, and none before the leader has committed in its term. What came
 // early may be appended in the very step in which its turn comes.
 std::string Space::CheckChange(const Member& before, const Member& after) {
-  const raft::Core& core = after.core();
+  const server::raft::Core& core = after.core();
   const LogIndex last = core.last_index();
   if (!Leads(before) || !Leads(after) || before.core().term() != core.term()) return {};
   if (last == before.core().last_index() || last <= after.disk().compacted.index) return {};
   const auto is_change = [&core](LogIndex index) {
-    return core.log().At(index).type != raft::EntryType::kNormal;
+    return core.log().At(index).type != server::raft::EntryType::kNormal;
   };
   if (!is_change(last)) return {};
   if (!core.CommittedInTerm()) {

@@ -1,4 +1,4 @@
-#include "model/scenarios.h"
+#include "tests/model/scenarios.h"
 
 namespace quorate::model {
 namespace {
@@ -11,8 +11,8 @@ Scenario Named(const char* name, MemberId leader, std::size_t states_max) {
   return scenario;
 }
 
-raft::ConfChange Change(raft::ConfChangeType type, std::uint64_t member) {
-  raft::ConfChange change;
+server::raft::ConfChange Change(server::raft::ConfChangeType type, std::uint64_t member) {
+  server::raft::ConfChange change;
   change.type = type;
   change.member = MemberId{member};
   return change;
@@ -49,16 +49,16 @@ std::vector<Scenario> Scenarios(std::size_t states_max) {
   all.back().proposals = 0;
   all.back().settings.slow_apply = true;
   all.back().settings.slow_disk = false;
-  all.back().changes = {Change(raft::ConfChangeType::kRemoveNode, 1),
-                        Change(raft::ConfChangeType::kRemoveNode, 2)};
+  all.back().changes = {Change(server::raft::ConfChangeType::kRemoveNode, 1),
+                        Change(server::raft::ConfChangeType::kRemoveNode, 2)};
 
   // Two members become three by way of a learner.
   all.push_back(Named("growth", MemberId{1}, states_max));
   all.back().voters = 2;
   all.back().proposals = 0;
   all.back().settings.slow_disk = false;
-  all.back().changes = {Change(raft::ConfChangeType::kAddLearnerNode, 3),
-                        Change(raft::ConfChangeType::kAddNode, 3)};
+  all.back().changes = {Change(server::raft::ConfChangeType::kAddLearnerNode, 3),
+                        Change(server::raft::ConfChangeType::kAddNode, 3)};
 
   // Of two voters one leaves, with something proposed at the same time: the one that stays has to
   // lead alone, whatever a crash took from it.
@@ -67,7 +67,7 @@ std::vector<Scenario> Scenarios(std::size_t states_max) {
   all.back().members = 2;
   all.back().proposals = 1;
   all.back().term_max = Term{4};
-  all.back().changes = {Change(raft::ConfChangeType::kRemoveNode, 2)};
+  all.back().changes = {Change(server::raft::ConfChangeType::kRemoveNode, 2)};
 
   // The log is forgotten under a member that lags: it takes a snapshot.
   all.push_back(Named("snapshots", MemberId{1}, states_max));

@@ -7,7 +7,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "model/space.h"
+#include "tests/model/space.h"
 
 namespace quorate::model {
 

@@ -1,10 +1,10 @@
-#include "model/space.h"
+#include "tests/model/space.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/check.h"
-#include "wire/raftpb.h"
+#include "foundation/base/check.h"
+#include "server/wire/raftpb.h"
 
 namespace quorate::model {
 namespace {
@@ -87,7 +87,7 @@ void Space::Begin() {
     }
   }
   const Member& leader = MemberOf(state, scenario_.leader.value - 1);
-  CHECK(leader.core().role() == raft::Role::kLeader);
+  CHECK(leader.core().role() == server::raft::Role::kLeader);
   past.leaders[leader.core().term().value] = static_cast<std::uint8_t>(scenario_.leader.value);
   past.truth.resize(leader.core().committed().value,
                     static_cast<std::uint8_t>(leader.core().term().value));
@@ -196,11 +196,11 @@ const Space::Step& Space::StepOf(Id member, Event event, const std::string& payl
 
 Space::Step Space::MakeStep(Id member, Event event, const std::string& payload) {
   Member after = members_[member];
-  const raft::Message* message =
+  const server::raft::Message* message =
       event.kind == Event::Kind::kDeliver ? &messages_[event.argument] : nullptr;
   Outcome outcome = after.Do(scenario_.settings, event, message, payload);
   std::vector<Id> sent;
-  for (const raft::Message& out : outcome.sent) sent.push_back(MessageId(out));
+  for (const server::raft::Message& out : outcome.sent) sent.push_back(MessageId(out));
   return {KeepMember(std::move(after)), NetworkId(std::move(sent)), std::move(outcome.reads),
           std::move(outcome.violation)};
 }
@@ -212,9 +212,9 @@ Space::Id Space::KeepMember(Member member) {
   return known->second;
 }
 
-Space::Id Space::MessageId(const raft::Message& message) {
-  const auto [known, is_new] =
-      message_ids_.try_emplace(wire::EncodeMessage(message), static_cast<Id>(messages_.size()));
+Space::Id Space::MessageId(const server::raft::Message& message) {
+  const auto [known, is_new] = message_ids_.try_emplace(server::wire::EncodeMessage(message),
+                                                        static_cast<Id>(messages_.size()));
   if (is_new) messages_.push_back(message);
   return known->second;
 }

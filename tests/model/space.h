@@ -24,7 +24,7 @@
 #include <unordered_map>
 #include <vector>
 
-#include "model/member.h"
+#include "tests/model/member.h"
 
 namespace quorate::model {
 
@@ -39,7 +39,7 @@ struct Scenario {
   MemberId leader;          // not 0: it has been elected when the search begins
   Term term_max{3};         // no election beyond
   std::uint32_t proposals = 1;
-  std::vector<raft::ConfChange> changes;  // each may be proposed once, in this order
+  std::vector<server::raft::ConfChange> changes;  // each may be proposed once, in this order
   std::uint32_t reads = 0;
   std::uint32_t crashes_each = 1;
   std::uint32_t compactions = 0;
@@ -92,7 +92,7 @@ class Space {
   struct Step {
     Id member;
     Id sent;  // a network: the messages it sends
-    std::vector<raft::ReadState> reads;
+    std::vector<server::raft::ReadState> reads;
     std::string violation;
   };
   struct Origin {
@@ -110,7 +110,7 @@ class Space {
   Step MakeStep(Id member, Event event, const std::string& payload);
   Id Join(Id network, Id more);
   Id NetworkId(std::vector<Id> messages);
-  Id MessageId(const raft::Message& message);
+  Id MessageId(const server::raft::Message& message);
   Id PastId(Past past);
   Id KeepMember(Member member);
   void Grow();
@@ -141,7 +141,7 @@ class Space {
   const Scenario scenario_;
   std::deque<Member> members_;
   std::unordered_map<std::string, Id> member_ids_;
-  std::vector<raft::Message> messages_;
+  std::vector<server::raft::Message> messages_;
   std::unordered_map<std::string, Id> message_ids_;
   std::vector<std::vector<Id>> networks_;  // sorted
   std::unordered_map<std::string, Id> network_ids_;

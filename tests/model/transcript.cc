@@ -3,12 +3,13 @@
 #include <string>
 #include <vector>
 
-#include "model/space.h"
+#include "tests/model/space.h"
 
 namespace quorate::model {
 namespace {
 
-std::string Happens(const Event& event, const raft::Message* message, const std::string& payload) {
+std::string Happens(const Event& event, const server::raft::Message* message,
+                    const std::string& payload) {
   switch (event.kind) {
     case Event::Kind::kDeliver:
       return "receives " + Text(*message);
@@ -59,7 +60,7 @@ std::string Space::Describe(Origin origin, std::size_t number) {
   const State& state = states_[origin.state];
   Event event = origin.event;
   std::string payload;
-  const raft::Message* message = nullptr;
+  const server::raft::Message* message = nullptr;
   if (event.kind == Event::Kind::kDeliver) {
     message = &messages_[event.argument];
   } else {
@@ -72,8 +73,9 @@ std::string Space::Describe(Origin origin, std::size_t number) {
   text +=
       "member " + std::to_string(origin.member + 1) + " " + Happens(event, message, payload) + "\n";
   for (const std::string& note : outcome.notes) text += "       " + note + "\n";
-  for (const raft::Message& sent : outcome.sent) text += "       sends " + Text(sent) + "\n";
-  for (const raft::ReadState& read : outcome.reads) {
+  for (const server::raft::Message& sent : outcome.sent)
+    text += "       sends " + Text(sent) + "\n";
+  for (const server::raft::ReadState& read : outcome.reads) {
     text += "       may serve read " + read.context + " at index " +
             std::to_string(read.index.value) + "\n";
   }

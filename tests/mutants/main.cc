@@ -9,7 +9,7 @@
 #include <iostream>
 #include <string_view>
 
-#include "base/site.h"
+#include "foundation/base/site.h"
 
 namespace {
 

@@ -100,7 +100,7 @@ while(next LESS_EQUAL EDITS_count)
   endif()
 endwhile()
 
-set(copy "#include \"base/site.h\"\n")
+set(copy "#include \"foundation/base/site.h\"\n")
 set(moved YES)  # whether the next line of the source does not follow the last one
 foreach(i RANGE 1 ${SOURCE_count})
   if(DEFINED added_${i})

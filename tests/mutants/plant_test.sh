@@ -28,7 +28,7 @@ refuses() {  # WORDS LINE...
   grep -qF -- "$1" <<<"$told" || { printf 'expected: %s\nwas: %s\n' "$1" "$told" >&2; exit 1; }
 }
 
-copies '#include "base/site.h"
+copies '#include "foundation/base/site.h"
 #line 1 "./log.cc"
 void Sync() {
   Write();

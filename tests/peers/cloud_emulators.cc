@@ -1,9 +1,9 @@
-#include "peers/cloud_emulators.h"
+#include "tests/peers/cloud_emulators.h"
 
 #include <fstream>
 #include <iterator>
 
-#include "support/wait.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-#include "peers/process.h"
+#include "tests/peers/process.h"
 
 namespace quorate::test {
 

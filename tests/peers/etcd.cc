@@ -1,4 +1,4 @@
-#include "peers/etcd.h"
+#include "tests/peers/etcd.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -10,7 +10,7 @@
 #include <iterator>
 #include <utility>
 
-#include "support/wait.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

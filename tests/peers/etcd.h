@@ -11,7 +11,7 @@
 #include <string>
 #include <vector>
 
-#include "peers/process.h"
+#include "tests/peers/process.h"
 
 namespace quorate::test {
 

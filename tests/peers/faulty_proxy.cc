@@ -1,4 +1,4 @@
-#include "peers/faulty_proxy.h"
+#include "tests/peers/faulty_proxy.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

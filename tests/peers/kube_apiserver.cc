@@ -1,9 +1,9 @@
-#include "peers/kube_apiserver.h"
+#include "tests/peers/kube_apiserver.h"
 
 #include <fstream>
 
-#include "support/files.h"
-#include "support/wait.h"
+#include "tests/support/files.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 

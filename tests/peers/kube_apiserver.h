@@ -11,8 +11,8 @@
 #include <memory>
 #include <string>
 
-#include "peers/etcd.h"
-#include "peers/process.h"
+#include "tests/peers/etcd.h"
+#include "tests/peers/process.h"
 
 namespace quorate::test {
 

@@ -1,4 +1,4 @@
-#include "peers/minio.h"
+#include "tests/peers/minio.h"
 
 #include <signal.h>
 
@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "peers/etcd.h"
-#include "support/files.h"
-#include "support/wait.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/files.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

@@ -1,4 +1,4 @@
-#include "peers/process.h"
+#include "tests/peers/process.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -17,7 +17,7 @@
 #include <fstream>
 #include <random>
 
-#include "support/files.h"
+#include "tests/support/files.h"
 
 namespace quorate::test {
 namespace {

@@ -8,11 +8,11 @@
 #include <nlohmann/json.hpp>
 #include <ostream>
 
-#include "base/bytes.h"
-#include "etcdclient/client.h"
-#include "peers/process.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "foundation/base/bytes.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/peers/process.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

@@ -6,11 +6,8 @@ quorate_test(sim SOURCES clock_test.cc disk_test.cc USES sim io base LABELS unit
 # The simulated Kubernetes API server, apart so that only the operator's tests link it.
 quorate_test_library(sim_kube
   SOURCES copies.cc kube_api.cc kube_apply.cc kube_eviction.cc kube_garbage.cc kube_names.cc kube_store.cc
-  USES operator_kube sim HIDES operator_api LINKS vendor::json)
-
-# Apart, because only this file sees headers of server/.
-quorate_test_library(sim_users SOURCES etcd_users.cc USES sim etcdclient HIDES auth proto)
+  USES operator_api operator_kube sim LINKS vendor::json)
 
 # The rest of a simulated cluster: kubelets, volumes and etcd servers.
-quorate_test_library(sim_cluster SOURCES etcd_world.cc kube_nodes.cc
-  USES sim_kube etcdclient HIDES sim_users proto LINKS vendor::json)
+quorate_test_library(sim_cluster SOURCES etcd_users.cc etcd_world.cc kube_nodes.cc
+  USES auth proto sim_kube etcdclient LINKS vendor::json)

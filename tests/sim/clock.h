@@ -5,7 +5,7 @@
 
 #include <atomic>
 
-#include "io/clock.h"
+#include "foundation/io/clock.h"
 
 namespace quorate::sim {
 

@@ -1,4 +1,4 @@
-#include "sim/clock.h"
+#include "tests/sim/clock.h"
 
 #include <gtest/gtest.h>
 

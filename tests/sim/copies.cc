@@ -1,4 +1,4 @@
-#include "sim/copies.h"
+#include "tests/sim/copies.h"
 
 #include <sys/wait.h>
 #include <unistd.h>
@@ -7,7 +7,7 @@
 #include <cstdio>
 #include <cstdlib>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
 namespace quorate::sim {
 namespace {

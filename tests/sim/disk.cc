@@ -1,10 +1,10 @@
-#include "sim/disk.h"
+#include "tests/sim/disk.h"
 
 #include <algorithm>
 #include <cstring>
 #include <set>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
 namespace quorate::sim {
 namespace {

@@ -18,9 +18,9 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "io/disk.h"
-#include "sim/prng.h"
+#include "foundation/base/mutex.h"
+#include "foundation/io/disk.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim {
 

@@ -14,8 +14,8 @@
 #include <string>
 #include <vector>
 
-#include "etcdclient/client.h"
-#include "kube/object.h"
+#include "foundation/etcdclient/client.h"
+#include "operator/kube/object.h"
 
 namespace quorate::sim {
 
@@ -35,7 +35,7 @@ class EtcdServers {
   virtual ~EtcdServers() = default;
 
   // The server of a pod starts on the data of the claim with this uid. nullopt: it runs.
-  virtual std::optional<Exit> Start(const kube::Json& pod, const std::string& claim_uid) = 0;
+  virtual std::optional<Exit> Start(const op::kube::Json& pod, const std::string& claim_uid) = 0;
   virtual void Stop(const std::string& pod_uid) = 0;
   virtual bool Running(const std::string& pod_uid) const = 0;
   // It answers a linearizable read.

@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "etcdclient/client.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::sim {
 

@@ -1,17 +1,17 @@
-#include "sim/etcd_world.h"
+#include "tests/sim/etcd_world.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/restored_hash.h"
-#include "sim/etcd_users.h"
+#include "foundation/base/restored_hash.h"
+#include "tests/sim/etcd_users.h"
 
 namespace quorate::sim {
 namespace {
 
 using etcdclient::Method;
 using google::protobuf::MessageLite;
-using kube::Json;
+using op::kube::Json;
 
 constexpr int kCatchUpTicks = 3;
 constexpr std::int64_t kRestoredRevision = 1'000'000'047;
@@ -33,7 +33,7 @@ std::optional<std::string> FlagOf(const Json& container, const std::string& flag
     c = c == '-' ? '_' : static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
   }
   for (const Json& one : container.value("env", Json::array())) {
-    if (kube::Text(one, "/name") == variable) return kube::Text(one, "/value");
+    if (op::kube::Text(one, "/name") == variable) return op::kube::Text(one, "/value");
   }
   return std::nullopt;
 }
@@ -139,9 +139,10 @@ class EtcdWorld::Client final : public etcdclient::Client {
 };
 
 std::optional<EtcdWorld::Exit> EtcdWorld::Start(const Json& pod, const std::string& claim_uid) {
-  const Json* container = kube::Find(pod, "/spec/containers/0");
+  const Json* container = op::kube::Find(pod, "/spec/containers/0");
   if (container == nullptr) return Exit{14, "no container"};
-  if (!broken_version.empty() && kube::Text(*container, "/image").ends_with(":" + broken_version)) {
+  if (!broken_version.empty() &&
+      op::kube::Text(*container, "/image").ends_with(":" + broken_version)) {
     return Exit{1, "this version is broken"};
   }
   Launch launch;
@@ -150,7 +151,7 @@ std::optional<EtcdWorld::Exit> EtcdWorld::Start(const Json& pod, const std::stri
   launch.peer_url = FlagOf(*container, "initial-advertise-peer-urls").value_or("");
   launch.may_form = FlagOf(*container, "initial-cluster-state").value_or("new") == "new" &&
                     FlagOf(*container, "quorate-forbid-bootstrap").value_or("false") != "true";
-  launch.restores = kube::Text(pod, "/spec/initContainers/0/name") == "restore";
+  launch.restores = op::kube::Text(pod, "/spec/initContainers/0/name") == "restore";
   const std::string expected = FlagOf(*container, "quorate-expected-cluster-id").value_or("");
   if (!expected.empty()) launch.expected_cluster = std::stoull(expected, nullptr, 16);
   if (const auto data = data_.find(claim_uid); data != data_.end()) {
@@ -179,11 +180,11 @@ std::optional<EtcdWorld::Exit> EtcdWorld::Start(const Json& pod, const std::stri
   }
   Process process;
   process.claim_uid = claim_uid;
-  const std::string subdomain = kube::Text(pod, "/spec/subdomain");
-  process.host = kube::Name(pod) + "." + subdomain + "." + kube::Namespace(pod);
-  const std::string image = kube::Text(*container, "/image");
+  const std::string subdomain = op::kube::Text(pod, "/spec/subdomain");
+  process.host = op::kube::Name(pod) + "." + subdomain + "." + op::kube::Namespace(pod);
+  const std::string image = op::kube::Text(*container, "/image");
   process.version = image.substr(image.rfind(':') + 1);
-  processes_[kube::Uid(pod)] = process;
+  processes_[op::kube::Uid(pod)] = process;
   return std::nullopt;
 }
 

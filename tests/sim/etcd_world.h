@@ -17,10 +17,10 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "etcdclient/client.h"
-#include "kube/object.h"
-#include "sim/etcd_servers.h"
+#include "foundation/base/ids.h"
+#include "foundation/etcdclient/client.h"
+#include "operator/kube/object.h"
+#include "tests/sim/etcd_servers.h"
 
 namespace quorate::sim {
 
@@ -28,7 +28,7 @@ class EtcdUsers;
 
 class EtcdWorld final : public EtcdServers {
  public:
-  std::optional<Exit> Start(const kube::Json& pod, const std::string& claim_uid) override;
+  std::optional<Exit> Start(const op::kube::Json& pod, const std::string& claim_uid) override;
   void Stop(const std::string& pod_uid) override;
   bool Running(const std::string& pod_uid) const override { return processes_.contains(pod_uid); }
   bool Ready(const std::string& pod_uid) const override;

@@ -1,23 +1,23 @@
-#include "sim/kube_api.h"
+#include "tests/sim/kube_api.h"
 
 #include <algorithm>
 #include <deque>
 #include <optional>
 #include <utility>
 
-#include "base/check.h"
-#include "base/json_text.h"
-#include "sim/kube_eviction.h"
+#include "foundation/base/check.h"
+#include "foundation/base/json_text.h"
+#include "tests/sim/kube_eviction.h"
 
 namespace quorate::sim {
 namespace {
 
-using kube::HttpRequest;
-using kube::HttpResponse;
-using kube::HttpStream;
-using kube::Json;
-using kube::ObjectRef;
-using kube::Resource;
+using op::kube::HttpRequest;
+using op::kube::HttpResponse;
+using op::kube::HttpStream;
+using op::kube::Json;
+using op::kube::ObjectRef;
+using op::kube::Resource;
 
 std::string Decode(std::string_view text) {
   std::string out;
@@ -52,7 +52,7 @@ bool FieldsMatch(const Json& object, const std::string& selector) {
     std::ranges::replace(pointer, '.', '/');
     std::string wanted = part.substr(at + (negated ? 2 : 1));
     if (wanted.starts_with("=")) wanted.erase(0, 1);
-    if ((kube::Text(object, pointer) == wanted) == negated) return false;
+    if ((op::kube::Text(object, pointer) == wanted) == negated) return false;
   }
   return true;
 }
@@ -92,7 +92,7 @@ struct KubeApi::Request {
   bool Matches(const Json& object) const {
     const std::string labels = Query("labelSelector");
     return (labels.empty() ||
-            kube::LabelsMatch(kube::TextMap(object, "/metadata/labels"), labels)) &&
+            op::kube::LabelsMatch(op::kube::TextMap(object, "/metadata/labels"), labels)) &&
            FieldsMatch(object, Query("fieldSelector"));
   }
 };
@@ -254,7 +254,7 @@ bool KubeApi::Advance(Stream& stream, HttpStream::Event& event) {
       const Request& request = stream.request;
       if (it->resource != request.kind->resource) continue;
       const Json& after = it->after->json();
-      if (!request.ref.ns.empty() && kube::Namespace(after) != request.ref.ns) continue;
+      if (!request.ref.ns.empty() && op::kube::Namespace(after) != request.ref.ns) continue;
       const bool was = it->before != nullptr && request.Matches(it->before->json());
       const bool is = !it->deleted && request.Matches(after);
       if (!was && !is) continue;
@@ -299,7 +299,8 @@ Result<KubeApi::Request> KubeApi::Parse(const HttpRequest& request) const {
   if (out.kind == nullptr) return unknown;
   if (path.size() > 1) out.ref.name = path[1];
   if (path.size() > 2) out.subresource = path[2];
-  const bool evicts = out.subresource == "eviction" && out.kind->resource == kube::resources::kPods;
+  const bool evicts =
+      out.subresource == "eviction" && out.kind->resource == op::kube::resources::kPods;
   if (!out.subresource.empty() && !evicts &&
       (out.subresource != "status" || !out.kind->has_status)) {
     return unknown;
@@ -470,7 +471,7 @@ void KubeApi::AddKind(KubeKind kind) {
 
 Json KubeApi::Put(const Resource& resource, Json object) {
   MutexLock lock(mutex_);
-  const std::string ns = resource.namespaced ? kube::Namespace(object) : std::string();
+  const std::string ns = resource.namespaced ? op::kube::Namespace(object) : std::string();
   const KubeAnswer answer =
       store_.Create(store_.KindOf(resource), ns, std::move(object), {kPerson, "", false});
   CHECK(answer.code == 201);

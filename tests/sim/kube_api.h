@@ -19,28 +19,29 @@
 #include <string>
 #include <vector>
 
-#include "base/mutex.h"
-#include "kube/http.h"
-#include "sim/kube_store.h"
+#include "foundation/base/mutex.h"
+#include "operator/kube/http.h"
+#include "tests/sim/kube_store.h"
 
 namespace quorate::sim {
 
-class KubeApi final : public kube::Http {
+class KubeApi final : public op::kube::Http {
  public:
   KubeApi(const io::Clock& clock, std::uint64_t seed);
   ~KubeApi() override;
 
-  Result<kube::HttpResponse> Send(const kube::HttpRequest& request,
-                                  std::chrono::milliseconds quiet_max) override;
-  std::unique_ptr<kube::HttpStream> Open(const kube::HttpRequest& request,
-                                         std::chrono::milliseconds quiet_max) override;
+  Result<op::kube::HttpResponse> Send(const op::kube::HttpRequest& request,
+                                      std::chrono::milliseconds quiet_max) override;
+  std::unique_ptr<op::kube::HttpStream> Open(const op::kube::HttpRequest& request,
+                                             std::chrono::milliseconds quiet_max) override;
 
   // --- what tests look at ---
-  kube::Json Peek(const kube::Resource& resource, const kube::ObjectRef& ref) const;  // or null
-  std::vector<kube::Json> All(const kube::Resource& resource, std::string_view ns) const;
+  op::kube::Json Peek(const op::kube::Resource& resource,
+                      const op::kube::ObjectRef& ref) const;  // or null
+  std::vector<op::kube::Json> All(const op::kube::Resource& resource, std::string_view ns) const;
   // The same two without copies; nullptr: there is no such object.
-  KubeObjectPtr Find(const kube::Resource& resource, const kube::ObjectRef& ref) const;
-  std::vector<KubeObjectPtr> List(const kube::Resource& resource, std::string_view ns) const;
+  KubeObjectPtr Find(const op::kube::Resource& resource, const op::kube::ObjectRef& ref) const;
+  std::vector<KubeObjectPtr> List(const op::kube::Resource& resource, std::string_view ns) const;
   struct Write {
     std::string method;
     std::string target;
@@ -53,11 +54,12 @@ class KubeApi final : public kube::Http {
   // --- playing other components and persons ---
   void AddKind(KubeKind kind);
   // As kubectl create would. REQUIRES: the object is accepted.
-  kube::Json Put(const kube::Resource& resource, kube::Json object);
-  bool Mutate(const kube::Resource& resource, const kube::ObjectRef& ref,
-              const std::function<void(kube::Json&)>& change);
-  bool Delete(const kube::Resource& resource, const kube::ObjectRef& ref);  // as kubectl delete
-  bool Remove(const kube::Resource& resource, const kube::ObjectRef& ref);  // gone at once
+  op::kube::Json Put(const op::kube::Resource& resource, op::kube::Json object);
+  bool Mutate(const op::kube::Resource& resource, const op::kube::ObjectRef& ref,
+              const std::function<void(op::kube::Json&)>& change);
+  bool Delete(const op::kube::Resource& resource,
+              const op::kube::ObjectRef& ref);  // as kubectl delete
+  bool Remove(const op::kube::Resource& resource, const op::kube::ObjectRef& ref);  // gone at once
   void CollectGarbage();
 
   // --- breaking things ---
@@ -88,13 +90,13 @@ class KubeApi final : public kube::Http {
   class StreamHandle;
   struct Request;
 
-  Result<Request> Parse(const kube::HttpRequest& request) const;
+  Result<Request> Parse(const op::kube::HttpRequest& request) const;
   KubeAnswer Handle(const Request& request) QUORATE_REQUIRES(mutex_);
-  kube::HttpResponse HandleList(const Request& request) QUORATE_REQUIRES(mutex_);
+  op::kube::HttpResponse HandleList(const Request& request) QUORATE_REQUIRES(mutex_);
   KubeAnswer HandleWrite(const Request& request) QUORATE_REQUIRES(mutex_);
-  Fault* FindFault(const kube::HttpRequest& request) QUORATE_REQUIRES(mutex_);
-  Result<kube::HttpStream::Event> NextOf(Stream& stream, std::chrono::milliseconds patience);
-  bool Advance(Stream& stream, kube::HttpStream::Event& event) QUORATE_REQUIRES(mutex_);
+  Fault* FindFault(const op::kube::HttpRequest& request) QUORATE_REQUIRES(mutex_);
+  Result<op::kube::HttpStream::Event> NextOf(Stream& stream, std::chrono::milliseconds patience);
+  bool Advance(Stream& stream, op::kube::HttpStream::Event& event) QUORATE_REQUIRES(mutex_);
   void BreakStreams(Code code) QUORATE_REQUIRES(mutex_);
 
   const io::Clock& clock_;

@@ -1,16 +1,16 @@
-#include "sim/kube_apply.h"
+#include "tests/sim/kube_apply.h"
 
 #include <algorithm>
 #include <array>
 #include <optional>
 #include <utility>
 
-#include "base/json_text.h"
+#include "foundation/base/json_text.h"
 
 namespace quorate::sim {
 namespace {
 
-using kube::Json;
+using op::kube::Json;
 
 constexpr char kSeparator = '\x1f';  // between the segments of a field's path
 

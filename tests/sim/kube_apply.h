@@ -15,25 +15,25 @@
 #include <string>
 #include <vector>
 
-#include "kube/object.h"
+#include "operator/kube/object.h"
 
 namespace quorate::sim {
 
 class FieldOwners {
  public:
   struct Applied {
-    kube::Json object;
+    op::kube::Json object;
     // Not empty: refused; each names the other manager and the field.
     std::vector<std::pair<std::string, std::string>> conflicts;
   };
 
   // `live` is null when the object does not exist yet.
-  Applied Apply(const kube::Json& live, const kube::Json& applied, const std::string& manager,
-                const std::string& subresource, bool force);
+  Applied Apply(const op::kube::Json& live, const op::kube::Json& applied,
+                const std::string& manager, const std::string& subresource, bool force);
 
   // A create, update or patch by `manager` turned `before` (null: nothing) into `after`.
-  void NoteWrite(const kube::Json& before, const kube::Json& after, const std::string& manager,
-                 const std::string& subresource);
+  void NoteWrite(const op::kube::Json& before, const op::kube::Json& after,
+                 const std::string& manager, const std::string& subresource);
 
  private:
   // "apply/NAME/SUBRESOURCE" or "update/NAME/SUBRESOURCE" -> the fields it owns.

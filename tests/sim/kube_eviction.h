@@ -3,13 +3,13 @@
 // Thread: that of the store.
 #pragma once
 
-#include "sim/kube_store.h"
+#include "tests/sim/kube_store.h"
 
 namespace quorate::sim {
 
 // Deletes the pod, unless a disruption budget needs it. Budgets are counted here, not by a
 // controller; `options` are those of the deletion.
-KubeAnswer Evict(KubeStore& store, const KubeKind& pods, const kube::ObjectRef& ref,
-                 const kube::Json& options);
+KubeAnswer Evict(KubeStore& store, const KubeKind& pods, const op::kube::ObjectRef& ref,
+                 const op::kube::Json& options);
 
 }  // namespace quorate::sim

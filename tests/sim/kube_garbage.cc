@@ -3,14 +3,14 @@
 #include <algorithm>
 #include <utility>
 
-#include "sim/kube_store.h"
+#include "tests/sim/kube_store.h"
 
 namespace quorate::sim {
 namespace {
 
-using kube::Json;
-using kube::ObjectRef;
-namespace resources = kube::resources;
+using op::kube::Json;
+using op::kube::ObjectRef;
+namespace resources = op::kube::resources;
 
 }  // namespace
 
@@ -27,21 +27,21 @@ void KubeStore::CollectGarbage() {
 // Whether something was done about the object.
 bool KubeStore::CollectOne(const KubeKind& kind, const KubeObjectPtr& stored) {
   const Json& object = stored->json();
-  const ObjectRef ref = kube::RefOf(object);
+  const ObjectRef ref = op::kube::RefOf(object);
   if (Get(kind.resource, ref) != stored) return true;  // it has changed since it was listed
-  const Json* owners = kube::Find(object, "/metadata/ownerReferences");
-  const bool deleting = kube::IsDeleting(object);
+  const Json* owners = op::kube::Find(object, "/metadata/ownerReferences");
+  const bool deleting = op::kube::IsDeleting(object);
   if (owners != nullptr && !owners->empty() && !deleting &&
       std::ranges::none_of(*owners, [this](const Json& owner) {
-        return owners_.contains(kube::Text(owner, "/uid"));
+        return owners_.contains(op::kube::Text(owner, "/uid"));
       })) {
     Delete(kind, ref, Json::object());
     return true;
   }
   const bool unprotected = deleting && kind.resource == resources::kPersistentVolumeClaims &&
-                           kube::HasFinalizer(object, kClaimProtection) && !ClaimInUse(object);
-  const bool foreground =
-      deleting && kube::HasFinalizer(object, kForeground) && DeleteDependents(kube::Uid(object));
+                           op::kube::HasFinalizer(object, kClaimProtection) && !ClaimInUse(object);
+  const bool foreground = deleting && op::kube::HasFinalizer(object, kForeground) &&
+                          DeleteDependents(op::kube::Uid(object));
   if (!unprotected && !foreground) return false;
   Json next = object;
   Json& finalizers = next["metadata"]["finalizers"];
@@ -56,13 +56,14 @@ bool KubeStore::DeleteDependents(const std::string& owner_uid) {
   for (const Table& table : tables_) {
     for (const KubeObjectPtr& stored : List(table.kind.resource, "")) {
       const Json& object = stored->json();
-      const Json* owners = kube::Find(object, "/metadata/ownerReferences");
+      const Json* owners = op::kube::Find(object, "/metadata/ownerReferences");
       if (owners == nullptr) continue;
       for (const Json& owner : *owners) {
-        if (kube::Text(owner, "/uid") != owner_uid) continue;
-        if (!kube::IsDeleting(object)) Delete(table.kind, kube::RefOf(object), Json::object());
-        const bool gone = Get(table.kind.resource, kube::RefOf(object)) == nullptr;
-        blocked |= !gone && kube::Flag(owner, "/blockOwnerDeletion");
+        if (op::kube::Text(owner, "/uid") != owner_uid) continue;
+        if (!op::kube::IsDeleting(object))
+          Delete(table.kind, op::kube::RefOf(object), Json::object());
+        const bool gone = Get(table.kind.resource, op::kube::RefOf(object)) == nullptr;
+        blocked |= !gone && op::kube::Flag(owner, "/blockOwnerDeletion");
       }
     }
   }

@@ -7,11 +7,11 @@
 
 #include <string>
 
-#include "kube/resource.h"
+#include "operator/kube/resource.h"
 
 namespace quorate::sim {
 
 // The message of the broken rule; "": the name is good.
-std::string RefusedName(const kube::Resource& resource, const std::string& name);
+std::string RefusedName(const op::kube::Resource& resource, const std::string& name);
 
 }  // namespace quorate::sim

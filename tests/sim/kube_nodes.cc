@@ -1,4 +1,4 @@
-#include "sim/kube_nodes.h"
+#include "tests/sim/kube_nodes.h"
 
 #include <algorithm>
 #include <utility>
@@ -6,9 +6,9 @@
 namespace quorate::sim {
 namespace {
 
-using kube::Json;
-using kube::ObjectRef;
-namespace resources = kube::resources;
+using op::kube::Json;
+using op::kube::ObjectRef;
+namespace resources = op::kube::resources;
 
 constexpr const char* kHostname = "kubernetes.io/hostname";
 
@@ -28,7 +28,7 @@ void SetCondition(Json& object, const std::string& type, const std::string& stat
 }
 
 bool HasCondition(const Json& object, const std::string& type, bool value) {
-  const Json* conditions = kube::Find(object, "/status/conditions");
+  const Json* conditions = op::kube::Find(object, "/status/conditions");
   return conditions != nullptr && std::ranges::any_of(*conditions, [&](const Json& one) {
            return one["type"] == type && one["status"] == (value ? "True" : "False");
          });
@@ -41,8 +41,8 @@ void SetCondition(Json& object, const std::string& type, bool value, const std::
 // The servers know a volume by the UID of the claim that it was provisioned for, so a claim that is
 // re-created with the volume's name finds the data again.
 std::string VolumeKeyOf(const Json& claim) {
-  const std::string name = kube::Text(claim, "/spec/volumeName");
-  return name.starts_with("pv-") ? name.substr(3) : kube::Uid(claim);
+  const std::string name = op::kube::Text(claim, "/spec/volumeName");
+  return name.starts_with("pv-") ? name.substr(3) : op::kube::Uid(claim);
 }
 
 }  // namespace
@@ -56,7 +56,7 @@ KubeNodes::KubeNodes(KubeApi& api, EtcdServers& etcd, const io::Clock& clock,
 
 void KubeNodes::AddNode(const std::string& node) {
   nodes_.insert(node);
-  Json object = kube::MakeObject(resources::kNodes, {"", node});
+  Json object = op::kube::MakeObject(resources::kNodes, {"", node});
   object["metadata"]["labels"][kHostname] = node;
   api_.Put(resources::kNodes, object);
   StartNode(node);
@@ -69,16 +69,16 @@ void KubeNodes::Tick() {
   const auto exits = etcd_.Tick();
   for (const KubeObjectPtr& stored : api_.List(resources::kPods, "")) {
     const Json& pod = stored->json();
-    const auto exit = exits.find(kube::Uid(pod));
+    const auto exit = exits.find(op::kube::Uid(pod));
     if (exit != exits.end()) {
-      api_.Mutate(resources::kPods, kube::RefOf(pod), [&](Json& object) {
+      api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
         object["status"]["containerStatuses"][0]["state"] = {
             {"terminated", {{"exitCode", exit->second.code}, {"message", exit->second.message}}}};
       });
     }
-    if (kube::Text(pod, "/status/phase") == "Running" && is_member(pod) &&
-        !silent_.contains(kube::Text(pod, "/spec/nodeName"))) {
-      SetReady(pod, etcd_.Ready(kube::Uid(pod)));
+    if (op::kube::Text(pod, "/status/phase") == "Running" && is_member(pod) &&
+        !silent_.contains(op::kube::Text(pod, "/spec/nodeName"))) {
+      SetReady(pod, etcd_.Ready(op::kube::Uid(pod)));
     }
   }
   api_.CollectGarbage();
@@ -88,11 +88,12 @@ void KubeNodes::BindClaims() {
   if (hold_claims_) return;
   for (const KubeObjectPtr& stored : api_.List(resources::kPersistentVolumeClaims, "")) {
     const Json& claim = stored->json();
-    if (kube::Text(claim, "/status/phase") != "Pending" || kube::IsDeleting(claim)) continue;
-    const bool provisioned = !kube::Text(claim, "/spec/volumeName").empty();
+    if (op::kube::Text(claim, "/status/phase") != "Pending" || op::kube::IsDeleting(claim))
+      continue;
+    const bool provisioned = !op::kube::Text(claim, "/spec/volumeName").empty();
     if (local_volumes_ && !provisioned) MakeLocalVolume(claim);
-    api_.Mutate(resources::kPersistentVolumeClaims, kube::RefOf(claim), [&](Json& object) {
-      if (!provisioned) object["spec"]["volumeName"] = "pv-" + kube::Uid(object);
+    api_.Mutate(resources::kPersistentVolumeClaims, op::kube::RefOf(claim), [&](Json& object) {
+      if (!provisioned) object["spec"]["volumeName"] = "pv-" + op::kube::Uid(object);
       object["status"]["phase"] = "Bound";
       if (object["spec"].contains("resources")) {
         object["status"]["capacity"] = object["spec"]["resources"]["requests"];
@@ -104,10 +105,10 @@ void KubeNodes::BindClaims() {
 void KubeNodes::GrowClaims() {
   for (const KubeObjectPtr& stored : api_.List(resources::kPersistentVolumeClaims, "")) {
     const Json& claim = stored->json();
-    const Json* asked = kube::Find(claim, "/spec/resources/requests");
-    const Json* present = kube::Find(claim, "/status/capacity");
+    const Json* asked = op::kube::Find(claim, "/spec/resources/requests");
+    const Json* present = op::kube::Find(claim, "/status/capacity");
     if (asked == nullptr || present == nullptr || *asked == *present) continue;
-    api_.Mutate(resources::kPersistentVolumeClaims, kube::RefOf(claim), [](Json& object) {
+    api_.Mutate(resources::kPersistentVolumeClaims, op::kube::RefOf(claim), [](Json& object) {
       object["status"]["capacity"] = object["spec"]["resources"]["requests"];
     });
   }
@@ -118,47 +119,48 @@ void KubeNodes::MakeLocalVolume(const Json& claim) {
   if (able.empty()) return;
   const Json node = api_.Peek(resources::kNodes, {"", able[turn_++ % able.size()]});
   const Json host = {
-      {"key", kHostname}, {"operator", "In"}, {"values", {kube::Label(node, kHostname)}}};
+      {"key", kHostname}, {"operator", "In"}, {"values", {op::kube::Label(node, kHostname)}}};
   Json term;
   term["matchExpressions"] = Json::array({host});
-  Json volume = kube::MakeObject(resources::kPersistentVolumes, {"", "pv-" + kube::Uid(claim)});
+  Json volume =
+      op::kube::MakeObject(resources::kPersistentVolumes, {"", "pv-" + op::kube::Uid(claim)});
   volume["spec"]["local"]["path"] = "/disk";
   volume["spec"]["nodeAffinity"]["required"]["nodeSelectorTerms"] = Json::array({term});
   api_.Put(resources::kPersistentVolumes, volume);
 }
 
 std::vector<std::string> KubeNodes::NodesFor(const Json& volume) const {
-  const std::string host = kube::Text(
+  const std::string host = op::kube::Text(
       volume, "/spec/nodeAffinity/required/nodeSelectorTerms/0/matchExpressions/0/values/0");
   std::vector<std::string> able;
   for (const std::string& node : nodes_) {
     const Json object = api_.Peek(resources::kNodes, {"", node});
-    if (silent_.contains(node) || kube::Flag(object, "/spec/unschedulable")) continue;
-    if (host.empty() || kube::Label(object, kHostname) == host) able.push_back(node);
+    if (silent_.contains(node) || op::kube::Flag(object, "/spec/unschedulable")) continue;
+    if (host.empty() || op::kube::Label(object, kHostname) == host) able.push_back(node);
   }
   return able;
 }
 
 void KubeNodes::RunPod(const Json& pod) {
-  const std::string node = kube::Text(pod, "/spec/nodeName");
+  const std::string node = op::kube::Text(pod, "/spec/nodeName");
   if (node.empty()) {
     Schedule(pod);
     return;
   }
   if (silent_.contains(node)) return;
-  if (kube::IsDeleting(pod)) {
+  if (op::kube::IsDeleting(pod)) {
     EndPod(pod);
     return;
   }
-  const std::string phase = kube::Text(pod, "/status/phase");
+  const std::string phase = op::kube::Text(pod, "/status/phase");
   if (phase == "Succeeded" || phase == "Failed") return;
   if (is_member(pod)) {
-    if (!etcd_.Running(kube::Uid(pod))) StartMember(pod);
+    if (!etcd_.Running(op::kube::Uid(pod))) StartMember(pod);
     return;
   }
   const auto exit = run_job ? run_job(pod) : std::nullopt;
-  const std::string now = kube::FormatTime(clock_.WallNow());
-  api_.Mutate(resources::kPods, kube::RefOf(pod), [&](Json& object) {
+  const std::string now = op::kube::FormatTime(clock_.WallNow());
+  api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
     object["status"]["phase"] = !exit ? "Running" : exit->code == 0 ? "Succeeded" : "Failed";
     if (!exit) return;
     Json state{{"terminated",
@@ -170,49 +172,50 @@ void KubeNodes::RunPod(const Json& pod) {
 
 void KubeNodes::Schedule(const Json& pod) {
   const std::string claim = ClaimOf(pod);
-  const Json bound = api_.Peek(resources::kPersistentVolumeClaims, {kube::Namespace(pod), claim});
-  if (!claim.empty() && kube::Text(bound, "/status/phase") != "Bound") return;
+  const Json bound =
+      api_.Peek(resources::kPersistentVolumeClaims, {op::kube::Namespace(pod), claim});
+  if (!claim.empty() && op::kube::Text(bound, "/status/phase") != "Bound") return;
   std::vector<std::string> able = NodesFor(
-      api_.Peek(resources::kPersistentVolumes, {"", kube::Text(bound, "/spec/volumeName")}));
+      api_.Peek(resources::kPersistentVolumes, {"", op::kube::Text(bound, "/spec/volumeName")}));
   if (able.empty()) return;
   int fewest = Neighbours(pod, able.front());
   for (const std::string& node : able) fewest = std::min(fewest, Neighbours(pod, node));
   std::erase_if(able, [&](const std::string& node) { return Neighbours(pod, node) > fewest; });
   const std::string node = able[turn_++ % able.size()];
-  const std::string now = kube::FormatTime(clock_.WallNow());
-  api_.Mutate(resources::kPods, kube::RefOf(pod), [&](Json& object) {
+  const std::string now = op::kube::FormatTime(clock_.WallNow());
+  api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
     object["spec"]["nodeName"] = node;
     SetCondition(object, "PodScheduled", true, now);
   });
 }
 
 int KubeNodes::Neighbours(const Json& pod, const std::string& node) const {
-  const auto pods = api_.List(resources::kPods, kube::Namespace(pod));
-  const std::string exempt =
-      kube::Text(pod,
-                 "/spec/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution/0/"
-                 "podAffinityTerm/labelSelector/matchExpressions/0/values/0");  // NotIn
+  const auto pods = api_.List(resources::kPods, op::kube::Namespace(pod));
+  const std::string exempt = op::kube::Text(
+      pod,
+      "/spec/affinity/podAntiAffinity/preferredDuringSchedulingIgnoredDuringExecution/0/"
+      "podAffinityTerm/labelSelector/matchExpressions/0/values/0");  // NotIn
   return static_cast<int>(std::ranges::count_if(pods, [&](const KubeObjectPtr& stored) {
     const Json& other = stored->json();
-    if (kube::Name(other) == exempt) return false;
-    return kube::Text(other, "/spec/nodeName") == node && !ClaimOf(other).empty() &&
-           kube::Text(other, "/spec/subdomain") == kube::Text(pod, "/spec/subdomain");
+    if (op::kube::Name(other) == exempt) return false;
+    return op::kube::Text(other, "/spec/nodeName") == node && !ClaimOf(other).empty() &&
+           op::kube::Text(other, "/spec/subdomain") == op::kube::Text(pod, "/spec/subdomain");
   }));
 }
 
 void KubeNodes::StartMember(const Json& pod) {
   const Json claim =
-      api_.Peek(resources::kPersistentVolumeClaims, {kube::Namespace(pod), ClaimOf(pod)});
-  if (kube::Text(claim, "/status/phase") != "Bound") return;
+      api_.Peek(resources::kPersistentVolumeClaims, {op::kube::Namespace(pod), ClaimOf(pod)});
+  if (op::kube::Text(claim, "/status/phase") != "Bound") return;
   const auto exit = etcd_.Start(pod, VolumeKeyOf(claim));
-  const std::string now = kube::FormatTime(clock_.WallNow());
-  api_.Mutate(resources::kPods, kube::RefOf(pod), [&](Json& object) {
+  const std::string now = op::kube::FormatTime(clock_.WallNow());
+  api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
     object["status"]["phase"] = "Running";
     object["status"]["podIP"] = "10.0.0." + std::to_string(1 + turn_ % 250);
     Json& status = object["status"]["containerStatuses"][0];
     status["name"] = object["spec"]["containers"][0]["name"];
     if (status.contains("state")) {
-      status["restartCount"] = kube::Number(status, "/restartCount") + 1;
+      status["restartCount"] = op::kube::Number(status, "/restartCount") + 1;
       if (status["state"].contains("terminated")) {
         status["lastState"]["terminated"] = status["state"]["terminated"];
       }
@@ -227,29 +230,29 @@ void KubeNodes::StartMember(const Json& pod) {
 }
 
 void KubeNodes::EndPod(const Json& pod) {
-  etcd_.Stop(kube::Uid(pod));
-  const Json* finalizers = kube::Find(pod, "/metadata/finalizers");
+  etcd_.Stop(op::kube::Uid(pod));
+  const Json* finalizers = op::kube::Find(pod, "/metadata/finalizers");
   if (finalizers == nullptr || finalizers->empty()) {
-    api_.Remove(resources::kPods, kube::RefOf(pod));
+    api_.Remove(resources::kPods, op::kube::RefOf(pod));
   }
 }
 
 void KubeNodes::SetReady(const Json& pod, bool ready) {
-  const bool known = kube::Flag(pod, "/status/containerStatuses/0/ready") == ready;
+  const bool known = op::kube::Flag(pod, "/status/containerStatuses/0/ready") == ready;
   if (known && HasCondition(pod, "Ready", ready)) return;
-  const std::string now = kube::FormatTime(clock_.WallNow());
-  api_.Mutate(resources::kPods, kube::RefOf(pod), [&](Json& object) {
+  const std::string now = op::kube::FormatTime(clock_.WallNow());
+  api_.Mutate(resources::kPods, op::kube::RefOf(pod), [&](Json& object) {
     SetCondition(object, "Ready", ready, now);
     object["status"]["containerStatuses"][0]["ready"] = ready;
   });
 }
 
 std::string KubeNodes::ClaimOf(const Json& pod) const {
-  const Json* volumes = kube::Find(pod, "/spec/volumes");
+  const Json* volumes = op::kube::Find(pod, "/spec/volumes");
   if (volumes == nullptr) return {};
   for (const Json& volume : *volumes) {
-    const std::string claim = kube::Text(volume, "/persistentVolumeClaim/claimName");
-    if (!claim.empty() && kube::Text(volume, "/name") == "data") return claim;
+    const std::string claim = op::kube::Text(volume, "/persistentVolumeClaim/claimName");
+    if (!claim.empty() && op::kube::Text(volume, "/name") == "data") return claim;
   }
   return {};
 }
@@ -263,21 +266,21 @@ void KubeNodes::LoseVolume(const ObjectRef& claim) {
 
 void KubeNodes::StopNode(const std::string& node) {
   silent_.insert(node);
-  const std::string now = kube::FormatTime(clock_.WallNow());
+  const std::string now = op::kube::FormatTime(clock_.WallNow());
   // What the node controller writes about a kubelet that says nothing.
   api_.Mutate(resources::kNodes, {"", node},
               [&](Json& object) { SetCondition(object, "Ready", std::string("Unknown"), now); });
   for (const KubeObjectPtr& stored : api_.List(resources::kPods, "")) {
     const Json& pod = stored->json();
-    if (kube::Text(pod, "/spec/nodeName") != node) continue;
-    etcd_.Stop(kube::Uid(pod));
+    if (op::kube::Text(pod, "/spec/nodeName") != node) continue;
+    etcd_.Stop(op::kube::Uid(pod));
     SetReady(pod, false);
   }
 }
 
 void KubeNodes::StartNode(const std::string& node) {
   silent_.erase(node);
-  const std::string now = kube::FormatTime(clock_.WallNow());
+  const std::string now = op::kube::FormatTime(clock_.WallNow());
   api_.Mutate(resources::kNodes, {"", node},
               [&](Json& object) { SetCondition(object, "Ready", true, now); });
 }

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/etcd_world.h"
-#include "sim/kube_api.h"
+#include "tests/sim/etcd_world.h"
+#include "tests/sim/kube_api.h"
 
 namespace quorate::sim {
 
@@ -27,16 +27,16 @@ class KubeNodes {
   void Tick();
 
   // Pods that no such server runs in: nullopt while they run, else exit code and message.
-  std::function<std::optional<EtcdWorld::Exit>(const kube::Json& pod)> run_job;
+  std::function<std::optional<EtcdWorld::Exit>(const op::kube::Json& pod)> run_job;
   // Which pods are members. Default: a volume claim named data.
-  std::function<bool(const kube::Json& pod)> is_member;
+  std::function<bool(const op::kube::Json& pod)> is_member;
 
   // No claim is bound meanwhile: there is no such class, or no volume.
   void HoldClaims(bool hold) { hold_claims_ = hold; }
   // Claims are bound to volumes that a node keeps, from now on; they name it by its hostname label.
   void UseLocalVolumes() { local_volumes_ = true; }
   // The volume behind a claim is gone, with its data.
-  void LoseVolume(const kube::ObjectRef& claim);
+  void LoseVolume(const op::kube::ObjectRef& claim);
   // The node's kubelet is silent: its pods' fate is unknown, their servers stop.
   void StopNode(const std::string& node);
   void StartNode(const std::string& node);
@@ -48,17 +48,17 @@ class KubeNodes {
  private:
   void BindClaims();
   void GrowClaims();
-  void MakeLocalVolume(const kube::Json& claim);
+  void MakeLocalVolume(const op::kube::Json& claim);
   // Where a pod with this volume may be placed; a volume that is null binds it to no node.
-  std::vector<std::string> NodesFor(const kube::Json& volume) const;
-  void RunPod(const kube::Json& pod);
-  void Schedule(const kube::Json& pod);
+  std::vector<std::string> NodesFor(const op::kube::Json& volume) const;
+  void RunPod(const op::kube::Json& pod);
+  void Schedule(const op::kube::Json& pod);
   // How many members of the pod's cluster the node runs. The scheduler avoids them.
-  int Neighbours(const kube::Json& pod, const std::string& node) const;
-  void StartMember(const kube::Json& pod);
-  void EndPod(const kube::Json& pod);
-  void SetReady(const kube::Json& pod, bool ready);
-  std::string ClaimOf(const kube::Json& pod) const;  // name; empty: none
+  int Neighbours(const op::kube::Json& pod, const std::string& node) const;
+  void StartMember(const op::kube::Json& pod);
+  void EndPod(const op::kube::Json& pod);
+  void SetReady(const op::kube::Json& pod, bool ready);
+  std::string ClaimOf(const op::kube::Json& pod) const;  // name; empty: none
 
   KubeApi& api_;
   EtcdServers& etcd_;

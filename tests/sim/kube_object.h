@@ -10,16 +10,16 @@
 #include <string>
 #include <utility>
 
-#include "base/json_text.h"
-#include "kube/object.h"
+#include "foundation/base/json_text.h"
+#include "operator/kube/object.h"
 
 namespace quorate::sim {
 
 class KubeObject {
  public:
-  explicit KubeObject(kube::Json json) : json_(std::move(json)) {}
+  explicit KubeObject(op::kube::Json json) : json_(std::move(json)) {}
 
-  const kube::Json& json() const { return json_; }
+  const op::kube::Json& json() const { return json_; }
   const std::string& text() const {
     if (text_.empty()) text_ = DumpJson(json_);
     return text_;
@@ -27,7 +27,7 @@ class KubeObject {
   // As an item of a list of a built-in kind: the real server leaves apiVersion and kind out.
   const std::string& item_text() const {
     if (item_text_.empty()) {
-      kube::Json item = json_;
+      op::kube::Json item = json_;
       item.erase("apiVersion");
       item.erase("kind");
       item_text_ = DumpJson(item);
@@ -36,7 +36,7 @@ class KubeObject {
   }
 
  private:
-  const kube::Json json_;
+  const op::kube::Json json_;
   mutable std::string text_;
   mutable std::string item_text_;
 };

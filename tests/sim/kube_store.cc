@@ -1,20 +1,20 @@
-#include "sim/kube_store.h"
+#include "tests/sim/kube_store.h"
 
 #include <algorithm>
 #include <array>
 #include <cctype>
 #include <utility>
 
-#include "base/check.h"
-#include "sim/kube_names.h"
+#include "foundation/base/check.h"
+#include "tests/sim/kube_names.h"
 
 namespace quorate::sim {
 namespace {
 
-using kube::Json;
-using kube::ObjectRef;
-using kube::Resource;
-namespace resources = kube::resources;
+using op::kube::Json;
+using op::kube::ObjectRef;
+using op::kube::Resource;
+namespace resources = op::kube::resources;
 
 // "pods" or "etcdclusters.quorate.dev": how the server's texts name a kind.
 std::string QualifiedName(const Resource& resource) {
@@ -124,7 +124,7 @@ KubeStore::KubeStore(const io::Clock& clock, std::uint64_t seed) : clock_(clock)
     AddKind({resource, true, true, true});
   }
   for (const char* ns : {"default", "kube-system"}) {
-    Create(KindOf(kNamespaces), "", kube::MakeObject(kNamespaces, {"", ns}), {});
+    Create(KindOf(kNamespaces), "", op::kube::MakeObject(kNamespaces, {"", ns}), {});
   }
 }
 
@@ -181,18 +181,18 @@ KubeAnswer KubeStore::Create(const KubeKind& kind, const std::string& ns, Json o
                              const WriteContext& context) {
   const Resource& resource = kind.resource;
   if (KubeAnswer refused = CheckNamespace(kind, ns); refused.code != 200) return refused;
-  const std::string named = kube::Namespace(object);
+  const std::string named = op::kube::Namespace(object);
   if (resource.namespaced && !named.empty() && named != ns) {
     return Refuse(400, "BadRequest",
                   "the namespace of the provided object does not match the namespace sent on the "
                   "request");
   }
-  if (!kube::ResourceVersion(object).empty()) {
+  if (!op::kube::ResourceVersion(object).empty()) {
     return Refuse(500, "", "resourceVersion should not be set on objects to be created");
   }
   Json& meta = object["metadata"];
-  std::string name = kube::Name(object);
-  const std::string prefix = kube::Text(object, "/metadata/generateName");
+  std::string name = op::kube::Name(object);
+  const std::string prefix = op::kube::Text(object, "/metadata/generateName");
   while (name.empty() && !prefix.empty()) {
     static constexpr char kLetters[] = "bcdfghjklmnpqrstvwxz2456789";
     std::string tried = prefix;
@@ -219,7 +219,7 @@ KubeAnswer KubeStore::Create(const KubeKind& kind, const std::string& ns, Json o
                   QualifiedName(resource) + " \"" + name + "\" already exists");
   }
   meta["uid"] = NewUid();
-  meta["creationTimestamp"] = kube::FormatTime(clock_.WallNow());
+  meta["creationTimestamp"] = op::kube::FormatTime(clock_.WallNow());
   for (const char* field : {"deletionTimestamp", "managedFields", "generation"}) meta.erase(field);
   if (kind.generation) meta["generation"] = 1;
   if (kind.has_status) object.erase("status");
@@ -232,19 +232,19 @@ KubeAnswer KubeStore::Replace(const KubeKind& kind, const ObjectRef& ref, Json o
   const KubeObjectPtr found = Get(kind.resource, ref);
   if (found == nullptr) return NotFound(kind.resource, ref.name);
   const Json& live = found->json();
-  const std::string version = kube::ResourceVersion(object);
+  const std::string version = op::kube::ResourceVersion(object);
   if (version.empty() && kind.custom) {
     return Refuse(422, "Invalid",
                   QualifiedName(kind.resource) + " \"" + ref.name +
                       "\" is invalid: metadata.resourceVersion: Invalid value: 0: must be "
                       "specified for an update");
   }
-  if (!version.empty() && version != kube::ResourceVersion(live)) {
+  if (!version.empty() && version != op::kube::ResourceVersion(live)) {
     return Conflict(kind.resource, ref.name,
                     "the object has been modified; please apply your changes to the latest version "
                     "and try again");
   }
-  if (const std::string uid = kube::Uid(object); !uid.empty() && uid != kube::Uid(live)) {
+  if (const std::string uid = op::kube::Uid(object); !uid.empty() && uid != op::kube::Uid(live)) {
     return OtherUid(kind.resource, ref.name, uid);
   }
   return Store(kind, live, std::move(object), context, /*note_owner=*/true);
@@ -273,14 +273,14 @@ KubeAnswer KubeStore::Apply(const KubeKind& kind, const ObjectRef& ref, const Js
   if (found == nullptr && !context.subresource.empty()) return NotFound(kind.resource, ref.name);
   const Json none;
   const Json& live = found == nullptr ? none : found->json();
-  const std::string version = kube::ResourceVersion(object);
-  if (found != nullptr && !version.empty() && version != kube::ResourceVersion(live)) {
+  const std::string version = op::kube::ResourceVersion(object);
+  if (found != nullptr && !version.empty() && version != op::kube::ResourceVersion(live)) {
     return Conflict(kind.resource, ref.name,
                     "the object has been modified; please apply your changes to the latest version "
                     "and try again");
   }
-  const std::string uid = context.subresource.empty() ? kube::Uid(object) : "";
-  if (!uid.empty() && uid != kube::Uid(live)) {
+  const std::string uid = context.subresource.empty() ? op::kube::Uid(object) : "";
+  if (!uid.empty() && uid != op::kube::Uid(live)) {
     return found == nullptr ? Conflict(kind.resource, ref.name, "uid mismatch: no existing object")
                             : OtherUid(kind.resource, ref.name, uid);
   }
@@ -315,41 +315,41 @@ KubeAnswer KubeStore::Apply(const KubeKind& kind, const ObjectRef& ref, const Js
 KubeAnswer KubeStore::Delete(const KubeKind& kind, const ObjectRef& ref, const Json& options) {
   const Json* found = Find(kind.resource, ref);
   if (found == nullptr) return NotFound(kind.resource, ref.name);
-  const std::string uid = kube::Text(options, "/preconditions/uid");
-  const std::string version = kube::Text(options, "/preconditions/resourceVersion");
-  if (!uid.empty() && uid != kube::Uid(*found)) {
+  const std::string uid = op::kube::Text(options, "/preconditions/uid");
+  const std::string version = op::kube::Text(options, "/preconditions/resourceVersion");
+  if (!uid.empty() && uid != op::kube::Uid(*found)) {
     return Conflict(kind.resource, ref.name,
                     "Precondition failed: UID in precondition: " + uid +
-                        ", UID in object meta: " + kube::Uid(*found));
+                        ", UID in object meta: " + op::kube::Uid(*found));
   }
-  if (!version.empty() && version != kube::ResourceVersion(*found)) {
+  if (!version.empty() && version != op::kube::ResourceVersion(*found)) {
     return Conflict(kind.resource, ref.name,
                     "Precondition failed: resourceVersion in precondition: " + version +
-                        ", resourceVersion in object meta: " + kube::ResourceVersion(*found));
+                        ", resourceVersion in object meta: " + op::kube::ResourceVersion(*found));
   }
-  const std::string policy = kube::Text(options, "/propagationPolicy");
+  const std::string policy = op::kube::Text(options, "/propagationPolicy");
   Json object = *found;
-  if (policy == "Foreground" && !kube::HasFinalizer(object, kForeground)) {
+  if (policy == "Foreground" && !op::kube::HasFinalizer(object, kForeground)) {
     object["metadata"]["finalizers"].push_back(kForeground);
   }
   if (policy == "Orphan") {
     for (Table& table : tables_) {
       for (auto& [dependent_ref, dependent] : table.objects) {
-        if (kube::ControllerUid(dependent->json()) != kube::Uid(object)) continue;
+        if (op::kube::ControllerUid(dependent->json()) != op::kube::Uid(object)) continue;
         Json orphan = dependent->json();
         orphan["metadata"].erase("ownerReferences");
         dependent = std::make_shared<const KubeObject>(std::move(orphan));
       }
     }
   }
-  const Json* grace = kube::Find(options, "/gracePeriodSeconds");
+  const Json* grace = op::kube::Find(options, "/gracePeriodSeconds");
   const bool at_once = grace != nullptr && *grace == 0;
   const bool graceful = kind.resource == resources::kPods && !at_once &&
-                        !kube::Text(object, "/spec/nodeName").empty();
-  const Json* finalizers = kube::Find(object, "/metadata/finalizers");
+                        !op::kube::Text(object, "/spec/nodeName").empty();
+  const Json* finalizers = op::kube::Find(object, "/metadata/finalizers");
   const bool held = finalizers != nullptr && !finalizers->empty();
   if (!graceful && !held) {
-    const std::string gone_uid = kube::Uid(object);
+    const std::string gone_uid = op::kube::Uid(object);
     Remove(kind.resource, ref);
     return {200, Json{{"kind", "Status"},
                       {"apiVersion", "v1"},
@@ -357,11 +357,11 @@ KubeAnswer KubeStore::Delete(const KubeKind& kind, const ObjectRef& ref, const J
                       {"status", "Success"},
                       {"details", {{"name", ref.name}, {"uid", gone_uid}}}}};
   }
-  if (!kube::IsDeleting(object)) {
-    object["metadata"]["deletionTimestamp"] = kube::FormatTime(clock_.WallNow());
+  if (!op::kube::IsDeleting(object)) {
+    object["metadata"]["deletionTimestamp"] = op::kube::FormatTime(clock_.WallNow());
     object["metadata"]["deletionGracePeriodSeconds"] = graceful ? 30 : 0;
     if (kind.generation) {
-      object["metadata"]["generation"] = kube::Number(object, "/metadata/generation") + 1;
+      object["metadata"]["generation"] = op::kube::Number(object, "/metadata/generation") + 1;
     }
     Mutate(kind.resource, ref, [&object](Json& live) { live = object; });
     garbage_due_ = true;
@@ -386,7 +386,7 @@ bool KubeStore::Mutate(const Resource& resource, const ObjectRef& ref,
 KubeObjectPtr KubeStore::Keep(const Resource& resource, const ObjectRef& ref, Json object,
                               const KubeObjectPtr& before) {
   object["metadata"]["resourceVersion"] = std::to_string(++revision_);
-  garbage_due_ = garbage_due_ || kube::IsDeleting(object);
+  garbage_due_ = garbage_due_ || op::kube::IsDeleting(object);
   const auto kept = std::make_shared<const KubeObject>(std::move(object));
   TableOf(resource)[ref] = kept;
   history_.push_back({revision_, resource, before, kept, /*deleted=*/false});
@@ -399,7 +399,7 @@ bool KubeStore::Remove(const Resource& resource, const ObjectRef& ref) {
   if (it == table.end()) return false;
   const KubeObjectPtr before = it->second;
   Json last = before->json();
-  owners_.erase(kube::Uid(last));
+  owners_.erase(op::kube::Uid(last));
   table.erase(it);
   last["metadata"]["resourceVersion"] = std::to_string(++revision_);
   history_.push_back({revision_, resource, before,
@@ -424,7 +424,7 @@ KubeAnswer KubeStore::CheckNamespace(const KubeKind& kind, const std::string& ns
   if (!kind.resource.namespaced) return {};
   const Json* found = Find(resources::kNamespaces, {"", ns});
   if (found == nullptr) return NotFound(resources::kNamespaces, ns);
-  if (kube::IsDeleting(*found)) {
+  if (op::kube::IsDeleting(*found)) {
     KubeAnswer refused = Refuse(
         403, "Forbidden",
         "unable to create new content in namespace " + ns + " because it is being terminated");
@@ -438,8 +438,8 @@ KubeAnswer KubeStore::CheckNamespace(const KubeKind& kind, const std::string& ns
 }
 
 KubeAnswer KubeStore::Admit(const KubeKind& kind, const Json& object) const {
-  const std::string name = kube::Name(object);
-  for (const auto& [key, value] : kube::TextMap(object, "/metadata/labels")) {
+  const std::string name = op::kube::Name(object);
+  for (const auto& [key, value] : op::kube::TextMap(object, "/metadata/labels")) {
     if (IsLabelValue(value)) continue;
     return Refuse(422, "Invalid",
                   std::string(kind.resource.kind) + " \"" + name +
@@ -461,8 +461,8 @@ void KubeStore::ApplyDefaults(const KubeKind& kind, Json& object) {
     object["metadata"]["finalizers"].push_back(kClaimProtection);
     object["status"] = {{"phase", "Pending"}};
   }
-  if (resource == resources::kServices && kube::Text(object, "/spec/clusterIP").empty() &&
-      kube::Text(object, "/spec/type") != "ExternalName") {
+  if (resource == resources::kServices && op::kube::Text(object, "/spec/clusterIP").empty() &&
+      op::kube::Text(object, "/spec/type") != "ExternalName") {
     object["spec"]["clusterIP"] =
         "10.96." + std::to_string(prng_.Below(200)) + "." + std::to_string(1 + prng_.Below(250));
   }
@@ -504,29 +504,30 @@ KubeAnswer KubeStore::Store(const KubeKind& kind, const Json& live, Json object,
       object["metadata"].erase("finalizers");
     }
     for (const Json& finalizer : object["metadata"].value("finalizers", Json::array())) {
-      if (kube::IsDeleting(live) && !kube::HasFinalizer(live, finalizer.get<std::string>())) {
+      if (op::kube::IsDeleting(live) &&
+          !op::kube::HasFinalizer(live, finalizer.get<std::string>())) {
         return Refuse(422, "Invalid",
-                      std::string(resource.kind) + " \"" + kube::Name(live) +
+                      std::string(resource.kind) + " \"" + op::kube::Name(live) +
                           "\" is invalid: metadata.finalizers: Forbidden: no new finalizers can "
                           "be added if the object is being deleted");
       }
     }
     if (kind.generation && HasOtherSpec(live, object)) {
-      object["metadata"]["generation"] = kube::Number(live, "/metadata/generation") + 1;
+      object["metadata"]["generation"] = op::kube::Number(live, "/metadata/generation") + 1;
     }
-    if (object == live) return {200, {}, Get(resource, kube::RefOf(live))};
+    if (object == live) return {200, {}, Get(resource, op::kube::RefOf(live))};
     if (context.subresource.empty()) {
       if (KubeAnswer refused = Admit(kind, object); refused.code != 200) return refused;
     }
   }
   if (context.dry_run) return {live.is_null() ? 201 : 200, object};
-  const ObjectRef ref = kube::RefOf(object);
+  const ObjectRef ref = op::kube::RefOf(object);
   const KubeObjectPtr before = live.is_null() ? nullptr : Get(resource, ref);
   FieldOwners& owners = OwnersOf(object);  // from now on the object is known by its uid
   if (note_owner) owners.NoteWrite(live, object, context.manager, context.subresource);
-  const bool finished = !live.is_null() && kube::IsDeleting(object) &&
+  const bool finished = !live.is_null() && op::kube::IsDeleting(object) &&
                         !object["metadata"].contains("finalizers") &&
-                        kube::Number(object, "/metadata/deletionGracePeriodSeconds") == 0;
+                        op::kube::Number(object, "/metadata/deletionGracePeriodSeconds") == 0;
   if (finished) {
     TableOf(resource)[ref] = std::make_shared<const KubeObject>(object);
     Remove(resource, ref);
@@ -537,7 +538,7 @@ KubeAnswer KubeStore::Store(const KubeKind& kind, const Json& live, Json object,
 }
 
 FieldOwners& KubeStore::OwnersOf(const Json& object) {
-  return owners_[kube::Uid(object)];
+  return owners_[op::kube::Uid(object)];
 }
 
 std::string KubeStore::NewUid() {
@@ -549,12 +550,14 @@ std::string KubeStore::NewUid() {
 }
 
 bool KubeStore::ClaimInUse(const Json& claim) const {
-  for (const KubeObjectPtr& pod : List(resources::kPods, kube::Namespace(claim))) {
-    if (kube::Text(pod->json(), "/spec/nodeName").empty()) continue;  // one that ended counts, too
-    const Json* volumes = kube::Find(pod->json(), "/spec/volumes");
+  for (const KubeObjectPtr& pod : List(resources::kPods, op::kube::Namespace(claim))) {
+    if (op::kube::Text(pod->json(), "/spec/nodeName").empty())
+      continue;  // one that ended counts, too
+    const Json* volumes = op::kube::Find(pod->json(), "/spec/volumes");
     if (volumes == nullptr) continue;
     for (const Json& volume : *volumes) {
-      if (kube::Text(volume, "/persistentVolumeClaim/claimName") == kube::Name(claim)) return true;
+      if (op::kube::Text(volume, "/persistentVolumeClaim/claimName") == op::kube::Name(claim))
+        return true;
     }
   }
   return false;

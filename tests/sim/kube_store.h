@@ -19,12 +19,12 @@
 #include <unordered_map>
 #include <vector>
 
-#include "io/clock.h"
-#include "kube/object.h"
-#include "kube/resource.h"
-#include "sim/kube_apply.h"
-#include "sim/kube_object.h"
-#include "sim/prng.h"
+#include "foundation/io/clock.h"
+#include "operator/kube/object.h"
+#include "operator/kube/resource.h"
+#include "tests/sim/kube_apply.h"
+#include "tests/sim/kube_object.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim {
 
@@ -36,7 +36,7 @@ inline constexpr const char* kForeground = "foregroundDeletion";
 inline constexpr const char* kPerson = "person";
 
 struct KubeKind {
-  kube::Resource resource;
+  op::kube::Resource resource;
   bool custom = false;      // defined by a CustomResourceDefinition
   bool has_status = true;   // status is a subresource of its own
   bool generation = false;  // metadata.generation counts changes of the spec
@@ -45,17 +45,17 @@ struct KubeKind {
 // What the server answers: a stored object, or something made for this answer.
 struct KubeAnswer {
   int code = 200;
-  kube::Json body = {};
+  op::kube::Json body = {};
   KubeObjectPtr object = nullptr;  // has precedence
 
-  const kube::Json& json() const { return object ? object->json() : body; }
+  const op::kube::Json& json() const { return object ? object->json() : body; }
 };
 
 KubeAnswer Refuse(int code, std::string_view reason, const std::string& message);
 
 struct KubeEvent {
   std::uint64_t revision = 0;
-  kube::Resource resource;
+  op::kube::Resource resource;
   KubeObjectPtr before;  // nullptr when the object is new
   KubeObjectPtr after;   // the last state, with the deletion's own revision, when it is gone
   bool deleted = false;
@@ -68,40 +68,42 @@ class KubeStore {
   void AddKind(KubeKind kind);
   // Asked before anything is stored, in dry runs too: why the object is refused with 403; "": it is
   // not.
-  using Admission = std::function<std::string(const kube::Resource&, const kube::Json&)>;
+  using Admission = std::function<std::string(const op::kube::Resource&, const op::kube::Json&)>;
   void SetAdmission(Admission admission) { admission_ = std::move(admission); }
   const KubeKind* FindKind(std::string_view group, std::string_view version,
                            std::string_view plural) const;
   // REQUIRES: the kind is known.
-  const KubeKind& KindOf(const kube::Resource& resource) const;
+  const KubeKind& KindOf(const op::kube::Resource& resource) const;
 
   // nullptr: there is none.
-  KubeObjectPtr Get(const kube::Resource& resource, const kube::ObjectRef& ref) const;
-  const kube::Json* Find(const kube::Resource& resource, const kube::ObjectRef& ref) const;
+  KubeObjectPtr Get(const op::kube::Resource& resource, const op::kube::ObjectRef& ref) const;
+  const op::kube::Json* Find(const op::kube::Resource& resource,
+                             const op::kube::ObjectRef& ref) const;
   // Sorted by namespace and name; ns "" means all.
-  std::vector<KubeObjectPtr> List(const kube::Resource& resource, std::string_view ns) const;
+  std::vector<KubeObjectPtr> List(const op::kube::Resource& resource, std::string_view ns) const;
 
   struct WriteContext {
     std::string manager = "test";
     std::string subresource;  // "status" or empty
     bool dry_run = false;
   };
-  KubeAnswer Create(const KubeKind& kind, const std::string& ns, kube::Json object,
+  KubeAnswer Create(const KubeKind& kind, const std::string& ns, op::kube::Json object,
                     const WriteContext& context);
-  KubeAnswer Replace(const KubeKind& kind, const kube::ObjectRef& ref, kube::Json object,
+  KubeAnswer Replace(const KubeKind& kind, const op::kube::ObjectRef& ref, op::kube::Json object,
                      const WriteContext& context);
-  KubeAnswer Patch(const KubeKind& kind, const kube::ObjectRef& ref, const kube::Json& patch,
-                   bool merge, const WriteContext& context);
-  KubeAnswer Apply(const KubeKind& kind, const kube::ObjectRef& ref, const kube::Json& object,
-                   bool force, const WriteContext& context);
-  KubeAnswer Delete(const KubeKind& kind, const kube::ObjectRef& ref, const kube::Json& options);
+  KubeAnswer Patch(const KubeKind& kind, const op::kube::ObjectRef& ref,
+                   const op::kube::Json& patch, bool merge, const WriteContext& context);
+  KubeAnswer Apply(const KubeKind& kind, const op::kube::ObjectRef& ref,
+                   const op::kube::Json& object, bool force, const WriteContext& context);
+  KubeAnswer Delete(const KubeKind& kind, const op::kube::ObjectRef& ref,
+                    const op::kube::Json& options);
 
   // A change by another component (kubelet, scheduler, a person): no rules, but a revision and an
   // event. False when the object is not there.
-  bool Mutate(const kube::Resource& resource, const kube::ObjectRef& ref,
-              const std::function<void(kube::Json&)>& change);
+  bool Mutate(const op::kube::Resource& resource, const op::kube::ObjectRef& ref,
+              const std::function<void(op::kube::Json&)>& change);
   // Gone at once, finalizers or not.
-  bool Remove(const kube::Resource& resource, const kube::ObjectRef& ref);
+  bool Remove(const op::kube::Resource& resource, const op::kube::ObjectRef& ref);
 
   // What the garbage collector and the claim protection controller of a real cluster would do now.
   void CollectGarbage();
@@ -112,26 +114,26 @@ class KubeStore {
   void Compact();
 
  private:
-  using Objects = std::map<kube::ObjectRef, KubeObjectPtr>;
+  using Objects = std::map<op::kube::ObjectRef, KubeObjectPtr>;
   struct Table {
     KubeKind kind;
     Objects objects;
   };
 
   // nullptr: the kind is not known.
-  const Table* FindTable(const kube::Resource& resource) const;
-  Objects& TableOf(const kube::Resource& resource);
-  KubeObjectPtr Keep(const kube::Resource& resource, const kube::ObjectRef& ref, kube::Json object,
-                     const KubeObjectPtr& before);
+  const Table* FindTable(const op::kube::Resource& resource) const;
+  Objects& TableOf(const op::kube::Resource& resource);
+  KubeObjectPtr Keep(const op::kube::Resource& resource, const op::kube::ObjectRef& ref,
+                     op::kube::Json object, const KubeObjectPtr& before);
   bool CollectOne(const KubeKind& kind, const KubeObjectPtr& object);
   KubeAnswer CheckNamespace(const KubeKind& kind, const std::string& ns) const;
-  KubeAnswer Admit(const KubeKind& kind, const kube::Json& object) const;
-  void ApplyDefaults(const KubeKind& kind, kube::Json& object);
-  KubeAnswer Store(const KubeKind& kind, const kube::Json& live, kube::Json object,
+  KubeAnswer Admit(const KubeKind& kind, const op::kube::Json& object) const;
+  void ApplyDefaults(const KubeKind& kind, op::kube::Json& object);
+  KubeAnswer Store(const KubeKind& kind, const op::kube::Json& live, op::kube::Json object,
                    const WriteContext& context, bool note_owner);
-  FieldOwners& OwnersOf(const kube::Json& object);
+  FieldOwners& OwnersOf(const op::kube::Json& object);
   std::string NewUid();
-  bool ClaimInUse(const kube::Json& claim) const;
+  bool ClaimInUse(const op::kube::Json& claim) const;
   bool DeleteDependents(const std::string& owner_uid);  // false while one of them blocks
 
   const io::Clock& clock_;

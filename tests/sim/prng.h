@@ -1,7 +1,7 @@
 // Prng: splitmix64 as an io::Random. The same seed gives the same run on every machine.
 #pragma once
 
-#include "io/random.h"
+#include "foundation/io/random.h"
 
 namespace quorate::sim {
 

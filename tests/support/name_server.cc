@@ -1,4 +1,4 @@
-#include "support/name_server.h"
+#include "tests/support/name_server.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>

@@ -1,4 +1,4 @@
-#include "support/root.h"
+#include "tests/support/root.h"
 
 namespace quorate::test {
 

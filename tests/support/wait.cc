@@ -1,4 +1,4 @@
-#include "support/wait.h"
+#include "tests/support/wait.h"
 
 #include <thread>
 

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tidy/sources.h"
+#include "tests/tidy/sources.h"
 
 namespace quorate::tidy {
 namespace {
@@ -17,7 +17,7 @@ constexpr std::size_t kDataMembersMax = 25;
 
 // Classes that have more, with what they have now. The figure follows the class down, never up.
 const std::map<std::string, std::size_t> kLargerClasses = {
-    {"node::Driver", 30},
+    {"server/node::Driver", 30},
 };
 
 struct Class {
@@ -36,7 +36,7 @@ std::vector<std::string_view> TokensOf(const std::vector<std::string>& lines) {
   std::vector<std::string_view> tokens;
   bool continued = false;
   for (const std::string& line : lines) {
-    const std::string_view code = Divide(line).code;
+    const std::string_view code = SplitComment(line).code;
     const bool preprocessor = continued || code.starts_with('#');
     continued = preprocessor && code.ends_with('\\');
     for (std::size_t i = 0; i < code.size() && !preprocessor;) {
@@ -197,7 +197,7 @@ TEST(ClassesTest, HaveFewDataMembers) {
     const ClassReader reader(file.lines);
     for (const Class& found : reader.classes()) {
       if (found.plain || found.data_members <= kDataMembersMax) continue;
-      const std::string name = file.room + "::" + found.name;
+      const std::string name = file.library + "::" + found.name;
       larger.insert(name);
       const auto known = kLargerClasses.find(name);
       EXPECT_EQ(found.data_members, known == kLargerClasses.end() ? kDataMembersMax : known->second)

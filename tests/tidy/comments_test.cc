@@ -12,8 +12,8 @@
 #include <utility>
 #include <vector>
 
-#include "support/root.h"
-#include "tidy/sources.h"
+#include "tests/support/root.h"
+#include "tests/tidy/sources.h"
 
 namespace quorate::tidy {
 namespace {
@@ -61,7 +61,8 @@ class Names {
         if (file.path != "tests/tidy/comments_test.cc") AddFile(file);
       }
     }
-    for (const char* tree : {"foundation", "server", "operator", "ctl", "tests", "crds"}) {
+    for (const char* tree :
+         {"foundation", "server", "backup", "operator", "ctl", "tests", "crds"}) {
       for (const auto& entry : fs::recursive_directory_iterator(test::SourceRoot() + "/" + tree)) {
         static const std::set<std::string> kRead = {".cmake", ".def", ".proto", ".yaml"};
         const fs::path& path = entry.path();
@@ -105,7 +106,7 @@ class Names {
     Words& words = files_.emplace_back();
     for (const std::string& line : file.lines) {
       bool declares = false;
-      for (const std::string_view word : WordsOf(Divide(line).code)) {
+      for (const std::string_view word : WordsOf(SplitComment(line).code)) {
         words.insert(word);
         words_.insert(word);
         if (declares) declared_[word].push_back(&words);
@@ -192,7 +193,7 @@ std::vector<std::pair<std::size_t, std::string_view>> CommentsOf(const File& fil
   std::vector<std::pair<std::size_t, std::string_view>> comments;
   bool source = false;
   for (std::size_t i = 0; i < file.lines.size(); ++i) {
-    const std::string_view comment = Divide(file.lines[i]).comment;
+    const std::string_view comment = SplitComment(file.lines[i]).comment;
     const std::string_view label = comment.substr(0, comment.find(':'));
     const bool labelled = label.size() > 1 && label.size() < comment.size() && IsUpper(label[1]) &&
                           label.find(' ', 1) == std::string_view::npos;

@@ -13,5 +13,5 @@ case ${1:-} in
   -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 0 ;;
   *) printf "format.sh does not know '%s'; see %s --help\n" "$1" "$0" >&2; exit 2 ;;
 esac
-find foundation server operator ctl tests \( -name '*.cc' -o -name '*.h' \) -print0 |
+find foundation server backup operator ctl tests \( -name '*.cc' -o -name '*.h' \) -print0 |
   xargs -0 -P 2 -n 50 clang-format "${mode[@]}"

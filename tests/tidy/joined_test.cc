@@ -10,8 +10,8 @@
 #include <string_view>
 #include <vector>
 
-#include "support/root.h"
-#include "tidy/sources.h"
+#include "tests/support/root.h"
+#include "tests/tidy/sources.h"
 
 namespace quorate::tidy {
 namespace {
@@ -22,7 +22,7 @@ std::set<std::string> OwnFunctions(const std::vector<std::string>& lines) {
   bool inside = false;
   for (const std::string& line : lines) {
     if (line == "namespace {" || line == "}  // namespace") inside = line.back() == '{';
-    const std::size_t open = Divide(line).code.find_first_of("(={");
+    const std::size_t open = SplitComment(line).code.find_first_of("(={");
     if (!inside || open == std::string::npos || line[open] != '(') continue;
     if (!IsWordChar(line.front()) && line.front() != '[') continue;
     const std::string_view head = std::string_view(line).substr(0, open);

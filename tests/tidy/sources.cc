@@ -1,11 +1,10 @@
-#include "tidy/sources.h"
+#include "tests/tidy/sources.h"
 
 #include <cctype>
 #include <fstream>
 #include <initializer_list>
-#include <iterator>
 
-#include "support/root.h"
+#include "tests/support/root.h"
 
 namespace quorate::tidy {
 namespace {
@@ -20,8 +19,9 @@ std::vector<File> Collect(std::initializer_list<const char*> trees) {
       const std::string extension = entry.path().extension();
       if (extension != ".h" && extension != ".cc") continue;
       const fs::path path = fs::relative(entry.path(), root);
-      const std::string folder = *std::next(path.begin());
-      found.push_back({path, tree, RoomName(tree, folder), LinesOf(entry.path())});
+      const fs::path folder = path.parent_path();
+      found.push_back({path, folder.filename() == "rules" ? folder.parent_path() : folder,
+                       LinesOf(entry.path())});
     }
   }
   return found;
@@ -36,12 +36,9 @@ std::vector<std::string> LinesOf(const fs::path& path) {
   return lines;
 }
 
-std::string RoomName(const std::string& tree, const std::string& folder) {
-  return tree == "operator" || tree == "ctl" ? tree + "_" + folder : folder;
-}
-
 const std::vector<File>& Files() {
-  static const std::vector<File> files = Collect({"foundation", "server", "operator", "ctl"});
+  static const std::vector<File> files =
+      Collect({"foundation", "server", "backup", "operator", "ctl"});
   return files;
 }
 
@@ -50,7 +47,7 @@ const std::vector<File>& TestFiles() {
   return files;
 }
 
-Line Divide(std::string_view line) {
+Line SplitComment(std::string_view line) {
   char quote = 0;
   for (std::size_t i = 0; i < line.size(); ++i) {
     const char c = line[i];

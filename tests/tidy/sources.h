@@ -11,8 +11,7 @@ namespace quorate::tidy {
 
 struct File {
   std::filesystem::path path;  // from the root
-  std::string tree;            // foundation, server, operator, ctl, tests
-  std::string room;            // as QUORATE_EDGES names it
+  std::string library;         // its directory
   std::vector<std::string> lines;
 
   bool IsHeader() const { return path.extension() == ".h"; }
@@ -20,8 +19,6 @@ struct File {
 };
 
 std::vector<std::string> LinesOf(const std::filesystem::path& path);
-
-std::string RoomName(const std::string& tree, const std::string& folder);
 
 // Every source file of the production trees.
 const std::vector<File>& Files();
@@ -34,7 +31,7 @@ struct Line {
   std::string_view comment;  // without its "//"
 };
 
-Line Divide(std::string_view line);
+Line SplitComment(std::string_view line);
 
 bool IsWordChar(char c);  // of a name in C++
 

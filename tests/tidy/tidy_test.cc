@@ -1,5 +1,5 @@
-// The house rules that no compiler checks: sizes, first lines, doors, vendors, and which room may
-// include which. Runs as an ordinary test, so the rules need no second tool. A finding names file
+// The rules that neither the compiler nor the build checks: sizes, first lines, I/O and vendor
+// headers. Runs as an ordinary test, so the rules need no second tool. A finding names file
 // and line and the rule's reason.
 
 #include <gtest/gtest.h>
@@ -8,12 +8,11 @@
 #include <map>
 #include <regex>
 #include <set>
-#include <sstream>
 #include <string>
 #include <vector>
 
-#include "support/root.h"
-#include "tidy/sources.h"
+#include "tests/support/root.h"
+#include "tests/tidy/sources.h"
 
 namespace quorate::tidy {
 namespace {
@@ -23,24 +22,8 @@ constexpr std::size_t kFileLinesMax = 600;
 constexpr std::size_t kHeaderLinesMax = 300;
 constexpr std::size_t kFunctionLinesMax = 70;
 
-// QUORATE_EDGES of the build itself: room -> rooms it may include; "*" for an app.
-std::map<std::string, std::set<std::string>> Edges() {
-  std::map<std::string, std::set<std::string>> edges;
-  const std::regex row(R"re(^\s*"([a-z0-9_]+):([a-z0-9_,*]*)"$)re");
-  for (const std::string& line :
-       LinesOf(test::SourceRoot() + "/foundation/cmake/QuorateRooms.cmake")) {
-    std::smatch match;
-    if (!std::regex_match(line, match, row)) continue;
-    std::stringstream list(match[2]);
-    auto& allowed = edges[match[1]];
-    for (std::string room; std::getline(list, room, ',');) allowed.insert(room);
-  }
-  return edges;
-}
-
 TEST(TidyTest, ThereIsSomethingToCheck) {
   EXPECT_GT(Files().size(), 100U);
-  EXPECT_GT(Edges().size(), 30U);
 }
 
 TEST(TidyTest, LinesFitThePage) {
@@ -92,39 +75,38 @@ TEST(TidyTest, FunctionsFitAScreen) {
   }
 }
 
-TEST(TidyTest, RoomsIncludeOnlyDownward) {
-  const auto edges = Edges();
-  const std::regex include(R"re(^#include "([a-z0-9_]+)/.*")re");
+// The build checks which libraries include which (foundation/cmake/CheckIncludes.cmake). That works
+// only for directories that define a library.
+TEST(TidyTest, EveryFileBelongsToALibrary) {
   for (const File& file : Files()) {
-    ASSERT_TRUE(edges.contains(file.room))
-        << file.path << ": room '" << file.room << "' is not in QUORATE_EDGES";
-    const auto& allowed = edges.at(file.room);
-    if (allowed.contains("*")) continue;
-    for (std::size_t i = 0; i < file.lines.size(); ++i) {
-      std::smatch match;
-      if (!std::regex_search(file.lines[i], match, include)) continue;
-      const std::string folder = match[1];
-      if (RoomName(file.tree, folder) == file.room) continue;
-      const bool fine = allowed.contains(RoomName(file.tree, folder)) || allowed.contains(folder);
-      EXPECT_TRUE(fine) << file.At(i) << ": " << file.room << " may not include " << folder;
-    }
+    const auto lines = LinesOf(test::SourceRoot() + "/" + file.library + "/CMakeLists.txt");
+    const auto defines = [](const std::string& line) {
+      return line.starts_with("quorate_library(");
+    };
+    EXPECT_TRUE(file.library == "foundation/proto" || std::ranges::any_of(lines, defines))
+        << file.path;
   }
 }
 
-// Vendor header prefix -> the rooms whose .cc files may include it.
+// Vendor header prefix -> the libraries whose .cc files may include it.
 const std::map<std::string, std::set<std::string>> kVendorOwners = {
-    {"rocksdb/", {"storage"}},
-    {"nghttp2/", {"rpc", "discovery"}},
-    {"boost/", {"net", "rpc", "operator_kube"}},
-    {"openssl/", {"net", "rpc", "base", "auth", "operator_kube", "operator_tls", "ctl_backup"}},
-    {"crypt.h", {"auth"}},
-    {"grpcpp/", {"etcdclient"}},
-    {"cpprest/", {"operator_kube"}},
-    {"spdlog/", {"base"}},
-    {"curl/", {"ctl_objectstore"}},
-    {"zstd", {"ctl_backup"}},
-    {"zlib.h", {"rpc", "ctl_backup"}},
-    {"yaml-cpp/", {"config", "operator_kube", "ctl_commands"}},
+    {"rocksdb/", {"server/storage"}},
+    {"nghttp2/", {"server/rpc", "server/discovery"}},
+    {"boost/", {"foundation/net", "foundation/http", "server/rpc", "operator/kube"}},
+    {"openssl/",
+     {"foundation/tls", "server/rpc", "foundation/base", "server/auth", "operator/kube",
+      "operator/pki", "backup/codec"}},
+    {"crypt.h", {"server/auth"}},
+    {"grpcpp/", {"foundation/etcdclient"}},
+    {"cpprest/", {"operator/kube"}},
+    {"spdlog/", {"foundation/base"}},
+    {"curl/", {"backup/objectstore"}},
+    {"pugixml", {"backup/objectstore"}},
+    {"cctz/", {"operator/schedule"}},
+    {"CLI/", {"operator/config"}},
+    {"zstd", {"backup/codec"}},
+    {"zlib.h", {"server/rpc", "backup/codec"}},
+    {"yaml-cpp/", {"server/config", "operator/kube"}},
 };
 
 TEST(TidyTest, VendorHeadersStayWithTheirOwners) {
@@ -136,25 +118,28 @@ TEST(TidyTest, VendorHeadersStayWithTheirOwners) {
       const std::string header = match[1];
       for (const auto& [prefix, owners] : kVendorOwners) {
         if (!header.starts_with(prefix)) continue;
-        EXPECT_TRUE(owners.contains(file.room))
-            << file.At(i) << ": " << header << " belongs to other rooms";
+        EXPECT_TRUE(owners.contains(file.library))
+            << file.At(i) << ": " << header << " belongs to other libraries";
       }
     }
   }
 }
 
-// Rooms that are doors to the world or put programs together, and what runs several things side by
-// side: controllers, typed watches, and backups or archives whose store is slow.
+// Libraries that implement the I/O interfaces or put programs together, and what runs several
+// things side by side: controllers, typed watches, and backups or archives whose store is slow.
 bool TouchesTheWorld(const File& file) {
   const std::string path = file.path.string();
-  if (path == "operator/runtime/control_loops.cc" || path == "ctl/commands/watch_command.cc" ||
-      path.starts_with("ctl/backup/read_ahead.") || path.starts_with("ctl/backup/store_pool.") ||
-      path.starts_with("ctl/backup/archive_copier.")) {
+  if (path == "operator/runtime/control_loops.cc" || path == "ctl/etcd_commands/watch_command.cc" ||
+      path.starts_with("backup/codec/read_ahead.") ||
+      path.starts_with("backup/archive/store_pool.") ||
+      path.starts_with("backup/archive/archive_copier.")) {
     return true;
   }
-  static const std::set<std::string> kRooms = {
-      "io", "net", "rpc", "etcdclient", "operator_kube", "app", "operator_app", "ctl_app"};
-  return kRooms.contains(file.room);
+  static const std::set<std::string> kLibraries = {
+      "foundation/io", "foundation/net", "foundation/tls",   "foundation/etcdclient",
+      "server/rpc",    "server/process", "server/listeners", "server/app",
+      "operator/kube", "operator/app",   "ctl/app"};
+  return kLibraries.contains(file.library);
 }
 
 TEST(TidyTest, OnlyDoorsTouchTheWorld) {
@@ -164,7 +149,7 @@ TEST(TidyTest, OnlyDoorsTouchTheWorld) {
   for (const File& file : Files()) {
     if (TouchesTheWorld(file)) continue;
     for (std::size_t i = 0; i < file.lines.size(); ++i) {
-      const std::string code(Divide(file.lines[i]).code);
+      const std::string code(SplitComment(file.lines[i]).code);
       EXPECT_FALSE(std::regex_search(code, banned)) << file.At(i) << ": " << file.lines[i];
     }
   }

@@ -4,9 +4,9 @@
 
 #include <filesystem>
 
-#include "etcdclient/client.h"
-#include "peers/etcd.h"
-#include "support/root.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
 
 namespace quorate::test {
 namespace {

@@ -1,4 +1,4 @@
-#include "conformance/requests/cluster.h"
+#include "tests/conformance/requests/cluster.h"
 
 #include <arpa/inet.h>
 #include <netinet/in.h>
@@ -11,8 +11,8 @@
 #include <mutex>
 #include <utility>
 
-#include "foundation/net/fixture.h"
-#include "support/wait.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

@@ -12,9 +12,9 @@
 #include <string>
 #include <vector>
 
-#include "conformance/requests/shape.h"
-#include "etcdclient/client.h"
-#include "peers/etcd.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/conformance/requests/shape.h"
+#include "tests/peers/etcd.h"
 
 namespace quorate::test {
 

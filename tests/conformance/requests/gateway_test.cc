@@ -6,11 +6,11 @@
 #include <future>
 #include <regex>
 
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "peers/etcd.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/event_loop.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -96,17 +96,17 @@ class JsonGatewayTest : public testing::Test {
 
   // Status, headers and body, without what differs between two runs of the same server.
   std::string Ask(const EtcdServer& server, const std::string& method, const Post& post,
-                  net::Headers headers = {}) {
+                  http::Headers headers = {}) {
     return Ask(server.endpoint(), method, post, std::move(headers));
   }
   std::string Ask(const std::string& endpoint, const std::string& method, const Post& post,
-                  net::Headers headers = {}) {
-    net::HttpClient client(loop_, {});
-    std::promise<Result<net::HttpResponse>> promise;
+                  http::Headers headers = {}) {
+    http::HttpClient client(loop_, {});
+    std::promise<Result<http::HttpResponse>> promise;
     client.Fetch(net::ParseHostPort(endpoint).value(),
                  {method, post.path, std::move(headers), post.body}, std::chrono::seconds(20),
                  1 << 20,
-                 [&](Result<net::HttpResponse> answer) { promise.set_value(std::move(answer)); });
+                 [&](Result<http::HttpResponse> answer) { promise.set_value(std::move(answer)); });
     const auto answer = promise.get_future().get();
     if (!answer.ok()) return answer.error().message;
     std::string text = std::to_string(answer->status) + "\n";
@@ -143,7 +143,7 @@ TEST_F(JsonGatewayTest, AnswersAreThoseOfEtcd) {
     EXPECT_EQ(Ask(*ours_, method, range), Ask(*etcd_, method, range)) << method;
   }
   for (const char* token : {"wrong", "Bearer wrong"}) {
-    const net::Headers headers = {{"Authorization", token}};
+    const http::Headers headers = {{"Authorization", token}};
     EXPECT_EQ(Ask(*ours_, "POST", range, headers), Ask(*etcd_, "POST", range, headers)) << token;
   }
 }
@@ -154,7 +154,7 @@ TEST_F(JsonGatewayTest, AWatchHearsTheSame) {
   const auto listen = [this](const EtcdServer& server) {
     const net::Endpoint endpoint = net::ParseHostPort(server.endpoint()).value();
     Ask(server, "POST", {"/v3/kv/put", R"({"key":"Zm9v","value":"YmFy"})"});
-    net::HttpClient client(loop_, {});
+    http::HttpClient client(loop_, {});
     std::promise<std::string> heard;
     auto call = client.Start(
         endpoint,

@@ -1,4 +1,4 @@
-#include "conformance/requests/maker.h"
+#include "tests/conformance/requests/maker.h"
 
 #include <google/protobuf/descriptor.h>
 
@@ -6,7 +6,7 @@
 #include <array>
 #include <limits>
 
-#include "conformance/requests/boxed.h"
+#include "tests/conformance/requests/boxed.h"
 
 namespace quorate::test {
 namespace {
@@ -21,7 +21,7 @@ const std::array<const char*, 8> kUrls = {
 
 // A transaction that reads a revision which it makes itself, or one that is compacted, fails on the
 // member that was asked and succeeds on the others: etcd's members differ from then on.
-void ReadWhatIsThere(etcdserverpb::TxnRequest& txn, const Known& known) {
+void ReadWhatIsThere(etcdserverpb::TxnRequest& txn, const ObservedState& known) {
   for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
     for (etcdserverpb::RequestOp& operation : *operations) {
       if (operation.has_request_txn()) ReadWhatIsThere(*operation.mutable_request_txn(), known);
@@ -58,7 +58,7 @@ void WriteWithoutReading(etcdserverpb::TxnRequest& txn) {
 }
 
 // What would end the cluster, or differ by chance, is asked in another way.
-void Tame(Message& message, const Known& known) {
+void Tame(Message& message, const ObservedState& known) {
   if (auto* grant = dynamic_cast<etcdserverpb::LeaseGrantRequest*>(&message)) {
     if (grant->id() == 0) grant->set_id(100);  // the server would draw one
   } else if (auto* add = dynamic_cast<etcdserverpb::MemberAddRequest*>(&message)) {
@@ -96,7 +96,7 @@ void Tame(Message& message, const Known& known) {
 
 }  // namespace
 
-Step RequestMaker::Next(const Known& known) {
+Step RequestMaker::Next(const ObservedState& known) {
   Step step;
   if (queue_requests_.running() || random_.Draw(100) == 0) {
     user_requests_.SignAsRoot(known, step);
@@ -122,7 +122,7 @@ Step RequestMaker::Next(const Known& known) {
   return step;
 }
 
-std::unique_ptr<Message> RequestMaker::MakeMessage(const Known& known, Step& step) {
+std::unique_ptr<Message> RequestMaker::MakeMessage(const ObservedState& known, Step& step) {
   // Shares in a thousand: of requests for keys, and then of those about users.
   const int keys = known.shape.users ? 660 : 790;
   const auto dice = random_.Draw(1000);
@@ -147,7 +147,7 @@ std::unique_ptr<Message> RequestMaker::MakeMessage(const Known& known, Step& ste
   return MakeMember(known, step.path);
 }
 
-std::unique_ptr<Message> RequestMaker::MakeKv(const Known& known, std::string& path) {
+std::unique_ptr<Message> RequestMaker::MakeKv(const ObservedState& known, std::string& path) {
   const auto dice = random_.Draw(100);
   path = "/etcdserverpb.KV/";
   if (dice < 28) {
@@ -210,7 +210,7 @@ std::unique_ptr<Message> RequestMaker::MakeLease(std::string& path) {
   }
 }
 
-std::unique_ptr<Message> RequestMaker::MakeWatch(const Known& known) {
+std::unique_ptr<Message> RequestMaker::MakeWatch(const ObservedState& known) {
   etcdserverpb::WatchRequest watch;
   const auto dice = random_.Draw(10);
   if (dice < 6) {
@@ -235,7 +235,7 @@ std::unique_ptr<Message> RequestMaker::MakeWatch(const Known& known) {
   return Boxed(watch);
 }
 
-std::unique_ptr<Message> RequestMaker::MakeUpkeep(const Known& known, std::string& path) {
+std::unique_ptr<Message> RequestMaker::MakeUpkeep(const ObservedState& known, std::string& path) {
   path = "/etcdserverpb.Maintenance/";
   const auto dice = random_.Draw(20);
   if (dice < 9) {
@@ -275,7 +275,7 @@ std::unique_ptr<Message> RequestMaker::MakeUpkeep(const Known& known, std::strin
   return Boxed(alarm);
 }
 
-std::unique_ptr<Message> RequestMaker::MakeMember(const Known& known, std::string& path) {
+std::unique_ptr<Message> RequestMaker::MakeMember(const ObservedState& known, std::string& path) {
   const auto id = static_cast<std::uint64_t>(random_.Draw(5));
   const auto urls = [&](auto& request) {
     for (auto n = random_.Draw(3); n > 0; --n) {

@@ -7,11 +7,11 @@
 #include <string>
 #include <utility>
 
-#include "conformance/random_requests.h"
-#include "conformance/requests/known.h"
-#include "conformance/requests/queue_requests.h"
-#include "conformance/requests/step.h"
-#include "conformance/requests/user_requests.h"
+#include "tests/conformance/random_requests.h"
+#include "tests/conformance/requests/observed_state.h"
+#include "tests/conformance/requests/queue_requests.h"
+#include "tests/conformance/requests/step.h"
+#include "tests/conformance/requests/user_requests.h"
 
 namespace quorate::test {
 
@@ -21,17 +21,17 @@ class RequestMaker {
  public:
   explicit RequestMaker(unsigned seed) : random_(seed) {}
 
-  Step Next(const Known& known);
+  Step Next(const ObservedState& known);
 
  private:
   using Message = google::protobuf::Message;
 
-  std::unique_ptr<Message> MakeKv(const Known& known, std::string& path);
+  std::unique_ptr<Message> MakeKv(const ObservedState& known, std::string& path);
   std::unique_ptr<Message> MakeLease(std::string& path);
-  std::unique_ptr<Message> MakeWatch(const Known& known);
-  std::unique_ptr<Message> MakeMessage(const Known& known, Step& step);
-  std::unique_ptr<Message> MakeUpkeep(const Known& known, std::string& path);
-  std::unique_ptr<Message> MakeMember(const Known& known, std::string& path);
+  std::unique_ptr<Message> MakeWatch(const ObservedState& known);
+  std::unique_ptr<Message> MakeMessage(const ObservedState& known, Step& step);
+  std::unique_ptr<Message> MakeUpkeep(const ObservedState& known, std::string& path);
+  std::unique_ptr<Message> MakeMember(const ObservedState& known, std::string& path);
   // Sets something in the message to what no proper client would send.
   void Spoil(Message& message);
   void SpoilList(Message& message, const google::protobuf::FieldDescriptor& field);

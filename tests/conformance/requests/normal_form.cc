@@ -1,4 +1,4 @@
-#include "conformance/requests/normal_form.h"
+#include "tests/conformance/requests/normal_form.h"
 
 #include <algorithm>
 #include <set>

@@ -1,11 +1,11 @@
-#include "conformance/requests/pair.h"
+#include "tests/conformance/requests/pair.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "etcdclient/method.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "foundation/etcdclient/method.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

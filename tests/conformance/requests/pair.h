@@ -19,9 +19,9 @@
 #include <utility>
 #include <vector>
 
-#include "conformance/requests/maker.h"
-#include "conformance/requests/side.h"
-#include "conformance/requests/stricter_checks.h"
+#include "tests/conformance/requests/maker.h"
+#include "tests/conformance/requests/side.h"
+#include "tests/conformance/requests/stricter_checks.h"
 
 namespace quorate::test {
 
@@ -33,7 +33,7 @@ class Pair {
   std::string Do(const Step& step);
   std::string Look();
 
-  const Known& known() const { return known_; }
+  const ObservedState& known() const { return known_; }
   // A server said that it is not available: what came after says nothing.
   bool inconclusive() const { return inconclusive_; }
   std::string Logs() const { return etcd_.Logs() + ours_.Logs(); }
@@ -76,7 +76,7 @@ class Pair {
 
   Side etcd_;
   Side ours_;
-  Known known_;
+  ObservedState known_;
   StricterChecks stricter_;
   std::vector<bool> newest_;  // by member: whether it has certainly carried out every change
   bool inconclusive_ = false;

@@ -1,11 +1,11 @@
-#include "conformance/requests/plain_client.h"
+#include "tests/conformance/requests/plain_client.h"
 
 #include <grpcpp/generic/generic_stub.h>
 #include <grpcpp/grpcpp.h>
 #include <grpcpp/impl/codegen/proto_utils.h>
 
-#include "base/check.h"
-#include "etcdclient/connection.h"
+#include "foundation/base/check.h"
+#include "foundation/etcdclient/connection.h"
 
 namespace quorate::test {
 

@@ -16,8 +16,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/result.h"
-#include "etcdclient/client.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::test {
 

@@ -1,11 +1,11 @@
-#include "conformance/requests/queue_requests.h"
+#include "tests/conformance/requests/queue_requests.h"
 
 #include <utility>
 
-#include "conformance/requests/boxed.h"
+#include "foundation/proto/queue.h"
 #include "proto/lock.pb.h"
-#include "proto/queue.h"
 #include "proto/rpc.pb.h"
+#include "tests/conformance/requests/boxed.h"
 
 namespace quorate::test {
 namespace {
@@ -56,7 +56,7 @@ QueueRequests::MessagePtr QueueRequests::Make(RandomRequests& random, std::strin
     case 1: {
       path = "/v3lockpb.Lock/Unlock";
       v3lockpb::UnlockRequest unlock;
-      if (random.Draw(8) > 0) unlock.set_key(proto::PlaceKey(name_, lease_));
+      if (random.Draw(8) > 0) unlock.set_key(proto::WaiterKey(name_, lease_));
       created_ = 0;
       return Boxed(unlock);
     }
@@ -109,7 +109,7 @@ QueueRequests::MessagePtr QueueRequests::MakeCampaign(RandomRequests& random, st
 v3electionpb::LeaderKey QueueRequests::Leader(RandomRequests& random) const {
   v3electionpb::LeaderKey leader;
   leader.set_name(name_);
-  if (random.Draw(12) > 0) leader.set_key(proto::PlaceKey(name_, lease_));
+  if (random.Draw(12) > 0) leader.set_key(proto::WaiterKey(name_, lease_));
   leader.set_rev(random.Draw(5) > 0 ? created_ : random.Draw(4));
   leader.set_lease(random.Draw(12) > 0 ? lease_ : kUnknownLease);
   return leader;

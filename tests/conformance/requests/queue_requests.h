@@ -11,9 +11,9 @@
 #include <memory>
 #include <string>
 
-#include "conformance/random_requests.h"
-#include "conformance/requests/step.h"
 #include "proto/election.pb.h"
+#include "tests/conformance/random_requests.h"
+#include "tests/conformance/requests/step.h"
 
 namespace quorate::test {
 

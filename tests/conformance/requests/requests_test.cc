@@ -17,8 +17,8 @@
 #include <thread>
 #include <vector>
 
-#include "conformance/requests/pair.h"
-#include "support/root.h"
+#include "tests/conformance/requests/pair.h"
+#include "tests/support/root.h"
 
 namespace quorate::test {
 namespace {

@@ -1,12 +1,12 @@
-#include "conformance/requests/side.h"
+#include "tests/conformance/requests/side.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "base/etcd_errors.h"
-#include "etcdclient/method.h"
-#include "membership/version.h"
-#include "support/wait.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/etcdclient/method.h"
+#include "server/membership/version.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -62,7 +62,7 @@ std::string Side::Begin(int streams) {
     const bool stored = WaitFor(
         [&] {
           const auto status = Ask<StatusResponse>(i, etcdclient::kStatus.path, StatusRequest());
-          return status.ok() && status->storageversion() == membership::kStorageVersion;
+          return status.ok() && status->storageversion() == server::membership::kStorageVersion;
         },
         kCallPatience);
     if (!stored) return Logs() + "the store of member " + std::to_string(i) + " stays old";

@@ -13,12 +13,12 @@
 #include <utility>
 #include <vector>
 
-#include "conformance/requests/cluster.h"
-#include "conformance/requests/normal_form.h"
-#include "conformance/requests/plain_client.h"
-#include "conformance/requests/step.h"
-#include "etcdclient/client.h"
+#include "foundation/etcdclient/client.h"
 #include "proto/rpc.pb.h"
+#include "tests/conformance/requests/cluster.h"
+#include "tests/conformance/requests/normal_form.h"
+#include "tests/conformance/requests/plain_client.h"
+#include "tests/conformance/requests/step.h"
 
 namespace quorate::test {
 

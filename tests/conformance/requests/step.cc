@@ -1,11 +1,11 @@
-#include "conformance/requests/step.h"
+#include "tests/conformance/requests/step.h"
 
 #include <google/protobuf/descriptor.h>
 
 #include <algorithm>
 #include <unordered_map>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::test {

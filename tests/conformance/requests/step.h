@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-#include "conformance/requests/plain_client.h"
+#include "tests/conformance/requests/plain_client.h"
 
 namespace quorate::test {
 

@@ -1,9 +1,9 @@
-#include "conformance/requests/stricter_checks.h"
+#include "tests/conformance/requests/stricter_checks.h"
 
 #include <algorithm>
 
-#include "base/etcd_errors.h"
-#include "etcdclient/method.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/etcdclient/method.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::test {
@@ -51,7 +51,7 @@ void StricterChecks::EndTokensOf(const std::string& user) {
   }
 }
 
-std::string StricterChecks::RefusalOf(const Step& step, const Known& known) const {
+std::string StricterChecks::RefusalOf(const Step& step, const ObservedState& known) const {
   if (!known.auth) return "";
   for (const auto& [name, value] : step.metadata) {
     if (name != "token" && name != "authorization") continue;

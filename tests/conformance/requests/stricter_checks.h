@@ -1,8 +1,9 @@
 // StricterChecks: the calls that Quorate refuses on purpose although etcd may carry them out.
 //
-// They are those of docs/differences.md: any call with a signed token from before its user's
-// password changed, and calls that need no permission from a caller who is no user. If Quorate
-// refuses such a call, etcd must not get it, or the two would hold different data from then on.
+// They are those of docs/reference/differences.md: any call with a signed token from before its
+// user's password changed, and calls that need no permission from a caller who is no user. If
+// Quorate refuses such a call, etcd must not get it, or the two would hold different data from then
+// on.
 //
 // Thread: one.
 #pragma once
@@ -11,8 +12,8 @@
 #include <set>
 #include <string>
 
-#include "conformance/requests/known.h"
-#include "conformance/requests/step.h"
+#include "tests/conformance/requests/observed_state.h"
+#include "tests/conformance/requests/step.h"
 
 namespace quorate::test {
 
@@ -21,7 +22,7 @@ class StricterChecks {
   // Call it for each request of the Auth service that has succeeded.
   void Learn(const Step& step);
   // The error with which Quorate may refuse this call where etcd does not; "": none.
-  std::string RefusalOf(const Step& step, const Known& known) const;
+  std::string RefusalOf(const Step& step, const ObservedState& known) const;
 
  private:
   void EndTokensOf(const std::string& user);

@@ -4,11 +4,11 @@
 
 #include <future>
 
-#include "etcdclient/client.h"
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "peers/etcd.h"
-#include "support/root.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/event_loop.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
 
 namespace quorate::test {
 namespace {
@@ -27,11 +27,11 @@ class TransportTest : public testing::Test {
 
   // Status, headers that a client acts on, and the body.
   std::string Ask(const EtcdServer& server, const std::string& method, const std::string& target) {
-    net::HttpClient client(loop_, {});
-    std::promise<Result<net::HttpResponse>> promise;
+    http::HttpClient client(loop_, {});
+    std::promise<Result<http::HttpResponse>> promise;
     client.Fetch(net::ParseHostPort(server.endpoint()).value(), {method, target, {}, ""},
                  std::chrono::seconds(10), 1 << 20,
-                 [&](Result<net::HttpResponse> answer) { promise.set_value(std::move(answer)); });
+                 [&](Result<http::HttpResponse> answer) { promise.set_value(std::move(answer)); });
     const auto answer = promise.get_future().get();
     if (!answer.ok()) return answer.error().message;
     std::string text = std::to_string(answer->status) + "\n";

@@ -1,12 +1,12 @@
-#include "conformance/requests/user_requests.h"
+#include "tests/conformance/requests/user_requests.h"
 
 #include <algorithm>
 #include <array>
 
-#include "conformance/requests/boxed.h"
-#include "conformance/requests/cluster.h"
-#include "etcdclient/method.h"
+#include "foundation/etcdclient/method.h"
 #include "proto/rpc.pb.h"
+#include "tests/conformance/requests/boxed.h"
+#include "tests/conformance/requests/cluster.h"
 
 namespace quorate::test {
 namespace {
@@ -111,14 +111,14 @@ void UserRequests::LogIn(const std::string& user, const std::string& password, S
   step.opens = false;
 }
 
-void UserRequests::SignAsRoot(const Known& known, Step& step) {
+void UserRequests::SignAsRoot(const ObservedState& known, Step& step) {
   if (!known.auth) return;
   const auto login = known.logins.find(kRootName);
   if (login == known.logins.end() || login->second == 0) return LogIn(kRootName, kRootName, step);
   step.metadata = {{"token", "#" + std::to_string(login->second)}};
 }
 
-bool UserRequests::Sign(RandomRequests& random, const Known& known, Step& step) {
+bool UserRequests::Sign(RandomRequests& random, const ObservedState& known, Step& step) {
   if (known.shape.secure && random.Draw(4) == 0) step.holder = Pick(random, kHolders);
   const auto dice = random.Draw(known.auth ? 100 : 2000);
   if (dice < 6) return false;
@@ -154,7 +154,7 @@ std::string UserRequests::OddToken(RandomRequests& random) const {
   return "#" + std::to_string(logins_ - random.Draw(recent));
 }
 
-UserRequests::MessagePtr UserRequests::Make(RandomRequests& random, const Known& known,
+UserRequests::MessagePtr UserRequests::Make(RandomRequests& random, const ObservedState& known,
                                             std::string& path) {
   path = "/etcdserverpb.Auth/";
   if (known.shape.users && !known.auth && random.Draw(2) == 0) return Enable(random, path);
@@ -218,8 +218,8 @@ UserRequests::MessagePtr UserRequests::Enable(RandomRequests& random, std::strin
 }
 
 // What takes something away from users, and whether they count at all.
-UserRequests::MessagePtr UserRequests::MakeChange(RandomRequests& random, const Known& known,
-                                                  std::string& path) {
+UserRequests::MessagePtr UserRequests::MakeChange(RandomRequests& random,
+                                                  const ObservedState& known, std::string& path) {
   const std::string& user = Pick(random, kUsers);
   const auto dice = random.Draw(5);
   if (dice < 2 && (!known.shape.users || random.Draw(8) == 0)) {

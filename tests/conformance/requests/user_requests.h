@@ -11,9 +11,9 @@
 #include <string>
 #include <utility>
 
-#include "conformance/random_requests.h"
-#include "conformance/requests/known.h"
-#include "conformance/requests/step.h"
+#include "tests/conformance/random_requests.h"
+#include "tests/conformance/requests/observed_state.h"
+#include "tests/conformance/requests/step.h"
 
 namespace quorate::test {
 
@@ -21,7 +21,7 @@ class UserRequests {
  public:
   using MessagePtr = std::unique_ptr<google::protobuf::Message>;
 
-  MessagePtr Make(RandomRequests& random, const Known& known, std::string& path);
+  MessagePtr Make(RandomRequests& random, const ObservedState& known, std::string& path);
   // Changes what would lock out root, or what only one side refuses.
   static void Tame(google::protobuf::Message& message);
   // Turns ranges around that end before they begin: which users may ask for them, etcd decides by
@@ -30,14 +30,14 @@ class UserRequests {
 
   // Chooses who makes the request. A user who has not logged in yet does that instead. Returns
   // whether it is certainly root.
-  bool Sign(RandomRequests& random, const Known& known, Step& step);
+  bool Sign(RandomRequests& random, const ObservedState& known, Step& step);
   // The same for a request that root must make.
-  void SignAsRoot(const Known& known, Step& step);
+  void SignAsRoot(const ObservedState& known, Step& step);
   // Numbers the step's token, if it is a login.
   void Number(Step& step);
 
  private:
-  MessagePtr MakeChange(RandomRequests& random, const Known& known, std::string& path);
+  MessagePtr MakeChange(RandomRequests& random, const ObservedState& known, std::string& path);
   MessagePtr MakeRole(RandomRequests& random, std::string& path);
   MessagePtr MakeGrant(RandomRequests& random, const std::string& role);
   static MessagePtr Enable(RandomRequests& random, std::string& path);

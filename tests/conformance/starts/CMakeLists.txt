@@ -1,9 +1,8 @@
 # etcd and quorate-server, started with the same random flags, variables and files.
 #   build/release/bin/quorate-starts --help             long runs, by hand
 #   ctest --preset release -R conformance.starts        200 of them
-quorate_program(quorate-starts SOURCES main.cc settings.cc setup.cc trial.cc
+quorate_program(quorate-starts SOURCES main.cc settings.cc setup.cc start_comparison.cc
   USES test_peers test_support config membership base)
-target_include_directories(quorate-starts PRIVATE "${PROJECT_SOURCE_DIR}/tests")
 add_dependencies(quorate-starts quorate-server)
 
 add_test(NAME conformance.starts COMMAND quorate-starts --starts 200 --seed 1 --jobs 8)

@@ -10,10 +10,10 @@
 #include <thread>
 #include <vector>
 
-#include "conformance/starts/trial.h"
-#include "peers/etcd.h"
-#include "support/network.h"
-#include "support/root.h"
+#include "tests/conformance/starts/start_comparison.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/network.h"
+#include "tests/support/root.h"
 
 namespace quorate::starts {
 namespace {

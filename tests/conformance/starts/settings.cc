@@ -1,4 +1,4 @@
-#include "conformance/starts/settings.h"
+#include "tests/conformance/starts/settings.h"
 
 namespace quorate::starts {
 

@@ -5,7 +5,7 @@
 #include <string_view>
 #include <vector>
 
-#include "conformance/starts/setup.h"
+#include "tests/conformance/starts/setup.h"
 
 namespace quorate::starts {
 

@@ -1,12 +1,12 @@
-#include "conformance/starts/setup.h"
+#include "tests/conformance/starts/setup.h"
 
 #include <algorithm>
 #include <cctype>
 #include <random>
 #include <set>
 
-#include "config/flag_values.h"
-#include "conformance/starts/settings.h"
+#include "server/config/flag_values.h"
+#include "tests/conformance/starts/settings.h"
 
 namespace quorate::starts {
 namespace {
@@ -210,7 +210,7 @@ class Drawing {
         return value == "true" ? Pick<std::string>({"true", "True", "TRUE", "yes"})
                                : Pick<std::string>({"false", "False", "FALSE", "no"});
       case Type::kDuration:
-        return std::to_string(config::ParseDuration(value)->count());
+        return std::to_string(server::config::ParseDuration(value)->count());
       case Type::kList:
         return "[" + value + "]";
       case Type::kText:

@@ -11,7 +11,7 @@
 
 namespace quorate::starts {
 
-// Where the two are known to part; each is argued in docs/differences.md.
+// Where the two are known to part; each is argued in docs/reference/differences.md.
 enum class Parting {
   kNone,
   kEtcdRefuses  // we start

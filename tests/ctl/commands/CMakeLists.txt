@@ -1,7 +1,7 @@
 quorate_test(ctl_commands SOURCES command_line_test.cc completion_test.cc numbers_test.cc operations_test.cc
     restore_receipt_test.cc second_store_test.cc secrets_test.cc session_test.cc
     txn_text_test.cc
-  USES ctl_commands etcdclient io net sim LABELS unit)
+  USES ctl_cli etcdclient io net sim ctl_backup_commands ctl_etcd_commands LABELS unit)
 quorate_test(ctl_conformance APART SOURCES cluster_health_test.cc etcdctl_test.cc masks.cc waiting_commands_test.cc
   USES base proto test_peers LABELS conformance TIMEOUT 120)
 add_dependencies(ctl_conformance_test quoratectl quorate-server)

@@ -5,9 +5,9 @@
 #include <fstream>
 #include <iterator>
 
-#include "peers/etcd.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate {
 namespace {

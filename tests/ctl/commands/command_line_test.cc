@@ -1,12 +1,12 @@
 // What a user types reaches the command as it was typed, and names the command that it names to
 // etcd's tools.
-#include "commands/command_line.h"
+#include "ctl/cli/command_line.h"
 
 #include <gmock/gmock.h>
 
 #include <random>
 
-namespace quorate::commands {
+namespace quorate::ctl {
 namespace {
 
 using Words = std::vector<std::string>;
@@ -15,32 +15,33 @@ using Words = std::vector<std::string>;
 class CommandLineTest : public testing::Test {
  protected:
   CommandLineTest() {
-    const auto runs = [](Session&) { return Exit::Ok(); };
+    const auto runs = [](cli::Session&) { return cli::Exit::Ok(); };
     program_.flags = {{"write-out", &format_, "", 'w'}, {"endpoints", &list_, ""}};
-    Command put{.name = "put", .takes = "<key> [value]", .summary = "Puts", .words = &words_};
+    cli::Command put{
+        .name = "put", .arguments = "<key> [value]", .summary = "Puts", .words = &words_};
     put.flags = {{"prev-kv", &on_, "", 'p'}, {"rev", &number_, ""}, {"wait", &wait_, ""}};
     put.run = runs;
-    Command watch{.name = "watch", .words = &words_, .after_dashes = &after_, .run = runs};
-    Command lease{.name = "lease", .summary = "Leases"};
+    cli::Command watch{.name = "watch", .words = &words_, .after_dashes = &after_, .run = runs};
+    cli::Command lease{.name = "lease", .summary = "Leases"};
     lease.commands = {{.name = "grant", .summary = "Creates leases", .words = &words_, .run = runs},
                       {.name = "list", .words = &words_, .run = runs},
-                      {.name = "length", .run = runs, .whole_name = true}};
-    program_.commands = {put, watch, lease, {.name = "purge", .run = runs}, {.name = kHelp}};
+                      {.name = "length", .run = runs, .no_abbreviation = true}};
+    program_.commands = {put, watch, lease, {.name = "purge", .run = runs}, {.name = cli::kHelp}};
   }
 
   // The path and the words that came of it, or the first line of what was wrong.
   std::string Read(const Words& words) {
     words_.clear();
     after_.reset();
-    const auto asked = ReadCommandLine(program_, words);
-    if (!asked.ok()) return asked.error().message.substr(0, asked.error().message.find('\n'));
-    std::string text = asked->help ? "help:" : "";
-    for (const Command* command : asked->path) text += " " + command->name;
+    const auto parsed = cli::ParseCommandLine(program_, words);
+    if (!parsed.ok()) return parsed.error().message.substr(0, parsed.error().message.find('\n'));
+    std::string text = parsed->help ? "help:" : "";
+    for (const cli::Command* command : parsed->path) text += " " + command->name;
     for (const auto& word : words_) text += " <" + word + ">";
     return text;
   }
 
-  Command program_{.name = "ctl"};
+  cli::Command program_{.name = "ctl"};
   std::string format_ = "simple";
   Words list_ = {"default"};
   bool on_ = false;
@@ -116,7 +117,7 @@ TEST_F(CommandLineTest, AnUnsharedBeginningNamesACommand) {
   EXPECT_EQ(Read({"pu", "k"}), "unknown command \"pu\" for \"ctl\"");
   EXPECT_EQ(Read({"lease", "l"}), " ctl lease list");
   EXPECT_EQ(Read({"lease", "length"}), " ctl lease length");
-  EXPECT_EQ(ReadCommandLine(program_, {"puy"}).error().message,
+  EXPECT_EQ(cli::ParseCommandLine(program_, {"puy"}).error().message,
             "unknown command \"puy\" for \"ctl\"\n\nDid you mean this?\n\tput\n\n"
             "Run 'ctl --help' for usage.");
 }
@@ -148,10 +149,10 @@ TEST_F(CommandLineTest, HelpIsThereForEveryCommand) {
   EXPECT_EQ(Read({"put", "--help"}), "help: ctl put");
   EXPECT_EQ(Read({"put", "-h"}), "help: ctl put");
   EXPECT_EQ(Read({}), "help: ctl");
-  const std::string help = Help(ReadCommandLine(program_, {"put", "-h"})->path);
+  const std::string help = cli::Help(cli::ParseCommandLine(program_, {"put", "-h"})->path);
   EXPECT_THAT(help, testing::StartsWith("Puts\n\nUsage:\n  ctl put <key> [value] [flags]\n"));
   EXPECT_THAT(help, testing::HasSubstr("\n  -w, --write-out TEXT  "));
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl

@@ -1,11 +1,11 @@
 // What a shell offers after a beginning of a command line.
-#include "commands/completion.h"
+#include "ctl/cli/completion.h"
 
 #include <gmock/gmock.h>
 
-#include "commands/completion_scripts.h"
+#include "ctl/cli/completion_scripts.h"
 
-namespace quorate::commands {
+namespace quorate::ctl {
 namespace {
 
 class CompletionTest : public testing::Test {
@@ -13,24 +13,24 @@ class CompletionTest : public testing::Test {
   CompletionTest() {
     program_.flags = {{"write-out", &format_, "the format", 'w', {"json", "simple"}},
                       {"hex", &on_, "as hexadecimal"}};
-    Command put{.name = "put", .summary = "Puts"};
+    cli::Command put{.name = "put", .summary = "Puts"};
     put.flags = {{"lease", &format_, ""}};
-    Command lease{.name = "lease", .summary = "Leases"};
+    cli::Command lease{.name = "lease", .summary = "Leases"};
     lease.commands = {{.name = "revoke", .summary = "Revokes"}, {.name = "grant"}};
-    Command script{.name = "script"};
+    cli::Command script{.name = "script"};
     script.choices = {"bash", "fish"};
-    program_.commands = {put, lease, script, {.name = kHelp}};
+    program_.commands = {put, lease, script, {.name = cli::kHelp}};
   }
 
   // The choices, and "files" where these are offered too.
   std::string Offered(const std::vector<std::string>& words) {
-    const Completion completion = Complete(program_, words);
+    const cli::Completion completion = cli::Complete(program_, words);
     std::string text;
     for (const auto& choice : completion.choices) text += choice.text + " ";
     return text + (completion.files ? "files" : "");
   }
 
-  Command program_{.name = "ctl"};
+  cli::Command program_{.name = "ctl"};
   std::string format_;
   bool on_ = false;
 };
@@ -68,12 +68,12 @@ TEST_F(CompletionTest, OnlyTheFirstWordHasChoices) {
 
 TEST_F(CompletionTest, EachShellHasAScriptForTheProgramsName) {
   for (const char* shell : {"bash", "zsh", "fish", "powershell"}) {
-    const std::string script = CompletionScript(shell, "etcdutl").value();
+    const std::string script = cli::CompletionScript(shell, "etcdutl").value();
     EXPECT_THAT(script, testing::HasSubstr(std::string("# ") + shell + " completion for etcdutl"));
     EXPECT_THAT(script, testing::Not(testing::HasSubstr("PROGRAM")));
   }
-  EXPECT_EQ(CompletionScript("sh", "etcdutl"), std::nullopt);
+  EXPECT_EQ(cli::CompletionScript("sh", "etcdutl"), std::nullopt);
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl

@@ -2,9 +2,9 @@
 // exit code, standard output and error lines must be equal byte for byte.
 #include <gmock/gmock.h>
 
-#include "masks.h"
-#include "peers/etcd.h"
-#include "support/root.h"
+#include "tests/ctl/commands/masks.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
 
 namespace quorate {
 namespace {

@@ -3,7 +3,7 @@
 // store afterwards must be the same.
 //
 // QUORATE_LINES=100000 makes it long; QUORATE_SEED=N begins with that seed. A failure prints the
-// line and the command that repeats it. docs/differences.md argues what Excuse lets pass.
+// line and the command that repeats it. docs/reference/differences.md argues what Excuse lets pass.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -16,11 +16,11 @@
 #include <thread>
 #include <vector>
 
-#include "etcdclient/client.h"
-#include "masks.h"
-#include "peers/etcd.h"
-#include "support/root.h"
-#include "typed_lines.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/ctl/commands/masks.h"
+#include "tests/ctl/commands/typed_lines.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
 
 namespace quorate::test {
 namespace {
@@ -226,7 +226,7 @@ class Side {
   std::unique_ptr<etcdclient::Client> client_;
 };
 
-// Differences that are meant, each argued in docs/differences.md.
+// Differences that are meant, each argued in docs/reference/differences.md.
 bool Excused(const Outcome& theirs, const Outcome& ours) {
   const auto told = [](const Outcome& outcome, const char* text) {
     return outcome.err.find(text) != std::string::npos;

@@ -1,4 +1,4 @@
-#include "masks.h"
+#include "tests/ctl/commands/masks.h"
 
 #include <regex>
 #include <sstream>

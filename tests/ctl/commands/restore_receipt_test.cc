@@ -1,17 +1,17 @@
 // The receipt by which a backup store remembers that an EtcdRestore was approved.
-#include "commands/restore_receipt.h"
+#include "ctl/backup_commands/restore_receipt.h"
 
 #include <gmock/gmock.h>
 
 #include <map>
 #include <sstream>
 
-#include "base/backup_contract.h"
-#include "base/bytes.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
+#include "backup/contract/contract.h"
+#include "foundation/base/bytes.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::commands {
+namespace quorate::ctl {
 namespace {
 
 using ::testing::HasSubstr;
@@ -30,11 +30,11 @@ class RestoreReceiptTest : public testing::Test {
     variables_ = {{backup_contract::kRestoreReceiptVariable, "db/a/restores/back.json"},
                   {backup_contract::kRestoreUidVariable, uid}};
     if (approved) variables_[backup_contract::kRestoreApprovedVariable] = "true";
-    BackupRun run(session_, flags_);
+    backup_commands::BackupRun run(session_, flags_);
     const auto store = run.OpenStore();
     if (!store.ok()) return store.error().message;
-    static_cast<void>(DoneWithReceipt(run, session_, **store, kPlainReport));
-    const auto report = objectstore::Get(**store, "report", 4096);
+    static_cast<void>(backup_commands::DoneWithReceipt(run, session_, **store, kPlainReport));
+    const auto report = backup::objectstore::Get(**store, "report", 4096);
     return report.ok() ? *report : report.error().message;
   }
 
@@ -44,16 +44,16 @@ class RestoreReceiptTest : public testing::Test {
   std::ostringstream out_;
   std::ostringstream err_;
   std::map<std::string, std::string> variables_;
-  BackupFlags flags_;
-  Session session_{{clock_, disk_, in_, out_, err_, false, [](const std::string&) { return ""; },
-                    [](const auto&, const auto&) { return 0; },
-                    [this](const std::string& name) -> std::optional<std::string> {
-                      const auto found = variables_.find(name);
-                      return found == variables_.end() ? std::nullopt
-                                                       : std::optional(found->second);
-                    },
-                    [](std::chrono::milliseconds) { return false; }},
-                   "quoratectl"};
+  backup_commands::BackupFlags flags_;
+  cli::Session session_{
+      {clock_, disk_, in_, out_, err_, false, [](const std::string&) { return ""; },
+       [](const auto&, const auto&) { return 0; },
+       [this](const std::string& name) -> std::optional<std::string> {
+         const auto found = variables_.find(name);
+         return found == variables_.end() ? std::nullopt : std::optional(found->second);
+       },
+       [](std::chrono::milliseconds) { return false; }},
+      "quoratectl"};
 };
 
 TEST_F(RestoreReceiptTest, OnlyACopyOfAnApprovedRestoreIsToldOfIt) {
@@ -74,4 +74,4 @@ TEST_F(RestoreReceiptTest, AStoreThatRefusesTheReceiptDoesNotFailTheRestore) {
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl

@@ -1,17 +1,17 @@
 // A backup was copied to a second store, and then the first store was lost.
-#include "commands/second_store.h"
+#include "ctl/backup_commands/second_store.h"
 
 #include <gmock/gmock.h>
 
 #include <map>
 #include <sstream>
 
-#include "backup/archive_time.h"
-#include "base/bytes.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
+#include "backup/snapshot/archive_time.h"
+#include "foundation/base/bytes.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::commands {
+namespace quorate::ctl {
 namespace {
 
 class SecondStoreTest : public testing::Test {
@@ -19,7 +19,8 @@ class SecondStoreTest : public testing::Test {
   void SetUp() override {
     flags_.store.store = "dir:///first";
     flags_.words = {"db/b"};
-    variables_ = {{kSecondStoreVariable, "--to=dir:///second|--to-upload-limit=10"}};
+    variables_ = {
+        {backup_commands::kSecondStoreVariable, "--to=dir:///second|--to-upload-limit=10"}};
   }
   void PutBackup(const std::string& store) {
     ASSERT_TRUE(disk_.MakeDirectories(store + "/db/b").ok());
@@ -27,8 +28,8 @@ class SecondStoreTest : public testing::Test {
   }
   // "first", the address of the second store, or the error.
   std::string Found() {
-    BackupRun run(session_, flags_);
-    const auto found = FindStoreOf(run, session_, flags_);
+    backup_commands::BackupRun run(session_, flags_);
+    const auto found = backup_commands::FindStoreOf(run, session_, flags_);
     if (!found.ok()) return found.error().message;
     return found->copy.empty() ? "first" : found->copy;
   }
@@ -39,16 +40,16 @@ class SecondStoreTest : public testing::Test {
   std::ostringstream out_;
   std::ostringstream err_;
   std::map<std::string, std::string> variables_;
-  BackupFlags flags_;
-  Session session_{{clock_, disk_, in_, out_, err_, false, [](const std::string&) { return ""; },
-                    [](const auto&, const auto&) { return 0; },
-                    [this](const std::string& name) -> std::optional<std::string> {
-                      const auto found = variables_.find(name);
-                      return found == variables_.end() ? std::nullopt
-                                                       : std::optional(found->second);
-                    },
-                    [](std::chrono::milliseconds) { return false; }},
-                   "quoratectl"};
+  backup_commands::BackupFlags flags_;
+  cli::Session session_{
+      {clock_, disk_, in_, out_, err_, false, [](const std::string&) { return ""; },
+       [](const auto&, const auto&) { return 0; },
+       [this](const std::string& name) -> std::optional<std::string> {
+         const auto found = variables_.find(name);
+         return found == variables_.end() ? std::nullopt : std::optional(found->second);
+       },
+       [](std::chrono::milliseconds) { return false; }},
+      "quoratectl"};
 };
 
 TEST_F(SecondStoreTest, TheCopyIsReadOnlyIfTheFirstStoreLacksTheBackup) {
@@ -69,8 +70,8 @@ TEST_F(SecondStoreTest, AStoreThatCannotBeAskedIsWaitedFor) {
   flags_.store.store = "azure://account/container";  // without credentials
   const auto after =
       std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow()) + std::chrono::minutes(5);
-  variables_[kSecondStoreAfterVariable] = backup::ToText(after);
-  EXPECT_THAT(Found(), testing::HasSubstr("; from " + backup::ToText(after) +
+  variables_[backup_commands::kSecondStoreAfterVariable] = backup::snapshot::ToText(after);
+  EXPECT_THAT(Found(), testing::HasSubstr("; from " + backup::snapshot::ToText(after) +
                                           " on, the copy in dir:///second is used"));
   clock_.Advance(std::chrono::minutes(6));
   EXPECT_EQ(Found(), "dir:///second");
@@ -84,18 +85,18 @@ TEST_F(SecondStoreTest, TheCopyIsReadIfTheFirstStoreOnlyDescribesTheBackup) {
                 .path_part = "/first/",
                 .code = Code::kPermissionDenied,
                 .forever = true});
-  variables_[kSecondStoreAfterVariable] = "2020-01-01T00:00:00Z";
+  variables_[backup_commands::kSecondStoreAfterVariable] = "2020-01-01T00:00:00Z";
   EXPECT_EQ(Found(), "dir:///second");
 }
 
 TEST_F(SecondStoreTest, TheVariableNamesTheStoreOfAnArchiveToo) {
-  const auto named = OpenSecondStore(session_, flags_);
+  const auto named = backup_commands::OpenSecondStore(session_, flags_);
   ASSERT_TRUE(named.ok()) << named.error().message;
   EXPECT_EQ(named->store->AddressOf("x"), "dir:///second/x");
   EXPECT_EQ(named->upload_limit, "10");
   variables_.clear();
-  EXPECT_EQ(OpenSecondStore(session_, flags_)->store, nullptr);
+  EXPECT_EQ(backup_commands::OpenSecondStore(session_, flags_)->store, nullptr);
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl

@@ -1,14 +1,14 @@
 // What `ps` still shows of a command line after the program has read it.
-#include "commands/secrets.h"
+#include "ctl/cli/secrets.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::commands {
+namespace quorate::ctl {
 namespace {
 
 // The command line with its secrets replaced by "*".
 std::string Shown(std::vector<std::string> words) {
-  for (const auto& [word, begin] : FindSecrets(words)) words.at(word).replace(begin, 99, "*");
+  for (const auto& [word, begin] : cli::FindSecrets(words)) words.at(word).replace(begin, 99, "*");
   std::string text;
   for (const auto& word : words) text += (text.empty() ? "" : " ") + word;
   return text;
@@ -43,4 +43,4 @@ TEST(SecretsTest, OtherWordsStay) {
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl

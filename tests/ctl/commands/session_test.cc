@@ -1,21 +1,21 @@
 // Who a command line says to be, and when it is asked for a password.
-#include "commands/session.h"
+#include "ctl/cli/session.h"
 
 #include <gmock/gmock.h>
 
 #include <sstream>
 
-#include "base/bytes.h"
-#include "commands/command_line.h"
-#include "commands/commands.h"
-#include "etcdclient/client.h"
-#include "io/disk.h"
-#include "net/certificate.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "support/name_server.h"
+#include "ctl/backup_commands/commands.h"
+#include "ctl/cli/command_line.h"
+#include "foundation/base/bytes.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/io/disk.h"
+#include "foundation/tls/certificate.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/support/name_server.h"
 
-namespace quorate::commands {
+namespace quorate::ctl {
 namespace {
 
 class SessionTest : public testing::Test {
@@ -34,7 +34,7 @@ class SessionTest : public testing::Test {
   std::ostringstream err_;
   std::string typed_;  // the answer to every prompt
   std::string asked_;
-  Session session_{
+  cli::Session session_{
       {clock_, disk_, in_, out_, err_, false,
        [this](const std::string& prompt) {
          asked_ += prompt;
@@ -85,9 +85,9 @@ TEST_F(SessionTest, ATokenCountsMoreThanAUser) {
 
 // A mistyped --store looked like one without backups, and that one printed nothing.
 TEST_F(SessionTest, AStoreWithoutABackupIsToldOf) {
-  Command program{.name = "quoratectl"};
-  program.commands = {BackupCommands()};
-  const auto asked = ReadCommandLine(program, {"backup", "list", "--store=dir:///bakcups"});
+  cli::Command program{.name = "quoratectl"};
+  program.commands = {backup_commands::BackupCommands()};
+  const auto asked = cli::ParseCommandLine(program, {"backup", "list", "--store=dir:///bakcups"});
   ASSERT_TRUE(asked.ok()) << asked.error().message;
   EXPECT_EQ(asked->path.back()->run(session_).code, 0);
   EXPECT_EQ(out_.str(), "");
@@ -99,11 +99,11 @@ TEST_F(SessionTest, AStoreWithoutABackupIsToldOf) {
 TEST_F(SessionTest, ARestoreThatIsDoneNeedsItsBackupNoMore) {
   ASSERT_TRUE(disk_.MakeDirectories("data/member").ok());
   ASSERT_TRUE(io::WriteFile(disk_, "data/backup.fetched", {}).ok());  // it was killed at its end
-  Command program{.name = "quoratectl"};
-  program.commands = {BackupCommands()};
+  cli::Command program{.name = "quoratectl"};
+  program.commands = {backup_commands::BackupCommands()};
   const auto asked =
-      ReadCommandLine(program, {"backup", "restore", "a/b/gone", "--store=dir:///backups",
-                                "--data-dir=data", "--skip-existing"});
+      cli::ParseCommandLine(program, {"backup", "restore", "a/b/gone", "--store=dir:///backups",
+                                      "--data-dir=data", "--skip-existing"});
   ASSERT_TRUE(asked.ok()) << asked.error().message;
   EXPECT_EQ(asked->path.back()->run(session_).code, 0);
   EXPECT_EQ(out_.str(), "data already holds a member: left as it is\n");
@@ -114,11 +114,11 @@ TEST_F(SessionTest, ACheckOfAStoreReadsTheKeyToo) {
   const auto check = [&](const std::string& key) {
     EXPECT_TRUE(disk_.MakeDirectories("keys").ok());
     EXPECT_TRUE(io::WriteFile(disk_, "keys/2027", AsBytes(key)).ok());
-    Command program{.name = "quoratectl"};
-    program.commands = {BackupCommands()};
+    cli::Command program{.name = "quoratectl"};
+    program.commands = {backup_commands::BackupCommands()};
     const auto asked =
-        ReadCommandLine(program, {"backup", "check", "--store=dir:///backups",
-                                  "--encryption-keys=keys", "--encryption-key=2027"});
+        cli::ParseCommandLine(program, {"backup", "check", "--store=dir:///backups",
+                                        "--encryption-keys=keys", "--encryption-key=2027"});
     return asked.ok() ? asked->path.back()->run(session_).text : asked.error().message;
   };
   EXPECT_EQ(check(std::string(32, 'k')), "");
@@ -127,14 +127,14 @@ TEST_F(SessionTest, ACheckOfAStoreReadsTheKeyToo) {
 }
 
 TEST_F(SessionTest, KeysOfBackupsHaveOneSource) {
-  Command program{.name = "quoratectl"};
-  program.commands = {BackupCommands()};
-  const auto asked =
-      ReadCommandLine(program, {"backup", "verify", "latest", "--store=dir:///backups",
-                                "--encryption-keys=keys", "--encryption-key-command=pass {key}"});
+  cli::Command program{.name = "quoratectl"};
+  program.commands = {backup_commands::BackupCommands()};
+  const auto asked = cli::ParseCommandLine(
+      program, {"backup", "verify", "latest", "--store=dir:///backups", "--encryption-keys=keys",
+                "--encryption-key-command=pass {key}"});
   ASSERT_TRUE(asked.ok()) << asked.error().message;
-  const Exit exit = asked->path.back()->run(session_);
-  EXPECT_EQ(exit.code, kExitBadArguments);
+  const cli::Exit exit = asked->path.back()->run(session_);
+  EXPECT_EQ(exit.code, cli::kExitBadArguments);
   EXPECT_EQ(exit.text,
             "InvalidArguments: --encryption-keys and --encryption-key-command exclude each other: "
             "use the one that has all keys");
@@ -155,8 +155,8 @@ class TlsFilesTest : public SessionTest {
     return options.ok() ? "" : options.error().message;
   }
 
-  net::PemPair ann_ = net::MakeCertificate({.common_name = "ann"}).value();
-  net::PemPair bob_ = net::MakeCertificate({.common_name = "bob"}).value();
+  tls::PemPair ann_ = tls::MakeCertificate({.common_name = "ann"}).value();
+  tls::PemPair bob_ = tls::MakeCertificate({.common_name = "bob"}).value();
 };
 
 TEST_F(TlsFilesTest, MayBeSavedAsPeopleSaveThem) {
@@ -193,9 +193,9 @@ class DiscoveryTest : public SessionTest {
   // The endpoints, or the error's text.
   std::string Find(const std::map<std::string, std::vector<test::NameServer::Srv>>& records) {
     const test::NameServer dns(records);
-    Session::Doors doors = session_.doors();
+    cli::Session::Doors doors = session_.doors();
     doors.name_servers = {{"127.0.0.1", dns.port()}};
-    Session session(doors, "etcdctl");
+    cli::Session session(doors, "etcdctl");
     session.flags() = session_.flags();
     session.flags().discovery_srv = "example.com";
     auto options = session.ClientOptions();
@@ -238,14 +238,14 @@ TEST_F(DiscoveryTest, ADomainWithoutRecordsIsAnError) {
 }
 
 TEST(ExitTest, AnErrorThatEtcdsClientDoesNotKnowIsShownWithItsCode) {
-  EXPECT_EQ(Exit::Failed({Code::kUnimplemented, "not built yet"}).text,
+  EXPECT_EQ(cli::Exit::Failed({Code::kUnimplemented, "not built yet"}).text,
             "rpc error: code = Unimplemented desc = not built yet");
-  EXPECT_EQ(Exit::Failed({Code::kUnknown, "auth: x"}).text,
+  EXPECT_EQ(cli::Exit::Failed({Code::kUnknown, "auth: x"}).text,
             "rpc error: code = Unknown desc = auth: x");
-  EXPECT_EQ(Exit::Failed({Code::kUnknown, "etcdserver: x"}).text, "etcdserver: x");
-  EXPECT_EQ(Exit::Failed({Code::kDeadlineExceeded, "context deadline exceeded"}).text,
+  EXPECT_EQ(cli::Exit::Failed({Code::kUnknown, "etcdserver: x"}).text, "etcdserver: x");
+  EXPECT_EQ(cli::Exit::Failed({Code::kDeadlineExceeded, "context deadline exceeded"}).text,
             "context deadline exceeded");
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl

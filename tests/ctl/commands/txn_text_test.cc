@@ -1,10 +1,10 @@
-#include "commands/txn_text.h"
+#include "ctl/etcd_commands/txn_text.h"
 
 #include <gtest/gtest.h>
 
 #include <sstream>
 
-namespace quorate::commands {
+namespace quorate::ctl {
 namespace {
 
 using Words = std::vector<std::string>;
@@ -12,37 +12,39 @@ using Words = std::vector<std::string>;
 using etcdserverpb::Compare;
 
 TEST(TxnTextTest, ReadsEveryKindOfCondition) {
-  EXPECT_EQ(ParseCompare("mod(\"k\") > \"7\"")->mod_revision(), 7);
-  EXPECT_EQ(ParseCompare("create(\"k\") = \"0\"")->target(), Compare::CREATE);
-  EXPECT_EQ(ParseCompare("ver(k) != 3")->result(), Compare::NOT_EQUAL);
-  EXPECT_EQ(ParseCompare("value(\"a b)c\") < \"x\\ny\"")->value(), "x\ny");
-  EXPECT_EQ(ParseCompare("value(\"a b)c\") < \"x\"")->key(), "a b)c");
-  EXPECT_EQ(ParseCompare("lease(\"k\") = \"ff\"")->lease(), 255);
-  EXPECT_EQ(ParseCompare("mod(\"\xff\x01\") > \"7\"")->key(), "\xff\x01");  // no UTF-8
+  EXPECT_EQ(etcd_commands::ParseCompare("mod(\"k\") > \"7\"")->mod_revision(), 7);
+  EXPECT_EQ(etcd_commands::ParseCompare("create(\"k\") = \"0\"")->target(), Compare::CREATE);
+  EXPECT_EQ(etcd_commands::ParseCompare("ver(k) != 3")->result(), Compare::NOT_EQUAL);
+  EXPECT_EQ(etcd_commands::ParseCompare("value(\"a b)c\") < \"x\\ny\"")->value(), "x\ny");
+  EXPECT_EQ(etcd_commands::ParseCompare("value(\"a b)c\") < \"x\"")->key(), "a b)c");
+  EXPECT_EQ(etcd_commands::ParseCompare("lease(\"k\") = \"ff\"")->lease(), 255);
+  EXPECT_EQ(etcd_commands::ParseCompare("mod(\"\xff\x01\") > \"7\"")->key(),
+            "\xff\x01");  // no UTF-8
 }
 
 TEST(TxnTextTest, NamesTheLineItCannotRead) {
-  EXPECT_EQ(ParseCompare("foo").error().message, "malformed comparison: foo");
-  EXPECT_EQ(ParseCompare("mod(\"k\") > \"x\"").error().message,
+  EXPECT_EQ(etcd_commands::ParseCompare("foo").error().message, "malformed comparison: foo");
+  EXPECT_EQ(etcd_commands::ParseCompare("mod(\"k\") > \"x\"").error().message,
             "invalid txn compare request: mod(\"k\") > \"x\"");
-  EXPECT_EQ(ParseCompare("size(\"k\") > \"1\"").error().message,
+  EXPECT_EQ(etcd_commands::ParseCompare("size(\"k\") > \"1\"").error().message,
             "malformed comparison: size(\"k\") > \"1\" (unknown target size)");
-  EXPECT_FALSE(ParseCompare("value(\"k\") = \"a\" \"b\"").ok());
+  EXPECT_FALSE(etcd_commands::ParseCompare("value(\"k\") = \"a\" \"b\"").ok());
 }
 
 TEST(TxnTextTest, WordsMayBeQuoted) {
-  EXPECT_EQ(SplitWords("put  \"key 1\" 'a \"b\"' --lease=3 \"tab\\there\"").value(),
+  EXPECT_EQ(etcd_commands::SplitWords("put  \"key 1\" 'a \"b\"' --lease=3 \"tab\\there\"").value(),
             (Words{"put", "key 1", "a \"b\"", "--lease=3", "tab\there"}));
-  EXPECT_EQ(SplitWords("put k \"\"").value(), (Words{"put", "k", ""}));
-  EXPECT_EQ(SplitWords("put k [\"a\",\"b\"]").value(), (Words{"put", "k", "[\"a\",\"b\"]"}));
-  EXPECT_EQ(SplitWords("put k \"\\x00\\303\\251\\u00e9\"").value(),
+  EXPECT_EQ(etcd_commands::SplitWords("put k \"\"").value(), (Words{"put", "k", ""}));
+  EXPECT_EQ(etcd_commands::SplitWords("put k [\"a\",\"b\"]").value(),
+            (Words{"put", "k", "[\"a\",\"b\"]"}));
+  EXPECT_EQ(etcd_commands::SplitWords("put k \"\\x00\\303\\251\\u00e9\"").value(),
             (Words{"put", "k", std::string("\0\xc3\xa9\xc3\xa9", 5)}));
-  EXPECT_FALSE(SplitWords("put k \"a b").ok());
+  EXPECT_FALSE(etcd_commands::SplitWords("put k \"a b").ok());
 }
 
 std::vector<std::string> AllLines(const std::string& text) {
   std::istringstream in(text);
-  TextLines lines(in);
+  etcd_commands::TextLines lines(in);
   std::vector<std::string> all;
   while (const auto line = lines.Next()) all.push_back(*line);
   return all;
@@ -78,11 +80,12 @@ TEST(TxnTextTest, LinesAreReadInEveryEncodingThatEditorsSave) {
 
 TEST(TxnTextTest, ABlockEndsAtTheFirstEmptyLineAndTheLastOneWithTheText) {
   std::istringstream in("a\r\n  b \u00a0\u3000\r\n\r\nc");
-  TextLines lines(in);
-  EXPECT_EQ(ReadBlock(lines).value(), (std::vector<std::string>{"a", "b"}));
-  EXPECT_EQ(ReadBlock(lines, BlockEnd::kInputMayEnd).value(), std::vector<std::string>{"c"});
-  EXPECT_EQ(ReadBlock(lines).error().message, "EOF");
+  etcd_commands::TextLines lines(in);
+  EXPECT_EQ(etcd_commands::ReadBlock(lines).value(), (std::vector<std::string>{"a", "b"}));
+  EXPECT_EQ(etcd_commands::ReadBlock(lines, etcd_commands::BlockEnd::kInputMayEnd).value(),
+            std::vector<std::string>{"c"});
+  EXPECT_EQ(etcd_commands::ReadBlock(lines).error().message, "EOF");
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl

@@ -1,4 +1,4 @@
-#include "typed_lines.h"
+#include "tests/ctl/commands/typed_lines.h"
 
 #include <algorithm>
 #include <cctype>
@@ -287,7 +287,7 @@ Words TypedLines::Watch() {
   return words;
 }
 
-Words TypedLines::Upkeep() {
+Words TypedLines::Maintenance() {
   switch (Draw(9)) {
     case 0:
       return {Named("alarm"), Named(Pick({"list", "disarm"}))};
@@ -414,10 +414,10 @@ void TypedLines::AddGlobalFlags(TypedLine& line) {
 }
 
 TypedLine TypedLines::Next() {
-  if (story_.empty() && Chance(1)) TellStoryOfAuthentication();
-  if (!story_.empty()) {
-    TypedLine next = std::move(story_.front());
-    story_.pop_front();
+  if (queued_.empty() && Chance(1)) QueueAuthScenario();
+  if (!queued_.empty()) {
+    TypedLine next = std::move(queued_.front());
+    queued_.pop_front();
     return next;
   }
   TypedLine line{.program = "etcdctl"};
@@ -440,7 +440,7 @@ TypedLine TypedLines::Next() {
   } else if (dice < 79) {
     line.words = Watch();
   } else if (dice < 82) {
-    line.words = Upkeep();
+    line.words = Maintenance();
   } else if (dice < 87) {
     line.words = User(line.input);
   } else if (dice < 91) {

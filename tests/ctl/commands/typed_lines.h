@@ -66,21 +66,21 @@ class TypedLines {
   Words Member();
   Words Endpoint();
   Words Watch();
-  Words Upkeep();
+  Words Maintenance();
   Words Mistake();
   Words Offline();
   Words User(std::string& input);
   Words Role();
   void AddCredentials(TypedLine& line);
-  void TellStoryOfAuthentication();
+  void QueueAuthScenario();
   std::string Transaction();
   std::string Condition();
   std::string Operation();
 
   std::mt19937_64 random_;
   std::int64_t base_;
-  int restored_ = 0;             // folders that snapshots were restored to
-  std::deque<TypedLine> story_;  // lines that come next, in this order
+  int restored_ = 0;              // folders that snapshots were restored to
+  std::deque<TypedLine> queued_;  // lines that come next, in this order
 };
 
 }  // namespace quorate::test

@@ -1,7 +1,7 @@
 // The lines about users, roles and authentication.
 #include <utility>
 
-#include "typed_lines.h"
+#include "tests/ctl/commands/typed_lines.h"
 
 namespace quorate::test {
 namespace {
@@ -84,12 +84,12 @@ void TypedLines::AddCredentials(TypedLine& line) {
 }
 
 // Authentication is enabled and used only within such a story, which disables it at the end.
-void TypedLines::TellStoryOfAuthentication() {
+void TypedLines::QueueAuthScenario() {
   const std::string root = std::string("root:") + kRootPassword;
   const auto tell = [this](Words words) {
     TypedLine line{.program = "etcdctl", .words = std::move(words)};
     AddGlobalFlags(line);
-    story_.push_back(std::move(line));
+    queued_.push_back(std::move(line));
   };
   tell({"user", "add", root});
   tell({"user", "add", "ann:pw"});
@@ -116,10 +116,10 @@ void TypedLines::TellStoryOfAuthentication() {
     }
     AddCredentials(line);
     AddGlobalFlags(line);
-    story_.push_back(std::move(line));
+    queued_.push_back(std::move(line));
   }
   // Without further flags, none of which may prevent it.
-  story_.push_back(
+  queued_.push_back(
       {.program = "etcdctl",
        .words = {std::string("--endpoints=") + kEndpoint, "auth", "disable", "--user=" + root}});
 }

@@ -8,10 +8,10 @@
 #include <fstream>
 #include <memory>
 
-#include "peers/etcd.h"
-#include "support/files.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/files.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,8 @@
-#include "output/table.h"
+#include "ctl/output/table.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 TEST(TableTest, CentresHeadingsAndRightAlignsCells) {
@@ -26,4 +26,4 @@ TEST(TableTest, BreaksLongCellsBetweenWords) {
 }
 
 }  // namespace
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

@@ -1,12 +1,12 @@
-#include "output/text.h"
+#include "ctl/output/text.h"
 
 #include <gtest/gtest.h>
 
-#include "output/go_json.h"
-#include "output/progress.h"
+#include "ctl/output/go_json.h"
+#include "ctl/output/progress.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::output {
+namespace quorate::ctl::output {
 namespace {
 
 using std::chrono::seconds;
@@ -80,4 +80,4 @@ TEST(GoJsonTest, PrintsTextsAsTextsAndBytesInBase64) {
 }
 
 }  // namespace
-}  // namespace quorate::output
+}  // namespace quorate::ctl::output

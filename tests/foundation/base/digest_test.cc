@@ -1,8 +1,8 @@
-#include "base/digest.h"
+#include "foundation/base/digest.h"
 
 #include <gtest/gtest.h>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
 namespace quorate {
 namespace {

@@ -1,4 +1,4 @@
-#include "base/duration.h"
+#include "foundation/base/duration.h"
 
 #include <gtest/gtest.h>
 

@@ -1,4 +1,4 @@
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 
 #include <gtest/gtest.h>
 
@@ -15,7 +15,7 @@ TEST(EtcdErrorsTest, AnErrorHasTheCodeAndTheTextOfItsRow) {
 TEST(EtcdErrorsTest, EveryTextHasOneRow) {
   std::set<std::string_view> texts;
 #define QUORATE_ERROR(name, code, text) EXPECT_TRUE(texts.insert(text).second) << (text);
-#include "base/etcd_errors.def"
+#include "foundation/base/etcd_errors.def"
 #undef QUORATE_ERROR
   EXPECT_GT(texts.size(), 40U);
 }

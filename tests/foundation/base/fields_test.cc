@@ -1,4 +1,4 @@
-#include "base/fields.h"
+#include "foundation/base/fields.h"
 
 #include <gtest/gtest.h>
 

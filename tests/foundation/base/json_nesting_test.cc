@@ -1,4 +1,4 @@
-#include "base/json_nesting.h"
+#include "foundation/base/json_nesting.h"
 
 #include <gtest/gtest.h>
 

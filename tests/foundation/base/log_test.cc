@@ -1,4 +1,4 @@
-#include "base/log.h"
+#include "foundation/base/log.h"
 
 #include <gmock/gmock.h>
 #include <unistd.h>
@@ -8,7 +8,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "base/ids.h"
+#include "foundation/base/ids.h"
 
 namespace quorate {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <thread>
 
-#include "base/bounded_queue.h"
+#include "foundation/base/bounded_queue.h"
 
 namespace quorate {
 namespace {

@@ -1,8 +1,8 @@
-#include "base/signature.h"
+#include "foundation/base/signature.h"
 
 #include <gtest/gtest.h>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
 namespace quorate {
 namespace {

@@ -1,5 +1,5 @@
 // What ships has no sites: all of them are constants, decided when it is compiled.
-#include "base/site.h"
+#include "foundation/base/site.h"
 
 #include <gtest/gtest.h>
 

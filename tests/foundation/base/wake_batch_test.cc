@@ -1,4 +1,4 @@
-#include "base/wake_batch.h"
+#include "foundation/base/wake_batch.h"
 
 #include <gtest/gtest.h>
 

@@ -1,8 +1,8 @@
-#include "etcdclient/endpoint.h"
+#include "foundation/etcdclient/endpoint.h"
 
 #include <gmock/gmock.h>
 
-#include "etcdclient/client.h"
+#include "foundation/etcdclient/client.h"
 
 namespace quorate::etcdclient {
 namespace {

@@ -1,10 +1,10 @@
 // gRPC's real errors for failed TLS handshakes are told from those for a server that is not there.
-#include "etcdclient/handshake.h"
+#include "foundation/etcdclient/handshake.h"
 
 #include <gtest/gtest.h>
 
-#include "etcdclient/client.h"
-#include "foundation/net/fixture.h"
+#include "foundation/etcdclient/client.h"
+#include "tests/foundation/net/fixture.h"
 
 namespace quorate::etcdclient {
 namespace {
@@ -19,11 +19,11 @@ class HandshakeTest : public testing::Test {
     return {.ca = read("ca.pem"), .certificate = read("client.pem"), .key = read("client.key")};
   }
   void Serve(const char* version) {
-    net::TlsServerOptions options = ours_.MutualServer();
+    tls::TlsServerOptions options = ours_.MutualServer();
     options.max_version = version;
     options.alpn = {"h2"};
-    server_.emplace([](const auto&) {}, net::HttpServerOptions(),
-                    net::TlsServer::Make(options).value());
+    server_.emplace([](const auto&) {}, http::HttpServerOptions(),
+                    tls::TlsServer::Make(options).value());
     url_ = "https://127.0.0.1:" + std::to_string(server_->listener->local().port);
   }
   testing::AssertionResult FailsInHandshake(const TlsOptions& tls) const {

@@ -7,13 +7,13 @@
 
 #include <chrono>
 
-#include "base/digest.h"
-#include "etcdclient/client.h"
-#include "etcdclient/snapshot.h"
-#include "etcdclient/watch.h"
-#include "peers/etcd.h"
-#include "peers/minio.h"
-#include "support/wait.h"
+#include "foundation/base/digest.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/snapshot.h"
+#include "foundation/etcdclient/watch.h"
+#include "tests/peers/etcd.h"
+#include "tests/peers/minio.h"
+#include "tests/support/wait.h"
 
 namespace quorate::etcdclient {
 namespace {

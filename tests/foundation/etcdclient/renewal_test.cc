@@ -1,13 +1,13 @@
 // When a lease is renewed and when it is lost, on a clock of the test's own; and a held lease whose
 // servers are silent.
-#include "etcdclient/renewal.h"
+#include "foundation/etcdclient/renewal.h"
 
 #include <gtest/gtest.h>
 
 #include <thread>
 
-#include "etcdclient/held_lease.h"
-#include "support/wait.h"
+#include "foundation/etcdclient/held_lease.h"
+#include "tests/support/wait.h"
 
 namespace quorate::etcdclient {
 namespace {

@@ -1,13 +1,13 @@
-#include "etcdclient/retry.h"
+#include "foundation/etcdclient/retry.h"
 
 #include <gmock/gmock.h>
 #include <grpcpp/grpcpp.h>
 
 #include <chrono>
 
-#include "etcdclient/client.h"
-#include "etcdclient/connection.h"
-#include "foundation/net/greeter.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/connection.h"
+#include "tests/foundation/net/greeter.h"
 
 namespace quorate::etcdclient {
 namespace {

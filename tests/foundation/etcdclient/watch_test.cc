@@ -1,6 +1,6 @@
 // A Watch over a scripted network: what it asks again for after a stream broke, and what it hands
 // out.
-#include "etcdclient/watch.h"
+#include "foundation/etcdclient/watch.h"
 
 #include <gtest/gtest.h>
 

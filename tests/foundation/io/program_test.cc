@@ -1,4 +1,4 @@
-#include "io/program.h"
+#include "foundation/io/program.h"
 
 #include <gmock/gmock.h>
 
@@ -8,43 +8,43 @@ namespace {
 using std::chrono::milliseconds;
 using ::testing::HasSubstr;
 
-std::string MistakeOf(const ProgramCall& call) {
-  const auto output = OutputOf(call);
+std::string MistakeOf(const ProgramOptions& call) {
+  const auto output = RunProgram(call);
   return output.ok() ? "" : output.error().message;
 }
 
 TEST(ProgramTest, ItsOutputComesBackByteForByte) {
-  const std::string bytes = OutputOf({.words = {"printf", "a\\000b\\n"}}).value();
+  const std::string bytes = RunProgram({.argv = {"printf", "a\\000b\\n"}}).value();
   EXPECT_EQ(bytes, std::string("a\0b\n", 4));
-  EXPECT_EQ(OutputOf({.words = {"true"}}).value(), "");
+  EXPECT_EQ(RunProgram({.argv = {"true"}}).value(), "");
 }
 
 TEST(ProgramTest, NoShellReadsItsWords) {
-  EXPECT_EQ(OutputOf({.words = {"printf", "%s|", "$HOME;  id", "*"}}).value(), "$HOME;  id|*|");
+  EXPECT_EQ(RunProgram({.argv = {"printf", "%s|", "$HOME;  id", "*"}}).value(), "$HOME;  id|*|");
 }
 
 TEST(ProgramTest, ItHasOurVariablesAndItsOwnButNoInput) {
   EXPECT_EQ(
-      OutputOf({.words = {"sh", "-c", "cat; echo $K-${PATH:+set}"}, .variables = {{"K", "v"}}})
+      RunProgram({.argv = {"sh", "-c", "cat; echo $K-${PATH:+set}"}, .variables = {{"K", "v"}}})
           .value(),
       "v-set\n");
 }
 
 TEST(ProgramTest, AFailureNamesTheProgramAndNotItsArguments) {
-  EXPECT_EQ(MistakeOf({.words = {"sh", "-c", "echo secret; exit 3"}}), "sh ended with exit code 3");
-  EXPECT_EQ(MistakeOf({.words = {"sh", "-c", "kill -9 $$"}}), "sh was ended by signal 9");
-  EXPECT_EQ(MistakeOf({.words = {"no-such-program", "secret"}}),
+  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "echo secret; exit 3"}}), "sh ended with exit code 3");
+  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "kill -9 $$"}}), "sh was ended by signal 9");
+  EXPECT_EQ(MistakeOf({.argv = {"no-such-program", "secret"}}),
             "no-such-program cannot be started: No such file or directory");
-  EXPECT_EQ(MistakeOf({.words = {"cat", "/dev/zero"}, .bytes_max = 10}),
+  EXPECT_EQ(MistakeOf({.argv = {"cat", "/dev/zero"}, .bytes_max = 10}),
             "cat printed more than 10 bytes");
 }
 
 TEST(ProgramTest, ItIsKilledWhenItTakesTooLong) {
   const auto begin = std::chrono::steady_clock::now();
-  EXPECT_EQ(MistakeOf({.words = {"sleep", "60"}, .patience = milliseconds(50)}),
+  EXPECT_EQ(MistakeOf({.argv = {"sleep", "60"}, .timeout = milliseconds(50)}),
             "sleep did not end within 50ms");
   EXPECT_THAT(
-      MistakeOf({.words = {"sh", "-c", "exec >&-; exec sleep 60"}, .patience = milliseconds(50)}),
+      MistakeOf({.argv = {"sh", "-c", "exec >&-; exec sleep 60"}, .timeout = milliseconds(50)}),
       HasSubstr("did not end"))
       << "it prints nothing any more, but runs on";
   EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(30));

@@ -1,8 +1,8 @@
-#include "io/srv_records.h"
+#include "foundation/io/srv_records.h"
 
 #include <gtest/gtest.h>
 
-#include "support/name_server.h"
+#include "tests/support/name_server.h"
 
 namespace quorate::io {
 namespace {

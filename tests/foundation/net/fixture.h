@@ -12,11 +12,11 @@
 #include <string>
 #include <utility>
 
-#include "net/certificate.h"
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "net/http_server.h"
-#include "net/listener.h"
+#include "foundation/http/http_client.h"
+#include "foundation/http/http_server.h"
+#include "foundation/net/event_loop.h"
+#include "foundation/net/listener.h"
+#include "foundation/tls/certificate.h"
 
 namespace quorate::net {
 
@@ -47,9 +47,9 @@ class TempFolder {
 class Certificates {
  public:
   Certificates() {
-    ca_ =
-        MakeCertificate({.common_name = "test ca", .organization = "", .hosts = {}, .is_ca = true})
-            .value();
+    ca_ = tls::MakeCertificate(
+              {.common_name = "test ca", .organization = "", .hosts = {}, .is_ca = true})
+              .value();
     folder_.Write("ca.pem", ca_.certificate);
     Issue("server", "server", {"localhost", "127.0.0.1"});
     Issue("client", "alice", {"127.0.0.1"});
@@ -58,29 +58,29 @@ class Certificates {
   // Without the CA's key identifier, so that only the signature tells the CAs of two folders apart.
   void Issue(const std::string& file, const std::string& common_name,
              const std::vector<std::string>& hosts) {
-    const PemPair pair = MakeCertificate({.common_name = common_name,
-                                          .organization = "",
-                                          .hosts = hosts,
-                                          .authority_key_id = false},
-                                         &ca_)
-                             .value();
+    const tls::PemPair pair = tls::MakeCertificate({.common_name = common_name,
+                                                    .organization = "",
+                                                    .hosts = hosts,
+                                                    .authority_key_id = false},
+                                                   &ca_)
+                                  .value();
     folder_.Write(file + ".key", pair.key);
     folder_.Write(file + ".pem", pair.certificate);
   }
-  TlsServerOptions Server() const {
-    TlsServerOptions options;
+  tls::TlsServerOptions Server() const {
+    tls::TlsServerOptions options;
     options.cert_file = folder_.File("server.pem");
     options.key_file = folder_.File("server.key");
     return options;
   }
-  TlsServerOptions MutualServer() const {
-    TlsServerOptions options = Server();
+  tls::TlsServerOptions MutualServer() const {
+    tls::TlsServerOptions options = Server();
     options.trusted_ca_file = folder_.File("ca.pem");
     options.client_cert_auth = true;
     return options;
   }
-  TlsClientOptions Client(bool with_certificate) const {
-    TlsClientOptions options;
+  tls::TlsClientOptions Client(bool with_certificate) const {
+    tls::TlsClientOptions options;
     options.trusted_ca_file = folder_.File("ca.pem");
     if (with_certificate) {
       options.cert_file = folder_.File("client.pem");
@@ -92,7 +92,7 @@ class Certificates {
 
  private:
   TempFolder folder_;
-  PemPair ca_;
+  tls::PemPair ca_;
 };
 
 // A started loop.
@@ -104,9 +104,9 @@ struct RunningLoop {
 // An HTTP server on a free port of loopback and a client, each with a loop of its own.
 class HttpHarness {
  public:
-  explicit HttpHarness(HttpServer::Handler handler, HttpServerOptions options = {},
-                       std::shared_ptr<TlsServer> tls = nullptr,
-                       HttpClientOptions client_options = {})
+  explicit HttpHarness(http::HttpServer::Handler handler, http::HttpServerOptions options = {},
+                       std::shared_ptr<tls::TlsServer> tls = nullptr,
+                       http::HttpClientOptions client_options = {})
       : server(options, std::move(handler)), client(client_loop.loop, std::move(client_options)) {
     ListenOptions listen;
     listen.endpoint = ParseHostPort("127.0.0.1:0").value();
@@ -124,24 +124,27 @@ class HttpHarness {
   HttpHarness& operator=(const HttpHarness&) = delete;
 
   // A minute, on a busy machine and under a sanitizer: only a test that hangs meets it.
-  Result<HttpResponse> Fetch(HttpRequest request,
-                             std::chrono::milliseconds timeout = std::chrono::minutes(1),
-                             std::size_t bytes_max = 64 << 20) {
-    std::promise<Result<HttpResponse>> promise;
-    client.Fetch(listener->local(), std::move(request), timeout, bytes_max,
-                 [&](Result<HttpResponse> response) { promise.set_value(std::move(response)); });
+  Result<http::HttpResponse> Fetch(http::HttpRequest request,
+                                   std::chrono::milliseconds timeout = std::chrono::minutes(1),
+                                   std::size_t bytes_max = 64 << 20) {
+    std::promise<Result<http::HttpResponse>> promise;
+    client.Fetch(
+        listener->local(), std::move(request), timeout, bytes_max,
+        [&](Result<http::HttpResponse> response) { promise.set_value(std::move(response)); });
     return promise.get_future().get();
   }
-  Result<HttpResponse> Get(const std::string& target) { return Fetch({"GET", target, {}, ""}); }
+  Result<http::HttpResponse> Get(const std::string& target) {
+    return Fetch({"GET", target, {}, ""});
+  }
 
   // Declared before the server's loop, which may reject a connection until its end.
   std::promise<Error> rejected;  // the first one
   bool has_rejected = false;     // used on the server's loop
   RunningLoop server_loop{"server"};
   RunningLoop client_loop{"client"};
-  HttpServer server;
+  http::HttpServer server;
   std::unique_ptr<Listener> listener;
-  HttpClient client;
+  http::HttpClient client;
 };
 
 }  // namespace quorate::net

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "foundation/net/fixture.h"
+#include "tests/foundation/net/fixture.h"
 
 namespace quorate::net {
 

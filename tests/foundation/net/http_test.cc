@@ -7,19 +7,19 @@
 #include <future>
 #include <thread>
 
-#include "foundation/net/fixture.h"
-#include "support/wait.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/support/wait.h"
 
 namespace quorate::net {
 namespace {
 
 using ::quorate::test::WaitFor;
 
-void Echo(const std::shared_ptr<HttpExchange>& exchange) {
+void Echo(const std::shared_ptr<http::HttpExchange>& exchange) {
   exchange->ReadBody(64 << 20, [exchange](Result<std::string> body) {
-    HttpResponse response;
+    http::HttpResponse response;
     if (!body.ok()) {
-      response = HttpResponse::Text(413, body.error().message);
+      response = http::HttpResponse::Text(413, body.error().message);
     } else {
       response.body = exchange->request().method + " " + exchange->request().target + " " + *body;
     }
@@ -67,9 +67,9 @@ TEST(HttpTest, CarriesLargeBodiesBothWays) {
 }
 
 TEST(HttpTest, RefusesABodyBeyondItsLimit) {
-  HttpHarness harness([](const std::shared_ptr<HttpExchange>& exchange) {
+  HttpHarness harness([](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->ReadBody(10, [exchange](const Result<std::string>& body) {
-      exchange->Respond(HttpResponse::Text(413, body.ok() ? "?" : body.error().message));
+      exchange->Respond(http::HttpResponse::Text(413, body.ok() ? "?" : body.error().message));
     });
   });
   const auto response = harness.Fetch({"POST", "/", {}, std::string(1000, 'x')});
@@ -79,16 +79,16 @@ TEST(HttpTest, RefusesABodyBeyondItsLimit) {
 }
 
 TEST(HttpTest, StreamsAnAnswerWithoutEndUntilTheReaderLeaves) {
-  std::promise<std::shared_ptr<HttpExchange>> arrived;
+  std::promise<std::shared_ptr<http::HttpExchange>> arrived;
   std::atomic<bool> cancelled{false};
-  HttpHarness harness([&](const std::shared_ptr<HttpExchange>& exchange) {
+  HttpHarness harness([&](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->StartResponse(200, {{"X-Kind", "stream"}});
     exchange->OnCancel([&] { cancelled = true; });
     arrived.set_value(exchange);
   });
   std::string seen;
   std::mutex mutex;
-  HttpCallEvents events;
+  http::HttpCallEvents events;
   events.on_data = [&](std::string_view bytes) {
     const std::lock_guard lock(mutex);
     seen += bytes;
@@ -111,10 +111,10 @@ TEST(HttpTest, StreamsARequestBodyChunked) {
   HttpHarness harness(Echo);
   std::promise<Status> ended;
   std::string body;
-  HttpCallEvents events;
+  http::HttpCallEvents events;
   events.on_data = [&](std::string_view bytes) { body += bytes; };
   events.on_end = [&](const Status& status) { ended.set_value(status); };
-  HttpCallOptions options;
+  http::HttpCallOptions options;
   options.stream_body = true;
   const auto call =
       harness.client.Start(harness.listener->local(), {"POST", "/c", {}, ""}, options, events);
@@ -127,9 +127,9 @@ TEST(HttpTest, StreamsARequestBodyChunked) {
 }
 
 TEST(HttpTest, HoldsTheSenderBackWhileItsBodyIsNotWanted) {
-  std::promise<std::shared_ptr<HttpExchange>> arrived;
+  std::promise<std::shared_ptr<http::HttpExchange>> arrived;
   std::atomic<std::size_t> received{0};
-  HttpHarness harness([&](const std::shared_ptr<HttpExchange>& exchange) {
+  HttpHarness harness([&](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->StreamBody(
         [&, exchange](std::string_view bytes) {
           received += bytes.size();
@@ -141,7 +141,7 @@ TEST(HttpTest, HoldsTheSenderBackWhileItsBodyIsNotWanted) {
     arrived.set_value(exchange);
   });
   std::promise<Status> ended;
-  HttpCallEvents events;
+  http::HttpCallEvents events;
   events.on_end = [&](const Status& status) { ended.set_value(status); };
   const std::size_t size = 32 << 20;
   const auto call = harness.client.Start(harness.listener->local(),
@@ -159,16 +159,16 @@ TEST(HttpTest, HoldsTheSenderBackWhileItsBodyIsNotWanted) {
 }
 
 TEST(HttpTest, GivesUpWhenAnAnswerGoesSilent) {
-  std::promise<std::shared_ptr<HttpExchange>> arrived;
-  HttpHarness harness([&](const std::shared_ptr<HttpExchange>& exchange) {
+  std::promise<std::shared_ptr<http::HttpExchange>> arrived;
+  HttpHarness harness([&](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->StartResponse(200, {});
     exchange->Send("hello");
     arrived.set_value(exchange);
   });
   std::promise<Status> ended;
-  HttpCallEvents events;
+  http::HttpCallEvents events;
   events.on_end = [&](const Status& status) { ended.set_value(status); };
-  HttpCallOptions options;
+  http::HttpCallOptions options;
   options.read_timeout = std::chrono::milliseconds(50);
   const auto call =
       harness.client.Start(harness.listener->local(), {"GET", "/", {}, ""}, options, events);
@@ -178,9 +178,9 @@ TEST(HttpTest, GivesUpWhenAnAnswerGoesSilent) {
 }
 
 TEST(HttpTest, AnswersInTimeOrTheCallEnds) {
-  std::vector<std::shared_ptr<HttpExchange>> kept;
+  std::vector<std::shared_ptr<http::HttpExchange>> kept;
   HttpHarness harness(
-      [&](const std::shared_ptr<HttpExchange>& exchange) { kept.push_back(exchange); });
+      [&](const std::shared_ptr<http::HttpExchange>& exchange) { kept.push_back(exchange); });
   const auto response = harness.Fetch({"GET", "/", {}, ""}, std::chrono::milliseconds(50));
   ASSERT_FALSE(response.ok());
   EXPECT_EQ(response.error().code, Code::kDeadlineExceeded);
@@ -188,14 +188,14 @@ TEST(HttpTest, AnswersInTimeOrTheCallEnds) {
 }
 
 TEST(HttpTest, AnExchangeThatIsDroppedAnswers500) {
-  HttpHarness harness([](const std::shared_ptr<HttpExchange>&) {});
+  HttpHarness harness([](const std::shared_ptr<http::HttpExchange>&) {});
   const auto response = harness.Get("/");
   ASSERT_TRUE(response.ok()) << response.error().message;
   EXPECT_EQ(response->status, 500);
 }
 
 TEST(HttpTest, TellsABrokenAnswerFromAComplete) {
-  HttpHarness harness([](const std::shared_ptr<HttpExchange>& exchange) {
+  HttpHarness harness([](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->StartResponse(200, {});
     exchange->Send("half");
     exchange->Abort();
@@ -219,7 +219,7 @@ TEST(HttpTest, RefusesWhatIsNotHttp) {
 }
 
 TEST(HttpTest, RefusesAHeadBeyondItsLimit) {
-  HttpServerOptions options;
+  http::HttpServerOptions options;
   options.header_bytes_max = 1000;
   HttpHarness harness(Echo, options);
   EXPECT_THAT(Raw(harness.listener->local(), "GET / HTTP/1.1\r\nX: " + std::string(2000, 'x')),
@@ -227,7 +227,7 @@ TEST(HttpTest, RefusesAHeadBeyondItsLimit) {
 }
 
 TEST(HttpTest, ClosesAConnectionThatNeverSendsItsHead) {
-  HttpServerOptions options;
+  http::HttpServerOptions options;
   options.header_timeout = std::chrono::milliseconds(30);
   HttpHarness harness(Echo, options);
   EXPECT_EQ(Raw(harness.listener->local(), "GET / HT"), "");
@@ -236,7 +236,7 @@ TEST(HttpTest, ClosesAConnectionThatNeverSendsItsHead) {
 // The timer ended with the head: two senders of snapshots that stopped half-way held both places
 // for snapshots until TCP gave them up.
 TEST(HttpTest, ClosesAConnectionThatStopsWithinItsBody) {
-  HttpServerOptions options;
+  http::HttpServerOptions options;
   options.body_timeout = std::chrono::milliseconds(30);
   HttpHarness harness(Echo, options);
   EXPECT_EQ(Raw(harness.listener->local(),
@@ -248,8 +248,10 @@ TEST(HttpTest, ClosesAConnectionThatStopsWithinItsBody) {
 class PiecewisePost {
  public:
   explicit PiecewisePost(HttpHarness& harness) {
-    HttpCallEvents events;
-    events.on_head = [answer = answer_](const HttpResponse& head) { answer->status = head.status; };
+    http::HttpCallEvents events;
+    events.on_head = [answer = answer_](const http::HttpResponse& head) {
+      answer->status = head.status;
+    };
     events.on_end = [answer = answer_](const Status&) { answer->ended.set_value(); };
     call_ = harness.client.Start(harness.listener->local(), {"POST", "/", {}, ""},
                                  {.stream_body = true}, std::move(events));
@@ -268,13 +270,13 @@ class PiecewisePost {
     std::promise<void> ended;
   };
   std::shared_ptr<Answer> answer_ = std::make_shared<Answer>();
-  std::shared_ptr<HttpCall> call_;
+  std::shared_ptr<http::HttpCall> call_;
 };
 
 // Takes a body and notes the longest time in which nothing of it came.
 class PatientReader {
  public:
-  void operator()(const std::shared_ptr<HttpExchange>& exchange) {
+  void operator()(const std::shared_ptr<http::HttpExchange>& exchange) {
     last_ = std::chrono::steady_clock::now();
     exchange->StreamBody(
         [this](std::string_view bytes) {
@@ -307,7 +309,7 @@ class PatientReader {
 // A byte is on its way at any time, for three times as long as a body may be silent. Where the
 // machine itself made a silence, the server may have closed rightly, and that tells nothing.
 TEST(HttpTest, ABodyThatComesSlowlyComesWhole) {
-  HttpServerOptions options;
+  http::HttpServerOptions options;
   options.body_timeout = std::chrono::milliseconds(50);
   for (int attempt = 0; attempt < 100; ++attempt) {
     PatientReader reader;
@@ -332,11 +334,11 @@ TEST(HttpTest, ABodyThatComesSlowlyComesWhole) {
 
 // Nor is a sender slow that we hold back ourselves.
 TEST(HttpTest, ASenderThatIsHeldBackIsNotCalledSlow) {
-  HttpServerOptions options;
+  http::HttpServerOptions options;
   options.body_timeout = std::chrono::milliseconds(30);
-  std::promise<std::shared_ptr<HttpExchange>> held;
+  std::promise<std::shared_ptr<http::HttpExchange>> held;
   HttpHarness harness(
-      [&](const std::shared_ptr<HttpExchange>& exchange) {
+      [&](const std::shared_ptr<http::HttpExchange>& exchange) {
         exchange->StreamBody(
             [&held, exchange, first = true](std::string_view) mutable {
               if (std::exchange(first, false)) held.set_value(exchange);
@@ -371,9 +373,9 @@ TEST(HttpTest, AnswersPipelinedRequestsInOrder) {
 }
 
 TEST(HttpTest, DrainLetsTheAnswerInFlightFinish) {
-  std::promise<std::shared_ptr<HttpExchange>> arrived;
+  std::promise<std::shared_ptr<http::HttpExchange>> arrived;
   HttpHarness harness(
-      [&](const std::shared_ptr<HttpExchange>& exchange) { arrived.set_value(exchange); });
+      [&](const std::shared_ptr<http::HttpExchange>& exchange) { arrived.set_value(exchange); });
   auto fetched = std::async(std::launch::async, [&] { return harness.Get("/"); });
   auto exchange = arrived.get_future().get();
   auto drained =
@@ -390,26 +392,27 @@ TEST(HttpTest, DrainLetsTheAnswerInFlightFinish) {
 TEST(HttpTest, SpeaksOverAUnixSocket) {
   TempFolder folder;
   RunningLoop running("loop");
-  HttpServer server({}, Echo);
+  http::HttpServer server({}, Echo);
   ListenOptions listen;
   listen.endpoint = ParseUrl("unix://" + folder.File("sock")).value();
   auto listener = Listener::Bind({&running.loop}, listen).value();
   listener->Start([&](std::shared_ptr<Connection> connection) { server.Serve(connection); });
-  HttpClient client(running.loop, {});
-  std::promise<Result<HttpResponse>> promise;
-  client.Fetch(listener->local(), {"GET", "/u", {}, ""}, std::chrono::seconds(5), 1000,
-               [&](Result<HttpResponse> response) { promise.set_value(std::move(response)); });
+  http::HttpClient client(running.loop, {});
+  std::promise<Result<http::HttpResponse>> promise;
+  client.Fetch(
+      listener->local(), {"GET", "/u", {}, ""}, std::chrono::seconds(5), 1000,
+      [&](Result<http::HttpResponse> response) { promise.set_value(std::move(response)); });
   const auto response = promise.get_future().get();
   ASSERT_TRUE(response.ok()) << response.error().message;
   EXPECT_EQ(response->body, "GET /u ");
 }
 
 TEST(HttpTest, ClosesAReaderThatLeavesItsAnswerUntaken) {
-  HttpServerOptions options;
+  http::HttpServerOptions options;
   options.output_bytes_max = 1 << 20;
-  std::promise<std::shared_ptr<HttpExchange>> arrived;
+  std::promise<std::shared_ptr<http::HttpExchange>> arrived;
   HttpHarness harness(
-      [&](const std::shared_ptr<HttpExchange>& exchange) {
+      [&](const std::shared_ptr<http::HttpExchange>& exchange) {
         exchange->StartResponse(200, {});
         arrived.set_value(exchange);
       },

@@ -4,13 +4,13 @@
 #include <future>
 #include <thread>
 
-#include "foundation/net/fixture.h"
-#include "net/connection.h"
-#include "net/event_loop.h"
-#include "net/resolver.h"
-#include "net/this_machine.h"
-#include "support/network.h"
-#include "support/wait.h"
+#include "foundation/net/connection.h"
+#include "foundation/net/event_loop.h"
+#include "foundation/net/resolver.h"
+#include "foundation/net/this_machine.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/support/network.h"
+#include "tests/support/wait.h"
 
 namespace quorate::net {
 namespace {
@@ -404,10 +404,11 @@ TEST(DialTest, IsEndedByItsLoopThoughItsLookupEndsLast) {
     DialOptions options;
     options.endpoint = ParseHostPort("localhost:1").value();
     options.timeout = std::chrono::milliseconds(i % 2);
-    options.tls = std::shared_ptr<TlsClient>(static_cast<TlsClient*>(nullptr), [&](TlsClient*) {
-      if (!running.loop.InLoop()) ++ended_elsewhere;
-      ++ended;
-    });
+    options.tls = std::shared_ptr<tls::TlsClient>(static_cast<tls::TlsClient*>(nullptr),
+                                                  [&](tls::TlsClient*) {
+                                                    if (!running.loop.InLoop()) ++ended_elsewhere;
+                                                    ++ended;
+                                                  });
     Dial(running.loop, std::move(options), [&](const auto&) { ++done; });
   }
   EXPECT_TRUE(WaitFor([&] { return ended == kDials; }));

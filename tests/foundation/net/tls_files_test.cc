@@ -6,12 +6,12 @@
 
 #include <algorithm>
 
-#include "foundation/net/fixture.h"
-#include "net/openssl_objects.h"
-#include "net/tls.h"
-#include "net/tls_session.h"
-#include "support/files.h"
-#include "support/wait.h"
+#include "foundation/tls/openssl_objects.h"
+#include "foundation/tls/tls.h"
+#include "foundation/tls/tls_session.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/support/files.h"
+#include "tests/support/wait.h"
 
 namespace quorate::net {
 namespace {
@@ -25,17 +25,17 @@ std::string TextOf(BIO* bio) {
   return {data, static_cast<std::size_t>(size)};
 }
 
-KeyHandle NewKey(const std::string& kind) {
+tls::KeyHandle NewKey(const std::string& kind) {
   if (kind == "RSA") {
-    return KeyHandle(EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", std::size_t{2048}));
+    return tls::KeyHandle(EVP_PKEY_Q_keygen(nullptr, nullptr, "RSA", std::size_t{2048}));
   }
-  if (kind == "EC") return KeyHandle(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-384"));
-  return KeyHandle(EVP_PKEY_Q_keygen(nullptr, nullptr, kind.c_str()));
+  if (kind == "EC") return tls::KeyHandle(EVP_PKEY_Q_keygen(nullptr, nullptr, "EC", "P-384"));
+  return tls::KeyHandle(EVP_PKEY_Q_keygen(nullptr, nullptr, kind.c_str()));
 }
 
 // A self-signed certificate for 127.0.0.1.
 std::string CertificateOf(EVP_PKEY* key) {
-  const CertificateHandle certificate(X509_new());
+  const tls::CertificateHandle certificate(X509_new());
   X509* made = certificate.get();
   X509_set_version(made, X509_VERSION_3);
   ASN1_INTEGER_set(X509_get_serialNumber(made), 7);
@@ -56,7 +56,7 @@ std::string CertificateOf(EVP_PKEY* key) {
   X509_EXTENSION_free(names);
   const bool has_own_digest = EVP_PKEY_get_id(key) == EVP_PKEY_ED25519;
   X509_sign(made, key, has_own_digest ? nullptr : EVP_sha256());
-  const BioHandle bio(BIO_new(BIO_s_mem()));
+  const tls::BioHandle bio(BIO_new(BIO_s_mem()));
   PEM_write_bio_X509(bio.get(), made);
   return TextOf(bio.get());
 }
@@ -64,7 +64,7 @@ std::string CertificateOf(EVP_PKEY* key) {
 enum class Form { kPkcs8, kTraditional, kEncrypted, kTraditionalEncrypted };
 
 std::string KeyText(EVP_PKEY* key, Form form) {
-  const BioHandle bio(BIO_new(BIO_s_mem()));
+  const tls::BioHandle bio(BIO_new(BIO_s_mem()));
   const bool encrypted = form == Form::kEncrypted || form == Form::kTraditionalEncrypted;
   const EVP_CIPHER* cipher = encrypted ? EVP_aes_256_cbc() : nullptr;
   std::string password = encrypted ? "secret" : "";
@@ -82,9 +82,9 @@ std::string KeyText(EVP_PKEY* key, Form form) {
 
 // A list that revokes one certificate. The server does not check its signature, as etcd.
 std::string RevocationListOf(const std::string& certificate_pem, bool der) {
-  const BioHandle in(BIO_new_mem_buf(certificate_pem.data(), -1));
-  const CertificateHandle certificate(PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr));
-  const RevocationListHandle list(X509_CRL_new());
+  const tls::BioHandle in(BIO_new_mem_buf(certificate_pem.data(), -1));
+  const tls::CertificateHandle certificate(PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr));
+  const tls::RevocationListHandle list(X509_CRL_new());
   X509_CRL_set_version(list.get(), X509_CRL_VERSION_2);
   X509_CRL_set_issuer_name(list.get(), X509_get_issuer_name(certificate.get()));
   ASN1_TIME* now = X509_gmtime_adj(nullptr, 0);
@@ -94,9 +94,9 @@ std::string RevocationListOf(const std::string& certificate_pem, bool der) {
   X509_REVOKED_set_revocationDate(revoked, now);
   X509_CRL_add0_revoked(list.get(), revoked);
   ASN1_TIME_free(now);
-  const KeyHandle key = NewKey("EC");
+  const tls::KeyHandle key = NewKey("EC");
   X509_CRL_sign(list.get(), key.get(), EVP_sha256());
-  const BioHandle out(BIO_new(BIO_s_mem()));
+  const tls::BioHandle out(BIO_new(BIO_s_mem()));
   if (der) {
     i2d_X509_CRL_bio(out.get(), list.get());
   } else {
@@ -105,30 +105,30 @@ std::string RevocationListOf(const std::string& certificate_pem, bool der) {
   return TextOf(out.get());
 }
 
-HttpClientOptions ClientWithFiles(const TlsClientOptions& options) {
-  HttpClientOptions client;
-  client.tls = TlsClient::Make(options).value();
+http::HttpClientOptions ClientWithFiles(const tls::TlsClientOptions& options) {
+  http::HttpClientOptions client;
+  client.tls = tls::TlsClient::Make(options).value();
   client.idle_connections_max = 0;
   return client;
 }
 
-void Greet(const std::shared_ptr<HttpExchange>& exchange) {
+void Greet(const std::shared_ptr<http::HttpExchange>& exchange) {
   exchange->Respond({200, {}, "hello"});
 }
 
 // "ok", or why a client that trusts the CA file gets no answer from such a server.
-std::string Try(const TlsServerOptions& server, const std::string& ca_file) {
-  const auto made = TlsServer::Make(server);
+std::string Try(const tls::TlsServerOptions& server, const std::string& ca_file) {
+  const auto made = tls::TlsServer::Make(server);
   if (!made.ok()) return made.error().message;
-  TlsClientOptions client;
+  tls::TlsClientOptions client;
   client.trusted_ca_file = ca_file;
   HttpHarness harness(Greet, {}, *made, ClientWithFiles(client));
   const auto answer = harness.Get("/");
   return answer.ok() ? "ok" : answer.error().message;
 }
 
-TlsServerOptions ServerOf(const std::string& certificate, const std::string& key) {
-  TlsServerOptions options;
+tls::TlsServerOptions ServerOf(const std::string& certificate, const std::string& key) {
+  tls::TlsServerOptions options;
   options.cert_file = certificate;
   options.key_file = key;
   return options;
@@ -137,7 +137,7 @@ TlsServerOptions ServerOf(const std::string& certificate, const std::string& key
 TEST(TlsFilesTest, AnyKindOfKeyServes) {
   const TempFolder folder;
   for (const char* kind : {"RSA", "EC", "ED25519"}) {
-    const KeyHandle key = NewKey(kind);
+    const tls::KeyHandle key = NewKey(kind);
     const std::string certificate = folder.Write("cert.pem", CertificateOf(key.get()));
     for (const Form form : {Form::kPkcs8, Form::kTraditional}) {
       if (form == Form::kTraditional && std::string(kind) == "ED25519") continue;
@@ -200,7 +200,7 @@ TEST(TlsFilesTest, AnErrorNamesTheFileTheReasonAndTheCure) {
   const std::string key = folder.File("server.key");
   const std::string text = test::ContentOf(certificate);
   const auto error_of = [&](const std::string& certificate_file, const std::string& key_file) {
-    const auto made = TlsServer::Make(ServerOf(certificate_file, key_file));
+    const auto made = tls::TlsServer::Make(ServerOf(certificate_file, key_file));
     return made.ok() ? "ok" : made.error().message;
   };
   const auto saved = [&](const std::string& bytes) { return folder.Write("bad.pem", bytes); };
@@ -218,40 +218,42 @@ TEST(TlsFilesTest, AnErrorNamesTheFileTheReasonAndTheCure) {
               StartsWith("load " + folder.File("client.key") +
                          ": the private key does not match the certificate in " + certificate +
                          " (CN \"server\")"));
-  const KeyHandle secret = NewKey("RSA");
+  const tls::KeyHandle secret = NewKey("RSA");
   for (const Form form : {Form::kEncrypted, Form::kTraditionalEncrypted}) {
     EXPECT_THAT(error_of(certificate, saved(KeyText(secret.get(), form))),
                 StartsWith(bad + "the private key is encrypted"));
   }
-  TlsServerOptions no_ca = files.MutualServer();
+  tls::TlsServerOptions no_ca = files.MutualServer();
   no_ca.trusted_ca_file = saved("text");
-  EXPECT_THAT(TlsServer::Make(no_ca).error().message, StartsWith(bad + "expected a CERTIFICATE"));
+  EXPECT_THAT(tls::TlsServer::Make(no_ca).error().message,
+              StartsWith(bad + "expected a CERTIFICATE"));
 }
 
 TEST(TlsFilesTest, AnOptionThatIsMissingOrTooMuchIsToldAsInEtcd) {
   const Certificates files;
-  TlsServerOptions options = files.MutualServer();
+  tls::TlsServerOptions options = files.MutualServer();
   options.allowed_cns = {"a", "b"};
   options.allowed_hostnames = {"c"};
-  EXPECT_EQ(TlsServer::Make(options).error().message,
+  EXPECT_EQ(tls::TlsServer::Make(options).error().message,
             "AllowedCNs and AllowedHostnames are mutually exclusive (cns=[\"a\" \"b\"], "
             "hostnames=[\"c\"])");
-  EXPECT_EQ(TlsServer::Make(ServerOf("/c", "")).error().message,
+  EXPECT_EQ(tls::TlsServer::Make(ServerOf("/c", "")).error().message,
             "KeyFile and CertFile must both be present[key: , cert: /c]");
 }
 
 // Go trusts whatever the CA file holds, so clusters run with the issuing CA alone.
 TEST(TlsFilesTest, TheChainMayBeginAtTheRootOrAtAnIssuerInBetween) {
   const TempFolder folder;
-  const PemPair root =
-      MakeCertificate({.common_name = "root", .organization = "", .hosts = {}, .is_ca = true})
+  const tls::PemPair root =
+      tls::MakeCertificate({.common_name = "root", .organization = "", .hosts = {}, .is_ca = true})
           .value();
-  const PemPair issuer =
-      MakeCertificate({.common_name = "issuer", .organization = "", .hosts = {}, .is_ca = true},
-                      &root)
+  const tls::PemPair issuer =
+      tls::MakeCertificate(
+          {.common_name = "issuer", .organization = "", .hosts = {}, .is_ca = true}, &root)
           .value();
-  const PemPair leaf =
-      MakeCertificate({.common_name = "leaf", .organization = "", .hosts = {"127.0.0.1"}}, &issuer)
+  const tls::PemPair leaf =
+      tls::MakeCertificate({.common_name = "leaf", .organization = "", .hosts = {"127.0.0.1"}},
+                           &issuer)
           .value();
   const std::string chain = folder.Write("chain.pem", issuer.certificate + leaf.certificate);
   const std::string key = folder.Write("key.pem", leaf.key);
@@ -264,14 +266,14 @@ TEST(TlsFilesTest, TheChainMayBeginAtTheRootOrAtAnIssuerInBetween) {
 TEST(TlsFilesTest, ClientsOfEveryCaInTheBundleAreAdmitted) {
   const Certificates ours;
   const Certificates theirs;
-  TlsServerOptions server = ours.MutualServer();
+  tls::TlsServerOptions server = ours.MutualServer();
   server.trusted_ca_file =
       ours.folder().Write("bundle.pem", test::ContentOf(theirs.folder().File("ca.pem")) +
                                             test::ContentOf(ours.folder().File("ca.pem")));
   for (const Certificates* each : {&ours, &theirs}) {
-    TlsClientOptions client = each->Client(true);
+    tls::TlsClientOptions client = each->Client(true);
     client.trusted_ca_file = ours.folder().File("ca.pem");
-    HttpHarness harness(Greet, {}, TlsServer::Make(server).value(), ClientWithFiles(client));
+    HttpHarness harness(Greet, {}, tls::TlsServer::Make(server).value(), ClientWithFiles(client));
     EXPECT_TRUE(harness.Get("/").ok());
   }
 }
@@ -291,8 +293,8 @@ TEST(TlsFilesTest, ASecretThatIsReplacedByItsLinkIsServed) {
   std::filesystem::create_symlink("..data/tls.crt", mount.File("tls.crt"));
   std::filesystem::create_symlink("..data/tls.key", mount.File("tls.key"));
   const auto server =
-      TlsServer::Make(ServerOf(mount.File("tls.crt"), mount.File("tls.key"))).value();
-  TlsClientOptions client = files.Client(false);
+      tls::TlsServer::Make(ServerOf(mount.File("tls.crt"), mount.File("tls.key"))).value();
+  tls::TlsClientOptions client = files.Client(false);
   client.server_name = "renewed.example";
   HttpHarness harness(Greet, {}, server, ClientWithFiles(client));
   EXPECT_FALSE(harness.Get("/").ok());
@@ -305,7 +307,7 @@ TEST(TlsFilesTest, ASecretThatIsReplacedByItsLinkIsServed) {
 
 TEST(TlsFilesTest, ADamagedRenewalLeavesTheFormerFilesInUseAndIsToldOf) {
   const Certificates files;
-  const auto server = TlsServer::Make(files.Server()).value();
+  const auto server = tls::TlsServer::Make(files.Server()).value();
   HttpHarness harness(Greet, {}, server, ClientWithFiles(files.Client(false)));
   const std::string whole = test::ContentOf(files.folder().File("server.pem"));
   files.folder().Write("server.pem", whole.substr(0, 200));
@@ -320,25 +322,25 @@ TEST(TlsFilesTest, ADamagedRenewalLeavesTheFormerFilesInUseAndIsToldOf) {
 TEST(TlsFilesTest, ACertificateThatHasExpiredReplacesNoneThatIsValid) {
   const TempFolder folder;
   const auto save = [&](std::chrono::hours validity) {
-    const PemPair pair = MakeCertificate({.common_name = "old",
-                                          .organization = "",
-                                          .hosts = {"127.0.0.1"},
-                                          .validity = validity,
-                                          .begins_ago = std::chrono::hours(48)})
-                             .value();
+    const tls::PemPair pair = tls::MakeCertificate({.common_name = "old",
+                                                    .organization = "",
+                                                    .hosts = {"127.0.0.1"},
+                                                    .validity = validity,
+                                                    .begins_ago = std::chrono::hours(48)})
+                                  .value();
     folder.Write("key.pem", pair.key);
     folder.Write("cert.pem", pair.certificate);
   };
   save(std::chrono::hours(24));
   const auto server =
-      TlsServer::Make(ServerOf(folder.File("cert.pem"), folder.File("key.pem"))).value();
+      tls::TlsServer::Make(ServerOf(folder.File("cert.pem"), folder.File("key.pem"))).value();
   EXPECT_GT(server->files().not_after, std::chrono::system_clock::now());
   save(std::chrono::hours(-24));
   EXPECT_TRUE(test::WaitFor(
       [&] { return server->files().refused.find("expired on 20") != std::string::npos; }));
   EXPECT_GT(server->files().not_after, std::chrono::system_clock::now());
   // At the start there is no better one, and clients may not look at the date.
-  EXPECT_TRUE(TlsServer::Make(server->options()).ok());
+  EXPECT_TRUE(tls::TlsServer::Make(server->options()).ok());
 }
 
 TEST(TlsFilesTest, ARevokedClientIsRefusedFromItsNextConnectionOn) {
@@ -347,9 +349,9 @@ TEST(TlsFilesTest, ARevokedClientIsRefusedFromItsNextConnectionOn) {
   const std::string innocent = test::ContentOf(others.folder().File("client.pem"));
   const std::string client = test::ContentOf(files.folder().File("client.pem"));
   for (const bool der : {false, true}) {
-    TlsServerOptions options = files.MutualServer();
+    tls::TlsServerOptions options = files.MutualServer();
     options.crl_file = files.folder().Write("revoked.crl", RevocationListOf(innocent, der));
-    HttpHarness harness(Greet, {}, TlsServer::Make(options).value(),
+    HttpHarness harness(Greet, {}, tls::TlsServer::Make(options).value(),
                         ClientWithFiles(files.Client(true)));
     ASSERT_TRUE(harness.Get("/").ok());
     files.folder().Write("revoked.crl", RevocationListOf(client, der));
@@ -362,29 +364,31 @@ TEST(TlsFilesTest, ARevokedClientIsRefusedFromItsNextConnectionOn) {
 TEST(TlsFilesTest, ASelfSignedCertificateIsMadeOnceAndReplacedWhenItHasExpired) {
   const TempFolder folder;
   const std::string directory = folder.File("fixtures/client");
-  const std::string certificate = SelfSignedCertificate(directory);
-  ASSERT_TRUE(KeepSelfSigned(directory, {"127.0.0.1", "localhost"}, std::chrono::hours(24)).ok());
-  EXPECT_EQ(Try(ServerOf(certificate, SelfSignedKey(directory)), certificate), "ok");
+  const std::string certificate = tls::SelfSignedCertificate(directory);
+  ASSERT_TRUE(
+      tls::KeepSelfSigned(directory, {"127.0.0.1", "localhost"}, std::chrono::hours(24)).ok());
+  EXPECT_EQ(Try(ServerOf(certificate, tls::SelfSignedKey(directory)), certificate), "ok");
   const std::string first = test::ContentOf(certificate);
-  ASSERT_TRUE(KeepSelfSigned(directory, {"127.0.0.1"}, std::chrono::hours(24)).ok());
+  ASSERT_TRUE(tls::KeepSelfSigned(directory, {"127.0.0.1"}, std::chrono::hours(24)).ok());
   EXPECT_EQ(test::ContentOf(certificate), first);
-  folder.Write("fixtures/client/cert.pem", MakeCertificate({.common_name = "",
-                                                            .organization = "etcd",
-                                                            .hosts = {},
-                                                            .validity = std::chrono::hours(-1),
-                                                            .begins_ago = std::chrono::hours(2)})
-                                               .value()
-                                               .certificate);
-  ASSERT_TRUE(KeepSelfSigned(directory, {"127.0.0.1"}, std::chrono::hours(24)).ok());
-  EXPECT_EQ(Try(ServerOf(certificate, SelfSignedKey(directory)), certificate), "ok");
+  folder.Write("fixtures/client/cert.pem",
+               tls::MakeCertificate({.common_name = "",
+                                     .organization = "etcd",
+                                     .hosts = {},
+                                     .validity = std::chrono::hours(-1),
+                                     .begins_ago = std::chrono::hours(2)})
+                   .value()
+                   .certificate);
+  ASSERT_TRUE(tls::KeepSelfSigned(directory, {"127.0.0.1"}, std::chrono::hours(24)).ok());
+  EXPECT_EQ(Try(ServerOf(certificate, tls::SelfSignedKey(directory)), certificate), "ok");
 }
 
 TEST(TlsFilesTest, APeersNameMayHaveAnyNumberOfLabelsBelowAWildcard) {
-  EXPECT_TRUE(HostMatches("*.etcd.svc", "member-0.etcd.svc"));
-  EXPECT_TRUE(HostMatches("*.etcd.svc", "10-0-0-7.pods.etcd.svc."));
-  EXPECT_TRUE(HostMatches("member-0.etcd.svc", "member-0.etcd.svc"));
-  EXPECT_FALSE(HostMatches("*.etcd.svc", "etcd.svc"));
-  EXPECT_FALSE(HostMatches("*.etcd.svc", "member-0.other.svc"));
+  EXPECT_TRUE(tls::HostMatches("*.etcd.svc", "member-0.etcd.svc"));
+  EXPECT_TRUE(tls::HostMatches("*.etcd.svc", "10-0-0-7.pods.etcd.svc."));
+  EXPECT_TRUE(tls::HostMatches("member-0.etcd.svc", "member-0.etcd.svc"));
+  EXPECT_FALSE(tls::HostMatches("*.etcd.svc", "etcd.svc"));
+  EXPECT_FALSE(tls::HostMatches("*.etcd.svc", "member-0.other.svc"));
 }
 
 }  // namespace

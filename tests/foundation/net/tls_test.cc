@@ -1,4 +1,4 @@
-#include "net/tls.h"
+#include "foundation/tls/tls.h"
 
 #include <gmock/gmock.h>
 #include <malloc.h>
@@ -6,28 +6,28 @@
 #include <atomic>
 #include <future>
 
-#include "foundation/net/fixture.h"
-#include "support/wait.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/support/wait.h"
 
 namespace quorate::net {
 namespace {
 
 // Answers the client's common name.
-void WhoAmI(const std::shared_ptr<HttpExchange>& exchange) {
+void WhoAmI(const std::shared_ptr<http::HttpExchange>& exchange) {
   const auto& peer = exchange->connection().tls();
   exchange->Respond({200, {}, peer.has_value() ? "cn=" + peer->common_name : "plain"});
 }
 
-HttpClientOptions ClientOf(const TlsClientOptions& options) {
-  HttpClientOptions client;
-  client.tls = TlsClient::Make(options).value();
+http::HttpClientOptions ClientOf(const tls::TlsClientOptions& options) {
+  http::HttpClientOptions client;
+  client.tls = tls::TlsClient::Make(options).value();
   client.idle_connections_max = 0;
   return client;
 }
 
 TEST(TlsTest, ServesAClientThatTrustsTheCa) {
   Certificates files;
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.Server()).value(),
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.Server()).value(),
                       ClientOf(files.Client(false)));
   const auto response = harness.Get("/");
   ASSERT_TRUE(response.ok()) << response.error().message;
@@ -37,12 +37,12 @@ TEST(TlsTest, ServesAClientThatTrustsTheCa) {
 TEST(TlsTest, CarriesLargeBodies) {
   Certificates files;
   HttpHarness harness(
-      [](const std::shared_ptr<HttpExchange>& exchange) {
+      [](const std::shared_ptr<http::HttpExchange>& exchange) {
         exchange->ReadBody(64 << 20, [exchange](Result<std::string> body) {
           exchange->Respond({200, {}, std::move(body).value()});
         });
       },
-      {}, TlsServer::Make(files.Server()).value(), ClientOf(files.Client(false)));
+      {}, tls::TlsServer::Make(files.Server()).value(), ClientOf(files.Client(false)));
   std::string large(10 << 20, 'x');
   large[5 << 20] = 'y';
   const auto response = harness.Fetch({"POST", "/", {}, large});
@@ -59,14 +59,14 @@ std::size_t BytesInUse() {
 // listed everything once held hundreds of MB.
 TEST(TlsTest, AnIdleConnectionHasGivenItsLargeBuffersBack) {
   Certificates files;
-  HttpClientOptions client = ClientOf(files.Client(false));
+  http::HttpClientOptions client = ClientOf(files.Client(false));
   client.idle_connections_max = 1;
   HttpHarness harness(
-      [](const std::shared_ptr<HttpExchange>& exchange) {
+      [](const std::shared_ptr<http::HttpExchange>& exchange) {
         const bool large = exchange->request().target == "/large";
         exchange->Respond({200, {}, std::string(large ? 1 << 20 : 1, 'x')});
       },
-      {}, TlsServer::Make(files.Server()).value(), client);
+      {}, tls::TlsServer::Make(files.Server()).value(), client);
   ASSERT_TRUE(harness.Get("/small").ok());
   const std::size_t before = BytesInUse();
   ASSERT_TRUE(harness.Get("/large").ok());
@@ -76,7 +76,7 @@ TEST(TlsTest, AnIdleConnectionHasGivenItsLargeBuffersBack) {
 
 TEST(TlsTest, TellsTheServerWhoTheClientIs) {
   Certificates files;
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.MutualServer()).value(),
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.MutualServer()).value(),
                       ClientOf(files.Client(true)));
   const auto response = harness.Get("/");
   ASSERT_TRUE(response.ok()) << response.error().message;
@@ -85,7 +85,7 @@ TEST(TlsTest, TellsTheServerWhoTheClientIs) {
 
 TEST(TlsTest, RefusesAClientWithoutACertificate) {
   Certificates files;
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.MutualServer()).value(),
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.MutualServer()).value(),
                       ClientOf(files.Client(false)));
   EXPECT_FALSE(harness.Get("/").ok());
   EXPECT_EQ(harness.rejected.get_future().get().message, "tls: peer did not return a certificate");
@@ -94,7 +94,7 @@ TEST(TlsTest, RefusesAClientWithoutACertificate) {
 TEST(TlsTest, RefusesAServerOfAnotherCa) {
   Certificates files;
   Certificates others;
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.Server()).value(),
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.Server()).value(),
                       ClientOf(others.Client(false)));
   const auto response = harness.Get("/");
   ASSERT_FALSE(response.ok());
@@ -105,7 +105,7 @@ TEST(TlsTest, RefusesAServerOfAnotherCa) {
 TEST(TlsTest, RefusesAServerOfAnotherName) {
   Certificates files;
   files.Issue("server", "server", {"elsewhere.example"});
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.Server()).value(),
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.Server()).value(),
                       ClientOf(files.Client(false)));
   const auto response = harness.Get("/");
   ASSERT_FALSE(response.ok());
@@ -114,36 +114,40 @@ TEST(TlsTest, RefusesAServerOfAnotherName) {
 
 TEST(TlsTest, AdmitsOnlyTheCommonNamesThatAreAllowed) {
   Certificates files;
-  TlsServerOptions options = files.MutualServer();
+  tls::TlsServerOptions options = files.MutualServer();
   options.allowed_cns = {"bob"};
-  HttpHarness refused(WhoAmI, {}, TlsServer::Make(options).value(), ClientOf(files.Client(true)));
+  HttpHarness refused(WhoAmI, {}, tls::TlsServer::Make(options).value(),
+                      ClientOf(files.Client(true)));
   EXPECT_FALSE(refused.Get("/").ok());
   EXPECT_EQ(refused.rejected.get_future().get().message,
             "client certificate authentication failed");
   options.allowed_cns = {"bob", "alice"};
-  HttpHarness admitted(WhoAmI, {}, TlsServer::Make(options).value(), ClientOf(files.Client(true)));
+  HttpHarness admitted(WhoAmI, {}, tls::TlsServer::Make(options).value(),
+                       ClientOf(files.Client(true)));
   EXPECT_TRUE(admitted.Get("/").ok());
 }
 
 // Otherwise whoever has some certificate of the CA could stand in for a peer.
 TEST(TlsTest, ADialledServerMustHaveAnAllowedCommonNameToo) {
   Certificates files;
-  TlsClientOptions client = files.Client(false);
+  tls::TlsClientOptions client = files.Client(false);
   for (const char* name : {"server", "etcd"}) {
     client.allowed_cns = {name};
-    HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.Server()).value(), ClientOf(client));
+    HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.Server()).value(), ClientOf(client));
     EXPECT_EQ(harness.Get("/").ok(), name == std::string("server"));
   }
 }
 
 TEST(TlsTest, ChecksThatAPeersCertificateNamesItsAddress) {
   Certificates files;
-  TlsServerOptions options = files.MutualServer();
+  tls::TlsServerOptions options = files.MutualServer();
   options.verify_client_address = true;
-  HttpHarness admitted(WhoAmI, {}, TlsServer::Make(options).value(), ClientOf(files.Client(true)));
+  HttpHarness admitted(WhoAmI, {}, tls::TlsServer::Make(options).value(),
+                       ClientOf(files.Client(true)));
   EXPECT_TRUE(admitted.Get("/").ok());
   files.Issue("client", "alice", {"10.9.8.7"});
-  HttpHarness refused(WhoAmI, {}, TlsServer::Make(options).value(), ClientOf(files.Client(true)));
+  HttpHarness refused(WhoAmI, {}, tls::TlsServer::Make(options).value(),
+                      ClientOf(files.Client(true)));
   EXPECT_FALSE(refused.Get("/").ok());
   EXPECT_EQ(refused.rejected.get_future().get().message,
             "tls: \"127.0.0.1\" does not match any of the certificate's addresses");
@@ -152,7 +156,7 @@ TEST(TlsTest, ChecksThatAPeersCertificateNamesItsAddress) {
 // A rotated certificate is served without a restart; a broken file leaves the former one in use.
 TEST(TlsTest, RereadsItsFilesWhenTheyChange) {
   Certificates files;
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.MutualServer()).value(),
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.MutualServer()).value(),
                       ClientOf(files.Client(true)));
   ASSERT_TRUE(harness.Get("/").ok());
   files.Issue("client", "carol", {"127.0.0.1"});
@@ -166,23 +170,23 @@ TEST(TlsTest, RereadsItsFilesWhenTheyChange) {
 
 TEST(TlsTest, RefusesVersionsBelowTheLeast) {
   Certificates files;
-  TlsServerOptions server = files.Server();
+  tls::TlsServerOptions server = files.Server();
   server.min_version = "TLS1.3";
-  TlsClientOptions client = files.Client(false);
+  tls::TlsClientOptions client = files.Client(false);
   client.max_version = "TLS1.2";
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(server).value(), ClientOf(client));
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(server).value(), ClientOf(client));
   EXPECT_FALSE(harness.Get("/").ok());
 }
 
 TEST(TlsTest, TakesGosCipherNames) {
   Certificates files;
-  TlsServerOptions server = files.Server();
+  tls::TlsServerOptions server = files.Server();
   server.cipher_suites = {"TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256",
                           "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305"};
-  EXPECT_TRUE(TlsServer::Make(server).ok());
+  EXPECT_TRUE(tls::TlsServer::Make(server).ok());
   for (const char* unknown : {"TLS_NO_SUCH", "ECDHE-RSA-AES128-GCM-SHA256", ""}) {
     server.cipher_suites = {unknown};
-    EXPECT_EQ(TlsServer::Make(server).error().message,
+    EXPECT_EQ(tls::TlsServer::Make(server).error().message,
               "unexpected TLS cipher suite \"" + std::string(unknown) + "\"");
   }
 }
@@ -190,36 +194,39 @@ TEST(TlsTest, TakesGosCipherNames) {
 // Go takes the names of broken ciphers too, so they stand in people's lists.
 TEST(TlsTest, ABrokenCipherIsAcceptedAndNeverUsed) {
   Certificates files;
-  TlsServerOptions server = files.Server();
+  tls::TlsServerOptions server = files.Server();
   server.cipher_suites = {"TLS_RSA_WITH_RC4_128_SHA", "TLS_AES_128_GCM_SHA256"};
-  EXPECT_THAT(UnusedCipherSuites(server.cipher_suites),
+  EXPECT_THAT(tls::UnusedCipherSuites(server.cipher_suites),
               ::testing::ElementsAre("TLS_RSA_WITH_RC4_128_SHA"));
-  TlsClientOptions old = files.Client(false);
+  tls::TlsClientOptions old = files.Client(false);
   old.max_version = "TLS1.2";
-  HttpHarness refused(WhoAmI, {}, TlsServer::Make(server).value(), ClientOf(old));
+  HttpHarness refused(WhoAmI, {}, tls::TlsServer::Make(server).value(), ClientOf(old));
   EXPECT_FALSE(refused.Get("/").ok()) << "no suite of the list is for TLS 1.2";
-  HttpHarness served(WhoAmI, {}, TlsServer::Make(server).value(), ClientOf(files.Client(false)));
+  HttpHarness served(WhoAmI, {}, tls::TlsServer::Make(server).value(),
+                     ClientOf(files.Client(false)));
   EXPECT_TRUE(served.Get("/").ok());
   server.max_version = "TLS1.2";
-  EXPECT_THAT(TlsServer::Make(server).error().message, ::testing::HasSubstr("none of the cipher"));
+  EXPECT_THAT(tls::TlsServer::Make(server).error().message,
+              ::testing::HasSubstr("none of the cipher"));
 }
 
 TEST(TlsTest, VersionsAreCheckedAsInEtcd) {
-  EXPECT_TRUE(CheckTlsVersions("", "").ok());
-  EXPECT_TRUE(CheckTlsVersions("TLS1.2", "TLS1.3").ok());
-  EXPECT_EQ(CheckTlsVersions("TLS1.2", "TLS1.1").error().message,
+  EXPECT_TRUE(tls::CheckTlsVersions("", "").ok());
+  EXPECT_TRUE(tls::CheckTlsVersions("TLS1.2", "TLS1.3").ok());
+  EXPECT_EQ(tls::CheckTlsVersions("TLS1.2", "TLS1.1").error().message,
             "unexpected TLS version \"TLS1.1\" (must be one of: TLS1.2, TLS1.3)");
-  EXPECT_EQ(CheckTlsVersions("TLS1.3", "TLS1.2").error().message,
+  EXPECT_EQ(tls::CheckTlsVersions("TLS1.3", "TLS1.2").error().message,
             "min version (TLS1.3) is greater than max version (TLS1.2)");
 }
 
 TEST(TlsTest, AdmitsOnlyTheHostsThatAreAllowed) {
   Certificates files;
   files.Issue("client", "api.example", {"web.example", "127.0.0.1"});
-  TlsServerOptions options = files.MutualServer();
+  tls::TlsServerOptions options = files.MutualServer();
   const auto admits = [&](const std::vector<std::string>& hosts) {
     options.allowed_hostnames = hosts;
-    HttpHarness harness(WhoAmI, {}, TlsServer::Make(options).value(), ClientOf(files.Client(true)));
+    HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(options).value(),
+                        ClientOf(files.Client(true)));
     return harness.Get("/").ok();
   };
   EXPECT_TRUE(admits({"other.example", "web.example"}));
@@ -233,9 +240,9 @@ TEST(TlsTest, AdmitsOnlyTheHostsThatAreAllowed) {
 TEST(TlsTest, AServersCommonNameIsNoHostName) {
   Certificates files;
   files.Issue("server", "localhost", {});
-  TlsClientOptions client = files.Client(false);
+  tls::TlsClientOptions client = files.Client(false);
   client.server_name = "localhost";
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.Server()).value(), ClientOf(client));
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.Server()).value(), ClientOf(client));
   EXPECT_FALSE(harness.Get("/").ok());
 }
 
@@ -244,22 +251,23 @@ TEST(TlsTest, OneAddressServesPlaintextAndTls) {
   Certificates files;
   RunningLoop server_loop("server");
   RunningLoop client_loop("client");
-  HttpServer server({}, WhoAmI);
+  http::HttpServer server({}, WhoAmI);
   ListenOptions listen;
   listen.endpoint = ParseUrl("https://127.0.0.1:0").value();
-  listen.tls = TlsServer::Make(files.MutualServer()).value();
+  listen.tls = tls::TlsServer::Make(files.MutualServer()).value();
   listen.plain_too = true;
   const auto listener = Listener::Bind({&server_loop.loop}, listen).value();
   listener->Start(
       [&](std::shared_ptr<Connection> connection) { server.Serve(std::move(connection)); });
-  HttpClient client(client_loop.loop, ClientOf(files.Client(true)));
+  http::HttpClient client(client_loop.loop, ClientOf(files.Client(true)));
   for (const bool tls : {true, false, true}) {
     Endpoint endpoint = listener->local();
     endpoint.tls = tls;
-    std::promise<Result<HttpResponse>> answer;
-    client.Fetch(endpoint, {"GET", "/", {}, ""}, std::chrono::minutes(1), 1000,
-                 [&](Result<HttpResponse> response) { answer.set_value(std::move(response)); });
-    const Result<HttpResponse> response = answer.get_future().get();
+    std::promise<Result<http::HttpResponse>> answer;
+    client.Fetch(
+        endpoint, {"GET", "/", {}, ""}, std::chrono::minutes(1), 1000,
+        [&](Result<http::HttpResponse> response) { answer.set_value(std::move(response)); });
+    const Result<http::HttpResponse> response = answer.get_future().get();
     ASSERT_TRUE(response.ok()) << response.error().message;
     EXPECT_EQ(response->body, tls ? "cn=alice" : "plain");
   }
@@ -272,7 +280,7 @@ const std::string kHalfClientHello =
 
 TEST(TlsTest, AClientThatNeverEndsItsHelloDelaysNoOther) {
   Certificates files;
-  HttpHarness harness(WhoAmI, {}, TlsServer::Make(files.Server()).value(),
+  HttpHarness harness(WhoAmI, {}, tls::TlsServer::Make(files.Server()).value(),
                       ClientOf(files.Client(false)));
   DialOptions dial;
   dial.endpoint = harness.listener->local();
@@ -295,14 +303,14 @@ TEST(TlsTest, HandshakesMayRunOnLoopsOfTheirOwn) {
   RunningLoop shaking("shaking");
   RunningLoop client_loop("client");
   std::atomic<int> served_elsewhere{0};
-  HttpServer server({}, [&](const std::shared_ptr<HttpExchange>& exchange) {
+  http::HttpServer server({}, [&](const std::shared_ptr<http::HttpExchange>& exchange) {
     if (!serving.loop.InLoop()) ++served_elsewhere;
     WhoAmI(exchange);
   });
   std::promise<bool> rejected;
   ListenOptions listen;
   listen.endpoint = ParseUrl("https://127.0.0.1:0").value();
-  listen.tls = TlsServer::Make(files.MutualServer()).value();
+  listen.tls = tls::TlsServer::Make(files.MutualServer()).value();
   listen.handshake_loops = {&shaking.loop};
   listen.on_rejected = [&](const std::string&, const std::string&, const Error&) {
     rejected.set_value(shaking.loop.InLoop());
@@ -311,10 +319,10 @@ TEST(TlsTest, HandshakesMayRunOnLoopsOfTheirOwn) {
   listener->Start(
       [&](std::shared_ptr<Connection> connection) { server.Serve(std::move(connection)); });
   const auto ask = [&](bool with_certificate) {
-    HttpClient client(client_loop.loop, ClientOf(files.Client(with_certificate)));
+    http::HttpClient client(client_loop.loop, ClientOf(files.Client(with_certificate)));
     std::promise<std::string> answer;
     client.Fetch(listener->local(), {"GET", "/", {}, ""}, std::chrono::minutes(1), 1000,
-                 [&](const Result<HttpResponse>& got) {
+                 [&](const Result<http::HttpResponse>& got) {
                    answer.set_value(got.ok() ? got->body : "refused");
                  });
     return answer.get_future().get();
@@ -338,7 +346,7 @@ TEST_P(UnfinishedHandshakeTest, IsEnded) {
   RunningLoop running("loop");
   ListenOptions listen;
   listen.endpoint = ParseUrl("https://127.0.0.1:0").value();
-  listen.tls = TlsServer::Make(files.Server()).value();
+  listen.tls = tls::TlsServer::Make(files.Server()).value();
   listen.handshake_timeout = std::chrono::milliseconds(30);
   std::promise<Error> rejected;
   listen.on_rejected = [&](const std::string&, const std::string&, const Error& error) {
@@ -358,16 +366,17 @@ TEST_P(UnfinishedHandshakeTest, IsEnded) {
 }
 
 TEST(TlsTest, SaysWhichFileIsMissing) {
-  TlsServerOptions options;
+  tls::TlsServerOptions options;
   options.cert_file = "/nonexistent/cert.pem";
   options.key_file = "/nonexistent/key.pem";
-  EXPECT_EQ(TlsServer::Make(options).error().message,
+  EXPECT_EQ(tls::TlsServer::Make(options).error().message,
             "load /nonexistent/cert.pem: no such file or directory");
 }
 
 TEST(CertificateTest, TellsItsDates) {
   Certificates files;
-  const CertificateDates dates = ReadCertificateDates(files.folder().File("server.pem")).value();
+  const tls::CertificateDates dates =
+      tls::ReadCertificateDates(files.folder().File("server.pem")).value();
   EXPECT_EQ(dates.common_name, "server");
   const auto length = dates.not_after - dates.not_before;
   EXPECT_EQ(std::chrono::duration_cast<std::chrono::hours>(length).count(), 24 * 365 + 1);

@@ -1,4 +1,4 @@
-#include "proto/refusals.h"
+#include "foundation/proto/refusals.h"
 
 #include <gtest/gtest.h>
 

@@ -1,17 +1,17 @@
 // Committed entries that hold anything: the state machine answers or refuses, on every member
 // alike, and its state can be read again from the store.
-#include "apply/applier.h"
-#include "apply/request.h"
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "membership/member.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
-#include "wire/raftpb.h"
+#include "foundation/base/check.h"
+#include "server/apply/applier.h"
+#include "server/apply/request.h"
+#include "server/membership/member.h"
+#include "server/storage/memory_backend.h"
+#include "server/wire/raftpb.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 constexpr RequestField kFields[] = {RequestField::kPut,
@@ -107,4 +107,4 @@ FUZZ_TARGET(apply) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

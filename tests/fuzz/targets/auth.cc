@@ -1,19 +1,19 @@
 // What clients send to log in and to be known: tokens of both kinds, base64, password hashes; the
 // flag --auth-token; and rows of users and roles as a snapshot may bring them.
-#include "auth/base64.h"
-#include "auth/book.h"
-#include "auth/jwt.h"
-#include "auth/password.h"
-#include "auth/tokens.h"
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
+#include "foundation/base/check.h"
+#include "server/auth/auth_store.h"
+#include "server/auth/base64.h"
+#include "server/auth/jwt.h"
+#include "server/auth/password.h"
+#include "server/auth/tokens.h"
+#include "server/storage/memory_backend.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 const SigningKey& Key() {
@@ -53,13 +53,13 @@ void Rows(fuzz::Feed feed) {
     batch.Put(storage::Family::kAuth, key, feed.Text());
   }
   CHECK(store.Commit(batch, {LogIndex{1}, Term{1}}).ok());
-  Book book(*tokens);
-  if (!book.Load(store).ok()) return;
-  const auto list = book.UserList();
+  AuthStore auth_store(*tokens);
+  if (!auth_store.Load(store).ok()) return;
+  const auto list = auth_store.UserList();
   for (const std::string& user : list.users()) {
     const KeyRange keys = KeyRange::FromEtcd("a", "b");
-    (void)book.CheckAccess({user, book.revision()}, Access::kRead, keys);
-    (void)book.BeginLogin(user);
+    (void)auth_store.CheckAccess({user, auth_store.revision()}, Access::kRead, keys);
+    (void)auth_store.BeginLogin(user);
   }
 }
 
@@ -88,4 +88,4 @@ FUZZ_TARGET(auth) {
 }
 
 }  // namespace
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -1,16 +1,16 @@
 // A backup as it lies in a store: its manifest, and a compressed or a sealed stream.
-#include "backup/manifest.h"
-#include "backup/seal.h"
-#include "backup/zstd_stream.h"
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
+#include "backup/codec/seal.h"
+#include "backup/codec/zstd_stream.h"
+#include "backup/snapshot/manifest.h"
+#include "foundation/base/check.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::backup {
+namespace quorate::backup::snapshot {
 namespace {
 
-SealKey Key() {
-  return {"k", std::string(kSealKeyBytes, 'k')};
+codec::SealKey Key() {
+  return {"k", std::string(codec::kSealKeyBytes, 'k')};
 }
 
 void ReadManifest(std::string_view text) {
@@ -24,7 +24,7 @@ void ReadManifest(std::string_view text) {
 
 void Decompress(std::string_view bytes, std::size_t piece) {
   std::uint64_t out = 0;
-  Decompressor decompressor([&out](std::string_view part) -> Status {
+  codec::Decompressor decompressor([&out](std::string_view part) -> Status {
     out += part.size();
     if (out > (8U << 20U)) return Error{Code::kResourceExhausted, "enough"};
     return {};
@@ -37,7 +37,7 @@ void Decompress(std::string_view bytes, std::size_t piece) {
 }
 
 void OpenSealed(std::string_view bytes, std::size_t piece) {
-  Opener opener(Key(), "c", [](std::string_view) -> Status { return {}; });
+  codec::Opener opener(Key(), "c", [](std::string_view) -> Status { return {}; });
   while (!bytes.empty()) {
     if (!opener.Write(bytes.substr(0, piece)).ok()) return;
     bytes.remove_prefix(std::min(piece, bytes.size()));
@@ -59,4 +59,4 @@ FUZZ_TARGET(backup_manifest) {
 }
 
 }  // namespace
-}  // namespace quorate::backup
+}  // namespace quorate::backup::snapshot

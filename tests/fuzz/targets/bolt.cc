@@ -1,15 +1,15 @@
 // A bbolt file that somebody else wrote: read through, and imported into a store. The checksums of
 // its two meta pages are made right, or nothing behind them would ever be reached.
-#include "base/check.h"
-#include "bolt/format.h"
-#include "bolt/reader.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "sim/disk.h"
-#include "snapshot/import.h"
-#include "storage/memory_backend.h"
+#include "foundation/base/check.h"
+#include "server/bolt/format.h"
+#include "server/bolt/reader.h"
+#include "server/snapshot/import.h"
+#include "server/storage/memory_backend.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 namespace {
 
 void MendMeta(std::string& file, std::size_t page_begin) {
@@ -57,4 +57,4 @@ FUZZ_TARGET(bolt) {
 }
 
 }  // namespace
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

@@ -1,14 +1,14 @@
 // What a person configures a member with: command line, environment, config file.
 #include <map>
 
-#include "base/check.h"
-#include "config/config_file.h"
-#include "config/parse.h"
-#include "config/validate.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
+#include "foundation/base/check.h"
+#include "server/config/config_file.h"
+#include "server/config/parse.h"
+#include "server/config/validate.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 // One argument a line; a line with '$' before it is a variable.
@@ -39,4 +39,4 @@ FUZZ_TARGET(config) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::server::config

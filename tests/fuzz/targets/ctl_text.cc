@@ -1,16 +1,16 @@
 // What people type for quoratectl: transactions, numbers, durations, quoted texts, endpoints.
 #include <sstream>
 
-#include "base/check.h"
-#include "base/duration.h"
-#include "commands/numbers.h"
-#include "commands/txn_text.h"
-#include "etcdclient/endpoint.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "output/text.h"
+#include "ctl/cli/numbers.h"
+#include "ctl/etcd_commands/txn_text.h"
+#include "ctl/output/text.h"
+#include "foundation/base/check.h"
+#include "foundation/base/duration.h"
+#include "foundation/etcdclient/endpoint.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::commands {
+namespace quorate::ctl::etcd_commands {
 namespace {
 
 void Transaction(std::string_view text) {
@@ -31,8 +31,8 @@ void Transaction(std::string_view text) {
 void Values(const std::string& text) {
   CHECK(output::Unquote(output::Quote(text)) == text);
   (void)output::Unquote(text);
-  (void)ParseInt(text, 16);
-  (void)ParseUint(text, 10);
+  (void)cli::ParseInt(text, 16);
+  (void)cli::ParseUint(text, 10);
   std::string joined;
   for (const std::string& part : output::Split(text, ',')) joined += part + ",";
   CHECK(joined.empty() || joined.substr(0, joined.size() - 1) == text);
@@ -51,4 +51,4 @@ FUZZ_TARGET(ctl_text) {
 }
 
 }  // namespace
-}  // namespace quorate::commands
+}  // namespace quorate::ctl::etcd_commands

@@ -1,28 +1,28 @@
 // Requests to the discovery service: the path up to the first line end, then a form.
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "etcd2/form.h"
-#include "etcd2/place.h"
-#include "fuzz/target.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "server/etcd2/form.h"
+#include "server/etcd2/key_path.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 namespace {
 
 // Whatever the path, the service touches no keys but its own.
 void CheckPlace(std::string_view path) {
-  const std::optional<Place> place = FindPlace(path);
-  if (!place) return;
-  const std::string stored = StoredKey(place->key);
-  CHECK(KeyOf(stored) == place->key);
-  const etcdserverpb::RangeRequest request = RangeOf(*place);
+  const std::optional<KeyPath> key_path = ParseKeyPath(path);
+  if (!key_path) return;
+  const std::string stored = StoredKey(key_path->key);
+  CHECK(KeyOf(stored) == key_path->key);
+  const etcdserverpb::RangeRequest request = RangeOf(*key_path);
   const KeyRange range = KeyRange::FromEtcd(request.key(), request.range_end());
-  CHECK(range.single != place->folder && !range.unbounded);
+  CHECK(range.single != key_path->folder && !range.unbounded);
   CHECK(range.begin.starts_with("/_quorate/v2/") && range.begin.starts_with(stored));
   CHECK(range.single || range.end == stored + "0");
-  const auto again = FindPlace(std::string(kKeys) + place->key);
-  CHECK(again && again->key == place->key && again->folder == place->folder);
+  const auto again = ParseKeyPath(std::string(kKeys) + key_path->key);
+  CHECK(again && again->key == key_path->key && again->folder == key_path->folder);
 }
 
 }  // namespace
@@ -40,4 +40,4 @@ FUZZ_TARGET(etcd2_keys) {
   CHECK(!index.ok() || *index >= 0);
 }
 
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

@@ -4,13 +4,13 @@
 
 #include <memory>
 
-#include "base/check.h"
-#include "fuzz/target.h"
-#include "gateway/json_values.h"
-#include "gateway/transcoder.h"
+#include "foundation/base/check.h"
 #include "proto/rpc.pb.h"
+#include "server/gateway/json_values.h"
+#include "server/gateway/transcoder.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 using google::protobuf::Message;
@@ -59,4 +59,4 @@ FUZZ_TARGET(gateway_json) {
 }
 
 }  // namespace
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

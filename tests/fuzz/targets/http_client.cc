@@ -3,11 +3,11 @@
 #include <algorithm>
 #include <string>
 
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "net/endpoint.h"
-#include "net/http_parser.h"
+#include "foundation/base/check.h"
+#include "foundation/http/http_parser.h"
+#include "foundation/net/endpoint.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
 namespace quorate::net {
 namespace {
@@ -22,7 +22,7 @@ struct Answer {
 };
 
 Answer Read(std::string_view bytes, std::size_t piece, bool no_body) {
-  const auto parser = HttpResponseParser::Make(8192, no_body);
+  const auto parser = http::HttpResponseParser::Make(8192, no_body);
   Answer answer;
   parser->OnBody([&](std::string_view part) { answer.body += part; });
   std::string input;

@@ -1,14 +1,14 @@
 // The key index beside a map that keeps every revision: they agree after any history.
-#include "mvcc/key_index.h"
+#include "server/mvcc/key_index.h"
 
 #include <map>
 #include <vector>
 
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
+#include "foundation/base/check.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 constexpr std::string_view kKeys[] = {
@@ -117,4 +117,4 @@ FUZZ_TARGET(key_index) {
 }
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

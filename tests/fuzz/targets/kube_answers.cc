@@ -1,16 +1,16 @@
 // What an API server, or something in its place, answers: watch events line by line, refusals, any
 // objects; and the kubeconfig that names it.
-#include "base/check.h"
-#include "base/json_text.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "kube/api_error.h"
-#include "kube/client.h"
-#include "kube/config.h"
-#include "kube/watch.h"
-#include "sim/clock.h"
+#include "foundation/base/check.h"
+#include "foundation/base/json_text.h"
+#include "operator/kube/api_error.h"
+#include "operator/kube/client.h"
+#include "operator/kube/config.h"
+#include "operator/kube/watch.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/clock.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 class Lines final : public HttpStream {
@@ -123,4 +123,4 @@ FUZZ_TARGET(kube_answers) {
 }
 
 }  // namespace
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,11 +1,11 @@
 // Objects of Kubernetes that say anything, as the planner is told of them: pods with the last words
 // of their containers, volume claims, nodes, services.
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "observe/facts.h"
+#include "foundation/base/check.h"
+#include "operator/cluster/observe/facts.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::observe {
+namespace quorate::op::observe {
 namespace {
 
 using kube::Json;
@@ -49,4 +49,4 @@ FUZZ_TARGET(kube_facts) {
 }
 
 }  // namespace
-}  // namespace quorate::observe
+}  // namespace quorate::op::observe

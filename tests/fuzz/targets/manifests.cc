@@ -1,15 +1,15 @@
 // Objects of our kinds as an API server may hand them over: read, judged, written and read again.
 #include <nlohmann/json.hpp>
 
-#include "api/access_validate.h"
-#include "api/cluster_defaults.h"
-#include "api/json.h"
-#include "api/validate.h"
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
+#include "foundation/base/check.h"
+#include "operator/api/access_validate.h"
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/json.h"
+#include "operator/api/validate.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using nlohmann::json;
@@ -83,4 +83,4 @@ FUZZ_TARGET(manifests) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,14 +1,14 @@
 // Texts about members: --initial-cluster, URL lists, versions, and the JSON that members, snapshots
 // and configuration changes carry.
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "membership/initial_cluster.h"
-#include "membership/member.h"
-#include "membership/v2_store.h"
-#include "membership/version.h"
+#include "foundation/base/check.h"
+#include "server/membership/initial_cluster.h"
+#include "server/membership/member.h"
+#include "server/membership/v2_store.h"
+#include "server/membership/version.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 void InitialCluster(const std::string& text) {
@@ -69,4 +69,4 @@ FUZZ_TARGET(membership) {
 }
 
 }  // namespace
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

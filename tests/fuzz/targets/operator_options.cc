@@ -1,12 +1,12 @@
 // What a person configures the operator with: command line and environment.
 #include <algorithm>
 
-#include "base/check.h"
-#include "config/options.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
+#include "foundation/base/check.h"
+#include "operator/config/options.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::config {
+namespace quorate::op::config {
 namespace {
 
 // One argument a line; a line with '$' before it is a variable.
@@ -32,4 +32,4 @@ FUZZ_TARGET(operator_options) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::op::config

@@ -1,13 +1,13 @@
 // The two stream encodings between members: bytes in any pieces give the same messages.
 #include <string>
 
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "peer/frames.h"
-#include "wire/raftpb.h"
+#include "foundation/base/check.h"
+#include "server/peer/frames.h"
+#include "server/wire/raftpb.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 struct Taken {
@@ -59,4 +59,4 @@ FUZZ_TARGET(peer_frames) {
 }
 
 }  // namespace
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

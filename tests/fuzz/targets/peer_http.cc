@@ -1,15 +1,15 @@
 // What a stranger can send to the peer port: single messages, snapshots, stream requests. The
 // headers that let a request pass are there more often than not.
-#include "base/check.h"
-#include "fuzz/pipe.h"
-#include "fuzz/target.h"
-#include "net/http_server.h"
-#include "peer/headers.h"
-#include "peer/transport.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
+#include "foundation/base/check.h"
+#include "foundation/http/http_server.h"
+#include "server/peer/headers.h"
+#include "server/peer/transport.h"
+#include "tests/fuzz/pipe.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 class Ears final : public Events {
@@ -75,9 +75,9 @@ FUZZ_TARGET(peer_http) {
                                       return true;
                                     },
                                 .events = &ears});
-  net::HttpServer server({.header_bytes_max = 8192}, [&](std::shared_ptr<net::HttpExchange> e) {
+  http::HttpServer server({.header_bytes_max = 8192}, [&](std::shared_ptr<http::HttpExchange> e) {
     // A stranger that names its URLs would be dialled.
-    if (e->request().headers.Has(kPeerUrlsHeader)) return e->Respond(net::HttpResponse{});
+    if (e->request().headers.Has(kPeerUrlsHeader)) return e->Respond(http::HttpResponse{});
     transport.Serve(std::move(e));
   });
   session.Run([&](std::shared_ptr<net::Connection> pipe) { server.Serve(std::move(pipe)); }, shape,
@@ -86,4 +86,4 @@ FUZZ_TARGET(peer_http) {
 }
 
 }  // namespace
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -1,13 +1,13 @@
 // What a stranger can ask of the peer port in JSON, what stands in a member's place can answer, and
 // the file that a member remembers the others by.
-#include "guard/peer_json.h"
+#include "server/guard/peer_json.h"
 
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "sim/disk.h"
+#include "foundation/base/check.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 void ReadClaim(std::string_view text) {
@@ -19,9 +19,9 @@ void ReadClaim(std::string_view text) {
 }
 
 void ReadKnown(std::string_view text) {
-  const auto known = ParseKnown(text);
+  const auto known = ParseMemberRecord(text);
   if (!known.ok()) return;
-  const auto again = ParseKnown(ToJson(*known));
+  const auto again = ParseMemberRecord(ToJson(*known));
   CHECK(again.ok() && *again == *known);
 }
 
@@ -29,10 +29,10 @@ void OpenFile(std::string_view text) {
   sim::Disk disk(1);
   CHECK(disk.MakeDirectories("m").ok());
   CHECK(io::WriteFile(disk, "m/r.json", AsBytes(text)).ok());
-  const auto opened = Recollection::Open(disk, "m/r.json");
+  const auto opened = IncarnationLog::Open(disk, "m/r.json");
   if (!opened.ok()) return;
-  CHECK((*opened)->BeginLife(7).ok());
-  CHECK(Recollection::Open(disk, "m/r.json").ok());
+  CHECK((*opened)->BeginIncarnation(7).ok());
+  CHECK(IncarnationLog::Open(disk, "m/r.json").ok());
 }
 
 FUZZ_TARGET(peer_json) {
@@ -43,19 +43,19 @@ FUZZ_TARGET(peer_json) {
       nested ? R"({"acknowledged":)" + feed.Nested() + "}" : std::string(feed.Rest());
   switch (choice) {
     case 0:
-      (void)ParseHashKvQuestion(text);
+      (void)ParseHashKvRequest(text);
       return;
     case 1:
       (void)ParseHashKvAnswer(text);
       return;
     case 2:
-      (void)ParseStateQuestion(text);
+      (void)ParseStateRequest(text);
       return;
     case 3:
       (void)ParseStateAnswer(text);
       return;
     case 4:
-      (void)ParseAccusation(text);
+      (void)ParseDivergenceVerdict(text);
       return;
     case 5:
       return ReadClaim(text);
@@ -67,4 +67,4 @@ FUZZ_TARGET(peer_json) {
 }
 
 }  // namespace
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -1,15 +1,15 @@
 // The files of TLS: certificates, keys and revocation lists in PEM.
-#include "base/check.h"
-#include "fuzz/target.h"
-#include "net/pem_file.h"
+#include "foundation/base/check.h"
+#include "foundation/tls/pem_file.h"
+#include "tests/fuzz/target.h"
 
 namespace quorate::net {
 namespace {
 
 FUZZ_TARGET(pem) {
-  const auto blocks = ParsePem(input);
+  const auto blocks = tls::ParsePem(input);
   if (!blocks.ok()) return;
-  for (const PemBlock& block : *blocks) {
+  for (const tls::PemBlock& block : *blocks) {
     CHECK(block.label.find('\n') == std::string::npos);
     CHECK(block.encrypted == block.content.empty());
   }

@@ -1,11 +1,11 @@
 // Raft's messages, entries and states on the wire: whatever is decoded comes back the same when it
 // is written and read again.
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "wire/raftpb.h"
+#include "foundation/base/check.h"
+#include "server/wire/raftpb.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::wire {
+namespace quorate::server::wire {
 namespace {
 
 template <typename T>
@@ -60,4 +60,4 @@ FUZZ_TARGET(raft_codec) {
 }
 
 }  // namespace
-}  // namespace quorate::wire
+}  // namespace quorate::server::wire

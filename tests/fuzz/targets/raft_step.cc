@@ -1,11 +1,11 @@
 // A member that is told anything by anybody: no message, in no order, stops it or makes it take
 // back what it promised.
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "raft/core.h"
+#include "foundation/base/check.h"
+#include "server/raft/core.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 Term AnyTerm(fuzz::Feed& feed) {
@@ -167,4 +167,4 @@ FUZZ_TARGET(raft_step) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,15 +1,15 @@
 // The requests of etcd's services: decoding without message objects agrees with protobuf, and the
 // checks before a proposal stand any request.
-#include "apply/check.h"
-#include "apply/quota.h"
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "mvcc/range.h"
+#include "foundation/base/check.h"
 #include "proto/raft_internal.pb.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/check.h"
+#include "server/apply/quota.h"
+#include "server/mvcc/range.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 // What the checks let through must be readable as an entry, or it would stop every member.
@@ -124,4 +124,4 @@ FUZZ_TARGET(requests) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,11 +1,11 @@
 // One client's connection to the server port: any bytes, or HTTP/2 frames and gRPC messages that
 // are well formed often enough to get behind the first check.
-#include "base/check.h"
-#include "fuzz/pipe.h"
-#include "fuzz/target.h"
-#include "rpc/server.h"
+#include "foundation/base/check.h"
+#include "server/rpc/server.h"
+#include "tests/fuzz/pipe.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
@@ -97,10 +97,10 @@ std::shared_ptr<const Router> MakeRouter() {
     stream->OnHalfClose([stream] { stream->Finish(Status()); });
     stream->OnDrained([stream] { stream->ResumeMessages(); });
   });
-  router->Http("/health", [](const std::shared_ptr<net::HttpExchange>& exchange) {
-    exchange->Respond(net::HttpResponse::Json(200, R"({"health":"true"})"));
+  router->Http("/health", [](const std::shared_ptr<http::HttpExchange>& exchange) {
+    exchange->Respond(http::HttpResponse::Json(200, R"({"health":"true"})"));
   });
-  router->Http("/v3/", [](const std::shared_ptr<net::HttpExchange>& exchange) {
+  router->Http("/v3/", [](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->ReadBody(4096, [exchange](Result<std::string> body) {
       exchange->Respond({body.ok() ? 200 : 413, {}, body.ok() ? *body : body.error().message});
     });
@@ -133,4 +133,4 @@ FUZZ_TARGET(rpc_session) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,12 +1,12 @@
 // Answers of object stores: XML that may be anything; and files of credentials.
-#include "objectstore/s3_text.h"
+#include "backup/objectstore/s3_text.h"
 
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "objectstore/aws_settings.h"
+#include "backup/objectstore/aws_settings.h"
+#include "foundation/base/check.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::objectstore {
+namespace quorate::backup::objectstore {
 namespace {
 
 FUZZ_TARGET(s3_text) {
@@ -38,4 +38,4 @@ FUZZ_TARGET(s3_text) {
 }
 
 }  // namespace
-}  // namespace quorate::objectstore
+}  // namespace quorate::backup::objectstore

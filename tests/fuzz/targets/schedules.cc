@@ -1,14 +1,14 @@
 // Schedules and the small values of Kubernetes: cron, time zones, quantities, times, durations; and
 // the last words of a backup's pod.
-#include "api/values.h"
-#include "backup/cron.h"
-#include "backup/run.h"
-#include "backup/time_zone.h"
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
+#include "foundation/base/check.h"
+#include "operator/api/values.h"
+#include "operator/backup_plan/run.h"
+#include "operator/schedule/cron.h"
+#include "operator/schedule/time_zone.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
 
-namespace quorate::backup {
+namespace quorate::op::backup_plan {
 namespace {
 
 constexpr std::int64_t kYearSeconds = 365 * 24 * 3600;
@@ -21,20 +21,20 @@ Time AnyTime(fuzz::Feed& feed) {
 void Schedule(fuzz::Feed feed) {
   const Time after = AnyTime(feed);
   const Time anchor = AnyTime(feed);
-  const auto zone = TimeZone::Parse(feed.Text());
-  const auto cron = Cron::Parse(feed.Rest());
+  const auto zone = schedule::TimeZone::Parse(feed.Text());
+  const auto cron = schedule::Cron::Parse(feed.Rest());
   if (!cron.ok()) return;
-  const auto next = cron->Next(after, anchor, zone.ok() ? *zone : TimeZone::Utc());
+  const auto next = cron->Next(after, anchor, zone.ok() ? *zone : schedule::TimeZone::Utc());
   if (next) CHECK(*next > after);
 }
 
 void Zone(fuzz::Feed feed) {
   const Time time = AnyTime(feed);
   const std::string_view bytes = feed.Rest();
-  (void)TimeZone::IsName(bytes);
-  const auto zone = TimeZone::Parse(bytes);
+  (void)schedule::TimeZone::IsName(bytes);
+  const auto zone = schedule::TimeZone::Parse(bytes);
   if (!zone.ok()) return;
-  const LocalTime local = zone->ToLocal(time);
+  const schedule::LocalTime local = zone->ToLocal(time);
   const auto instants = zone->ToInstants(local);
   if (instants.empty()) (void)zone->EndOfGap(local);
 }
@@ -77,4 +77,4 @@ FUZZ_TARGET(schedules) {
 }
 
 }  // namespace
-}  // namespace quorate::backup
+}  // namespace quorate::op::backup_plan

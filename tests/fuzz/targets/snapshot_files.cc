@@ -1,15 +1,15 @@
 // .snap files and the JSON of a ConfState: what can be read can be written and read again.
-#include "base/check.h"
-#include "base/crc32c.h"
-#include "base/fields.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "sim/disk.h"
-#include "snapshot/conf_state.h"
-#include "snapshot/snap_file.h"
-#include "wire/raftpb.h"
+#include "foundation/base/check.h"
+#include "foundation/base/crc32c.h"
+#include "foundation/base/fields.h"
+#include "server/snapshot/conf_state.h"
+#include "server/snapshot/snap_file.h"
+#include "server/wire/raftpb.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 void Read(std::string_view bytes) {
@@ -58,4 +58,4 @@ FUZZ_TARGET(snapshot_files) {
 }
 
 }  // namespace
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

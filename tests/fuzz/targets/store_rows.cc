@@ -1,20 +1,20 @@
 // A store whose rows say anything, as a damaged or a foreign one may: opening refuses it or makes
 // something of it that can be read, hashed and compacted.
-#include "apply/alarms.h"
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/crc32c.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "lease/lessor.h"
-#include "membership/cluster.h"
-#include "mvcc/record.h"
-#include "mvcc/revision_id.h"
-#include "mvcc/store.h"
-#include "sim/clock.h"
-#include "storage/memory_backend.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/crc32c.h"
+#include "server/apply/alarms.h"
+#include "server/lease/lessor.h"
+#include "server/membership/cluster.h"
+#include "server/mvcc/record.h"
+#include "server/mvcc/revision_id.h"
+#include "server/mvcc/store.h"
+#include "server/storage/memory_backend.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/clock.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 void RoundTrip(std::string_view bytes) {
@@ -119,4 +119,4 @@ FUZZ_TARGET(store_rows) {
 }
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

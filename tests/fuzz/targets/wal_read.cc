@@ -1,15 +1,15 @@
 // A log of one or two segments, as bytes or as records whose checksums are right.
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "sim/disk.h"
-#include "wal/payloads.h"
-#include "wal/reader.h"
-#include "wal/record.h"
-#include "wal/repair.h"
-#include "wal/segment.h"
+#include "foundation/base/check.h"
+#include "server/wal/payloads.h"
+#include "server/wal/reader.h"
+#include "server/wal/record.h"
+#include "server/wal/repair.h"
+#include "server/wal/segment.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 constexpr const char* kDirectory = "wal";
@@ -76,4 +76,4 @@ FUZZ_TARGET(wal_read) {
 }
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -4,16 +4,16 @@
 #include <bit>
 #include <optional>
 
-#include "base/check.h"
-#include "fuzz/feed.h"
-#include "fuzz/target.h"
-#include "sim/disk.h"
-#include "wal/reader.h"
-#include "wal/record.h"
-#include "wal/repair.h"
-#include "wal/writer.h"
+#include "foundation/base/check.h"
+#include "server/wal/reader.h"
+#include "server/wal/record.h"
+#include "server/wal/repair.h"
+#include "server/wal/writer.h"
+#include "tests/fuzz/feed.h"
+#include "tests/fuzz/target.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 constexpr const char* kDirectory = "wal";
@@ -162,4 +162,4 @@ FUZZ_TARGET(wal_repair) {
 }
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

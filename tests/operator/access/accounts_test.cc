@@ -1,14 +1,14 @@
 // Users and roles in a simulated etcd, whose book of users is the real one.
-#include "access/accounts.h"
+#include "operator/access/accounts.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/etcd_errors.h"
+#include "foundation/base/etcd_errors.h"
 #include "proto/rpc.pb.h"
-#include "sim/etcd_users.h"
+#include "tests/sim/etcd_users.h"
 
-namespace quorate::access {
+namespace quorate::op::access {
 namespace {
 
 using api::KeyRangeSpec;
@@ -81,8 +81,8 @@ class AccountsTest : public testing::Test {
     return login.ok() ? "" : login.error().message;
   }
   void SwitchOn() {
-    ASSERT_TRUE(accounts_.KeepUser({"root", {"root"}, "r"}, true).ok());
-    ASSERT_TRUE(accounts_.Switch(true).ok());
+    ASSERT_TRUE(accounts_.EnsureUser({"root", {"root"}, "r"}, true).ok());
+    ASSERT_TRUE(accounts_.SetAuthEnabled(true).ok());
   }
 
   sim::EtcdUsers users_;
@@ -114,24 +114,24 @@ TEST_F(AccountsTest, ARoleBecomesWhatIsDescribedWhateverItWas) {
   };
   for (const Permissions& from : wishes) {
     for (const Permissions& to : wishes) {
-      ASSERT_TRUE(accounts_.KeepRole("app", from).ok());
-      ASSERT_TRUE(accounts_.KeepRole("app", to).ok());
+      ASSERT_TRUE(accounts_.EnsureRole("app", from).ok());
+      ASSERT_TRUE(accounts_.EnsureRole("app", to).ok());
       EXPECT_THAT(RoleOf("app"), testing::UnorderedElementsAreArray(Texts(to)));
       const std::uint64_t revision = users_.revision();
-      ASSERT_TRUE(accounts_.KeepRole("app", to).ok());
+      ASSERT_TRUE(accounts_.EnsureRole("app", to).ok());
       EXPECT_EQ(users_.revision(), revision) << "nothing to do, and nothing done";
     }
   }
 }
 
 TEST_F(AccountsTest, AUserGetsItsRolesAndLosesOthers) {
-  ASSERT_TRUE(accounts_.KeepRole("a", {}).ok());
-  ASSERT_TRUE(accounts_.KeepRole("b", {}).ok());
-  EXPECT_THAT(accounts_.KeepUser({"u", {"a", "c"}, "p"}, true).value(), ElementsAre("c"));
-  EXPECT_THAT(accounts_.KeepUser({"u", {"b"}, "p"}, false).value(), IsEmpty());
+  ASSERT_TRUE(accounts_.EnsureRole("a", {}).ok());
+  ASSERT_TRUE(accounts_.EnsureRole("b", {}).ok());
+  EXPECT_THAT(accounts_.EnsureUser({"u", {"a", "c"}, "p"}, true).value(), ElementsAre("c"));
+  EXPECT_THAT(accounts_.EnsureUser({"u", {"b"}, "p"}, false).value(), IsEmpty());
   EXPECT_THAT(UserOf("u"), ElementsAre("b"));
   const std::uint64_t revision = users_.revision();
-  ASSERT_TRUE(accounts_.KeepUser({"u", {"b"}, "p"}, false).ok());
+  ASSERT_TRUE(accounts_.EnsureUser({"u", {"b"}, "p"}, false).ok());
   EXPECT_EQ(users_.revision(), revision);
 }
 
@@ -140,8 +140,8 @@ TEST_F(AccountsTest, ACredentialOfEachKindFollowsEachOther) {
   const std::vector<std::optional<std::string>> credentials = {"p", "q", std::nullopt};
   for (const auto& from : credentials) {
     for (const auto& to : credentials) {
-      ASSERT_TRUE(accounts_.KeepUser({"u", {"root"}, from}, true).ok());
-      ASSERT_TRUE(accounts_.KeepUser({"u", {"root"}, to}, true).ok());
+      ASSERT_TRUE(accounts_.EnsureUser({"u", {"root"}, from}, true).ok());
+      ASSERT_TRUE(accounts_.EnsureUser({"u", {"root"}, to}, true).ok());
       EXPECT_EQ(LogIn("u", to.value_or("p")), to ? "" : errors::NoPasswordUser().message);
       EXPECT_THAT(UserOf("u"), ElementsAre("root"));
     }
@@ -149,34 +149,34 @@ TEST_F(AccountsTest, ACredentialOfEachKindFollowsEachOther) {
 }
 
 TEST_F(AccountsTest, APasswordCountsThatWasSetWhileAuthenticationWasOff) {
-  ASSERT_TRUE(accounts_.KeepUser({"u", {}, "p"}, true).ok());
-  ASSERT_TRUE(accounts_.KeepUser({"u", {}, "q"}, true).ok());
+  ASSERT_TRUE(accounts_.EnsureUser({"u", {}, "p"}, true).ok());
+  ASSERT_TRUE(accounts_.EnsureUser({"u", {}, "q"}, true).ok());
   SwitchOn();
   EXPECT_EQ(LogIn("u", "q"), "");
 }
 
 TEST_F(AccountsTest, AuthenticationIsSwitchedAndRootStays) {
-  EXPECT_FALSE(accounts_.IsOn().value());
-  EXPECT_FALSE(accounts_.Switch(true).ok()) << "there is no root";
+  EXPECT_FALSE(accounts_.IsAuthEnabled().value());
+  EXPECT_FALSE(accounts_.SetAuthEnabled(true).ok()) << "there is no root";
   SwitchOn();
-  EXPECT_TRUE(accounts_.IsOn().value());
-  ASSERT_TRUE(accounts_.KeepUser({"root", {"root"}, "other"}, true).ok());
+  EXPECT_TRUE(accounts_.IsAuthEnabled().value());
+  ASSERT_TRUE(accounts_.EnsureUser({"root", {"root"}, "other"}, true).ok());
   EXPECT_EQ(LogIn("root", "other"), "");
   DirectClient stranger(users_, "");
-  EXPECT_FALSE(Accounts(stranger).IsOn().ok());
-  ASSERT_TRUE(accounts_.Switch(false).ok());
-  EXPECT_FALSE(Accounts(stranger).IsOn().value());
+  EXPECT_FALSE(Accounts(stranger).IsAuthEnabled().ok());
+  ASSERT_TRUE(accounts_.SetAuthEnabled(false).ok());
+  EXPECT_FALSE(Accounts(stranger).IsAuthEnabled().value());
 }
 
 TEST_F(AccountsTest, WhatIsGoneIsRemovedWithoutAnError) {
-  ASSERT_TRUE(accounts_.KeepRole("r", {}).ok());
-  ASSERT_TRUE(accounts_.KeepUser({"u", {"r"}, "p"}, true).ok());
+  ASSERT_TRUE(accounts_.EnsureRole("r", {}).ok());
+  ASSERT_TRUE(accounts_.EnsureUser({"u", {"r"}, "p"}, true).ok());
   for (int i = 0; i < 2; ++i) {
-    EXPECT_TRUE(accounts_.DropRole("r").ok());
-    EXPECT_TRUE(accounts_.DropUser("u").ok());
+    EXPECT_TRUE(accounts_.RemoveRole("r").ok());
+    EXPECT_TRUE(accounts_.RemoveUser("u").ok());
   }
   EXPECT_THAT(UserOf("u"), ElementsAre(errors::UserNotFound().message));
 }
 
 }  // namespace
-}  // namespace quorate::access
+}  // namespace quorate::op::access

@@ -1,13 +1,13 @@
 // What an application mounts, and when its certificate is made anew.
-#include "access/connection.h"
+#include "operator/access/connection.h"
 
 #include <gtest/gtest.h>
 
 #include <set>
 
-#include "sim/prng.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::access {
+namespace quorate::op::access {
 namespace {
 
 using std::chrono::floor;
@@ -16,38 +16,37 @@ using std::chrono::seconds;
 
 const api::Time kNow = floor<seconds>(std::chrono::system_clock::now());
 
-net::PemPair MakeCa() {
-  return net::MakeCertificate({.common_name = "CA", .hosts = {}, .is_ca = true, .now = kNow})
+tls::PemPair MakeCa() {
+  return tls::MakeCertificate({.common_name = "CA", .hosts = {}, .is_ca = true, .now = kNow})
       .value();
 }
-net::PemPair Sign(const net::PemPair& ca, const std::string& name) {
-  return net::MakeCertificate(
+tls::PemPair Sign(const tls::PemPair& ca, const std::string& name) {
+  return tls::MakeCertificate(
              {.common_name = name, .hosts = {}, .validity = hours(299), .now = kNow}, &ca)
       .value();
 }
 
 TEST(CertificateTest, IsMadeAnewAfterTwoThirdsOfItsLife) {
-  const net::PemPair ca = MakeCa();
+  const tls::PemPair ca = MakeCa();
   const etcdclient::TlsOptions access{.ca = ca.certificate,
                                       .certificate = Sign(ca, "root").certificate};
-  const net::PemPair pair = Sign(ca, "app");
-  EXPECT_EQ(CertificateTrouble(pair, "app", access, kNow + hours(198)), "");
-  EXPECT_NE(CertificateTrouble(pair, "app", access, kNow + hours(200)), "");
-  EXPECT_NE(CertificateTrouble(pair, "other", access, kNow), "");
-  EXPECT_NE(CertificateTrouble({}, "app", access, kNow), "");
-  EXPECT_NE(CertificateTrouble({"damaged", "damaged"}, "app", access, kNow), "");
-  EXPECT_EQ(CertificateTrouble(Sign(ca, ""), "", access, kNow), "") << "one without a name";
+  const tls::PemPair pair = Sign(ca, "app");
+  EXPECT_EQ(ReissueReason(pair, "app", access, kNow + hours(198)), "");
+  EXPECT_NE(ReissueReason(pair, "app", access, kNow + hours(200)), "");
+  EXPECT_NE(ReissueReason(pair, "other", access, kNow), "");
+  EXPECT_NE(ReissueReason({}, "app", access, kNow), "");
+  EXPECT_NE(ReissueReason({"damaged", "damaged"}, "app", access, kNow), "");
+  EXPECT_EQ(ReissueReason(Sign(ca, ""), "", access, kNow), "") << "one without a name";
 }
 
 // As renewal.h changes a CA: both are trusted, the new one signs, the former one is forgotten.
 TEST(CertificateTest, FollowsANewCaWhenThatSigns) {
-  const net::PemPair former = MakeCa();
-  const net::PemPair present = MakeCa();
+  const tls::PemPair former = MakeCa();
+  const tls::PemPair present = MakeCa();
   const std::string both = present.certificate + former.certificate;
-  const net::PemPair pair = Sign(former, "app");
-  const auto trouble = [&](const net::PemPair& of, const std::string& ca, const net::PemPair& by) {
-    return CertificateTrouble(of, "app", {.ca = ca, .certificate = Sign(by, "root").certificate},
-                              kNow);
+  const tls::PemPair pair = Sign(former, "app");
+  const auto trouble = [&](const tls::PemPair& of, const std::string& ca, const tls::PemPair& by) {
+    return ReissueReason(of, "app", {.ca = ca, .certificate = Sign(by, "root").certificate}, kNow);
   };
   EXPECT_EQ(trouble(pair, both, former), "");
   EXPECT_EQ(trouble(Sign(present, "app"), both, former), "") << "made while both are trusted";
@@ -64,4 +63,4 @@ TEST(PasswordTest, IsLongAndNeverTheSame) {
 }
 
 }  // namespace
-}  // namespace quorate::access
+}  // namespace quorate::op::access

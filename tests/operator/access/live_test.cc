@@ -2,12 +2,12 @@
 // members do.
 #include <gmock/gmock.h>
 
-#include "access/accounts.h"
-#include "server/app/certificate_flags.h"
-#include "server/app/members.h"
-#include "support/root.h"
+#include "operator/access/accounts.h"
+#include "tests/server/app/certificate_flags.h"
+#include "tests/server/app/members.h"
+#include "tests/support/root.h"
 
-namespace quorate::access {
+namespace quorate::op::access {
 namespace {
 
 using ::testing::HasSubstr;
@@ -25,8 +25,8 @@ class LiveAccessTest : public testing::Test {
     members_.Start("a", {"a"});
     ASSERT_TRUE(members_.AwaitHealthy("a")) << members_.Log("a");
   }
-  net::TlsClientOptions Files(const std::string& name) const {
-    net::TlsClientOptions files = certificates_.Client(false);
+  tls::TlsClientOptions Files(const std::string& name) const {
+    tls::TlsClientOptions files = certificates_.Client(false);
     files.cert_file = certificates_.folder().File(name + ".pem");
     files.key_file = certificates_.folder().File(name + ".key");
     return files;
@@ -46,16 +46,16 @@ class LiveAccessTest : public testing::Test {
     Accounts accounts(*client);
     api::RoleSpec role;
     role.permissions = {{.type = api::PermissionType::kReadWrite, .prefix = "/app/"}};
-    ASSERT_TRUE(accounts.KeepRole("app", PermissionsOf(role)).ok());
+    ASSERT_TRUE(accounts.EnsureRole("app", PermissionsOf(role)).ok());
     for (const Account& account :
          {Account{"app", {"app"}, "secret"}, Account{"robot", {"app"}, std::nullopt},
           Account{"root", {"root"}, "r"}}) {
-      const auto missing = accounts.KeepUser(account, true);
+      const auto missing = accounts.EnsureUser(account, true);
       ASSERT_TRUE(missing.ok()) << missing.error().message;
       EXPECT_THAT(*missing, IsEmpty());
     }
-    ASSERT_TRUE(accounts.Switch(true).ok());
-    ASSERT_TRUE(accounts.IsOn().value());
+    ASSERT_TRUE(accounts.SetAuthEnabled(true).ok());
+    ASSERT_TRUE(accounts.IsAuthEnabled().value());
   }
 
   net::Certificates certificates_;
@@ -94,7 +94,7 @@ TEST_F(LiveAccessTest, TheOperatorAndBackupsGoOnWhileAuthenticationIsSwitched) {
   work();
   EXPECT_THAT(members_.Http("a", "/readyz"), HasSubstr("ok"));
   EXPECT_FALSE(Connect("door")->MemberRemove(MemberId{1}).ok());
-  ASSERT_TRUE(Accounts(*client).Switch(false).ok());
+  ASSERT_TRUE(Accounts(*client).SetAuthEnabled(false).ok());
   work();
   EXPECT_EQ(test::Put(*Connect("door"), "/other", "v"), "");
 }
@@ -104,7 +104,7 @@ TEST_F(LiveAccessTest, ACredentialFollowsItsDescription) {
   const auto client = Connect("root");
   Accounts accounts(*client);
   const auto keep = [&](const Account& account) {
-    const auto kept = accounts.KeepUser(account, true);
+    const auto kept = accounts.EnsureUser(account, true);
     EXPECT_TRUE(kept.ok()) << (kept.ok() ? "" : kept.error().message);
   };
   keep({"app", {"app"}, "changed"});
@@ -114,9 +114,9 @@ TEST_F(LiveAccessTest, ACredentialFollowsItsDescription) {
   EXPECT_NE(test::Put(*Connect("door", "app", "changed"), "/app/k", "v"), "");
   keep({"robot", {"app"}, "now"});
   EXPECT_EQ(test::Put(*Connect("door", "robot", "now"), "/app/k", "v"), "");
-  ASSERT_TRUE(accounts.DropUser("robot").ok());
+  ASSERT_TRUE(accounts.RemoveUser("robot").ok());
   EXPECT_EQ(test::Put(*Connect("robot"), "/app/k", "v"), "etcdserver: permission denied");
 }
 
 }  // namespace
-}  // namespace quorate::access
+}  // namespace quorate::op::access

@@ -3,18 +3,18 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "api/json.h"
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "kube/client.h"
-#include "kube/rest_client.h"
-#include "operator/api/access_cases.h"
-#include "peers/kube_apiserver.h"
-#include "peers/process.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "operator/api/json.h"
+#include "operator/kube/client.h"
+#include "operator/kube/rest_client.h"
+#include "tests/operator/api/access_cases.h"
+#include "tests/peers/kube_apiserver.h"
+#include "tests/peers/process.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using kube::Json;
@@ -87,4 +87,4 @@ TEST_F(RealAccessSchemaTest, AClusterAndANameAreForever) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "api/access_validate.h"
+#include "operator/api/access_validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 inline EtcdRole RoleWith(const PermissionSpec& permission) {
   EtcdRole role;
@@ -61,4 +61,4 @@ inline void AppendAccessCases(std::vector<std::vector<Violation>>& out) {
   out.push_back(ValidateChange(UserWith(), renamed));
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "api/validate.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 inline EtcdBackup GoodBackup() {
   EtcdBackup backup;
@@ -49,4 +49,4 @@ inline void AppendBackupCases(std::vector<std::vector<Violation>>& out) {
               Validate(long_schedule), Validate(ages), Validate(both), Validate(late_schedule)});
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -7,9 +7,9 @@
 #include <string>
 #include <vector>
 
-#include "support/root.h"
+#include "tests/support/root.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 using Json = nlohmann::json;
 
@@ -45,4 +45,4 @@ inline const std::vector<std::string>& Plurals() {
   return plurals;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,5 +1,5 @@
 // Holds the operator's list of flags, the server's own table and the rule of the CRD together.
-#include "api/extra_args.h"
+#include "operator/api/extra_args.h"
 
 #include <gtest/gtest.h>
 
@@ -8,13 +8,13 @@
 #include <sstream>
 #include <string>
 
-#include "config/flag_table.h"
-#include "support/root.h"
+#include "server/config/flag_table.h"
+#include "tests/support/root.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
-FlagType TypeOf(const config::Flag& flag) {
+FlagType TypeOf(const server::config::Flag& flag) {
   const std::string text(flag.default_text);
   if (flag.is_bool) return FlagType::kBool;
   if (text.empty()) return FlagType::kText;
@@ -26,7 +26,7 @@ TEST(ExtraArgsTest, TheOperatorKnowsExactlyTheFlagsOfTheServer) {
   std::map<std::string_view, FlagType> ours;
   for (const ServerFlag& flag : ServerFlags()) ours[flag.name] = flag.type;
   std::map<std::string_view, FlagType> theirs;
-  for (const config::Flag& flag : config::Flags()) theirs[flag.name] = TypeOf(flag);
+  for (const server::config::Flag& flag : server::config::Flags()) theirs[flag.name] = TypeOf(flag);
   EXPECT_EQ(ours, theirs);
 }
 
@@ -92,4 +92,4 @@ TEST(ExtraArgsTest, EtcdJudgesItsOwnFlagsButTheOperatorsStayTheOperators) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

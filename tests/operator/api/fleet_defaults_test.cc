@@ -1,15 +1,15 @@
-#include "api/fleet_defaults.h"
+#include "operator/model/fleet_defaults.h"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 #include <string>
 
-#include "api/cluster_identity.h"
-#include "api/json.h"
-#include "api/written_fields.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/api/written_fields.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using Json = nlohmann::json;
@@ -21,8 +21,8 @@ EtcdCluster Cluster() {
   return cluster;
 }
 
-CompletedCluster With(const EtcdCluster& cluster, const char* defaults) {
-  return Complete(cluster, {Json::parse(defaults).dump()}).value();
+model::DefaultedCluster With(const EtcdCluster& cluster, const char* defaults) {
+  return model::ApplyFleetDefaults(cluster, {Json::parse(defaults).dump()}).value();
 }
 
 TEST(FleetDefaultsTest, AClustersOwnValueWinsAndTheKindsDefaultDoesNot) {
@@ -87,8 +87,8 @@ TEST(FleetDefaultsTest, DeleteReplacesRetainOnlyIfTheUserIsKnownNotToHaveWritten
 TEST(FleetDefaultsTest, DeleteDoesNotOutliveTheFleet) {
   EtcdCluster cluster = Cluster();
   cluster.written.complete = true;
-  const RawObject kept = DefaultsOfDeletedFleet(With(cluster, kStrictFleet).defaults);
-  const StorageSpec storage = Complete(cluster, kept).value().cluster.spec.storage;
+  const RawObject kept = model::DefaultsOfDeletedFleet(With(cluster, kStrictFleet).defaults);
+  const StorageSpec storage = model::ApplyFleetDefaults(cluster, kept).value().cluster.spec.storage;
   EXPECT_EQ(storage.reclaim.on_delete, Reclaim::kRetain);
   EXPECT_EQ(storage.size.text, "20Gi");
 }
@@ -159,7 +159,7 @@ TEST(FleetDefaultsTest, AClusterNeverTakesAStepThatIsTooLargeOrBack) {
 std::string Mistakes(const char* defaults) {
   EtcdFleet fleet;
   fleet.spec.defaults.json = Json::parse(defaults).dump();
-  return Describe(Validate(fleet));
+  return Describe(model::Validate(fleet));
 }
 
 TEST(FleetDefaultsTest, MistakesInDefaultsAreFoundBeforeAnyClusterTakesThem) {
@@ -176,4 +176,4 @@ TEST(FleetDefaultsTest, MistakesInDefaultsAreFoundBeforeAnyClusterTakesThem) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

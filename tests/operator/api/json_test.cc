@@ -1,10 +1,10 @@
-#include "api/json.h"
+#include "operator/api/json.h"
 
 #include <gtest/gtest.h>
 
 #include <nlohmann/json.hpp>
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using Json = nlohmann::json;
@@ -125,4 +125,4 @@ TEST(ApiJsonTest, AConditionWithNothingToSayStillHasAMessage) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

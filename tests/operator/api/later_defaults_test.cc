@@ -9,15 +9,15 @@
 #include <set>
 #include <string>
 
-#include "operator/api/crd.h"
+#include "tests/operator/api/crd.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using Defaults = std::map<std::string, std::string>;  // "etcdclusters.spec.replicas" -> "3"
 
 // Every other default that would appear in an object of the first release. If a new one changes
-// what such an object does, it must not be in the schema: see operator/api/defaults_record.h.
+// what such an object does, it must not be in the schema: see operator/model/defaults_record.h.
 const Defaults kHarmless = {
     // What was always so: no more is done than before.
     {"etcdbackups.spec.verify", R"("None")"},
@@ -126,4 +126,4 @@ TEST(ReleasedFieldsTest, EveryFieldOfEveryReleaseStillExists) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

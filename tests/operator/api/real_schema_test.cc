@@ -8,16 +8,16 @@
 #include <string>
 #include <utility>
 
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "kube/client.h"
-#include "kube/rest_client.h"
-#include "peers/kube_apiserver.h"
-#include "peers/process.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "operator/kube/client.h"
+#include "operator/kube/rest_client.h"
+#include "tests/peers/kube_apiserver.h"
+#include "tests/peers/process.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using kube::Json;
@@ -187,7 +187,7 @@ TEST_F(RealSchemaTest, TheStoresOfTheManualAreTaken) {
   const auto applied = test::RunCommand(
       {test::Part("kubectl"), "--server=" + server_->url(), "--token=" + server_->token(),
        "--certificate-authority=" + server_->ca_file(), "apply", "--server-side", "-f", "-"},
-      ManifestsOf("docs/backup-stores.md"));
+      ManifestsOf("docs/backup/storage-backends.md"));
   EXPECT_EQ(applied.exit, 0) << applied.err;
   EXPECT_EQ(client_->List(resources::kEtcdBackupStores, "default", "")->size(), 8U);
 }
@@ -350,4 +350,4 @@ TEST_F(RealSchemaTest, PiecesOfAPodAndOfAClusterArriveAsTheyWereWritten) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

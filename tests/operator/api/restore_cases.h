@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "api/restore_validate.h"
+#include "operator/api/restore_validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 inline EtcdRestore GoodRestore() {
   EtcdRestore restore;
@@ -26,7 +26,7 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   both.spec.undo = true;
   EtcdRestore looks_back = both;
   looks_back.spec.source.reset();
-  looks_back.spec.mode = ReturnMode::kInspect;
+  looks_back.spec.mode = RestoreMode::kInspect;
   EtcdRestore two_places = GoodRestore();
   two_places.spec.source->store_ref = LocalRef{"s"};
   two_places.spec.source->path = "a/b";
@@ -36,7 +36,7 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   two_moments.spec.source->time = Time{};
   two_moments.spec.source->revision = 7;
   EtcdRestore no_keys = GoodRestore();
-  no_keys.spec.mode = ReturnMode::kKeys;
+  no_keys.spec.mode = RestoreMode::kKeys;
   EtcdRestore twice = no_keys;
   twice.spec.keys = {{.key = "a", .prefix = "b"}};
   EtcdRestore no_base64 = no_keys;
@@ -54,4 +54,4 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
                          Validate(two_moments)});
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

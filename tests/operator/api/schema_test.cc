@@ -6,17 +6,17 @@
 #include <set>
 #include <string>
 
-#include "api/access_fields.h"
-#include "api/backup_fields.h"
-#include "api/fields.h"
-#include "api/fleet_fields.h"
-#include "api/json.h"
-#include "api/restore_fields.h"
-#include "api/store_fields.h"
-#include "api/task_fields.h"
-#include "operator/api/crd.h"
+#include "operator/api/access_fields.h"
+#include "operator/api/backup_fields.h"
+#include "operator/api/fields.h"
+#include "operator/api/fleet_fields.h"
+#include "operator/api/json.h"
+#include "operator/api/restore_fields.h"
+#include "operator/api/store_fields.h"
+#include "operator/api/task_fields.h"
+#include "tests/operator/api/crd.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using FieldTypes = std::map<std::string, std::string>;  // "spec.storage.size" -> "quantity"
@@ -247,4 +247,4 @@ TEST(SchemaTest, EveryKindIsNamespacedWithAStatusSubresourceAndKeptByHelm) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,9 +1,9 @@
 // Which versions spec.server can have, and how it changes.
 #include <gtest/gtest.h>
 
-#include "api/validate.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 EtcdCluster Running(ServerKind server, const char* version) {
@@ -58,4 +58,4 @@ TEST(ServerValidateTest, AnotherServerNeedsAVersionThatCanJoin) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -3,9 +3,9 @@
 
 #include <vector>
 
-#include "api/validate.h"
+#include "operator/api/validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 inline EtcdBackupStore GoodStore() {
   EtcdBackupStore store;
@@ -94,4 +94,4 @@ inline void AppendStoreCases(std::vector<std::vector<Violation>>& out) {
   }
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "api/task_validate.h"
+#include "operator/api/task_validate.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 
 inline EtcdTask GoodTask() {
   EtcdTask task;
@@ -33,4 +33,4 @@ inline void AppendTaskCases(std::vector<std::vector<Violation>>& out) {
   for (const EtcdTask& mistake : mistakes) out.push_back(Validate(mistake));
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::op::api

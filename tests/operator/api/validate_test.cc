@@ -1,4 +1,4 @@
-#include "api/validate.h"
+#include "operator/api/validate.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,14 +8,14 @@
 #include <string>
 #include <vector>
 
-#include "operator/api/access_cases.h"
-#include "operator/api/backup_cases.h"
-#include "operator/api/crd.h"
-#include "operator/api/restore_cases.h"
-#include "operator/api/store_cases.h"
-#include "operator/api/task_cases.h"
+#include "tests/operator/api/access_cases.h"
+#include "tests/operator/api/backup_cases.h"
+#include "tests/operator/api/crd.h"
+#include "tests/operator/api/restore_cases.h"
+#include "tests/operator/api/store_cases.h"
+#include "tests/operator/api/task_cases.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 using std::chrono::hours;
@@ -392,4 +392,4 @@ TEST(ValidateTest, LabelsAndAnnotationsAreTakenAsKubernetesTakesThem) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

@@ -1,12 +1,12 @@
-#include "api/values.h"
+#include "operator/api/values.h"
 
 #include <gtest/gtest.h>
 
-#include "api/cluster_defaults.h"
-#include "api/names.h"
-#include "api/urls.h"
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/names.h"
+#include "operator/model/urls.h"
 
-namespace quorate::api {
+namespace quorate::op::api {
 namespace {
 
 TEST(QuantityTest, ReadsBinaryDecimalAndMilliSuffixes) {
@@ -139,14 +139,14 @@ TEST(NamesTest, MemberUrlsAreStableNamesUnderThePeerService) {
   EtcdCluster cluster;
   cluster.meta.name = "a";
   cluster.meta.namespace_name = "db";
-  EXPECT_EQ(PeerUrl(cluster, "a-x1y2z"), "https://a-x1y2z.a-peer.db.svc:2380");
-  EXPECT_EQ(ClientUrl(cluster, "a-x1y2z"), "https://a-x1y2z.a-peer.db.svc:2379");
-  EXPECT_EQ(ServiceUrl(cluster), "https://a-client.db.svc:2379");
-  EXPECT_EQ(ClientUrlAt(cluster, "10.0.0.1"), "https://10.0.0.1:2379");
-  EXPECT_EQ(ClientUrlAt(cluster, "fd00::1"), "https://[fd00::1]:2379");
+  EXPECT_EQ(model::PeerUrl(cluster, "a-x1y2z"), "https://a-x1y2z.a-peer.db.svc:2380");
+  EXPECT_EQ(model::ClientUrl(cluster, "a-x1y2z"), "https://a-x1y2z.a-peer.db.svc:2379");
+  EXPECT_EQ(model::ServiceUrl(cluster), "https://a-client.db.svc:2379");
+  EXPECT_EQ(model::ClientUrlAt(cluster, "10.0.0.1"), "https://10.0.0.1:2379");
+  EXPECT_EQ(model::ClientUrlAt(cluster, "fd00::1"), "https://[fd00::1]:2379");
   cluster.spec.tls.mode = TlsMode::kNone;
-  EXPECT_EQ(ServiceUrl(cluster), "http://a-client.db.svc:2379");
+  EXPECT_EQ(model::ServiceUrl(cluster), "http://a-client.db.svc:2379");
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::op::api

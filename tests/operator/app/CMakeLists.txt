@@ -1,16 +1,16 @@
-quorate_test(operator_app SOURCES etcd_metrics_test.cc http_endpoint_test.cc member_versions_test.cc options_test.cc
+quorate_test(operator_app SOURCES etcd_metrics_test.cc http_endpoint_test.cc member_status_test.cc options_test.cc
   USES operator_app operator_config operator_runtime net base test_peers LABELS unit)
 # The whole operator beside a simulated Kubernetes.
-quorate_test_library(scene SOURCES cluster_stories.cc errand_stories.cc object_events.cc outside.cc
+quorate_test_library(scene SOURCES cluster_scenarios.cc backup_task_scenarios.cc object_events.cc fault_injector.cc
     saved_objects.cc scene.cc
-  USES operator_app sim_cluster HIDES operator_access proto LINKS vendor::json)
+  USES operator_access proto operator_app sim_cluster LINKS vendor::json)
 
 quorate_test(operator_story APART
-  SOURCES end_to_end_test.cc reattach_test.cc seeds_test.cc stories_test.cc upgrade_test.cc users_test.cc
+  SOURCES end_to_end_test.cc reattach_test.cc seeds_test.cc scenarios_test.cc upgrade_test.cc users_test.cc
   USES scene operator_app operator_access operator_config operator_runtime operator_kube sim_cluster sim_kube sim io base
   LINKS vendor::json vendor::mimalloc LABELS sim TIMEOUT 300 COST 100)
 # Apart from them, because it asks the C library's malloc how much memory a cluster needs.
-quorate_test(operator_many SOURCES many_test.cc USES scene LINKS vendor::json LABELS sim COST 50)
+quorate_test(operator_many SOURCES many_clusters_test.cc USES scene operator_app LINKS vendor::json LABELS sim COST 50)
 quorate_test(operator_real APART SOURCES real_apiserver_test.cc
   USES operator_kube io base test_peers LINKS vendor::json LABELS contract TIMEOUT 180)
 add_dependencies(operator_real_test quorate-operator)

@@ -1,13 +1,13 @@
 // The whole operator against a simulated Kubernetes that runs simulated etcd: what a user would
-// notice. What happens when something goes wrong in between is in stories_test.cc and
+// notice. What happens when something goes wrong in between is in scenarios_test.cc and
 // seeds_test.cc.
 #include <gtest/gtest.h>
 
 #include <map>
 
-#include "operator/app/scene.h"
+#include "tests/operator/app/scene.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 using kube::Json;
@@ -33,7 +33,7 @@ TEST(OperatorStoryTest, GrowsFromOneToThreeToFiveAndBackToThree) {
   }
   EXPECT_EQ(kube::Text(world.Cluster(), "/status/clusterID"), id);
   EXPECT_EQ(world.etcd.clusters_formed(), 1U);
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
 }
 
 TEST(OperatorStoryTest, ASettledClusterCostsNoWrites) {
@@ -59,7 +59,7 @@ TEST(OperatorStoryTest, AMissingPodComesBackAsTheSameMemberOnItsVolume) {
   ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
   EXPECT_EQ(world.Ids(), before);
   EXPECT_EQ(world.Names(resources::kPersistentVolumeClaims), claims);
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
 }
 
 TEST(OperatorStoryTest, AllPodsDeletedAtOnceComeBackWithAllData) {
@@ -72,7 +72,7 @@ TEST(OperatorStoryTest, AllPodsDeletedAtOnceComeBackWithAllData) {
   world.Pass(3);
   ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
   EXPECT_EQ(world.Ids(), before);
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
 }
 
 TEST(OperatorStoryTest, AMemberWithoutItsVolumeIsReplacedByAFreshOne) {
@@ -88,7 +88,7 @@ TEST(OperatorStoryTest, AMemberWithoutItsVolumeIsReplacedByAFreshOne) {
   for (const auto& [name, id] : before) kept += after.contains(name) ? 1U : 0U;
   EXPECT_EQ(kept, 2U) << "one member is new, with a new name and id";
   EXPECT_EQ(world.etcd.clusters_formed(), 1U);
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
 }
 
 TEST(OperatorStoryTest, TwoLostVolumesOfThreeAreAskedAboutNotActedOn) {
@@ -104,7 +104,7 @@ TEST(OperatorStoryTest, TwoLostVolumesOfThreeAreAskedAboutNotActedOn) {
   EXPECT_EQ(world.Ids(), before) << "nobody was removed";
   EXPECT_EQ(world.Names(resources::kPersistentVolumeClaims), claims) << "nothing was deleted";
   EXPECT_NE(kube::Text(world.Cluster(), "/status/plan/waitingFor"), "");
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
 }
 
 TEST(OperatorStoryTest, AnApiServerThatIsAwayIsWaitedFor) {
@@ -115,7 +115,7 @@ TEST(OperatorStoryTest, AnApiServerThatIsAwayIsWaitedFor) {
   world.api.Resume();
   world.Apply(5);
   ASSERT_TRUE(world.Until([&] { return world.Settled(5); })) << world.Told();
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
 }
 
 TEST(OperatorStoryTest, LostAnswersOfEtcdNeverMakeTwoMembersOfOne) {
@@ -125,7 +125,7 @@ TEST(OperatorStoryTest, LostAnswersOfEtcdNeverMakeTwoMembersOfOne) {
     world.etcd.LoseAnswers(3, after);
     world.Apply(3);
     ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
-    EXPECT_EQ(world.Crimes(), "");
+    EXPECT_EQ(world.Violations(), "");
   }
 }
 
@@ -136,7 +136,7 @@ TEST(OperatorStoryTest, ConflictsAndErrorsOfTheApiOnlyDelay) {
     world.api.Inject({.method = "PATCH", .status = status, .times = 4, .reason = "Conflict"});
   }
   Form(world, 3);
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
 }
 
 // Every controller looks at a changed cluster. What it does not use must be known from the caches.
@@ -221,7 +221,7 @@ TEST(OperatorStoryTest, TwoOperatorsAtOnceDoNoHarm) {
     world.Apply(static_cast<int>(replicas));
     ASSERT_TRUE(world.Until([&] { return world.Settled(replicas); })) << world.Told();
   }
-  EXPECT_EQ(world.Crimes(), "");
+  EXPECT_EQ(world.Violations(), "");
   EXPECT_EQ(world.etcd.clusters_formed(), 1U);
 }
 
@@ -239,4 +239,4 @@ TEST(OperatorStoryTest, AStandbyTakesOverFromADeadLeader) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -1,8 +1,8 @@
-#include "app/etcd_metrics.h"
+#include "operator/app/etcd_metrics.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 constexpr const char* kMetrics = R"(# TYPE etcd_server_id gauge
@@ -14,7 +14,7 @@ etcd_server_version{server_version="3.6.14"} 1
 )";
 
 TEST(EtcdMetricsTest, TellWhichMemberRuns) {
-  const MemberAnswer answer = ReadEtcdMetrics(kMetrics);
+  const MemberReport answer = ReadEtcdMetrics(kMetrics);
   EXPECT_EQ(answer.version, "3.6.14");
   EXPECT_EQ(answer.server.id.value, 0x8e9e05c52164694d);
   EXPECT_FALSE(answer.server.learner);
@@ -29,8 +29,8 @@ TEST(EtcdMetricsTest, AMemberWithoutQuorumIsNoSilentOne) {
   slot.pod.emplace();
   slot.pod->server = api::ServerKind::kEtcd;
   slot.pod->endpoint = "http://10.0.0.1:2379";
-  MemberVersions versions([](const std::vector<std::string>& urls) {
-    return std::vector<MemberAnswer>(urls.size(), ReadEtcdMetrics(kMetrics));
+  MemberStatusCache versions([](const std::vector<std::string>& urls) {
+    return std::vector<MemberReport>(urls.size(), ReadEtcdMetrics(kMetrics));
   });
   versions.Fill("cluster", observed);
   ASSERT_TRUE(slot.server);
@@ -39,4 +39,4 @@ TEST(EtcdMetricsTest, AMemberWithoutQuorumIsNoSilentOne) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

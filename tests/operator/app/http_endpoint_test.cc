@@ -1,12 +1,12 @@
-#include "app/http_endpoint.h"
+#include "operator/app/http_endpoint.h"
 
 #include <gtest/gtest.h>
 
-#include "app/process_facts.h"
-#include "peers/etcd.h"
-#include "runtime/metrics.h"
+#include "operator/app/process_facts.h"
+#include "operator/runtime/metrics.h"
+#include "tests/peers/etcd.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 TEST(HttpEndpointTest, AnswersProbesAndMetrics) {
@@ -60,4 +60,4 @@ TEST(HttpEndpointTest, APortInUseIsSaidAtOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -1,15 +1,15 @@
-#include "operator/app/object_events.h"
+#include "tests/operator/app/object_events.h"
 
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "api/etcd_cluster.h"
-#include "api/names.h"
-#include "base/json_text.h"
-#include "operator/app/saved_objects.h"
+#include "foundation/base/json_text.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/names.h"
+#include "tests/operator/app/saved_objects.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 bool HasFinished(const kube::Json& object) {
@@ -194,4 +194,4 @@ bool CreateClusterWithHistory(Scene& scene, int members, bool secured) {
   return done;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

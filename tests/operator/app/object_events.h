@@ -16,9 +16,9 @@
 #include <string>
 #include <vector>
 
-#include "operator/app/scene.h"
+#include "tests/operator/app/scene.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 class ObjectEvents {
  public:
@@ -59,4 +59,4 @@ class ObjectEvents {
 // waits for them. secured: with TLS, authentication and the EtcdUser "orders".
 bool CreateClusterWithHistory(Scene& scene, int members, bool secured);
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -1,8 +1,8 @@
-#include "config/options.h"
+#include "operator/config/options.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::config {
+namespace quorate::op::config {
 namespace {
 
 std::string MessageOf(const std::vector<std::string>& arguments) {
@@ -80,4 +80,4 @@ TEST(OperatorOptionsTest, HelpNamesEveryFlagWithinNinetySixColumns) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::op::config

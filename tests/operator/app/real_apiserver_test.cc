@@ -4,16 +4,16 @@
 
 #include <csignal>
 
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "kube/client.h"
-#include "kube/rest_client.h"
-#include "peers/etcd.h"
-#include "peers/kube_apiserver.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "operator/kube/client.h"
+#include "operator/kube/rest_client.h"
+#include "tests/peers/etcd.h"
+#include "tests/peers/kube_apiserver.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 using kube::Json;
@@ -243,4 +243,4 @@ spec: {clusterRef: {name: a}, storeRef: {name: nowhere}, schedule: "61 * * * *"}
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -7,13 +7,13 @@
 #include <map>
 #include <string>
 
-#include "api/cluster_identity.h"
-#include "api/names.h"
-#include "operator/app/object_events.h"
-#include "operator/app/saved_objects.h"
-#include "operator/app/scene.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/names.h"
+#include "tests/operator/app/object_events.h"
+#include "tests/operator/app/saved_objects.h"
+#include "tests/operator/app/scene.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 using kube::Json;
@@ -74,7 +74,7 @@ class ReattachTest : public testing::Test {
   void ExpectSameMembers() {
     ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(ids_.size()); }, 300)) << scene_.Told();
     EXPECT_EQ(scene_.Ids(), ids_);
-    EXPECT_EQ(scene_.Crimes(), "");
+    EXPECT_EQ(scene_.Violations(), "");
     const std::string uid = kube::Uid(scene_.Cluster());
     for (const auto& resource : {resources::kEtcdMembers, resources::kPods, resources::kServices,
                                  resources::kPodDisruptionBudgets}) {
@@ -400,4 +400,4 @@ TEST_F(ReattachTest, AFleetsDeleteDoesNotOverrideAWrittenRetain) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

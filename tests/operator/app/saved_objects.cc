@@ -1,8 +1,8 @@
-#include "operator/app/saved_objects.h"
+#include "tests/operator/app/saved_objects.h"
 
-#include "api/names.h"
+#include "operator/api/names.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 SavedObjects SaveObjects(const Scene& scene) {
   namespace resources = kube::resources;
@@ -51,4 +51,4 @@ void RestoreObjects(Scene& scene, const SavedObjects& objects) {
   }
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -9,9 +9,9 @@
 
 #include <vector>
 
-#include "operator/app/scene.h"
+#include "tests/operator/app/scene.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 struct SavedObject {
   kube::Resource resource;
@@ -26,4 +26,4 @@ SavedObjects SaveObjects(const Scene& scene);
 void RemoveObjects(Scene& scene, const SavedObjects& objects);
 void RestoreObjects(Scene& scene, const SavedObjects& objects);
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

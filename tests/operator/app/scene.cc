@@ -1,9 +1,9 @@
-#include "operator/app/scene.h"
+#include "tests/operator/app/scene.h"
 
 #include <algorithm>
 #include <utility>
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 using kube::Json;
@@ -16,10 +16,10 @@ constexpr const char* kReport =
     R"("verified":"hashkv","hash":"815","contentHash":"815"})";
 
 // What a member's own page would tell.
-MemberAnswer AnswerOf(sim::EtcdServers& etcd, const std::string& url) {
+MemberReport AnswerOf(sim::EtcdServers& etcd, const std::string& url) {
   const auto status = etcd.Connect({url}, "root")->StatusOfAll({url}, {}).front();
   if (!status.ok()) return {};
-  MemberAnswer answer;
+  MemberReport answer;
   answer.version = "0.1.0";
   answer.disk_free_bytes = answer.disk_total_bytes = std::int64_t{1} << 40;
   plan::ServerFacts& server = answer.server;
@@ -54,7 +54,7 @@ Scene::Scene(std::uint64_t seed, const MakeServers& make_servers)
 std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   const std::string name = "op" + std::to_string(++starts_);
   auto process = std::make_unique<Process>();
-  process->outside = std::make_unique<Outside>(api, servers_);
+  process->faults = std::make_unique<FaultInjector>(api, servers_);
   WiringOptions wiring;
   wiring.options.leader_elect = leader_elect;
   wiring.options.server_image_repository = "quorate";
@@ -62,12 +62,12 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
   wiring.identity = name;
   wiring.lease_namespace = "default";
   wiring.members_by_pod_ip = false;
-  wiring.connect = [outside = process->outside.get()](
+  wiring.connect = [faults = process->faults.get()](
                        etcdclient::Options options) -> Result<std::unique_ptr<etcdclient::Client>> {
-    return outside->Connect(std::move(options));
+    return faults->Connect(std::move(options));
   };
   wiring.ask_versions = [this](const std::vector<std::string>& urls) {
-    std::vector<MemberAnswer> answers;
+    std::vector<MemberReport> answers;
     answers.reserve(urls.size());
     for (const std::string& url : urls) {
       answers.push_back(AnswerOf(servers_, url));
@@ -76,7 +76,7 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
     return answers;
   };
   process->wiring =
-      std::make_unique<Wiring>(*process->outside, clock_, disk_, random_, std::move(wiring));
+      std::make_unique<Wiring>(*process->faults, clock_, disk_, random_, std::move(wiring));
   return process;
 }
 
@@ -99,7 +99,7 @@ void Scene::Second() {
   for (auto& process : operators_) {
     if (!process) continue;
     rests = process->wiring->loops().Pump() && rests;
-    if (!api.stopped() && !process->outside->ended()) continue;
+    if (!api.stopped() && !process->faults->ended()) continue;
     ++deaths;
     process.reset();
     api.Resume();
@@ -190,10 +190,10 @@ std::string Scene::Told() const {
       told += kube::Name(object->json()) + ": " + (own ? own->dump() : "no status") + "\n";
     }
   }
-  return told + Crimes();
+  return told + Violations();
 }
 
-std::string Scene::Crimes() const {
+std::string Scene::Violations() const {
   std::string all;
   for (const std::string& one : servers_.violations()) all += one + "\n";
   return all;
@@ -213,4 +213,4 @@ std::map<std::string, std::uint64_t> Scene::Ids() const {
   return ids;
 }
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -14,16 +14,16 @@
 #include <string>
 #include <vector>
 
-#include "app/wiring.h"
-#include "operator/app/outside.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/etcd_world.h"
-#include "sim/kube_api.h"
-#include "sim/kube_nodes.h"
-#include "sim/prng.h"
+#include "operator/app/wiring.h"
+#include "tests/operator/app/fault_injector.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/etcd_world.h"
+#include "tests/sim/kube_api.h"
+#include "tests/sim/kube_nodes.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 
 class Scene {
  public:
@@ -55,19 +55,19 @@ class Scene {
                           const std::string& type) const;
   // As many voters as asked for, all serving, and nothing left to do.
   bool Settled(std::size_t voters) const;
-  std::string Told() const;    // the status and the crimes, for a test's message
-  std::string Crimes() const;  // against the data
+  std::string Told() const;        // the status and the crimes, for a test's message
+  std::string Violations() const;  // against the data
   std::vector<std::string> Names(const kube::Resource& resource) const;
   std::map<std::string, std::uint64_t> Ids() const;  // of the members, by name
   std::string Metrics() const { return operators_.front()->wiring->metrics().Render(); }
   sim::Clock& clock() { return clock_; }
   sim::EtcdServers& servers() { return servers_; }
   // Of the operator that runs; replaced when it starts again.
-  Outside& outside() { return *operators_.front()->outside; }
+  FaultInjector& faults() { return *operators_.front()->faults; }
 
   static inline const kube::ObjectRef kRef{"default", "a"};
   // Changes what a member says about itself; may be empty.
-  std::function<void(MemberAnswer&)> amend_answer;
+  std::function<void(MemberReport&)> amend_answer;
   std::function<void()> after_each_second;  // for invariants; may be empty
   bool leader_elect = false;
   int deaths = 0;
@@ -75,7 +75,7 @@ class Scene {
 
  private:
   struct Process {
-    std::unique_ptr<Outside> outside;
+    std::unique_ptr<FaultInjector> faults;
     std::unique_ptr<Wiring> wiring;
   };
   std::unique_ptr<Process> MakeOperator();
@@ -100,4 +100,4 @@ class Scene {
   std::list<std::unique_ptr<Process>> operators_;  // the first one, and others beside it
 };
 
-}  // namespace quorate::app
+}  // namespace quorate::op::app

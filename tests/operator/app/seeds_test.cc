@@ -12,11 +12,11 @@
 #include <iostream>
 #include <string>
 
-#include "operator/app/object_events.h"
-#include "operator/app/scene.h"
-#include "sim/copies.h"
+#include "tests/operator/app/object_events.h"
+#include "tests/operator/app/scene.h"
+#include "tests/sim/copies.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 using kube::Json;
@@ -47,7 +47,8 @@ class Life {
     const bool well =
         scene_.Until([&] { return scene_.Settled(wanted) && objects_.AreTasksFinished(); }, 3600);
     const std::string broken = objects_.BrokenInvariants();
-    if (well && broken.empty() && scene_.Crimes().empty() && scene_.etcd.clusters_formed() == 1) {
+    if (well && broken.empty() && scene_.Violations().empty() &&
+        scene_.etcd.clusters_formed() == 1) {
       return "";
     }
     return told_ + (well ? "" : "it does not get to " + std::to_string(wanted) + " members\n") +
@@ -61,15 +62,15 @@ class Life {
   void Trouble() {
     auto left = 1 + dice_.Below(6);
     const Failure* const failure = std::array{&kLostCall, &kLostAnswer, &kConflict}[dice_.Below(3)];
-    Outside& outside = scene_.outside();
-    outside.fails = {};
-    outside.ends = {};
+    FaultInjector& faults = scene_.faults();
+    faults.fails = {};
+    faults.ends = {};
     if (dice_.Below(2) == 0) {
       Tell("the operator ends after " + std::to_string(left) + " changes");
-      outside.ends = [left](const OutsideCall&) mutable { return --left == 0; };
+      faults.ends = [left](const ExternalCall&) mutable { return --left == 0; };
     } else {
       Tell("calls fail: " + failure->name);
-      outside.fails = [this, left, failure](const OutsideCall& call) mutable -> const Failure* {
+      faults.fails = [this, left, failure](const ExternalCall& call) mutable -> const Failure* {
         const bool fails = left > 0 && call.changes && dice_.Below(3) == 0;
         if (fails) --left;
         return fails ? failure : nullptr;
@@ -128,8 +129,8 @@ class Life {
   }
 
   void Heal() {
-    scene_.outside().fails = {};
-    scene_.outside().ends = {};
+    scene_.faults().fails = {};
+    scene_.faults().ends = {};
     for (const auto& node : scene_.api.List(resources::kNodes, "")) {
       scene_.nodes.Cordon(kube::Name(node->json()), false);
     }
@@ -184,4 +185,4 @@ TEST_P(SeedsTest, EveryLifeEndsWell) {
 INSTANTIATE_TEST_SUITE_P(Shard, SeedsTest, testing::Range<std::uint64_t>(0, kShards));
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

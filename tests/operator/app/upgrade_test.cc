@@ -10,13 +10,13 @@
 #include <utility>
 #include <vector>
 
-#include "api/names.h"
-#include "api/values.h"
-#include "base/bytes.h"
-#include "operator/app/scene.h"
-#include "support/root.h"
+#include "foundation/base/bytes.h"
+#include "operator/api/names.h"
+#include "operator/api/values.h"
+#include "tests/operator/app/scene.h"
+#include "tests/support/root.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 using kube::Json;
@@ -163,7 +163,7 @@ void UpgradeUnder(const StoredRelease& release, const std::string& name, std::si
   }
   const auto ids_now = scene.Ids();
   EXPECT_EQ(ids_now, ids);
-  EXPECT_EQ(scene.Crimes(), "");
+  EXPECT_EQ(scene.Violations(), "");
   EXPECT_TRUE(scene.rests);
   const Json cluster = Find(scene, release, resources::kEtcdClusters, name);
   EXPECT_EQ(kube::Text(cluster, "/status/currentVersion"), "0.1.0")
@@ -190,4 +190,4 @@ TEST(UpgradeTest, ThreeMembersOfTheSecondReleaseKeepTheirPodsCaAndPasswords) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

@@ -1,16 +1,16 @@
 // A cluster, its authentication, a role and a user, applied at once to the whole operator.
 #include <gtest/gtest.h>
 
-#include "access/connection.h"
-#include "app/wiring.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/etcd_world.h"
-#include "sim/kube_api.h"
-#include "sim/kube_nodes.h"
-#include "sim/prng.h"
+#include "operator/access/connection.h"
+#include "operator/app/wiring.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/etcd_world.h"
+#include "tests/sim/kube_api.h"
+#include "tests/sim/kube_nodes.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::app {
+namespace quorate::op::app {
 namespace {
 
 using kube::Json;
@@ -96,4 +96,4 @@ TEST_F(UsersStoryTest, AllIsReadySoonAndTheOperatorStillRunsTheCluster) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::op::app

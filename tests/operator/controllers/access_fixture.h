@@ -8,21 +8,21 @@
 #include <string>
 #include <vector>
 
-#include "access/accounts.h"
-#include "access/connection.h"
-#include "api/json.h"
-#include "api/names.h"
-#include "api/urls.h"
-#include "controllers/authentication_controller.h"
-#include "controllers/role_controller.h"
-#include "controllers/user_controller.h"
-#include "kube/secret.h"
-#include "sim/clock.h"
-#include "sim/etcd_world.h"
-#include "sim/kube_api.h"
-#include "sim/prng.h"
+#include "operator/access/accounts.h"
+#include "operator/access/connection.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/controllers/auth/authentication_controller.h"
+#include "operator/controllers/auth/role_controller.h"
+#include "operator/controllers/auth/user_controller.h"
+#include "operator/kube/secret.h"
+#include "operator/model/urls.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/etcd_world.h"
+#include "tests/sim/kube_api.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 using kube::Json;
 using kube::ObjectRef;
@@ -42,12 +42,12 @@ class AccessTest : public testing::Test {
     cluster_uid_ = kube::Uid(api_.Put(resources::kEtcdClusters, cluster));
     SetAvailable(true);
     const auto typed = api::FromJson<api::EtcdCluster>(Cluster()).value();
-    const Status renewed = keychain_.Renew(typed);
+    const Status renewed = cert_store_.Renew(typed);
     EXPECT_TRUE(renewed.ok()) << renewed.error().message;
     Json pod = Make(resources::kPods, "a-1");
     pod["metadata"]["labels"] = api::ClusterLabels("a", cluster_uid_);
     pod["metadata"]["labels"][std::string(api::kLabelComponent)] = "member";
-    const std::string url = api::PeerUrl(typed, "a-1");
+    const std::string url = model::PeerUrl(typed, "a-1");
     pod["spec"] = {{"subdomain", "a-peer"},
                    {"containers",
                     {{{"name", "server"},
@@ -151,7 +151,7 @@ class AccessTest : public testing::Test {
   std::unique_ptr<etcdclient::Client> Connect(const std::string& name) {
     return etcd_.Connect({"https://a-1.a-peer.default.svc:2379"}, name);
   }
-  bool IsOn() { return access::Accounts(*Connect("root")).IsOn().value(); }
+  bool IsAuthEnabled() { return access::Accounts(*Connect("root")).IsAuthEnabled().value(); }
   std::string LogIn(const std::string& name, const std::string& password) {
     etcdserverpb::AuthenticateRequest request;
     request.set_name(name);
@@ -175,19 +175,19 @@ class AccessTest : public testing::Test {
   sim::EtcdWorld etcd_;
   kube::Client client_{api_, clock_, {}};
   runtime::EventRecorder events_{client_, clock_, {}};
-  tls::Keychain keychain_{client_, clock_};
+  pki::CertificateStore cert_store_{client_, clock_};
   MemberAccess members_{
-      client_, keychain_,
+      client_, cert_store_,
       [this](etcdclient::Options options) -> Result<std::unique_ptr<etcdclient::Client>> {
         const std::string certificate = options.tls ? options.tls->certificate : "";
         return etcd_.Connect(std::move(options.endpoints), access::CommonNameOf(certificate));
       },
       /*by_pod_ip=*/false};
-  AuthenticationController authentication_{client_, members_, clock_, random_, events_};
-  RoleController roles_{client_, client_, members_, clock_, events_};
-  UserController users_{client_, client_, members_, clock_, random_, events_};
+  auth::AuthenticationController authentication_{client_, members_, clock_, random_, events_};
+  auth::RoleController roles_{client_, client_, members_, clock_, events_};
+  auth::UserController users_{client_, client_, members_, clock_, random_, events_};
   std::string cluster_uid_;
   std::vector<std::string> errors_;
 };
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,7 +1,7 @@
 // Authentication switched on with one field, and declared users and roles.
-#include "operator/controllers/access_fixture.h"
+#include "tests/operator/controllers/access_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using ::testing::ElementsAre;
@@ -13,11 +13,11 @@ constexpr const char* kNoSuchUser = "etcdserver: user name not found";
 
 TEST_F(AccessTest, AuthenticationFollowsItsField) {
   Pass();
-  EXPECT_FALSE(IsOn());
+  EXPECT_FALSE(IsAuthEnabled());
   EXPECT_TRUE(Secret("a-root").is_null()) << "not asked for";
   SetAuthentication(true);
   Pass();
-  EXPECT_TRUE(IsOn());
+  EXPECT_TRUE(IsAuthEnabled());
   EXPECT_EQ(Value("a-root", "username"), "root");
   EXPECT_EQ(LogIn("root", Value("a-root", "password")), "");
   EXPECT_EQ(kube::Label(Secret("a-root"), api::kLabelClusterUid), cluster_uid_);
@@ -26,7 +26,7 @@ TEST_F(AccessTest, AuthenticationFollowsItsField) {
   EXPECT_TRUE(Connect("root")->MemberList(true).ok()) << "the operator goes on";
   SetAuthentication(false);
   Pass();
-  EXPECT_FALSE(IsOn());
+  EXPECT_FALSE(IsAuthEnabled());
   EXPECT_THAT(errors_, IsEmpty());
 }
 
@@ -35,10 +35,10 @@ TEST_F(AccessTest, WhatAPersonSwitchedOnStaysOn) {
   Pass();
   SetAuthentication(false);
   Pass();
-  ASSERT_FALSE(IsOn());
-  ASSERT_TRUE(access::Accounts(*Connect("root")).Switch(true).ok());
+  ASSERT_FALSE(IsAuthEnabled());
+  ASSERT_TRUE(access::Accounts(*Connect("root")).SetAuthEnabled(true).ok());
   Later();
-  EXPECT_TRUE(IsOn());
+  EXPECT_TRUE(IsAuthEnabled());
 }
 
 // A backup brings users and authentication along. The new cluster's spec may say nothing of them.
@@ -48,7 +48,7 @@ TEST_F(AccessTest, ARestoredClusterStaysClosed) {
   api_.Remove(resources::kSecrets, {"default", "a-root"});
   SetAuthentication(false);
   Pass();
-  EXPECT_TRUE(IsOn());
+  EXPECT_TRUE(IsAuthEnabled());
 }
 
 // With tls.mode Secrets, the certificate may name anybody.
@@ -60,7 +60,7 @@ TEST_F(AccessTest, TheOperatorDoesNotLockItselfOut) {
   });
   SetAuthentication(true);
   for (int i = 0; i < 5; ++i) Later();
-  EXPECT_FALSE(IsOn());
+  EXPECT_FALSE(IsAuthEnabled());
   const auto events = api_.All(resources::kEvents, "default");
   ASSERT_EQ(events.size(), 1U) << "told once";
   EXPECT_THAT(kube::Text(events[0], "/note"), HasSubstr("must have the common name root"));
@@ -69,9 +69,9 @@ TEST_F(AccessTest, TheOperatorDoesNotLockItselfOut) {
 TEST_F(AccessTest, AuthenticationSwitchedByHandIsPutRight) {
   SetAuthentication(true);
   Pass();
-  ASSERT_TRUE(access::Accounts(*Connect("root")).Switch(false).ok());
+  ASSERT_TRUE(access::Accounts(*Connect("root")).SetAuthEnabled(false).ok());
   Soon();
-  EXPECT_TRUE(IsOn());
+  EXPECT_TRUE(IsAuthEnabled());
 }
 
 TEST_F(AccessTest, AChangedPasswordOfRootIsTaken) {
@@ -97,7 +97,7 @@ TEST_F(AccessTest, ACrashBetweenAnyTwoCallsIsHarmless) {
   }
   etcd_.LoseAnswers(0, false);
   Later();
-  EXPECT_TRUE(IsOn());
+  EXPECT_TRUE(IsAuthEnabled());
   EXPECT_EQ(LogIn("root", Value("a-root", "password")), "");
   EXPECT_EQ(LogIn("app", Value("app-connection", "password")), "");
   EXPECT_THAT(RolesOf("app"), ElementsAre("reader"));
@@ -120,7 +120,7 @@ TEST_F(AccessTest, AnApplicationMountsOneSecretAndIsTheUser) {
   EXPECT_EQ(access::CommonNameOf(Value("app-connection", "tls.crt")), "")
       << "the certificate opens the door; only the password makes the user";
   EXPECT_TRUE(
-      net::IsSignedBy({"", Value("app-connection", "tls.crt")}, {"", Value("a-tls", "ca.crt")})
+      tls::IsSignedBy({"", Value("app-connection", "tls.crt")}, {"", Value("a-tls", "ca.crt")})
           .value());
 }
 
@@ -151,8 +151,8 @@ TEST_F(AccessTest, WhatSomebodyChangedInEtcdIsPutRight) {
   Pass();
   const auto root = Connect("root");
   access::Accounts by_hand(*root);
-  ASSERT_TRUE(by_hand.KeepRole("reader", {}).ok());
-  ASSERT_TRUE(by_hand.KeepUser({"app", {"root"}, "x"}, false).ok());
+  ASSERT_TRUE(by_hand.EnsureRole("reader", {}).ok());
+  ASSERT_TRUE(by_hand.EnsureUser({"app", {"root"}, "x"}, false).ok());
   Soon();
   EXPECT_THAT(RolesOf("app"), ElementsAre("reader"));
   etcdserverpb::AuthRoleGetRequest request;
@@ -171,8 +171,8 @@ TEST_F(AccessTest, AnotherPasswordInEtcdIsPutRight) {
   for (int i = 0; i < 3; ++i) Later();
   const auto root = Connect("root");
   access::Accounts by_hand(*root);
-  ASSERT_TRUE(by_hand.KeepUser({"app", {}, "x"}, true).ok());
-  ASSERT_TRUE(by_hand.KeepUser({"root", {"root"}, "x"}, true).ok());
+  ASSERT_TRUE(by_hand.EnsureUser({"app", {}, "x"}, true).ok());
+  ASSERT_TRUE(by_hand.EnsureUser({"root", {"root"}, "x"}, true).ok());
   ASSERT_EQ(LogIn("app", "x"), "");
   Soon();
   Later();
@@ -187,14 +187,14 @@ TEST_F(AccessTest, AReturnToAnEarlierStateIsPutRightAtOnce) {
   Pass();
   const auto root = Connect("root");
   access::Accounts earlier(*root);
-  ASSERT_TRUE(earlier.KeepUser({"app", {}, "an earlier password"}, true).ok());
-  ASSERT_TRUE(earlier.Switch(false).ok());
+  ASSERT_TRUE(earlier.EnsureUser({"app", {}, "an earlier password"}, true).ok());
+  ASSERT_TRUE(earlier.SetAuthEnabled(false).ok());
   Pass();
-  EXPECT_FALSE(IsOn()) << "this was looked at a moment ago";
+  EXPECT_FALSE(IsAuthEnabled()) << "this was looked at a moment ago";
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["status"]["clusterID"] = "beef"; });
   Pass();
-  EXPECT_TRUE(IsOn());
+  EXPECT_TRUE(IsAuthEnabled());
   EXPECT_EQ(LogIn("app", Value("app-connection", "password")), "");
 }
 
@@ -229,7 +229,7 @@ TEST_F(AccessTest, APausedClusterStillRenewsTheCertificatesOfItsUsers) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["spec"]["tls"]["caGeneration"] = 2; });
   clock_.Advance(std::chrono::hours(26));
-  ASSERT_TRUE(keychain_.Renew(api::FromJson<api::EtcdCluster>(Cluster()).value()).ok());
+  ASSERT_TRUE(cert_store_.Renew(api::FromJson<api::EtcdCluster>(Cluster()).value()).ok());
   Pass();
   EXPECT_NE(Value("machine-connection", "tls.crt"), first);
   EXPECT_EQ(access::CommonNameOf(Value("machine-connection", "tls.crt")), "machine");
@@ -252,14 +252,14 @@ TEST_F(AccessTest, ANewCaSignsForUsersWhenItSignsForMembers) {
               [](Json& object) { object["spec"]["tls"]["caGeneration"] = 2; });
   const auto after = [&](int hours) {
     clock_.Advance(std::chrono::hours(hours));
-    EXPECT_TRUE(keychain_.Renew(api::FromJson<api::EtcdCluster>(Cluster()).value()).ok());
+    EXPECT_TRUE(cert_store_.Renew(api::FromJson<api::EtcdCluster>(Cluster()).value()).ok());
     Pass();
     return Value("machine-connection", "tls.crt");
   };
   EXPECT_EQ(after(201), first) << "two thirds of its life are over, but it can wait";
   EXPECT_NE(after(25), first);
   EXPECT_TRUE(
-      net::IsSignedBy({"", Value("machine-connection", "tls.crt")}, {"", Value("a-ca", "tls.crt")})
+      tls::IsSignedBy({"", Value("machine-connection", "tls.crt")}, {"", Value("a-ca", "tls.crt")})
           .value());
 }
 
@@ -412,7 +412,7 @@ TEST_F(AccessTest, ACertificateOfAUserNeedsACaOfTheOperator) {
   SetAuthentication(true);
   Pass();
   const std::string own = Value("app-connection", "tls.crt");
-  keychain_.Forget(cluster_uid_);
+  cert_store_.Forget(cluster_uid_);
   EXPECT_THAT(told({{"mode", "CertManager"}, {"issuerRef", {{"name", "corp"}}}}),
               HasSubstr("gets its certificates from cert-manager"));
   EXPECT_THAT(UserReady("app"), HasSubstr("certificate of the issuer that spec.tls.issuerRef"));
@@ -462,7 +462,8 @@ TEST_F(AccessTest, DeletedObjectsLeaveNothingInEtcdUnlessTheyShould) {
   EXPECT_THAT(api_.All(resources::kEtcdRoles, "default"), IsEmpty());
   EXPECT_THAT(RolesOf("gone"), ElementsAre(kNoSuchUser));
   EXPECT_THAT(RolesOf("kept"), IsEmpty());
-  EXPECT_FALSE(access::Accounts(*Connect("root")).KeepUser({"x", {"reader"}, "x"}, false)->empty());
+  EXPECT_FALSE(
+      access::Accounts(*Connect("root")).EnsureUser({"x", {"reader"}, "x"}, false)->empty());
 }
 
 TEST_F(AccessTest, ADeletedUserWaitsForItsClusterAndGoesWithIt) {
@@ -533,4 +534,4 @@ TEST_F(AccessTest, NoPasswordIsInAStatusOrAnEvent) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,9 +1,9 @@
 // When the archive pod is replaced, and what it and the backup pods are told about timelines.
-#include "api/timeline.h"
-#include "controllers/archive_controller.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/controllers/backup/archive_controller.h"
+#include "operator/model/timeline.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 class ArchiveReplacementTest : public BackupTest {
@@ -41,7 +41,7 @@ class ArchiveReplacementTest : public BackupTest {
     EXPECT_EQ(Settle(), uid);
   }
 
-  ArchiveController archives_{
+  backup::ArchiveController archives_{
       client_, client_, clock_, events_, "registry/quorate", api::UserIds::kFixed};
   std::string first_;
 };
@@ -63,7 +63,7 @@ TEST_F(ArchiveReplacementTest, ANewTimelineReachesTheArchiveAndTheBackups) {
   const std::string timelines = backup_contract::FormatTimelines(
       {{.id = "t2", .cause = backup_contract::kCauseRestore, .start = "2026-01-01T00:00:00Z"}});
   ChangeCluster([&](Json& cluster) {
-    cluster["metadata"]["annotations"][std::string(api::kAnnotationTimelines)] = timelines;
+    cluster["metadata"]["annotations"][std::string(model::kAnnotationTimelines)] = timelines;
   });
   ExpectNewPod();
   EXPECT_EQ(TimelinesIn("a-archive"), timelines);
@@ -93,4 +93,4 @@ TEST_F(ArchiveReplacementTest, APodThatWasRecreatedWithoutItsOwnerIsReplaced) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,12 +1,12 @@
 // spec.archive: the pod that archives a cluster, and what the cluster's status says of it.
-#include "controllers/archive_controller.h"
-#include "controllers/archive_pod.h"
-#include "controllers/archive_summary.h"
-#include "controllers/backup_summary.h"
-#include "controllers/base_backup_controller.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/controllers/backup/archive_controller.h"
+#include "operator/controllers/backup/archive_pod.h"
+#include "operator/controllers/backup/archive_summary.h"
+#include "operator/controllers/backup/backup_summary.h"
+#include "operator/controllers/backup/base_backup_controller.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using std::chrono::minutes;
@@ -32,13 +32,13 @@ class ArchivePodTest : public BackupTest {
     ASSERT_TRUE(result.ok()) << result.error().message;
   }
   Json Pod() { return api_.Peek(resources::kPods, {"default", "a-archive"}); }
-  ArchiveSummary Summary(const std::vector<api::EtcdBackup>& backups) {
+  backup::ArchiveSummary Summary(const std::vector<api::EtcdBackup>& backups) {
     Json pod = Pod();
-    if (!pod.is_null()) archives_.answers().BringUpToDate(pod);
+    if (!pod.is_null()) archives_.answers().ApplyNewest(pod);
     const auto cluster =
         api::FromJson<api::EtcdCluster>(api_.Peek(resources::kEtcdClusters, {"default", "a"}));
     const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
-    return SummarizeArchive(*cluster, pod.is_null() ? nullptr : &pod, backups, now);
+    return backup::SummarizeArchive(*cluster, pod.is_null() ? nullptr : &pod, backups, now);
   }
   api::EtcdBackup Full(std::int64_t revision) {
     api::EtcdBackup backup;
@@ -76,17 +76,17 @@ class ArchivePodTest : public BackupTest {
 
   std::string answer_;
   int asked_ = 0;
-  ArchiveController archives_{client_,
-                              client_,
-                              clock_,
-                              events_,
-                              "registry/quorate",
-                              api::UserIds::kFixed,
-                              [this](const std::string& address) {
-                                EXPECT_EQ(address, "10.0.0.7");
-                                ++asked_;
-                                return answer_;
-                              }};
+  backup::ArchiveController archives_{client_,
+                                      client_,
+                                      clock_,
+                                      events_,
+                                      "registry/quorate",
+                                      api::UserIds::kFixed,
+                                      [this](const std::string& address) {
+                                        EXPECT_EQ(address, "10.0.0.7");
+                                        ++asked_;
+                                        return answer_;
+                                      }};
 };
 
 TEST_F(ArchivePodTest, AClusterHasOnePodWhileItWantsAnArchive) {
@@ -147,7 +147,7 @@ TEST_F(ArchivePodTest, ItsAnswerIsKeptOnThePodAndAskedForOnceAMinute) {
   Look();
   Look();
   EXPECT_EQ(asked_, 1);
-  const ArchiveSummary summary = Summary({Full(3), Full(4), Full(20)});
+  const backup::ArchiveSummary summary = Summary({Full(3), Full(4), Full(20)});
   EXPECT_EQ(summary.problem, "");
   EXPECT_EQ(summary.revision, 99);
   EXPECT_EQ(summary.first, Full(4).status.completion_time);
@@ -183,7 +183,7 @@ TEST_F(ArchivePodTest, TheSummarySaysWhatToDo) {
   EXPECT_TRUE(problem.ends_with(": s3://bucket/p: connection refused")) << problem;
   status::BackupSummary backups;
   backups.last.last_successful_name = "b20";
-  AddArchive(Summary({Full(20)}), backups);
+  backup::AddArchive(Summary({Full(20)}), backups);
   EXPECT_EQ(backups.problem, problem);
   EXPECT_EQ(backups.last.archived_revision, 99);
 }
@@ -204,7 +204,7 @@ TEST_F(ArchivePodTest, NoRestorePointIsAdvertisedBeforeTheArchiveHasReachedItsBa
   Report(Json::object());
   api::EtcdBackup backup = Full(20);
   backup.status.completion_time = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
-  const ArchiveSummary summary = Summary({backup});
+  const backup::ArchiveSummary summary = Summary({backup});
   EXPECT_EQ(summary.first, std::nullopt);
   EXPECT_EQ(summary.latest, std::nullopt);
   EXPECT_EQ(summary.problem, "");
@@ -218,7 +218,7 @@ TEST_F(ArchivePodTest, ThePreviousTimelineIsAdvertisedUntilTheNewOneHasABaseBack
                 {"until", "2023-10-02T00:00:00.5Z"},
                 {"lastRevision", 613}};
   Report({{"timeline", "initial"}, {"needsBaseBackup", true}, {"ranges", Json::array({range})}});
-  ArchiveSummary summary = Summary({Full(20)});
+  backup::ArchiveSummary summary = Summary({Full(20)});
   EXPECT_TRUE(summary.needs_base_backup);
   EXPECT_EQ(summary.first, api::ParseTime("2023-10-01T00:00:01Z"));
   EXPECT_EQ(summary.latest, api::ParseTime("2023-10-02T00:00:00Z"));
@@ -232,7 +232,7 @@ TEST_F(ArchivePodTest, ThePreviousTimelineIsAdvertisedUntilTheNewOneHasABaseBack
 }
 
 TEST_F(ArchivePodTest, AnArchiveWithoutABaseBackupGetsOne) {
-  BaseBackupController bases(client_, client_, clock_, events_, archives_.answers());
+  backup::BaseBackupController bases(client_, client_, clock_, events_, archives_.answers());
   Look();
   RunPod();
   Run(bases, "a");
@@ -279,9 +279,9 @@ TEST_F(ArchivePodTest, ASleepingClusterHasNoMetricOfALateArchive) {
   backups.last.latest_recoverable_time = api::ParseTime("2026-01-01T00:00:00Z");
   api::EtcdCluster cluster;
   cluster.spec.replicas = 3;
-  EXPECT_TRUE(FiguresOf(backups, cluster).recoverable_unix_seconds.has_value());
+  EXPECT_TRUE(backup::FiguresOf(backups, cluster).recoverable_unix_seconds.has_value());
   cluster.spec.replicas = 0;
-  EXPECT_FALSE(FiguresOf(backups, cluster).recoverable_unix_seconds.has_value());
+  EXPECT_FALSE(backup::FiguresOf(backups, cluster).recoverable_unix_seconds.has_value());
 }
 
 TEST_F(ArchivePodTest, APodThatFailedSaysWhyBeforeItIsMadeAgain) {
@@ -391,4 +391,4 @@ TEST_F(ArchiveCopyTest, TheStatusSaysHowFarTheCopyIs) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

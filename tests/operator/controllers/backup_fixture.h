@@ -4,16 +4,16 @@
 
 #include <gtest/gtest.h>
 
-#include "api/json.h"
-#include "controllers/backup_controller.h"
-#include "controllers/schedule_controller.h"
-#include "controllers/store_controller.h"
-#include "runtime/control_loops.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/kube_api.h"
+#include "operator/api/json.h"
+#include "operator/controllers/backup/backup_controller.h"
+#include "operator/controllers/backup/schedule_controller.h"
+#include "operator/controllers/backup/store_controller.h"
+#include "operator/runtime/control_loops.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/kube_api.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 using kube::Json;
 using kube::ObjectRef;
@@ -142,10 +142,10 @@ class BackupTest : public testing::Test {
   sim::KubeApi api_{clock_, 1};
   kube::Client client_{api_, clock_, {}};
   runtime::EventRecorder events_{client_, clock_, {}};
-  BackupController backups_;
-  StoreController stores_;
-  ScheduleController schedules_;
+  backup::BackupController backups_;
+  backup::StoreController stores_;
+  backup::ScheduleController schedules_;
   std::string cluster_uid_;
 };
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

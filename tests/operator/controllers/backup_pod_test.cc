@@ -1,11 +1,11 @@
 // Where the pods of backups may run, and what they carry.
-#include "controllers/backup_pod.h"
+#include "operator/controllers/backup/backup_pod.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using kube::Json;
@@ -16,7 +16,7 @@ TEST(BackupPodTest, RunsWhereTheMembersMayRun) {
   cluster.spec.pod.spec.json = R"({"tolerations":[{"key":"db"}],"runtimeClassName":"kata",
       "affinity":{"nodeAffinity":{"n":1},"podAntiAffinity":{"p":1}},
       "containers":[{"name":"proxy"}],"volumes":[{"name":"keys"}]})";
-  const Json placement = PlacementOf(cluster, api::UserIds::kFixed);
+  const Json placement = backup::PlacementOf(cluster, api::UserIds::kFixed);
   EXPECT_EQ(placement["priorityClassName"], "high");
   EXPECT_EQ(placement["tolerations"][0]["key"], "db");
   EXPECT_EQ(placement["runtimeClassName"], "kata");
@@ -33,10 +33,10 @@ TEST(BackupPodTest, TheStoreHasTheLastWord) {
   store.spec.pod.labels = {{"team", "db"}};
   store.spec.pod.spec.json = R"({"priorityClassName":"batch",
       "containers":[{"name":"quoratectl","env":[{"name":"TZ","value":"UTC"}]}]})";
-  BackupPodRequest request;
+  backup::BackupPodRequest request;
   request.name = "x";
-  request.placement = PlacementOf(cluster, api::UserIds::kFixed);
-  const Json pod = MakeBackupPod(api::EtcdBackup(), store, request);
+  request.placement = backup::PlacementOf(cluster, api::UserIds::kFixed);
+  const Json pod = backup::MakeBackupPod(api::EtcdBackup(), store, request);
   EXPECT_EQ(pod["spec"]["priorityClassName"], "batch");
   EXPECT_EQ(pod["metadata"]["labels"]["team"], "db");
   ASSERT_EQ(pod["spec"]["containers"].size(), 1u);
@@ -50,9 +50,9 @@ TEST(BackupPodTest, AsksOnlyForTheKeysThatItsCommandNeeds) {
   store.spec.encryption.emplace().key = "2027";
   store.spec.encryption->keys_from = api::KeyProgramSpec{"vault:1", {"vault"}, {"2026"}, ""};
   const auto asked = [&](const std::string& command) {
-    BackupPodRequest request;
+    backup::BackupPodRequest request;
     request.command = {command};
-    const Json pod = MakeBackupPod(api::EtcdBackup(), store, request);
+    const Json pod = backup::MakeBackupPod(api::EtcdBackup(), store, request);
     return pod["spec"].value("initContainers", Json::array()).size();
   };
   EXPECT_EQ(asked("save"), 1u);
@@ -66,13 +66,14 @@ TEST(BackupPodTest, TellsWhyItsKeysCouldNotBeFetched) {
   Json pod = Json::parse(R"({"status":{"phase":"Pending",
       "containerStatuses":[{"name":"backup","state":{"waiting":{"reason":"PodInitializing"}}}],
       "initContainerStatuses":[{"name":"backup-key-1","state":{"running":{}}}]}})");
-  EXPECT_EQ(ReadRunPod(pod).problem, "");
+  EXPECT_EQ(backup::ReadRunPod(pod).problem, "");
   Json& state = pod["status"]["initContainerStatuses"][0]["state"];
   state = Json::parse(R"({"waiting":{"reason":"ErrImagePull","message":"not found"}})");
-  EXPECT_EQ(ReadRunPod(pod).problem, "backup-key-1: ErrImagePull: not found");
+  EXPECT_EQ(backup::ReadRunPod(pod).problem, "backup-key-1: ErrImagePull: not found");
   state = Json::parse(R"({"terminated":{"exitCode":2,"message":"permission denied\n"}})");
   pod["status"]["phase"] = "Failed";
-  EXPECT_EQ(backup::ReportOf(ReadRunPod(pod)).message, "backup-key-1 failed: permission denied");
+  EXPECT_EQ(backup_plan::ReportOf(backup::ReadRunPod(pod)).message,
+            "backup-key-1 failed: permission denied");
 }
 
 TEST(BackupPodTest, TheProgramThatFetchesKeysGetsTheProxyToo) {
@@ -82,7 +83,7 @@ TEST(BackupPodTest, TheProgramThatFetchesKeysGetsTheProxyToo) {
   store.spec.encryption->keys_from = api::KeyProgramSpec{"vault:1", {"vault"}, {}, ""};
   store.spec.pod.spec.json = R"({"containers":[{"name":"quoratectl","env":[
       {"name":"HTTPS_PROXY","value":"http://proxy:3128"},{"name":"TZ","value":"UTC"}]}]})";
-  const Json spec = MakeBackupPod(api::EtcdBackup(), store, {})["spec"];
+  const Json spec = backup::MakeBackupPod(api::EtcdBackup(), store, {})["spec"];
   const Json proxy{{"name", "HTTPS_PROXY"}, {"value", "http://proxy:3128"}};
   for (const char* list : {"initContainers", "containers"}) {
     const Json& variables = spec[list][0]["env"];
@@ -92,4 +93,4 @@ TEST(BackupPodTest, TheProgramThatFetchesKeysGetsTheProxyToo) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,8 +1,8 @@
 // EtcdBackup: how a run comes about; EtcdBackupStore: what it says of itself.
-#include "controllers/backup_summary.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/controllers/backup/backup_summary.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 TEST_F(BackupTest, ARunIsAPodThatTellsItsResult) {
@@ -291,12 +291,12 @@ TEST(BackupSummaryTest, BackupsOfAnEarlierClusterDoNotCount) {
   failed.spec.cluster_ref.name = "a";
   failed.status.phase = api::BackupPhase::kFailed;
   failed.status.completion_time = api::Time(std::chrono::seconds(50));
-  EXPECT_FALSE(SummarizeCluster({failed}, cluster, false).wanted) << "it never began";
+  EXPECT_FALSE(backup::SummarizeCluster({failed}, cluster, false).wanted) << "it never began";
   failed.status.completion_time = api::Time(std::chrono::seconds(150));
-  EXPECT_NE(SummarizeCluster({failed}, cluster, false).problem, "");
+  EXPECT_NE(backup::SummarizeCluster({failed}, cluster, false).problem, "");
   failed.status.cluster_uid = "old";
-  EXPECT_EQ(SummarizeCluster({failed}, cluster, true).problem, "");
+  EXPECT_EQ(backup::SummarizeCluster({failed}, cluster, true).problem, "");
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

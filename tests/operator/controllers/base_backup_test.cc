@@ -1,15 +1,15 @@
 // DecideBaseBackups: when the operator takes a backup by itself, and how many of them stay.
-#include "controllers/base_backup.h"
+#include "operator/controllers/backup/base_backup.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <string>
 
-#include "api/names.h"
-#include "api/timeline.h"
+#include "operator/api/names.h"
+#include "operator/model/timeline.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 class BaseBackupTest : public testing::Test {
@@ -23,7 +23,7 @@ class BaseBackupTest : public testing::Test {
   void Pass(int minutes) { input_.now += std::chrono::minutes(minutes); }
   void Branch() {
     Pass(1);
-    for (const auto& [key, value] : api::BranchForUndoOfRecovery(input_.cluster, input_.now)) {
+    for (const auto& [key, value] : model::BranchForUndoOfRecovery(input_.cluster, input_.now)) {
       input_.cluster.meta.annotations[key] = *value;
     }
     Pass(1);
@@ -42,14 +42,16 @@ class BaseBackupTest : public testing::Test {
   }
   // One pass of the controller; whether it created a backup.
   bool Reconcile() {
-    const BaseBackupDecision decision = DecideBaseBackups(input_);
+    const backup::BaseBackupDecision decision = backup::DecideBaseBackups(input_);
     for (const api::EtcdBackup& expired : decision.expired) std::erase(input_.backups, expired);
     if (decision.create) input_.backups.push_back(*decision.create);
     return decision.create.has_value();
   }
-  std::ptrdiff_t Bases() const { return std::ranges::count_if(input_.backups, api::IsBaseBackup); }
+  std::ptrdiff_t Bases() const {
+    return std::ranges::count_if(input_.backups, model::IsBaseBackup);
+  }
 
-  BaseBackupInput input_;
+  backup::BaseBackupInput input_;
 };
 
 TEST_F(BaseBackupTest, ANewTimelineGetsOneBackupInTheStoresOfItsArchive) {
@@ -130,4 +132,4 @@ TEST_F(BaseBackupTest, TheyStayWhileTheArchiveNeedsThemButNeverMoreThanFive) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,7 +1,7 @@
 // A completed backup is copied to a second store, and removed from both.
-#include "operator/controllers/backup_fixture.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 class CopyTest : public BackupTest {
@@ -150,4 +150,4 @@ TEST_F(CopyTest, AGoogleFederationIsToldWhereItsTokenIsMounted) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -2,15 +2,15 @@
 // the wrong data.
 #include <gmock/gmock.h>
 
-#include "controllers/archive_controller.h"
-#include "controllers/archive_pod.h"
-#include "controllers/archive_summary.h"
-#include "controllers/backup_book.h"
-#include "controllers/beginning.h"
-#include "controllers/schedule_pace.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/controllers/backup/archive_controller.h"
+#include "operator/controllers/backup/archive_pod.h"
+#include "operator/controllers/backup/archive_summary.h"
+#include "operator/controllers/backup/backup_index.h"
+#include "operator/controllers/backup/reconcile_throttle.h"
+#include "operator/controllers/cluster/beginning.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using std::chrono::hours;
@@ -31,15 +31,16 @@ TEST_F(FleetSizeTest, AnArchiveThatHasNothingNewCostsNoWrite) {
     cluster["spec"]["archive"] = {{"storeRef", {{"name", "s"}}}};
   });
   std::string problem;
-  ArchiveController archives(client_, client_, clock_, events_, "registry/quorate",
-                             api::UserIds::kFixed, [&](const std::string&) {
-                               return Json{{"clusterId", "abc"},
+  backup::ArchiveController archives(client_, client_, clock_, events_, "registry/quorate",
+                                     api::UserIds::kFixed, [&](const std::string&) {
+                                       return Json{
+                                           {"clusterId", "abc"},
                                            {"revision", 9},
                                            {"firstRevision", 5},
                                            {"completeUntil", kube::FormatTime(clock_.WallNow())},
                                            {"problem", problem}}
-                                   .dump();
-                             });
+                                           .dump();
+                                     });
   const auto look = [&] { ASSERT_TRUE(archives.Reconcile({"default", "a"}).ok()); };
   look();
   api_.Mutate(resources::kPods, {"default", "a-archive"}, [](Json& pod) {
@@ -53,7 +54,7 @@ TEST_F(FleetSizeTest, AnArchiveThatHasNothingNewCostsNoWrite) {
   EXPECT_LE(api_.writes().size() - before, 4U);
   const auto written = [&] {
     return kube::Annotation(api_.Peek(resources::kPods, {"default", "a-archive"}),
-                            kAnnotationArchive);
+                            backup::kAnnotationArchive);
   };
   problem = "the store is full";
   clock_.Advance(minutes(1));
@@ -63,8 +64,9 @@ TEST_F(FleetSizeTest, AnArchiveThatHasNothingNewCostsNoWrite) {
   clock_.Advance(minutes(1));
   look();
   Json pod = api_.Peek(resources::kPods, {"default", "a-archive"});
-  archives.answers().BringUpToDate(pod);
-  EXPECT_EQ(kube::Annotation(pod, kAnnotationArchiveAsked), kube::FormatTime(clock_.WallNow()));
+  archives.answers().ApplyNewest(pod);
+  EXPECT_EQ(kube::Annotation(pod, backup::kAnnotationArchiveAsked),
+            kube::FormatTime(clock_.WallNow()));
 }
 
 TEST_F(FleetSizeTest, TheStatusFollowsAnArchiveEveryTenMinutes) {
@@ -76,7 +78,7 @@ TEST_F(FleetSizeTest, TheStatusFollowsAnArchiveEveryTenMinutes) {
     api::LastBackupStatus present = written;
     present.latest_recoverable_time = api::Time(hours(5) + later);
     present.archived_revision = revision;
-    KeepWritten(written, present);
+    backup::KeepRecentStatus(written, present);
     return present.latest_recoverable_time == written.latest_recoverable_time;
   };
   EXPECT_TRUE(after(minutes(9), 50));
@@ -96,7 +98,7 @@ TEST_F(FleetSizeTest, AnArchiveFromTheFutureIsNotLateAndHidesNoProblem) {
                       {"completeUntil", kube::FormatTime(now + hours(24))},
                       {"problem", problem}};
     Json pod;
-    pod["metadata"]["annotations"][kAnnotationArchive] = answer.dump();
+    pod["metadata"]["annotations"][backup::kAnnotationArchive] = answer.dump();
     api::EtcdBackup full;
     full.spec.store_ref.name = "s";
     full.status.phase = api::BackupPhase::kCompleted;
@@ -104,7 +106,7 @@ TEST_F(FleetSizeTest, AnArchiveFromTheFutureIsNotLateAndHidesNoProblem) {
     full.status.cluster_id = "abc";
     full.status.revision = 5;
     full.status.completion_time = now - hours(2);
-    return SummarizeArchive(Cluster(), &pod, {full}, now);
+    return backup::SummarizeArchive(Cluster(), &pod, {full}, now);
   };
   EXPECT_EQ(summary("").problem, "");
   EXPECT_EQ(summary("").latest, now);
@@ -112,7 +114,7 @@ TEST_F(FleetSizeTest, AnArchiveFromTheFutureIsNotLateAndHidesNoProblem) {
 }
 
 TEST_F(FleetSizeTest, TheBookFollowsEveryChangeOfABackup) {
-  BackupBook book(client_, clock_);
+  backup::BackupIndex book(client_, clock_);
   const auto names = [&](const std::string& cluster) {
     std::string all;
     const auto backups = book.OfCluster({"default", cluster});
@@ -131,17 +133,17 @@ TEST_F(FleetSizeTest, TheBookFollowsEveryChangeOfABackup) {
 }
 
 TEST_F(FleetSizeTest, LongPassesRestAndShortOnesDoNot) {
-  PassPace pace(clock_);
+  backup::ReconcileThrottle pace(clock_);
   const ObjectRef ref{"default", "n"};
-  { const PassPace::Lap lap(pace, ref); }
-  EXPECT_FALSE(pace.RestOf(ref));
+  { const backup::ReconcileThrottle::Timer lap(pace, ref); }
+  EXPECT_FALSE(pace.RemainingDelay(ref));
   {
-    const PassPace::Lap lap(pace, ref);
+    const backup::ReconcileThrottle::Timer lap(pace, ref);
     clock_.Advance(milliseconds(100));
   }
-  EXPECT_EQ(pace.RestOf(ref), milliseconds(2000));
+  EXPECT_EQ(pace.RemainingDelay(ref), milliseconds(2000));
   clock_.Advance(milliseconds(2000));
-  EXPECT_FALSE(pace.RestOf(ref));
+  EXPECT_FALSE(pace.RemainingDelay(ref));
 }
 
 TEST_F(FleetSizeTest, AFinishedBackupOfLastWeekCostsNoRequest) {
@@ -168,7 +170,7 @@ class BeginningTest : public FleetSizeTest {
     desired.cluster = cluster;
     plan::Plan plan;
     plan.next = std::move(step);
-    EXPECT_TRUE(HoldBeginning(client_, desired, {}, {}, plan).ok());
+    EXPECT_TRUE(cluster::HoldBeginning(client_, desired, {}, {}, plan).ok());
     return plan;
   }
 
@@ -196,4 +198,4 @@ TEST_F(BeginningTest, AClusterDoesNotMoveInFromAnotherEtcdCluster) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

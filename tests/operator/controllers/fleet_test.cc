@@ -5,12 +5,12 @@
 #include <string>
 #include <vector>
 
-#include "api/json.h"
-#include "controllers/fleet_controller.h"
-#include "controllers/fleet_part.h"
-#include "operator/act/operated_cluster.h"
+#include "operator/api/json.h"
+#include "operator/controllers/fleet/fleet_controller.h"
+#include "operator/controllers/fleet_membership.h"
+#include "tests/operator/cluster/act/operated_cluster.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using kube::Json;
@@ -58,39 +58,39 @@ TEST(FleetReportTest, SoManyClustersHaveTheirTurnAsTheFleetAllows) {
   const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
                                                   ClusterThat("b", Doing::kAsking),
                                                   ClusterThat("c", Doing::kAsking)};
-  const FleetReport report = ReportOn(Fleet(2), clusters);
+  const fleet::FleetReport report = fleet::ReportOn(Fleet(2), clusters);
   EXPECT_THAT(report.status.updating, ElementsAre("a", "b"));
   EXPECT_EQ(report.status.waiting, 1);
   EXPECT_FALSE(report.readiness.holds);
-  EXPECT_THAT(ReportOn(Fleet(0), clusters).status.updating, IsEmpty());
+  EXPECT_THAT(fleet::ReportOn(Fleet(0), clusters).status.updating, IsEmpty());
 }
 
 TEST(FleetReportTest, AClusterKeepsItsTurnUntilItIsReadyWithTheNewSpec) {
   const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
                                                   ClusterThat("b", Doing::kRolling)};
-  EXPECT_THAT(ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
+  EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
   const std::vector<api::EtcdCluster> later = {clusters[0], ClusterThat("b", Doing::kReady)};
-  EXPECT_THAT(ReportOn(Fleet(1, {"b"}), later).status.updating, ElementsAre("a"));
+  EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), later).status.updating, ElementsAre("a"));
 }
 
 TEST(FleetReportTest, AClusterThatWaitsForItsWindowLetsOthersGoOn) {
   const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kWindow),
                                                   ClusterThat("b", Doing::kAsking)};
-  EXPECT_THAT(ReportOn(Fleet(1, {"a"}), clusters).status.updating, ElementsAre("b"));
+  EXPECT_THAT(fleet::ReportOn(Fleet(1, {"a"}), clusters).status.updating, ElementsAre("b"));
 }
 
 TEST(FleetReportTest, AClusterKeepsItsTurnWhileATaskDisruptsItsMembers) {
   std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
                                             ClusterThat("b", Doing::kReady)};
   clusters[1].status.update.tasks = {{"restart", true, ""}};
-  EXPECT_THAT(ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
+  EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
 }
 
 TEST(FleetReportTest, AMistakeInTheDefaultsLeavesTheClustersWithTheFormerOnes) {
   api::EtcdFleet fleet = Fleet(1);
   fleet.spec.defaults.json = R"({"storage":{"sise":"20Gi"}})";
   fleet.status.defaults.json = R"({"storage":{"size":"20Gi"}})";
-  const FleetReport report = ReportOn(fleet, {ClusterThat("a", Doing::kReady)});
+  const fleet::FleetReport report = fleet::ReportOn(fleet, {ClusterThat("a", Doing::kReady)});
   EXPECT_EQ(report.status.defaults, fleet.status.defaults);
   EXPECT_EQ(report.readiness.reason, "InvalidDefaults");
   EXPECT_THAT(report.readiness.message, HasSubstr("storage.sise"));
@@ -100,9 +100,9 @@ TEST(FleetReportTest, IsReadyOnceEveryClusterHasTakenTheDefaults) {
   api::EtcdFleet fleet = Fleet(1);
   fleet.spec.defaults.json = R"({"storage":{"size":"20Gi"}})";
   std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kReady)};
-  EXPECT_EQ(ReportOn(fleet, clusters).readiness.reason, "DefaultsNotTaken");
+  EXPECT_EQ(fleet::ReportOn(fleet, clusters).readiness.reason, "DefaultsNotTaken");
   clusters[0].status.fleet.defaults.json = R"({"storage":{"size":"20Gi"}})";
-  const FleetReport report = ReportOn(fleet, clusters);
+  const fleet::FleetReport report = fleet::ReportOn(fleet, clusters);
   EXPECT_TRUE(report.readiness.holds) << report.readiness.message;
   EXPECT_EQ(report.status.versions.at("0.1.0"), 1);
   EXPECT_EQ(report.status.phases.at("Ready"), 1);
@@ -140,7 +140,7 @@ class FleetTest : public testing::Test {
   act::OperatedCluster cluster_{3};
   kube::Client client_{cluster_.api, cluster_.clock, {}};
   runtime::EventRecorder events_{client_, cluster_.clock, {}};
-  FleetController controller_{client_, client_, cluster_.clock, events_};
+  fleet::FleetController controller_{client_, client_, cluster_.clock, events_};
 };
 
 TEST_F(FleetTest, AClusterTakesNewDefaultsInItsTurnAndItsSpecStaysAsItWas) {
@@ -187,4 +187,4 @@ TEST_F(FleetTest, AFleetThatWasDeletedRestartsNoMember) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,24 +1,24 @@
-#include "controllers/maintenance_windows.h"
+#include "operator/controllers/cluster/maintenance_windows.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "base/bytes.h"
-#include "io/disk.h"
-#include "operator/backup/zones.h"
-#include "sim/disk.h"
+#include "foundation/base/bytes.h"
+#include "foundation/io/disk.h"
+#include "tests/operator/backup_plan/zones.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
-using backup::At;
+using backup_plan::At;
 using ::testing::HasSubstr;
 
 plan::WindowFacts Look(std::vector<api::WindowSpec> windows, const std::string& now,
                        io::Disk* zones = nullptr) {
   api::EtcdCluster cluster;
   cluster.spec.maintenance.windows = std::move(windows);
-  return FindWindow(cluster, zones, At(now));
+  return cluster::FindWindow(cluster, zones, At(now));
 }
 
 const api::WindowSpec kNight{"0 2 * * *", "UTC", std::chrono::hours(3)};
@@ -45,7 +45,7 @@ TEST(MaintenanceWindowsTest, TheNextOneIsThatOfAllWindows) {
 
 TEST(MaintenanceWindowsTest, ATimeZoneMovesTheWindow) {
   sim::Disk disk(1);
-  const std::string berlin = backup::TzifOf("CET-1CEST,M3.5.0,M10.5.0/3", 3600);
+  const std::string berlin = backup_plan::TzifOf("CET-1CEST,M3.5.0,M10.5.0/3", 3600);
   ASSERT_TRUE(disk.MakeDirectories("/usr/share/zoneinfo/Europe").ok());
   ASSERT_TRUE(io::WriteFile(disk, "/usr/share/zoneinfo/Europe/Berlin", AsBytes(berlin)).ok());
   api::WindowSpec window = kNight;
@@ -66,4 +66,4 @@ TEST(MaintenanceWindowsTest, AWrongWindowNeverOpensAndTheOthersDo) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,10 +1,10 @@
 // EtcdBackups that are created again without UID and status, as Velero restores them.
-#include "api/cluster_identity.h"
-#include "controllers/backup_summary.h"
-#include "controllers/outcome_record.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/controllers/backup/backup_summary.h"
+#include "operator/controllers/outcome_record.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 class RecreatedBackupTest : public BackupTest {
@@ -115,9 +115,9 @@ TEST_F(RecreatedBackupTest, ItCountsForAClusterThatHasANewUid) {
   cluster.meta.uid = cluster_uid_;
   const std::string identity = api::MakeIdentityRecord(cluster, cluster_uid_);
   cluster.meta.uid = "new";
-  EXPECT_EQ(SummarizeCluster({backup}, cluster, true).last.last_successful_name, "");
+  EXPECT_EQ(backup::SummarizeCluster({backup}, cluster, true).last.last_successful_name, "");
   cluster.meta.annotations[std::string(api::kAnnotationIdentity)] = identity;
-  EXPECT_EQ(SummarizeCluster({backup}, cluster, true).last.last_successful_name, "monday");
+  EXPECT_EQ(backup::SummarizeCluster({backup}, cluster, true).last.last_successful_name, "monday");
 }
 
 TEST_F(RecreatedBackupTest, BackupsOfAnEarlierClusterAreAWarningThatNamesTheRestore) {
@@ -133,4 +133,4 @@ TEST_F(RecreatedBackupTest, BackupsOfAnEarlierClusterAreAWarningThatNamesTheRest
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

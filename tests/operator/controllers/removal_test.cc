@@ -1,8 +1,8 @@
 // What becomes of a stored backup when its EtcdBackup is deleted.
-#include "api/names.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/api/names.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 TEST_F(BackupTest, WhatIsStoredIsRemovedBeforeItsObjectGoes) {
@@ -173,4 +173,4 @@ TEST_F(BackupTest, ARunThatEndedUnnoticedIsRemovedToo) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,10 +1,10 @@
 // EtcdBackupSchedule: runs come, old ones go.
 #include <map>
 
-#include "controllers/needed_backups.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/controllers/backup/needed_backups.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 class ScheduleTest : public BackupTest {
@@ -124,7 +124,7 @@ TEST_F(ScheduleTest, ABackupStaysWhileItsCopyIsRestored) {
   api::EtcdBackup backup;
   backup.spec.store_ref.name = "s";
   backup.status.location = "default/a/u/1";
-  const auto needed = NeededBackups::Read(client_, "default");
+  const auto needed = backup::NeededBackups::Read(client_, "default");
   ASSERT_TRUE(needed.ok()) << needed.error().message;
   EXPECT_FALSE(needed->Has(backup));
   backup.spec.copy_store_ref = api::LocalRef{"far"};
@@ -323,4 +323,4 @@ TEST_F(ScheduleTest, ARecreatedRunIsNotReplacedAsIfItWereActive) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

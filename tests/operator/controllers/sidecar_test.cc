@@ -1,8 +1,8 @@
 // Pods of quoratectl into which a webhook has injected a container that never exits.
-#include "controllers/backup_pod.h"
-#include "operator/controllers/backup_fixture.h"
+#include "operator/controllers/backup/backup_pod.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 class SidecarTest : public BackupTest {
@@ -46,7 +46,7 @@ TEST_F(SidecarTest, AFailureIsSeenBeforeTheDeadline) {
 }
 
 TEST_F(SidecarTest, AStoreCheckEnds) {
-  StoreController checked{client_, client_, clock_, events_, "registry/quorate"};
+  backup::StoreController checked{client_, client_, clock_, events_, "registry/quorate"};
   Run(checked, "s");
   ExitBesideSidecar("s-check", false, R"({"reason":"AccessDenied","message":"wrong key"})");
   Run(checked, "s");
@@ -58,8 +58,8 @@ TEST(ReadRunPodTest, AFailedSidecarDoesNotFailTheRun) {
   const Json pod = Json::parse(R"({"status":{"phase":"Failed","containerStatuses":[
       {"name":"proxy","state":{"terminated":{"exitCode":137}}},
       {"name":"archive","state":{"terminated":{"exitCode":0}}}]}})");
-  EXPECT_EQ(ReadRunPod(pod).phase, backup::RunPodPhase::kSucceeded);
+  EXPECT_EQ(backup::ReadRunPod(pod).phase, backup_plan::RunPodPhase::kSucceeded);
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

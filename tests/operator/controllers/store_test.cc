@@ -1,7 +1,7 @@
 // EtcdBackupStore: a pod checks it, and its conditions say what the pod found.
-#include "operator/controllers/backup_fixture.h"
+#include "tests/operator/controllers/backup_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 constexpr const char* kGood = R"({"ok":true,"clockAheadSeconds":"2"})";
@@ -39,7 +39,7 @@ class StoreCheckTest : public BackupTest {
     });
   }
 
-  StoreController checked_{client_, client_, clock_, events_, "registry/quorate"};
+  backup::StoreController checked_{client_, client_, clock_, events_, "registry/quorate"};
 };
 
 TEST_F(StoreCheckTest, ANewOrChangedStoreIsCheckedOnce) {
@@ -250,4 +250,4 @@ TEST_F(StoreKeysTest, ARotationThatKeepsTheOldKeyIsNoProblem) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -10,10 +10,10 @@
 #include <utility>
 #include <vector>
 
-#include "controllers/task_controller.h"
-#include "operator/act/operated_cluster.h"
+#include "operator/controllers/task/task_controller.h"
+#include "tests/operator/cluster/act/operated_cluster.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 
 using kube::Json;
 namespace resources = kube::resources;
@@ -131,16 +131,16 @@ class TaskTest : public testing::Test {
  private:
   kube::Client client_{cluster_.api, cluster_.clock, {}};
   runtime::EventRecorder events_{client_, cluster_.clock, {}};
-  tls::Keychain keychain_{client_, cluster_.clock};
+  pki::CertificateStore cert_store_{client_, cluster_.clock};
   MemberAccess members_{
-      client_, keychain_,
+      client_, cert_store_,
       [this](etcdclient::Options options) -> Result<std::unique_ptr<etcdclient::Client>> {
         auto members = cluster_.etcd.Connect(std::move(options.endpoints));
         return std::unique_ptr<etcdclient::Client>(
             std::make_unique<StoreClient>(std::move(members), stores_));
       },
       /*by_pod_ip=*/false};
-  TaskController tasks_{client_, client_, members_, cluster_.clock, events_};
+  task::TaskController tasks_{client_, client_, members_, cluster_.clock, events_};
 };
 
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,12 +1,12 @@
 // Which task comes first, which member is next, and whose data differs.
-#include "controllers/task_steps.h"
+#include "operator/controllers/task/task_steps.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
 #include <chrono>
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using api::TaskOutcome;
@@ -31,14 +31,14 @@ api::EtcdTask TaskOf(const std::string& name, int created, TaskPhase phase = Tas
 TEST(TaskStepsTest, TasksOfAClusterComeInTheOrderOfTheirCreation) {
   const api::EtcdTask first = TaskOf("z", 1);
   const api::EtcdTask second = TaskOf("a", 2);
-  EXPECT_EQ(TaskBefore(first, {first, second}), "");
-  EXPECT_EQ(TaskBefore(second, {first, second}), "z");
-  EXPECT_EQ(TaskBefore(second, {TaskOf("z", 1, TaskPhase::kFailed), second}), "");
-  EXPECT_EQ(TaskBefore(first, {first, TaskOf("a", 1, TaskPhase::kRunning)}), "a")
+  EXPECT_EQ(task::TaskBefore(first, {first, second}), "");
+  EXPECT_EQ(task::TaskBefore(second, {first, second}), "z");
+  EXPECT_EQ(task::TaskBefore(second, {TaskOf("z", 1, TaskPhase::kFailed), second}), "");
+  EXPECT_EQ(task::TaskBefore(first, {first, TaskOf("a", 1, TaskPhase::kRunning)}), "a")
       << "what has begun goes on";
   api::EtcdTask elsewhere = first;
   elsewhere.spec.cluster_ref.name = "b";
-  EXPECT_EQ(TaskBefore(second, {elsewhere, second}), "");
+  EXPECT_EQ(task::TaskBefore(second, {elsewhere, second}), "");
 }
 
 TEST(TaskStepsTest, DryRunsAndCompactionsHoldNobodyUp) {
@@ -49,48 +49,48 @@ TEST(TaskStepsTest, DryRunsAndCompactionsHoldNobodyUp) {
   compaction.spec.compact = api::CompactTask{std::chrono::hours(1), std::nullopt};
   const api::EtcdTask other = TaskOf("other", 2, TaskPhase::kRunning);
   for (const api::EtcdTask& one : {dry, compaction}) {
-    EXPECT_EQ(TaskBefore(one, {one, other}), "");
-    EXPECT_EQ(TaskBefore(other, {one, other}), "");
+    EXPECT_EQ(task::TaskBefore(one, {one, other}), "");
+    EXPECT_EQ(task::TaskBefore(other, {one, other}), "");
   }
   compaction.status.start_time = kNow;
-  EXPECT_EQ(DeadlineOf(compaction), kNow + std::chrono::minutes(90));
+  EXPECT_EQ(task::DeadlineOf(compaction), kNow + std::chrono::minutes(90));
 }
 
 // Three members that serve; c leads.
 struct Scene {
   std::vector<api::TaskStep> steps;
-  std::vector<TaskPod> pods;
-  std::vector<TaskMember> members;
+  std::vector<task::TaskPod> pods;
+  std::vector<task::TaskMember> members;
 
   Scene() {
     for (const char* name : {"c", "a", "b"}) {
       steps.push_back({name, TaskOutcome::kPending, "", "old"});
       pods.push_back({name, "old", true, kNow - seconds(60)});
-      TaskMember& member = members.emplace_back();
+      task::TaskMember& member = members.emplace_back();
       member.name = name;
       member.id = MemberId{static_cast<std::uint64_t>(members.size())};
       member.healthy = true;
       member.leads = member.name == "c";
     }
   }
-  RestartChoice Choose(const std::string& unrest = "") {
-    return ChooseRestart(steps, pods, members, unrest, kNow);
+  task::RestartChoice Choose(const std::string& unrest = "") {
+    return task::ChooseRestart(steps, pods, members, unrest, kNow);
   }
 };
 
 TEST(TaskStepsTest, FollowersAreRestartedFirstAndTheLeaderHandsOver) {
   Scene scene;
-  EXPECT_EQ(scene.Choose().move, RestartMove::kEvict);
+  EXPECT_EQ(scene.Choose().move, task::RestartMove::kEvict);
   EXPECT_EQ(scene.Choose().member, "a");
   scene.pods[1].uid = scene.pods[2].uid = "new";
-  EXPECT_EQ(scene.Choose().move, RestartMove::kMoveLeader);
+  EXPECT_EQ(scene.Choose().move, task::RestartMove::kMoveLeader);
   EXPECT_EQ(scene.steps[1].outcome, TaskOutcome::kDone);
   scene.members[0].leads = false;
   scene.members[1].leads = true;
-  EXPECT_EQ(scene.Choose().move, RestartMove::kEvict);
+  EXPECT_EQ(scene.Choose().move, task::RestartMove::kEvict);
   EXPECT_EQ(scene.Choose().member, "c");
   scene.pods[0].uid = "new";
-  EXPECT_EQ(scene.Choose().move, RestartMove::kDone);
+  EXPECT_EQ(scene.Choose().move, task::RestartMove::kDone);
 }
 
 TEST(TaskStepsTest, NoMemberIsRestartedBesideOneThatIsAway) {
@@ -111,18 +111,18 @@ TEST(TaskStepsTest, NoMemberIsRestartedBesideOneThatIsAway) {
 
 TEST(TaskStepsTest, AMemberLeavesOnlyIfTheOthersAreAQuorum) {
   Scene scene;
-  EXPECT_TRUE(MayLeave(scene.members[0], scene.members));
+  EXPECT_TRUE(task::MayLeave(scene.members[0], scene.members));
   scene.members[1].healthy = false;
-  EXPECT_FALSE(MayLeave(scene.members[0], scene.members));
-  EXPECT_TRUE(MayLeave(scene.members[1], scene.members)) << "the one that does not answer";
-  EXPECT_FALSE(MayLeave(scene.members[0], {scene.members[0]})) << "the only one";
+  EXPECT_FALSE(task::MayLeave(scene.members[0], scene.members));
+  EXPECT_TRUE(task::MayLeave(scene.members[1], scene.members)) << "the one that does not answer";
+  EXPECT_FALSE(task::MayLeave(scene.members[0], {scene.members[0]})) << "the only one";
 }
 
 TEST(TaskStepsTest, TheMinorityHoldsOtherData) {
-  EXPECT_THAT(*Differing({{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}}), IsEmpty());
-  EXPECT_THAT(*Differing({{"a", 1, 0}, {"b", 2, 0}, {"c", 1, 0}}), ElementsAre("b"));
-  EXPECT_THAT(*Differing({{"a", 1, 0}, {"b", 2, 0}}), ElementsAre("a", "b"));
-  EXPECT_EQ(Differing({{"a", 1, 5}, {"b", 2, 7}}), std::nullopt);
+  EXPECT_THAT(*task::Differing({{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}}), IsEmpty());
+  EXPECT_THAT(*task::Differing({{"a", 1, 0}, {"b", 2, 0}, {"c", 1, 0}}), ElementsAre("b"));
+  EXPECT_THAT(*task::Differing({{"a", 1, 0}, {"b", 2, 0}}), ElementsAre("a", "b"));
+  EXPECT_EQ(task::Differing({{"a", 1, 5}, {"b", 2, 7}}), std::nullopt);
 }
 
 TEST(TaskStepsTest, AClusterThatChangesIsLeftAlone) {
@@ -130,14 +130,15 @@ TEST(TaskStepsTest, AClusterThatChangesIsLeftAlone) {
   cluster.meta.name = "a";
   cluster.meta.generation = cluster.status.observed_generation = 3;
   cluster.status.conditions = {{"Ready", api::ConditionStatus::kTrue, 3, kNow, "x", ""}};
-  EXPECT_EQ(UnrestOf(cluster), "");
+  EXPECT_EQ(task::DisruptionBlocker(cluster), "");
   cluster.status.plan = {.operation = api::Operation::kRoll, .reason = "another version"};
-  EXPECT_EQ(UnrestOf(cluster), "the operator changes EtcdCluster a: another version");
+  EXPECT_EQ(task::DisruptionBlocker(cluster),
+            "the operator changes EtcdCluster a: another version");
   cluster.meta.generation = 4;
-  EXPECT_THAT(UnrestOf(cluster), HasSubstr("has not looked at the present spec"));
+  EXPECT_THAT(task::DisruptionBlocker(cluster), HasSubstr("has not looked at the present spec"));
   cluster.spec.paused = true;
-  EXPECT_THAT(UnrestOf(cluster), HasSubstr("is paused"));
+  EXPECT_THAT(task::DisruptionBlocker(cluster), HasSubstr("is paused"));
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -2,10 +2,10 @@
 #include <array>
 #include <cstdio>
 
-#include "base/bytes.h"
-#include "operator/controllers/task_fixture.h"
+#include "foundation/base/bytes.h"
+#include "tests/operator/controllers/task_fixture.h"
 
-namespace quorate::controllers {
+namespace quorate::op::controllers {
 namespace {
 
 using ::testing::AllOf;
@@ -413,4 +413,4 @@ TEST_F(EncryptedTaskTest, CertificatesAreMadeAnewWithTheSameCaAndNames) {
 }
 
 }  // namespace
-}  // namespace quorate::controllers
+}  // namespace quorate::op::controllers

@@ -1,12 +1,12 @@
-#include "kube/client.h"
+#include "operator/kube/client.h"
 
 #include <gtest/gtest.h>
 
-#include "kube/eviction.h"
-#include "sim/clock.h"
-#include "sim/kube_api.h"
+#include "operator/kube/eviction.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/kube_api.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 class KubeClientTest : public testing::Test {
@@ -129,4 +129,4 @@ TEST_F(KubeClientTest, AnAnswerThatHoldsNoListOfObjectsIsAnError) {
 }
 
 }  // namespace
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -12,13 +12,13 @@
 #include <thread>
 #include <vector>
 
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "kube/rest_client.h"
-#include "net/certificate.h"
-#include "peers/process.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "foundation/tls/certificate.h"
+#include "operator/kube/rest_client.h"
+#include "tests/peers/process.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 // Answers every request with the head of that request.
@@ -83,14 +83,14 @@ class Ipv6ApiServerTest : public testing::Test {
     std::signal(SIGPIPE, SIG_IGN);
   }
 
-  static net::PemPair MakeCa(const std::string& name) {
-    return net::MakeCertificate({.common_name = name, .is_ca = true}).value();
+  static tls::PemPair MakeCa(const std::string& name) {
+    return tls::MakeCertificate({.common_name = name, .is_ca = true}).value();
   }
 
   // Starts the server, and configures the client as it is in a pod.
-  void Serve(const std::vector<std::string>& hosts, const net::PemPair& issuer) {
-    const net::PemPair leaf =
-        net::MakeCertificate({.common_name = "kube-apiserver", .hosts = hosts}, &issuer).value();
+  void Serve(const std::vector<std::string>& hosts, const tls::PemPair& issuer) {
+    const tls::PemPair leaf =
+        tls::MakeCertificate({.common_name = "kube-apiserver", .hosts = hosts}, &issuer).value();
     server_ = std::make_unique<EchoServer>(Write("tls.crt", leaf.certificate),
                                            Write("tls.key", leaf.key));
     Write("ca.crt", ca_.certificate);
@@ -121,7 +121,7 @@ class Ipv6ApiServerTest : public testing::Test {
   io::RealClock clock_;
   io::RealDisk disk_;
   const test::ScratchDirectory scratch_;
-  const net::PemPair ca_ = MakeCa("kubernetes");
+  const tls::PemPair ca_ = MakeCa("kubernetes");
   std::unique_ptr<EchoServer> server_;
   ConnectionConfig config_;
 };
@@ -156,4 +156,4 @@ TEST_F(Ipv6ApiServerTest, IsVerifiedByTheServerNameOfTheKubeconfigIfItHasOne) {
 }
 
 }  // namespace
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,9 +1,9 @@
 #include <gtest/gtest.h>
 
-#include "kube/config.h"
-#include "sim/disk.h"
+#include "operator/kube/config.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 constexpr const char* kConfig = R"(
@@ -129,4 +129,4 @@ TEST_F(KubeconfigTest, NothingAnywhereSaysWhatToGive) {
 }
 
 }  // namespace
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

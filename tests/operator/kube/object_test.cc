@@ -1,10 +1,10 @@
-#include "kube/object.h"
+#include "operator/kube/object.h"
 
 #include <gtest/gtest.h>
 
-#include "kube/api_error.h"
+#include "operator/kube/api_error.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 TEST(KubeObjectTest, MissingAndMistypedFieldsReadAsEmpty) {
@@ -106,4 +106,4 @@ TEST(KubeErrorTest, GoneIsGoneUnderBothNames) {
 }
 
 }  // namespace
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,5 +1,5 @@
 // RestClient against a server that says exactly what a test tells it to, byte for byte.
-#include "kube/rest_client.h"
+#include "operator/kube/rest_client.h"
 
 #include <arpa/inet.h>
 #include <gtest/gtest.h>
@@ -12,12 +12,12 @@
 #include <cstdio>
 #include <thread>
 
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "peers/process.h"
-#include "support/wait.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "tests/peers/process.h"
+#include "tests/support/wait.h"
 
-namespace quorate::kube {
+namespace quorate::op::kube {
 namespace {
 
 using Kind = HttpStream::Event::Kind;
@@ -262,4 +262,4 @@ TEST_F(RestClientTest, WhatCannotWorkIsSaidAtOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::kube
+}  // namespace quorate::op::kube

@@ -1,14 +1,14 @@
-#include "runtime/control_loops.h"
+#include "operator/runtime/control_loops.h"
 
 #include <gtest/gtest.h>
 
-#include "io/real_clock.h"
-#include "runtime/health.h"
-#include "sim/clock.h"
-#include "sim/kube_api.h"
-#include "support/wait.h"
+#include "foundation/io/real_clock.h"
+#include "operator/runtime/health.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/kube_api.h"
+#include "tests/support/wait.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 using kube::Json;
@@ -86,7 +86,7 @@ TEST(ControlLoopsTest, AKindThatIsMissingHoldsUpOnlyItsOwnController) {
   PutMap(api, "a");
   loops.Pump();
   EXPECT_EQ(copier.calls, 0) << "other kinds are needed";
-  loops.BeginWithout(resources::kEtcdRestores);
+  loops.MarkOptional(resources::kEtcdRestores);
   loops.Pump();
   EXPECT_EQ(OutOf(api, "a"), "a");
   api.ClearFaults();
@@ -108,7 +108,7 @@ class WatchedNamespacesTest : public testing::Test {
     loops_.Watch(resources::kConfigMaps, "", controller, Itself);
     loops_.Watch(resources::kPods, "", controller, nothing);
     loops_.Watch(resources::kEtcdFleets, "", controller, nothing);
-    loops_.BeginWithout(resources::kEtcdFleets);
+    loops_.MarkOptional(resources::kEtcdFleets);
     loops_.AddChecks(health_);
     PutMap(api_, "a");
     Json map = kube::MakeObject(resources::kConfigMaps, {"shop", "b"});
@@ -352,4 +352,4 @@ TEST(MetricsTest, NamesAreThoseOfDashboards) {
 }
 
 }  // namespace
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

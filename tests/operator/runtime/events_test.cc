@@ -1,14 +1,14 @@
-#include "runtime/events.h"
+#include "operator/runtime/events.h"
 
 #include <gtest/gtest.h>
 
 #include <map>
 #include <string>
 
-#include "sim/clock.h"
-#include "sim/kube_api.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/kube_api.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 namespace resources = kube::resources;
@@ -89,4 +89,4 @@ TEST_F(EventsTest, AServerThatIsGoneLosesTheEventAndNothingElse) {
 }
 
 }  // namespace
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

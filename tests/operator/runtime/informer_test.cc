@@ -1,13 +1,13 @@
-#include "runtime/informer.h"
+#include "operator/runtime/informer.h"
 
 #include <gtest/gtest.h>
 
-#include "runtime/control_loops.h"
-#include "runtime/reflector.h"
-#include "sim/clock.h"
-#include "sim/kube_api.h"
+#include "operator/runtime/control_loops.h"
+#include "operator/runtime/reflector.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/kube_api.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 using kube::Json;
@@ -232,4 +232,4 @@ TEST_F(InformerTest, RandomTroubleNeverLeavesAFalseCopy) {
 }
 
 }  // namespace
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

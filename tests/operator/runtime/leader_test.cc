@@ -1,11 +1,11 @@
-#include "runtime/leader.h"
+#include "operator/runtime/leader.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/clock.h"
-#include "sim/kube_api.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/kube_api.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 class LeaderTest : public testing::Test {
@@ -118,4 +118,4 @@ TEST_F(LeaderTest, AHolderWithAWrongClockIsJudgedByOurs) {
 }
 
 }  // namespace
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

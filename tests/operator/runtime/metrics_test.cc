@@ -1,8 +1,8 @@
-#include "runtime/metrics.h"
+#include "operator/runtime/metrics.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 // An alert on a backup's age must not fire for a cluster that asks for none, or that is gone.
@@ -34,4 +34,4 @@ TEST(MetricsTest, BackupsOfAClusterAreShownAsLongAsTheyMeanSomething) {
 }
 
 }  // namespace
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

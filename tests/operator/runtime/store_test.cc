@@ -1,4 +1,4 @@
-#include "runtime/store.h"
+#include "operator/runtime/store.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <set>
 #include <string>
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 using kube::Json;
@@ -52,4 +52,4 @@ TEST(StoreTest, AListBySelectorIsTheSameAsLookingAtEveryObject) {
 }
 
 }  // namespace
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

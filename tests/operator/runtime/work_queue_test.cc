@@ -1,10 +1,10 @@
-#include "runtime/work_queue.h"
+#include "operator/runtime/work_queue.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/clock.h"
+#include "tests/sim/clock.h"
 
-namespace quorate::runtime {
+namespace quorate::op::runtime {
 namespace {
 
 constexpr std::chrono::milliseconds kNoWait{0};
@@ -80,4 +80,4 @@ TEST_F(WorkQueueTest, AClosedQueueGivesNothing) {
 }
 
 }  // namespace
-}  // namespace quorate::runtime
+}  // namespace quorate::op::runtime

@@ -9,12 +9,12 @@
 #include <fstream>
 #include <iterator>
 
-#include "base/log.h"
-#include "net/event_loop.h"
+#include "foundation/base/log.h"
+#include "foundation/net/event_loop.h"
 #include "proto/lock.pb.h"
-#include "whole_member.h"
+#include "tests/server/api/whole_member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using namespace etcdserverpb;  // NOLINT(google-build-using-namespace): the table names them all
@@ -347,7 +347,7 @@ TEST_F(AccessTest, ACertificateNamesItsUserWhenClientsMustHaveOne) {
   const auto put = [this](const std::string& name = "alice") {
     const auto call = std::make_shared<TestCall>("/etcdserverpb.KV/Put",
                                                  Make<PutRequest>("key: 'a'").SerializeAsString());
-    call->tls_peer = net::TlsPeer{.common_name = name, .verified = true};
+    call->tls_peer = tls::TlsPeer{.common_name = name, .verified = true};
     member_.router.FindMethod("/etcdserverpb.KV/Put")->second.unary(call);
     return call->refusal ? call->refusal->message : kOk;
   };
@@ -364,7 +364,7 @@ TEST_F(AccessTest, ACertificateWhoseNameIsNoUserOpensNothing) {
                               const google::protobuf::Message& request) {
     const auto call =
         std::make_shared<TestCall>("/etcdserverpb." + path, request.SerializeAsString());
-    call->tls_peer = net::TlsPeer{.common_name = name, .verified = true};
+    call->tls_peer = tls::TlsPeer{.common_name = name, .verified = true};
     member_.router.FindMethod(call->path())->second.unary(call);
     member_.node.Run();
     return call->refusal.has_value();
@@ -493,4 +493,4 @@ TEST_F(LoginTest, IsRefusedWhileAuthenticationIsOff) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,5 +1,5 @@
 // ClientSnapshotStream: a snapshot on its way to a client that reads, reads slowly, or not at all.
-#include "api/client_snapshot_stream.h"
+#include "server/api/client_snapshot_stream.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 
 #include "proto/rpc.pb.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using std::chrono::milliseconds;
@@ -21,7 +21,7 @@ class FakeStream final : public rpc::Stream {
   bool has_metadata(std::string_view) const override { return false; }
   std::optional<std::chrono::steady_clock::time_point> deadline() const override { return {}; }
   const std::string& remote_address() const override { return text_; }
-  const std::optional<net::TlsPeer>& tls() const override { return tls_; }
+  const std::optional<tls::TlsPeer>& tls() const override { return tls_; }
   net::EventLoop& loop() const override { std::abort(); }
   bool cancelled() const override { return false; }
   void OnCancel(std::function<void()>) override {}
@@ -40,7 +40,7 @@ class FakeStream final : public rpc::Stream {
 
  private:
   const std::string text_;
-  const std::optional<net::TlsPeer> tls_;
+  const std::optional<tls::TlsPeer> tls_;
 };
 
 class ClientSnapshotStreamTest : public testing::Test {
@@ -98,4 +98,4 @@ TEST_F(ClientSnapshotStreamTest, WhatItWaitsForEndsWhenItIsEnough) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -12,10 +12,10 @@
 #include <utility>
 #include <vector>
 
-#include "rpc/call.h"
-#include "rpc/router.h"
+#include "server/rpc/call.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class ClientStream : public rpc::Stream {
  public:
@@ -32,7 +32,7 @@ class ClientStream : public rpc::Stream {
   bool has_metadata(std::string_view name) const override { return metadata_.contains(name); }
   std::optional<std::chrono::steady_clock::time_point> deadline() const override { return {}; }
   const std::string& remote_address() const override { return address_; }
-  const std::optional<net::TlsPeer>& tls() const override { return no_tls_; }
+  const std::optional<tls::TlsPeer>& tls() const override { return no_tls_; }
   net::EventLoop& loop() const override { std::abort(); }
   bool cancelled() const override { return false; }
   void OnCancel(std::function<void()> cancelled) override { on_cancel = std::move(cancelled); }
@@ -60,7 +60,7 @@ class ClientStream : public rpc::Stream {
   const std::string path_;
   const Metadata metadata_;
   const std::string address_;
-  const std::optional<net::TlsPeer> no_tls_;
+  const std::optional<tls::TlsPeer> no_tls_;
 };
 
 // Opens a stream of the method that is registered for the path.
@@ -71,4 +71,4 @@ inline std::shared_ptr<ClientStream> OpenStream(const rpc::Router& router, const
   return stream;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

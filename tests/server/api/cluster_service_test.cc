@@ -1,17 +1,17 @@
 // What other members ask about the members.
-#include "api/cluster_service.h"
+#include "server/api/cluster_service.h"
 
 #include <deque>
 
-#include "auth/tokens.h"
-#include "later_environment.h"
-#include "server/node/waiting_node.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/batch.h"
-#include "test_call.h"
+#include "server/auth/tokens.h"
+#include "server/storage/batch.h"
+#include "tests/server/api/later_environment.h"
+#include "tests/server/api/test_call.h"
+#include "tests/server/node/waiting_node.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 class PeerMembersTest : public testing::Test {
@@ -155,4 +155,4 @@ TEST_F(MemberAddTest, ALearnerMayComeWhileOneOfThreeIsDownButNoVoter) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

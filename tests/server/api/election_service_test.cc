@@ -1,10 +1,10 @@
-#include "api/election_service.h"
+#include "server/api/election_service.h"
 
 #include <optional>
 
-#include "queue_fixture.h"
+#include "tests/server/api/queue_fixture.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using v3electionpb::LeaderKey;
@@ -20,7 +20,7 @@ class ObserveStream final : public rpc::Stream {
   bool has_metadata(std::string_view name) const override { return name == "hasleader"; }
   std::optional<std::chrono::steady_clock::time_point> deadline() const override { return {}; }
   const std::string& remote_address() const override { return address_; }
-  const std::optional<net::TlsPeer>& tls() const override { return no_tls_; }
+  const std::optional<tls::TlsPeer>& tls() const override { return no_tls_; }
   net::EventLoop& loop() const override { std::abort(); }
   bool cancelled() const override { return false; }
   void OnCancel(std::function<void()> cancelled) override { on_cancel = std::move(cancelled); }
@@ -57,7 +57,7 @@ class ObserveStream final : public rpc::Stream {
 
  private:
   const std::string address_;
-  const std::optional<net::TlsPeer> no_tls_;
+  const std::optional<tls::TlsPeer> no_tls_;
 };
 
 class ElectionTest : public QueueTest {
@@ -210,4 +210,4 @@ TEST_F(ElectionTest, AnObserverThatDemandsALeaderOfTheClusterEndsWithoutOne) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

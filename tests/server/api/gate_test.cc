@@ -1,14 +1,14 @@
-#include "api/gate.h"
+#include "server/api/gate.h"
 
-#include "api/auth_service.h"
-#include "api/kv_service.h"
 #include "proto/rpc.pb.h"
-#include "server/node/waiting_node.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "test_call.h"
+#include "server/api/auth_service.h"
+#include "server/api/kv_service.h"
+#include "tests/server/api/test_call.h"
+#include "tests/server/node/waiting_node.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 constexpr const char* kGarbage = "\xff";
@@ -127,4 +127,4 @@ TEST_F(GateTest, TheMethodsOfAuthPassTheSameChecksAsOthers) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,12 +1,12 @@
-#include "api/health_service.h"
+#include "server/api/health_service.h"
 
 #include "proto/health.pb.h"
-#include "server/node/waiting_node.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "test_call.h"
+#include "tests/server/api/test_call.h"
+#include "tests/server/node/waiting_node.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using grpc::health::v1::HealthCheckRequest;
@@ -56,4 +56,4 @@ TEST_F(HealthServiceTest, ALearnerRefusesTheCheck) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

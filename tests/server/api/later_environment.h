@@ -7,9 +7,9 @@
 #include <string>
 #include <utility>
 
-#include "api/context.h"
+#include "server/api/context.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class LaterEnvironment final : public Environment {
  public:
@@ -39,4 +39,4 @@ class LaterEnvironment final : public Environment {
   std::function<void()> before_password;  // runs once, before the next work on a password
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,20 +1,20 @@
-#include "api/lease_service.h"
+#include "server/api/lease_service.h"
 
 #include <optional>
 
-#include "api/leader_watch.h"
-#include "client_stream.h"
-#include "later_environment.h"
 #include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
-#include "server/node/waiting_node.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/batch.h"
-#include "storage/memory_backend.h"
-#include "whole_member.h"
+#include "server/api/leader_watch.h"
+#include "server/storage/batch.h"
+#include "server/storage/memory_backend.h"
+#include "tests/server/api/client_stream.h"
+#include "tests/server/api/later_environment.h"
+#include "tests/server/api/whole_member.h"
+#include "tests/server/node/waiting_node.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using std::chrono::seconds;
@@ -206,4 +206,4 @@ TEST(LeaseTimeToLiveTest, TheLeaderFirstAppliesWhatIsCommitted) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -9,17 +9,17 @@
 #include <utility>
 #include <vector>
 
-#include "api/context.h"
-#include "apply/applier.h"
-#include "base/check.h"
-#include "base/etcd_errors.h"
-#include "node/node.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
-#include "watch/hub.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
+#include "server/api/context.h"
+#include "server/apply/applier.h"
+#include "server/node/node.h"
+#include "server/storage/memory_backend.h"
+#include "server/watch/hub.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class LocalNode final : public node::Node, public apply::Waiters {
  public:
@@ -128,4 +128,4 @@ class LocalNode final : public node::Node, public apply::Waiters {
   std::uint64_t requests_ = 0;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,8 +1,8 @@
-#include "api/lock_service.h"
+#include "server/api/lock_service.h"
 
-#include "queue_fixture.h"
+#include "tests/server/api/queue_fixture.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 class LockTest : public QueueTest {
@@ -146,4 +146,4 @@ TEST_F(LockTest, AServerThatStopsDoesNotWaitForALock) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

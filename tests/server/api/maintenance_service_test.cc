@@ -1,9 +1,9 @@
 // Downgrades of a cluster, step by step as an operator asks for them, and the hash of the content.
-#include "apply/request.h"
 #include "proto/raft_internal.pb.h"
-#include "whole_member.h"
+#include "server/apply/request.h"
+#include "tests/server/api/whole_member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using etcdserverpb::DowngradeRequest;
@@ -105,4 +105,4 @@ TEST(MaintenanceServiceTest, HashAnswersWithTheHashOfAllContent) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

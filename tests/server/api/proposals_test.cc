@@ -2,11 +2,11 @@
 // ends, at this and at every later start.
 #include <google/protobuf/text_format.h>
 
-#include "apply/request.h"
-#include "base/fields.h"
-#include "whole_member.h"
+#include "foundation/base/fields.h"
+#include "server/apply/request.h"
+#include "tests/server/api/whole_member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using namespace etcdserverpb;  // NOLINT(google-build-using-namespace): the table names them all
@@ -95,4 +95,4 @@ TEST_F(ProposalsTest, HaveOneRequestForEachOperation) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

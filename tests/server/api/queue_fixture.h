@@ -10,17 +10,17 @@
 #include <string>
 #include <vector>
 
-#include "api/election_service.h"
-#include "api/kv_service.h"
-#include "api/lease_service.h"
-#include "api/lock_service.h"
-#include "later_environment.h"
-#include "local_node.h"
 #include "proto/election.pb.h"
 #include "proto/lock.pb.h"
-#include "test_call.h"
+#include "server/api/election_service.h"
+#include "server/api/kv_service.h"
+#include "server/api/lease_service.h"
+#include "server/api/lock_service.h"
+#include "tests/server/api/later_environment.h"
+#include "tests/server/api/local_node.h"
+#include "tests/server/api/test_call.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class QueueTest : public testing::Test {
  protected:
@@ -99,4 +99,4 @@ class QueueTest : public testing::Test {
   std::vector<CallHandle> calls_;
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

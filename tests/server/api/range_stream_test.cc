@@ -1,10 +1,10 @@
-#include "api/range_stream.h"
+#include "server/api/range_stream.h"
 
 #include <google/protobuf/text_format.h>
 
-#include "whole_member.h"
+#include "tests/server/api/whole_member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using etcdserverpb::RangeRequest;
@@ -218,4 +218,4 @@ TEST_F(RangeStreamTest, NeedsTheRightToTheWholeRangeUntilTheEnd) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

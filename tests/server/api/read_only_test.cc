@@ -2,9 +2,9 @@
 #include <google/protobuf/text_format.h>
 
 #include "proto/lock.pb.h"
-#include "whole_member.h"
+#include "tests/server/api/whole_member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using namespace etcdserverpb;  // NOLINT(google-build-using-namespace): the table names them all
@@ -88,4 +88,4 @@ TEST_F(ReadOnlyTest, TheOperatorChangesMembersAndUsersButNoKeys) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -11,10 +11,10 @@
 #include <string_view>
 #include <utility>
 
-#include "rpc/call.h"
-#include "rpc/router.h"
+#include "server/rpc/call.h"
+#include "server/rpc/router.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class TestCall final : public rpc::UnaryCall {
  public:
@@ -31,7 +31,7 @@ class TestCall final : public rpc::UnaryCall {
   bool has_metadata(std::string_view name) const override { return metadata_.contains(name); }
   std::optional<std::chrono::steady_clock::time_point> deadline() const override { return {}; }
   const std::string& remote_address() const override { return address_; }
-  const std::optional<net::TlsPeer>& tls() const override { return tls_peer; }
+  const std::optional<tls::TlsPeer>& tls() const override { return tls_peer; }
   net::EventLoop& loop() const override {
     if (event_loop == nullptr) std::abort();
     return *event_loop;
@@ -53,7 +53,7 @@ class TestCall final : public rpc::UnaryCall {
     if (const auto cancelled = std::exchange(on_cancel, nullptr)) cancelled();
   }
 
-  std::optional<net::TlsPeer> tls_peer;
+  std::optional<tls::TlsPeer> tls_peer;
   net::EventLoop* event_loop = nullptr;  // most handlers need none
   std::optional<std::string> reply;
   std::optional<Error> refusal;
@@ -75,4 +75,4 @@ inline std::shared_ptr<TestCall> CallMethod(const rpc::Router& router, const std
   return call;
 }
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

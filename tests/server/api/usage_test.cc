@@ -1,13 +1,13 @@
 // What the api counts of its callers, and how it shows it.
-#include "api/usage.h"
+#include "server/api/usage.h"
 
 #include <gmock/gmock.h>
 
 #include <map>
 
-#include "api/exposition.h"
+#include "server/api/exposition.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 using Type = ClientVersions::Type;
@@ -63,4 +63,4 @@ TEST(ExpositionTest, MetricsOfOneNameAreOneFamily) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,16 +1,16 @@
-#include "api/watch_service.h"
+#include "server/api/watch_service.h"
 
 #include <optional>
 
-#include "later_environment.h"
-#include "net/event_loop.h"
+#include "foundation/net/event_loop.h"
 #include "proto/rpc.pb.h"
-#include "server/node/waiting_node.h"
-#include "server/watch/fixture.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
+#include "tests/server/api/later_environment.h"
+#include "tests/server/node/waiting_node.h"
+#include "tests/server/watch/fixture.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 // A client's side of a stream, without a connection.
@@ -21,7 +21,7 @@ class TestStream final : public rpc::Stream {
   bool has_metadata(std::string_view) const override { return false; }
   std::optional<std::chrono::steady_clock::time_point> deadline() const override { return {}; }
   const std::string& remote_address() const override { return address_; }
-  const std::optional<net::TlsPeer>& tls() const override { return tls_; }
+  const std::optional<tls::TlsPeer>& tls() const override { return tls_; }
   net::EventLoop& loop() const override { return loop_; }
   bool cancelled() const override { return false; }
   void OnCancel(std::function<void()>) override {}
@@ -41,7 +41,7 @@ class TestStream final : public rpc::Stream {
 
  private:
   const std::string address_;
-  const std::optional<net::TlsPeer> tls_;
+  const std::optional<tls::TlsPeer> tls_;
   mutable net::EventLoop loop_{"never started"};
 };
 
@@ -114,4 +114,4 @@ TEST_F(WatchServiceTest, BytesThatAreNoRequestEndTheStreamOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -11,21 +11,21 @@
 #include <memory>
 #include <string>
 
-#include "api/auth_service.h"
-#include "api/cluster_service.h"
-#include "api/kv_service.h"
-#include "api/leader_watch.h"
-#include "api/lease_service.h"
-#include "api/lock_service.h"
-#include "api/maintenance_service.h"
-#include "api/watch_service.h"
-#include "client_stream.h"
-#include "later_environment.h"
-#include "local_node.h"
 #include "proto/rpc.pb.h"
-#include "test_call.h"
+#include "server/api/auth_service.h"
+#include "server/api/cluster_service.h"
+#include "server/api/kv_service.h"
+#include "server/api/leader_watch.h"
+#include "server/api/lease_service.h"
+#include "server/api/lock_service.h"
+#include "server/api/maintenance_service.h"
+#include "server/api/watch_service.h"
+#include "tests/server/api/client_stream.h"
+#include "tests/server/api/later_environment.h"
+#include "tests/server/api/local_node.h"
+#include "tests/server/api/test_call.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 
 class WholeMember {
  public:
@@ -111,4 +111,4 @@ class WholeMember {
   LeaderWatch leader_watch_{context};
 };
 
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <google/protobuf/text_format.h>
 
-#include "whole_member.h"
+#include "tests/server/api/whole_member.h"
 
-namespace quorate::api {
+namespace quorate::server::api {
 namespace {
 
 class WriteSizeTest : public testing::Test {
@@ -120,4 +120,4 @@ TEST(NameLengthTest, AUserOrRoleNameThatNoSnapshotCanHoldNeverReachesTheLog) {
 }
 
 }  // namespace
-}  // namespace quorate::api
+}  // namespace quorate::server::api

@@ -1,17 +1,17 @@
-#include "app/auto_compaction.h"
+#include "server/duties/auto_compaction.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 using std::chrono::hours;
 using std::chrono::minutes;
 
-constexpr CompactionClock::Instant kStart{};
+constexpr duties::CompactionClock::Instant kStart{};
 
 TEST(CompactionClockTest, PeriodicCompactsToWhatWasCurrentOnePeriodAgo) {
-  CompactionClock clock({.period = hours(1)}, kStart);
+  duties::CompactionClock clock({.period = hours(1)}, kStart);
   ASSERT_EQ(clock.interval(), minutes(6));
   std::vector<std::int64_t> compacted;
   for (int tick = 1; tick <= 21; ++tick) {
@@ -25,7 +25,7 @@ TEST(CompactionClockTest, PeriodicCompactsToWhatWasCurrentOnePeriodAgo) {
 }
 
 TEST(CompactionClockTest, ALongPeriodWaitsWholeOnceAndThenCompactsEveryHour) {
-  CompactionClock clock({.period = hours(3)}, kStart);
+  duties::CompactionClock clock({.period = hours(3)}, kStart);
   std::vector<int> ticks;
   for (int tick = 1; tick <= 60; ++tick) {
     const auto now = kStart + tick * minutes(6);
@@ -38,7 +38,7 @@ TEST(CompactionClockTest, ALongPeriodWaitsWholeOnceAndThenCompactsEveryHour) {
 }
 
 TEST(CompactionClockTest, RevisionKeepsSoManyBehindThePresent) {
-  CompactionClock clock({.revisions = 1000}, kStart);
+  duties::CompactionClock clock({.revisions = 1000}, kStart);
   EXPECT_EQ(clock.interval(), minutes(5));
   EXPECT_EQ(clock.Tick(kStart, Revision{900}, true), std::nullopt);
   EXPECT_EQ(clock.Tick(kStart, Revision{1500}, true), Revision{500});
@@ -47,10 +47,10 @@ TEST(CompactionClockTest, RevisionKeepsSoManyBehindThePresent) {
 }
 
 TEST(CompactionClockTest, OnlyALeaderCompacts) {
-  CompactionClock clock({.revisions = 10}, kStart);
+  duties::CompactionClock clock({.revisions = 10}, kStart);
   EXPECT_EQ(clock.Tick(kStart, Revision{100}, false), std::nullopt);
   EXPECT_EQ(clock.Tick(kStart, Revision{100}, true), Revision{90});
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

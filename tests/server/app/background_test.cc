@@ -1,5 +1,5 @@
 // Background: tasks that take long, and what becomes of them at the end.
-#include "app/background.h"
+#include "server/process/background.h"
 
 #include <gtest/gtest.h>
 #include <sys/resource.h>
@@ -9,9 +9,9 @@
 #include <memory>
 #include <thread>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 // A task was dropped under the queue's lock: one that held the last reference to a store closed it
@@ -20,7 +20,7 @@ TEST(BackgroundTest, WhatIsDroppedMayTurnToItInItsEnd) {
   std::promise<void> begun;
   std::promise<void> may_end;
   std::promise<bool> accepted;
-  Background background("test", 1);
+  process::Background background("test", 1);
   ASSERT_TRUE(background.Run([&] {
     begun.set_value();
     may_end.get_future().wait();
@@ -41,7 +41,7 @@ TEST(BackgroundTest, WhatIsDroppedMayTurnToItInItsEnd) {
 TEST(BackgroundTest, StopWaitsForWhatHasBegunAndTakesNothingMore) {
   std::promise<void> begun;
   bool ended = false;
-  Background background("test", 2);
+  process::Background background("test", 2);
   ASSERT_TRUE(background.Run([&] {
     begun.set_value();
     ended = true;
@@ -53,16 +53,16 @@ TEST(BackgroundTest, StopWaitsForWhatHasBegunAndTakesNothingMore) {
 }
 
 TEST(BackgroundTest, OnlyWhatGivesWayHasALowerPriority) {
-  const auto niceness = [](Background::Pace pace) {
+  const auto niceness = [](process::Background::Pace pace) {
     std::promise<int> seen;
-    Background background("test", 1, pace);
+    process::Background background("test", 1, pace);
     background.Run([&] { seen.set_value(getpriority(PRIO_PROCESS, 0)); });
     return seen.get_future().get();
   };
   const int usual = getpriority(PRIO_PROCESS, 0);
-  EXPECT_EQ(niceness(Background::Pace::kNormal), usual);
-  EXPECT_GT(niceness(Background::Pace::kGivesWay), usual);
+  EXPECT_EQ(niceness(process::Background::Pace::kNormal), usual);
+  EXPECT_GT(niceness(process::Background::Pace::kGivesWay), usual);
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -5,14 +5,14 @@
 #include <fstream>
 #include <future>
 
-#include "base/bytes.h"
-#include "etcdclient/snapshot.h"
-#include "foundation/net/fixture.h"
-#include "peer/headers.h"
+#include "foundation/base/bytes.h"
+#include "foundation/etcdclient/snapshot.h"
 #include "proto/auth.pb.h"
-#include "server/app/members.h"
-#include "storage/rocks_backend.h"
-#include "wire/raftpb.h"
+#include "server/peer/headers.h"
+#include "server/storage/rocks_backend.h"
+#include "server/wire/raftpb.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/server/app/members.h"
 
 namespace quorate::test {
 namespace {
@@ -30,28 +30,28 @@ std::string SaveSnapshot(etcdclient::Client& client, const std::string& endpoint
 // The status of the answer to a snapshot without a database, as a leader of 0.2.0 sends it when its
 // disk is full.
 int SendEmptySnapshot(const std::string& peer_url, const ResponseHeader& receiver) {
-  auto snapshot = std::make_shared<raft::Snapshot>();
-  snapshot->metadata = {raft::ConfState{{MemberId{receiver.member_id()}, MemberId{2}}},
+  auto snapshot = std::make_shared<server::raft::Snapshot>();
+  snapshot->metadata = {server::raft::ConfState{{MemberId{receiver.member_id()}, MemberId{2}}},
                         LogIndex{1000}, Term{50}};
-  raft::Message message;
-  message.type = raft::MessageType::kSnap;
+  server::raft::Message message;
+  message.type = server::raft::MessageType::kSnap;
   message.from = MemberId{2};
   message.to = MemberId{receiver.member_id()};
   message.term = Term{50};
   message.snapshot = std::move(snapshot);
-  net::HttpRequest request;
+  http::HttpRequest request;
   request.method = "POST";
   request.target = "/raft/snapshot";
-  request.headers =
-      peer::RequestHeaders({.self = message.from, .cluster = ClusterId{receiver.cluster_id()}});
-  AppendBigEndian64(request.body, wire::MessageSize(message));
-  wire::AppendMessage(request.body, message);
+  request.headers = server::peer::RequestHeaders(
+      {.self = message.from, .cluster = ClusterId{receiver.cluster_id()}});
+  AppendBigEndian64(request.body, server::wire::MessageSize(message));
+  server::wire::AppendMessage(request.body, message);
 
   std::promise<int> status;
   net::RunningLoop loop("sender");
-  net::HttpClient client(loop.loop, {});
+  http::HttpClient client(loop.loop, {});
   client.Fetch(net::ParseUrl(peer_url).value(), std::move(request), std::chrono::seconds(20), 4096,
-               [&status](const Result<net::HttpResponse>& answer) {
+               [&status](const Result<http::HttpResponse>& answer) {
                  status.set_value(answer.ok() ? answer->status : 0);
                });
   return status.get_future().get();
@@ -90,12 +90,14 @@ TEST_F(BadInputTest, AStoreWithAnOverlongRoleNameMakesSnapshotsAgainOnceTheRoleI
   role.set_name(std::string(32769, 'n'));
   {
     const auto store =
-        storage::OpenRocksBackend(members_.DataDirectory("a") + "/member/store", {}).value();
-    storage::Batch batch;
-    batch.Put(storage::Family::kAuth, std::string(storage::kAuthRolePrefix) + role.name(),
+        server::storage::OpenRocksBackend(members_.DataDirectory("a") + "/member/store", {})
+            .value();
+    server::storage::Batch batch;
+    batch.Put(server::storage::Family::kAuth,
+              std::string(server::storage::kAuthRolePrefix) + role.name(),
               role.SerializeAsString());
     ASSERT_TRUE(store->Commit(batch, store->position()).ok());
-    ASSERT_TRUE(store->Flush(storage::Backend::Wait::kYes).ok());
+    ASSERT_TRUE(store->Flush(server::storage::Backend::Wait::kYes).ok());
   }
   Start();
   EXPECT_THAT(SaveSnapshot(*client_, members_.Endpoint("a")),

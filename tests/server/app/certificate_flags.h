@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "foundation/net/fixture.h"
+#include "tests/foundation/net/fixture.h"
 
 namespace quorate::test {
 

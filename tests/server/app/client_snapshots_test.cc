@@ -1,15 +1,15 @@
 // ClientSnapshots: the line of clients that want the store as a file.
-#include "app/client_snapshots.h"
+#include "server/app/client_snapshots.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <vector>
 
-#include "base/mutex.h"
-#include "storage/memory_backend.h"
+#include "foundation/base/mutex.h"
+#include "server/storage/memory_backend.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 // A client that takes nothing until it is let, or enough.
@@ -127,4 +127,4 @@ TEST_F(ClientSnapshotsTest, AnInstallationWaitsForNoClient) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
-#include "peers/process.h"
-#include "support/root.h"
+#include "tests/peers/process.h"
+#include "tests/support/root.h"
 
 namespace quorate::test {
 namespace {

@@ -1,13 +1,13 @@
 // A disk that fills up stays curable: writes stop while there is room left, and a file of kept
 // space is given back when others took that room.
-#include "app/disk_reserve.h"
+#include "server/boot/disk_reserve.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/disk.h"
-#include "wal/segment.h"
+#include "server/wal/segment.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 constexpr std::uint64_t kReserve = 64 * 1024;
@@ -37,7 +37,7 @@ class DiskReserveTest : public testing::Test {
   bool Kept() { return *io::Exists(disk_, reserve_.path()); }
 
   sim::Disk disk_{1};
-  DiskReserve reserve_{disk_, "/m", kReserve};
+  boot::DiskReserve reserve_{disk_, "/m", kReserve};
 };
 
 TEST_F(DiskReserveTest, KeepsAFileOfItsSizeWhereThereIsRoom) {
@@ -137,7 +137,7 @@ TEST_F(DiskReserveTest, GivesTheFileBackWhenOthersTookTheRoom) {
 TEST_F(DiskReserveTest, AStartOnAFullDiskHasRoomToWork) {
   Look();
   LeaveFree(100);
-  DiskReserve started(disk_, "/m", kReserve);
+  boot::DiskReserve started(disk_, "/m", kReserve);
   ASSERT_TRUE(started.Prepare().ok());
   EXPECT_TRUE(started.scarce());
   EXPECT_FALSE(Kept());
@@ -148,7 +148,7 @@ TEST_F(DiskReserveTest, AFileThatACrashLeftShortIsMadeAnew) {
   disk_.StopAfter(2);
   EXPECT_FALSE(reserve_.Look().ok());
   disk_.Crash();
-  DiskReserve again(disk_, "/m", kReserve);
+  boot::DiskReserve again(disk_, "/m", kReserve);
   ASSERT_TRUE(again.Prepare().ok());
   ASSERT_TRUE(again.Look().ok());
   EXPECT_EQ(disk_.Stat(again.path())->size, kReserve);
@@ -157,7 +157,7 @@ TEST_F(DiskReserveTest, AFileThatACrashLeftShortIsMadeAnew) {
 TEST_F(DiskReserveTest, WithoutAReserveNothingIsKeptOrRefused) {
   Look();
   ASSERT_TRUE(Kept());
-  DiskReserve none(disk_, "/m", 0);
+  boot::DiskReserve none(disk_, "/m", 0);
   ASSERT_TRUE(none.Prepare().ok());
   EXPECT_FALSE(Kept());  // of an earlier start with one
   LeaveFree(0);
@@ -166,4 +166,4 @@ TEST_F(DiskReserveTest, WithoutAReserveNothingIsKeptOrRefused) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -3,11 +3,11 @@
 
 #include <gmock/gmock.h>
 
-#include "base/bytes.h"
-#include "peers/etcd.h"
-#include "server/app/members.h"
-#include "storage/rocks_backend.h"
-#include "support/wait.h"
+#include "foundation/base/bytes.h"
+#include "server/storage/rocks_backend.h"
+#include "tests/peers/etcd.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -27,24 +27,25 @@ class DivergenceTest : public testing::Test {
   // Changes the newest history row of a member that does not run, behind everybody's back.
   void Tamper(const std::string& name, bool remove) {
     auto store =
-        storage::OpenRocksBackend(members_.DataDirectory(name) + "/member/store", {}).value();
+        server::storage::OpenRocksBackend(members_.DataDirectory(name) + "/member/store", {})
+            .value();
     std::string newest;
     std::string value;
-    for (const auto rows = store->Scan(storage::Family::kRev, "", ""); rows->Valid();
+    for (const auto rows = store->Scan(server::storage::Family::kRev, "", ""); rows->Valid();
          rows->Next()) {
       newest = rows->key();
       value = rows->value();
     }
     ASSERT_FALSE(newest.empty());
-    storage::Batch batch;
+    server::storage::Batch batch;
     if (remove) {
-      batch.Delete(storage::Family::kRev, newest);
+      batch.Delete(server::storage::Family::kRev, newest);
     } else {
       value.back() = static_cast<char>(value.back() ^ 1);
-      batch.Put(storage::Family::kRev, newest, value);
+      batch.Put(server::storage::Family::kRev, newest, value);
     }
     ASSERT_TRUE(store->Commit(batch, store->position()).ok());
-    ASSERT_TRUE(store->Flush(storage::Backend::Wait::kYes).ok());
+    ASSERT_TRUE(store->Flush(server::storage::Backend::Wait::kYes).ok());
   }
   void Write(const std::vector<std::string>& names, int count) {
     const auto client = members_.Connect(names);
@@ -128,13 +129,15 @@ TEST_F(DivergenceTest, WithoutAMajorityEverybodyStopsWriting) {
   const auto client = two.Connect({"a", "b"});
   ASSERT_EQ(Put(*client, "k", "v"), "");
   two.Terminate("b");
-  auto store = storage::OpenRocksBackend(two.DataDirectory("b") + "/member/store", {}).value();
-  storage::Batch batch;
-  for (const auto rows = store->Scan(storage::Family::kRev, "", ""); rows->Valid(); rows->Next()) {
-    batch.Put(storage::Family::kRev, rows->key(), std::string(rows->value()) + "\x2a\x01w");
+  auto store =
+      server::storage::OpenRocksBackend(two.DataDirectory("b") + "/member/store", {}).value();
+  server::storage::Batch batch;
+  for (const auto rows = store->Scan(server::storage::Family::kRev, "", ""); rows->Valid();
+       rows->Next()) {
+    batch.Put(server::storage::Family::kRev, rows->key(), std::string(rows->value()) + "\x2a\x01w");
   }
   ASSERT_TRUE(store->Commit(batch, store->position()).ok());
-  ASSERT_TRUE(store->Flush(storage::Backend::Wait::kYes).ok());
+  ASSERT_TRUE(store->Flush(server::storage::Backend::Wait::kYes).ok());
   store.reset();
   two.Start("b", {"a", "b"});
   EXPECT_TRUE(WaitFor([&] { return Put(*client, "k", "v") == "etcdserver: corrupt cluster"; },

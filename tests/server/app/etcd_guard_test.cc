@@ -1,15 +1,15 @@
-#include "app/etcd_guard.h"
+#include "server/app/etcd_guard.h"
 
 #include <gmock/gmock.h>
 
 #include <limits>
 #include <string>
 
-#include "sim/disk.h"
-#include "wal/reader.h"
-#include "wal/writer.h"
+#include "server/wal/reader.h"
+#include "server/wal/writer.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 using testing::HasSubstr;
@@ -47,9 +47,10 @@ class EtcdGuardTest : public testing::Test {
     return wal::Replay(disk_, options_.wal_dir, marks->back())->hard_state.commit;
   }
   // client_urls: of `a`, as `b` knows it.
-  Ending Check(std::vector<std::string> client_urls = {}) {
-    const AskMembers ask = [&](const MembersQuestion& question, const TakeAnswer& take) {
-      const RemoteCluster answer{
+  guard::ExitReason Check(std::vector<std::string> client_urls = {}) {
+    const boot::AskMembers ask = [&](const boot::MembersQuestion& question,
+                                     const boot::TakeAnswer& take) {
+      const boot::RemoteCluster answer{
           ClusterId{7},
           {{.id = MemberId{1}, .peer_urls = {"http://127.0.0.1:1"}, .client_urls = client_urls},
            {.id = MemberId{2}, .peer_urls = {"http://127.0.0.1:2"}}}};
@@ -57,7 +58,7 @@ class EtcdGuardTest : public testing::Test {
         if (take(url, answer)) return;
       }
     };
-    return CheckBeforeEtcd(options_, disk_, ask).value_or(Ending{});
+    return CheckBeforeEtcd(options_, disk_, ask).value_or(guard::ExitReason{});
   }
 
   config::Options options_;
@@ -72,7 +73,7 @@ TEST_F(EtcdGuardTest, ANewMemberMayJoinTheExpectedCluster) {
 }
 
 TEST_F(EtcdGuardTest, AMemberThatLostItsDataDoesNotBeginAnew) {
-  const Ending ending = Check({"http://127.0.0.1:3"});
+  const guard::ExitReason ending = Check({"http://127.0.0.1:3"});
   EXPECT_EQ(ending.code, ExitCode::kDataUnusable);
   EXPECT_THAT(ending.message, HasSubstr("its data is lost"));
 }
@@ -97,4 +98,4 @@ TEST_F(EtcdGuardTest, AMemberThatGoesOnAloneKeepsItsWholeLog) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,10 +1,10 @@
-#include "app/force_new_cluster.h"
+#include "server/boot/force_new_cluster.h"
 
 #include <gmock/gmock.h>
 
-#include "wire/raftpb.h"
+#include "server/wire/raftpb.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 using raft::ConfChangeType;
@@ -23,7 +23,7 @@ raft::Entry Change(std::uint64_t index, ConfChangeType type, std::uint64_t membe
   return entry;
 }
 
-std::vector<std::pair<ConfChangeType, std::uint64_t>> ChangesOf(const ForcedLog& forced) {
+std::vector<std::pair<ConfChangeType, std::uint64_t>> ChangesOf(const boot::ForcedLog& forced) {
   std::vector<std::pair<ConfChangeType, std::uint64_t>> changes;
   for (const raft::Entry& entry : forced.appended) {
     const auto change = wire::DecodeConfChange(entry.data.view());
@@ -36,8 +36,8 @@ TEST(ForceNewClusterTest, KeepsTheWholeLogAndRemovesEverybodyElseBehindIt) {
   raft::ConfState state;
   state.voters = {MemberId{1}, MemberId{2}, MemberId{3}};
   const auto forced =
-      ForceNewCluster(MemberId{2}, state, LogIndex{5}, {Term{3}, MemberId{2}, LogIndex{7}},
-                      {Normal(6), Normal(7), Normal(8)}, Term{2});
+      boot::ForceNewCluster(MemberId{2}, state, LogIndex{5}, {Term{3}, MemberId{2}, LogIndex{7}},
+                            {Normal(6), Normal(7), Normal(8)}, Term{2});
   ASSERT_TRUE(forced.ok());
   EXPECT_THAT(ChangesOf(*forced), testing::ElementsAre(std::pair(ConfChangeType::kRemoveNode, 1U),
                                                        std::pair(ConfChangeType::kRemoveNode, 3U)));
@@ -50,10 +50,10 @@ TEST(ForceNewClusterTest, CountsChangesThatAreNotAppliedYet) {
   raft::ConfState state;
   state.voters = {MemberId{1}, MemberId{2}};
   const auto forced =
-      ForceNewCluster(MemberId{1}, state, LogIndex{1}, {Term{2}, MemberId{1}, LogIndex{3}},
-                      {Change(2, ConfChangeType::kRemoveNode, 2),
-                       Change(3, ConfChangeType::kAddLearnerNode, 4), Normal(4)},
-                      Term{2});
+      boot::ForceNewCluster(MemberId{1}, state, LogIndex{1}, {Term{2}, MemberId{1}, LogIndex{3}},
+                            {Change(2, ConfChangeType::kRemoveNode, 2),
+                             Change(3, ConfChangeType::kAddLearnerNode, 4), Normal(4)},
+                            Term{2});
   ASSERT_TRUE(forced.ok());
   EXPECT_THAT(ChangesOf(*forced), testing::ElementsAre(std::pair(ConfChangeType::kRemoveNode, 4U)));
 }
@@ -61,12 +61,12 @@ TEST(ForceNewClusterTest, CountsChangesThatAreNotAppliedYet) {
 TEST(ForceNewClusterTest, AddsItselfWhenTheClusterHadForgottenIt) {
   raft::ConfState state;
   state.voters = {MemberId{1}};
-  const auto forced = ForceNewCluster(MemberId{2}, state, LogIndex{5},
-                                      {Term{3}, MemberId{}, LogIndex{5}}, {}, Term{3});
+  const auto forced = boot::ForceNewCluster(MemberId{2}, state, LogIndex{5},
+                                            {Term{3}, MemberId{}, LogIndex{5}}, {}, Term{3});
   ASSERT_TRUE(forced.ok());
   EXPECT_THAT(ChangesOf(*forced), testing::ElementsAre(std::pair(ConfChangeType::kAddNode, 2U),
                                                        std::pair(ConfChangeType::kRemoveNode, 1U)));
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

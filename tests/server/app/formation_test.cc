@@ -1,10 +1,10 @@
-#include "app/formation.h"
+#include "server/boot/formation.h"
 
 #include <gmock/gmock.h>
 
-#include "membership/ids.h"
+#include "server/membership/ids.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 constexpr const char* kCluster = "a=http://127.0.0.1:1,b=http://127.0.0.1:2";
@@ -19,30 +19,30 @@ config::Options OptionsOf(const std::string& name, bool existing) {
   return options;
 }
 
-void Nobody(const MembersQuestion& question, const TakeAnswer& take) {
+void Nobody(const boot::MembersQuestion& question, const boot::TakeAnswer& take) {
   for (const std::string& url : question.peer_urls) {
     if (take(url, Error{Code::kUnavailable, "connection refused"})) return;
   }
 }
 
-AskMembers Answering(ClusterId cluster, std::vector<membership::Member> members) {
-  return [=](const MembersQuestion& question, const TakeAnswer& take) {
+boot::AskMembers Answering(ClusterId cluster, std::vector<membership::Member> members) {
+  return [=](const boot::MembersQuestion& question, const boot::TakeAnswer& take) {
     for (const std::string& url : question.peer_urls) {
-      if (take(url, RemoteCluster{cluster, members})) return;
+      if (take(url, boot::RemoteCluster{cluster, members})) return;
     }
   };
 }
 
-Ending MustEnd(const config::Options& options, const AskMembers& ask) {
-  auto formed = Form(options, ask);
-  if (auto* ending = std::get_if<Ending>(&formed)) return *ending;
+guard::ExitReason MustEnd(const config::Options& options, const boot::AskMembers& ask) {
+  auto formed = boot::Form(options, ask);
+  if (auto* ending = std::get_if<guard::ExitReason>(&formed)) return *ending;
   ADD_FAILURE() << "it formed";
   return {};
 }
 
 TEST(FormationTest, EveryMemberOfANewClusterComesToTheSameIds) {
-  const auto a = std::get<Formation>(Form(OptionsOf("a", false), Nobody));
-  const auto b = std::get<Formation>(Form(OptionsOf("b", false), Nobody));
+  const auto a = std::get<boot::Formation>(boot::Form(OptionsOf("a", false), Nobody));
+  const auto b = std::get<boot::Formation>(boot::Form(OptionsOf("b", false), Nobody));
   EXPECT_EQ(a.cluster, b.cluster);
   EXPECT_NE(a.self, b.self);
   EXPECT_EQ(a.members, b.members);
@@ -51,7 +51,7 @@ TEST(FormationTest, EveryMemberOfANewClusterComesToTheSameIds) {
 
 TEST(FormationTest, AMemberThatWasThereBeforeIsNotBootstrappedAgain) {
   const MemberId a = membership::MakeMemberId({"http://127.0.0.1:1"}, "etcd-cluster");
-  const Ending ending = MustEnd(
+  const guard::ExitReason ending = MustEnd(
       OptionsOf("a", false), Answering(ClusterId{7}, {{.id = a,
                                                        .peer_urls = {"http://127.0.0.1:1"},
                                                        .name = "a",
@@ -67,17 +67,17 @@ TEST(FormationTest, TheOthersAreAskedAtOnceAndAllOfThemCount) {
   options.initial_cluster = std::string(kCluster) + ",c=http://127.0.0.1:3";
   const MemberId a = membership::MakeMemberId({"http://127.0.0.1:1"}, "etcd-cluster");
   int questions = 0;
-  const Ending ending =
-      MustEnd(options, [&](const MembersQuestion& question, const TakeAnswer& take) {
-        ++questions;
-        EXPECT_EQ(question.peer_urls,
-                  (std::vector<std::string>{"http://127.0.0.1:2", "http://127.0.0.1:3"}));
-        EXPECT_TRUE(question.forms_anew);
-        EXPECT_FALSE(take(question.peer_urls[0], RemoteCluster{ClusterId{7}, {}}))
-            << "one that is as new as we are knows nothing";
-        EXPECT_TRUE(take(question.peer_urls[1],
-                         RemoteCluster{ClusterId{7}, {{.id = a, .client_urls = {"http://c"}}}}));
-      });
+  const guard::ExitReason ending = MustEnd(options, [&](const boot::MembersQuestion& question,
+                                                        const boot::TakeAnswer& take) {
+    ++questions;
+    EXPECT_EQ(question.peer_urls,
+              (std::vector<std::string>{"http://127.0.0.1:2", "http://127.0.0.1:3"}));
+    EXPECT_TRUE(question.forms_anew);
+    EXPECT_FALSE(take(question.peer_urls[0], boot::RemoteCluster{ClusterId{7}, {}}))
+        << "one that is as new as we are knows nothing";
+    EXPECT_TRUE(take(question.peer_urls[1],
+                     boot::RemoteCluster{ClusterId{7}, {{.id = a, .client_urls = {"http://c"}}}}));
+  });
   EXPECT_EQ(questions, 1);
   EXPECT_THAT(ending.message, testing::HasSubstr("has already been bootstrapped"));
 }
@@ -86,10 +86,10 @@ TEST(FormationTest, TheOthersAreAskedAtOnceAndAllOfThemCount) {
 TEST(FormationTest, JoiningNeedsNoAdvertisedUrls) {
   config::Options options = OptionsOf("a", true);
   options.initial_advertise_peer_urls = {"http://localhost:2380"};
-  const AskMembers running =
+  const boot::AskMembers running =
       Answering(ClusterId{7}, {{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}},
                                {.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}});
-  EXPECT_EQ(std::get<Formation>(Form(options, running)).self, MemberId{5});
+  EXPECT_EQ(std::get<boot::Formation>(boot::Form(options, running)).self, MemberId{5});
   options.initial_cluster_existing = false;
   EXPECT_EQ(MustEnd(options, Nobody).code, ExitCode::kBadConfiguration);
 }
@@ -103,21 +103,21 @@ TEST(FormationTest, ANameAndItsAddressAreTheSameMember) {
   config::Options options = OptionsOf("a", false);
   options.initial_cluster = "a=http://node-a:1,b=http://127.0.0.1:2";
   EXPECT_EQ(MustEnd(options, Nobody).code, ExitCode::kBadConfiguration) << "nobody knows the name";
-  EXPECT_TRUE(std::holds_alternative<Formation>(Form(options, Nobody, look_up)));
+  EXPECT_TRUE(std::holds_alternative<boot::Formation>(boot::Form(options, Nobody, look_up)));
 
   options.initial_cluster_existing = true;
-  const AskMembers running =
+  const boot::AskMembers running =
       Answering(ClusterId{7}, {{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}},
                                {.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}});
   EXPECT_THAT(MustEnd(options, running).message, testing::HasSubstr("no match found"));
-  EXPECT_EQ(std::get<Formation>(Form(options, running, look_up)).self, MemberId{5});
+  EXPECT_EQ(std::get<boot::Formation>(boot::Form(options, running, look_up)).self, MemberId{5});
 }
 
 TEST(FormationTest, JoiningTakesTheRunningClustersIds) {
-  const auto joined = std::get<Formation>(
-      Form(OptionsOf("a", true),
-           Answering(ClusterId{7}, {{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}},
-                                    {.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}})));
+  const auto joined = std::get<boot::Formation>(boot::Form(
+      OptionsOf("a", true),
+      Answering(ClusterId{7}, {{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}},
+                               {.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}})));
   EXPECT_EQ(joined.cluster, ClusterId{7});
   EXPECT_EQ(joined.self, MemberId{5});
   EXPECT_TRUE(joined.joins);
@@ -133,16 +133,17 @@ TEST(FormationTest, AListThatKnowsOnlyThePredecessorIsAskedForAgain) {
                                        .client_urls = {"http://127.0.0.1:11"}};
   const membership::Member added{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}};
   int questions = 0;
-  const AskMembers lagging = [&](const MembersQuestion& question, const TakeAnswer& take) {
+  const boot::AskMembers lagging = [&](const boot::MembersQuestion& question,
+                                       const boot::TakeAnswer& take) {
     EXPECT_EQ(question.pause.count() > 0, questions > 0);
     const auto& self = ++questions < 4 ? predecessor : added;
-    take(question.peer_urls.front(), RemoteCluster{ClusterId{7}, {self, b}});
+    take(question.peer_urls.front(), boot::RemoteCluster{ClusterId{7}, {self, b}});
   };
-  EXPECT_EQ(std::get<Formation>(Form(OptionsOf("a", true), lagging)).self, MemberId{5});
+  EXPECT_EQ(std::get<boot::Formation>(boot::Form(OptionsOf("a", true), lagging)).self, MemberId{5});
   EXPECT_EQ(questions, 4);
 
-  const AskMembers always = Answering(ClusterId{7}, {predecessor, b});
-  EXPECT_EQ(std::get<Formation>(Form(OptionsOf("a", true), always)).self, MemberId{4})
+  const boot::AskMembers always = Answering(ClusterId{7}, {predecessor, b});
+  EXPECT_EQ(std::get<boot::Formation>(boot::Form(OptionsOf("a", true), always)).self, MemberId{4})
       << "etcd lets a member that lost its data start again";
 }
 
@@ -152,14 +153,15 @@ TEST(FormationTest, AnOperatedMemberWaitsUntilItIsAdded) {
   const membership::Member a{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}};
   const membership::Member b{.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}};
   int questions = 0;
-  const AskMembers ask = [&](const MembersQuestion& question, const TakeAnswer& take) {
+  const boot::AskMembers ask = [&](const boot::MembersQuestion& question,
+                                   const boot::TakeAnswer& take) {
     std::vector<membership::Member> members = {b};
     if (++questions >= 30) members.push_back(a);
-    take(question.peer_urls.front(), RemoteCluster{ClusterId{7}, members});
+    take(question.peer_urls.front(), boot::RemoteCluster{ClusterId{7}, members});
   };
   config::Options options = OptionsOf("a", true);
   options.forbid_bootstrap = true;
-  EXPECT_EQ(std::get<Formation>(Form(options, ask)).self, MemberId{5});
+  EXPECT_EQ(std::get<boot::Formation>(boot::Form(options, ask)).self, MemberId{5});
   EXPECT_EQ(questions, 30);
 
   EXPECT_THAT(MustEnd(options, Answering(ClusterId{7}, {b})).message,
@@ -169,20 +171,21 @@ TEST(FormationTest, AnOperatedMemberWaitsUntilItIsAdded) {
 // The name of a pod that was just made again leads nowhere for a moment. The new member ended
 // twice over that, and then Kubernetes let it wait for ten seconds.
 TEST(FormationTest, AnOperatedMemberAsksAgainWhileNobodyAnswers) {
-  const AskMembers answering =
+  const boot::AskMembers answering =
       Answering(ClusterId{7}, {{.id = MemberId{5}, .peer_urls = {"http://127.0.0.1:1"}},
                                {.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}});
   int questions = 0;
-  const AskMembers late = [&](const MembersQuestion& question, const TakeAnswer& take) {
+  const boot::AskMembers late = [&](const boot::MembersQuestion& question,
+                                    const boot::TakeAnswer& take) {
     ++questions < 4 ? Nobody(question, take) : answering(question, take);
   };
   config::Options options = OptionsOf("a", true);
   EXPECT_EQ(MustEnd(options, late).code, ExitCode::kStartFailed) << "as etcd does";
 
   options.forbid_bootstrap = true;
-  const auto formed = Form(options, late);
-  ASSERT_TRUE(std::holds_alternative<Formation>(formed));
-  EXPECT_EQ(std::get<Formation>(formed).self, MemberId{5});
+  const auto formed = boot::Form(options, late);
+  ASSERT_TRUE(std::holds_alternative<boot::Formation>(formed));
+  EXPECT_EQ(std::get<boot::Formation>(formed).self, MemberId{5});
   EXPECT_THAT(MustEnd(options, Nobody).message, testing::HasSubstr("connection refused"));
 }
 
@@ -190,7 +193,7 @@ TEST(FormationTest, JoiningFailsInEtcdsWords) {
   EXPECT_THAT(MustEnd(OptionsOf("a", true), Nobody).message,
               testing::StartsWith("cannot fetch cluster info from peer urls: could not retrieve "
                                   "cluster information from the given URLs"));
-  const Ending unequal =
+  const guard::ExitReason unequal =
       MustEnd(OptionsOf("a", true),
               Answering(ClusterId{7}, {{.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}}));
   EXPECT_THAT(unequal.message, testing::HasSubstr("member count is unequal"));
@@ -214,15 +217,15 @@ TEST(FormationTest, TheGuardsRefuseWhatTheOperatorDidNotMean) {
 // could help to elect a leader that lacks what it had acknowledged.
 TEST(FormationTest, AMemberThatLostItsDataIsNotStartedAgainWhereBootstrapIsForbidden) {
   config::Options options = OptionsOf("a", true);
-  const AskMembers ask =
+  const boot::AskMembers ask =
       Answering(ClusterId{7}, {{.id = MemberId{5},
                                 .peer_urls = {"http://127.0.0.1:1"},
                                 .name = "a",
                                 .client_urls = {"http://127.0.0.1:11"}},
                                {.id = MemberId{6}, .peer_urls = {"http://127.0.0.1:2"}}});
-  EXPECT_TRUE(std::holds_alternative<Formation>(Form(options, ask))) << "as etcd does";
+  EXPECT_TRUE(std::holds_alternative<boot::Formation>(boot::Form(options, ask))) << "as etcd does";
   options.forbid_bootstrap = true;
-  const Ending ending = MustEnd(options, ask);
+  const guard::ExitReason ending = MustEnd(options, ask);
   EXPECT_EQ(ending.code, ExitCode::kDataUnusable);
   EXPECT_THAT(ending.message, testing::HasSubstr("its data is lost"));
 }
@@ -235,16 +238,17 @@ class FoundFormationTest : public testing::Test {
     options_.discovery.token = "t";
     options_.discovery.endpoints = {"http://127.0.0.1:1"};
   }
-  std::variant<Formation, Ending> Find(const Result<discovery::FoundCluster>& found) {
-    const FindMembers find = [&](bool) {
+  std::variant<boot::Formation, guard::ExitReason> Find(
+      const Result<discovery::FoundCluster>& found) {
+    const boot::FindMembers find = [&](bool) {
       ++asked_;
       return found;
     };
-    return FindAndForm(options_, find, false, Nobody);
+    return boot::FindAndForm(options_, find, false, Nobody);
   }
-  Ending MustFail(const Result<discovery::FoundCluster>& found) {
+  guard::ExitReason MustFail(const Result<discovery::FoundCluster>& found) {
     auto formed = Find(found);
-    if (auto* ending = std::get_if<Ending>(&formed)) return *ending;
+    if (auto* ending = std::get_if<guard::ExitReason>(&formed)) return *ending;
     ADD_FAILURE() << "it formed";
     return {};
   }
@@ -254,10 +258,10 @@ class FoundFormationTest : public testing::Test {
 };
 
 TEST_F(FoundFormationTest, FormsTheClusterThatWasFound) {
-  const auto found = std::get<Formation>(Find(discovery::FoundCluster{kCluster, "t"}));
+  const auto found = std::get<boot::Formation>(Find(discovery::FoundCluster{kCluster, "t"}));
   config::Options named = OptionsOf("a", false);
   named.initial_cluster_token = "t";
-  EXPECT_EQ(found.cluster, std::get<Formation>(Form(named, Nobody)).cluster);
+  EXPECT_EQ(found.cluster, std::get<boot::Formation>(boot::Form(named, Nobody)).cluster);
   EXPECT_EQ(found.members.size(), 2U);
 }
 
@@ -286,4 +290,4 @@ TEST(FormationTest, AWrongInitialClusterIsBadConfiguration) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -8,11 +8,11 @@
 #include <future>
 #include <random>
 
-#include "net/endpoint.h"
-#include "net/event_loop.h"
-#include "net/http_client.h"
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/net/event_loop.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -30,13 +30,13 @@ std::string RandomValue(std::size_t bytes) {
   return value;
 }
 
-Result<net::HttpResponse> Fetch(const std::string& endpoint, const std::string& path) {
-  std::promise<Result<net::HttpResponse>> answer;  // until the loop has ended
+Result<http::HttpResponse> Fetch(const std::string& endpoint, const std::string& path) {
+  std::promise<Result<http::HttpResponse>> answer;  // until the loop has ended
   net::EventLoop loop("client");
   loop.Start();
-  net::HttpClient http(loop, {});
+  http::HttpClient http(loop, {});
   http.Fetch(net::ParseUrl(endpoint).value(), {"GET", path, {}, ""}, std::chrono::seconds(20),
-             1 << 20, [&](Result<net::HttpResponse> got) { answer.set_value(std::move(got)); });
+             1 << 20, [&](Result<http::HttpResponse> got) { answer.set_value(std::move(got)); });
   return answer.get_future().get();
 }
 

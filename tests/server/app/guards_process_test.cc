@@ -6,8 +6,8 @@
 #include <filesystem>
 #include <fstream>
 
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -85,7 +85,7 @@ TEST(GuardsTest, ALoneFoundersLostVolumeIsNotBootstrappedAgain) {
   members.Kill("a");
   members.LoseData("a");
   const std::size_t founded = members.Log("a").size();
-  EXPECT_EQ(members.Run("a", {"a"}), kWentBack);
+  EXPECT_EQ(members.Run("a", {"a"}), kDataRolledBack);
   const std::string log = members.Log("a").substr(founded);
   EXPECT_THAT(log, HasSubstr("its only voter, has never heard of it"));
   EXPECT_THAT(log, Not(HasSubstr("became leader")));

@@ -6,8 +6,8 @@
 #include <chrono>
 #include <thread>
 
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

@@ -1,13 +1,13 @@
-#include "app/leader_client.h"
+#include "server/peerclient/leader_client.h"
 
 #include <gtest/gtest.h>
 
 #include <atomic>
 #include <future>
 
-#include "support/wait.h"
+#include "tests/support/wait.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 using std::chrono::milliseconds;
@@ -20,16 +20,18 @@ class LeaderClientTest : public testing::Test {
   ~LeaderClientTest() override { loop_.Stop(); }
 
   std::future<Result<std::string>> Ask(milliseconds patience = std::chrono::seconds(30)) {
-    client_.emplace(LeaderClient::Parts{
+    client_.emplace(peerclient::LeaderClient::Parts{
         .loop = &loop_,
         .leader_urls = [this]() -> Urls {
           ++looks_;
           if (leader_ == 0) return std::nullopt;
           return std::vector<std::string>{"http://" + std::to_string(leader_)};
         },
-        .post = [this](const std::vector<std::string>& urls, const std::string& path,
-                       const std::string& body,
-                       const LeaderClient::Answered& done) { done(answer(urls[0], path + body)); },
+        .post =
+            [this](const std::vector<std::string>& urls, const std::string& path,
+                   const std::string& body, const peerclient::LeaderClient::Answered& done) {
+              done(answer(urls[0], path + body));
+            },
         .stopped = [this] { return stopped_.load(); },
         .patience = patience});
     auto told = std::make_shared<std::promise<Result<std::string>>>();
@@ -44,7 +46,7 @@ class LeaderClientTest : public testing::Test {
   std::atomic<bool> stopped_{false};
   std::function<Result<std::string>(const std::string& url, const std::string& question)> answer =
       [](const std::string& url, const std::string& question) { return url + question; };
-  std::optional<LeaderClient> client_;
+  std::optional<peerclient::LeaderClient> client_;
 };
 
 // A keep-alive in the gap of an election ended the whole stream, and with it a lock whose lease was
@@ -84,4 +86,4 @@ TEST_F(LeaderClientTest, TheEndOfItsPatienceSaysWhatWasMissing) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,4 +1,4 @@
-// Bounds of docs/limits.md that only a whole member shows.
+// Bounds of docs/reference/limits.md that only a whole member shows.
 
 #include <gtest/gtest.h>
 
@@ -6,13 +6,13 @@
 #include <atomic>
 #include <future>
 
-#include "base/mutex.h"
-#include "net/endpoint.h"
-#include "net/event_loop.h"
-#include "net/http_client.h"
+#include "foundation/base/mutex.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/net/event_loop.h"
 #include "proto/rpc.pb.h"
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -160,12 +160,12 @@ TEST_F(LimitsTest, OfThoseWhoWaitForAStateTheSixtyFifthIsAnsweredAtOnce) {
     return answers.size();
   };
   {
-    net::HttpClient http(loop, {});
+    http::HttpClient http(loop, {});
     const auto endpoint = net::ParseUrl(members_.Endpoint("a"));
     ASSERT_TRUE(endpoint.ok()) << endpoint.error().message;
     for (int i = 0; i < 65; ++i) {
       http.Fetch(*endpoint, {"GET", "/quorate/status?since=" + state, {}, ""},
-                 std::chrono::seconds(60), 1 << 20, [&](const Result<net::HttpResponse>& answer) {
+                 std::chrono::seconds(60), 1 << 20, [&](const Result<http::HttpResponse>& answer) {
                    MutexLock lock(mutex);
                    answers.push_back(answer.ok() ? StateIn(answer->body) : answer.error().message);
                  });
@@ -177,13 +177,13 @@ TEST_F(LimitsTest, OfThoseWhoWaitForAStateTheSixtyFifthIsAnsweredAtOnce) {
   EXPECT_EQ(std::count(answers.begin(), answers.end(), state), 1);
 }
 
-Result<net::HttpResponse> Ask(const std::string& url, net::HttpRequest request) {
+Result<http::HttpResponse> Ask(const std::string& url, http::HttpRequest request) {
   net::EventLoop loop("client");
   loop.Start();
-  net::HttpClient client(loop, {});
-  std::promise<Result<net::HttpResponse>> answer;
+  http::HttpClient client(loop, {});
+  std::promise<Result<http::HttpResponse>> answer;
   client.Fetch(net::ParseUrl(url).value(), std::move(request), std::chrono::seconds(30), 1 << 20,
-               [&answer](Result<net::HttpResponse> got) { answer.set_value(std::move(got)); });
+               [&answer](Result<http::HttpResponse> got) { answer.set_value(std::move(got)); });
   return answer.get_future().get();
 }
 

@@ -1,32 +1,32 @@
 // The machine's own work between entries: checkpoints of the index when they are worth it, and
 // received snapshots that take the place of the state without holding up the loop.
-#include "app/machine.h"
+#include "server/statemachine/machine.h"
 
 #include <gtest/gtest.h>
 
 #include <deque>
 
-#include "apply/request.h"
-#include "mvcc/record.h"
-#include "mvcc/revision_id.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
+#include "server/apply/request.h"
+#include "server/mvcc/record.h"
+#include "server/mvcc/revision_id.h"
+#include "server/storage/memory_backend.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 using storage::Family;
 
 constexpr std::chrono::milliseconds kPause{10};
 
-class FakeServices final : public MachineServices {
+class FakeServices final : public statemachine::MachineServices {
  public:
   std::shared_ptr<node::SnapshotSource> MakeSnapshot(std::shared_ptr<storage::Reader>) override {
     return nullptr;
   }
   void ReadSnapshot(const raft::SnapshotMetadata&, storage::Backend&,
-                    std::function<void(Result<Incoming>)> done) override {
+                    std::function<void(Result<statemachine::Incoming>)> done) override {
     read = std::move(done);
   }
   void ForgetSnapshot(const raft::SnapshotMetadata& snapshot, std::shared_ptr<void>) override {
@@ -37,7 +37,7 @@ class FakeServices final : public MachineServices {
     later.push_back(std::move(task));
   }
 
-  std::function<void(Result<Incoming>)> read;
+  std::function<void(Result<statemachine::Incoming>)> read;
   std::deque<std::function<void()>> later;
   LogIndex forgotten;
 };
@@ -61,7 +61,7 @@ class MachineTest : public testing::Test {
  protected:
   MachineTest() { Open(); }
   void Open() {
-    auto opened = Machine::Open(
+    auto opened = statemachine::Machine::Open(
         {.cluster = ClusterId{1}, .self = MemberId{2}, .compaction_pause = kPause},
         std::make_unique<BusyBackend>(storage_, flushes_refused_), clock_, services_, tokens_);
     ASSERT_TRUE(opened.ok()) << opened.error().message;
@@ -113,10 +113,10 @@ class MachineTest : public testing::Test {
   }
   bool HasCheckpoint() { return mvcc::ReadCheckpointHead(machine_->backend()).value().has_value(); }
   // What the reading of a received snapshot ends with.
-  Incoming MakeIncoming(LogIndex index, storage::Batch batch = {}) {
+  statemachine::Incoming MakeIncoming(LogIndex index, storage::Batch batch = {}) {
     batch.Put(Family::kRev, mvcc::RowName({Revision{9}}, false).text(),
               mvcc::Encode({"received", Revision{9}, Revision{9}, 1, "v", {}}));
-    Incoming incoming;
+    statemachine::Incoming incoming;
     incoming.backend = machine_->backend().NewIncoming().value();
     EXPECT_TRUE(incoming.backend->Commit(batch, {index, Term{3}}).ok());
     incoming.restored = mvcc::Restore(*incoming.backend).value();
@@ -129,7 +129,7 @@ class MachineTest : public testing::Test {
   FakeServices services_;
   std::shared_ptr<storage::MemoryStorage> storage_ = std::make_shared<storage::MemoryStorage>();
   int flushes_refused_ = 0;  // so many of the next ones
-  std::unique_ptr<Machine> machine_;
+  std::unique_ptr<statemachine::Machine> machine_;
   std::uint64_t index_ = 0;
 };
 
@@ -295,7 +295,7 @@ TEST_F(MachineTest, UsersAreThoseOfTheReceivedSnapshot) {
   machine_->Install(snapshot, [&](Status status) { installed = status.ok(); });
   services_.read(MakeIncoming(LogIndex{50}, std::move(batch)));
   ASSERT_TRUE(installed);
-  EXPECT_TRUE(machine_->applier().book().enabled());
+  EXPECT_TRUE(machine_->applier().auth_store().enabled());
   EXPECT_TRUE(tokens_.enabled());
   EXPECT_EQ(tokens_.revision(), 7U);
 }
@@ -344,4 +344,4 @@ TEST_F(MachineTest, ASnapshotThatCannotBeReadLeavesTheOldState) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,4 +1,4 @@
-#include "server/app/members.h"
+#include "tests/server/app/members.h"
 
 #include <csignal>
 #include <filesystem>
@@ -6,11 +6,11 @@
 #include <future>
 #include <sstream>
 
-#include "foundation/net/fixture.h"
-#include "net/endpoint.h"
-#include "peers/etcd.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "foundation/net/endpoint.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -31,7 +31,7 @@ Members::Members(std::vector<std::string> names) : names_(std::move(names)) {
   }
 }
 
-void Members::Secure(std::vector<std::string> flags, const net::TlsClientOptions& client) {
+void Members::Secure(std::vector<std::string> flags, const tls::TlsClientOptions& client) {
   tls_flags_ = std::move(flags);
   tls_ = client;
 }
@@ -155,7 +155,7 @@ std::string Members::AwaitLeader(const std::vector<std::string>& names) const {
   return leader;
 }
 
-etcdclient::TlsOptions ClientTls(const net::TlsClientOptions& files) {
+etcdclient::TlsOptions ClientTls(const tls::TlsClientOptions& files) {
   etcdclient::TlsOptions tls;
   tls.skip_verify = files.insecure_skip_verify;
   if (!files.trusted_ca_file.empty()) tls.ca = TextOf(files.trusted_ca_file);
@@ -165,14 +165,14 @@ etcdclient::TlsOptions ClientTls(const net::TlsClientOptions& files) {
 }
 
 std::string HttpsGet(const std::string& url, const std::string& path,
-                     const net::TlsClientOptions& tls) {
+                     const tls::TlsClientOptions& tls) {
   std::promise<std::string> body;
   net::RunningLoop loop("asker");
-  net::HttpClientOptions options;
-  options.tls = net::TlsClient::Make(tls).value();
-  net::HttpClient client(loop.loop, options);
+  http::HttpClientOptions options;
+  options.tls = tls::TlsClient::Make(tls).value();
+  http::HttpClient client(loop.loop, options);
   client.Fetch(net::ParseUrl(url).value(), {"GET", path, {}, ""}, std::chrono::seconds(10), 4 << 20,
-               [&body](const Result<net::HttpResponse>& answer) {
+               [&body](const Result<http::HttpResponse>& answer) {
                  body.set_value(answer.ok() ? answer->body : "");
                });
   return body.get_future().get();

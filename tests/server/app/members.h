@@ -8,9 +8,9 @@
 #include <string>
 #include <vector>
 
-#include "etcdclient/client.h"
-#include "net/tls.h"
-#include "peers/process.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/tls/tls.h"
+#include "tests/peers/process.h"
 
 namespace quorate::test {
 
@@ -20,7 +20,7 @@ inline constexpr int kDataUnusable = 11;
 inline constexpr int kWrongIdentity = 12;
 inline constexpr int kBadConfiguration = 14;
 inline constexpr int kBootstrapForbidden = 15;
-inline constexpr int kWentBack = 16;
+inline constexpr int kDataRolledBack = 16;
 
 class Members {
  public:
@@ -28,7 +28,7 @@ class Members {
   explicit Members(std::vector<std::string> names);
   // From now on the URLs begin with https://, members get these further flags, and clients connect
   // with the files of `client`.
-  void Secure(std::vector<std::string> flags, const net::TlsClientOptions& client);
+  void Secure(std::vector<std::string> flags, const tls::TlsClientOptions& client);
 
   // Flags of a member that --initial-cluster names with all of `cluster`.
   std::vector<std::string> Command(const std::string& name, const std::vector<std::string>& cluster,
@@ -69,14 +69,14 @@ class Members {
   std::map<std::string, int> peer_ports_;
   std::map<std::string, std::unique_ptr<ChildProcess>> processes_;
   std::vector<std::string> tls_flags_;
-  std::optional<net::TlsClientOptions> tls_;
+  std::optional<tls::TlsClientOptions> tls_;
 };
 
 // The contents of the files, for etcdclient.
-etcdclient::TlsOptions ClientTls(const net::TlsClientOptions& files);
+etcdclient::TlsOptions ClientTls(const tls::TlsClientOptions& files);
 // GET of an http:// or https:// URL: the body, or "" when there was no answer.
 std::string HttpsGet(const std::string& url, const std::string& path,
-                     const net::TlsClientOptions& tls);
+                     const tls::TlsClientOptions& tls);
 
 // Puts and gets one key; the error's text, or "".
 std::string Put(etcdclient::Client& client, const std::string& key, const std::string& value);

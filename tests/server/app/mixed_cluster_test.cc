@@ -1,11 +1,11 @@
 // A member of ours and a real etcd 3.6 in one cluster: what speaks to etcd speaks to Quorate, peers
 // included.
 
-#include "foundation/net/fixture.h"
-#include "peers/etcd.h"
-#include "server/app/certificate_flags.h"
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/peers/etcd.h"
+#include "tests/server/app/certificate_flags.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

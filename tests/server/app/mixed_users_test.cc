@@ -2,9 +2,9 @@
 
 #include <gtest/gtest.h>
 
-#include "peers/etcd.h"
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "tests/peers/etcd.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

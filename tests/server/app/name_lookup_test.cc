@@ -1,8 +1,8 @@
-#include "app/name_lookup.h"
+#include "server/process/name_lookup.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 using Addresses = std::vector<std::string>;
@@ -10,13 +10,13 @@ using Addresses = std::vector<std::string>;
 class NameLookupTest : public testing::Test {
  protected:
   // The names are known once there were so many pauses; the process ends in the last one.
-  NameLookup Make(int pauses, int known_after, int ends_after = 100) {
-    return NameLookup([this, ends_after] { return ++pauses_ < ends_after; }, pauses,
-                      [this, known_after](const std::string&) -> Result<Addresses> {
-                        ++questions_;
-                        if (pauses_ >= known_after) return Addresses{"10.0.0.1"};
-                        return Error{Code::kNotFound, "no such host"};
-                      });
+  process::NameLookup Make(int pauses, int known_after, int ends_after = 100) {
+    return process::NameLookup([this, ends_after] { return ++pauses_ < ends_after; }, pauses,
+                               [this, known_after](const std::string&) -> Result<Addresses> {
+                                 ++questions_;
+                                 if (pauses_ >= known_after) return Addresses{"10.0.0.1"};
+                                 return Error{Code::kNotFound, "no such host"};
+                               });
   }
 
   int pauses_ = 0;
@@ -25,7 +25,7 @@ class NameLookupTest : public testing::Test {
 
 // The name server of a cluster knows a new pod only after a while.
 TEST_F(NameLookupTest, ANameIsAskedForUntilItIsKnown) {
-  const NameLookup look_up = Make(30, 3);
+  const process::NameLookup look_up = Make(30, 3);
   EXPECT_EQ(look_up("new-pod"), Addresses{"10.0.0.1"});
   EXPECT_EQ(pauses_, 3);
   EXPECT_EQ(look_up("new-pod"), Addresses{"10.0.0.1"});
@@ -33,7 +33,7 @@ TEST_F(NameLookupTest, ANameIsAskedForUntilItIsKnown) {
 }
 
 TEST_F(NameLookupTest, AllUnknownNamesShareOnePatience) {
-  const NameLookup look_up = Make(2, 100);
+  const process::NameLookup look_up = Make(2, 100);
   EXPECT_EQ(look_up("a"), Addresses());
   EXPECT_EQ(pauses_, 2);
   EXPECT_EQ(questions_, 3);
@@ -43,10 +43,10 @@ TEST_F(NameLookupTest, AllUnknownNamesShareOnePatience) {
 }
 
 TEST_F(NameLookupTest, AProcessThatIsToEndAsksNoMore) {
-  const NameLookup look_up = Make(30, 100, 1);
+  const process::NameLookup look_up = Make(30, 100, 1);
   EXPECT_EQ(look_up("a"), Addresses());
   EXPECT_EQ(questions_, 1);
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "server/app/members.h"
+#include "tests/server/app/members.h"
 
 namespace quorate::test {
 namespace {

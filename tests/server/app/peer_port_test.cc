@@ -1,14 +1,14 @@
-#include "app/peer_port.h"
+#include "server/listeners/peer_port.h"
 
 #include <gtest/gtest.h>
 
 #include <future>
 
-#include "net/endpoint.h"
-#include "net/http_client.h"
-#include "net/listener.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/net/listener.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 // A peer port on loopback whose member is being formed.
@@ -29,24 +29,24 @@ class PeerPortTest : public testing::Test {
     loop_.Stop();
   }
 
-  std::future<Result<net::HttpResponse>> Ask(const std::string& path, bool forms_anew) {
-    net::HttpRequest request;
+  std::future<Result<http::HttpResponse>> Ask(const std::string& path, bool forms_anew) {
+    http::HttpRequest request;
     request.target = path;
-    if (forms_anew) request.headers.Set(kFormsAnewHeader, "true");
-    auto answer = std::make_shared<std::promise<Result<net::HttpResponse>>>();
+    if (forms_anew) request.headers.Set(listeners::kFormsAnewHeader, "true");
+    auto answer = std::make_shared<std::promise<Result<http::HttpResponse>>>();
     client_.Fetch(net::ParseUrl(net::ToUrl(listener_->local())).value(), std::move(request),
                   std::chrono::seconds(30), 1000,
-                  [answer](Result<net::HttpResponse> got) { answer->set_value(std::move(got)); });
+                  [answer](Result<http::HttpResponse> got) { answer->set_value(std::move(got)); });
     return answer->get_future();
   }
 
   net::EventLoop loop_{"peer"};
-  PeerPort port_;
-  net::HttpServer server_{{}, [this](std::shared_ptr<net::HttpExchange> exchange) {
-                            port_.Answer(std::move(exchange));
-                          }};
+  listeners::PeerPort port_;
+  http::HttpServer server_{{}, [this](std::shared_ptr<http::HttpExchange> exchange) {
+                             port_.Answer(std::move(exchange));
+                           }};
   std::unique_ptr<net::Listener> listener_;
-  net::HttpClient client_{loop_, {}};
+  http::HttpClient client_{loop_, {}};
 };
 
 // Members that start together waited for each other, a second each.
@@ -57,8 +57,8 @@ TEST_F(PeerPortTest, OneThatFormsTheClusterAsWellIsToldSoAtOnceAndTheOthersWait)
   EXPECT_EQ(formed->status, 503);
   EXPECT_EQ(formed->body, "not formed yet\n");
   loop_.RunSync([this] {
-    port_.Open([](const std::shared_ptr<net::HttpExchange>& exchange) {
-      exchange->Respond(net::HttpResponse::Text(200, "a, b"));
+    port_.Open([](const std::shared_ptr<http::HttpExchange>& exchange) {
+      exchange->Respond(http::HttpResponse::Text(200, "a, b"));
     });
   });
   EXPECT_EQ(joins.get()->body, "a, b\n");
@@ -66,4 +66,4 @@ TEST_F(PeerPortTest, OneThatFormsTheClusterAsWellIsToldSoAtOnceAndTheOthersWait)
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

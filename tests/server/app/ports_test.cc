@@ -1,20 +1,20 @@
-#include "app/ports.h"
+#include "server/listeners/ports.h"
 
 #include <gmock/gmock.h>
 
 #include <atomic>
 #include <future>
 
-#include "foundation/net/fixture.h"
-#include "peers/process.h"
-#include "support/wait.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/peers/process.h"
+#include "tests/support/wait.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
-using net::HttpResponse;
+using http::HttpResponse;
 using testing::HasSubstr;
-using ExchangePtr = std::shared_ptr<net::HttpExchange>;
+using ExchangePtr = std::shared_ptr<http::HttpExchange>;
 
 std::string OnLoopback(const std::string& scheme = "http") {
   return scheme + "://127.0.0.1:" + std::to_string(test::FreePort());
@@ -34,7 +34,7 @@ class PortsTest : public testing::Test {
   }
 
   void Bind() {
-    auto bound = Ports::Bind(options_);
+    auto bound = listeners::Ports::Bind(options_);
     ASSERT_TRUE(bound.ok()) << bound.error().message;
     ports_ = std::move(*bound);
     ports_->client_router().Http("/who", AnswerWho);
@@ -54,16 +54,16 @@ class PortsTest : public testing::Test {
     return answer.ok() ? answer->body : "";
   }
 
-  Ports::Options options_;
+  listeners::Ports::Options options_;
   net::RunningLoop loop_{"client"};
-  std::unique_ptr<net::HttpClient> client_ =
-      std::make_unique<net::HttpClient>(loop_.loop, net::HttpClientOptions{});
-  std::unique_ptr<Ports> ports_;
+  std::unique_ptr<http::HttpClient> client_ =
+      std::make_unique<http::HttpClient>(loop_.loop, http::HttpClientOptions{});
+  std::unique_ptr<listeners::Ports> ports_;
 };
 
 TEST_F(PortsTest, AnAddressInUseIsNoticedAtOnce) {
   Bind();
-  const auto second = Ports::Bind(options_);
+  const auto second = listeners::Ports::Bind(options_);
   ASSERT_FALSE(second.ok());
   EXPECT_THAT(second.error().message, HasSubstr("bind: address already in use"));
 }
@@ -124,10 +124,10 @@ TEST_F(PortsTest, ACallThatHasBegunIsAnsweredAfterThePortWasClosed) {
 // The second URL for 0.0.0.0 was left out, whatever its scheme.
 TEST_F(PortsTest, ClientsChooseBetweenHttpAndHttpsAtOneAddress) {
   const net::Certificates certificates;
-  options_.clients.tls = net::TlsServer::Make(certificates.Server()).value();
-  net::HttpClientOptions asker;
-  asker.tls = net::TlsClient::Make(certificates.Client(false)).value();
-  client_ = std::make_unique<net::HttpClient>(loop_.loop, asker);
+  options_.clients.tls = tls::TlsServer::Make(certificates.Server()).value();
+  http::HttpClientOptions asker;
+  asker.tls = tls::TlsClient::Make(certificates.Client(false)).value();
+  client_ = std::make_unique<http::HttpClient>(loop_.loop, asker);
   for (const bool http_first : {true, false}) {
     const std::string http = OnLoopback();
     const std::string https = "https" + http.substr(std::string("http").size());
@@ -143,10 +143,10 @@ TEST_F(PortsTest, ClientsChooseBetweenHttpAndHttpsAtOneAddress) {
 
 TEST_F(PortsTest, MembersCannotAvoidTlsAtTheSameAddress) {
   const net::Certificates certificates;
-  options_.peers.tls = net::TlsServer::Make(certificates.MutualServer()).value();
+  options_.peers.tls = tls::TlsServer::Make(certificates.MutualServer()).value();
   const std::string http = options_.peer_urls[0];
   options_.peer_urls.push_back("https" + http.substr(std::string("http").size()));
-  const auto bound = Ports::Bind(options_);
+  const auto bound = listeners::Ports::Bind(options_);
   ASSERT_FALSE(bound.ok());
   EXPECT_EQ(bound.error().code, Code::kInvalidArgument);
   EXPECT_THAT(bound.error().message, HasSubstr("--listen-peer-urls has http:// and https:// for"));
@@ -156,16 +156,16 @@ TEST_F(PortsTest, MembersAndClientsAreServedWithCertificatesOfTheirOwn) {
   const net::Certificates certificates;
   options_.peer_urls = {OnLoopback("https")};
   options_.client_urls = {OnLoopback("https")};
-  options_.peers.tls = net::TlsServer::Make(certificates.MutualServer()).value();
-  options_.clients.tls = net::TlsServer::Make(certificates.Server()).value();
+  options_.peers.tls = tls::TlsServer::Make(certificates.MutualServer()).value();
+  options_.clients.tls = tls::TlsServer::Make(certificates.Server()).value();
   Bind();
   ports_->ServePeers();
   ports_->AnswerPeers(AnswerWho);
   ports_->ServeClients();
   for (const bool is_member : {false, true}) {
-    net::HttpClientOptions asker;
-    asker.tls = net::TlsClient::Make(certificates.Client(is_member)).value();
-    client_ = std::make_unique<net::HttpClient>(loop_.loop, asker);
+    http::HttpClientOptions asker;
+    asker.tls = tls::TlsClient::Make(certificates.Client(is_member)).value();
+    client_ = std::make_unique<http::HttpClient>(loop_.loop, asker);
     EXPECT_EQ(Told(options_.client_urls[0]), "a member\n");
     EXPECT_EQ(Told(options_.peer_urls[0]), is_member ? "a member\n" : "");
   }
@@ -175,16 +175,16 @@ TEST_F(PortsTest, MembersAndClientsAreServedWithCertificatesOfTheirOwn) {
 TEST_F(PortsTest, HandshakesOfMembersRunBesideTheRaftLoop) {
   const net::Certificates certificates;
   options_.peer_urls = {OnLoopback("https")};
-  options_.peers.tls = net::TlsServer::Make(certificates.MutualServer()).value();
+  options_.peers.tls = tls::TlsServer::Make(certificates.MutualServer()).value();
   std::promise<bool> on_raft_loop;
   options_.peers.on_rejected = [&](const std::string&, const std::string&, const Error&) {
     on_raft_loop.set_value(ports_->peer_loop().InLoop());
   };
   Bind();
   ports_->ServePeers();
-  net::HttpClientOptions stranger;
-  stranger.tls = net::TlsClient::Make(certificates.Client(false)).value();
-  client_ = std::make_unique<net::HttpClient>(loop_.loop, stranger);
+  http::HttpClientOptions stranger;
+  stranger.tls = tls::TlsClient::Make(certificates.Client(false)).value();
+  client_ = std::make_unique<http::HttpClient>(loop_.loop, stranger);
   EXPECT_EQ(Told(options_.peer_urls[0]), "");
   EXPECT_FALSE(on_raft_loop.get_future().get());
 }
@@ -196,17 +196,17 @@ TEST_F(PortsTest, EachPortForClientsChecksTheWholeCertificate) {
   options_.client_urls = {OnLoopback("https")};
   options_.client_http_urls = {OnLoopback("https")};
   options_.metrics_urls = {OnLoopback("https")};
-  net::TlsServerOptions strict = certificates.MutualServer();
+  tls::TlsServerOptions strict = certificates.MutualServer();
   strict.allowed_cns = {"somebody else"};
-  options_.clients.tls = net::TlsServer::Make(strict).value();
+  options_.clients.tls = tls::TlsServer::Make(strict).value();
   std::atomic<int> rejected = 0;
   options_.clients.on_rejected = [&rejected](const auto&, const auto&, const auto&) { ++rejected; };
   Bind();
   ports_->ServeMetrics();
   ports_->ServeClients();
-  net::HttpClientOptions asker;
-  asker.tls = net::TlsClient::Make(certificates.Client(true)).value();
-  client_ = std::make_unique<net::HttpClient>(loop_.loop, asker);
+  http::HttpClientOptions asker;
+  asker.tls = tls::TlsClient::Make(certificates.Client(true)).value();
+  client_ = std::make_unique<http::HttpClient>(loop_.loop, asker);
   int asked = 0;
   for (const auto& urls :
        {options_.client_urls, options_.client_http_urls, options_.metrics_urls}) {
@@ -218,4 +218,4 @@ TEST_F(PortsTest, EachPortForClientsChecksTheWholeCertificate) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,14 +1,14 @@
 // What a start makes of the log on disk beside the store.
-#include "app/replay.h"
+#include "server/statemachine/replay.h"
 
 #include <gtest/gtest.h>
 
-#include "sim/disk.h"
-#include "storage/memory_backend.h"
-#include "wal/segment.h"
-#include "wal/writer.h"
+#include "server/storage/memory_backend.h"
+#include "server/wal/segment.h"
+#include "server/wal/writer.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 constexpr const char* kLog = "member/wal";
@@ -38,12 +38,12 @@ class ReplayTest : public testing::Test {
     disk_.Damage(Path(), tail, 0x21);
     disk_.Damage(Path(), tail + 2, 0x14);
   }
-  Result<Replayed> Replay(std::uint64_t applied) {
+  Result<statemachine::Replayed> Replay(std::uint64_t applied) {
     storage::MemoryBackend store(std::make_shared<storage::MemoryStorage>());
     if (applied > 0) {
       EXPECT_TRUE(store.Commit(storage::Batch{}, {LogIndex{applied}, Term{1}}).ok());
     }
-    return ReplayLog(disk_, kLog, "member/snap", store, kOptions);
+    return statemachine::ReplayLog(disk_, kLog, "member/snap", store, kOptions);
   }
 
   sim::Disk disk_{1};
@@ -75,10 +75,10 @@ TEST(RemovedForGoodTest, OfTwoVotersTheRemovedOneStartsForTheOtherMayNeedItsVote
   roster.removed.insert(MemberId{1});
   raft::Start start;
   start.conf_state.voters = {MemberId{2}};
-  EXPECT_FALSE(RemovedForGood(roster, MemberId{1}, start));
+  EXPECT_FALSE(statemachine::RemovedForGood(roster, MemberId{1}, start));
   start.conf_state.voters.push_back(MemberId{3});
-  EXPECT_TRUE(RemovedForGood(roster, MemberId{1}, start));
-  EXPECT_FALSE(RemovedForGood(roster, MemberId{2}, start));
+  EXPECT_TRUE(statemachine::RemovedForGood(roster, MemberId{1}, start));
+  EXPECT_FALSE(statemachine::RemovedForGood(roster, MemberId{2}, start));
 }
 
 // Earlier releases recorded an empty snapshot, and then failed at each start without a remedy.
@@ -100,4 +100,4 @@ TEST_F(ReplayTest, ARecordedSnapshotThatIsDamagedSaysHowToReplaceTheMember) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

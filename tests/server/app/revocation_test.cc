@@ -1,18 +1,18 @@
 // A lease is ended only by a member that is certain to lead.
-#include "app/revocation.h"
+#include "server/statemachine/revocation.h"
 
-#include "server/node/waiting_node.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
+#include "tests/server/node/waiting_node.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 using test::WaitingNode;
 
 class RevocationTest : public testing::Test {
  protected:
-  void Revoke(node::Node& node) { RevokeWhileLeading(node, tokens_, LeaseId{7}); }
+  void Revoke(node::Node& node) { statemachine::RevokeWhileLeading(node, tokens_, LeaseId{7}); }
 
   const sim::Clock clock_;
   sim::Prng random_{1};
@@ -43,4 +43,4 @@ TEST_F(RevocationTest, DoesNotHappenWithoutThatProof) {
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -1,14 +1,14 @@
 // The files of snapshots between members: the sender's copy, and those that were received.
 #include <gmock/gmock.h>
 
-#include "app/incoming.h"
-#include "app/snapshot_file.h"
-#include "base/bytes.h"
-#include "sim/disk.h"
-#include "snapshot/snap_file.h"
-#include "storage/memory_backend.h"
+#include "foundation/base/bytes.h"
+#include "server/snapshot/snap_file.h"
+#include "server/statemachine/incoming.h"
+#include "server/statemachine/snapshot_file.h"
+#include "server/storage/memory_backend.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::app {
+namespace quorate::server::app {
 namespace {
 
 TEST(SnapshotFileTest, ACopyThatWouldFillTheDiskIsNotBegun) {
@@ -20,14 +20,14 @@ TEST(SnapshotFileTest, ACopyThatWouldFillTheDiskIsNotBegun) {
   ASSERT_TRUE(disk.MakeDirectories("snap").ok());
 
   disk.SetCapacity(3 << 19);
-  SnapshotFile refused(store.NewView(), "", disk, "snap/tmp-1");
+  statemachine::SnapshotFile refused(store.NewView(), "", disk, "snap/tmp-1");
   const auto failed = refused.Prepare();
   ASSERT_FALSE(failed.ok());
   EXPECT_EQ(failed.error().code, Code::kResourceExhausted);
   EXPECT_THAT(*disk.List("snap"), testing::IsEmpty());
 
   disk.SetCapacity(3 << 20);
-  SnapshotFile made(store.NewView(), "", disk, "snap/tmp-2");
+  statemachine::SnapshotFile made(store.NewView(), "", disk, "snap/tmp-2");
   const auto size = made.Prepare();
   ASSERT_TRUE(size.ok()) << size.error().message;
   EXPECT_EQ(*size, disk.Stat("snap/tmp-2")->size);
@@ -41,9 +41,9 @@ TEST(ReceivedSnapshotsTest, AllThatTheStoreHasPassedAreRemoved) {
   for (const std::string& file : {name(3), name(7), name(8), std::string("db.imported")}) {
     ASSERT_TRUE(io::WriteFile(disk, "snap/" + file, AsBytes("bytes")).ok());
   }
-  RemoveReceived(disk, "snap", LogIndex{7});
+  statemachine::RemoveReceived(disk, "snap", LogIndex{7});
   EXPECT_THAT(*disk.List("snap"), testing::UnorderedElementsAre(name(8), "db.imported"));
 }
 
 }  // namespace
-}  // namespace quorate::app
+}  // namespace quorate::server::app

@@ -4,10 +4,10 @@
 #include <gmock/gmock.h>
 #include <signal.h>
 
-#include "peers/etcd.h"
-#include "support/network.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/network.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

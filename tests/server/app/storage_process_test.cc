@@ -3,8 +3,8 @@
 
 #include <filesystem>
 
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

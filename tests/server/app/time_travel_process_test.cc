@@ -5,9 +5,9 @@
 
 #include <filesystem>
 
-#include "peers/etcd.h"
-#include "server/app/members.h"
-#include "support/wait.h"
+#include "tests/peers/etcd.h"
+#include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -52,13 +52,13 @@ TEST_F(TimeTravelTest, AnOldCopyOfADirectoryIsRecognisedAndStaysCondemned) {
   Write({"c"}, 20);
   members_.Terminate("c");
   BringCopyBack("c");
-  EXPECT_EQ(members_.Run("c", {"a", "b", "c"}), kWentBack) << members_.Log("c");
+  EXPECT_EQ(members_.Run("c", {"a", "b", "c"}), kDataRolledBack) << members_.Log("c");
   EXPECT_THAT(members_.Log("c"), HasSubstr("went back in time"));
   EXPECT_THAT(members_.Log("c"), HasSubstr("add it anew with an empty data directory"));
   // Even with nobody left to ask.
   members_.Terminate("a");
   members_.Terminate("b");
-  EXPECT_EQ(members_.Run("c", {"a", "b", "c"}), kWentBack) << members_.Log("c");
+  EXPECT_EQ(members_.Run("c", {"a", "b", "c"}), kDataRolledBack) << members_.Log("c");
 }
 
 // The dangerous one: nobody leads, and the old copy's vote could elect a member that lacks what was
@@ -76,7 +76,7 @@ TEST_F(TimeTravelTest, AfterEverybodyStoppedAnOldCopyIsRecognisedFromTheOthersFi
   members_.Start("a", {"a", "b", "c"});
   members_.Start("b", {"a", "b", "c"});
   ASSERT_TRUE(members_.AwaitHealthy("a")) << members_.Log("a");
-  EXPECT_EQ(members_.Run("c", {"a", "b", "c"}), kWentBack) << members_.Log("c");
+  EXPECT_EQ(members_.Run("c", {"a", "b", "c"}), kDataRolledBack) << members_.Log("c");
 }
 
 TEST_F(TimeTravelTest, HonestRestartsAreNeverBlamed) {
@@ -120,9 +120,9 @@ TEST(TimeTravelOfAMixedClusterTest, TheHeartbeatOfARealEtcdIsProofToo) {
   members.Kill("q");
   std::filesystem::remove_all(directory);
   std::filesystem::rename(directory + ".old", directory);
-  EXPECT_EQ(members.Run("q", {"q"}, flags), kWentBack) << members.Log("q");
+  EXPECT_EQ(members.Run("q", {"q"}, flags), kDataRolledBack) << members.Log("q");
   EXPECT_THAT(members.Log("q"), HasSubstr("the leader has its acknowledgement"));
-  EXPECT_EQ(members.Run("q", {"q"}, flags), kWentBack) << "the verdict stands";
+  EXPECT_EQ(members.Run("q", {"q"}, flags), kDataRolledBack) << "the verdict stands";
 }
 
 }  // namespace

@@ -4,12 +4,12 @@
 
 #include <filesystem>
 
-#include "foundation/net/fixture.h"
-#include "peers/etcd.h"
-#include "server/app/certificate_flags.h"
-#include "server/app/members.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/peers/etcd.h"
+#include "tests/server/app/certificate_flags.h"
+#include "tests/server/app/members.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -105,7 +105,7 @@ TEST_F(OneTlsMemberTest, ThePeerPortAnswersNobodyWhomTheCaDoesNotVouchFor) {
   const std::string peer = members_.PeerUrl("a");
   EXPECT_THAT(HttpsGet(peer, "/members", certificates_.Client(true)), HasSubstr(peer));
   const net::Certificates others;  // of a CA with the same name
-  net::TlsClientOptions foreign = others.Client(true);
+  tls::TlsClientOptions foreign = others.Client(true);
   foreign.trusted_ca_file = certificates_.folder().File("ca.pem");
   const std::string plain = "http" + peer.substr(std::string("https").size());
   for (const char* path : {"/members", "/version", "/raft/probing", "/raft/snapshot",
@@ -217,7 +217,7 @@ TEST_F(TlsClusterTest, AWatchGoesOnWhileTheCertificatesAreRenewed) {
 TEST(SelfSignedTest, AClusterCanMakeItsOwnCertificates) {
   const Names names = {"a", "b", "c"};
   Members members(names);
-  net::TlsClientOptions trusting;
+  tls::TlsClientOptions trusting;
   trusting.insecure_skip_verify = true;
   members.Secure({"--auto-tls", "--peer-auto-tls"}, trusting);
   members.StartAll();

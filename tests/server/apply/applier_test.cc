@@ -1,9 +1,9 @@
-#include "apply/applier.h"
+#include "server/apply/applier.h"
 
 #include "proto/raft_internal.pb.h"
-#include "server/apply/machine.h"
+#include "tests/server/apply/machine.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 using etcdserverpb::AlarmRequest;
@@ -266,4 +266,4 @@ TEST(ApplierTest, EffectsAndPositionReachTheStoreTogether) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

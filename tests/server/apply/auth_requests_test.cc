@@ -1,10 +1,10 @@
-#include "apply/auth_requests.h"
+#include "server/apply/auth_requests.h"
 
 #include "proto/raft_internal.pb.h"
-#include "server/apply/machine.h"
-#include "storage/schema.h"
+#include "server/storage/schema.h"
+#include "tests/server/apply/machine.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 constexpr const char* kOk = "ok";
@@ -41,7 +41,9 @@ class AuthRequestsTest : public testing::Test {
     grant.set_role(role);
     EXPECT_EQ(Ask(RequestField::kAuthUserGrantRole, grant), kOk);
   }
-  auth::Caller Now(const std::string& user) { return {user, machine_.applier().book().revision()}; }
+  auth::Caller Now(const std::string& user) {
+    return {user, machine_.applier().auth_store().revision()};
+  }
   std::string Put(const std::string& key, const auth::Caller& caller) {
     etcdserverpb::PutRequest put;
     put.set_key(key);
@@ -107,10 +109,10 @@ TEST(AuthRevisionTest, IsInTheStoreAfterTheFirstEntry) {
 
 TEST_F(AuthRequestsTest, UsersAndRevisionAreReadAgainWithTheStore) {
   ASSERT_TRUE(machine_.applier().Commit().ok());
-  const std::uint64_t revision = machine_.applier().book().revision();
+  const std::uint64_t revision = machine_.applier().auth_store().revision();
   ASSERT_TRUE(machine_.applier().Reload().ok());
-  EXPECT_TRUE(machine_.applier().book().enabled());
-  EXPECT_EQ(machine_.applier().book().revision(), revision);
+  EXPECT_TRUE(machine_.applier().auth_store().enabled());
+  EXPECT_EQ(machine_.applier().auth_store().revision(), revision);
   EXPECT_EQ(Put("b", Now("alice")), kDenied);
 }
 
@@ -130,4 +132,4 @@ TEST_F(AuthRequestsTest, ATokenIsMadeOnEveryMember) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

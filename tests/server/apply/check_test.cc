@@ -1,9 +1,9 @@
-#include "apply/check.h"
+#include "server/apply/check.h"
 
 #include <google/protobuf/text_format.h>
 #include <gtest/gtest.h>
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 std::string Verdict(const std::string& text, std::size_t operations_max = 128) {
@@ -75,4 +75,4 @@ TEST(CheckRangeTest, RefusesUnknownSortOptions) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

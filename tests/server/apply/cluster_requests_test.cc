@@ -1,9 +1,9 @@
-#include "apply/cluster_requests.h"
+#include "server/apply/cluster_requests.h"
 
-#include "membership/member.h"
-#include "server/apply/machine.h"
+#include "server/membership/member.h"
+#include "tests/server/apply/machine.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 TEST(ClusterRequestsTest, ADowngradeBeginsWithItsTargetAndEndsWithoutOne) {
@@ -99,4 +99,4 @@ TEST_F(V2RequestsTest, AnyOtherRequestOfThatStoreStopsTheProcess) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -8,14 +8,14 @@
 #include <set>
 #include <string>
 
-#include "apply/applier.h"
-#include "apply/request.h"
 #include "proto/rpc.pb.h"
-#include "sim/clock.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
+#include "server/apply/applier.h"
+#include "server/apply/request.h"
+#include "server/storage/memory_backend.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 
 class Machine : public Waiters {
  public:
@@ -112,4 +112,4 @@ class Machine : public Waiters {
   std::uint64_t index_ = 0;
 };
 
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,10 +1,10 @@
-#include "apply/request.h"
+#include "server/apply/request.h"
 
 #include <gtest/gtest.h>
 
 #include "proto/raft_internal.pb.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 TEST(RequestTest, IsTheBytesThatAProtobufObjectWouldGive) {
@@ -134,4 +134,4 @@ TEST(RequestTest, GarbageIsNeverBelievedNorRead) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

@@ -1,8 +1,8 @@
-#include "apply/state_hash.h"
+#include "server/apply/state_hash.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 using storage::Family;
@@ -79,4 +79,4 @@ TEST(StateHashTest, OldWindowsAreForgotten) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

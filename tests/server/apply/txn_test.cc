@@ -1,10 +1,10 @@
-#include "apply/txn.h"
+#include "server/apply/txn.h"
 
 #include <google/protobuf/text_format.h>
 
-#include "server/apply/machine.h"
+#include "tests/server/apply/machine.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 class TxnTest : public testing::Test {
@@ -151,4 +151,4 @@ TEST_F(TxnTest, ATransactionThatOnlyReadsMovesNothing) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

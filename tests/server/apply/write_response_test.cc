@@ -2,9 +2,9 @@
 #include <gmock/gmock.h>
 #include <google/protobuf/text_format.h>
 
-#include "server/apply/machine.h"
+#include "tests/server/apply/machine.h"
 
-namespace quorate::apply {
+namespace quorate::server::apply {
 namespace {
 
 constexpr const char* kReadsAndWrites =
@@ -126,4 +126,4 @@ TEST(WriteResponseTest, ACompareOfARangeLargerThanAPageSeesEveryKey) {
 }
 
 }  // namespace
-}  // namespace quorate::apply
+}  // namespace quorate::server::apply

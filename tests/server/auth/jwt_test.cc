@@ -1,4 +1,4 @@
-#include "auth/jwt.h"
+#include "server/auth/jwt.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -7,10 +7,10 @@
 #include <map>
 #include <utility>
 
-#include "auth/base64.h"
-#include "server/auth/keys.h"
+#include "server/auth/base64.h"
+#include "tests/server/auth/keys.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 using std::chrono::seconds;
@@ -281,7 +281,7 @@ TEST(SigningKeyTest, KeysMayBeSavedAsPeopleSaveThem) {
 
 TEST(SigningKeyTest, ACertificateGivesItsPublicKey) {
   const auto pair =
-      net::MakeCertificate({.common_name = "tokens", .organization = "", .hosts = {}});
+      tls::MakeCertificate({.common_name = "tokens", .organization = "", .hosts = {}});
   ASSERT_TRUE(pair.ok());
   const std::string signature = Load("ES256", pair->key).Sign("a text").value();
   EXPECT_TRUE(Load("ES256", "", pair->certificate).Verify("a text", signature));
@@ -289,7 +289,7 @@ TEST(SigningKeyTest, ACertificateGivesItsPublicKey) {
 
 TEST(SigningKeyTest, ErrorsNameTheFile) {
   const TestKeys& keys = KeysFor("P-256");
-  const auto text = [](const net::PemFile& private_key, const net::PemFile& public_key) {
+  const auto text = [](const tls::PemFile& private_key, const tls::PemFile& public_key) {
     const auto key = SigningKey::Load("RS256", private_key, public_key);
     return key.ok() ? "" : key.error().message;
   };
@@ -305,4 +305,4 @@ TEST(SigningKeyTest, ErrorsNameTheFile) {
 }
 
 }  // namespace
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

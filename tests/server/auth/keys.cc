@@ -1,4 +1,4 @@
-#include "server/auth/keys.h"
+#include "tests/server/auth/keys.h"
 
 #include <openssl/bio.h>
 #include <openssl/ec.h>
@@ -6,9 +6,9 @@
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 std::string Take(BIO* bio) {
@@ -39,4 +39,4 @@ TestKeys MakeKeys(const std::string& kind) {
   return {Take(private_text), Take(public_text)};
 }
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -3,7 +3,7 @@
 
 #include <string>
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 
 struct TestKeys {
   std::string private_key;
@@ -13,4 +13,4 @@ struct TestKeys {
 // `kind` is RSA, ED25519, or a curve such as P-256.
 TestKeys MakeKeys(const std::string& kind);
 
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

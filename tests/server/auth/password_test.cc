@@ -1,12 +1,12 @@
-#include "auth/password.h"
+#include "server/auth/password.h"
 
 #include <gtest/gtest.h>
 
-#include "auth/base64.h"
 #include "proto/rpc.pb.h"
-#include "sim/prng.h"
+#include "server/auth/base64.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 constexpr Salt kSalt{std::byte{1}, std::byte{2}, std::byte{250}};
@@ -117,4 +117,4 @@ TEST(Base64Test, HasBothForms) {
 }
 
 }  // namespace
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -1,12 +1,12 @@
-#include "auth/permission.h"
+#include "server/auth/permission.h"
 
 #include <gtest/gtest.h>
 
 #include <bitset>
 
-#include "sim/prng.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 using authpb::Permission;
@@ -189,4 +189,4 @@ TEST(PermissionRandomTest, AllowsExactlyTheRangesWhoseKeysAreAllCovered) {
 }
 
 }  // namespace
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

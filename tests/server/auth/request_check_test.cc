@@ -1,15 +1,15 @@
-#include "auth/request_check.h"
+#include "server/auth/request_check.h"
 
 #include <gtest/gtest.h>
 
 #include <map>
 
-#include "base/etcd_errors.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/prng.h"
+#include "foundation/base/etcd_errors.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 using etcdserverpb::InternalRaftRequest;
@@ -20,33 +20,34 @@ using etcdserverpb::TxnRequest;
 class RequestCheckTest : public testing::Test {
  protected:
   RequestCheckTest()
-      : tokens_(Tokens::Make(TokenOptions{}, disk_, clock_, random_).value()), book_(*tokens_) {
+      : tokens_(Tokens::Make(TokenOptions{}, disk_, clock_, random_).value()),
+        auth_store_(*tokens_) {
     AddUser("root", "root");
     AddRole("alices", {{"a", authpb::Permission::READWRITE}, {"r", authpb::Permission::READ}});
     AddUser("alice", "alices");
-    EXPECT_TRUE(book_.Enable(batch_).ok());
+    EXPECT_TRUE(auth_store_.Enable(batch_).ok());
   }
 
   void AddUser(const std::string& name, const std::string& role) {
     etcdserverpb::AuthUserAddRequest user;
     user.set_name(name);
-    EXPECT_TRUE(book_.UserAdd(user, batch_).ok());
+    EXPECT_TRUE(auth_store_.UserAdd(user, batch_).ok());
     etcdserverpb::AuthUserGrantRoleRequest grant;
     grant.set_user(name);
     grant.set_role(role);
-    EXPECT_TRUE(book_.UserGrantRole(grant, batch_).ok());
+    EXPECT_TRUE(auth_store_.UserGrantRole(grant, batch_).ok());
   }
   void AddRole(const std::string& name,
                const std::map<std::string, authpb::Permission::Type>& permissions) {
     etcdserverpb::AuthRoleAddRequest role;
     role.set_name(name);
-    EXPECT_TRUE(book_.RoleAdd(role, batch_).ok());
+    EXPECT_TRUE(auth_store_.RoleAdd(role, batch_).ok());
     for (const auto& [key, type] : permissions) {
       etcdserverpb::AuthRoleGrantPermissionRequest grant;
       grant.set_name(name);
       grant.mutable_perm()->set_key(key);
       grant.mutable_perm()->set_permtype(type);
-      EXPECT_TRUE(book_.RoleGrantPermission(grant, batch_).ok());
+      EXPECT_TRUE(auth_store_.RoleGrantPermission(grant, batch_).ok());
     }
   }
 
@@ -55,9 +56,9 @@ class RequestCheckTest : public testing::Test {
     InternalRaftRequest entry = request;
     if (!user.empty()) {
       entry.mutable_header()->set_username(user);
-      entry.mutable_header()->set_auth_revision(book_.revision());
+      entry.mutable_header()->set_auth_revision(auth_store_.revision());
     }
-    const Status status = CheckEntry(book_, CallerOf(entry), entry, keys_);
+    const Status status = CheckEntry(auth_store_, CallerOf(entry), entry, keys_);
     return status.ok() ? "ok" : status.error().message;
   }
 
@@ -79,7 +80,7 @@ class RequestCheckTest : public testing::Test {
   sim::Prng random_{1};
   sim::Disk disk_{1};
   std::unique_ptr<Tokens> tokens_;
-  Book book_;
+  AuthStore auth_store_;
   storage::Batch batch_;
   LeaseKeys keys_ = [](LeaseId lease) -> std::vector<std::string> {
     if (lease.value == 1) return {"a"};
@@ -111,10 +112,10 @@ TEST_F(RequestCheckTest, ALeaseWithForeignKeysCannotBeUsedOrEnded) {
   revoke.mutable_lease_revoke()->set_id(1);
   EXPECT_EQ(Check("alice", revoke), "ok");
 
-  const Caller alice{"alice", book_.revision()};
-  EXPECT_TRUE(CheckLease(book_, alice, Access::kWrite, LeaseId{1}, keys_).ok());
-  EXPECT_FALSE(CheckLease(book_, alice, Access::kWrite, LeaseId{2}, keys_).ok());
-  EXPECT_FALSE(CheckLease(book_, alice, Access::kRead, LeaseId{2}, keys_).ok());
+  const Caller alice{"alice", auth_store_.revision()};
+  EXPECT_TRUE(CheckLease(auth_store_, alice, Access::kWrite, LeaseId{1}, keys_).ok());
+  EXPECT_FALSE(CheckLease(auth_store_, alice, Access::kWrite, LeaseId{2}, keys_).ok());
+  EXPECT_FALSE(CheckLease(auth_store_, alice, Access::kRead, LeaseId{2}, keys_).ok());
 }
 
 TEST_F(RequestCheckTest, ADeletionThatReturnsValuesMustReadThem) {
@@ -222,15 +223,15 @@ TEST_F(RequestCheckTest, ALoginNeedsNoUserButTheStatusNeedsRoot) {
 TEST_F(RequestCheckTest, AnEntryFromBeforeAChangeIsRefused) {
   InternalRaftRequest entry = Put("a");
   entry.mutable_header()->set_username("alice");
-  entry.mutable_header()->set_auth_revision(book_.revision());
+  entry.mutable_header()->set_auth_revision(auth_store_.revision());
   AddRole("another", {});
-  const Status status = CheckEntry(book_, CallerOf(entry), entry, keys_);
+  const Status status = CheckEntry(auth_store_, CallerOf(entry), entry, keys_);
   ASSERT_FALSE(status.ok());
   EXPECT_EQ(status.error(), errors::AuthOldRevision());
 }
 
 TEST_F(RequestCheckTest, WithoutAuthenticationEverythingIsAllowed) {
-  book_.Disable(batch_);
+  auth_store_.Disable(batch_);
   EXPECT_EQ(Check("", Put("b", true, 2)), "ok");
   InternalRaftRequest request;
   request.mutable_auth_enable();
@@ -238,4 +239,4 @@ TEST_F(RequestCheckTest, WithoutAuthenticationEverythingIsAllowed) {
 }
 
 }  // namespace
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

@@ -1,15 +1,15 @@
-#include "auth/tokens.h"
+#include "server/auth/tokens.h"
 
 #include <gmock/gmock.h>
 
-#include "base/etcd_errors.h"
-#include "io/disk.h"
-#include "server/auth/keys.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/prng.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/io/disk.h"
+#include "tests/server/auth/keys.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::auth {
+namespace quorate::server::auth {
 namespace {
 
 using std::chrono::seconds;
@@ -31,7 +31,8 @@ class TokensTest : public testing::Test {
     ASSERT_TRUE(io::WriteFile(disk_, file, AsBytes(text)).ok());
   }
   std::string MustAssign(std::string_view user, std::uint64_t index) {
-    auto token = tokens_->Assign(user, tokens_->DrawLetters(), LogIndex{index}, /*awaited=*/true);
+    auto token =
+        tokens_->Assign(user, tokens_->GenerateTokenPrefix(), LogIndex{index}, /*awaited=*/true);
     EXPECT_TRUE(token.ok());
     return token.ok() ? *token : "";
   }
@@ -135,9 +136,9 @@ TEST_F(TokensTest, AfterAWaitACallerHasTheNewestRevisionIfHisTokenStillCounts) {
   const std::string token = MustAssign("alice", 1);
   const Result<Caller> before = Identify(token);
   tokens_->SetState(true, 9);
-  EXPECT_EQ(*tokens_->IdentifyAgain({.token = token}, before), (Caller{"alice", 9}));
+  EXPECT_EQ(*tokens_->Reidentify({.token = token}, before), (Caller{"alice", 9}));
   tokens_->ResetUser("alice");
-  EXPECT_FALSE(tokens_->IdentifyAgain({.token = token}, before).ok());
+  EXPECT_FALSE(tokens_->Reidentify({.token = token}, before).ok());
 }
 
 TEST_F(TokensTest, TheWordBearerMayStandBeforeAToken) {
@@ -150,7 +151,7 @@ TEST_F(TokensTest, SignedTokensNeedNoMemory) {
   Write("/keys/private.pem", keys.private_key);
   Write("/keys/public.pem", keys.public_key);
   Start("jwt,sign-method=ES256,priv-key=/keys/private.pem,pub-key=/keys/public.pem,ttl=10m");
-  EXPECT_EQ(tokens_->DrawLetters(), "");
+  EXPECT_EQ(tokens_->GenerateTokenPrefix(), "");
   const std::string token = MustAssign("alice", 1);
   EXPECT_EQ(tokens_->EntryToAwait(token), LogIndex{});
   EXPECT_EQ(*tokens_->Assign("alice", "", LogIndex{1}, /*awaited=*/false), "");
@@ -180,7 +181,7 @@ TEST_F(TokensTest, ASignedTokenEndsWithItsUsersPasswordButNotWithOtherChanges) {
   tokens_->ResetUser("alice");
   tokens_->SetState(true, 8);
   EXPECT_TRUE(ended(alice));
-  EXPECT_FALSE(tokens_->IdentifyAgain({.token = alice}, waiting).ok());
+  EXPECT_FALSE(tokens_->Reidentify({.token = alice}, waiting).ok());
   EXPECT_EQ(UserOf(MustAssign("alice", 4)), "alice");
 
   tokens_->RemoveUser("bob");
@@ -244,4 +245,4 @@ TEST(FingerprintTest, TellsTokensApartWithoutShowingThem) {
 }
 
 }  // namespace
-}  // namespace quorate::auth
+}  // namespace quorate::server::auth

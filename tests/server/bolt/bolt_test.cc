@@ -2,11 +2,11 @@
 
 #include <map>
 
-#include "bolt/reader.h"
-#include "bolt/writer.h"
-#include "sim/disk.h"
+#include "server/bolt/reader.h"
+#include "server/bolt/writer.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 namespace {
 
 using Buckets = std::map<std::string, std::map<std::string, std::string>>;
@@ -280,4 +280,4 @@ TEST_F(BoltTest, SurvivesRandomDamageAnywhere) {
 }
 
 }  // namespace
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

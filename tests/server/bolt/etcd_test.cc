@@ -1,16 +1,16 @@
 // Real etcdutl reads what we write; we read what real etcd wrote.
-#include "peers/etcd.h"
+#include "tests/peers/etcd.h"
 
 #include <gtest/gtest.h>
 
 #include <filesystem>
 
-#include "bolt/reader.h"
-#include "bolt/writer.h"
-#include "io/real_disk.h"
-#include "peers/process.h"
+#include "foundation/io/real_disk.h"
+#include "server/bolt/reader.h"
+#include "server/bolt/writer.h"
+#include "tests/peers/process.h"
 
-namespace quorate::bolt {
+namespace quorate::server::bolt {
 namespace {
 
 // A real etcd's database with some keys in it, after the server has ended.
@@ -83,4 +83,4 @@ TEST(BoltEtcdTest, ACopyOfARealDatabaseHasTheSameHashRevisionAndKeys) {
 }
 
 }  // namespace
-}  // namespace quorate::bolt
+}  // namespace quorate::server::bolt

@@ -1,10 +1,10 @@
-#include "config/config_file.h"
+#include "server/config/config_file.h"
 
 #include <gmock/gmock.h>
 
 #include <algorithm>
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 std::string ErrorOfFile(const std::string& text) {
@@ -225,4 +225,4 @@ TEST(ConfigFileTest, SaysWhenItIsNestedTooDeeply) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::server::config

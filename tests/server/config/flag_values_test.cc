@@ -1,8 +1,8 @@
-#include "config/flag_values.h"
+#include "server/config/flag_values.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 using std::chrono::milliseconds;
@@ -49,4 +49,4 @@ TEST(FlagValuesTest, RefusesNumbersThatDoNotFit) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::server::config

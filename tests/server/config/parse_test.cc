@@ -1,11 +1,11 @@
-#include "config/parse.h"
+#include "server/config/parse.h"
 
 #include <gmock/gmock.h>
 
-#include "config/flag_table.h"
-#include "config/validate.h"
+#include "server/config/flag_table.h"
+#include "server/config/validate.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 using Arguments = std::vector<std::string>;
@@ -299,4 +299,4 @@ TEST(ParseTest, HelpNamesEveryFlag) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -1,14 +1,14 @@
-#include "config/tls.h"
+#include "server/config/tls.h"
 
 #include <gmock/gmock.h>
 #include <stdlib.h>
 
 #include <filesystem>
 
-#include "config/validate.h"
-#include "net/certificate.h"
+#include "foundation/tls/certificate.h"
+#include "server/config/validate.h"
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 using testing::ElementsAre;
@@ -193,11 +193,11 @@ TEST(TlsTest, ASelfSignedCertificateStandsInForAMissingOne) {
   EXPECT_EQ(tls.clients->cert_file, folder + "/fixtures/client/cert.pem");
   EXPECT_EQ(tls.peers->key_file, folder + "/fixtures/peer/key.pem");
   EXPECT_TRUE(tls.to_peers.insecure_skip_verify);
-  const Status kept = KeepSelfSignedCertificates(options);
+  const Status kept = EnsureSelfSignedCertificates(options);
   ASSERT_TRUE(kept.ok()) << kept.error().message;
-  EXPECT_TRUE(net::TlsServer::Make(*tls.clients).ok());
-  EXPECT_TRUE(net::TlsServer::Make(*tls.peers).ok());
-  const auto dates = net::ReadCertificateDates(tls.clients->cert_file).value();
+  EXPECT_TRUE(tls::TlsServer::Make(*tls.clients).ok());
+  EXPECT_TRUE(tls::TlsServer::Make(*tls.peers).ok());
+  const auto dates = tls::ReadCertificateDates(tls.clients->cert_file).value();
   EXPECT_GT(dates.not_after - dates.not_before, std::chrono::hours(24 * 365 * 2 - 1));
   std::filesystem::remove_all(folder);
 }
@@ -218,4 +218,4 @@ TEST(TlsTest, AutoTlsIsCheckedAsInEtcd) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::server::config

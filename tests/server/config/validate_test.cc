@@ -1,8 +1,8 @@
-#include "config/validate.h"
+#include "server/config/validate.h"
 
 #include <gmock/gmock.h>
 
-namespace quorate::config {
+namespace quorate::server::config {
 namespace {
 
 std::string ErrorOf(Options options) {
@@ -155,4 +155,4 @@ TEST(ValidateTest, GrpcAndHttpNeedDifferentAddresses) {
 }
 
 }  // namespace
-}  // namespace quorate::config
+}  // namespace quorate::server::config

@@ -1,10 +1,10 @@
 // Members that find each other through the keys of another cluster, as processes.
 #include <gmock/gmock.h>
 
-#include "peers/etcd.h"
-#include "server/app/members.h"
-#include "support/root.h"
-#include "support/wait.h"
+#include "tests/peers/etcd.h"
+#include "tests/server/app/members.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {

@@ -1,10 +1,10 @@
-#include "discovery/dns_cluster.h"
+#include "server/discovery/dns_cluster.h"
 
 #include <gmock/gmock.h>
 
-#include "support/name_server.h"
+#include "tests/support/name_server.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 using test::NameServer;
@@ -24,13 +24,13 @@ class DnsClusterTest : public testing::Test {
     options.domain = "example.com";
     return options;
   }();
-  DnsQuestion question_{.name = "a",
-                        .peer_urls = {"http://a.example.com:2380"},
-                        .look_up = [](const std::string& host) -> std::vector<std::string> {
-                          if (host == "a.example.com" || host == "10.0.0.1") return {"10.0.0.1"};
-                          return {};
-                        },
-                        .name_servers = {}};
+  DnsQuery question_{.name = "a",
+                     .peer_urls = {"http://a.example.com:2380"},
+                     .look_up = [](const std::string& host) -> std::vector<std::string> {
+                       if (host == "a.example.com" || host == "10.0.0.1") return {"10.0.0.1"};
+                       return {};
+                     },
+                     .name_servers = {}};
   Pause pause_ = [](std::chrono::milliseconds) { return true; };
 };
 
@@ -87,4 +87,4 @@ TEST_F(DnsClusterTest, ASignalEndsTheWaitForANameServer) {
 }
 
 }  // namespace
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

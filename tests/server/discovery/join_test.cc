@@ -1,10 +1,10 @@
-#include "discovery/join.h"
+#include "server/discovery/join.h"
 
 #include <gmock/gmock.h>
 
 #include <deque>
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 using testing::HasSubstr;
@@ -147,4 +147,4 @@ TEST_F(JoinTest, ASignalEndsTheWait) {
 }
 
 }  // namespace
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

@@ -1,14 +1,14 @@
 // The registry in the keys of a cluster, against a small server with etcd's messages.
-#include "discovery/key_registry.h"
+#include "server/discovery/key_registry.h"
 
 #include <gmock/gmock.h>
 
-#include "base/etcd_errors.h"
-#include "foundation/net/greeter.h"
+#include "foundation/base/etcd_errors.h"
 #include "proto/rpc.pb.h"
-#include "server/rpc/harness.h"
+#include "tests/foundation/net/greeter.h"
+#include "tests/server/rpc/harness.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 using Calls = std::shared_ptr<rpc::UnaryCall>;
@@ -16,7 +16,7 @@ using Calls = std::shared_ptr<rpc::UnaryCall>;
 // Keys in the order of their creation, and one user "ann" with the password "pw".
 class FakeCluster {
  public:
-  explicit FakeCluster(bool has_users = false, std::shared_ptr<net::TlsServer> tls = nullptr)
+  explicit FakeCluster(bool has_users = false, std::shared_ptr<tls::TlsServer> tls = nullptr)
       : has_users_(has_users), harness_({}, MakeRouter(), std::move(tls)) {}
 
   std::string endpoint() const { return harness_.address(); }
@@ -141,8 +141,8 @@ TEST_F(KeyRegistryTest, LogsIn) {
 
 TEST_F(KeyRegistryTest, SpeaksTls) {
   const net::Certificates certificates;
-  FakeCluster cluster(false, net::TlsServer::Make([&] {
-                               net::TlsServerOptions server = certificates.MutualServer();
+  FakeCluster cluster(false, tls::TlsServer::Make([&] {
+                               tls::TlsServerOptions server = certificates.MutualServer();
                                server.alpn = {"h2"};
                                return server;
                              }())
@@ -160,8 +160,8 @@ TEST_F(KeyRegistryTest, SpeaksTls) {
 }
 
 TEST_F(KeyRegistryTest, AServerOfAnotherKindIsNoRegistry) {
-  const net::HttpHarness web([](const std::shared_ptr<net::HttpExchange>& exchange) {
-    exchange->Respond(net::HttpResponse::Text(404, "not here"));
+  const net::HttpHarness web([](const std::shared_ptr<http::HttpExchange>& exchange) {
+    exchange->Respond(http::HttpResponse::Text(404, "not here"));
   });
   const auto size = Open({"127.0.0.1:" + std::to_string(web.listener->local().port)})->Size();
   ASSERT_FALSE(size.ok());
@@ -206,4 +206,4 @@ TEST_F(KeyRegistryTest, AnEndpointMustBeOne) {
 }
 
 }  // namespace
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

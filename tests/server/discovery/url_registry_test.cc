@@ -1,13 +1,13 @@
 // The registry behind a discovery URL, against a small server with etcd 2's answers.
-#include "discovery/url_registry.h"
+#include "server/discovery/url_registry.h"
 
 #include <gmock/gmock.h>
 
 #include <nlohmann/json.hpp>
 
-#include "foundation/net/fixture.h"
+#include "tests/foundation/net/fixture.h"
 
-namespace quorate::discovery {
+namespace quorate::server::discovery {
 namespace {
 
 using nlohmann::json;
@@ -27,18 +27,18 @@ class FakeService {
   std::string seen;                         // methods and targets
 
  private:
-  void Serve(const std::shared_ptr<net::HttpExchange>& exchange) {
+  void Serve(const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->ReadBody(1 << 20, [this, exchange](const Result<std::string>& body) {
       exchange->Respond(Answer(exchange->request(), body.ok() ? *body : ""));
     });
   }
 
-  net::HttpResponse Answer(const net::HttpRequest& request, const std::string& body) {
+  http::HttpResponse Answer(const http::HttpRequest& request, const std::string& body) {
     seen += request.method + " " + request.target + "\n";
     const std::string path(request.path());
     const std::size_t begin = path.find("/v2/keys/disc/t");
     if (begin == std::string::npos) {
-      net::HttpResponse moved = net::HttpResponse::Text(307, "");
+      http::HttpResponse moved = http::HttpResponse::Text(307, "");
       moved.headers.Set("Location", url() + path.substr(path.find("/moved") + 6));
       return moved;
     }
@@ -47,16 +47,16 @@ class FakeService {
       if (keys.contains(key)) return Failure(105, "Key already exists");
       keys[key] = body;
       order.push_back(key);
-      return net::HttpResponse::Json(201, json{{"node", {{"key", key}}}}.dump());
+      return http::HttpResponse::Json(201, json{{"node", {{"key", key}}}}.dump());
     }
-    if (key.empty()) return net::HttpResponse::Json(200, Folder().dump());
+    if (key.empty()) return http::HttpResponse::Json(200, Folder().dump());
     if (!keys.contains(key)) return Failure(100, "Key not found");
-    return net::HttpResponse::Json(200, json{{"node", {{"value", keys[key]}}}}.dump());
+    return http::HttpResponse::Json(200, json{{"node", {{"value", keys[key]}}}}.dump());
   }
 
-  static net::HttpResponse Failure(int code, const std::string& text) {
+  static http::HttpResponse Failure(int code, const std::string& text) {
     const json body = {{"errorCode", code}, {"message", text}, {"cause", "/t"}, {"index", 3}};
-    return net::HttpResponse::Json(404, body.dump());
+    return http::HttpResponse::Json(404, body.dump());
   }
 
   // The newest first, so that the order must come from createdIndex.
@@ -123,10 +123,10 @@ TEST_F(UrlRegistryTest, MayUseAProxy) {
 // Copying such an answer needed more stack than a thread has, and ended the process.
 TEST_F(UrlRegistryTest, AnAnswerThatIsNestedVeryDeeplyIsRefused) {
   constexpr std::size_t kLevels = 1'000'000;
-  const net::HttpHarness web([](const std::shared_ptr<net::HttpExchange>& exchange) {
-    exchange->Respond(net::HttpResponse::Json(200, R"({"node":{"value":"3","x":)" +
-                                                       std::string(kLevels, '[') +
-                                                       std::string(kLevels, ']') + "}}"));
+  const net::HttpHarness web([](const std::shared_ptr<http::HttpExchange>& exchange) {
+    exchange->Respond(http::HttpResponse::Json(200, R"({"node":{"value":"3","x":)" +
+                                                        std::string(kLevels, '[') +
+                                                        std::string(kLevels, ']') + "}}"));
   });
   const auto size = Open(net::ToUrl(web.listener->local()) + "/t")->Size();
   ASSERT_FALSE(size.ok());
@@ -134,8 +134,8 @@ TEST_F(UrlRegistryTest, AnAnswerThatIsNestedVeryDeeplyIsRefused) {
 }
 
 TEST_F(UrlRegistryTest, AnotherPageIsNoRegistry) {
-  const net::HttpHarness web([](const std::shared_ptr<net::HttpExchange>& exchange) {
-    exchange->Respond(net::HttpResponse::Text(404, "page not found"));
+  const net::HttpHarness web([](const std::shared_ptr<http::HttpExchange>& exchange) {
+    exchange->Respond(http::HttpResponse::Text(404, "page not found"));
   });
   const std::string url = net::ToUrl(web.listener->local());
   const Error refusal = Open(url + "/t")->Size().error();
@@ -149,4 +149,4 @@ TEST_F(UrlRegistryTest, AnotherPageIsNoRegistry) {
 }
 
 }  // namespace
-}  // namespace quorate::discovery
+}  // namespace quorate::server::discovery

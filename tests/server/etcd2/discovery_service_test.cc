@@ -1,5 +1,5 @@
 // The discovery service, asked as the members of new clusters and the guides of etcd 2 ask.
-#include "etcd2/discovery_service.h"
+#include "server/etcd2/discovery_service.h"
 
 #include <gmock/gmock.h>
 
@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "server/api/whole_member.h"
-#include "server/etcd2/test_exchange.h"
+#include "tests/server/api/whole_member.h"
+#include "tests/server/etcd2/test_exchange.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 namespace {
 
 using testing::HasSubstr;
@@ -26,9 +26,9 @@ class DiscoveryServiceTest : public testing::Test {
   }
 
   Exchange Begin(const std::string& method, const std::string& target, const std::string& body = "",
-                 net::Headers headers = {}) {
-    exchanges_.push_back(
-        std::make_shared<TestExchange>(net::HttpRequest{method, target, std::move(headers), body}));
+                 http::Headers headers = {}) {
+    exchanges_.push_back(std::make_shared<TestExchange>(
+        http::HttpRequest{method, target, std::move(headers), body}));
     pages_.ServeHttp(exchanges_.back());
     member_.node.Run();
     return exchanges_.back();
@@ -177,8 +177,8 @@ TEST_F(DiscoveryServiceTest, TheRestOfEtcd2sKeysIsRefused) {
 TEST_F(DiscoveryServiceTest, UsersNeedTheirPermissionHereToo) {
   member_.EnableAuth();
   const auto ask = [this](const std::string& token) {
-    const net::Headers headers =
-        token.empty() ? net::Headers() : net::Headers{{"Authorization", token}};
+    const http::Headers headers =
+        token.empty() ? http::Headers() : http::Headers{{"Authorization", token}};
     return Begin("PUT", "/v2/keys/discovery/t/1f", "value=1", headers)->Told();
   };
   const std::string refusal =
@@ -200,4 +200,4 @@ TEST_F(DiscoveryServiceTest, WithoutALeaderTheClientShallTryAgain) {
 }
 
 }  // namespace
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

@@ -1,11 +1,11 @@
 // Forms as curl and Go's clients send them.
-#include "etcd2/form.h"
+#include "server/etcd2/form.h"
 
 #include <gmock/gmock.h>
 
 #include <string_view>
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 namespace {
 
 Form FormOf(std::string_view text) {
@@ -53,4 +53,4 @@ TEST(FormTest, BooleansAndNumbersAreGos) {
 }
 
 }  // namespace
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

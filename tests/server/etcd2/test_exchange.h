@@ -8,17 +8,17 @@
 #include <string_view>
 #include <utility>
 
-#include "fuzz/pipe.h"
-#include "net/event_loop.h"
-#include "net/http_server.h"
+#include "foundation/http/http_server.h"
+#include "foundation/net/event_loop.h"
+#include "tests/fuzz/pipe.h"
 
-namespace quorate::etcd2 {
+namespace quorate::server::etcd2 {
 
-class TestExchange final : public net::HttpExchange {
+class TestExchange final : public http::HttpExchange {
  public:
-  explicit TestExchange(net::HttpRequest request) : request_(std::move(request)) {}
+  explicit TestExchange(http::HttpRequest request) : request_(std::move(request)) {}
 
-  const net::HttpRequest& request() const override { return request_; }
+  const http::HttpRequest& request() const override { return request_; }
   const net::Connection& connection() const override { return *connection_; }
   net::EventLoop& loop() override { return loop_; }
   void ReadBody(std::size_t /*bytes_max*/, std::function<void(Result<std::string>)> done) override {
@@ -27,11 +27,11 @@ class TestExchange final : public net::HttpExchange {
   void StreamBody(std::function<bool(std::string_view)> /*data*/,
                   std::function<void(Status)> /*done*/) override {}
   void ResumeBody() override {}
-  void Respond(net::HttpResponse response) override {
+  void Respond(http::HttpResponse response) override {
     answer = std::move(response);
     on_cancel_ = nullptr;
   }
-  void StartResponse(int /*status*/, net::Headers /*headers*/) override {}
+  void StartResponse(int /*status*/, http::Headers /*headers*/) override {}
   void Send(std::string /*bytes*/) override {}
   void Finish() override {}
   void Abort() override {}
@@ -48,13 +48,13 @@ class TestExchange final : public net::HttpExchange {
     return answer ? std::to_string(answer->status) + " " + answer->body : "waits";
   }
 
-  std::optional<net::HttpResponse> answer;
+  std::optional<http::HttpResponse> answer;
 
  private:
-  const net::HttpRequest request_;
+  const http::HttpRequest request_;
   net::EventLoop loop_{"test"};  // has no thread
   const std::shared_ptr<fuzz::Pipe> connection_ = std::make_shared<fuzz::Pipe>(loop_);
   std::function<void()> on_cancel_;
 };
 
-}  // namespace quorate::etcd2
+}  // namespace quorate::server::etcd2

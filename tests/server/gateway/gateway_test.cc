@@ -1,18 +1,18 @@
 // The gateway over HTTP, in front of handlers that show what they are given.
-#include "gateway/gateway.h"
+#include "server/gateway/gateway.h"
 
 #include <atomic>
 #include <string>
 #include <utility>
 
 #include "proto/rpc.pb.h"
-#include "server/rpc/harness.h"
-#include "support/wait.h"
+#include "tests/server/rpc/harness.h"
+#include "tests/support/wait.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
-using net::HttpResponse;
+using http::HttpResponse;
 
 class GatewayTest : public testing::Test {
  protected:
@@ -21,7 +21,7 @@ class GatewayTest : public testing::Test {
     harness_ = std::make_unique<rpc::RpcHarness>(server, router_);
   }
 
-  HttpResponse Ask(const std::string& path, std::string body, net::Headers headers = {},
+  HttpResponse Ask(const std::string& path, std::string body, http::Headers headers = {},
                    const std::string& method = "POST") {
     std::promise<Result<HttpResponse>> promise;
     client_.Fetch(harness_->listener->local(), {method, path, std::move(headers), std::move(body)},
@@ -32,7 +32,7 @@ class GatewayTest : public testing::Test {
     return response.ok() ? std::move(*response) : HttpResponse{};
   }
   // "200 {...}".
-  std::string Told(const std::string& path, std::string body, net::Headers headers = {},
+  std::string Told(const std::string& path, std::string body, http::Headers headers = {},
                    const std::string& method = "POST") {
     const HttpResponse response = Ask(path, std::move(body), std::move(headers), method);
     return std::to_string(response.status) + " " + response.body;
@@ -41,7 +41,7 @@ class GatewayTest : public testing::Test {
   const std::shared_ptr<rpc::Router> router_ = std::make_shared<rpc::Router>();
   std::unique_ptr<rpc::RpcHarness> harness_;
   net::RunningLoop loop_{"client"};
-  net::HttpClient client_{loop_.loop, {}};
+  http::HttpClient client_{loop_.loop, {}};
 };
 
 // Answers with the key, and with the metadata of this name as the value.
@@ -146,8 +146,8 @@ TEST_F(GatewayTest, ClientsWhoseCertificateWouldNameAUserAreRefused) {
   options.certificates_name_users = [&names_users] { return names_users.load(); };
   Register(*router_, *router_, options);
   const net::Certificates files;
-  const rpc::RpcHarness harness({}, router_, net::TlsServer::Make(files.MutualServer()).value());
-  net::HttpClient client(loop_.loop, {.tls = net::TlsClient::Make(files.Client(true)).value()});
+  const rpc::RpcHarness harness({}, router_, tls::TlsServer::Make(files.MutualServer()).value());
+  http::HttpClient client(loop_.loop, {.tls = tls::TlsClient::Make(files.Client(true)).value()});
   const auto status = [&] {
     std::promise<Result<HttpResponse>> promise;
     client.Fetch(harness.listener->local(), {"POST", "/v3/kv/put", {}, "{}"},
@@ -231,4 +231,4 @@ TEST_F(GatewayTest, AStreamWaitsForItsHandlerAndEndsWithItsClient) {
 }
 
 }  // namespace
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

@@ -1,5 +1,5 @@
 // Values cut from a body, and the errors in the words of Go's decoder.
-#include "gateway/json_values.h"
+#include "server/gateway/json_values.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <utility>
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 // All values, each followed by ";", then the error.
@@ -76,4 +76,4 @@ TEST(JsonValuesTest, LongOrDeepOnesAreRefused) {
 }
 
 }  // namespace
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

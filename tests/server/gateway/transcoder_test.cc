@@ -1,5 +1,5 @@
 // Messages as etcd's gateway writes and reads them.
-#include "gateway/transcoder.h"
+#include "server/gateway/transcoder.h"
 
 #include <google/protobuf/util/message_differencer.h>
 #include <gtest/gtest.h>
@@ -11,7 +11,7 @@
 #include "proto/lock.pb.h"
 #include "proto/rpc.pb.h"
 
-namespace quorate::gateway {
+namespace quorate::server::gateway {
 namespace {
 
 using google::protobuf::Descriptor;
@@ -246,4 +246,4 @@ TEST(TranscoderTest, EveryMessageOfEveryServiceSurvivesJson) {
 }
 
 }  // namespace
-}  // namespace quorate::gateway
+}  // namespace quorate::server::gateway

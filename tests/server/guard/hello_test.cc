@@ -1,10 +1,10 @@
-#include "guard/hello.h"
+#include "server/guard/hello.h"
 
 #include <gmock/gmock.h>
 
-#include "sim/disk.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using testing::HasSubstr;
@@ -24,33 +24,33 @@ AskHello Answering(std::map<std::string, Result<std::string>> answers) {
 
 TEST(SayHelloTest, OneContradictionIsEnough) {
   const HelloResult result =
-      SayHello(kClaim, kOthers, std::chrono::seconds(5),
-               Answering({{"http://b", ToJson(Known{})},
-                          {"http://c", ToJson(Known{1, 0xbb, LogIndex{101}, Term{3}})}}));
+      SendHello(kClaim, kOthers, std::chrono::seconds(5),
+                Answering({{"http://b", ToJson(MemberRecord{})},
+                           {"http://c", ToJson(MemberRecord{1, 0xbb, LogIndex{101}, Term{3}})}}));
   ASSERT_TRUE(result.ending);
-  EXPECT_EQ(result.ending->code, ExitCode::kWentBack);
+  EXPECT_EQ(result.ending->code, ExitCode::kDataRolledBack);
   EXPECT_THAT(result.ending->message, HasSubstr("add it anew with an empty data directory"));
   EXPECT_EQ(result.unknown, 0U);
 }
 
 TEST(SayHelloTest, WhoSaysNothingIsCountedAndHoldsNothingUp) {
-  const HelloResult silent = SayHello(kClaim, kOthers, std::chrono::milliseconds(1),
-                                      Answering({{"http://b", ToJson(Known{})}}));
+  const HelloResult silent = SendHello(kClaim, kOthers, std::chrono::milliseconds(1),
+                                       Answering({{"http://b", ToJson(MemberRecord{})}}));
   EXPECT_FALSE(silent.ending);
   EXPECT_EQ(silent.unknown, 1U);
   const HelloResult etcd =
-      SayHello(kClaim, kOthers, std::chrono::seconds(5),
-               Answering({{"http://b", Error{Code::kNotFound, "404 page not found"}},
-                          {"http://c", std::string("what?")}}));
+      SendHello(kClaim, kOthers, std::chrono::seconds(5),
+                Answering({{"http://b", Error{Code::kNotFound, "404 page not found"}},
+                           {"http://c", std::string("what?")}}));
   EXPECT_FALSE(etcd.ending);
   EXPECT_EQ(etcd.unknown, 2U);
-  EXPECT_EQ(SayHello(kClaim, {}, std::chrono::seconds(5), Answering({})).unknown, 0U);
+  EXPECT_EQ(SendHello(kClaim, {}, std::chrono::seconds(5), Answering({})).unknown, 0U);
 }
 
 TEST(BeginLifeTest, NobodyHearsOfALifeThatIsNotOnDiskAndAVerdictIsWrittenDown) {
   sim::Disk disk(1);
   ASSERT_TRUE(disk.MakeDirectories("/m").ok());
-  const auto reopened = [&] { return Recollection::Open(disk, "/m/r.json").value(); };
+  const auto reopened = [&] { return IncarnationLog::Open(disk, "/m/r.json").value(); };
   node::RaftStatus status;
   status.self = MemberId{1};
   status.durable = LogIndex{100};
@@ -59,18 +59,18 @@ TEST(BeginLifeTest, NobodyHearsOfALifeThatIsNotOnDiskAndAVerdictIsWrittenDown) {
   const AskHello ask = [&](const auto&, const std::string& claim, const auto& done) {
     asked = true;
     EXPECT_EQ(reopened()->incarnation(), ParseClaim(claim)->incarnation);
-    done(ToJson(Known{1, 0xbb, LogIndex{101}, Term{3}}));
+    done(ToJson(MemberRecord{1, 0xbb, LogIndex{101}, Term{3}}));
   };
-  const auto recollection = reopened();
+  const auto incarnation_log = reopened();
   disk.Inject({.operation = sim::Operation::kSync});
   const auto begin = [&] {
-    return BeginLife(*recollection, 7, status, kOthers, std::chrono::seconds(5), ask);
+    return BeginIncarnation(*incarnation_log, 7, status, kOthers, std::chrono::seconds(5), ask);
   };
   EXPECT_FALSE(begin().ok());
   EXPECT_FALSE(asked);
   const auto result = begin();
   ASSERT_TRUE(result.ok() && result->ending);
-  EXPECT_EQ(reopened()->verdict()->code, ExitCode::kWentBack);
+  EXPECT_EQ(reopened()->verdict()->code, ExitCode::kDataRolledBack);
 }
 
 class AnswerHelloTest : public testing::Test {
@@ -80,12 +80,15 @@ class AnswerHelloTest : public testing::Test {
     roster_.members[MemberId{1}] = {};
   }
 
-  Known Ask(const Claim& claim) {
-    return ParseKnown(AnswerHello(*recollection_, status_, roster_, ToJson(claim)).value()).value();
+  MemberRecord Ask(const Claim& claim) {
+    return ParseMemberRecord(
+               AnswerHello(*incarnation_log_, status_, roster_, ToJson(claim)).value())
+        .value();
   }
 
   sim::Disk disk_{1};
-  std::unique_ptr<Recollection> recollection_ = Recollection::Open(disk_, "/m/r.json").value();
+  std::unique_ptr<IncarnationLog> incarnation_log_ =
+      IncarnationLog::Open(disk_, "/m/r.json").value();
   node::RaftStatus status_;
   membership::Roster roster_;
 };
@@ -95,9 +98,9 @@ TEST_F(AnswerHelloTest, ALeaderTellsWhatWasAcknowledgedAndCommitted) {
   status_.term = Term{9};
   status_.committed = LogIndex{90};
   status_.progress = {{MemberId{1}, LogIndex{120}, true, false}, {MemberId{4}, LogIndex{0}}};
-  EXPECT_EQ(Ask(kClaim), (Known{0, 0, LogIndex{90}, Term{9}}))
+  EXPECT_EQ(Ask(kClaim), (MemberRecord{0, 0, LogIndex{90}, Term{9}}))
       << "an entry that is not committed may be replaced by another leader's";
-  EXPECT_EQ(recollection_->Of(MemberId{4}), Known{}) << "it has not spoken in this term";
+  EXPECT_EQ(incarnation_log_->Of(MemberId{4}), MemberRecord{}) << "it has not spoken in this term";
 }
 
 // A leader was told what the others acknowledged, but nobody what the leader had, until five
@@ -107,27 +110,28 @@ TEST_F(AnswerHelloTest, AFollowerTellsWhatItsLeaderSaidOfItsOwnDisk) {
   status_.term = Term{10};
   status_.committed = LogIndex{100};
   status_.leader_report = {MemberId{1}, Term{9}, LogIndex{90}};
-  EXPECT_EQ(Ask(kClaim), (Known{0, 0, LogIndex{90}, Term{9}}));
+  EXPECT_EQ(Ask(kClaim), (MemberRecord{0, 0, LogIndex{90}, Term{9}}));
   status_.leader_report.durable = LogIndex{120};
   EXPECT_EQ(Ask(kClaim).index, LogIndex{100}) << "a word alone is no proof that it was committed";
 }
 
 TEST_F(AnswerHelloTest, ALifeIsRememberedUnlessItContradicts) {
-  EXPECT_EQ(Ask(kClaim), Known{});
-  EXPECT_EQ(recollection_->Of(MemberId{1}).incarnation, 2U);
+  EXPECT_EQ(Ask(kClaim), MemberRecord{});
+  EXPECT_EQ(incarnation_log_->Of(MemberId{1}).incarnation, 2U);
   Claim copy = kClaim;
   copy.nonce = 0xbb;
-  EXPECT_NE(WhyWentBack(copy, Ask(copy)), "") << "a second process with a copy of the directory";
-  EXPECT_EQ(recollection_->Of(MemberId{1}).nonce, 0xaaU);
-  EXPECT_EQ(WhyWentBack(kClaim, Ask(kClaim)), "") << "the first one asked again";
+  EXPECT_NE(DescribeRollback(copy, Ask(copy)), "")
+      << "a second process with a copy of the directory";
+  EXPECT_EQ(incarnation_log_->Of(MemberId{1}).nonce, 0xaaU);
+  EXPECT_EQ(DescribeRollback(kClaim, Ask(kClaim)), "") << "the first one asked again";
 }
 
 TEST_F(AnswerHelloTest, WhoIsNoMemberLeavesNoTrace) {
   Claim stranger = kClaim;
   stranger.member = MemberId{99};
-  EXPECT_EQ(Ask(stranger), Known{});
-  EXPECT_EQ(recollection_->Of(MemberId{99}), Known{});
+  EXPECT_EQ(Ask(stranger), MemberRecord{});
+  EXPECT_EQ(incarnation_log_->Of(MemberId{99}), MemberRecord{});
 }
 
 }  // namespace
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

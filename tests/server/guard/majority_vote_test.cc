@@ -1,8 +1,8 @@
-#include "guard/majority_vote.h"
+#include "server/guard/majority_vote.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using Kind = MajorityVote::Kind;
@@ -42,4 +42,4 @@ TEST(MajorityVoteTest, ALearnerIsJudgedButDoesNotVote) {
 }
 
 }  // namespace
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -1,13 +1,13 @@
-#include "guard/ownership.h"
+#include "server/guard/ownership.h"
 
 #include <gmock/gmock.h>
 
-#include "apply/request.h"
 #include "proto/membership.pb.h"
-#include "sim/disk.h"
-#include "wire/raftpb.h"
+#include "server/apply/request.h"
+#include "server/wire/raftpb.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 using testing::HasSubstr;
@@ -91,15 +91,17 @@ TEST(OwnershipTest, TheOnlyVoterMustKnowEverybodyWhoCalls) {
   node::RaftStatus status;
   status.self = MemberId{1};
   status.applied = status.durable = LogIndex{9};
-  EXPECT_EQ(JudgeCaller(roster, status, MemberId{4}), Caller::kForgotten);
-  EXPECT_EQ(JudgeCaller(roster, status, MemberId{2}), Caller::kNew) << "known, connections follow";
-  EXPECT_EQ(JudgeCaller(roster, status, MemberId{3}), Caller::kNew) << "refused as removed";
+  EXPECT_EQ(ClassifyCaller(roster, status, MemberId{4}), Caller::kForgotten);
+  EXPECT_EQ(ClassifyCaller(roster, status, MemberId{2}), Caller::kNew)
+      << "known, connections follow";
+  EXPECT_EQ(ClassifyCaller(roster, status, MemberId{3}), Caller::kNew) << "refused as removed";
   status.applied = LogIndex{8};
-  EXPECT_EQ(JudgeCaller(roster, status, MemberId{4}), Caller::kUnclear) << "its log may say more";
+  EXPECT_EQ(ClassifyCaller(roster, status, MemberId{4}), Caller::kUnclear)
+      << "its log may say more";
   roster.members[MemberId{5}].name = "b";
-  EXPECT_EQ(JudgeCaller(roster, status, MemberId{4}), Caller::kNew) << "the others may know it";
-  EXPECT_EQ(ForgottenMember(MemberId{1}, MemberId{4}).code, ExitCode::kWentBack);
+  EXPECT_EQ(ClassifyCaller(roster, status, MemberId{4}), Caller::kNew) << "the others may know it";
+  EXPECT_EQ(ForgottenMember(MemberId{1}, MemberId{4}).code, ExitCode::kDataRolledBack);
 }
 
 }  // namespace
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

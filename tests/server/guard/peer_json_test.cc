@@ -1,8 +1,8 @@
-#include "guard/peer_json.h"
+#include "server/guard/peer_json.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::guard {
+namespace quorate::server::guard {
 namespace {
 
 // Each of these ended the process: the first by running out of stack, the others by an exception
@@ -11,33 +11,34 @@ TEST(PeerJsonTest, WhatNobodySaysIsRefusedNotFatal) {
   std::string deep = R"({"acknowledged":)";
   for (int i = 0; i < 100'000; ++i) deep += R"({"a":)";
   deep += "1" + std::string(100'001, '}');
-  EXPECT_EQ(ParseStateQuestion(deep).error().message, "error unmarshalling request");
-  EXPECT_FALSE(ParseHashKvQuestion(deep).ok());
+  EXPECT_EQ(ParseStateRequest(deep).error().message, "error unmarshalling request");
+  EXPECT_FALSE(ParseHashKvRequest(deep).ok());
   EXPECT_FALSE(ParseClaim(deep).ok());
-  EXPECT_FALSE(ParseHashKvQuestion(R"({"revision":"1"})").ok());
+  EXPECT_FALSE(ParseHashKvRequest(R"({"revision":"1"})").ok());
   EXPECT_FALSE(ParseHashKvAnswer(R"({"hash":1,"compact_revision":"x"})").ok());
   EXPECT_FALSE(ParseStateAnswer(R"({"applied":"x","windows":{}})").ok());
   EXPECT_FALSE(ParseStateAnswer(R"({"applied":1,"windows":5})").ok());
-  EXPECT_FALSE(ParseStateQuestion(R"({"acknowledged":{"1":{"index":[]}}})").ok());
-  EXPECT_FALSE(ParseAccusation(R"({"at":1.5})").ok());
-  EXPECT_FALSE(ParseAccusation(R"({"at":1,"kind":5})")->hash_kv);
+  EXPECT_FALSE(ParseStateRequest(R"({"acknowledged":{"1":{"index":[]}}})").ok());
+  EXPECT_FALSE(ParseDivergenceVerdict(R"({"at":1.5})").ok());
+  EXPECT_FALSE(ParseDivergenceVerdict(R"({"at":1,"kind":5})")->hash_kv);
 }
 
 TEST(PeerJsonTest, ReadsWhatIsSaid) {
-  EXPECT_EQ(*ParseHashKvQuestion(R"({"revision":7})"), Revision{7});
-  EXPECT_EQ(*ParseHashKvQuestion("{}"), Revision{0});
+  EXPECT_EQ(*ParseHashKvRequest(R"({"revision":7})"), Revision{7});
+  EXPECT_EQ(*ParseHashKvRequest("{}"), Revision{0});
   const auto hash = ParseHashKvAnswer(R"({"hash":5,"compact_revision":2,"hash_revision":3})");
   EXPECT_EQ(hash->hash, 5U);
   EXPECT_EQ(hash->compact_revision, 2);
   EXPECT_EQ(hash->hash_revision, 3);
-  const auto told = ParseStateQuestion(
+  const auto told = ParseStateRequest(
       R"({"from":"1","acknowledged":{"a1":{"index":9,"term":2},"none":{},"b":4}})");
   ASSERT_EQ(told->size(), 1U);
-  EXPECT_EQ(told->at(MemberId{0xa1}), (Known{.index = LogIndex{9}, .term = Term{2}}));
+  EXPECT_EQ(told->at(MemberId{0xa1}), (MemberRecord{.index = LogIndex{9}, .term = Term{2}}));
   const auto state = ParseStateAnswer(R"({"applied":90,"windows":{"64":"ff","x":"1","128":7}})");
   EXPECT_EQ(state->applied, LogIndex{90});
   EXPECT_EQ(state->windows, (std::map<LogIndex, std::uint64_t>{{LogIndex{64}, 0xff}}));
-  const auto blamed = ParseAccusation(R"({"at":64,"kind":"hashKV","hash":"a","majority":"b"})");
+  const auto blamed =
+      ParseDivergenceVerdict(R"({"at":64,"kind":"hashKV","hash":"a","majority":"b"})");
   EXPECT_EQ(blamed->at, 64);
   EXPECT_TRUE(blamed->hash_kv);
   EXPECT_EQ(blamed->hash, 0xaU);
@@ -45,4 +46,4 @@ TEST(PeerJsonTest, ReadsWhatIsSaid) {
 }
 
 }  // namespace
-}  // namespace quorate::guard
+}  // namespace quorate::server::guard

@@ -1,11 +1,11 @@
-#include "lease/lessor.h"
+#include "server/lease/lessor.h"
 
 #include <gmock/gmock.h>
 
-#include "sim/clock.h"
-#include "storage/memory_backend.h"
+#include "server/storage/memory_backend.h"
+#include "tests/sim/clock.h"
 
-namespace quorate::lease {
+namespace quorate::server::lease {
 namespace {
 
 using std::chrono::seconds;
@@ -150,4 +150,4 @@ TEST_F(LessorTest, ANewLeaderSpreadsManyThatEndAtOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::lease
+}  // namespace quorate::server::lease

@@ -1,10 +1,10 @@
-#include "membership/cluster.h"
+#include "server/membership/cluster.h"
 
 #include <gtest/gtest.h>
 
-#include "storage/memory_backend.h"
+#include "server/storage/memory_backend.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 using raft::ConfChange;
@@ -119,4 +119,4 @@ TEST_F(ClusterTest, ComesBackFromItsRows) {
 }
 
 }  // namespace
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

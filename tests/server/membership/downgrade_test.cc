@@ -1,10 +1,10 @@
-#include "membership/downgrade.h"
+#include "server/membership/downgrade.h"
 
 #include <gtest/gtest.h>
 
-#include "storage/memory_backend.h"
+#include "server/storage/memory_backend.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 std::string Target(std::string_view text) {
@@ -113,4 +113,4 @@ TEST(AnnouncedVersionTest, IsNeverBelowTheClusterVersion) {
 }
 
 }  // namespace
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

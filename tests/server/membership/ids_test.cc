@@ -1,12 +1,12 @@
-#include "membership/ids.h"
+#include "server/membership/ids.h"
 
 #include <gmock/gmock.h>
 
-#include "base/bytes.h"
-#include "membership/initial_cluster.h"
-#include "membership/version.h"
+#include "foundation/base/bytes.h"
+#include "server/membership/initial_cluster.h"
+#include "server/membership/version.h"
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 TEST(IdsTest, MatchesEtcdForASingleMember) {
@@ -40,4 +40,4 @@ TEST(VersionTest, ParsesReleasesAndRefusesGarbage) {
 }
 
 }  // namespace
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

@@ -1,8 +1,8 @@
-#include "membership/initial_cluster.h"
+#include "server/membership/initial_cluster.h"
 
 #include <gmock/gmock.h>
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 constexpr const char* kText = "a=http://1.1.1.1:2380,b=http://2.2.2.2:2380";
@@ -110,4 +110,4 @@ TEST(InitialClusterTest, JoiningTakesTheRunningClustersIds) {
 }
 
 }  // namespace
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

@@ -1,8 +1,8 @@
-#include "membership/member.h"
+#include "server/membership/member.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 TEST(MemberTest, JsonIsEtcdsByteForByte) {
@@ -50,4 +50,4 @@ TEST(MemberTest, GarbageIsAnError) {
 }
 
 }  // namespace
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

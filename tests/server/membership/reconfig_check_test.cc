@@ -1,8 +1,8 @@
-#include "membership/reconfig_check.h"
+#include "server/membership/reconfig_check.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::membership {
+namespace quorate::server::membership {
 namespace {
 
 // started: one letter a member, upper case voters that have started, lower case voters that have
@@ -62,4 +62,4 @@ TEST(ReconfigCheckTest, PromoteCountsTheLearnerAsStarted) {
 }
 
 }  // namespace
-}  // namespace quorate::membership
+}  // namespace quorate::server::membership

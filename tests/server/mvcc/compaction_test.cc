@@ -1,7 +1,7 @@
-#include "base/crc32c.h"
-#include "fixture.h"
+#include "foundation/base/crc32c.h"
+#include "tests/server/mvcc/fixture.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 std::size_t Rows(const storage::Backend& backend) {
@@ -150,4 +150,4 @@ TEST_F(StoreTest, TheHashIsTheSameBeforeAndAfterTheSpaceIsTaken) {
 }
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

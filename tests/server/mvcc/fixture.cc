@@ -1,8 +1,8 @@
-#include "fixture.h"
+#include "tests/server/mvcc/fixture.h"
 
-#include "base/check.h"
+#include "foundation/base/check.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 void FakeLeases::Attach(LeaseId lease, std::string_view key) {
   CHECK(known.contains(lease));
@@ -117,4 +117,4 @@ std::string StoreTest::Range(std::string_view key, std::string_view range_end,
   return Range(query);
 }
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -9,11 +9,11 @@
 #include <string>
 #include <vector>
 
-#include "mvcc/store.h"
 #include "proto/rpc.pb.h"
-#include "storage/memory_backend.h"
+#include "server/mvcc/store.h"
+#include "server/storage/memory_backend.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 
 class FakeLeases final : public LeaseBook {
  public:
@@ -65,4 +65,4 @@ inline constexpr std::string_view kAll("\0", 1);
 
 std::string Text(const etcdserverpb::RangeResponse& response);
 
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,14 +1,14 @@
 // The index checkpoint: whatever a crash leaves, the index that a restart loads is the one that the
 // whole history would give.
-#include "mvcc/index_checkpoint.h"
+#include "server/mvcc/index_checkpoint.h"
 
 #include <random>
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "fixture.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/crc32c.h"
+#include "tests/server/mvcc/fixture.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 using storage::Backend;
@@ -362,4 +362,4 @@ TEST_P(IndexCheckpointPropertyTest, EqualsTheWholeHistoryAfterAnyCrash) {
 INSTANTIATE_TEST_SUITE_P(Seeds, IndexCheckpointPropertyTest, testing::Range(1U, 21U));
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

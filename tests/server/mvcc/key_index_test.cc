@@ -1,10 +1,10 @@
-#include "mvcc/key_index.h"
+#include "server/mvcc/key_index.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 RevisionId At(std::int64_t main, std::int64_t sub = 0) {
@@ -134,4 +134,4 @@ TEST(KeyIndexTest, GivesItsMemoryBack) {
 }
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,11 +1,11 @@
-#include "mvcc/key_tree.h"
+#include "server/mvcc/key_tree.h"
 
 #include <gtest/gtest.h>
 
 #include <map>
 #include <random>
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 // A tree beside a plain map; every check compares the two.
@@ -96,4 +96,4 @@ TEST_F(KeyTreeTest, AgreesWithAMapThroughRandomChanges) {
 }
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -1,13 +1,13 @@
-#include "mvcc/record.h"
+#include "server/mvcc/record.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 
-#include "mvcc/revision_id.h"
 #include "proto/mvcc.pb.h"
+#include "server/mvcc/revision_id.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 mvccpb::KeyValue Proto(const Record& record) {
@@ -86,4 +86,4 @@ TEST(RowNameTest, NumbersThatNoRevisionHasAreNone) {
 }
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <random>
 
-#include "fixture.h"
+#include "tests/server/mvcc/fixture.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 using etcdserverpb::RangeRequest;
@@ -209,4 +209,4 @@ TEST_P(StorePropertyTest, AnswersAsTheTwinDoes) {
 INSTANTIATE_TEST_SUITE_P(Seeds, StorePropertyTest, testing::Range(1U, 9U));
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

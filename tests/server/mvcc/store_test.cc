@@ -1,8 +1,8 @@
 #include <gmock/gmock.h>
 
-#include "fixture.h"
+#include "tests/server/mvcc/fixture.h"
 
-namespace quorate::mvcc {
+namespace quorate::server::mvcc {
 namespace {
 
 using testing::ElementsAre;
@@ -186,4 +186,4 @@ TEST_F(StoreTest, ADamagedRowStopsTheOpening) {
 }
 
 }  // namespace
-}  // namespace quorate::mvcc
+}  // namespace quorate::server::mvcc

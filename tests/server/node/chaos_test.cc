@@ -9,15 +9,15 @@
 #include <string>
 #include <vector>
 
-#include "server/node/members.h"
+#include "tests/server/node/members.h"
 
 namespace quorate::test {
 namespace {
 
 using std::chrono::milliseconds;
 
-node::Options SmallSnapshots() {
-  node::Options options;
+server::node::Options SmallSnapshots() {
+  server::node::Options options;
   options.snapshot_count = 25;
   options.catch_up_entries = 10;
   return options;
@@ -116,7 +116,7 @@ class Chaos {
   void Read(std::uint64_t id) {
     if (!members_.at(id).driver) return;
     const std::size_t before = answered_.size();
-    members_.driver(id).Read(node::Consistency::kLinearizable,
+    members_.driver(id).Read(server::node::Consistency::kLinearizable,
                              [this, id, before](const Status& status) {
                                if (status.ok()) CheckRead(id, before);
                              });

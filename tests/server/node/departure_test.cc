@@ -1,11 +1,11 @@
 // How long a member stays that hands over leadership, stops, or was removed.
-#include "node/departure.h"
+#include "server/node/departure.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 using std::chrono::seconds;
@@ -73,4 +73,4 @@ TEST_F(DepartureTest, ARemovedMemberStaysToTellTheOthers) {
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -5,8 +5,8 @@
 #include <string>
 #include <utility>
 
-#include "node/driver.h"
-#include "server/node/members.h"
+#include "server/node/driver.h"
+#include "tests/server/node/members.h"
 
 namespace quorate::test {
 namespace {
@@ -18,7 +18,7 @@ TEST(DriverTest, ALearnerJoinsByTheLogAndIsPromoted) {
   const std::uint64_t leader = members.Elect();
   members.Propose(leader, "a");
   members.Settle();
-  const auto added = members.Change(leader, raft::ConfChangeType::kAddLearnerNode, 4);
+  const auto added = members.Change(leader, server::raft::ConfChangeType::kAddLearnerNode, 4);
   members.Settle();
   ASSERT_TRUE(added->has_value());
   EXPECT_TRUE((*added)->ok());
@@ -27,7 +27,7 @@ TEST(DriverTest, ALearnerJoinsByTheLogAndIsPromoted) {
   members.Pass(milliseconds(500));
   EXPECT_TRUE(members.driver(4).is_learner());
   EXPECT_EQ(members.texts(4), members.texts(leader));
-  const auto promoted = members.Change(leader, raft::ConfChangeType::kAddNode, 4);
+  const auto promoted = members.Change(leader, server::raft::ConfChangeType::kAddNode, 4);
   members.Settle();
   EXPECT_TRUE(promoted->has_value() && (*promoted)->ok());
   EXPECT_FALSE(members.driver(4).is_learner());
@@ -36,7 +36,7 @@ TEST(DriverTest, ALearnerJoinsByTheLogAndIsPromoted) {
 TEST(DriverTest, ARefusedChangeIsAnsweredAndLeavesTheConfiguration) {
   Members members(3);
   const std::uint64_t leader = members.Elect();
-  const auto done = members.Change(leader, raft::ConfChangeType::kRemoveNode, 3, "refuse");
+  const auto done = members.Change(leader, server::raft::ConfChangeType::kRemoveNode, 3, "refuse");
   members.Settle();
   ASSERT_TRUE(done->has_value());
   EXPECT_EQ((*done)->error().message, "refused");
@@ -47,9 +47,9 @@ TEST(DriverTest, ARemovedMemberStopsWithItsTypedExit) {
   Members members(3);
   const std::uint64_t leader = members.Elect();
   const std::uint64_t gone = Other(leader);
-  members.Change(leader, raft::ConfChangeType::kRemoveNode, gone);
+  members.Change(leader, server::raft::ConfChangeType::kRemoveNode, gone);
   members.Pass(milliseconds(3000));
-  EXPECT_EQ(members.at(gone).exit, node::Exit::kRemoved);
+  EXPECT_EQ(members.at(gone).exit, server::node::Exit::kRemoved);
   const auto answer = members.Propose(leader, "on");
   members.Settle();
   EXPECT_TRUE(answer->has_value() && (*answer)->ok());
@@ -58,12 +58,12 @@ TEST(DriverTest, ARemovedMemberStopsWithItsTypedExit) {
 TEST(DriverTest, ARemovedLeaderHandsOverBeforeItStops) {
   Members members(3);
   const std::uint64_t leader = members.Elect();
-  members.Change(leader, raft::ConfChangeType::kRemoveNode, leader);
+  members.Change(leader, server::raft::ConfChangeType::kRemoveNode, leader);
   members.Pass(milliseconds(600));
   EXPECT_NE(members.driver(Other(leader)).leader(), MemberId{leader});
   EXPECT_NE(members.driver(Other(leader)).leader(), MemberId{});
   members.Pass(milliseconds(2500));
-  EXPECT_EQ(members.at(leader).exit, node::Exit::kRemoved);
+  EXPECT_EQ(members.at(leader).exit, server::node::Exit::kRemoved);
 }
 
 struct TwoVoters : Members {
@@ -92,7 +92,7 @@ struct TwoVoters : Members {
 TEST(DriverTest, OfTwoVotersTheOneThatStaysLeadsAloneAfterAPowerLoss) {
   TwoVoters members;
   const auto [leader, stays] = members.leader_and_other;
-  members.Change(leader, raft::ConfChangeType::kRemoveNode, leader);
+  members.Change(leader, server::raft::ConfChangeType::kRemoveNode, leader);
   members.AwaitDurable(stays);
   members.at(stays).wal_held = true;
   members.Settle();
@@ -113,7 +113,7 @@ TEST(DriverTest, OfTwoVotersTheOneThatStaysLeadsAloneAfterAPowerLoss) {
 TEST(DriverTest, OfTwoVotersTheLeaderThatStaysLeadsAgainAfterAPowerLoss) {
   TwoVoters members;
   const auto [leader, removed] = members.leader_and_other;
-  members.Change(leader, raft::ConfChangeType::kRemoveNode, removed);
+  members.Change(leader, server::raft::ConfChangeType::kRemoveNode, removed);
   members.AwaitDurable(leader);
   members.at(leader).wal_held = true;
   const auto late = members.Propose(leader, "late");
@@ -131,7 +131,7 @@ TEST(DriverTest, OfTwoVotersTheLeaderThatStaysLeadsAgainAfterAPowerLoss) {
 TEST(DriverTest, OfTwoVotersTheRemovedOneStaysUntilTheOtherLeads) {
   TwoVoters members;
   const auto [leader, stays] = members.leader_and_other;
-  members.Change(leader, raft::ConfChangeType::kRemoveNode, leader);
+  members.Change(leader, server::raft::ConfChangeType::kRemoveNode, leader);
   const auto late = members.Propose(leader, "late");  // would make its log the longer one
   members.AwaitDurable(stays);
   members.Cut(stays);  // before it hears that it is committed
@@ -150,7 +150,7 @@ TEST(DriverTest, OfTwoVotersTheRemovedOneStaysUntilTheOtherLeads) {
 TEST(DriverTest, OfTwoVotersTheRemovedOneVotesForTheOtherEvenAfterARestart) {
   TwoVoters members;
   const auto [leader, stays] = members.leader_and_other;
-  members.Change(leader, raft::ConfChangeType::kRemoveNode, leader);
+  members.Change(leader, server::raft::ConfChangeType::kRemoveNode, leader);
   members.AwaitDurable(stays);
   members.Cut(stays);  // before it hears that it is committed
   members.Pass(milliseconds(1000));
@@ -172,14 +172,15 @@ TEST(DriverTest, AChangeThatNobodyCanReadIsNotProposed) {
   Members members(3);
   const std::uint64_t leader = members.Elect();
   const LogIndex before = members.driver(leader).core().last_index();
-  for (const auto type : {raft::EntryType::kConfChange, raft::EntryType::kConfChangeV2}) {
+  for (const auto type :
+       {server::raft::EntryType::kConfChange, server::raft::EntryType::kConfChangeV2}) {
     for (const std::uint64_t to : {leader, Third(leader)}) {
-      raft::Message message;
-      message.type = raft::MessageType::kProp;
+      server::raft::Message message;
+      message.type = server::raft::MessageType::kProp;
       message.from = MemberId{Other(leader)};
       message.to = MemberId{to};
-      message.entries.push_back({type, Term{}, LogIndex{}, raft::Payload("\x08\xff")});
-      std::vector<raft::Message> messages{message};
+      message.entries.push_back({type, Term{}, LogIndex{}, server::raft::Payload("\x08\xff")});
+      std::vector<server::raft::Message> messages{message};
       members.driver(to).Deliver(messages);
       members.Settle();
     }

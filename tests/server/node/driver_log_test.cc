@@ -4,9 +4,9 @@
 
 #include <string>
 
-#include "node/driver.h"
-#include "server/node/members.h"
-#include "wal/segment.h"
+#include "server/node/driver.h"
+#include "server/wal/segment.h"
+#include "tests/server/node/members.h"
 
 namespace quorate::test {
 namespace {
@@ -14,7 +14,7 @@ namespace {
 using std::chrono::milliseconds;
 
 TEST(DriverTest, TheLogIsMarkedReleasedAndForgottenAsItGrows) {
-  node::Options options;
+  server::node::Options options;
   options.snapshot_count = 50;
   options.catch_up_entries = 20;
   Members members(1, options);
@@ -25,7 +25,7 @@ TEST(DriverTest, TheLogIsMarkedReleasedAndForgottenAsItGrows) {
     if (i % 10 == 9) members.Pass(milliseconds(100));
   }
   EXPECT_GT(members.at(1).machine->flushes, 3);
-  const auto segments = wal::ListSegments(*members.at(1).disk, "/d/wal");
+  const auto segments = server::wal::ListSegments(*members.at(1).disk, "/d/wal");
   ASSERT_TRUE(segments.ok());
   EXPECT_LE(segments->size(), 4U);
   EXPECT_GT(segments->front().sequence, 0U);
@@ -37,7 +37,7 @@ TEST(DriverTest, TheLogIsMarkedReleasedAndForgottenAsItGrows) {
 
 // On a small volume the log alone kept the disk full, whatever was deleted from the store.
 TEST(DriverTest, OnANearlyFullDiskTheLogIsLetGoOfSoon) {
-  Members members(1, node::Options());
+  Members members(1, server::node::Options());
   members.Settle();
   for (int i = 0; i < 250; ++i) {
     members.Propose(1, std::string(200, 'x'));
@@ -48,14 +48,14 @@ TEST(DriverTest, OnANearlyFullDiskTheLogIsLetGoOfSoon) {
   members.at(1).machine->short_of_space = true;
   members.Pass(milliseconds(300));
   EXPECT_EQ(members.at(1).machine->flushes, 1);
-  const auto segments = wal::ListSegments(*members.at(1).disk, "/d/wal");
+  const auto segments = server::wal::ListSegments(*members.at(1).disk, "/d/wal");
   ASSERT_TRUE(segments.ok());
   EXPECT_GT(segments->front().sequence, 0U);
 }
 
 // A follower that misses a few entries is spared a snapshot.
 TEST(DriverTest, ASlowFollowerFindsTheEntriesKeptForIt) {
-  node::Options options;
+  server::node::Options options;
   options.snapshot_count = 10;
   options.catch_up_entries = 50;
   Members members(3, options);
@@ -80,7 +80,7 @@ TEST(DriverTest, ASlowFollowerFindsTheEntriesKeptForIt) {
 
 // Ten thousand requests of the largest size would fill any machine's memory.
 TEST(DriverTest, LargeEntriesAreForgottenBeforeTheyAreMany) {
-  node::Options options;
+  server::node::Options options;
   options.log_bytes_max = 20000;
   Members members(1, options);
   members.Settle();
@@ -99,7 +99,7 @@ TEST(DriverTest, LargeEntriesAreForgottenBeforeTheyAreMany) {
 }
 
 TEST(DriverTest, AMemberThatWasAwayTooLongIsSentASnapshot) {
-  node::Options options;
+  server::node::Options options;
   options.snapshot_count = 20;
   options.catch_up_entries = 5;
   Members members(3, options);
@@ -126,7 +126,7 @@ TEST(DriverTest, AMemberThatWasAwayTooLongIsSentASnapshot) {
 
 // Another one would be needed at once, and the next one again.
 TEST(DriverTest, TheLogBehindASnapshotOnItsWayIsKept) {
-  node::Options options;
+  server::node::Options options;
   options.snapshot_count = 20;
   options.catch_up_entries = 5;
   Members members(3, options);
@@ -156,8 +156,8 @@ TEST(DriverTest, TheLogBehindASnapshotOnItsWayIsKept) {
 class InstallationTest : public testing::Test {
  protected:
   InstallationTest() : members_(3, MakeOptions()), leader_(members_.Elect()) {}
-  static node::Options MakeOptions() {
-    node::Options options;
+  static server::node::Options MakeOptions() {
+    server::node::Options options;
     options.snapshot_count = 20;
     options.catch_up_entries = 5;
     return options;
@@ -212,7 +212,7 @@ TEST_F(InstallationTest, ASecondSnapshotIsInstalledAfterTheFirst) {
 // A slow link, a large store and many writes: the entries behind the snapshot were all kept until
 // it had arrived, however large they grew.
 TEST(DriverTest, TheLogInMemoryIsBoundedWhileASnapshotIsOnItsWay) {
-  node::Options options;
+  server::node::Options options;
   options.snapshot_count = 20;
   options.catch_up_entries = 5;
   options.log_bytes_max = 20000;

@@ -1,9 +1,9 @@
 // Proposals that never arrive: their clients hear of it long before the timeout.
 #include <gtest/gtest.h>
 
-#include "base/etcd_errors.h"
-#include "node/driver.h"
-#include "server/node/members.h"
+#include "foundation/base/etcd_errors.h"
+#include "server/node/driver.h"
+#include "tests/server/node/members.h"
 
 namespace quorate::test {
 namespace {

@@ -1,8 +1,8 @@
 // A disk that hangs: whoever leads, the cluster goes on while a majority can write.
 #include <gtest/gtest.h>
 
-#include "node/driver.h"
-#include "server/node/members.h"
+#include "server/node/driver.h"
+#include "tests/server/node/members.h"
 
 namespace quorate::test {
 namespace {

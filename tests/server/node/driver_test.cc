@@ -1,6 +1,6 @@
 // Three drivers in one thread, on simulated disks: proposals, reads, crashes, ends. What changes
 // the members is in driver_change_test.cc, what becomes of a growing log in driver_log_test.cc.
-#include "node/driver.h"
+#include "server/node/driver.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -8,13 +8,13 @@
 #include <algorithm>
 #include <string>
 
-#include "base/etcd_errors.h"
-#include "server/node/members.h"
+#include "foundation/base/etcd_errors.h"
+#include "tests/server/node/members.h"
 
 namespace quorate::test {
 namespace {
 
-using node::Consistency;
+using server::node::Consistency;
 using std::chrono::milliseconds;
 
 TEST(DriverTest, AClusterOfOneLeadsAtOnceAndAnswersWhatIsDurable) {
@@ -45,7 +45,7 @@ TEST(DriverTest, AClusterThatStartsTogetherElectsItsFirstLeaderWithinThreeHeartb
   Members early(3);
   // One until the founding entries are applied, two in which an older leader would be heard.
   EXPECT_LE(UntilTheFirstLeader(early), milliseconds(300));
-  node::Options patient;
+  server::node::Options patient;
   patient.first_election_early = false;
   Members late(3, patient);
   EXPECT_GE(UntilTheFirstLeader(late), milliseconds(1000));
@@ -65,7 +65,7 @@ TEST(DriverTest, NoElectionIsHastenedWhileAMajorityIsOutOfReach) {
   members.Pass(milliseconds(900));
   members.Join(2);
   EXPECT_EQ(members.driver(1).term(), Term{1});
-  EXPECT_EQ(members.driver(1).core().role(), raft::Role::kFollower);
+  EXPECT_EQ(members.driver(1).core().role(), server::raft::Role::kFollower);
   EXPECT_NE(members.Elect(), 0U);
 }
 
@@ -83,7 +83,7 @@ TEST(DriverTest, AProposalOnAnyMemberIsAppliedOnAllAndAnsweredWhereItWasMade) {
 
 // While its followers do not answer, a leader takes no more than its bound of uncommitted bytes.
 TEST(DriverTest, UncommittedBytesAreBoundedAndTheRestIsRefused) {
-  node::Options options;
+  server::node::Options options;
   options.uncommitted_bytes_max = 1000;
   Members members(3, options);
   const std::uint64_t leader = members.Elect();
@@ -105,7 +105,7 @@ TEST(DriverTest, UncommittedBytesAreBoundedAndTheRestIsRefused) {
 }
 
 TEST(DriverTest, AMemberThatAppliesTooSlowlyRefusesMore) {
-  node::Options options;
+  server::node::Options options;
   options.apply_gap_max = 2;
   Members members(1, options);
   members.Settle();
@@ -137,7 +137,7 @@ TEST(DriverTest, AMemberWhoseDiskWentBackEndsInsteadOfFollowing) {
   members.WipeLog(victim);
   members.Pass(std::chrono::milliseconds(300));
   ASSERT_TRUE(members.at(victim).exit);
-  EXPECT_EQ(*members.at(victim).exit, node::Exit::kWentBack);
+  EXPECT_EQ(*members.at(victim).exit, server::node::Exit::kDataRolledBack);
   EXPECT_THAT(members.at(victim).exit_text, testing::HasSubstr("went back in time"));
   EXPECT_FALSE(members.at(leader).exit);
 }
@@ -227,7 +227,7 @@ TEST(DriverTest, WhatIsCommittedIsToldAtOnceWhereSomebodyWaits) {
   members.Settle();
   const std::uint64_t leader = members.Elect();
   ProposeOneByOne(members, leader, 10);
-  const auto read = members.Read(Other(leader), node::Consistency::kLinearizable);
+  const auto read = members.Read(Other(leader), server::node::Consistency::kLinearizable);
   members.Settle();
   EXPECT_TRUE(*read);
   EXPECT_EQ(members.texts(Other(leader)).size(), 10U);
@@ -473,7 +473,8 @@ TEST(DriverTest, AStoppingLeaderWaitsTwoElectionTimeoutsAtMostForAnHeirThatHangs
   members.driver(leader).Stop([&] { stopped = true; });
   members.Settle();
   EXPECT_FALSE(stopped);
-  members.Pass(2 * node::Options().election_timeout + node::Options().heartbeat_interval);
+  members.Pass(2 * server::node::Options().election_timeout +
+               server::node::Options().heartbeat_interval);
   EXPECT_TRUE(stopped);
 }
 
@@ -483,7 +484,7 @@ TEST(DriverTest, AFailedSyncStopsTheMemberForGood) {
   members.at(1).disk->Inject({sim::Operation::kSync, "", Code::kDataLoss, 0, false});
   const auto answer = members.Propose(1, "a");
   members.Settle();
-  EXPECT_EQ(members.at(1).exit, node::Exit::kDataUnusable);
+  EXPECT_EQ(members.at(1).exit, server::node::Exit::kDataUnusable);
   ASSERT_TRUE(answer->has_value());
   EXPECT_FALSE((*answer)->ok());
   EXPECT_FALSE(members.driver(1).Turn(std::chrono::nanoseconds(0)));
@@ -498,7 +499,7 @@ TEST(DriverTest, RequestsThatArriveWithTheFailureOfTheLogAreAnswered) {
   std::vector<Members::Done> reads;
   while (!members.at(1).exit && answers.size() < 100) {
     answers.push_back(members.Propose(1, "a"));
-    reads.push_back(members.Read(1, node::Consistency::kLinearizable));
+    reads.push_back(members.Read(1, server::node::Consistency::kLinearizable));
     members.Round();
   }
   ASSERT_TRUE(members.at(1).exit);
@@ -512,7 +513,7 @@ TEST(DriverTest, AFullDiskHasAnExitOfItsOwn) {
   members.at(1).disk->Inject({sim::Operation::kSync, "", Code::kResourceExhausted, 0, false});
   members.Propose(1, "a");
   members.Settle();
-  EXPECT_EQ(members.at(1).exit, node::Exit::kDiskFull);
+  EXPECT_EQ(members.at(1).exit, server::node::Exit::kDiskFull);
   EXPECT_NE(members.at(1).exit_text.find("make room on the volume"), std::string::npos);
 }
 
@@ -521,7 +522,7 @@ TEST(DriverTest, AStateMachineThatCannotBeTrustedStopsTheMember) {
   members.Settle();
   members.Propose(1, "poison");
   members.Settle();
-  EXPECT_EQ(members.at(1).exit, node::Exit::kDataUnusable);
+  EXPECT_EQ(members.at(1).exit, server::node::Exit::kDataUnusable);
   EXPECT_NE(members.at(1).exit_text.find("poisoned"), std::string::npos);
 }
 
@@ -539,8 +540,8 @@ TEST(DriverTest, StatusTellsWhatTheOperatorNeeds) {
   const std::uint64_t leader = members.Elect();
   members.Propose(leader, "a");
   members.Pass(milliseconds(200));
-  const node::RaftStatus status = members.driver(leader).status();
-  EXPECT_EQ(status.role, raft::Role::kLeader);
+  const server::node::RaftStatus status = members.driver(leader).status();
+  EXPECT_EQ(status.role, server::raft::Role::kLeader);
   EXPECT_EQ(status.leader, MemberId{leader});
   EXPECT_EQ(status.applied, status.committed);
   ASSERT_EQ(status.progress.size(), 3U);

@@ -1,11 +1,11 @@
 // Which members campaign soon after their start, and when.
-#include "node/first_election.h"
+#include "server/node/first_election.h"
 
 #include <gtest/gtest.h>
 
 #include <vector>
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 using std::chrono::seconds;
@@ -71,4 +71,4 @@ TEST(FirstElectionTest, ALeaderThatIsHeardEndsTheWait) {
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -1,5 +1,5 @@
 // The log writer alone: what it reports, and when.
-#include "node/log_writer.h"
+#include "server/node/log_writer.h"
 
 #include <gtest/gtest.h>
 
@@ -7,11 +7,11 @@
 #include <optional>
 #include <string>
 
-#include "sim/disk.h"
-#include "wal/reader.h"
-#include "wal/segment.h"
+#include "server/wal/reader.h"
+#include "server/wal/segment.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 constexpr const char* kLog = "/d/wal";
@@ -155,4 +155,4 @@ TEST_F(LogWriterTest, NothingIsWrittenOnALoopThatDoesNotAllowIt) {
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

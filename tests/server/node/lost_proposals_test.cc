@@ -1,9 +1,9 @@
 // When the clients of forwarded proposals are told that these are lost.
-#include "node/lost_proposals.h"
+#include "server/node/lost_proposals.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 using std::chrono::seconds;
@@ -52,4 +52,4 @@ TEST_F(LostProposalsTest, ARequestFromTwoElectionTimeoutsBeforeTheLeaderMetAFail
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "node/state_machine.h"
+#include "foundation/base/bytes.h"
+#include "server/node/state_machine.h"
 
 namespace quorate::test {
 
@@ -23,7 +23,7 @@ inline std::string MakeRequest(std::uint64_t id, std::string_view text) {
 
 struct MachineState {
   LogIndex applied;
-  raft::ConfState conf_state;
+  server::raft::ConfState conf_state;
   std::vector<std::string> texts;
 
   std::string Encode() const {
@@ -42,7 +42,7 @@ struct MachineState {
   }
 };
 
-class MachineSnapshot final : public node::SnapshotSource {
+class MachineSnapshot final : public server::node::SnapshotSource {
  public:
   explicit MachineSnapshot(std::string data) : data_(std::move(data)) {}
   std::string data() const override { return data_; }
@@ -53,15 +53,15 @@ class MachineSnapshot final : public node::SnapshotSource {
   std::string data_;
 };
 
-class Machine final : public node::StateMachine {
+class Machine final : public server::node::StateMachine {
  public:
   Machine(MemberId self, MachineState start) : self_(self), state_(std::move(start)) {
     flushed_ = state_;
   }
 
-  node::Outcome Apply(const raft::Entry& entry) override {
+  server::node::Outcome Apply(const server::raft::Entry& entry) override {
     state_.applied = entry.index;
-    node::Outcome outcome;
+    server::node::Outcome outcome;
     if (entry.data.empty()) return outcome;
     outcome.request_id = ReadBigEndian64(entry.data.view());
     const std::string text(entry.data.view().substr(8));
@@ -72,20 +72,21 @@ class Machine final : public node::StateMachine {
     uncommitted_ = true;
     return outcome;
   }
-  node::ChangeOutcome ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) override {
+  server::node::ChangeOutcome ApplyConfChange(const server::raft::Entry& entry,
+                                              server::raft::ConfChange change) override {
     state_.applied = entry.index;
-    node::ChangeOutcome outcome;
+    server::node::ChangeOutcome outcome;
     outcome.request_id = change.id;
     if (change.context == "refuse") {
       outcome.status = Error{Code::kFailedPrecondition, "refused"};
       change.member = MemberId{};
     }
     outcome.removed_self =
-        change.type == raft::ConfChangeType::kRemoveNode && change.member == self_;
+        change.type == server::raft::ConfChangeType::kRemoveNode && change.member == self_;
     outcome.change = std::move(change);
     return outcome;
   }
-  void SetConfState(const raft::ConfState& state) override { state_.conf_state = state; }
+  void SetConfState(const server::raft::ConfState& state) override { state_.conf_state = state; }
   quorate::Status Commit() override {
     ++commits;
     uncommitted_ = false;
@@ -98,12 +99,13 @@ class Machine final : public node::StateMachine {
   }
   LogIndex FlushedIndex() const override { return flushed_.applied; }
   bool ShortOfSpace() const override { return short_of_space; }
-  Result<std::shared_ptr<node::SnapshotSource>> OpenSnapshot() override {
-    std::shared_ptr<node::SnapshotSource> source =
+  Result<std::shared_ptr<server::node::SnapshotSource>> OpenSnapshot() override {
+    std::shared_ptr<server::node::SnapshotSource> source =
         std::make_shared<MachineSnapshot>(state_.Encode());
     return source;
   }
-  void Install(const raft::Snapshot& snapshot, std::function<void(quorate::Status)> done) override {
+  void Install(const server::raft::Snapshot& snapshot,
+               std::function<void(quorate::Status)> done) override {
     state_.applied = snapshot.metadata.index;
     state_.conf_state = snapshot.metadata.conf_state;
     state_.texts = MachineState::Decode(snapshot.data.view());
@@ -112,8 +114,8 @@ class Machine final : public node::StateMachine {
     if (!hold_installs) return done({});
     held_install = std::move(done);
   }
-  node::PeerUrls Peers() const override {
-    node::PeerUrls peers;
+  server::node::PeerUrls Peers() const override {
+    server::node::PeerUrls peers;
     for (MemberId id : state_.conf_state.voters) {
       if (id != self_) peers[id] = {"http://" + ToHex(id.value)};
     }
@@ -124,7 +126,7 @@ class Machine final : public node::StateMachine {
   }
   void Lead(bool leading) override { leads = leading; }
   void Tick() override { ++ticks; }
-  Result<bool> Work(std::vector<node::Outcome>& finished) override {
+  Result<bool> Work(std::vector<server::node::Outcome>& finished) override {
     static_cast<void>(finished);
     return false;
   }

@@ -1,9 +1,9 @@
 // When the log is marked, which configuration a mark gets, and what stays in memory after it.
-#include "node/marks.h"
+#include "server/node/marks.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 raft::ConfState Voters(std::uint64_t count) {
@@ -93,4 +93,4 @@ TEST_F(MarksTest, WhatIsNotMarkedIsNeverDropped) {
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

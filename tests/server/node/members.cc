@@ -1,13 +1,13 @@
-#include "server/node/members.h"
+#include "tests/server/node/members.h"
 
 #include <gtest/gtest.h>
 
 #include <utility>
 
-#include "wal/reader.h"
-#include "wal/repair.h"
-#include "wal/segment.h"
-#include "wire/raftpb.h"
+#include "server/wal/reader.h"
+#include "server/wal/repair.h"
+#include "server/wal/segment.h"
+#include "server/wire/raftpb.h"
 
 namespace quorate::test {
 namespace {
@@ -15,21 +15,21 @@ namespace {
 constexpr const char* kLog = "/d/wal";
 
 // As membership/app makes them: one committed change for each member, in term 1.
-void AppendBootstrap(wal::Writer& writer, std::uint64_t size) {
-  std::vector<raft::Entry> entries;
+void AppendBootstrap(server::wal::Writer& writer, std::uint64_t size) {
+  std::vector<server::raft::Entry> entries;
   for (std::uint64_t id = 1; id <= size; ++id) {
-    raft::ConfChange change;
+    server::raft::ConfChange change;
     change.member = MemberId{id};
-    entries.push_back({raft::EntryType::kConfChange, Term{1}, LogIndex{id},
-                       raft::Payload(wire::EncodeConfChange(change))});
+    entries.push_back({server::raft::EntryType::kConfChange, Term{1}, LogIndex{id},
+                       server::raft::Payload(server::wire::EncodeConfChange(change))});
   }
-  const raft::HardState state{Term{1}, MemberId{}, LogIndex{size}};
+  const server::raft::HardState state{Term{1}, MemberId{}, LogIndex{size}};
   writer.Append(entries, &state);
   ASSERT_TRUE(writer.Sync().ok());
 }
 
-wal::WriterOptions SmallSegments() {
-  wal::WriterOptions options;
+server::wal::WriterOptions SmallSegments() {
+  server::wal::WriterOptions options;
   options.segment_bytes = 16384;
   options.fill_step_bytes = 4096;
   return options;
@@ -37,12 +37,12 @@ wal::WriterOptions SmallSegments() {
 
 }  // namespace
 
-void SimNetwork::Send(std::vector<raft::Message>& messages) {
-  for (raft::Message& message : messages) members_.in_flight_.push_back(std::move(message));
+void SimNetwork::Send(std::vector<server::raft::Message>& messages) {
+  for (server::raft::Message& message : messages) members_.in_flight_.push_back(std::move(message));
 }
 
-void SimNetwork::SendSnapshot(raft::Message message,
-                              std::shared_ptr<node::SnapshotSource> /*source*/,
+void SimNetwork::SendSnapshot(server::raft::Message message,
+                              std::shared_ptr<server::node::SnapshotSource> /*source*/,
                               std::function<void(bool)> done) {
   if (members_.snapshots_held_) {
     members_.held_snapshots_.push_back(
@@ -51,7 +51,7 @@ void SimNetwork::SendSnapshot(raft::Message message,
   }
   const bool reaches = members_.Reaches(self_, message.to);
   if (reaches) {
-    const raft::SnapshotMetadata& metadata = message.snapshot->metadata;
+    const server::raft::SnapshotMetadata& metadata = message.snapshot->metadata;
     members_.at(message.to.value).received[metadata.index] = {
         metadata.index, metadata.conf_state, MachineState::Decode(message.snapshot->data.view())};
     members_.in_flight_.push_back(std::move(message));
@@ -69,11 +69,11 @@ std::optional<io::Clock::Instant> SimNetwork::ConnectedSince(MemberId member) co
   return io::Clock::Instant{};
 }
 
-Members::Members(std::uint64_t size, node::Options options) : options_(options) {
+Members::Members(std::uint64_t size, server::node::Options options) : options_(options) {
   for (std::uint64_t id = 1; id <= size; ++id) {
     SimMember& member = Make(id);
     auto writer =
-        wal::Writer::Create(*member.disk, kLog, {member.id, ClusterId{7}}, SmallSegments());
+        server::wal::Writer::Create(*member.disk, kLog, {member.id, ClusterId{7}}, SmallSegments());
     EXPECT_TRUE(writer.ok());
     AppendBootstrap(**writer, size);
   }
@@ -94,7 +94,8 @@ SimMember& Members::Make(std::uint64_t id) {
 
 void Members::AddEmpty(std::uint64_t id) {
   SimMember& member = Make(id);
-  auto writer = wal::Writer::Create(*member.disk, kLog, {member.id, ClusterId{7}}, SmallSegments());
+  auto writer =
+      server::wal::Writer::Create(*member.disk, kLog, {member.id, ClusterId{7}}, SmallSegments());
   EXPECT_TRUE(writer.ok());
   writer->reset();
   Start(member);
@@ -103,7 +104,8 @@ void Members::AddEmpty(std::uint64_t id) {
 void Members::WipeLog(std::uint64_t id) {
   const std::uint64_t size = members_.size();
   SimMember& member = Make(id);
-  auto writer = wal::Writer::Create(*member.disk, kLog, {member.id, ClusterId{7}}, SmallSegments());
+  auto writer =
+      server::wal::Writer::Create(*member.disk, kLog, {member.id, ClusterId{7}}, SmallSegments());
   ASSERT_TRUE(writer.ok());
   AppendBootstrap(**writer, size);
   writer->reset();
@@ -111,30 +113,30 @@ void Members::WipeLog(std::uint64_t id) {
 }
 
 void Members::Start(SimMember& member) {
-  const auto marks = wal::ValidSnapshots(*member.disk, kLog);
+  const auto marks = server::wal::ValidSnapshots(*member.disk, kLog);
   ASSERT_TRUE(marks.ok()) << marks.error().message;
   if (!marks->empty() && marks->back().index > member.flushed.applied) {
     const auto stored = member.received.find(marks->back().index);
     ASSERT_NE(stored, member.received.end()) << "the wal is marked behind a snapshot nobody has";
     member.flushed = stored->second;
   }
-  wal::SnapshotMark mark;
-  for (const wal::SnapshotMark& candidate : *marks) {
+  server::wal::SnapshotMark mark;
+  for (const server::wal::SnapshotMark& candidate : *marks) {
     if (candidate.index <= member.flushed.applied && candidate.index >= mark.index) {
       mark = candidate;
     }
   }
-  auto contents = wal::Replay(*member.disk, kLog, mark);
+  auto contents = server::wal::Replay(*member.disk, kLog, mark);
   ASSERT_TRUE(contents.ok()) << contents.error().message;
   if (contents->torn) {
-    ASSERT_TRUE(wal::RepairTail(*member.disk, *contents->torn).ok());
-    contents = wal::Replay(*member.disk, kLog, mark);
+    ASSERT_TRUE(server::wal::RepairTail(*member.disk, *contents->torn).ok());
+    contents = server::wal::Replay(*member.disk, kLog, mark);
     ASSERT_TRUE(contents.ok());
   }
-  auto writer = wal::Writer::Open(*member.disk, kLog, *contents, SmallSegments());
+  auto writer = server::wal::Writer::Open(*member.disk, kLog, *contents, SmallSegments());
   ASSERT_TRUE(writer.ok()) << writer.error().message;
   member.machine = std::make_unique<Machine>(member.id, member.flushed);
-  node::Driver::Parts parts;
+  server::node::Driver::Parts parts;
   parts.self = member.id;
   parts.start.hard_state = contents->hard_state;
   parts.start.conf_state = member.flushed.conf_state;
@@ -151,11 +153,11 @@ void Members::Start(SimMember& member) {
   parts.clock = &clock_;
   parts.random = member.random.get();
   parts.observer = &member.counts;
-  parts.on_exit = [&member](node::Exit exit, std::string text) {
+  parts.on_exit = [&member](server::node::Exit exit, std::string text) {
     member.exit = exit;
     member.exit_text = std::move(text);
   };
-  auto driver = node::Driver::Open(std::move(parts), options_);
+  auto driver = server::node::Driver::Open(std::move(parts), options_);
   ASSERT_TRUE(driver.ok()) << driver.error().message;
   member.driver = std::move(*driver);
   if (member.loop_writes) member.driver->log_writer().AllowLoopWrites();
@@ -183,14 +185,14 @@ void Members::Round() {
   for (auto& [id, member] : members_) {
     if (!member->driver) continue;
     member->driver->Turn(std::chrono::nanoseconds(0));
-    node::LogWriter& log = member->driver->log_writer();
+    server::node::LogWriter& log = member->driver->log_writer();
     if (log.awaits_loop()) log.WriteOnLoop();
     if (!member->wal_held) log.RunOnce(std::chrono::nanoseconds(0));
   }
-  for (raft::Message& message : std::exchange(in_flight_, {})) {
+  for (server::raft::Message& message : std::exchange(in_flight_, {})) {
     if (!Reaches(message.from, message.to)) continue;
-    std::vector<raft::Message> one;
-    node::Driver& to = *members_.at(message.to)->driver;
+    std::vector<server::raft::Message> one;
+    server::node::Driver& to = *members_.at(message.to)->driver;
     one.push_back(std::move(message));
     to.Deliver(one);
   }
@@ -230,16 +232,16 @@ Members::Answer Members::Propose(std::uint64_t member, const std::string& text) 
   return answer;
 }
 
-Members::Done Members::Read(std::uint64_t member, node::Consistency consistency) {
+Members::Done Members::Read(std::uint64_t member, server::node::Consistency consistency) {
   auto done = std::make_shared<std::optional<quorate::Status>>();
   driver(member).Read(consistency, [done](quorate::Status status) { *done = std::move(status); });
   return done;
 }
 
-Members::Done Members::Change(std::uint64_t member, raft::ConfChangeType type, std::uint64_t target,
-                              const std::string& context) {
+Members::Done Members::Change(std::uint64_t member, server::raft::ConfChangeType type,
+                              std::uint64_t target, const std::string& context) {
   auto done = std::make_shared<std::optional<quorate::Status>>();
-  raft::ConfChange change;
+  server::raft::ConfChange change;
   change.type = type;
   change.member = MemberId{target};
   change.context = context;

@@ -11,11 +11,11 @@
 #include <string>
 #include <vector>
 
-#include "node/driver.h"
-#include "server/node/machine.h"
-#include "sim/clock.h"
-#include "sim/disk.h"
-#include "sim/prng.h"
+#include "server/node/driver.h"
+#include "tests/server/node/machine.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::test {
 
@@ -29,24 +29,25 @@ inline std::uint64_t Third(std::uint64_t leader) {
   return Other(Other(leader));
 }
 
-class SimNetwork final : public node::Network {
+class SimNetwork final : public server::node::Network {
  public:
   SimNetwork(Members& members, MemberId self) : members_(members), self_(self) {}
-  void Send(std::vector<raft::Message>& messages) override;
-  void SendSnapshot(raft::Message message, std::shared_ptr<node::SnapshotSource> source,
+  void Send(std::vector<server::raft::Message>& messages) override;
+  void SendSnapshot(server::raft::Message message,
+                    std::shared_ptr<server::node::SnapshotSource> source,
                     std::function<void(bool)> done) override;
-  void UpdatePeers(const node::PeerUrls& peers) override { peers_ = peers; }
+  void UpdatePeers(const server::node::PeerUrls& peers) override { peers_ = peers; }
   std::optional<io::Clock::Instant> ConnectedSince(MemberId member) const override;
 
-  const node::PeerUrls& peers() const { return peers_; }
+  const server::node::PeerUrls& peers() const { return peers_; }
 
  private:
   Members& members_;
   const MemberId self_;
-  node::PeerUrls peers_;
+  server::node::PeerUrls peers_;
 };
 
-struct Counts final : node::Observer {
+struct Counts final : server::node::Observer {
   void LogSynced(std::chrono::nanoseconds) override { ++syncs; }
   void Committed(std::chrono::nanoseconds) override { ++commits; }
   void LeaderChanged() override { ++leader_changes; }
@@ -68,24 +69,24 @@ struct SimMember {
   Counts counts;
   std::unique_ptr<SimNetwork> network;
   std::unique_ptr<Machine> machine;
-  std::unique_ptr<node::Driver> driver;  // none: down
-  MachineState flushed;                  // what its machine finds at a restart
+  std::unique_ptr<server::node::Driver> driver;  // none: down
+  MachineState flushed;                          // what its machine finds at a restart
   // Snapshots that the network stored before it delivered their messages: a start whose wal is
   // marked behind one installs it first.
   std::map<LogIndex, MachineState> received;
   bool wal_held = false;     // its wal thread does nothing
   bool loop_writes = false;  // from its next start on, its loop does lone writes
-  std::optional<node::Exit> exit;
+  std::optional<server::node::Exit> exit;
   std::string exit_text;
 };
 
 class Members {
  public:
-  explicit Members(std::uint64_t size, node::Options options = {});
+  explicit Members(std::uint64_t size, server::node::Options options = {});
   ~Members();
 
   SimMember& at(std::uint64_t id) { return *members_.at(MemberId{id}); }
-  node::Driver& driver(std::uint64_t id) { return *at(id).driver; }
+  server::node::Driver& driver(std::uint64_t id) { return *at(id).driver; }
   void AddEmpty(std::uint64_t id);  // as a member that joins
   void Start(SimMember& member);
   void Crash(std::uint64_t id);  // power loss
@@ -111,8 +112,8 @@ class Members {
   using Answer = std::shared_ptr<std::optional<Result<std::string>>>;
   Answer Propose(std::uint64_t member, const std::string& text);
   using Done = std::shared_ptr<std::optional<quorate::Status>>;
-  Done Read(std::uint64_t member, node::Consistency consistency);
-  Done Change(std::uint64_t member, raft::ConfChangeType type, std::uint64_t target,
+  Done Read(std::uint64_t member, server::node::Consistency consistency);
+  Done Change(std::uint64_t member, server::raft::ConfChangeType type, std::uint64_t target,
               const std::string& context = "");
 
   const std::vector<std::string>& texts(std::uint64_t id) { return at(id).machine->state().texts; }
@@ -122,11 +123,11 @@ class Members {
   friend class SimNetwork;
   SimMember& Make(std::uint64_t id);
 
-  node::Options options_;
+  server::node::Options options_;
   sim::Clock clock_;
   std::map<MemberId, std::unique_ptr<SimMember>> members_;
   std::set<MemberId> cut_;
-  std::vector<raft::Message> in_flight_;
+  std::vector<server::raft::Message> in_flight_;
   bool snapshots_held_ = false;
   std::vector<std::function<void()>> held_snapshots_;
 };

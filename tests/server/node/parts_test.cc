@@ -4,14 +4,14 @@
 #include <string>
 #include <vector>
 
-#include "base/etcd_errors.h"
-#include "node/inbox.h"
-#include "node/proposer.h"
-#include "node/read_gate.h"
-#include "node/request_ids.h"
-#include "raft/core.h"
+#include "foundation/base/etcd_errors.h"
+#include "server/node/inbox.h"
+#include "server/node/proposer.h"
+#include "server/node/read_gate.h"
+#include "server/node/request_ids.h"
+#include "server/raft/core.h"
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 using std::chrono::milliseconds;
@@ -300,4 +300,4 @@ TEST(ProposerTest, AnswersOwedAreBounded) {
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

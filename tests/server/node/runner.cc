@@ -1,4 +1,4 @@
-#include "server/node/runner.h"
+#include "tests/server/node/runner.h"
 
 #include <chrono>
 

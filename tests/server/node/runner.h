@@ -6,13 +6,13 @@
 
 #include <thread>
 
-#include "node/driver.h"
+#include "server/node/driver.h"
 
 namespace quorate::test {
 
 class Runner {
  public:
-  explicit Runner(node::Driver& driver) : driver_(driver) {}
+  explicit Runner(server::node::Driver& driver) : driver_(driver) {}
   ~Runner() { Stop(); }
 
   void Start();
@@ -20,7 +20,7 @@ class Runner {
   void Stop();
 
  private:
-  node::Driver& driver_;
+  server::node::Driver& driver_;
   std::thread loop_;
   std::thread wal_;
 };

@@ -1,11 +1,11 @@
 // When a received snapshot is installed, and how many are sent at a time.
-#include "node/snapshots.h"
+#include "server/node/snapshots.h"
 
 #include <gtest/gtest.h>
 
 #include <utility>
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 class SnapshotsTest : public testing::Test {
@@ -65,4 +65,4 @@ TEST_F(SnapshotsTest, OnlySoManyAreSentAtTheSameTime) {
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

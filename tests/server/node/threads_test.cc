@@ -10,44 +10,45 @@
 #include <memory>
 #include <string>
 
-#include "base/etcd_errors.h"
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "io/real_random.h"
-#include "server/node/machine.h"
-#include "server/node/runner.h"
-#include "support/wait.h"
-#include "wire/raftpb.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "foundation/io/real_random.h"
+#include "server/wire/raftpb.h"
+#include "tests/server/node/machine.h"
+#include "tests/server/node/runner.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
 
-class DirectNetwork final : public node::Network {
+class DirectNetwork final : public server::node::Network {
  public:
   struct Place {
-    node::Driver* driver = nullptr;
+    server::node::Driver* driver = nullptr;
     std::atomic<bool> up{true};
   };
   using Drivers = std::map<MemberId, Place>;
 
   explicit DirectNetwork(const Drivers& drivers) : drivers_(drivers) {}
 
-  void Send(std::vector<raft::Message>& messages) override {
-    for (raft::Message& message : messages) {
+  void Send(std::vector<server::raft::Message>& messages) override {
+    for (server::raft::Message& message : messages) {
       const auto found = drivers_.find(message.to);
       if (found == drivers_.end()) continue;
       one_.push_back(std::move(message));
       found->second.driver->Deliver(one_);
     }
   }
-  void SendSnapshot(raft::Message message, std::shared_ptr<node::SnapshotSource> /*source*/,
+  void SendSnapshot(server::raft::Message message,
+                    std::shared_ptr<server::node::SnapshotSource> /*source*/,
                     std::function<void(bool)> done) override {
-    std::vector<raft::Message> one;
+    std::vector<server::raft::Message> one;
     one.push_back(std::move(message));
     Send(one);
     done(true);
   }
-  void UpdatePeers(const node::PeerUrls& /*peers*/) override {}
+  void UpdatePeers(const server::node::PeerUrls& /*peers*/) override {}
   std::optional<io::Clock::Instant> ConnectedSince(MemberId member) const override {
     if (!drivers_.at(member).up) return std::nullopt;
     return io::Clock::Instant{};
@@ -55,13 +56,13 @@ class DirectNetwork final : public node::Network {
 
  private:
   const Drivers& drivers_;
-  std::vector<raft::Message> one_;
+  std::vector<server::raft::Message> one_;
 };
 
 struct RealMember {
   std::unique_ptr<DirectNetwork> network;
   std::unique_ptr<Machine> machine;
-  std::unique_ptr<node::Driver> driver;
+  std::unique_ptr<server::node::Driver> driver;
   std::unique_ptr<Runner> runner;
 };
 
@@ -95,17 +96,18 @@ class ThreadsTest : public testing::Test {
     RealMember& member = members_[id];
     const std::string directory = folder_ + "/" + std::to_string(id.value);
     ASSERT_TRUE(disk_.MakeDirectories(directory).ok());
-    auto writer = wal::Writer::Create(disk_, directory + "/wal", {id, ClusterId{7}});
+    auto writer = server::wal::Writer::Create(disk_, directory + "/wal", {id, ClusterId{7}});
     ASSERT_TRUE(writer.ok()) << writer.error().message;
     member.network = std::make_unique<DirectNetwork>(drivers_);
     member.machine = std::make_unique<Machine>(id, MachineState{});
-    node::Driver::Parts parts;
+    server::node::Driver::Parts parts;
     parts.self = id;
     for (std::uint64_t other = 1; other <= size; ++other) {
-      raft::ConfChange change;
+      server::raft::ConfChange change;
       change.member = MemberId{other};
-      parts.start.entries.push_back({raft::EntryType::kConfChange, Term{1}, LogIndex{other},
-                                     raft::Payload(wire::EncodeConfChange(change))});
+      parts.start.entries.push_back(
+          {server::raft::EntryType::kConfChange, Term{1}, LogIndex{other},
+           server::raft::Payload(server::wire::EncodeConfChange(change))});
     }
     parts.start.hard_state = {Term{1}, MemberId{}, LogIndex{size}};
     (*writer)->Append(parts.start.entries, &parts.start.hard_state);
@@ -117,14 +119,14 @@ class ThreadsTest : public testing::Test {
     parts.network = member.network.get();
     parts.clock = &clock_;
     parts.random = &random_;
-    parts.on_exit = [](node::Exit, const std::string& text) { ADD_FAILURE() << text; };
-    auto driver = node::Driver::Open(std::move(parts), {});
+    parts.on_exit = [](server::node::Exit, const std::string& text) { ADD_FAILURE() << text; };
+    auto driver = server::node::Driver::Open(std::move(parts), {});
     ASSERT_TRUE(driver.ok()) << driver.error().message;
     member.driver = std::move(*driver);
     member.runner = std::make_unique<Runner>(*member.driver);
   }
 
-  node::Driver* Leader() {
+  server::node::Driver* Leader() {
     for (auto& [id, member] : members_) {
       if (member.driver->leader() == id) return member.driver.get();
     }
@@ -142,7 +144,8 @@ class ThreadsTest : public testing::Test {
 // Keeps `depth` proposals in flight until `total` are answered or one fails.
 class Load {
  public:
-  Load(node::Driver& driver, int depth, int total) : driver_(driver), left_(total), waits_(total) {
+  Load(server::node::Driver& driver, int depth, int total)
+      : driver_(driver), left_(total), waits_(total) {
     for (int i = 0; i < depth; ++i) Next();
   }
   bool Done() const { return waits_ == 0; }
@@ -163,7 +166,7 @@ class Load {
                     });
   }
 
-  node::Driver& driver_;
+  server::node::Driver& driver_;
   std::atomic<int> left_;
   std::atomic<int> waits_;
   std::atomic<int> failed_{0};
@@ -191,7 +194,7 @@ TEST_F(ThreadsTest, StoppingUnderLoadAnswersEverything) {
   Start(1);
   Load load(*Leader(), 64, 1 << 30);
   std::atomic<int> read{0};
-  Leader()->Read(node::Consistency::kLinearizable, [&](const Status&) { ++read; });
+  Leader()->Read(server::node::Consistency::kLinearizable, [&](const Status&) { ++read; });
   ASSERT_TRUE(WaitFor([&] { return read == 1; }));
   Stop(MemberId{1});
   EXPECT_GT(load.failed(), 0);
@@ -199,8 +202,8 @@ TEST_F(ThreadsTest, StoppingUnderLoadAnswersEverything) {
 
 TEST_F(ThreadsTest, WhenTheLeaderStopsAnotherTakesOverWithinAnElectionTimeout) {
   Start(3);
-  node::Driver* first = Leader();
-  node::Driver* other = nullptr;
+  server::node::Driver* first = Leader();
+  server::node::Driver* other = nullptr;
   for (auto& [id, member] : members_) {
     if (member.driver.get() != first) other = member.driver.get();
   }

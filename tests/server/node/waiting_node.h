@@ -10,19 +10,19 @@
 #include <string>
 #include <vector>
 
-#include "node/node.h"
+#include "server/node/node.h"
 
 namespace quorate::test {
 
-class WaitingNode final : public node::Node {
+class WaitingNode final : public server::node::Node {
  public:
   void Propose(std::uint64_t, std::string, Answer) override {}
   void ProposeLeading(std::uint64_t, std::string, Answer) override { ++proposals; }
-  void ProposeConfChange(raft::ConfChange change, Done) override {
+  void ProposeConfChange(server::raft::ConfChange change, Done) override {
     changes.push_back(std::move(change));
   }
-  void Read(node::Consistency consistency, Done read) override {
-    EXPECT_EQ(consistency, node::Consistency::kLinearizable);
+  void Read(server::node::Consistency consistency, Done read) override {
+    EXPECT_EQ(consistency, server::node::Consistency::kLinearizable);
     reads.push_back(std::move(read));
   }
   void TransferLeadership(MemberId, Done) override {}
@@ -35,15 +35,17 @@ class WaitingNode final : public node::Node {
     for (; !posted.empty(); posted.pop_front()) posted.front()();
   }
   std::uint64_t NextRequestId() override { return 1; }
-  node::RaftStatus status() const override { return state; }
+  server::node::RaftStatus status() const override { return state; }
   MemberId leader() const override { return state.leader; }
   Term term() const override { return state.term; }
   bool is_learner() const override { return state.is_learner; }
 
-  node::RaftStatus state{
-      .self = MemberId{1}, .leader = MemberId{1}, .term = Term{5}, .role = raft::Role::kLeader};
+  server::node::RaftStatus state{.self = MemberId{1},
+                                 .leader = MemberId{1},
+                                 .term = Term{5},
+                                 .role = server::raft::Role::kLeader};
   std::deque<Done> reads;
-  std::vector<raft::ConfChange> changes;
+  std::vector<server::raft::ConfChange> changes;
   int proposals = 0;  // by ProposeLeading
   bool busy = false;
   std::deque<std::function<void()>> posted;

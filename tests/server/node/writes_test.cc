@@ -1,9 +1,9 @@
 // What is known to be durable, and what waits for the next write.
-#include "node/writes.h"
+#include "server/node/writes.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::node {
+namespace quorate::server::node {
 namespace {
 
 TEST(WritesTest, RunUntilTheLastOneHasEnded) {
@@ -58,4 +58,4 @@ TEST(WritesTest, ACommitIndexThatAChangeWaitsForIsAskedForOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::node
+}  // namespace quorate::server::node

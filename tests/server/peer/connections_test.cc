@@ -3,10 +3,10 @@
 #include <string>
 #include <thread>
 
-#include "foundation/net/fixture.h"
-#include "server/peer/member.h"
+#include "tests/foundation/net/fixture.h"
+#include "tests/server/peer/member.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 using raft::MessageType;
@@ -71,8 +71,8 @@ TEST_F(ListsOfMembersTest, ANewUrlIsForTheNextConnection) {
 }
 
 MemberTls Certified(const net::Certificates& certificates) {
-  return {.server = net::TlsServer::Make(certificates.MutualServer()).value(),
-          .client = net::TlsClient::Make(certificates.Client(true)).value()};
+  return {.server = tls::TlsServer::Make(certificates.MutualServer()).value(),
+          .client = tls::TlsClient::Make(certificates.Client(true)).value()};
 }
 
 TEST(TransportTest, MembersTalkWithCertificatesOfOneCaAlone) {
@@ -161,4 +161,4 @@ TEST(TransportTest, AConnectionThatEndsWithMessagesInItIsReported) {
 }
 
 }  // namespace
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

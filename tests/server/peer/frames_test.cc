@@ -1,11 +1,11 @@
-#include "peer/frames.h"
+#include "server/peer/frames.h"
 
 #include <gtest/gtest.h>
 
-#include "base/bytes.h"
-#include "sim/prng.h"
+#include "foundation/base/bytes.h"
+#include "tests/sim/prng.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 using raft::Message;
@@ -130,4 +130,4 @@ TEST(FramesTest, GarbageNeverCrashesNorHangs) {
 }
 
 }  // namespace
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -1,11 +1,11 @@
-#include "peer/headers.h"
+#include "server/peer/headers.h"
 
 #include <gtest/gtest.h>
 
-#include "base/bytes.h"
-#include "base/digest.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 // Who was given an address that another member had before is asked for that one's messages. The
@@ -13,13 +13,13 @@ namespace {
 TEST(HeadersTest, AStreamIsGivenToNobodyWhoWantsAnotherMember) {
   Options reader;
   reader.self = MemberId{1};
-  net::Headers asked = RequestHeaders(reader);
+  http::Headers asked = RequestHeaders(reader);
   asked.Set(kToHeader, ToHex(2));
-  Options asked_for;
-  asked_for.self = MemberId{2};
+  Options enabled;
+  enabled.self = MemberId{2};
   Options another;
   another.self = MemberId{3};
-  EXPECT_FALSE(StreamRefusal(asked_for, asked));
+  EXPECT_FALSE(StreamRefusal(enabled, asked));
   EXPECT_EQ(StreamRefusal(another, asked), kToMismatch);
   EXPECT_EQ(StreamRefusal(another, RequestHeaders(reader)), kToMismatch) << "for nobody";
 }
@@ -35,4 +35,4 @@ TEST(HeadersTest, ASnapshotIsTakenOnlyWithTheSha256ThatItWasSentWith) {
 }
 
 }  // namespace
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

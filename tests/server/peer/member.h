@@ -9,16 +9,16 @@
 #include <utility>
 #include <vector>
 
-#include "base/mutex.h"
-#include "io/real_clock.h"
-#include "io/real_disk.h"
-#include "net/endpoint.h"
-#include "net/listener.h"
-#include "peer/transport.h"
-#include "peers/process.h"
-#include "support/wait.h"
+#include "foundation/base/mutex.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "foundation/net/endpoint.h"
+#include "foundation/net/listener.h"
+#include "server/peer/transport.h"
+#include "tests/peers/process.h"
+#include "tests/support/wait.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 
 // What a member heard from the network.
 class Heard final : public Events {
@@ -60,8 +60,8 @@ inline constexpr std::size_t kPostedBytesMax = 1 << 20;
 
 // The certificates of a member that speaks TLS.
 struct MemberTls {
-  std::shared_ptr<net::TlsServer> server;
-  std::shared_ptr<net::TlsClient> client;
+  std::shared_ptr<tls::TlsServer> server;
+  std::shared_ptr<tls::TlsClient> client;
   bool plain_too = false;
 };
 
@@ -93,8 +93,8 @@ class Member {
                                    .disk = disk == nullptr ? &disk_ : disk,
                                    .background = std::move(background),
                                    .events = &heard_});
-    server_ = std::make_unique<net::HttpServer>(
-        net::HttpServerOptions{}, [this](std::shared_ptr<net::HttpExchange> exchange) {
+    server_ = std::make_unique<http::HttpServer>(
+        http::HttpServerOptions{}, [this](std::shared_ptr<http::HttpExchange> exchange) {
           transport_->Serve(std::move(exchange));
         });
     listener_->Start([this](std::shared_ptr<net::Connection> connection) {
@@ -154,7 +154,7 @@ class Member {
   net::EventLoop loop_;
   std::unique_ptr<net::Listener> listener_;
   std::unique_ptr<Transport> transport_;
-  std::unique_ptr<net::HttpServer> server_;
+  std::unique_ptr<http::HttpServer> server_;
 };
 
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

@@ -1,17 +1,17 @@
-#include "peer/transport.h"
+#include "server/peer/transport.h"
 
 #include <atomic>
 
-#include "base/bytes.h"
-#include "base/digest.h"
-#include "net/http_client.h"
-#include "peer/headers.h"
-#include "peer/snapshot_receiver.h"
-#include "server/peer/member.h"
-#include "sim/disk.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "foundation/http/http_client.h"
+#include "server/peer/headers.h"
+#include "server/peer/snapshot_receiver.h"
+#include "server/wire/raftpb.h"
+#include "tests/server/peer/member.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::peer {
+namespace quorate::server::peer {
 namespace {
 
 using raft::Message;
@@ -149,13 +149,13 @@ TEST(TransportTest, AnotherClustersMemberIsRefused) {
 }
 
 // The status with which a request is answered.
-int Answer(const Member& there, net::HttpRequest request) {
+int Answer(const Member& there, http::HttpRequest request) {
   net::EventLoop loop("client");
   loop.Start();
-  net::HttpClient client(loop, {});
+  http::HttpClient client(loop, {});
   std::atomic<int> status{0};
-  net::HttpCallEvents events;
-  events.on_head = [&](const net::HttpResponse& head) { status = head.status; };
+  http::HttpCallEvents events;
+  events.on_head = [&](const http::HttpResponse& head) { status = head.status; };
   events.on_end = [](const Status&) {};
   const auto call =
       client.Start(net::ParseUrl(there.url()).value(), std::move(request), {}, std::move(events));
@@ -172,8 +172,8 @@ Options MakeSender(std::uint64_t id) {
   return sender;
 }
 
-net::HttpRequest MakePost(const Options& sender, std::string target, std::string body) {
-  net::HttpRequest request;
+http::HttpRequest MakePost(const Options& sender, std::string target, std::string body) {
+  http::HttpRequest request;
   request.method = "POST";
   request.target = std::move(target);
   request.headers = RequestHeaders(sender);
@@ -232,7 +232,7 @@ TEST(TransportTest, WhatIsMeantForAnotherMemberIsRefusedHoweverItComes) {
   std::string body;
   AppendBigEndian64(body, message.size());
   EXPECT_EQ(Answer(a, MakePost(sender, "/raft/snapshot", body + message + "database")), 403);
-  net::HttpRequest stream;
+  http::HttpRequest stream;
   stream.target = "/raft/stream/message/2";
   stream.headers = RequestHeaders(sender);
   stream.headers.Set(kToHeader, "9");
@@ -250,7 +250,7 @@ TEST(TransportTest, ARemovedMemberIsToldSo) {
 
 // What is answered to `from`, asking for `to`'s messages where `there` listens.
 int AnswerToStream(const Member& there, MemberId from, MemberId to) {
-  net::HttpRequest request;
+  http::HttpRequest request;
   request.target = "/raft/stream/message/" + ToHex(from.value);
   request.headers = RequestHeaders(MakeSender(from.value));
   request.headers.Set(kToHeader, ToHex(to.value));
@@ -301,18 +301,18 @@ TEST(TransportTest, OneThatIsStoppedDialsNobodyWhoComes) {
   b.transport().Stop();
   net::EventLoop loop("client");
   loop.Start();
-  net::HttpClient client(loop, {});
+  http::HttpClient client(loop, {});
   Options caller;
   caller.self = a.id();
   caller.cluster = ClusterId{1};
   caller.peer_urls = {a.url()};
-  net::HttpRequest request;
+  http::HttpRequest request;
   request.target = "/raft/stream/message/1";
   request.headers = RequestHeaders(caller);
   request.headers.Set("X-Raft-To", "2");
   std::atomic<int> status{0};
-  net::HttpCallEvents events;
-  events.on_head = [&](const net::HttpResponse& head) { status = head.status; };
+  http::HttpCallEvents events;
+  events.on_head = [&](const http::HttpResponse& head) { status = head.status; };
   events.on_end = [](const Status&) {};
   const auto call =
       client.Start(net::ParseUrl(b.url()).value(), std::move(request), {}, std::move(events));
@@ -525,17 +525,17 @@ TEST(TransportTest, MessagesPostedAtOnceAreBoundedInSum) {
   net::EventLoop loop("client");
   loop.Start();
   std::atomic<int> refused{0};
-  net::HttpClient client(loop, {});
+  http::HttpClient client(loop, {});
   Options sender;
   sender.self = MemberId{1};
   sender.cluster = ClusterId{1};
   const auto post = [&](std::size_t bytes) {
-    net::HttpRequest request;
+    http::HttpRequest request;
     request.method = "POST";
     request.target = "/raft";
     request.headers = RequestHeaders(sender);
-    net::HttpCallEvents events;
-    events.on_head = [&](const net::HttpResponse& head) { refused += head.status == 503 ? 1 : 0; };
+    http::HttpCallEvents events;
+    events.on_head = [&](const http::HttpResponse& head) { refused += head.status == 503 ? 1 : 0; };
     events.on_end = [](const Status&) {};
     auto call = client.Start(net::ParseUrl(b.url()).value(), std::move(request),
                              {.stream_body = true}, std::move(events));
@@ -564,18 +564,18 @@ TEST(TransportTest, SnapshotsReceivedAtOnceAreBounded) {
   net::EventLoop loop("client");
   loop.Start();
   std::atomic<int> refused{0};
-  std::vector<std::shared_ptr<net::HttpCall>> calls;
-  net::HttpClient client(loop, {});
+  std::vector<std::shared_ptr<http::HttpCall>> calls;
+  http::HttpClient client(loop, {});
   Options sender;
   sender.self = MemberId{1};
   sender.cluster = ClusterId{1};
   const auto begin = [&] {
-    net::HttpRequest request;
+    http::HttpRequest request;
     request.method = "POST";
     request.target = "/raft/snapshot";
     request.headers = RequestHeaders(sender);
-    net::HttpCallEvents events;
-    events.on_head = [&](const net::HttpResponse& head) { refused += head.status == 503 ? 1 : 0; };
+    http::HttpCallEvents events;
+    events.on_head = [&](const http::HttpResponse& head) { refused += head.status == 503 ? 1 : 0; };
     events.on_end = [](const Status&) {};
     calls.push_back(client.Start(net::ParseUrl(b.url()).value(), std::move(request),
                                  {.stream_body = true}, std::move(events)));
@@ -594,4 +594,4 @@ TEST(TransportTest, SnapshotsReceivedAtOnceAreBounded) {
 }
 
 }  // namespace
-}  // namespace quorate::peer
+}  // namespace quorate::server::peer

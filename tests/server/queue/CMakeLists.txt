@@ -1,2 +1,2 @@
-quorate_test(queue SOURCES place_test.cc
+quorate_test(queue SOURCES contender_test.cc
   USES base proto queue LABELS unit)

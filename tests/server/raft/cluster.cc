@@ -1,4 +1,4 @@
-#include "server/raft/cluster.h"
+#include "tests/server/raft/cluster.h"
 
 #include <algorithm>
 #include <sstream>
@@ -24,24 +24,26 @@ std::vector<std::string> Split(std::string_view joined) {
   return values;
 }
 
-void Overwrite(std::vector<raft::Entry>& log, const std::vector<raft::Entry>& entries) {
+void Overwrite(std::vector<server::raft::Entry>& log,
+               const std::vector<server::raft::Entry>& entries) {
   if (entries.empty()) return;
-  std::erase_if(log, [&](const raft::Entry& e) { return e.index >= entries.front().index; });
+  std::erase_if(log,
+                [&](const server::raft::Entry& e) { return e.index >= entries.front().index; });
   log.insert(log.end(), entries.begin(), entries.end());
 }
 
 }  // namespace
 
-std::string EncodeChange(raft::ConfChangeType type, MemberId member) {
+std::string EncodeChange(server::raft::ConfChangeType type, MemberId member) {
   return std::to_string(static_cast<int>(type)) + " " + Name(member);
 }
 
-raft::ConfChange DecodeChange(std::string_view text) {
+server::raft::ConfChange DecodeChange(std::string_view text) {
   std::istringstream in{std::string(text)};
   int type = 0;
-  raft::ConfChange change;
+  server::raft::ConfChange change;
   in >> type >> change.member.value;
-  change.type = static_cast<raft::ConfChangeType>(type);
+  change.type = static_cast<server::raft::ConfChangeType>(type);
   return change;
 }
 
@@ -49,9 +51,9 @@ Disk BootstrapDisk(std::uint64_t size) {
   Disk disk;
   disk.hard_state = {Term{1}, MemberId{}, LogIndex{size}};
   for (std::uint64_t id = 1; id <= size; ++id) {
-    const std::string change = EncodeChange(raft::ConfChangeType::kAddNode, MemberId{id});
-    disk.entries.push_back(
-        {raft::EntryType::kConfChange, Term{1}, LogIndex{id}, raft::Payload(change)});
+    const std::string change = EncodeChange(server::raft::ConfChangeType::kAddNode, MemberId{id});
+    disk.entries.push_back({server::raft::EntryType::kConfChange, Term{1}, LogIndex{id},
+                            server::raft::Payload(change)});
   }
   return disk;
 }
@@ -65,7 +67,7 @@ Member& Cluster::Add(MemberId id, Disk disk) {
 }
 
 void Cluster::Restart(Member& member) {
-  raft::Options options;
+  server::raft::Options options;
   options.id = member.id;
   options.pre_vote = settings_.pre_vote;
   options.check_quorum = settings_.check_quorum;
@@ -73,17 +75,17 @@ void Cluster::Restart(Member& member) {
   options.message_bytes_max = settings_.message_bytes_max;
   options.random = [this] { return random_(); };
   member.machine = member.disk.machine;
-  raft::Start start;
+  server::raft::Start start;
   start.hard_state = member.disk.hard_state;
   start.conf_state = member.machine.conf_state;
   start.applied = member.machine.applied;
   start.compacted = member.disk.compacted;
   start.entries = member.disk.entries;
-  if (Status valid = raft::Core::Validate(options, start); !valid.ok()) {
+  if (Status valid = server::raft::Core::Validate(options, start); !valid.ok()) {
     Violated("restart of " + Name(member.id) + ": " + valid.error().message);
     return;
   }
-  member.core = std::make_unique<raft::Core>(options, std::move(start));
+  member.core = std::make_unique<server::raft::Core>(options, std::move(start));
 }
 
 void Cluster::Crash(Member& member) {
@@ -94,11 +96,12 @@ void Cluster::Crash(Member& member) {
 
 bool Cluster::Pump(Member& member) {
   if (!member.core || !member.core->HasEffects()) return false;
-  raft::Effects effects = member.core->TakeEffects();
-  for (const raft::Note& note : effects.notes) Trace(member, note.text);
-  if (effects.role_changed && member.core->role() == raft::Role::kLeader) CheckLeader(member);
-  for (raft::Message& message : effects.messages) network_.push_back(std::move(message));
-  for (const raft::ReadState& read : effects.reads) {
+  server::raft::Effects effects = member.core->TakeEffects();
+  for (const server::raft::Note& note : effects.notes) Trace(member, note.text);
+  if (effects.role_changed && member.core->role() == server::raft::Role::kLeader)
+    CheckLeader(member);
+  for (server::raft::Message& message : effects.messages) network_.push_back(std::move(message));
+  for (const server::raft::ReadState& read : effects.reads) {
     Trace(member, "read " + ToHex(read.context) + " at " + std::to_string(read.index.value));
     if (const auto asked = reads_.find(read.context);
         asked != reads_.end() && read.index < asked->second) {
@@ -107,19 +110,19 @@ bool Cluster::Pump(Member& member) {
     member.reads.push_back(read);
   }
   for (MemberId to : effects.snapshot_requests) SendSnapshot(member, to);
-  const std::vector<raft::Entry> committed = std::move(effects.committed);
+  const std::vector<server::raft::Entry> committed = std::move(effects.committed);
   if (effects.write_number != 0 || effects.hard_state) member.writes.push_back(std::move(effects));
-  for (const raft::Entry& entry : committed) Apply(member, entry);
+  for (const server::raft::Entry& entry : committed) Apply(member, entry);
   if (!committed.empty()) member.core->Applied(committed.back().index);
   return true;
 }
 
 bool Cluster::CompleteWrite(Member& member) {
   if (member.writes.empty()) return false;
-  raft::Effects write = std::move(member.writes.front());
+  server::raft::Effects write = std::move(member.writes.front());
   member.writes.pop_front();
   if (write.snapshot) {
-    const raft::SnapshotMetadata& metadata = write.snapshot->metadata;
+    const server::raft::SnapshotMetadata& metadata = write.snapshot->metadata;
     member.disk.entries.clear();
     member.disk.compacted = {metadata.index, metadata.term};
     Install(member, *write.snapshot);
@@ -140,11 +143,12 @@ void Cluster::Compact(Member& member, LogIndex index) {
   // it needs.
   member.disk.machine = member.machine;
   member.disk.compacted = {index, *term};
-  std::erase_if(member.disk.entries, [&](const raft::Entry& e) { return e.index <= index; });
+  std::erase_if(member.disk.entries,
+                [&](const server::raft::Entry& e) { return e.index <= index; });
   member.core->CompactLog(index);
 }
 
-bool Cluster::Deliver(raft::Message message) {
+bool Cluster::Deliver(server::raft::Message message) {
   const auto found = members_.find(message.to);
   if (found == members_.end() || !found->second->core) return false;
   found->second->core->Step(std::move(message));
@@ -158,7 +162,7 @@ bool Cluster::Read(Member& member) {
   return member.core->ReadIndex(context);
 }
 
-void Cluster::Apply(Member& member, const raft::Entry& entry) {
+void Cluster::Apply(Member& member, const server::raft::Entry& entry) {
   const std::string value(entry.data.view());
   const auto [known, is_new] = truth_.try_emplace(entry.index, entry.term, value);
   if (!is_new && known->second != std::pair(entry.term, value)) {
@@ -167,15 +171,15 @@ void Cluster::Apply(Member& member, const raft::Entry& entry) {
   }
   if (entry.index != member.machine.applied + 1) Violated("applied out of order");
   member.machine.applied = entry.index;
-  if (entry.type == raft::EntryType::kNormal) {
+  if (entry.type == server::raft::EntryType::kNormal) {
     if (!value.empty()) {
       member.machine.values.push_back(value);
       Trace(member, "applied " + std::to_string(entry.index.value) + " " + value);
     }
     return;
   }
-  Result<raft::ConfState> state = member.core->ApplyConfChange(DecodeChange(value));
-  if (!state.ok()) state = member.core->ApplyConfChange(raft::ConfChange{});
+  Result<server::raft::ConfState> state = member.core->ApplyConfChange(DecodeChange(value));
+  if (!state.ok()) state = member.core->ApplyConfChange(server::raft::ConfChange{});
   member.machine.conf_state = *state;
   std::string text = "configuration";
   for (MemberId voter : state->voters) text += " " + Name(voter);
@@ -184,7 +188,7 @@ void Cluster::Apply(Member& member, const raft::Entry& entry) {
   Trace(member, text);
 }
 
-void Cluster::Install(Member& member, const raft::Snapshot& snapshot) {
+void Cluster::Install(Member& member, const server::raft::Snapshot& snapshot) {
   member.machine.applied = snapshot.metadata.index;
   member.machine.conf_state = snapshot.metadata.conf_state;
   member.machine.values = Split(snapshot.data.view());
@@ -192,16 +196,16 @@ void Cluster::Install(Member& member, const raft::Snapshot& snapshot) {
 }
 
 void Cluster::SendSnapshot(Member& member, MemberId to) {
-  raft::Snapshot snapshot;
+  server::raft::Snapshot snapshot;
   snapshot.metadata.index = member.machine.applied;
   snapshot.metadata.term = member.core->TermAt(member.machine.applied).value_or(Term{0});
   snapshot.metadata.conf_state = member.machine.conf_state;
-  snapshot.data = raft::Payload(Join(member.machine.values));
+  snapshot.data = server::raft::Payload(Join(member.machine.values));
   network_.push_back(member.core->MakeSnapshotMessage(to, std::move(snapshot)));
 }
 
 void Cluster::CheckLeader(Member& member) {
-  const raft::Core& core = *member.core;
+  const server::raft::Core& core = *member.core;
   const auto [known, is_new] = leaders_.try_emplace(core.term(), member.id);
   if (!is_new && known->second != member.id) {
     Violated("two leaders in term " + std::to_string(core.term().value));

@@ -17,26 +17,26 @@
 #include <string>
 #include <vector>
 
-#include "base/bytes.h"
-#include "raft/core.h"
+#include "foundation/base/bytes.h"
+#include "server/raft/core.h"
 
 namespace quorate::test {
 
 // The configuration change in the test's own encoding: "<type> <member>".
-std::string EncodeChange(raft::ConfChangeType type, MemberId member);
-raft::ConfChange DecodeChange(std::string_view text);
+std::string EncodeChange(server::raft::ConfChangeType type, MemberId member);
+server::raft::ConfChange DecodeChange(std::string_view text);
 
 struct Machine {
   LogIndex applied;
-  raft::ConfState conf_state;
+  server::raft::ConfState conf_state;
   std::vector<std::string> values;
 };
 
 struct Disk {
-  raft::HardState hard_state;
-  raft::Position compacted;
+  server::raft::HardState hard_state;
+  server::raft::Position compacted;
   Machine machine;  // as of the last snapshot
-  std::vector<raft::Entry> entries;
+  std::vector<server::raft::Entry> entries;
 };
 
 // As a new cluster of members 1 to size starts: one committed change for each, in term 1.
@@ -44,11 +44,12 @@ Disk BootstrapDisk(std::uint64_t size);
 
 struct Member {
   MemberId id;
-  std::unique_ptr<raft::Core> core;  // none: crashed
+  std::unique_ptr<server::raft::Core> core;  // none: crashed
   Disk disk;
-  std::deque<raft::Effects> writes;  // given out, not durable yet; of Effects only what is written
+  std::deque<server::raft::Effects>
+      writes;  // given out, not durable yet; of Effects only what is written
   Machine machine;
-  std::vector<raft::ReadState> reads;
+  std::vector<server::raft::ReadState> reads;
 };
 
 class Cluster {
@@ -56,7 +57,7 @@ class Cluster {
   struct Settings {
     bool pre_vote = true;
     bool check_quorum = true;
-    raft::ProgressLimits inflight;
+    server::raft::ProgressLimits inflight;
     std::uint64_t message_bytes_max = 1048576;
   };
 
@@ -66,7 +67,7 @@ class Cluster {
   Member& Add(MemberId id, Disk disk);
   Member& at(MemberId id) { return *members_.at(id); }
   const std::map<MemberId, std::unique_ptr<Member>>& members() const { return members_; }
-  std::deque<raft::Message>& network() { return network_; }
+  std::deque<server::raft::Message>& network() { return network_; }
 
   // One Effects of one member. True: there was one.
   bool Pump(Member& member);
@@ -76,8 +77,8 @@ class Cluster {
   void Restart(Member& member);
   // The member's log forgets everything up to index, its disk keeps a snapshot instead.
   void Compact(Member& member, LogIndex index);
-  bool Deliver(raft::Message message);  // false: nobody there
-  bool Read(Member& member);            // a read whose answer is checked
+  bool Deliver(server::raft::Message message);  // false: nobody there
+  bool Read(Member& member);                    // a read whose answer is checked
 
   // Told of what happens: "1 became leader at term 2".
   std::function<void(const std::string&)> trace;
@@ -87,8 +88,8 @@ class Cluster {
   void CheckLogsMatch();
 
  private:
-  void Apply(Member& member, const raft::Entry& entry);
-  void Install(Member& member, const raft::Snapshot& snapshot);
+  void Apply(Member& member, const server::raft::Entry& entry);
+  void Install(Member& member, const server::raft::Snapshot& snapshot);
   void SendSnapshot(Member& member, MemberId to);
   void CheckLeader(Member& member);
   void Trace(const Member& member, const std::string& text);
@@ -97,7 +98,7 @@ class Cluster {
   Settings settings_;
   std::mt19937_64 random_;
   std::map<MemberId, std::unique_ptr<Member>> members_;
-  std::deque<raft::Message> network_;
+  std::deque<server::raft::Message> network_;
   std::map<Term, MemberId> leaders_;
   std::map<LogIndex, std::pair<Term, std::string>> truth_;
   std::map<std::string, LogIndex> reads_;  // what each read must at least see

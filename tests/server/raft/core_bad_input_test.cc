@@ -8,9 +8,9 @@
 #include <utility>
 #include <vector>
 
-#include "server/raft/core_by_hand.h"
+#include "tests/server/raft/core_fixture.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 TEST(CoreTest, OfTwoChangesInTheLogTheEarlierIsCommitted) {
@@ -171,4 +171,4 @@ TEST(CoreTest, ArbitraryMessagesNeverBreakIt) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -5,9 +5,9 @@
 #include <set>
 #include <vector>
 
-#include "server/raft/core_by_hand.h"
+#include "tests/server/raft/core_fixture.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 TEST(CoreTest, ASingleVoterLeadsOnceItsVoteIsDurableAndCommitsOnceItsEntryIs) {
@@ -251,4 +251,4 @@ TEST(CoreTest, TheElectionTimeoutIsDrawnAnewWithinItsRange) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -3,9 +3,9 @@
 
 #include <vector>
 
-#include "server/raft/core_by_hand.h"
+#include "tests/server/raft/core_fixture.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 TEST(CoreTest, ARepeatedAppendIsAcknowledgedOnlyOnceTheFirstIsDurable) {
@@ -159,4 +159,4 @@ TEST(CoreTest, ASnapshotReplacesLogAndConfigurationTogether) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

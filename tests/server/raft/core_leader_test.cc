@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "server/raft/core_by_hand.h"
+#include "tests/server/raft/core_fixture.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 TEST(CoreTest, ALeaderAwaitsItsOwnWriteOnceItDecides) {
@@ -200,4 +200,4 @@ TEST(CoreTest, CommittedEntriesComeInBoundedPortionsWithoutGaps) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

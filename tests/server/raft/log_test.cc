@@ -1,14 +1,14 @@
 // The in-memory log: splicing, hints, hand-outs and the writes that make entries durable.
-#include "raft/log.h"
+#include "server/raft/log.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 #include <vector>
 
-#include "raft/core.h"
+#include "server/raft/core.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 std::vector<Entry> Entries(std::uint64_t first, const std::vector<std::uint64_t>& terms) {
@@ -165,4 +165,4 @@ TEST(LogTest, HintsConvergeWithinAsManyRoundsAsThereAreTerms) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

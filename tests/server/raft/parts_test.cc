@@ -6,12 +6,12 @@
 #include <string>
 #include <vector>
 
-#include "raft/config.h"
-#include "raft/progress.h"
-#include "raft/quorum.h"
-#include "raft/read_index.h"
+#include "server/raft/config.h"
+#include "server/raft/progress.h"
+#include "server/raft/quorum.h"
+#include "server/raft/read_index.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 std::vector<MemberId> Ids(std::initializer_list<std::uint64_t> numbers) {
@@ -214,4 +214,4 @@ TEST(ReadIndexTest, LearnersStrangersAndForeignContextsProveNothing) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

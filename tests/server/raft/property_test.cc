@@ -8,11 +8,11 @@
 #include <string>
 #include <vector>
 
-#include "raft/config.h"
-#include "raft/log.h"
-#include "raft/quorum.h"
+#include "server/raft/config.h"
+#include "server/raft/log.h"
+#include "server/raft/quorum.h"
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 class Dice {
@@ -205,4 +205,4 @@ TEST(ConfigTest, AChangeMovesOneVoterAtMostWhateverItIs) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

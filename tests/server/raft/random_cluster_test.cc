@@ -8,7 +8,7 @@
 #include <random>
 #include <string>
 
-#include "server/raft/cluster.h"
+#include "tests/server/raft/cluster.h"
 
 namespace quorate::test {
 namespace {
@@ -58,7 +58,7 @@ class Chaos {
   // applies changes at commit, and why leadership is moved before a leader is removed.
   bool Stranded() const {
     for (const auto& [id, member] : cluster_.members()) {
-      const raft::Core& core = *member->core;
+      const server::raft::Core& core = *member->core;
       if (core.config().IsVoter(id) || core.config().voters().empty()) continue;
       for (const auto& [other_id, other] : cluster_.members()) {
         if (other->core->config().IsVoter(id) && other->core->config().IsVoter(other_id) &&
@@ -75,7 +75,7 @@ class Chaos {
     std::string text;
     for (const auto& [id, member] : cluster_.members()) {
       if (!member->core) continue;
-      const raft::Core& core = *member->core;
+      const server::raft::Core& core = *member->core;
       text += "\n" + std::to_string(id.value) + " " + std::string(ToString(core.role())) +
               " term " + std::to_string(core.term().value) + " leader " +
               std::to_string(core.leader().value) + " last " +
@@ -85,7 +85,7 @@ class Chaos {
       for (MemberId voter : core.config().voters()) text += " " + std::to_string(voter.value);
       text += " learners";
       for (MemberId learner : core.config().learners()) text += " " + std::to_string(learner.value);
-      for (const raft::MemberProgress& p : core.Members()) {
+      for (const server::raft::MemberProgress& p : core.Members()) {
         text += "\n   " + std::to_string(p.id.value) + " state " +
                 std::to_string(static_cast<int>(p.state)) + " match " +
                 std::to_string(p.match.value) + " next " + std::to_string(p.next.value);
@@ -155,16 +155,16 @@ class Chaos {
         return member.core->ReportSnapshot(MemberId{1 + Below(kMembersMax)}, Below(2) == 0);
       default:
         if (!changes_) return;
-        const auto type = static_cast<raft::ConfChangeType>(Below(4));
+        const auto type = static_cast<server::raft::ConfChangeType>(Below(4));
         const MemberId target{1 + Below(kMembersMax)};
         if (target == member.core->leader() || target == member.id) return;  // see Stranded
         static_cast<void>(
-            member.core->ProposeConfChange(raft::Payload(EncodeChange(type, target))));
+            member.core->ProposeConfChange(server::raft::Payload(EncodeChange(type, target))));
     }
   }
 
   void Propose(Member& member, const std::string& value) {
-    raft::Payload payload{value};
+    server::raft::Payload payload{value};
     static_cast<void>(member.core->Propose({&payload, 1}));
   }
 
@@ -172,7 +172,7 @@ class Chaos {
     auto& network = cluster_.network();
     if (network.empty()) return;
     const auto at = network.begin() + static_cast<std::ptrdiff_t>(Below(network.size()));
-    raft::Message message = *at;
+    server::raft::Message message = *at;
     if (Below(10) != 0) network.erase(at);  // otherwise it will come again
     if (network.size() > 200) network.pop_front();
     if (Below(100) >= loss_percent_) cluster_.Deliver(std::move(message));
@@ -186,9 +186,9 @@ class Chaos {
       }
       auto& network = cluster_.network();
       while (!network.empty()) {
-        raft::Message message = std::move(network.front());
+        server::raft::Message message = std::move(network.front());
         network.pop_front();
-        const bool snapshot = message.type == raft::MessageType::kSnap;
+        const bool snapshot = message.type == server::raft::MessageType::kSnap;
         const auto [from, to] = std::pair(message.from, message.to);
         const bool delivered = cluster_.Deliver(std::move(message));
         if (snapshot && cluster_.at(from).core) {
@@ -202,8 +202,8 @@ class Chaos {
   // A sender always learns the end of a transfer; here those which the network lost.
   void ReportLostSnapshots() {
     for (const auto& [id, member] : cluster_.members()) {
-      for (const raft::MemberProgress& progress : member->core->Members()) {
-        if (progress.state == raft::Progress::State::kSnapshot) {
+      for (const server::raft::MemberProgress& progress : member->core->Members()) {
+        if (progress.state == server::raft::Progress::State::kSnapshot) {
           member->core->ReportSnapshot(progress.id, false);
         }
       }
@@ -212,20 +212,21 @@ class Chaos {
 
   void ProposeAtLeader(const std::string& value) {
     for (const auto& [id, member] : cluster_.members()) {
-      if (member->core && member->core->role() == raft::Role::kLeader) Propose(*member, value);
+      if (member->core && member->core->role() == server::raft::Role::kLeader)
+        Propose(*member, value);
     }
   }
 
   bool Converged() {
     const Member* leader = nullptr;
     for (const auto& [id, member] : cluster_.members()) {
-      if (!member->core || member->core->role() != raft::Role::kLeader) continue;
+      if (!member->core || member->core->role() != server::raft::Role::kLeader) continue;
       if (!leader || leader->core->term() < member->core->term()) leader = member.get();
     }
     if (!leader || !leader->core->CommittedInTerm()) return false;
     if (leader->machine.values.empty()) return false;
     if (leader->machine.values.back().substr(0, 4) != "heal") return false;
-    for (const raft::MemberProgress& progress : leader->core->Members()) {
+    for (const server::raft::MemberProgress& progress : leader->core->Members()) {
       const Member& member = cluster_.at(progress.id);
       if (member.machine.values != leader->machine.values) return false;
       if (member.machine.conf_state != leader->machine.conf_state) return false;

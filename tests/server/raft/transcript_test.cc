@@ -29,8 +29,8 @@
 #include <string>
 #include <vector>
 
-#include "server/raft/cluster.h"
-#include "support/root.h"
+#include "tests/server/raft/cluster.h"
+#include "tests/support/root.h"
 
 namespace quorate::test {
 namespace {
@@ -39,27 +39,29 @@ std::string Number(std::uint64_t number) {
   return std::to_string(number);
 }
 
-std::string Describe(const raft::Message& m) {
+std::string Describe(const server::raft::Message& m) {
   std::string text = Number(m.from.value) + "->" + Number(m.to.value) + " " +
                      std::string(ToString(m.type)).substr(3);
   if (m.term.value != 0) text += " term=" + Number(m.term.value);
-  const bool positioned = m.type == raft::MessageType::kApp || m.type == raft::MessageType::kVote ||
-                          m.type == raft::MessageType::kPreVote;
+  const bool positioned = m.type == server::raft::MessageType::kApp ||
+                          m.type == server::raft::MessageType::kVote ||
+                          m.type == server::raft::MessageType::kPreVote;
   if (positioned) text += " at " + Number(m.index.value) + "/" + Number(m.log_term.value);
-  if (m.type == raft::MessageType::kApp) {
+  if (m.type == server::raft::MessageType::kApp) {
     text += " commit=" + Number(m.commit.value) + " [";
-    for (const raft::Entry& entry : m.entries) {
+    for (const server::raft::Entry& entry : m.entries) {
       text += (&entry == m.entries.data() ? "" : " ") + Number(entry.index.value) + "/" +
               Number(entry.term.value);
     }
     text += "]";
   }
-  if (m.type == raft::MessageType::kAppResp) text += " index=" + Number(m.index.value);
-  if (m.type == raft::MessageType::kHeartbeat) text += " commit=" + Number(m.commit.value);
-  if (m.type == raft::MessageType::kReadIndexResp) text += " index=" + Number(m.index.value);
+  if (m.type == server::raft::MessageType::kAppResp) text += " index=" + Number(m.index.value);
+  if (m.type == server::raft::MessageType::kHeartbeat) text += " commit=" + Number(m.commit.value);
+  if (m.type == server::raft::MessageType::kReadIndexResp)
+    text += " index=" + Number(m.index.value);
   if (m.snapshot) text += " index=" + Number(m.snapshot->metadata.index.value);
   if (m.reject) text += " REJECT";
-  if (m.reject && m.type == raft::MessageType::kAppResp) {
+  if (m.reject && m.type == server::raft::MessageType::kAppResp) {
     text += " try " + Number(m.reject_hint.value) + "/" + Number(m.log_term.value);
   }
   if (m.context.size() == 8) text += " round " + Number(ReadBigEndian64(m.context));
@@ -113,7 +115,7 @@ class Interpreter {
   }
 
   void Act(const std::string& verb, const Words& words, Member& member) {
-    raft::Core* core = member.core.get();
+    server::raft::Core* core = member.core.get();
     if (verb == "campaign") return core->Campaign();
     if (verb == "tick") {
       for (int i = std::stoi(words.at(1)); i > 0; --i) {
@@ -121,14 +123,15 @@ class Interpreter {
         PumpAll();
       }
     } else if (verb == "propose") {
-      std::vector<raft::Payload> batch;
+      std::vector<server::raft::Payload> batch;
       for (auto word = words.begin() + 1; word != words.end(); ++word) batch.emplace_back(*word);
       SayUnlessDone(core->Propose(batch));
     } else if (verb == "conf") {
-      const auto type = words.at(1) == "add"       ? raft::ConfChangeType::kAddNode
-                        : words.at(1) == "learner" ? raft::ConfChangeType::kAddLearnerNode
-                                                   : raft::ConfChangeType::kRemoveNode;
-      SayUnlessDone(core->ProposeConfChange(raft::Payload(EncodeChange(type, Id(words.at(2))))));
+      const auto type = words.at(1) == "add"       ? server::raft::ConfChangeType::kAddNode
+                        : words.at(1) == "learner" ? server::raft::ConfChangeType::kAddLearnerNode
+                                                   : server::raft::ConfChangeType::kRemoveNode;
+      SayUnlessDone(
+          core->ProposeConfChange(server::raft::Payload(EncodeChange(type, Id(words.at(2))))));
     } else if (verb == "transfer") {
       core->TransferLeader(Id(words.at(1)));
     } else if (verb == "read") {
@@ -152,12 +155,12 @@ class Interpreter {
     }
   }
 
-  void SayUnlessDone(raft::Proposed outcome) {
-    if (outcome == raft::Proposed::kNoLeader) Say("not proposed: no leader");
-    if (outcome == raft::Proposed::kTransferring) Say("not proposed: transferring");
-    if (outcome == raft::Proposed::kTooMuchPending) Say("not proposed: too much pending");
-    if (outcome == raft::Proposed::kNotMember) Say("not proposed: leaving");
-    if (outcome == raft::Proposed::kForwarded) Say("forwarded");
+  void SayUnlessDone(server::raft::Proposed outcome) {
+    if (outcome == server::raft::Proposed::kNoLeader) Say("not proposed: no leader");
+    if (outcome == server::raft::Proposed::kTransferring) Say("not proposed: transferring");
+    if (outcome == server::raft::Proposed::kTooMuchPending) Say("not proposed: too much pending");
+    if (outcome == server::raft::Proposed::kNotMember) Say("not proposed: leaving");
+    if (outcome == server::raft::Proposed::kForwarded) Say("forwarded");
   }
 
   void MakeCluster(const Words& words) {
@@ -200,7 +203,7 @@ class Interpreter {
   void Settle() {
     PumpAll();
     while (!cluster_->network().empty()) {
-      raft::Message message = std::move(cluster_->network().front());
+      server::raft::Message message = std::move(cluster_->network().front());
       cluster_->network().pop_front();
       Transmit(std::move(message), true);
       PumpAll();
@@ -209,9 +212,9 @@ class Interpreter {
 
   void Move(MemberId from, MemberId to, bool deliver) {
     auto& network = cluster_->network();
-    std::deque<raft::Message> waiting;
+    std::deque<server::raft::Message> waiting;
     waiting.swap(network);
-    for (raft::Message& message : waiting) {
+    for (server::raft::Message& message : waiting) {
       if (message.from == from && message.to == to) {
         Transmit(std::move(message), deliver);
       } else {
@@ -221,9 +224,9 @@ class Interpreter {
     PumpAll();
   }
 
-  void Transmit(raft::Message message, bool deliver) {
+  void Transmit(server::raft::Message message, bool deliver) {
     const bool lost = !deliver || cut_.contains(message.from) || cut_.contains(message.to);
-    const bool snapshot = message.type == raft::MessageType::kSnap;
+    const bool snapshot = message.type == server::raft::MessageType::kSnap;
     const auto [from, to] = std::pair(message.from, message.to);
     Say(Describe(message) + (lost ? "  (lost)" : ""));
     const bool delivered = !lost && cluster_->Deliver(std::move(message));
@@ -238,7 +241,7 @@ class Interpreter {
         Say(Number(id.value) + " down");
         continue;
       }
-      const raft::Core& core = *member->core;
+      const server::raft::Core& core = *member->core;
       std::string line =
           Number(id.value) + " " + std::string(ToString(core.role())) +
           " term=" + Number(core.term().value) + " leader=" + Number(core.leader().value) +
@@ -246,7 +249,7 @@ class Interpreter {
           " committed=" + Number(core.committed().value) + " values=";
       for (const std::string& value : member->machine.values) line += value + ",";
       Say(line);
-      for (const raft::MemberProgress& progress : core.Members()) {
+      for (const server::raft::MemberProgress& progress : core.Members()) {
         static constexpr const char* kStates[] = {"probe", "replicate", "snapshot"};
         Say("    " + Number(progress.id.value) + " " + kStates[static_cast<int>(progress.state)] +
             " match=" + Number(progress.match.value) + " next=" + Number(progress.next.value) +

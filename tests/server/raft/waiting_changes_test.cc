@@ -1,8 +1,8 @@
-#include "raft/waiting_changes.h"
+#include "server/raft/waiting_changes.h"
 
 #include <gtest/gtest.h>
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 Entry ChangeEntry(std::string text) {
@@ -41,4 +41,4 @@ TEST(WaitingChangesTest, AreBounded) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

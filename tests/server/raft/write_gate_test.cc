@@ -1,4 +1,4 @@
-#include "raft/write_gate.h"
+#include "server/raft/write_gate.h"
 
 #include <gtest/gtest.h>
 
@@ -6,7 +6,7 @@
 #include <optional>
 #include <vector>
 
-namespace quorate::raft {
+namespace quorate::server::raft {
 namespace {
 
 Message Acknowledge(std::uint64_t index, std::uint64_t to = 2, std::uint64_t term = 1) {
@@ -99,4 +99,4 @@ TEST(WriteGateTest, OurOwnVoteCountsOnceAndOnlyWhenItIsDurable) {
 }
 
 }  // namespace
-}  // namespace quorate::raft
+}  // namespace quorate::server::raft

@@ -1,11 +1,11 @@
 // What one stream sends, as nghttp2 asks for it.
-#include "rpc/answer.h"
+#include "server/rpc/answer.h"
 
 #include <gtest/gtest.h>
 
 #include <string>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 void Queue(Answer& answer, std::size_t bytes) {
@@ -54,4 +54,4 @@ TEST(AnswerTest, WhoeverWaitsForMoreIsToldOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,11 +1,11 @@
 // How one call is counted.
-#include "rpc/call_count.h"
+#include "server/rpc/call_count.h"
 
 #include <gtest/gtest.h>
 
 #include <cstdint>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 std::uint64_t Timed(const MethodCounters& counters) {
@@ -37,4 +37,4 @@ TEST(CallCountTest, ACallThatIsNotTimedHasNoDuration) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

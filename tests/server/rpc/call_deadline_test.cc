@@ -1,5 +1,5 @@
 // A call's deadline and its place in the loop's list.
-#include "rpc/call_deadline.h"
+#include "server/rpc/call_deadline.h"
 
 #include <gtest/gtest.h>
 
@@ -7,9 +7,9 @@
 #include <memory>
 #include <optional>
 
-#include "foundation/net/fixture.h"
+#include "tests/foundation/net/fixture.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 TEST(CallDeadlineTest, IsStillKnownWhenTheCallHasEnded) {
@@ -28,4 +28,4 @@ TEST(CallDeadlineTest, IsStillKnownWhenTheCallHasEnded) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

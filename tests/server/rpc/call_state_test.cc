@@ -1,5 +1,5 @@
 // What a call's handler may use on any thread.
-#include "rpc/call_state.h"
+#include "server/rpc/call_state.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 TEST(CallStateTest, OneOfManyAnswersCounts) {
@@ -36,4 +36,4 @@ TEST(CallStateTest, BufferedBytesNeverFallBelowZero) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,9 +1,9 @@
 // What the server counts of its calls, method by method.
-#include "server/rpc/grpc_peer.h"
-#include "server/rpc/harness.h"
-#include "support/wait.h"
+#include "tests/server/rpc/grpc_peer.h"
+#include "tests/server/rpc/harness.h"
+#include "tests/support/wait.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 using ::quorate::test::WaitFor;
@@ -59,4 +59,4 @@ TEST(CountingTest, TimesAreTakenOnlyWhenAskedFor) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -3,11 +3,11 @@
 
 #include <map>
 
-#include "server/rpc/grpc_peer.h"
-#include "server/rpc/harness.h"
-#include "server/rpc/raw_peer.h"
+#include "tests/server/rpc/grpc_peer.h"
+#include "tests/server/rpc/harness.h"
+#include "tests/server/rpc/raw_peer.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 GrpcAnswer CallPacked(GrpcPeer& peer, const std::string& message) {
@@ -98,4 +98,4 @@ TEST(EncodingTest, BytesThatAreNotGzipEndTheCallOnly) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

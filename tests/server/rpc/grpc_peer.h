@@ -15,7 +15,7 @@
 #include <string>
 #include <vector>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 inline grpc::ByteBuffer ToBuffer(const std::string& bytes) {
   const grpc::Slice slice(bytes);
@@ -165,4 +165,4 @@ class GrpcPeer {
   std::unique_ptr<grpc::GenericStub> stub_;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

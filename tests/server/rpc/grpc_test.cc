@@ -1,13 +1,13 @@
 // Our transport as gRPC C++ sees it.
 #include <gmock/gmock.h>
 
-#include "rpc/grpc_wire.h"
-#include "server/rpc/grpc_peer.h"
-#include "server/rpc/harness.h"
-#include "server/rpc/raw_peer.h"
-#include "support/wait.h"
+#include "server/rpc/grpc_wire.h"
+#include "tests/server/rpc/grpc_peer.h"
+#include "tests/server/rpc/harness.h"
+#include "tests/server/rpc/raw_peer.h"
+#include "tests/support/wait.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 using ::quorate::test::WaitFor;
@@ -290,9 +290,9 @@ TEST(GrpcTest, DeliversEachMessageOnceToAHandlerThatPausesAndResumesWithinIt) {
 
 TEST(GrpcTest, SpeaksTlsWithClientCertificates) {
   net::Certificates files;
-  net::TlsServerOptions tls = files.MutualServer();
+  tls::TlsServerOptions tls = files.MutualServer();
   tls.alpn = {"h2", "http/1.1"};
-  RpcHarness harness({}, net::TlsServer::Make(tls).value());
+  RpcHarness harness({}, tls::TlsServer::Make(tls).value());
   const auto text = [&](const std::string& name) {
     std::ifstream file(files.folder().File(name));
     return std::string(std::istreambuf_iterator<char>(file), {});
@@ -407,4 +407,4 @@ TEST(GrpcTest, WithoutATimeoutForPingsASilentClientStays) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -13,21 +13,21 @@
 #include <mutex>
 #include <thread>
 
-#include "foundation/net/fixture.h"
-#include "rpc/server.h"
+#include "server/rpc/server.h"
+#include "tests/foundation/net/fixture.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 class RpcHarness {
  public:
-  explicit RpcHarness(ServerOptions options = {}, std::shared_ptr<net::TlsServer> tls = nullptr)
+  explicit RpcHarness(ServerOptions options = {}, std::shared_ptr<tls::TlsServer> tls = nullptr)
       : router_(std::make_shared<Router>()) {
     AddEcho();
     Listen(options, std::move(tls));
   }
   // With a router of the test's own.
   RpcHarness(ServerOptions options, std::shared_ptr<Router> router,
-             std::shared_ptr<net::TlsServer> tls = nullptr)
+             std::shared_ptr<tls::TlsServer> tls = nullptr)
       : router_(std::move(router)) {
     Listen(options, std::move(tls));
   }
@@ -49,7 +49,7 @@ class RpcHarness {
   std::unique_ptr<net::Listener> listener;
 
  private:
-  void Listen(const ServerOptions& options, std::shared_ptr<net::TlsServer> tls) {
+  void Listen(const ServerOptions& options, std::shared_ptr<tls::TlsServer> tls) {
     server = std::make_unique<Server>(options, router_);
     net::ListenOptions listen;
     listen.endpoint = net::ParseHostPort("127.0.0.1:0").value();
@@ -92,10 +92,10 @@ class RpcHarness {
       });
       stream->OnCancel([this] { ++cancelled; });
     });
-    router_->Http("/health", [](const std::shared_ptr<net::HttpExchange>& exchange) {
-      exchange->Respond(net::HttpResponse::Json(200, R"({"health":"true","reason":""})"));
+    router_->Http("/health", [](const std::shared_ptr<http::HttpExchange>& exchange) {
+      exchange->Respond(http::HttpResponse::Json(200, R"({"health":"true","reason":""})"));
     });
-    router_->Http("/v3/", [](const std::shared_ptr<net::HttpExchange>& exchange) {
+    router_->Http("/v3/", [](const std::shared_ptr<http::HttpExchange>& exchange) {
       exchange->ReadBody(1 << 20, [exchange](Result<std::string> body) {
         exchange->Respond({200, {}, exchange->request().target + ":" + body.value()});
       });
@@ -105,4 +105,4 @@ class RpcHarness {
   std::shared_ptr<Router> router_;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -6,13 +6,13 @@
 #include <random>
 #include <thread>
 
-#include "rpc/grpc_wire.h"
-#include "server/rpc/grpc_peer.h"
-#include "server/rpc/harness.h"
-#include "server/rpc/raw_peer.h"
-#include "support/wait.h"
+#include "server/rpc/grpc_wire.h"
+#include "tests/server/rpc/grpc_peer.h"
+#include "tests/server/rpc/harness.h"
+#include "tests/server/rpc/raw_peer.h"
+#include "tests/support/wait.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 using ::quorate::test::WaitFor;
@@ -139,16 +139,16 @@ class SilentClient final : public net::ConnectionHandler {
 // A client that made its TLS handshake and then said nothing kept its connection for two hours.
 TEST(HostileTest, ASilentConnectionWithTlsIsClosed) {
   const net::Certificates files;
-  net::TlsServerOptions tls = files.Server();
-  net::TlsClientOptions client = files.Client(false);
+  tls::TlsServerOptions tls = files.Server();
+  tls::TlsClientOptions client = files.Client(false);
   tls.alpn = client.alpn = {"h2", "http/1.1"};
   ServerOptions options;
   options.preface_timeout = std::chrono::milliseconds(30);
-  RpcHarness harness(options, net::TlsServer::Make(tls).value());
+  RpcHarness harness(options, tls::TlsServer::Make(tls).value());
   net::RunningLoop loop("client");
   net::DialOptions dial;
   dial.endpoint = harness.listener->local();
-  dial.tls = net::TlsClient::Make(client).value();
+  dial.tls = tls::TlsClient::Make(client).value();
   SilentClient silent;
   const std::future<void> closed = silent.Closed();
   net::Dial(loop.loop, dial, [&silent](const auto& connection) {
@@ -459,4 +459,4 @@ TEST(GrpcWireTest, EncodesMessages) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,21 +1,22 @@
 // One port, two protocols; and HTTP through either.
-#include "server/rpc/grpc_peer.h"
-#include "server/rpc/harness.h"
-#include "server/rpc/raw_peer.h"
-#include "support/wait.h"
+#include "tests/server/rpc/grpc_peer.h"
+#include "tests/server/rpc/harness.h"
+#include "tests/server/rpc/raw_peer.h"
+#include "tests/support/wait.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
-Result<net::HttpResponse> Fetch(const RpcHarness& harness, net::HttpRequest request,
-                                std::shared_ptr<net::TlsClient> tls = nullptr) {
+Result<http::HttpResponse> Fetch(const RpcHarness& harness, http::HttpRequest request,
+                                 std::shared_ptr<tls::TlsClient> tls = nullptr) {
   net::RunningLoop loop("client");
-  net::HttpClientOptions options;
+  http::HttpClientOptions options;
   options.tls = std::move(tls);
-  net::HttpClient client(loop.loop, options);
-  std::promise<Result<net::HttpResponse>> promise;
-  client.Fetch(harness.listener->local(), std::move(request), std::chrono::seconds(5), 1 << 20,
-               [&](Result<net::HttpResponse> response) { promise.set_value(std::move(response)); });
+  http::HttpClient client(loop.loop, options);
+  std::promise<Result<http::HttpResponse>> promise;
+  client.Fetch(
+      harness.listener->local(), std::move(request), std::chrono::seconds(5), 1 << 20,
+      [&](Result<http::HttpResponse> response) { promise.set_value(std::move(response)); });
   return promise.get_future().get();
 }
 
@@ -31,15 +32,15 @@ TEST(OnePortTest, ServesGrpcAndHttp1InPlaintext) {
 
 TEST(OnePortTest, ServesGrpcAndHttp1UnderTls) {
   net::Certificates files;
-  net::TlsServerOptions tls = files.Server();
+  tls::TlsServerOptions tls = files.Server();
   tls.alpn = {"h2", "http/1.1"};
-  RpcHarness harness({}, net::TlsServer::Make(tls).value());
+  RpcHarness harness({}, tls::TlsServer::Make(tls).value());
   for (const std::vector<std::string>& alpn :
        {std::vector<std::string>{"http/1.1"}, std::vector<std::string>{}}) {
-    net::TlsClientOptions client = files.Client(false);
+    tls::TlsClientOptions client = files.Client(false);
     client.alpn = alpn;
     const auto answer =
-        Fetch(harness, {"POST", "/v3/kv/put?x=1", {}, "{}"}, net::TlsClient::Make(client).value());
+        Fetch(harness, {"POST", "/v3/kv/put?x=1", {}, "{}"}, tls::TlsClient::Make(client).value());
     ASSERT_TRUE(answer.ok()) << answer.error().message;
     EXPECT_EQ(answer->body, "/v3/kv/put?x=1:{}");
   }
@@ -60,13 +61,13 @@ TEST(OnePortTest, LetsWebPagesOfAllowedOriginsRead) {
                          const std::string& method, const std::string& origin) {
     auto router = std::make_shared<Router>();
     router->AllowOrigins(allowed);
-    router->Http("/health", [](const std::shared_ptr<net::HttpExchange>& exchange) {
+    router->Http("/health", [](const std::shared_ptr<http::HttpExchange>& exchange) {
       exchange->Respond({200, {}, "fine"});
     });
     RpcHarness harness({}, router);
-    net::HttpRequest request{method, "/health", {}, ""};
+    http::HttpRequest request{method, "/health", {}, ""};
     if (!origin.empty()) request.headers.Set("Origin", origin);
-    const net::HttpResponse response = Fetch(harness, std::move(request)).value();
+    const http::HttpResponse response = Fetch(harness, std::move(request)).value();
     return std::to_string(response.status) + " " +
            std::string(response.headers.Get("access-control-allow-origin")) + " " + response.body;
   };
@@ -84,7 +85,7 @@ TEST(OnePortTest, RefusesPlaintextRequestsThatNameAnotherHost) {
     auto router = std::make_shared<Router>();
     router->AllowHosts(allowed);
     router->AllowOrigins({"*"});
-    router->Http("/health", [](const std::shared_ptr<net::HttpExchange>& exchange) {
+    router->Http("/health", [](const std::shared_ptr<http::HttpExchange>& exchange) {
       exchange->Respond({200, {}, "fine"});
     });
     const RpcHarness harness({}, router);
@@ -112,12 +113,12 @@ TEST(OnePortTest, UnderTlsARequestMayNameAnyHost) {
   const net::Certificates files;
   auto router = std::make_shared<Router>();
   router->AllowHosts({"localhost"});
-  router->Http("/health", [](const std::shared_ptr<net::HttpExchange>& exchange) {
+  router->Http("/health", [](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->Respond({200, {}, "fine"});
   });
-  const RpcHarness harness({}, router, net::TlsServer::Make(files.Server()).value());
+  const RpcHarness harness({}, router, tls::TlsServer::Make(files.Server()).value());
   const auto answer = Fetch(harness, {"GET", "/health", {{"Host", "other.example"}}, ""},
-                            net::TlsClient::Make(files.Client(false)).value());
+                            tls::TlsClient::Make(files.Client(false)).value());
   ASSERT_TRUE(answer.ok()) << answer.error().message;
   EXPECT_EQ(answer->body, "fine");
 }
@@ -143,7 +144,7 @@ TEST(HostListTest, FindsTheHostAsGoDoes) {
 TEST(OnePortTest, AnHttp2AnswerThatWasSentIsNotCountedAsWaiting) {
   std::atomic<std::size_t> waiting{1};
   auto router = std::make_shared<Router>();
-  router->Http("/lines", [&waiting](const std::shared_ptr<net::HttpExchange>& exchange) {
+  router->Http("/lines", [&waiting](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->OnDrained([&waiting, exchange] { waiting = exchange->buffered_bytes(); });
     exchange->StartResponse(200, {});
     for (int i = 0; i < 100; ++i) exchange->Send("x");
@@ -171,4 +172,4 @@ TEST(OnePortTest, KeepsEachProtocolOutWhereItIsNotServed) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,11 +1,11 @@
 // When the server pings a silent client, and when it gives it up.
-#include "rpc/keepalive.h"
+#include "server/rpc/keepalive.h"
 
 #include <gtest/gtest.h>
 
 #include <chrono>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 using std::chrono::nanoseconds;
@@ -56,4 +56,4 @@ TEST_F(KeepaliveTest, ZeroTurnsItOff) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,11 +1,11 @@
 // How often a client may ping.
-#include "rpc/ping_limit.h"
+#include "server/rpc/ping_limit.h"
 
 #include <gtest/gtest.h>
 
 #include <chrono>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 using std::chrono::hours;
@@ -42,4 +42,4 @@ TEST_F(PingLimitTest, AnswersClearTheStrikes) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -9,9 +9,9 @@
 #include <string>
 #include <string_view>
 
-#include "server/rpc/harness.h"
+#include "tests/server/rpc/harness.h"
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 
 inline constexpr std::string_view kPreface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
 
@@ -102,4 +102,4 @@ class RawClient {
   int descriptor_ = -1;
 };
 
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

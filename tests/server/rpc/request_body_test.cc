@@ -1,5 +1,5 @@
 // The body of a plain HTTP request, without a stream.
-#include "rpc/request_body.h"
+#include "server/rpc/request_body.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <string>
 #include <vector>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 // A handler that takes what it is given, until `full` is set.
@@ -79,4 +79,4 @@ TEST(RequestBodyTest, ABodyThatBreaksOffEndsOnceWithTheReason) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,5 +1,5 @@
 // The headers of one HTTP/2 request, without a connection.
-#include "rpc/request_headers.h"
+#include "server/rpc/request_headers.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 RequestHeaders Request(std::string_view content_type) {
@@ -59,7 +59,7 @@ TEST(RequestHeadersTest, AllHeadersTogetherMayHave64KiB) {
 }
 
 TEST(RequestHeadersTest, PlainHttpGetsThemAllAndTheHost) {
-  const net::HttpRequest request = Request("application/json").ToHttpRequest();
+  const http::HttpRequest request = Request("application/json").ToHttpRequest();
   EXPECT_EQ(request.method, "POST");
   EXPECT_EQ(request.target, "/etcdserverpb.KV/Range");
   const std::vector<std::pair<std::string, std::string>> expected = {
@@ -72,4 +72,4 @@ TEST(RequestHeadersTest, PlainHttpGetsThemAllAndTheHost) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,5 +1,5 @@
 // The messages of a gRPC request, without a stream.
-#include "rpc/request_messages.h"
+#include "server/rpc/request_messages.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 std::string Packet(const std::string& message) {
@@ -127,4 +127,4 @@ TEST(RequestMessagesTest, TellsHowMuchMoreItHolds) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

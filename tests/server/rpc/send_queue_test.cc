@@ -1,5 +1,5 @@
 // The messages that wait to be sent on one stream, without the stream.
-#include "rpc/send_queue.h"
+#include "server/rpc/send_queue.h"
 
 #include <gtest/gtest.h>
 
@@ -11,7 +11,7 @@
 #include <string_view>
 #include <utility>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 // A connection that keeps what is written to it.
@@ -38,12 +38,12 @@ class Written final : public net::Connection {
   net::EventLoop& loop() override { return loop_; }
   const std::string& remote_address() const override { return address_; }
   const std::string& local_address() const override { return address_; }
-  const std::optional<net::TlsPeer>& tls() const override { return tls_; }
+  const std::optional<tls::TlsPeer>& tls() const override { return tls_; }
 
  private:
   net::EventLoop loop_{"written"};  // never started
   std::string address_;
-  std::optional<net::TlsPeer> tls_;
+  std::optional<tls::TlsPeer> tls_;
 };
 
 std::string Prefixed(const std::string& message) {
@@ -106,4 +106,4 @@ TEST(SendQueueTest, HalfTheHighestSizeIsTimeForMoreAndToldOnce) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

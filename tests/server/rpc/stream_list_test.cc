@@ -1,5 +1,5 @@
 // The list of a connection's open streams.
-#include "rpc/stream_list.h"
+#include "server/rpc/stream_list.h"
 
 #include <gtest/gtest.h>
 
@@ -8,7 +8,7 @@
 #include <utility>
 #include <vector>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 struct Item {
@@ -54,4 +54,4 @@ TEST(StreamListTest, HoldsAStreamUntilItIsTakenOut) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

@@ -1,5 +1,5 @@
 // What waits for a client that reads slowly or not at all.
-#include "rpc/unread_output.h"
+#include "server/rpc/unread_output.h"
 
 #include <gtest/gtest.h>
 
@@ -7,7 +7,7 @@
 #include <memory>
 #include <string>
 
-namespace quorate::rpc {
+namespace quorate::server::rpc {
 namespace {
 
 using Client = UnreadOutput::Client;
@@ -38,26 +38,26 @@ TEST_F(UnreadOutputTest, IsWatchedFromTheMomentWhenMoreThanALittleWaits) {
   EXPECT_TRUE(output_.Count(1));
   EXPECT_FALSE(output_.Count(1)) << "watched already";
   Send(2);
-  EXPECT_EQ(output_.Look(), Client::kCaughtUp);
+  EXPECT_EQ(output_.Check(), Client::kCaughtUp);
   EXPECT_TRUE(output_.Count(1)) << "from the beginning";
 }
 
 TEST_F(UnreadOutputTest, AClientThatTakesNothingOfMuchIsStuck) {
   output_.Count(11 * kMiB);
   Send(1);
-  EXPECT_EQ(output_.Look(), Client::kReads) << "one byte is enough";
-  EXPECT_EQ(output_.Look(), Client::kStuck);
+  EXPECT_EQ(output_.Check(), Client::kReads) << "one byte is enough";
+  EXPECT_EQ(output_.Check(), Client::kStuck);
 }
 
 TEST_F(UnreadOutputTest, LessIsLeftUnreadInPeaceUntilOthersSufferFromIt) {
   output_.Count(5 * kMiB);
-  EXPECT_EQ(output_.Look(), Client::kReads);
-  EXPECT_EQ(output_.Look(), Client::kReads);
+  EXPECT_EQ(output_.Check(), Client::kReads);
+  EXPECT_EQ(output_.Check(), Client::kReads);
   AnswerBudget::Share other;
   ASSERT_TRUE(budget_->Take(30 * kMiB, other));
   AnswerBudget::Share refused;
   ASSERT_FALSE(budget_->Take(1, refused));
-  EXPECT_EQ(output_.Look(), Client::kStuck);
+  EXPECT_EQ(output_.Check(), Client::kStuck);
 }
 
 TEST_F(UnreadOutputTest, AnAnswerMustFitTheLimits) {
@@ -83,4 +83,4 @@ TEST_F(UnreadOutputTest, OnlySmallAnswersNeedNothingOfTheBudget) {
 }
 
 }  // namespace
-}  // namespace quorate::rpc
+}  // namespace quorate::server::rpc

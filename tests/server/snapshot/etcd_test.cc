@@ -1,19 +1,19 @@
 // Real etcd's database comes in; what goes out is the same to etcdutl, and etcd starts from it.
-#include "peers/etcd.h"
+#include "tests/peers/etcd.h"
 
 #include <gtest/gtest.h>
 
-#include "io/real_disk.h"
-#include "membership/ids.h"
-#include "mvcc/store.h"
-#include "peers/process.h"
+#include "foundation/io/real_disk.h"
 #include "proto/mvcc.pb.h"
-#include "snapshot/export.h"
-#include "snapshot/import.h"
-#include "storage/memory_backend.h"
-#include "storage/rocks_backend.h"
+#include "server/membership/ids.h"
+#include "server/mvcc/store.h"
+#include "server/snapshot/export.h"
+#include "server/snapshot/import.h"
+#include "server/storage/memory_backend.h"
+#include "server/storage/rocks_backend.h"
+#include "tests/peers/process.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 using test::Part;
@@ -169,4 +169,4 @@ TEST_F(SnapshotEtcdTest, ARestoredDirectoryIsTakenOver) {
 }
 
 }  // namespace
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

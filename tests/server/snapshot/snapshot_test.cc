@@ -2,19 +2,19 @@
 
 #include <map>
 
-#include "base/crc32c.h"
-#include "base/digest.h"
-#include "bolt/reader.h"
-#include "sim/disk.h"
-#include "snapshot/buckets.h"
-#include "snapshot/conf_state.h"
-#include "snapshot/content_hash.h"
-#include "snapshot/export.h"
-#include "snapshot/import.h"
-#include "snapshot/snap_file.h"
-#include "storage/memory_backend.h"
+#include "foundation/base/crc32c.h"
+#include "foundation/base/digest.h"
+#include "server/bolt/reader.h"
+#include "server/snapshot/buckets.h"
+#include "server/snapshot/conf_state.h"
+#include "server/snapshot/content_hash.h"
+#include "server/snapshot/export.h"
+#include "server/snapshot/import.h"
+#include "server/snapshot/snap_file.h"
+#include "server/storage/memory_backend.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::snapshot {
+namespace quorate::server::snapshot {
 namespace {
 
 using storage::Family;
@@ -320,4 +320,4 @@ TEST_F(SnapshotTest, VerificationRefusesWhatAnImportWouldRefuse) {
 }
 
 }  // namespace
-}  // namespace quorate::snapshot
+}  // namespace quorate::server::snapshot

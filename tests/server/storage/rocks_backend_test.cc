@@ -1,5 +1,5 @@
 // What is particular to RocksBackend: its directory, and flushes it starts by itself.
-#include "storage/rocks_backend.h"
+#include "server/storage/rocks_backend.h"
 
 #include <gtest/gtest.h>
 #include <sys/inotify.h>
@@ -11,9 +11,9 @@
 #include <random>
 #include <sstream>
 
-#include "support/wait.h"
+#include "tests/support/wait.h"
 
-namespace quorate::storage {
+namespace quorate::server::storage {
 namespace {
 
 namespace fs = std::filesystem;
@@ -430,4 +430,4 @@ TEST_F(RocksBackendTest, CommitsThatAReclaimHasFlushedCountAsFlushed) {
 }
 
 }  // namespace
-}  // namespace quorate::storage
+}  // namespace quorate::server::storage

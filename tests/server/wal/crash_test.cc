@@ -1,8 +1,8 @@
 // Power fails at a chosen change of the disk, again and again: every synced record is still there,
 // nothing else than what was appended is, and no start needs a person.
-#include "server/wal/log_fixture.h"
+#include "tests/server/wal/log_fixture.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 constexpr WriterOptions kSmall{6000, 1500};
@@ -151,4 +151,4 @@ TEST_P(WalCrashTest, ARepairAndItsCopySurviveAPowerLoss) {
 }
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

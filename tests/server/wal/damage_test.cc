@@ -1,9 +1,9 @@
 // What a log that was cut short, overwritten or flipped says: never something else than before.
-#include "server/wal/log_fixture.h"
-#include "wal/payloads.h"
-#include "wal/record.h"
+#include "server/wal/payloads.h"
+#include "server/wal/record.h"
+#include "tests/server/wal/log_fixture.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 constexpr std::uint64_t kCreateBytes = 80;  // checksum, metadata and the first mark
@@ -253,4 +253,4 @@ TEST_F(WalDamageTest, ASegmentThatNamesAnotherMemberIsRefused) {
 }
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

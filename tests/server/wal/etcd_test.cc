@@ -1,16 +1,16 @@
 // Real etcd-dump-logs reads what we write; we read what real etcd wrote.
-#include "peers/etcd.h"
+#include "tests/peers/etcd.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 
-#include "io/real_disk.h"
-#include "peers/process.h"
-#include "wal/reader.h"
-#include "wal/writer.h"
+#include "foundation/io/real_disk.h"
+#include "server/wal/reader.h"
+#include "server/wal/writer.h"
+#include "tests/peers/process.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 raft::Entry MakeEntry(std::uint64_t index, std::string data) {
@@ -108,4 +108,4 @@ TEST(WalEtcdTest, WeReadALogThatRealEtcdWroteAndWasKilledIn) {
 }
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -3,13 +3,13 @@
 
 #include <gtest/gtest.h>
 
-#include "sim/disk.h"
-#include "wal/reader.h"
-#include "wal/record.h"
-#include "wal/repair.h"
-#include "wal/writer.h"
+#include "server/wal/reader.h"
+#include "server/wal/record.h"
+#include "server/wal/repair.h"
+#include "server/wal/writer.h"
+#include "tests/sim/disk.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 
 inline constexpr Metadata kOwner{MemberId{0x8e9e05c52164694d}, ClusterId{0xcdf818194e3a8c32}};
 
@@ -79,4 +79,4 @@ class LogFixture : public testing::Test {
   std::unique_ptr<Writer> writer_;
 };
 
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -1,8 +1,8 @@
 // Two threads purge segments: the log's own, and the one that watches the free space of the disk.
-#include "server/wal/log_fixture.h"
-#include "server/wal/meanwhile_disk.h"
+#include "tests/server/wal/interleaving_disk.h"
+#include "tests/server/wal/log_fixture.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 // The parameter: the seed of the disk, which decides what a crash keeps.
@@ -21,8 +21,8 @@ class ConcurrentPurgeTest : public LogFixture, public testing::WithParamInterfac
     ASSERT_EQ(ListSegments(disk_, kDirectory)->size(), 5U);
   }
 
-  MeanwhileDisk first_{disk_};
-  MeanwhileDisk second_{disk_};
+  InterleavingDisk first_{disk_};
+  InterleavingDisk second_{disk_};
 };
 
 // The slower purge failed, and with it the check of the free space that had started it.
@@ -51,4 +51,4 @@ TEST_P(ConcurrentPurgeTest, ACrashLeavesNoHoleInTheSequence) {
 INSTANTIATE_TEST_SUITE_P(Seeds, ConcurrentPurgeTest, testing::Range(1, 17));
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

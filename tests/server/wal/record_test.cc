@@ -1,13 +1,13 @@
-#include "wal/record.h"
+#include "server/wal/record.h"
 
 #include <gtest/gtest.h>
 
-#include "base/bytes.h"
-#include "base/crc32c.h"
-#include "wal/payloads.h"
-#include "wal/segment.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/crc32c.h"
+#include "server/wal/payloads.h"
+#include "server/wal/segment.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 using Outcome = FrameCursor::Outcome;
@@ -74,4 +74,4 @@ TEST(WalSegmentTest, NamesAreTwoNumbersOfSixteenDigits) {
 }
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

@@ -1,9 +1,9 @@
 // The spare segment is made on another thread, which may be slow or early. Neither may harm the
 // log.
-#include "server/wal/log_fixture.h"
-#include "server/wal/meanwhile_disk.h"
+#include "tests/server/wal/interleaving_disk.h"
+#include "tests/server/wal/log_fixture.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 // The parameter: how many segments the log closes while one spare is made.
@@ -34,7 +34,7 @@ class SlowSpareTest : public LogFixture, public testing::WithParamInterface<int>
     EXPECT_EQ(contents->entries.size(), synced_);
   }
 
-  MeanwhileDisk meanwhile_{disk_};
+  InterleavingDisk meanwhile_{disk_};
   std::uint64_t synced_ = 0;
 };
 
@@ -60,4 +60,4 @@ TEST_P(SlowSpareTest, TheNextOneLeavesASegmentAloneThatHasNoNameYet) {
 INSTANTIATE_TEST_SUITE_P(Cuts, SlowSpareTest, testing::Range(0, 5));
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

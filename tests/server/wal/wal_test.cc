@@ -1,7 +1,7 @@
-#include "server/wal/log_fixture.h"
-#include "wal/segment.h"
+#include "server/wal/segment.h"
+#include "tests/server/wal/log_fixture.h"
 
-namespace quorate::wal {
+namespace quorate::server::wal {
 namespace {
 
 using WalTest = LogFixture;
@@ -342,4 +342,4 @@ TEST_F(WalTest, AnInterruptedCreateIsStartedAnew) {
 }
 
 }  // namespace
-}  // namespace quorate::wal
+}  // namespace quorate::server::wal

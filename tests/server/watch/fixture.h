@@ -9,10 +9,10 @@
 #include <vector>
 
 #include "proto/rpc.pb.h"
-#include "storage/memory_backend.h"
-#include "watch/hub.h"
+#include "server/storage/memory_backend.h"
+#include "server/watch/hub.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 
 class NoLeases final : public mvcc::LeaseBook {
  public:
@@ -128,4 +128,4 @@ class HubTest : public testing::Test {
 
 inline const std::string kAll("\0", 1);
 
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

@@ -2,10 +2,10 @@
 // revision whole (reliability.md W-1..W-8).
 #include <random>
 
-#include "base/bytes.h"
-#include "fixture.h"
+#include "foundation/base/bytes.h"
+#include "tests/server/watch/fixture.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 namespace {
 
 // All events of one response, as the watcher heard them.
@@ -171,4 +171,4 @@ TEST_P(HubPropertyTest, EveryWatcherHearsExactlyItsEvents) {
 INSTANTIATE_TEST_SUITE_P(Seeds, HubPropertyTest, testing::Range(1U, 9U));
 
 }  // namespace
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

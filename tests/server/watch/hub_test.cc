@@ -2,9 +2,9 @@
 
 #include <algorithm>
 
-#include "fixture.h"
+#include "tests/server/watch/fixture.h"
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 namespace {
 
 using testing::ElementsAre;
@@ -413,4 +413,4 @@ TEST_F(HubTest, ARoundReadsABoundedNumberOfBytesThatNobodyWants) {
 }
 
 }  // namespace
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

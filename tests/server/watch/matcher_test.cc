@@ -1,11 +1,11 @@
-#include "watch/matcher.h"
+#include "server/watch/matcher.h"
 
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <random>
 
-namespace quorate::watch {
+namespace quorate::server::watch {
 namespace {
 
 bool Holds(const Watcher& watcher, const std::string& key) {
@@ -51,4 +51,4 @@ TEST(MatcherTest, FindsExactlyTheWatchersThatHoldTheKey) {
 }
 
 }  // namespace
-}  // namespace quorate::watch
+}  // namespace quorate::server::watch

@@ -1,13 +1,13 @@
-#include "wire/raftpb.h"
+#include "server/wire/raftpb.h"
 
 #include <gtest/gtest.h>
 
 #include <random>
 #include <string>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 
-namespace quorate::wire {
+namespace quorate::server::wire {
 namespace {
 
 using raft::ConfChange;
@@ -161,4 +161,4 @@ TEST(RaftpbTest, NoPrefixAndNoFlippedByteBreaksTheReader) {
 }
 
 }  // namespace
-}  // namespace quorate::wire
+}  // namespace quorate::server::wire

@@ -1,14 +1,14 @@
-#include "sim/cluster/admin.h"
+#include "tests/sim/cluster/admin.h"
 
 #include <algorithm>
 
-#include "apply/request.h"
-#include "base/check.h"
-#include "membership/ids.h"
+#include "foundation/base/check.h"
 #include "proto/rpc.pb.h"
-#include "sim/cluster/clients.h"
-#include "sim/cluster/cluster.h"
-#include "snapshot/import.h"
+#include "server/apply/request.h"
+#include "server/membership/ids.h"
+#include "server/snapshot/import.h"
+#include "tests/sim/cluster/clients.h"
+#include "tests/sim/cluster/cluster.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -19,9 +19,9 @@ using std::chrono::seconds;
 constexpr auto kLookPause = milliseconds(250);
 constexpr std::size_t kMembersMax = 7;
 
-void ProposeRequest(Member& member, apply::RequestField field, const std::string& message) {
+void ProposeRequest(Member& member, server::apply::RequestField field, const std::string& message) {
   const std::uint64_t id = member.driver().NextRequestId();
-  member.driver().Propose(id, apply::MakeRequest(field, message, id),
+  member.driver().Propose(id, server::apply::MakeRequest(field, message, id),
                           [](const Result<std::string>&) {});
 }
 
@@ -75,7 +75,7 @@ void Admin::Replace(Member& leader) {
   }
 }
 
-void Admin::Propose(Member& leader, raft::ConfChange change) {
+void Admin::Propose(Member& leader, server::raft::ConfChange change) {
   cluster_.world().Trace("change", static_cast<std::uint64_t>(change.type), change.member.value);
   leader.driver().ProposeConfChange(std::move(change), [](const Status&) {});
 }
@@ -85,18 +85,20 @@ void Admin::Add(bool learner) {
   if (leader == nullptr) return;
   const auto roster = leader->machine().cluster().roster();
   if (roster->members.size() + pending_.size() >= kMembersMax) return;
-  membership::Member member;
+  server::membership::Member member;
   member.peer_urls = {"http://" + cluster_.NextName() + ":2380"};
   member.is_learner = learner;
   const auto wall = leader->clock().WallNow().time_since_epoch();
-  member.id = membership::MakeMemberId(member.peer_urls, "",
-                                       std::chrono::duration_cast<seconds>(wall).count());
-  if (!learner && !membership::CheckAddVoter(roster->List(), leader->liveness()).ok()) return;
+  member.id = server::membership::MakeMemberId(member.peer_urls, "",
+                                               std::chrono::duration_cast<seconds>(wall).count());
+  if (!learner && !server::membership::CheckAddVoter(roster->List(), leader->liveness()).ok())
+    return;
   pending_[member.id] = member;
-  raft::ConfChange change;
-  change.type = learner ? raft::ConfChangeType::kAddLearnerNode : raft::ConfChangeType::kAddNode;
+  server::raft::ConfChange change;
+  change.type = learner ? server::raft::ConfChangeType::kAddLearnerNode
+                        : server::raft::ConfChangeType::kAddNode;
   change.member = member.id;
-  change.context = membership::ToJson(membership::ChangeContext{member, false});
+  change.context = server::membership::ToJson(server::membership::ChangeContext{member, false});
   Propose(*leader, std::move(change));
 }
 
@@ -104,20 +106,20 @@ void Admin::Add(bool learner) {
 void Admin::Promote(std::uint64_t choice) {
   Member* leader = cluster_.Leader();
   if (leader == nullptr) return;
-  std::vector<raft::MemberProgress> ready;
+  std::vector<server::raft::MemberProgress> ready;
   const double whole = static_cast<double>(leader->driver().core().last_index().value);
-  for (const raft::MemberProgress& progress : leader->driver().core().Members()) {
+  for (const server::raft::MemberProgress& progress : leader->driver().core().Members()) {
     const bool holds = static_cast<double>(progress.match.value) >= 0.9 * whole;
     if (progress.learner && progress.recent_active && holds) ready.push_back(progress);
   }
   if (ready.empty()) return;
-  if (!membership::CheckPromote(leader->machine().cluster().roster()->List()).ok()) return;
-  membership::Member member;
+  if (!server::membership::CheckPromote(leader->machine().cluster().roster()->List()).ok()) return;
+  server::membership::Member member;
   member.id = ready[choice % ready.size()].id;
-  raft::ConfChange change;
-  change.type = raft::ConfChangeType::kAddNode;
+  server::raft::ConfChange change;
+  change.type = server::raft::ConfChangeType::kAddNode;
   change.member = member.id;
-  change.context = membership::ToJson(membership::ChangeContext{member, true});
+  change.context = server::membership::ToJson(server::membership::ChangeContext{member, true});
   Propose(*leader, std::move(change));
 }
 
@@ -126,9 +128,9 @@ void Admin::Remove(MemberId member) {
   if (leader == nullptr) return;
   const auto members = leader->machine().cluster().roster()->List();
   if (leader->machine().cluster().roster()->Find(member) == nullptr) return;
-  if (!membership::CheckRemove(members, member, leader->liveness()).ok()) return;
-  raft::ConfChange change;
-  change.type = raft::ConfChangeType::kRemoveNode;
+  if (!server::membership::CheckRemove(members, member, leader->liveness()).ok()) return;
+  server::raft::ConfChange change;
+  change.type = server::raft::ConfChangeType::kRemoveNode;
   change.member = member;
   Propose(*leader, std::move(change));
 }
@@ -136,13 +138,13 @@ void Admin::Remove(MemberId member) {
 void Admin::Update(MemberId id) {
   Member* leader = cluster_.Leader();
   if (leader == nullptr || leader->machine().cluster().roster()->Find(id) == nullptr) return;
-  membership::Member member;
+  server::membership::Member member;
   member.id = id;
   member.peer_urls = {"http://" + cluster_.NextName() + ":2380"};
-  raft::ConfChange change;
-  change.type = raft::ConfChangeType::kUpdateNode;
+  server::raft::ConfChange change;
+  change.type = server::raft::ConfChangeType::kUpdateNode;
   change.member = id;
-  change.context = membership::ToJson(membership::ChangeContext{member, false});
+  change.context = server::membership::ToJson(server::membership::ChangeContext{member, false});
   Propose(*leader, std::move(change));
 }
 
@@ -171,9 +173,9 @@ void Admin::ReadBackup(Member& from, std::uint64_t token, LogIndex applied, Time
     member->NoticeDisk();
     if (!bytes.ok()) return;  // the disk is full or failing
     Disk disk(1);
-    storage::MemoryBackend restored(std::make_shared<storage::MemoryStorage>());
+    server::storage::MemoryBackend restored(std::make_shared<server::storage::MemoryStorage>());
     CHECK(io::WriteFile(disk, "/backup", AsBytes(*bytes)).ok());
-    const auto imported = snapshot::ReadDatabase(disk, "/backup", restored, {}, applied);
+    const auto imported = server::snapshot::ReadDatabase(disk, "/backup", restored, {}, applied);
     if (!imported.ok() || imported->position.index != applied) {
       return cluster_.world().Fail("backup: not what it was taken of: " +
                                    (imported.ok() ? "another index" : imported.error().message));
@@ -192,7 +194,7 @@ void Admin::Compact(std::uint64_t choice, bool physical) {
   request.set_physical(physical);
   if (request.revision() > 1) {
     cluster_.clients().NoteCompaction(request.revision());
-    ProposeRequest(*member, apply::RequestField::kCompaction, request.SerializeAsString());
+    ProposeRequest(*member, server::apply::RequestField::kCompaction, request.SerializeAsString());
   }
 }
 
@@ -204,7 +206,7 @@ void Admin::Alarm(MemberId id, bool raised) {
                             : etcdserverpb::AlarmRequest::DEACTIVATE);
   request.set_memberid(id.value);
   request.set_alarm(etcdserverpb::NOSPACE);
-  ProposeRequest(*leader, apply::RequestField::kAlarm, request.SerializeAsString());
+  ProposeRequest(*leader, server::apply::RequestField::kAlarm, request.SerializeAsString());
 }
 
 }  // namespace quorate::sim::cluster

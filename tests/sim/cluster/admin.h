@@ -10,9 +10,9 @@
 #include <map>
 #include <set>
 
-#include "membership/member.h"
-#include "raft/types.h"
-#include "sim/cluster/plan.h"
+#include "server/membership/member.h"
+#include "server/raft/types.h"
+#include "tests/sim/cluster/plan.h"
 
 namespace quorate::sim::cluster {
 
@@ -39,11 +39,11 @@ class Admin {
   void Look();
   void StartAdded();
   void Replace(Member& leader);
-  void Propose(Member& leader, raft::ConfChange change);
+  void Propose(Member& leader, server::raft::ConfChange change);
 
   Cluster& cluster_;
-  std::map<MemberId, membership::Member> pending_;  // asked for, not seen yet
-  std::map<MemberId, Time> asked_out_;              // lost members, when their removal was asked
+  std::map<MemberId, server::membership::Member> pending_;  // asked for, not seen yet
+  std::map<MemberId, Time> asked_out_;  // lost members, when their removal was asked
   std::set<MemberId> replaced_;
 };
 

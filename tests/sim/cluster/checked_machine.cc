@@ -1,26 +1,26 @@
-#include "sim/cluster/checked_machine.h"
+#include "tests/sim/cluster/checked_machine.h"
 
-#include "mvcc/range.h"
+#include "server/mvcc/range.h"
 
 namespace quorate::sim::cluster {
 
-node::Outcome CheckedMachine::Apply(const raft::Entry& entry) {
+server::node::Outcome CheckedMachine::Apply(const server::raft::Entry& entry) {
   checks_.Applied(member_, entry);
-  node::Outcome outcome = inner_.Apply(entry);
+  server::node::Outcome outcome = inner_.Apply(entry);
   if (on_entry) on_entry(entry);
   if (!dead_ && outcome.fatal.ok() && entry.index.value % hash_every_ == 0)
     CompareState(entry.index);
   return outcome;
 }
 
-node::ChangeOutcome CheckedMachine::ApplyConfChange(const raft::Entry& entry,
-                                                    raft::ConfChange change) {
+server::node::ChangeOutcome CheckedMachine::ApplyConfChange(const server::raft::Entry& entry,
+                                                            server::raft::ConfChange change) {
   checks_.Applied(member_, entry);
   change_ = entry.index;
   return inner_.ApplyConfChange(entry, std::move(change));
 }
 
-void CheckedMachine::SetConfState(const raft::ConfState& state) {
+void CheckedMachine::SetConfState(const server::raft::ConfState& state) {
   if (!dead_) checks_.Configured(member_, change_, state);
   inner_.SetConfState(state);
 }
@@ -36,8 +36,8 @@ void CheckedMachine::CompareState(LogIndex index) {
   checks_.StateAt(member_, index, HashState(inner_));
 }
 
-std::uint64_t HashState(app::Machine& machine) {
-  using storage::Family;
+std::uint64_t HashState(server::statemachine::Machine& machine) {
+  using server::storage::Family;
   std::uint64_t hash = static_cast<std::uint64_t>(machine.store().revision().value);
   hash = HashOf(std::to_string(machine.store().compact_revision().value), hash);
   const std::string all(1, '\0');
@@ -49,7 +49,7 @@ std::uint64_t HashState(app::Machine& machine) {
     }
   }
   std::string state;
-  const auto found = machine.backend().Get(Family::kMeta, storage::kConfState, &state);
+  const auto found = machine.backend().Get(Family::kMeta, server::storage::kConfState, &state);
   return found.ok() ? HashOf(state, hash) : 0;
 }
 

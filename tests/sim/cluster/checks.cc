@@ -1,12 +1,12 @@
-#include "sim/cluster/checks.h"
+#include "tests/sim/cluster/checks.h"
 
 #include <algorithm>
 #include <cstring>
 #include <optional>
 
-#include "base/bytes.h"
-#include "mvcc/record.h"
-#include "raft/quorum.h"
+#include "foundation/base/bytes.h"
+#include "server/mvcc/record.h"
+#include "server/raft/quorum.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -21,7 +21,7 @@ std::string Text(Term term) {
   return std::to_string(term.value);
 }
 
-bool Voter(const raft::ConfState& state, MemberId member) {
+bool Voter(const server::raft::ConfState& state, MemberId member) {
   return std::ranges::find(state.voters, member) != state.voters.end();
 }
 
@@ -48,11 +48,12 @@ const Checks::Known* Checks::Find(LogIndex index, Term term) const {
 }
 
 // Log matching: one index and term name one entry, and one entry before it.
-void Checks::SawEntries(MemberId member, Term previous, const std::vector<raft::Entry>& entries) {
-  for (const raft::Entry& entry : entries) {
+void Checks::SawEntries(MemberId member, Term previous,
+                        const std::vector<server::raft::Entry>& entries) {
+  for (const server::raft::Entry& entry : entries) {
     const auto kind = static_cast<std::uint64_t>(entry.type) + 1;
     const Known known{HashOf(entry.data.view(), kind), previous,
-                      entry.type != raft::EntryType::kNormal};
+                      entry.type != server::raft::EntryType::kNormal};
     const auto [at, fresh] = entries_.try_emplace({entry.index, entry.term}, known);
     if (!fresh && at->second.hash != known.hash) {
       world_.Fail("log matching: " + Name(member) + " has other bytes at index " +
@@ -71,10 +72,11 @@ void Checks::SawEntries(MemberId member, Term previous, const std::vector<raft::
 
 // Point 40: a configuration change is proposed only when all earlier ones are committed and
 // applied.
-void Checks::SawProposed(const raft::Core& core, const std::vector<raft::Entry>& entries) {
-  if (core.role() != raft::Role::kLeader) return;
-  for (const raft::Entry& entry : entries) {
-    if (entry.type == raft::EntryType::kNormal || entry.term != core.term()) continue;
+void Checks::SawProposed(const server::raft::Core& core,
+                         const std::vector<server::raft::Entry>& entries) {
+  if (core.role() != server::raft::Role::kLeader) return;
+  for (const server::raft::Entry& entry : entries) {
+    if (entry.type == server::raft::EntryType::kNormal || entry.term != core.term()) continue;
     for (LogIndex i = core.applied() + 1; i < entry.index; ++i) {
       const auto term = core.TermAt(i);
       const Known* known = term ? Find(i, *term) : nullptr;
@@ -86,7 +88,7 @@ void Checks::SawProposed(const raft::Core& core, const std::vector<raft::Entry>&
   }
 }
 
-void Checks::Applied(MemberId member, const raft::Entry& entry) {
+void Checks::Applied(MemberId member, const server::raft::Entry& entry) {
   std::uint64_t hash = HashOf(entry.data.view(), static_cast<std::uint64_t>(entry.type) + 1);
   hash ^= entry.term.value * 0x9E3779B97F4A7C15ULL;
   const auto [at, fresh] = applied_.try_emplace(entry.index, hash);
@@ -96,17 +98,17 @@ void Checks::Applied(MemberId member, const raft::Entry& entry) {
   }
 }
 
-void Checks::Turned(const raft::Core& core) {
+void Checks::Turned(const server::raft::Core& core) {
   Seen& seen = seen_[core.id()];
   if (core.term() < seen.term) {
     world_.Fail("term went back on " + Name(core.id()));
   }
-  if (core.role() == raft::Role::kLeader &&
-      (seen.role != raft::Role::kLeader || seen.term != core.term())) {
+  if (core.role() == server::raft::Role::kLeader &&
+      (seen.role != server::raft::Role::kLeader || seen.term != core.term())) {
     BecameLeader(core);
   }
-  const bool campaigns =
-      core.role() == raft::Role::kCandidate || core.role() == raft::Role::kPreCandidate;
+  const bool campaigns = core.role() == server::raft::Role::kCandidate ||
+                         core.role() == server::raft::Role::kPreCandidate;
   if (campaigns && (seen.role != core.role() || seen.term != core.term())) Campaigns(core);
   if (core.committed() < seen.committed) {
     world_.Fail("commit went back on " + Name(core.id()));
@@ -118,7 +120,7 @@ void Checks::Turned(const raft::Core& core) {
   seen = {core.term(), core.role(), core.committed(), core.config().voters()};
 }
 
-void Checks::BecameLeader(const raft::Core& core) {
+void Checks::BecameLeader(const server::raft::Core& core) {
   const auto [at, fresh] = leaders_.try_emplace(core.term(), core.id());
   if (!fresh && at->second != core.id()) {
     world_.Fail("election safety: " + Name(at->second) + " and " + Name(core.id()) +
@@ -138,7 +140,7 @@ void Checks::BecameLeader(const raft::Core& core) {
   }
 }
 
-void Checks::Campaigns(const raft::Core& core) {
+void Checks::Campaigns(const server::raft::Core& core) {
   for (LogIndex i = core.applied() + 1; i <= core.committed(); ++i) {
     const auto term = core.TermAt(i);
     const Known* known = term ? Find(i, *term) : nullptr;
@@ -149,7 +151,7 @@ void Checks::Campaigns(const raft::Core& core) {
   }
 }
 
-void Checks::Advanced(const raft::Core& core, LogIndex from) {
+void Checks::Advanced(const server::raft::Core& core, LogIndex from) {
   for (LogIndex index = std::max(from + 1, core.first_index()); index <= core.committed();
        ++index) {
     const std::optional<Term> term = core.TermAt(index);
@@ -165,7 +167,7 @@ void Checks::Advanced(const raft::Core& core, LogIndex from) {
       committed_.resize(index.value - 1, {*term, core.term()});  // begun from a snapshot
     }
     committed_.push_back({*term, core.term()});
-    if (core.role() != raft::Role::kLeader) continue;
+    if (core.role() != server::raft::Role::kLeader) continue;
     // The configuration may have changed within the turn, after this was committed.
     if (!OnQuorum(core.config().voters(), index, *term) &&
         !OnQuorum(seen_[core.id()].voters, index, *term)) {
@@ -178,13 +180,13 @@ void Checks::Advanced(const raft::Core& core, LogIndex from) {
 bool Checks::OnQuorum(const std::vector<MemberId>& voters, LogIndex index, Term term) const {
   const auto have = static_cast<std::size_t>(
       std::ranges::count_if(voters, [&](MemberId voter) { return has_(voter, index, term); }));
-  return have >= raft::Majority(voters.size());
+  return have >= server::raft::Majority(voters.size());
 }
 
-void Checks::Recovered(MemberId member, const Promises& promises, const raft::Start& start,
+void Checks::Recovered(MemberId member, const Promises& promises, const server::raft::Start& start,
                        LogIndex mark) {
   seen_.erase(member);
-  const raft::HardState& hard = start.hard_state;
+  const server::raft::HardState& hard = start.hard_state;
   if (hard.term < promises.term) {
     world_.Fail("promise: " + Name(member) + " forgot term " + Text(promises.term));
   }
@@ -224,30 +226,32 @@ void Checks::Recovered(MemberId member, const Promises& promises, const raft::St
   SawEntries(member, start.compacted.term, start.entries);
 }
 
-void Checks::StoreMoved(MemberId member, const storage::Batch& batch) {
-  for (const storage::Batch::Op& op : batch.ops()) {
-    if (op.family != storage::Family::kRev || op.kind != storage::Batch::Kind::kPut) continue;
+void Checks::StoreMoved(MemberId member, const server::storage::Batch& batch) {
+  for (const server::storage::Batch::Op& op : batch.ops()) {
+    if (op.family != server::storage::Family::kRev || op.kind != server::storage::Batch::Kind::kPut)
+      continue;
     Row(member, batch.key(op), batch.value(op));
   }
 }
 
-void Checks::StoreReplaced(MemberId member, const storage::Reader& store) {
-  for (auto row = store.Scan(storage::Family::kRev, "", ""); row->Valid(); row->Next()) {
+void Checks::StoreReplaced(MemberId member, const server::storage::Reader& store) {
+  for (auto row = store.Scan(server::storage::Family::kRev, "", ""); row->Valid(); row->Next()) {
     Row(member, row->key(), row->value());
   }
 }
 
 void Checks::Row(MemberId member, std::string_view name, std::string_view value) {
-  const auto decoded = mvcc::DecodeRowName(name);
-  mvcc::Record record;
-  if (!decoded || !mvcc::Decode(value, &record)) {
+  const auto decoded = server::mvcc::DecodeRowName(name);
+  server::mvcc::Record record;
+  if (!decoded || !server::mvcc::Decode(value, &record)) {
     return world_.Fail("a row that is no record on " + Name(member));
   }
   ++compared_;
   const auto found = history_.find(decoded->id);
   if (found == history_.end()) {
     // Rows come in order from whoever is first; a gap below the end was never made by anybody.
-    if (decoded->id < (history_.empty() ? mvcc::RevisionId{} : std::prev(history_.end())->first)) {
+    if (decoded->id <
+        (history_.empty() ? server::mvcc::RevisionId{} : std::prev(history_.end())->first)) {
       world_.Fail("history: " + Name(member) + " has revision " +
                   std::to_string(decoded->id.main.value) + ", which nobody else had");
     }
@@ -285,7 +289,7 @@ void Checks::StateAt(MemberId member, LogIndex index, std::uint64_t hash) {
   }
 }
 
-void Checks::Configured(MemberId member, LogIndex index, const raft::ConfState& state) {
+void Checks::Configured(MemberId member, LogIndex index, const server::raft::ConfState& state) {
   LogIndex& newest = changed_[member];
   newest = std::max(newest, index);
   const auto [at, fresh] = configurations_.try_emplace(index, state);
@@ -294,7 +298,7 @@ void Checks::Configured(MemberId member, LogIndex index, const raft::ConfState& 
                 Text(index));
   }
   if (!fresh || at == configurations_.begin()) return;
-  const raft::ConfState& last = std::prev(at)->second;
+  const server::raft::ConfState& last = std::prev(at)->second;
   std::size_t differ = 0;
   for (const MemberId voter : last.voters) differ += Voter(state, voter) ? 0U : 1U;
   for (const MemberId voter : state.voters) differ += Voter(last, voter) ? 0U : 1U;

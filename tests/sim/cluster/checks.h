@@ -18,11 +18,11 @@
 #include <utility>
 #include <vector>
 
-#include "mvcc/revision_id.h"
-#include "raft/core.h"
-#include "sim/cluster/world.h"
-#include "storage/backend.h"
-#include "storage/batch.h"
+#include "server/mvcc/revision_id.h"
+#include "server/raft/core.h"
+#include "server/storage/backend.h"
+#include "server/storage/batch.h"
+#include "tests/sim/cluster/world.h"
 
 namespace quorate::sim::cluster {
 
@@ -40,7 +40,7 @@ struct HistoryRow {
   std::string key;
   std::string record;  // mvccpb.KeyValue
 };
-using History = std::map<mvcc::RevisionId, HistoryRow>;
+using History = std::map<server::mvcc::RevisionId, HistoryRow>;
 
 class Checks {
  public:
@@ -49,20 +49,20 @@ class Checks {
   Checks(World& world, Has has) : world_(world), has_(std::move(has)) {}
 
   // A member sends, or finds in its log, these entries behind `previous`.
-  void SawEntries(MemberId member, Term previous, const std::vector<raft::Entry>& entries);
+  void SawEntries(MemberId member, Term previous, const std::vector<server::raft::Entry>& entries);
   // A leader proposes these to others: rules for changes of the configuration.
-  void SawProposed(const raft::Core& core, const std::vector<raft::Entry>& entries);
-  void Applied(MemberId member, const raft::Entry& entry);
+  void SawProposed(const server::raft::Core& core, const std::vector<server::raft::Entry>& entries);
+  void Applied(MemberId member, const server::raft::Entry& entry);
   // After each turn.
-  void Turned(const raft::Core& core);
+  void Turned(const server::raft::Core& core);
   // After a start. `position`: the store's.
-  void Recovered(MemberId member, const Promises& promises, const raft::Start& start,
+  void Recovered(MemberId member, const Promises& promises, const server::raft::Start& start,
                  LogIndex mark);
-  void StoreMoved(MemberId member, const storage::Batch& batch);
-  void StoreReplaced(MemberId member, const storage::Reader& store);
+  void StoreMoved(MemberId member, const server::storage::Batch& batch);
+  void StoreReplaced(MemberId member, const server::storage::Reader& store);
   // All of a member's state right after the entry at `index`.
   void StateAt(MemberId member, LogIndex index, std::uint64_t hash);
-  void Configured(MemberId member, LogIndex index, const raft::ConfState& state);
+  void Configured(MemberId member, LogIndex index, const server::raft::ConfState& state);
   // A member that left for good owes nothing.
   void Forget(MemberId member) {
     seen_.erase(member);
@@ -70,7 +70,7 @@ class Checks {
   }
 
   // The newest that any member has applied; none at first.
-  const raft::ConfState* configuration() const {
+  const server::raft::ConfState* configuration() const {
     return configurations_.empty() ? nullptr : &std::prev(configurations_.end())->second;
   }
   // What a key was right after a revision; null: it did not exist.
@@ -98,15 +98,15 @@ class Checks {
   };
   struct Seen {
     Term term;
-    raft::Role role = raft::Role::kFollower;
+    server::raft::Role role = server::raft::Role::kFollower;
     LogIndex committed;
     std::vector<MemberId> voters;
   };
 
   bool OnQuorum(const std::vector<MemberId>& voters, LogIndex index, Term term) const;
-  void BecameLeader(const raft::Core& core);
-  void Advanced(const raft::Core& core, LogIndex from);
-  void Campaigns(const raft::Core& core);
+  void BecameLeader(const server::raft::Core& core);
+  void Advanced(const server::raft::Core& core, LogIndex from);
+  void Campaigns(const server::raft::Core& core);
   void Row(MemberId member, std::string_view name, std::string_view value);
   const Known* Find(LogIndex index, Term term) const;
 
@@ -118,10 +118,10 @@ class Checks {
   std::map<Term, MemberId> leaders_;
   std::map<MemberId, Seen> seen_;
   std::map<LogIndex, std::uint64_t> states_;
-  std::map<LogIndex, raft::ConfState> configurations_;
+  std::map<LogIndex, server::raft::ConfState> configurations_;
   std::map<MemberId, LogIndex> changed_;  // the last change of the configuration it has applied
   History history_;
-  std::map<std::string, std::map<mvcc::RevisionId, const HistoryRow*>> by_key_;
+  std::map<std::string, std::map<server::mvcc::RevisionId, const HistoryRow*>> by_key_;
   std::uint64_t compared_ = 0;
 };
 

@@ -1,19 +1,19 @@
-#include "sim/cluster/clients.h"
+#include "tests/sim/cluster/clients.h"
 
 #include <algorithm>
 #include <set>
 
-#include "apply/request.h"
-#include "check/leases.h"
-#include "check/linearizable.h"
-#include "check/watches.h"
-#include "mvcc/record.h"
-#include "sim/cluster/cluster.h"
+#include "server/apply/request.h"
+#include "server/mvcc/record.h"
+#include "tests/check/leases.h"
+#include "tests/check/linearizable.h"
+#include "tests/check/watches.h"
+#include "tests/sim/cluster/cluster.h"
 
 namespace quorate::sim::cluster {
 namespace {
 
-using apply::RequestField;
+using server::apply::RequestField;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 
@@ -149,7 +149,7 @@ void Clients::Issue(Client& client, Member& member) {
 void Clients::Propose(const Op& op, Member& member, int field, const std::string& message) {
   const std::uint64_t id = member.driver().NextRequestId();
   member.driver().Propose(
-      id, apply::MakeRequest(static_cast<RequestField>(field), message, id),
+      id, server::apply::MakeRequest(static_cast<RequestField>(field), message, id),
       [this, op, &member](const Result<std::string>& answer) { Answered(op, member, answer); });
 }
 
@@ -187,8 +187,8 @@ void Clients::Get(const Op& op, Member& member) {
   request.set_range_end(op->range_end);
   request.set_serializable(op->serializable);
   Record(op, member, all);
-  const auto how =
-      op->serializable ? node::Consistency::kSerializable : node::Consistency::kLinearizable;
+  const auto how = op->serializable ? server::node::Consistency::kSerializable
+                                    : server::node::Consistency::kLinearizable;
   member.driver().Read(how, [this, op, &member, request](const Status& status) {
     if (!status.ok()) return Answered(op, member, status.error());
     Answered(op, member, member.machine().applier().reads().Range(request, member.driver().term()));
@@ -200,8 +200,8 @@ void Clients::Txn(const Op& op, Member& member, Client& client) {
   op->kind = Kind::kTxn;
   op->value = Value();
   const HistoryRow* row = cluster_.checks().Lookup(op->key, known_);
-  mvcc::Record record;
-  if (row != nullptr && mvcc::Decode(row->record, &record)) {
+  server::mvcc::Record record;
+  if (row != nullptr && server::mvcc::Decode(row->record, &record)) {
     op->expected_mod = record.mod_revision.value;
   }
   etcdserverpb::RequestOp all;
@@ -270,7 +270,7 @@ void Clients::Renew(Client& client, Member& member) {
     revoke.set_id(lease.value);
     const std::uint64_t id = leader->driver().NextRequestId();
     leader->driver().ProposeLeading(
-        id, apply::MakeRequest(RequestField::kLeaseRevoke, revoke.SerializeAsString(), id),
+        id, server::apply::MakeRequest(RequestField::kLeaseRevoke, revoke.SerializeAsString(), id),
         [leader, told](const Result<std::string>& revoked) {
           const bool gone = revoked.ok() || revoked.error().code == Code::kNotFound;
           if (gone && leader->up()) told(0);
@@ -278,7 +278,7 @@ void Clients::Renew(Client& client, Member& member) {
   };
   leader->driver().Post([leader, renew] {
     if (!leader->machine().lessor().primary()) return;
-    leader->driver().Read(node::Consistency::kLinearizable, renew);
+    leader->driver().Read(server::node::Consistency::kLinearizable, renew);
   });
 }
 
@@ -380,8 +380,9 @@ void Clients::CheckAnswer(Operation& op, const std::string& bytes) {
       const Revision at{response.header().revision()};
       CheckOrder(op, at);
       const HistoryRow* row = cluster_.checks().ChangeAt(op.key, at);
-      mvcc::Record record;
-      if (row == nullptr || !mvcc::Decode(row->record, &record) || record.value != op.value) {
+      server::mvcc::Record record;
+      if (row == nullptr || !server::mvcc::Decode(row->record, &record) ||
+          record.value != op.value) {
         return fail("a put of " + op.key + " was answered with revision " +
                     std::to_string(at.value) + ", which is not its change");
       }
@@ -446,9 +447,9 @@ void Clients::CheckTxn(Operation& op, const etcdserverpb::TxnResponse& response)
   CheckOrder(op, at);
   const Revision before = response.succeeded() ? at - 1 : at;
   const HistoryRow* row = cluster_.checks().Lookup(op.key, before);
-  mvcc::Record record;
+  server::mvcc::Record record;
   std::int64_t mod = 0;
-  if (row != nullptr && mvcc::Decode(row->record, &record)) mod = record.mod_revision.value;
+  if (row != nullptr && server::mvcc::Decode(row->record, &record)) mod = record.mod_revision.value;
   if (response.succeeded() != (mod == op.expected_mod)) {
     return cluster_.world().Fail("txn: the compare of " + op.key + " at revision " +
                                  std::to_string(at.value) + " was decided wrongly");
@@ -458,7 +459,7 @@ void Clients::CheckTxn(Operation& op, const etcdserverpb::TxnResponse& response)
     return CheckRange(op, response.responses(0).response_range(), at);
   }
   const HistoryRow* put = cluster_.checks().ChangeAt(op.key, at);
-  if (put == nullptr || !mvcc::Decode(put->record, &record) || record.value != op.value) {
+  if (put == nullptr || !server::mvcc::Decode(put->record, &record) || record.value != op.value) {
     cluster_.world().Fail("txn: the put of " + op.key + " at revision " + std::to_string(at.value) +
                           " is not in the history");
   }
@@ -474,12 +475,13 @@ void Clients::WriteUntilAccepted() {
     etcdserverpb::AlarmRequest lower;
     lower.set_action(etcdserverpb::AlarmRequest::DEACTIVATE);
     lower.set_alarm(etcdserverpb::NOSPACE);
-    const auto raised = member->machine().applier().alarms().List(apply::AlarmKind::kNoSpace);
+    const auto raised =
+        member->machine().applier().alarms().List(server::apply::AlarmKind::kNoSpace);
     for (const auto& [who, kind] : raised) {
       lower.set_memberid(who.value);
       const std::uint64_t id = member->driver().NextRequestId();
       member->driver().Propose(
-          id, apply::MakeRequest(RequestField::kAlarm, lower.SerializeAsString(), id),
+          id, server::apply::MakeRequest(RequestField::kAlarm, lower.SerializeAsString(), id),
           [](const Result<std::string>&) {});
     }
     auto op = std::make_shared<Operation>();
@@ -496,8 +498,8 @@ void Clients::WriteUntilAccepted() {
 void Clients::Finish() {
   std::set<std::string> values;
   for (const auto& [id, row] : cluster_.checks().history()) {
-    mvcc::Record record;
-    if (row.tombstone || !mvcc::Decode(row.record, &record)) continue;
+    server::mvcc::Record record;
+    if (row.tombstone || !server::mvcc::Decode(row.record, &record)) continue;
     if (!values.insert(std::string(record.value)).second) {
       cluster_.world().Fail("kv: the value " + std::string(record.value) +
                             " was written twice, the second time at revision " +

@@ -14,11 +14,11 @@
 #include <string>
 #include <vector>
 
-#include "check/history.h"
 #include "proto/rpc.pb.h"
-#include "sim/cluster/checks.h"
-#include "sim/cluster/watchers.h"
-#include "sim/prng.h"
+#include "tests/check/history.h"
+#include "tests/sim/cluster/checks.h"
+#include "tests/sim/cluster/watchers.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim::cluster {
 

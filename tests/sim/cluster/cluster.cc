@@ -1,12 +1,12 @@
-#include "sim/cluster/cluster.h"
+#include "tests/sim/cluster/cluster.h"
 
 #include <algorithm>
 
-#include "membership/ids.h"
-#include "raft/quorum.h"
-#include "sim/cluster/admin.h"
-#include "sim/cluster/clients.h"
-#include "sim/cluster/injector.h"
+#include "server/membership/ids.h"
+#include "server/raft/quorum.h"
+#include "tests/sim/cluster/admin.h"
+#include "tests/sim/cluster/clients.h"
+#include "tests/sim/cluster/injector.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -109,26 +109,26 @@ void Cluster::Inject(const Fault& fault) {
 
 // The founding members, with the log that each of them begins with.
 void Cluster::Found() {
-  std::vector<membership::Member> founders;
+  std::vector<server::membership::Member> founders;
   for (int i = 0; i < plan_.voters; ++i) {
-    membership::Member member;
+    server::membership::Member member;
     member.name = "";
     member.peer_urls = {"http://" + NextName() + ":2380"};
-    member.id = membership::MakeMemberId(member.peer_urls, "sim");
+    member.id = server::membership::MakeMemberId(member.peer_urls, "sim");
     founders.push_back(std::move(member));
   }
-  std::ranges::sort(founders, {}, &membership::Member::id);
+  std::ranges::sort(founders, {}, &server::membership::Member::id);
   std::set<MemberId> known;
-  for (const membership::Member& founder : founders) known.insert(founder.id);
-  for (const membership::Member& founder : founders) {
+  for (const server::membership::Member& founder : founders) known.insert(founder.id);
+  for (const server::membership::Member& founder : founders) {
     std::set<MemberId> others = known;
     others.erase(founder.id);
     Add(founder, founders, std::move(others)).Boot();
   }
 }
 
-Member& Cluster::Add(membership::Member self, std::vector<membership::Member> founders,
-                     std::set<MemberId> known) {
+Member& Cluster::Add(server::membership::Member self,
+                     std::vector<server::membership::Member> founders, std::set<MemberId> known) {
   if (self.name.empty()) self.name = self.peer_urls.front();
   const MemberId id = self.id;
   auto& slot = members_[id];
@@ -225,7 +225,7 @@ void Cluster::AwaitEndsOfLeases() {
 // which cannot be told from a bit that flipped in what was acknowledged, so the member refuses it.
 // A majority whose data is gone cannot come back; nothing else is forgiven.
 bool Cluster::BeyondRepair() {
-  const raft::ConfState* state = checks_.configuration();
+  const server::raft::ConfState* state = checks_.configuration();
   if (state == nullptr) return false;
   std::size_t usable = 0;
   for (const MemberId voter : state->voters) {
@@ -236,7 +236,7 @@ bool Cluster::BeyondRepair() {
       return false;
     }
   }
-  return usable < raft::Majority(state->voters.size());
+  return usable < server::raft::Majority(state->voters.size());
 }
 
 std::string Cluster::WhyNotConverged() {
@@ -249,8 +249,8 @@ std::string Cluster::WhyNotConverged() {
       text += (member->unusable() ? " unusable (" : " down (") + member->why() + ")";
       continue;
     }
-    const raft::Core& core = member->driver().core();
-    text += " " + std::string(raft::ToString(core.role())) + " term " +
+    const server::raft::Core& core = member->driver().core();
+    text += " " + std::string(server::raft::ToString(core.role())) + " term " +
             std::to_string(core.term().value) + " applied " + std::to_string(core.applied().value) +
             "/" + std::to_string(core.committed().value) + "/" +
             std::to_string(core.last_index().value) + " revision " +

@@ -17,12 +17,12 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/checks.h"
-#include "sim/cluster/member.h"
-#include "sim/cluster/network.h"
-#include "sim/cluster/oracle.h"
-#include "sim/cluster/plan.h"
-#include "sim/cluster/world.h"
+#include "tests/sim/cluster/checks.h"
+#include "tests/sim/cluster/member.h"
+#include "tests/sim/cluster/network.h"
+#include "tests/sim/cluster/oracle.h"
+#include "tests/sim/cluster/plan.h"
+#include "tests/sim/cluster/world.h"
 
 namespace quorate::sim::cluster {
 
@@ -76,7 +76,7 @@ class Cluster {
   std::vector<Member*> Present();      // not retired, by id
   Member* Pick(std::uint64_t choice);  // of Present
   Member* Leader();
-  Member& Add(membership::Member self, std::vector<membership::Member> founders,
+  Member& Add(server::membership::Member self, std::vector<server::membership::Member> founders,
               std::set<MemberId> known);
   std::string NextName() { return "m" + std::to_string(++names_); }
   void Inject(const Fault& fault);

@@ -1,9 +1,9 @@
-#include "sim/cluster/injector.h"
+#include "tests/sim/cluster/injector.h"
 
 #include <algorithm>
 
-#include "sim/cluster/admin.h"
-#include "sim/cluster/cluster.h"
+#include "tests/sim/cluster/admin.h"
+#include "tests/sim/cluster/cluster.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -305,16 +305,16 @@ bool Injector::OthersReach(MemberId id) {
 
 // They follow one leader and have all that is committed, and nothing is under way.
 bool Injector::OthersAreWell(MemberId id) {
-  const raft::ConfState* state = cluster_.checks().configuration();
+  const server::raft::ConfState* state = cluster_.checks().configuration();
   const Member* leader = cluster_.Leader();
   if (state == nullptr || state->voters.size() < 3 || leader == nullptr || leader->id() == id) {
     return false;
   }
-  const raft::Core& leads = cluster_.Find(leader->id())->driver().core();
+  const server::raft::Core& leads = cluster_.Find(leader->id())->driver().core();
   return std::ranges::all_of(cluster_.Present(), [&](Member* other) {
     if (other->id() == id) return true;
     if (!other->up() || other->paused()) return false;
-    const raft::Core& core = other->driver().core();
+    const server::raft::Core& core = other->driver().core();
     return core.term() == leads.term() && core.durable() == leads.last_index() &&
            core.committed() == leads.last_index();
   });
@@ -380,7 +380,7 @@ void Injector::DiskOrClock(const Fault& fault, Member& member) {
 
 // One member of a run, so that the others have everything.
 bool Injector::MayLoseData() const {
-  const raft::ConfState* state = cluster_.checks().configuration();
+  const server::raft::ConfState* state = cluster_.checks().configuration();
   const bool others_lost = std::ranges::any_of(
       cluster_.Present(), [](const Member* other) { return other->unusable(); });
   return !damaged_ && !others_lost && state != nullptr && state->voters.size() >= 3;
@@ -438,7 +438,7 @@ void Injector::Administer(const Fault& fault, Member& member, Admin& admin) {
     case FaultKind::kRemoveMember:
       return admin.Remove(member.id());
     case FaultKind::kReplaceEmpty: {
-      const raft::ConfState* state = cluster_.checks().configuration();
+      const server::raft::ConfState* state = cluster_.checks().configuration();
       if (damaged_ || state == nullptr || state->voters.size() < 3) return;
       damaged_ = true;
       return member.Lose();
@@ -460,7 +460,7 @@ void Injector::Administer(const Fault& fault, Member& member, Admin& admin) {
 // A removal of one of two voters takes a millisecond or two until all know that it is committed; in
 // which order they learn of it is what this is about.
 void Injector::TwoToOne(const Fault& fault, Admin& admin) {
-  const raft::ConfState* state = cluster_.checks().configuration();
+  const server::raft::ConfState* state = cluster_.checks().configuration();
   if (state == nullptr || state->voters.size() > 2) return;
   if (state->voters.size() == 1) {
     return state->learners.empty() ? admin.Add(false) : admin.Promote(fault.a);

@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/ids.h"
-#include "sim/cluster/plan.h"
+#include "foundation/base/ids.h"
+#include "tests/sim/cluster/plan.h"
 
 namespace quorate::sim::cluster {
 

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <string>
 
-#include "sim/cluster/run.h"
+#include "tests/sim/cluster/run.h"
 
 namespace quorate::sim::cluster {
 namespace {

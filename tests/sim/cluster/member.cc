@@ -1,15 +1,15 @@
-#include "sim/cluster/member.h"
+#include "tests/sim/cluster/member.h"
 
 #include <algorithm>
 #include <utility>
 
-#include "apply/request.h"
-#include "base/check.h"
-#include "guard/ownership.h"
+#include "foundation/base/check.h"
 #include "proto/membership.pb.h"
 #include "proto/rpc.pb.h"
-#include "sim/cluster/cluster.h"
-#include "wal/segment.h"
+#include "server/apply/request.h"
+#include "server/guard/ownership.h"
+#include "server/wal/segment.h"
+#include "tests/sim/cluster/cluster.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -41,8 +41,8 @@ Settings SettingsOf(const Plan& plan) {
   return settings;
 }
 
-Member::Member(Cluster& cluster, membership::Member self, std::vector<membership::Member> founders,
-               std::set<MemberId> known)
+Member::Member(Cluster& cluster, server::membership::Member self,
+               std::vector<server::membership::Member> founders, std::set<MemberId> known)
     : cluster_(cluster),
       self_(std::move(self)),
       founders_(std::move(founders)),
@@ -106,43 +106,45 @@ void Member::Boot() {
 Status Member::Start() {
   const Plan& plan = cluster_.plan();
   ours_ = ours_next_;
-  lock_ = TRY(guard::LockDirectory(disk_, kDirectory));
+  lock_ = TRY(server::guard::LockDirectory(disk_, kDirectory));
   if (lock_ == nullptr) cluster_.world().Fail("lock: a directory that nobody uses is locked");
-  recollection_ = TRY(guard::Recollection::Open(disk_, kRecollection));
-  if (const auto verdict = recollection_->verdict()) {
-    exit_ = node::Exit::kWentBack;
+  incarnation_log_ = TRY(server::guard::IncarnationLog::Open(disk_, kRecollection));
+  if (const auto verdict = incarnation_log_->verdict()) {
+    exit_ = server::node::Exit::kDataRolledBack;
     return Error{Code::kFailedPrecondition, verdict->message};
   }
-  wal::WriterOptions log;
+  server::wal::WriterOptions log;
   log.segment_bytes = plan.segment_bytes;
   log.fill_step_bytes = 4096;
-  const bool fresh = !TRY(wal::HasLog(disk_, kLog));
-  if (fresh) TRY(wal::Writer::Create(disk_, kLog, {id(), cluster_.id()}, log));
+  const bool fresh = !TRY(server::wal::HasLog(disk_, kLog));
+  if (fresh) TRY(server::wal::Writer::Create(disk_, kLog, {id(), cluster_.id()}, log));
   auto backend = std::make_unique<CheckedBackend>(
-      std::make_unique<storage::MemoryBackend>(storage_), id(), cluster_.checks(), dying_);
-  app::Replayed replayed = TRY(app::ReplayLog(disk_, kLog, kSnapshots, *backend, log));
-  if (app::IsBlank(replayed, *backend) && !founders_.empty()) {
-    TRY(app::Bootstrap(founders_, replayed));
+      std::make_unique<server::storage::MemoryBackend>(storage_), id(), cluster_.checks(), dying_);
+  server::statemachine::Replayed replayed =
+      TRY(server::statemachine::ReplayLog(disk_, kLog, kSnapshots, *backend, log));
+  if (server::statemachine::IsBlank(replayed, *backend) && !founders_.empty()) {
+    TRY(server::statemachine::Bootstrap(founders_, replayed));
   }
   replayed.start.applied = backend->position().index;
   if (!wrecked_ && !foreign_) {
     cluster_.checks().Recovered(id(), promises_, replayed.start, replayed.mark.index);
   }
 
-  app::MachineOptions options = settings_.machine;
+  server::statemachine::MachineOptions options = settings_.machine;
   options.cluster = cluster_.id();
   options.self = id();
-  machine_ = TRY(app::Machine::Open(options, std::move(backend), clock_, *this, login_tokens_));
+  machine_ = TRY(server::statemachine::Machine::Open(options, std::move(backend), clock_, *this,
+                                                     login_tokens_));
   TRY(CheckOwner(replayed));
-  if (app::RemovedForGood(*machine_->cluster().roster(), id(), replayed.start)) {
-    exit_ = node::Exit::kRemoved;
+  if (server::statemachine::RemovedForGood(*machine_->cluster().roster(), id(), replayed.start)) {
+    exit_ = server::node::Exit::kRemoved;
     return Error{Code::kFailedPrecondition, "finds that it was removed"};
   }
   machine_->SetWaiters(this);
   checked_ = std::make_unique<CheckedMachine>(*machine_, id(), cluster_.checks(), 32, dying_);
   Hook();
 
-  node::Driver::Parts parts;
+  server::node::Driver::Parts parts;
   parts.self = id();
   parts.start = std::move(replayed.start);
   parts.mark = replayed.mark;
@@ -154,11 +156,11 @@ Status Member::Start() {
   parts.network = this;
   parts.clock = &clock_;
   parts.random = &random_;
-  parts.on_exit = [this](node::Exit exit, std::string text) {
+  parts.on_exit = [this](server::node::Exit exit, std::string text) {
     exit_ = exit;
     why_ = std::move(text);
   };
-  driver_ = TRY(node::Driver::Open(std::move(parts), settings_.node));
+  driver_ = TRY(server::node::Driver::Open(std::move(parts), settings_.node));
   driver_->inbox().OnArrival([this] { Schedule(microseconds(20)); });
   wrecked_ = false;
   return ours_ ? Greet() : Status();
@@ -170,17 +172,19 @@ void Member::Hook() {
     lease_floor_.clear();
     for (const LeaseId lease : machine_->lessor().List()) Renewed(lease);
   };
-  checked_->on_entry = [this](const raft::Entry& entry) { NoteEntry(entry); };
+  checked_->on_entry = [this](const server::raft::Entry& entry) { NoteEntry(entry); };
 }
 
 // A lease that is granted while this member leads runs from now.
-void Member::NoteEntry(const raft::Entry& entry) {
-  const auto name = apply::MessageOf(entry.data.view(), apply::RequestField::kClusterMemberAttrSet);
+void Member::NoteEntry(const server::raft::Entry& entry) {
+  const auto name = server::apply::MessageOf(entry.data.view(),
+                                             server::apply::RequestField::kClusterMemberAttrSet);
   membershippb::ClusterMemberAttrSetRequest named;
   if (name && named.ParseFromArray(name->data(), static_cast<int>(name->size()))) {
     cluster_.named().try_emplace(MemberId{named.member_id()}, entry.index);
   }
-  const auto grant = apply::MessageOf(entry.data.view(), apply::RequestField::kLeaseGrant);
+  const auto grant =
+      server::apply::MessageOf(entry.data.view(), server::apply::RequestField::kLeaseGrant);
   etcdserverpb::LeaseGrantRequest request;
   if (!grant || !request.ParseFromArray(grant->data(), static_cast<int>(grant->size()))) return;
   Renewed(LeaseId{request.id()});
@@ -189,7 +193,7 @@ void Member::NoteEntry(const raft::Entry& entry) {
 // The member tells the others its name once it can.
 void Member::Publish() {
   Later(kPublishPause, [this] {
-    const membership::Member* me = machine_->cluster().roster()->Find(id());
+    const server::membership::Member* me = machine_->cluster().roster()->Find(id());
     if (me != nullptr && me->started()) return;
     if (me != nullptr && driver_->leader().value != 0) {
       membershippb::ClusterMemberAttrSetRequest request;
@@ -199,10 +203,11 @@ void Member::Publish() {
         request.mutable_member_attributes()->add_client_urls(url);
       }
       const std::uint64_t request_id = driver_->NextRequestId();
-      driver_->Propose(request_id,
-                       apply::MakeRequest(apply::RequestField::kClusterMemberAttrSet,
-                                          request.SerializeAsString(), request_id),
-                       [](const Result<std::string>&) {});
+      driver_->Propose(
+          request_id,
+          server::apply::MakeRequest(server::apply::RequestField::kClusterMemberAttrSet,
+                                     request.SerializeAsString(), request_id),
+          [](const Result<std::string>&) {});
     }
     Publish();
   });
@@ -242,11 +247,11 @@ void Member::AfterTurn() {
     dying_ = true;
     dying_by_ = End::kProcess;
     // After a failed sync only a reboot tells what the disk really holds.
-    if (*exit_ == node::Exit::kDataUnusable) dying_by_ = End::kPowerLoss;
-    if (*exit_ != node::Exit::kRemoved) restart_ = kSupervisorPause;
+    if (*exit_ == server::node::Exit::kDataUnusable) dying_by_ = End::kPowerLoss;
+    if (*exit_ != server::node::Exit::kRemoved) restart_ = kSupervisorPause;
   }
   if (dying_) return TearDown();
-  const raft::Core& core = driver_->core();
+  const server::raft::Core& core = driver_->core();
   promises_.durable = core.durable();
   promises_.flushed = machine_->backend().FlushedIndex();
   cluster_.checks().Turned(core);
@@ -340,7 +345,7 @@ void Member::TearDown() {
   driver_.reset();
   checked_.reset();
   machine_.reset();
-  recollection_.reset();
+  incarnation_log_.reset();
   lock_.reset();
   lease_floor_.clear();
   strangers_.clear();
@@ -354,8 +359,8 @@ void Member::TearDown() {
     disk_.Kill();
   }
   dying_ = false;
-  if (exit_ == node::Exit::kRemoved) retired_ = true;
-  if (exit_ == node::Exit::kWentBack) {
+  if (exit_ == server::node::Exit::kRemoved) retired_ = true;
+  if (exit_ == server::node::Exit::kDataRolledBack) {
     if (!suspect_) cluster_.world().Fail("time travel: an honest member is blamed: " + why_);
     ++cluster_.counts().recognised;
     unusable_ = true;
@@ -395,7 +400,7 @@ void Member::Lose() {
 }
 
 DurableTerms Member::DurableLog() const {
-  const raft::Core& core = driver_->core();
+  const server::raft::Core& core = driver_->core();
   DurableTerms log;
   // A snapshot that is not installed yet may not be durable either: nothing is claimed then. But it
   // is, once an entry behind it is.
@@ -410,7 +415,7 @@ DurableTerms Member::DurableLog() const {
 
 bool Member::HasDurably(LogIndex index, Term term) const {
   if (driver_ != nullptr) {
-    const raft::Core& core = driver_->core();
+    const server::raft::Core& core = driver_->core();
     return index <= core.durable() && (index < core.first_index() || core.TermAt(index) == term);
   }
   if (index < log_at_end_.first) return true;

@@ -16,20 +16,20 @@
 #include <string_view>
 #include <vector>
 
-#include "app/machine.h"
-#include "app/replay.h"
-#include "guard/hello.h"
-#include "guard/recollection.h"
-#include "membership/member.h"
-#include "membership/reconfig_check.h"
-#include "node/driver.h"
-#include "sim/cluster/checked_machine.h"
-#include "sim/cluster/checks.h"
-#include "sim/cluster/member_clock.h"
-#include "sim/disk.h"
-#include "sim/prng.h"
-#include "storage/memory_backend.h"
-#include "wal/writer.h"
+#include "server/guard/hello.h"
+#include "server/guard/incarnation_log.h"
+#include "server/membership/member.h"
+#include "server/membership/reconfig_check.h"
+#include "server/node/driver.h"
+#include "server/statemachine/machine.h"
+#include "server/statemachine/replay.h"
+#include "server/storage/memory_backend.h"
+#include "server/wal/writer.h"
+#include "tests/sim/cluster/checked_machine.h"
+#include "tests/sim/cluster/checks.h"
+#include "tests/sim/cluster/member_clock.h"
+#include "tests/sim/disk.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim::cluster {
 
@@ -40,7 +40,7 @@ inline constexpr const char* kLog = "/m/wal";
 inline constexpr const char* kSnapshots = "/m/snap";
 inline constexpr const char* kRecollection = "/m/recollection.json";
 std::string ReceivedPath(LogIndex index);
-Result<std::string> ReadAll(node::SnapshotSource& source);
+Result<std::string> ReadAll(server::node::SnapshotSource& source);
 
 enum class End { kPowerLoss, kProcess };
 
@@ -52,29 +52,31 @@ struct DurableTerms {
 
 // Settings: what the flags of its server decide. By default they are the plan's.
 struct Settings {
-  node::Options node;
-  app::MachineOptions machine;  // the identity is filled in at each start
+  server::node::Options node;
+  server::statemachine::MachineOptions machine;  // the identity is filled in at each start
 };
 Settings SettingsOf(const Plan& plan);
 
 // Directory: all that a member has on disk at one moment, and what that obliges it to.
 struct Directory {
   Disk::Image disk;
-  storage::MemoryStorage storage;
+  server::storage::MemoryStorage storage;
   Promises promises;
   DurableTerms log;
   bool wrecked = false;  // what it has of its log is anybody's guess
 };
 
-class Member final : public app::MachineServices, public node::Network, public apply::Waiters {
+class Member final : public server::statemachine::MachineServices,
+                     public server::node::Network,
+                     public server::apply::Waiters {
  public:
   // founders: of a new cluster; empty for one that joins.
-  Member(Cluster& cluster, membership::Member self, std::vector<membership::Member> founders,
-         std::set<MemberId> known);
+  Member(Cluster& cluster, server::membership::Member self,
+         std::vector<server::membership::Member> founders, std::set<MemberId> known);
   ~Member() override;
 
   MemberId id() const { return self_.id; }
-  const membership::Member& self() const { return self_; }
+  const server::membership::Member& self() const { return self_; }
   bool up() const { return driver_ != nullptr && !dying_; }
   bool retired() const { return retired_; }    // removed, or its data is given up
   bool unusable() const { return unusable_; }  // it refuses to start from its data
@@ -87,15 +89,15 @@ class Member final : public app::MachineServices, public node::Network, public a
   Time started() const { return started_; }
   const std::string& why() const { return why_; }
   // Of the last life; nothing: it was killed, or could not start.
-  std::optional<node::Exit> exit_seen() const { return exit_seen_; }
+  std::optional<server::node::Exit> exit_seen() const { return exit_seen_; }
 
-  node::Driver& driver() { return *driver_; }
-  app::Machine& machine() { return *machine_; }
+  server::node::Driver& driver() { return *driver_; }
+  server::statemachine::Machine& machine() { return *machine_; }
   sim::Disk& disk() { return disk_; }
   MemberClock& clock() { return clock_; }
-  auth::Tokens& login_tokens() { return login_tokens_; }
-  membership::Liveness liveness() const;  // as it sees the others
-  bool leads() const { return up() && driver_->core().role() == raft::Role::kLeader; }
+  server::auth::Tokens& login_tokens() { return login_tokens_; }
+  server::membership::Liveness liveness() const;  // as it sees the others
+  bool leads() const { return up() && driver_->core().role() == server::raft::Role::kLeader; }
   bool HasDurably(LogIndex index, Term term) const;
   Time& disk_latency() { return disk_latency_; }
   void EndStall();                  // what its disk was still busy with is done
@@ -142,15 +144,15 @@ class Member final : public app::MachineServices, public node::Network, public a
   void Lose();
 
   // From the network.
-  void Deliver(MemberId from, std::vector<raft::Message> messages);
+  void Deliver(MemberId from, std::vector<server::raft::Message> messages);
   void Unreachable(MemberId other);
   bool TakesStranger(MemberId caller);
   void HearCallers();
   bool TellsRemoved() const;
   void HearRemoved();
   void DialOthers();
-  std::uint64_t Hold(std::shared_ptr<node::SnapshotSource> source);
-  std::shared_ptr<node::SnapshotSource> Release(std::uint64_t token);
+  std::uint64_t Hold(std::shared_ptr<server::node::SnapshotSource> source);
+  std::shared_ptr<server::node::SnapshotSource> Release(std::uint64_t token);
 
   void Renewed(LeaseId lease) { lease_floor_[lease] = clock_.Peek(); }
   // Whether it leads and keeps a lease for longer than its TTL and `late` since it was renewed.
@@ -159,19 +161,21 @@ class Member final : public app::MachineServices, public node::Network, public a
   std::function<void(Member&)> after_turn;
 
   // MachineServices.
-  std::shared_ptr<node::SnapshotSource> MakeSnapshot(
-      std::shared_ptr<storage::Reader> view) override;
-  void ReadSnapshot(const raft::SnapshotMetadata& snapshot, storage::Backend& backend,
-                    std::function<void(Result<app::Incoming>)> done) override;
-  void ForgetSnapshot(const raft::SnapshotMetadata& snapshot,
+  std::shared_ptr<server::node::SnapshotSource> MakeSnapshot(
+      std::shared_ptr<server::storage::Reader> view) override;
+  void ReadSnapshot(const server::raft::SnapshotMetadata& snapshot,
+                    server::storage::Backend& backend,
+                    std::function<void(Result<server::statemachine::Incoming>)> done) override;
+  void ForgetSnapshot(const server::raft::SnapshotMetadata& snapshot,
                       std::shared_ptr<void> former) override;
   void RevokeLease(LeaseId lease) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;
   // node::Network.
-  void Send(std::vector<raft::Message>& messages) override;
-  void SendSnapshot(raft::Message message, std::shared_ptr<node::SnapshotSource> source,
+  void Send(std::vector<server::raft::Message>& messages) override;
+  void SendSnapshot(server::raft::Message message,
+                    std::shared_ptr<server::node::SnapshotSource> source,
                     std::function<void(bool)> done) override;
-  void UpdatePeers(const node::PeerUrls& peers) override;
+  void UpdatePeers(const server::node::PeerUrls& peers) override;
   std::optional<io::Clock::Instant> ConnectedSince(MemberId member) const override;
   // apply::Waiters.
   bool Waits(std::uint64_t id) const override;
@@ -179,7 +183,7 @@ class Member final : public app::MachineServices, public node::Network, public a
  private:
   Status Start();
   void TryForeign(const Directory& foreign, Time lasts);
-  Status CheckOwner(const app::Replayed& replayed);
+  Status CheckOwner(const server::statemachine::Replayed& replayed);
   Status Greet();
   DurableTerms DurableLog() const;
   LogIndex AcknowledgedBy(MemberId other) const;
@@ -190,30 +194,31 @@ class Member final : public app::MachineServices, public node::Network, public a
   void AfterTurn();
   void RunLog();
   void TearDown();
-  void Promise(const raft::Message& message);
+  void Promise(const server::raft::Message& message);
   bool Knows(MemberId other) const;
   void Publish();
-  void NoteEntry(const raft::Entry& entry);
+  void NoteEntry(const server::raft::Entry& entry);
 
   Cluster& cluster_;
-  const membership::Member self_;
-  const std::vector<membership::Member> founders_;
+  const server::membership::Member self_;
+  const std::vector<server::membership::Member> founders_;
   const std::set<MemberId> known_;
   Settings settings_;
   bool starts_itself_ = true;
   sim::Disk disk_;
   sim::Prng random_;
   MemberClock clock_;
-  std::shared_ptr<storage::MemoryStorage> storage_ = std::make_shared<storage::MemoryStorage>();
+  std::shared_ptr<server::storage::MemoryStorage> storage_ =
+      std::make_shared<server::storage::MemoryStorage>();
 
-  auth::Tokens login_tokens_{clock_, random_};
-  std::unique_ptr<app::Machine> machine_;
+  server::auth::Tokens login_tokens_{clock_, random_};
+  std::unique_ptr<server::statemachine::Machine> machine_;
   std::unique_ptr<CheckedMachine> checked_;
-  std::unique_ptr<node::Driver> driver_;
-  std::unique_ptr<guard::Recollection> recollection_;
+  std::unique_ptr<server::node::Driver> driver_;
+  std::unique_ptr<server::guard::IncarnationLog> incarnation_log_;
   std::set<MemberId> peers_;
   std::set<MemberId> strangers_;  // introduced themselves before the log did
-  std::map<std::uint64_t, std::shared_ptr<node::SnapshotSource>> held_;
+  std::map<std::uint64_t, std::shared_ptr<server::node::SnapshotSource>> held_;
   std::map<LeaseId, io::Clock::Instant> lease_floor_;
   std::uint64_t tokens_ = 0;
 
@@ -237,8 +242,8 @@ class Member final : public app::MachineServices, public node::Network, public a
   bool dying_ = false;
   End dying_by_ = End::kPowerLoss;
   std::optional<Time> restart_;
-  std::optional<node::Exit> exit_;
-  std::optional<node::Exit> exit_seen_;  // of the last life
+  std::optional<server::node::Exit> exit_;
+  std::optional<server::node::Exit> exit_seen_;  // of the last life
   std::string why_;
   std::uint64_t io_stop_ = 0;  // 0: none
   Time io_restart_{0};

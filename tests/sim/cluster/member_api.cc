@@ -1,15 +1,15 @@
-#include "sim/cluster/member_api.h"
+#include "tests/sim/cluster/member_api.h"
 
 #include <string_view>
 #include <utility>
 
-#include "api/auth_service.h"
-#include "api/cluster_service.h"
-#include "api/kv_service.h"
-#include "api/maintenance_service.h"
-#include "base/check.h"
-#include "base/etcd_errors.h"
-#include "snapshot/content_hash.h"
+#include "foundation/base/check.h"
+#include "foundation/base/etcd_errors.h"
+#include "server/api/auth_service.h"
+#include "server/api/cluster_service.h"
+#include "server/api/kv_service.h"
+#include "server/api/maintenance_service.h"
+#include "server/snapshot/content_hash.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -19,9 +19,10 @@ constexpr std::size_t kHashedRowsPerStep = 2000;
 
 }  // namespace
 
-MemberApi::MemberApi(Member& member, ClusterId cluster, const api::Limits& limits, Find find)
+MemberApi::MemberApi(Member& member, ClusterId cluster, const server::api::Limits& limits,
+                     Find find)
     : member_(member), find_(std::move(find)), random_(member.id().value ^ member.life()) {
-  app::Machine& machine = member.machine();
+  server::statemachine::Machine& machine = member.machine();
   context_.identity = {cluster, member.id()};
   context_.limits = limits;
   context_.node = &member.driver();
@@ -34,18 +35,18 @@ MemberApi::MemberApi(Member& member, ClusterId cluster, const api::Limits& limit
   context_.router = &router_;
   context_.tokens = &member.login_tokens();
   context_.random = &random_;
-  api::RegisterKv(router_, context_);
-  api::RegisterCluster(router_, context_);
-  api::RegisterMaintenance(router_, context_);
-  api::RegisterAuth(router_, context_);
+  server::api::RegisterKv(router_, context_);
+  server::api::RegisterCluster(router_, context_);
+  server::api::RegisterMaintenance(router_, context_);
+  server::api::RegisterAuth(router_, context_);
 }
 
 // The checks of api/health.cc, which need an HTTP request.
 void MemberApi::CheckReady(std::function<void(bool ready)> done) {
-  if (member_.driver().is_learner() || context_.Raised(apply::AlarmKind::kCorrupt)) {
+  if (member_.driver().is_learner() || context_.Raised(server::apply::AlarmKind::kCorrupt)) {
     return done(false);
   }
-  member_.driver().Read(node::Consistency::kLinearizable,
+  member_.driver().Read(server::node::Consistency::kLinearizable,
                         [done = std::move(done)](const Status& read) { done(read.ok()); });
 }
 
@@ -69,16 +70,16 @@ void MemberApi::AskLeader(std::string path, std::string /*body*/, Answered done)
       if (!asker->up() || asker->life() != life) return;
       asker->Later(kTravel, [done, answer = std::move(answer)] { done(answer); });
     };
-    api::AnswerPeerPromote(leader->context_, learner, back);
+    server::api::AnswerPeerPromote(leader->context_, learner, back);
   });
 }
 
-void MemberApi::StreamSnapshot(std::shared_ptr<api::SnapshotSink> sink) {
+void MemberApi::StreamSnapshot(std::shared_ptr<server::api::SnapshotSink> sink) {
   sink->End(Error{Code::kUnimplemented, "no streams here"});
 }
 
 void MemberApi::HashContent(std::function<void(Result<std::uint32_t>)> done) {
-  snapshot::ContentHash hash(member_.machine().NewView());
+  server::snapshot::ContentHash hash(member_.machine().NewView());
   Result<bool> finished = false;
   while (finished.ok() && !*finished) finished = hash.Step(kHashedRowsPerStep);
   if (!finished.ok()) return done(finished.error());

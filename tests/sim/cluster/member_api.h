@@ -11,32 +11,32 @@
 #include <string>
 #include <vector>
 
-#include "api/context.h"
-#include "rpc/router.h"
-#include "sim/cluster/member.h"
-#include "sim/prng.h"
+#include "server/api/context.h"
+#include "server/rpc/router.h"
+#include "tests/sim/cluster/member.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim::cluster {
 
-class MemberApi final : public api::Environment {
+class MemberApi final : public server::api::Environment {
  public:
   // find: what another member serves now; null: nothing.
   using Find = std::function<MemberApi*(MemberId member)>;
-  MemberApi(Member& member, ClusterId cluster, const api::Limits& limits, Find find);
+  MemberApi(Member& member, ClusterId cluster, const server::api::Limits& limits, Find find);
 
-  const rpc::Router& router() const { return router_; }
+  const server::rpc::Router& router() const { return router_; }
   // Whether the kubelet's question at /readyz would be answered with yes; told later.
   void CheckReady(std::function<void(bool ready)> done);
 
   // api::Environment
-  membership::Liveness liveness() const override { return member_.liveness(); }
+  server::membership::Liveness liveness() const override { return member_.liveness(); }
   std::int64_t unix_seconds() const override;
-  api::SystemFacts facts() const override { return {}; }
-  api::ProcessFacts process() const override { return {}; }
-  storage::Sizes sizes() const override { return member_.machine().sizes(); }
-  std::vector<api::PeerTraffic> traffic() const override { return {}; }
+  server::api::SystemFacts facts() const override { return {}; }
+  server::api::ProcessFacts process() const override { return {}; }
+  server::storage::Sizes sizes() const override { return member_.machine().sizes(); }
+  std::vector<server::api::PeerTraffic> traffic() const override { return {}; }
   void AskLeader(std::string path, std::string body, Answered done) override;
-  void StreamSnapshot(std::shared_ptr<api::SnapshotSink> sink) override;
+  void StreamSnapshot(std::shared_ptr<server::api::SnapshotSink> sink) override;
   void HashContent(std::function<void(Result<std::uint32_t>)> done) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;
   bool WorkOnPassword(const std::string& client, std::function<void()> task) override;
@@ -45,8 +45,8 @@ class MemberApi final : public api::Environment {
   Member& member_;
   const Find find_;
   Prng random_;
-  api::State context_;
-  rpc::Router router_;
+  server::api::State context_;
+  server::rpc::Router router_;
 };
 
 }  // namespace quorate::sim::cluster

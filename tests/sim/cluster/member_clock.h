@@ -1,8 +1,8 @@
 // MemberClock: one machine's clock, which runs a little wrong and whose wall time may jump.
 #pragma once
 
-#include "io/clock.h"
-#include "sim/cluster/world.h"
+#include "foundation/io/clock.h"
+#include "tests/sim/cluster/world.h"
 
 namespace quorate::sim::cluster {
 

@@ -2,14 +2,14 @@
 // guard::StateCheck do it, without their threads and connections.
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/check.h"
-#include "base/exit_code.h"
-#include "guard/ownership.h"
-#include "peer/headers.h"
-#include "sim/cluster/cluster.h"
-#include "sim/cluster/member.h"
-#include "wal/reader.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/exit_code.h"
+#include "server/guard/ownership.h"
+#include "server/peer/headers.h"
+#include "server/wal/reader.h"
+#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/member.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -41,25 +41,26 @@ Status Member::Greet() {
     const LogIndex known = other->AcknowledgedBy(id());
     // What is told is as of the last tick, which does not come while a clock stands.
     contradicted |= known > driver_->core().durable() && !other->clock().stands();
-    done(guard::AnswerHello(*other->recollection_, other->driver().status(),
-                            *other->machine().cluster().roster(), claim));
+    done(server::guard::AnswerHello(*other->incarnation_log_, other->driver().status(),
+                                    *other->machine().cluster().roster(), claim));
   };
-  const guard::HelloResult greeting = TRY(guard::BeginLife(
-      *recollection_, random_.Next(), driver_->status(), others, std::chrono::nanoseconds(0), ask));
+  const server::guard::HelloResult greeting =
+      TRY(server::guard::BeginIncarnation(*incarnation_log_, random_.Next(), driver_->status(),
+                                          others, std::chrono::nanoseconds(0), ask));
   if (contradicted && !greeting.ending && !dying_) {
     cluster_.world().Fail("time travel: " + self_.name + " starts with a log that ends at " +
                           std::to_string(driver_->core().durable().value) +
                           ", and the leader has its acknowledgement of more");
   }
   if (!greeting.ending || dying_) return {};
-  exit_ = node::Exit::kWentBack;
+  exit_ = server::node::Exit::kDataRolledBack;
   return Error{Code::kFailedPrecondition, greeting.ending->message};
 }
 
 // What a member that leads has from another one, as far as it is committed.
 LogIndex Member::AcknowledgedBy(MemberId other) const {
   LogIndex known;
-  for (const raft::MemberProgress& progress : driver_->core().Members()) {
+  for (const server::raft::MemberProgress& progress : driver_->core().Members()) {
     if (leads() && progress.id == other) {
       known = std::min(progress.match, driver_->core().committed());
     }
@@ -72,20 +73,20 @@ void Member::Remember(std::uint64_t ticks) {
   Later(kRememberPause, [this, ticks] {
     Remember(ticks + 1);
     if (paused_ || !ours_) return;
-    guard::NoteProgress(*recollection_, driver_->status());
+    server::guard::NoteProgress(*incarnation_log_, driver_->status());
     const auto roster = machine_->cluster().roster();
-    for (const MemberId removed : roster->removed) recollection_->Forget(removed);
+    for (const MemberId removed : roster->removed) incarnation_log_->Forget(removed);
     for (const auto& [id, listed] : roster->members) {
       Member* other = cluster_.Find(id);
       if (!leads() || ticks % kTicksBetweenTellings != 0) break;
       if (other == nullptr || other == this || !other->up() || other->paused()) continue;
       if (!other->speaks_our_words() || !cluster_.network().Carries(this->id(), id)) continue;
       for (const auto& [about, unused] : roster->members) {
-        const guard::Known known = recollection_->Of(about);
-        other->recollection_->Note(about, {.index = known.index, .term = known.term});
+        const server::guard::MemberRecord known = incarnation_log_->Of(about);
+        other->incarnation_log_->Note(about, {.index = known.index, .term = known.term});
       }
     }
-    if (ticks % kTicksBetweenSaves == 0) static_cast<void>(recollection_->SaveChanges());
+    if (ticks % kTicksBetweenSaves == 0) static_cast<void>(incarnation_log_->SaveChanges());
     NoticeDisk();
   });
 }
@@ -145,10 +146,11 @@ void Member::TryDirectoryOfAnotherCluster(bool told, Time lasts) {
   if (!up()) return;
   Disk disk(1);
   CHECK(disk.MakeDirectories(kSnapshots).ok());
-  wal::WriterOptions log;
+  server::wal::WriterOptions log;
   log.segment_bytes = cluster_.plan().segment_bytes;
   log.fill_step_bytes = 4096;
-  CHECK(wal::Writer::Create(disk, kLog, {id(), ClusterId{cluster_.id().value + 1}}, log).ok());
+  CHECK(server::wal::Writer::Create(disk, kLog, {id(), ClusterId{cluster_.id().value + 1}}, log)
+            .ok());
   Directory foreign;
   foreign.disk = disk.TakeImage();
   told_cluster_ = told;
@@ -164,7 +166,7 @@ void Member::TryForeign(const Directory& foreign, Time lasts) {
   foreign_ = true;
   Boot();
   if (up()) cluster_.world().Fail("owner: " + self_.name + " starts with what is not its own");
-  cluster_.counts().refused += exit_seen_ == node::Exit::kWrongIdentity ? 1U : 0U;
+  cluster_.counts().refused += exit_seen_ == server::node::Exit::kWrongIdentity ? 1U : 0U;
   foreign_ = false;
   ++life_;
   disk_.PutBack(own->disk);
@@ -175,37 +177,37 @@ void Member::TryForeign(const Directory& foreign, Time lasts) {
 }
 
 // As app::BootMember: the cluster, then the name. Who is not told its cluster is refused by it.
-Status Member::CheckOwner(const app::Replayed& replayed) {
+Status Member::CheckOwner(const server::statemachine::Replayed& replayed) {
   const ClusterId found = replayed.identity.cluster;
-  auto ending = guard::RefuseOtherCluster(
+  auto ending = server::guard::RefuseOtherCluster(
       told_cluster_ || !foreign_ ? std::optional(cluster_.id()) : std::nullopt, found, kDirectory);
-  peer::Options us;
+  server::peer::Options us;
   us.self = replayed.identity.member;
   us.cluster = found;
-  peer::Options them;
+  server::peer::Options them;
   them.cluster = cluster_.id();
-  if (!ending && peer::Refusal(them, peer::RequestHeaders(us))) {
-    ending = guard::Ending{ExitCode::kWrongIdentity, "its peers refuse it"};
+  if (!ending && server::peer::Refusal(them, server::peer::RequestHeaders(us))) {
+    ending = server::guard::ExitReason{ExitCode::kWrongIdentity, "its peers refuse it"};
   }
   if (!ending) {
-    ending = guard::RefuseForeignName(self_.name, *machine_->cluster().roster(), replayed.start,
-                                      replayed.identity.member, kDirectory);
+    ending = server::guard::RefuseForeignName(self_.name, *machine_->cluster().roster(),
+                                              replayed.start, replayed.identity.member, kDirectory);
   }
   if (!ending) return {};
   if (!foreign_) cluster_.world().Fail("owner: an honest member is refused: " + ending->message);
-  exit_ = node::Exit::kWrongIdentity;
+  exit_ = server::node::Exit::kWrongIdentity;
   return Error{Code::kFailedPrecondition, ending->message};
 }
 
 void Member::TrySecondInstance() {
   if (!up()) return;
-  const auto lock = guard::LockDirectory(disk_, kDirectory);
+  const auto lock = server::guard::LockDirectory(disk_, kDirectory);
   if (lock.ok() && *lock != nullptr) {
     return cluster_.world().Fail("lock: two processes use the directory of " + self_.name);
   }
   // And if the lock was lost: its log has one of its own.
-  const auto contents = wal::Replay(disk_, kLog, {});
-  if (contents.ok() && !contents->torn && wal::Writer::Open(disk_, kLog, *contents).ok()) {
+  const auto contents = server::wal::Replay(disk_, kLog, {});
+  if (contents.ok() && !contents->torn && server::wal::Writer::Open(disk_, kLog, *contents).ok()) {
     return cluster_.world().Fail("lock: two processes write the log of " + self_.name);
   }
   ++cluster_.counts().refused;

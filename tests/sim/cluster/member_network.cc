@@ -2,9 +2,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "guard/ownership.h"
-#include "sim/cluster/cluster.h"
-#include "sim/cluster/member.h"
+#include "server/guard/ownership.h"
+#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/member.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -13,37 +13,38 @@ constexpr auto kLongConnected = std::chrono::seconds(5);  // as app::ServerEnvir
 
 }  // namespace
 
-void Member::Send(std::vector<raft::Message>& messages) {
-  for (raft::Message& message : messages) {
+void Member::Send(std::vector<server::raft::Message>& messages) {
+  for (server::raft::Message& message : messages) {
     if (dying_) return;
-    if (message.type == raft::MessageType::kApp && !message.entries.empty()) {
+    if (message.type == server::raft::MessageType::kApp && !message.entries.empty()) {
       cluster_.checks().SawEntries(id(), message.log_term, message.entries);
       cluster_.checks().SawProposed(driver_->core(), message.entries);
     }
     Promise(message);
     // A field that only our leaders fill.
-    if (!ours_ && message.type == raft::MessageType::kHeartbeat) message.index = LogIndex{};
+    if (!ours_ && message.type == server::raft::MessageType::kHeartbeat) message.index = LogIndex{};
     if (!Knows(message.to)) continue;
     cluster_.network().Send(*this, std::move(message));
   }
 }
 
 // Records the votes and acknowledgements that other members rely on from now on.
-void Member::Promise(const raft::Message& message) {
-  const bool vote = message.type == raft::MessageType::kVoteResp && !message.reject;
-  const bool ack = message.type == raft::MessageType::kAppResp && !message.reject;
+void Member::Promise(const server::raft::Message& message) {
+  const bool vote = message.type == server::raft::MessageType::kVoteResp && !message.reject;
+  const bool ack = message.type == server::raft::MessageType::kAppResp && !message.reject;
   if (!vote && !ack) return;
   promises_.term = std::max(promises_.term, message.term);
   if (vote) promises_.votes[message.term] = message.to;
 }
 
-void Member::SendSnapshot(raft::Message message, std::shared_ptr<node::SnapshotSource> source,
+void Member::SendSnapshot(server::raft::Message message,
+                          std::shared_ptr<server::node::SnapshotSource> source,
                           std::function<void(bool)> done) {
   if (dying_ || !Knows(message.to)) return done(false);
   cluster_.network().SendSnapshot(*this, std::move(message), std::move(source), std::move(done));
 }
 
-void Member::UpdatePeers(const node::PeerUrls& peers) {
+void Member::UpdatePeers(const server::node::PeerUrls& peers) {
   peers_.clear();
   for (const auto& [member, urls] : peers) peers_.insert(member);
   if (peers_.empty()) peers_ = known_;
@@ -60,8 +61,8 @@ std::optional<io::Clock::Instant> Member::ConnectedSince(MemberId member) const 
   return clock_.Peek() - (cluster_.world().now() - *since);
 }
 
-membership::Liveness Member::liveness() const {
-  membership::Liveness liveness;
+server::membership::Liveness Member::liveness() const {
+  server::membership::Liveness liveness;
   liveness.self = id();
   const auto now = clock_.Peek();
   for (const auto& [id, member] : machine_->cluster().roster()->members) {
@@ -74,10 +75,10 @@ membership::Liveness Member::liveness() const {
   return liveness;
 }
 
-void Member::Deliver(MemberId from, std::vector<raft::Message> messages) {
+void Member::Deliver(MemberId from, std::vector<server::raft::Message> messages) {
   // A request that is meant for another member is refused for that reason, whoever sent it.
   const bool mine = std::ranges::all_of(
-      messages, [this](const raft::Message& message) { return message.to == id(); });
+      messages, [this](const server::raft::Message& message) { return message.to == id(); });
   if (mine && machine_->cluster().roster()->removed.contains(from)) {
     Member* sender = cluster_.Find(from);
     if (sender != nullptr && TellsRemoved()) {
@@ -98,15 +99,15 @@ void Member::Deliver(MemberId from, std::vector<raft::Message> messages) {
 // Whether the caller is a new member of the cluster, which the applied configuration lacks so far.
 bool Member::TakesStranger(MemberId caller) {
   cluster_.oracle().SetMember(id().value);
-  const guard::Caller found =
-      guard::JudgeCaller(*machine_->cluster().roster(), driver_->status(), caller);
+  const server::guard::Caller found =
+      server::guard::ClassifyCaller(*machine_->cluster().roster(), driver_->status(), caller);
   cluster_.oracle().SetMember(0);
-  if (found == guard::Caller::kForgotten && !dying_) {
-    why_ = guard::ForgottenMember(id(), caller).message;
-    exit_ = node::Exit::kWentBack;
+  if (found == server::guard::Caller::kForgotten && !dying_) {
+    why_ = server::guard::ForgottenMember(id(), caller).message;
+    exit_ = server::node::Exit::kDataRolledBack;
     AfterTurn();
   }
-  return found == guard::Caller::kNew;
+  return found == server::guard::Caller::kNew;
 }
 
 // Members that know this one keep calling it, even when they have no messages for it.
@@ -130,7 +131,7 @@ bool Member::TellsRemoved() const {
 void Member::HearRemoved() {
   if (!up() || paused_) return;
   why_ = "heard that it was removed";
-  exit_ = node::Exit::kRemoved;
+  exit_ = server::node::Exit::kRemoved;
   AfterTurn();
 }
 
@@ -150,12 +151,12 @@ void Member::Unreachable(MemberId other) {
   driver_->ReportUnreachable(other);
 }
 
-std::uint64_t Member::Hold(std::shared_ptr<node::SnapshotSource> source) {
+std::uint64_t Member::Hold(std::shared_ptr<server::node::SnapshotSource> source) {
   held_[++tokens_] = std::move(source);
   return tokens_;
 }
 
-std::shared_ptr<node::SnapshotSource> Member::Release(std::uint64_t token) {
+std::shared_ptr<server::node::SnapshotSource> Member::Release(std::uint64_t token) {
   auto source = std::move(held_.at(token));
   held_.erase(token);
   return source;

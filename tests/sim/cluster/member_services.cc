@@ -3,12 +3,12 @@
 #include <algorithm>
 #include <utility>
 
-#include "app/incoming.h"
-#include "app/snapshot_file.h"
-#include "apply/request.h"
 #include "proto/rpc.pb.h"
-#include "sim/cluster/cluster.h"
-#include "sim/cluster/member.h"
+#include "server/apply/request.h"
+#include "server/statemachine/incoming.h"
+#include "server/statemachine/snapshot_file.h"
+#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/member.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -20,22 +20,25 @@ constexpr std::uint64_t kReadSnapshotMax = 300;  // milliseconds
 
 }  // namespace
 
-std::shared_ptr<node::SnapshotSource> Member::MakeSnapshot(std::shared_ptr<storage::Reader> view) {
-  return std::make_shared<app::SnapshotFile>(
+std::shared_ptr<server::node::SnapshotSource> Member::MakeSnapshot(
+    std::shared_ptr<server::storage::Reader> view) {
+  return std::make_shared<server::statemachine::SnapshotFile>(
       std::move(view), std::string(), disk_,
       std::string(kSnapshots) + "/send-" + std::to_string(++tokens_));
 }
 
 // Reading takes a while, in which the member has turns.
-void Member::ReadSnapshot(const raft::SnapshotMetadata& snapshot, storage::Backend& backend,
-                          std::function<void(Result<app::Incoming>)> done) {
+void Member::ReadSnapshot(const server::raft::SnapshotMetadata& snapshot,
+                          server::storage::Backend& backend,
+                          std::function<void(Result<server::statemachine::Incoming>)> done) {
   After(milliseconds(random_.Below(kReadSnapshotMax)),
         [this, snapshot, &backend, done = std::move(done)] {
-          done(app::ReadIncoming(disk_, ReceivedPath(snapshot.index), snapshot, backend));
+          done(server::statemachine::ReadIncoming(disk_, ReceivedPath(snapshot.index), snapshot,
+                                                  backend));
         });
 }
 
-void Member::ForgetSnapshot(const raft::SnapshotMetadata& snapshot, std::shared_ptr<void>) {
+void Member::ForgetSnapshot(const server::raft::SnapshotMetadata& snapshot, std::shared_ptr<void>) {
   ++cluster_.counts().installs;
   After(milliseconds(random_.Below(kReadSnapshotMax)),
         [this, index = snapshot.index] { (void)disk_.Remove(ReceivedPath(index)); });
@@ -53,18 +56,18 @@ void Member::RevokeLease(LeaseId lease) {
   }
   ++cluster_.counts().expired;
   // As app::RevokeWhileLeading.
-  driver_->Read(node::Consistency::kLinearizable,
-                [this, lease, term = driver_->term()](const Status& confirmed) {
-                  if (!confirmed.ok() || driver_->term() != term || !leads()) return;
-                  etcdserverpb::LeaseRevokeRequest request;
-                  request.set_id(lease.value);
-                  const std::uint64_t request_id = driver_->NextRequestId();
-                  driver_->ProposeLeading(request_id,
-                                          apply::MakeRequest(apply::RequestField::kLeaseRevoke,
-                                                             request.SerializeAsString(),
-                                                             request_id, login_tokens_.Root()),
-                                          [](const Result<std::string>&) {});
-                });
+  driver_->Read(server::node::Consistency::kLinearizable, [this, lease, term = driver_->term()](
+                                                              const Status& confirmed) {
+    if (!confirmed.ok() || driver_->term() != term || !leads()) return;
+    etcdserverpb::LeaseRevokeRequest request;
+    request.set_id(lease.value);
+    const std::uint64_t request_id = driver_->NextRequestId();
+    driver_->ProposeLeading(
+        request_id,
+        server::apply::MakeRequest(server::apply::RequestField::kLeaseRevoke,
+                                   request.SerializeAsString(), request_id, login_tokens_.Root()),
+        [](const Result<std::string>&) {});
+  });
 }
 
 bool Member::KeepsLeaseFor(std::chrono::nanoseconds late) const {

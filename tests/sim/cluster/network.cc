@@ -1,13 +1,13 @@
-#include "sim/cluster/network.h"
+#include "tests/sim/cluster/network.h"
 
 #include <algorithm>
 
-#include "base/bytes.h"
-#include "base/digest.h"
-#include "peer/headers.h"
-#include "sim/cluster/cluster.h"
-#include "snapshot/snap_file.h"
-#include "wire/raftpb.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "server/peer/headers.h"
+#include "server/snapshot/snap_file.h"
+#include "server/wire/raftpb.h"
+#include "tests/sim/cluster/cluster.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -31,7 +31,7 @@ Status StoreReceived(Disk& disk, LogIndex index, const std::string& bytes) {
 }  // namespace
 
 std::string ReceivedPath(LogIndex index) {
-  return std::string(kSnapshots) + "/" + snapshot::ReceivedFileName(index);
+  return std::string(kSnapshots) + "/" + server::snapshot::ReceivedFileName(index);
 }
 
 bool Network::Carries(MemberId from, MemberId to) const {
@@ -65,7 +65,7 @@ Time Network::Travel(std::size_t bytes) {
   return time;
 }
 
-void Network::Send(Member& from, raft::Message message) {
+void Network::Send(Member& from, server::raft::Message message) {
   ++sent_;
   if (!Carries(from.id(), message.to)) {
     ++lost_;
@@ -81,23 +81,23 @@ void Network::Send(Member& from, raft::Message message) {
 }
 
 // Somebody else than the message is for.
-Member* Network::WrongReceiver(const raft::Message& message) {
+Member* Network::WrongReceiver(const server::raft::Message& message) {
   std::vector<Member*> others = cluster_.Present();
   std::erase_if(others, [&](const Member* other) { return other->id() == message.to; });
   return others.empty() ? nullptr : others[random_.Below(others.size())];
 }
 
 // Raft itself is the last that refuses what is for another member: the peers' ports do so before.
-void Network::DeliverTo(MemberId other, MemberId from, const raft::Message& message) {
+void Network::DeliverTo(MemberId other, MemberId from, const server::raft::Message& message) {
   cluster_.world().After(Travel(), [this, other, from, message] {
-    std::vector<raft::Message> messages;
+    std::vector<server::raft::Message> messages;
     messages.push_back(message);
     Arrive(from, other, std::move(messages));
   });
 }
 
 // True when the message does not get to whom it is for.
-bool Network::Misdirected(Member& from, const raft::Message& message) {
+bool Network::Misdirected(Member& from, const server::raft::Message& message) {
   if (weather_.misdeliver > 0 && random_.Chance(weather_.misdeliver)) {
     if (const Member* other = WrongReceiver(message)) {
       DeliverTo(other->id(), from.id(), message);
@@ -114,16 +114,16 @@ bool Network::Misdirected(Member& from, const raft::Message& message) {
     DeliverTo(listens->second, from.id(), message);
     return true;
   }
-  peer::Options reader;
+  server::peer::Options reader;
   reader.self = message.to;
   reader.cluster = cluster_.id();
-  net::Headers asked = peer::RequestHeaders(reader);
-  asked.Set(peer::kToHeader, ToHex(dialled.value));
-  peer::Options other;
+  http::Headers asked = server::peer::RequestHeaders(reader);
+  asked.Set(server::peer::kToHeader, ToHex(dialled.value));
+  server::peer::Options other;
   other.self = listens->second;
   other.cluster = cluster_.id();
   cluster_.oracle().SetMember(listens->second.value);
-  const bool refused = peer::StreamRefusal(other, asked).has_value();
+  const bool refused = server::peer::StreamRefusal(other, asked).has_value();
   cluster_.oracle().SetMember(0);
   if (!refused) {
     cluster_.world().Fail("peer: a stream was given to who had asked another member for it");
@@ -152,7 +152,7 @@ bool Network::SpoilSnapshot(std::string& bytes) {
   return true;
 }
 
-void Network::SendSingly(Member& from, const raft::Message& message) {
+void Network::SendSingly(Member& from, const server::raft::Message& message) {
   if (weather_.loss > 0 && random_.Chance(weather_.loss)) {
     ++lost_;
     return;
@@ -163,34 +163,36 @@ void Network::SendSingly(Member& from, const raft::Message& message) {
   }
   // A connection never doubles what it carries; raft bears it all the same, but for a proposal,
   // which would be applied twice.
-  const bool may_double = weather_.duplicate > 0 && message.type != raft::MessageType::kProp;
+  const bool may_double =
+      weather_.duplicate > 0 && message.type != server::raft::MessageType::kProp;
   const int copies = may_double && random_.Chance(weather_.duplicate) ? 2 : 1;
-  const auto bytes = std::make_shared<const std::string>(wire::EncodeMessage(message));
+  const auto bytes = std::make_shared<const std::string>(server::wire::EncodeMessage(message));
   for (int i = 0; i < copies; ++i) {
     cluster_.world().After(Travel(bytes->size()), [this, sender = from.id(), to = message.to, bytes,
                                                    sent = cluster_.world().now()] {
       const auto discarded = discarded_.find(sender);
       if (discarded != discarded_.end() && sent <= discarded->second) return;
-      Result<raft::Message> decoded = wire::DecodeMessage(bytes, *bytes);
+      Result<server::raft::Message> decoded = server::wire::DecodeMessage(bytes, *bytes);
       if (!decoded.ok()) {
         return cluster_.world().Fail("wire: a message cannot be read: " + decoded.error().message);
       }
-      std::vector<raft::Message> messages;
+      std::vector<server::raft::Message> messages;
       messages.push_back(std::move(*decoded));
       Arrive(sender, to, std::move(messages));
     });
   }
 }
 
-void Network::SendFramed(Member& from, const raft::Message& message) {
+void Network::SendFramed(Member& from, const server::raft::Message& message) {
   const Pair pair{from.id(), message.to};
   if (weather_.loss > 0 && random_.Chance(weather_.loss / 10)) Break(pair);
-  const bool append = message.type == raft::MessageType::kApp;
+  const bool append = message.type == server::raft::MessageType::kApp;
   Stream& stream = streams_[{pair, append}];
   if (stream.encoder == nullptr) {
-    const auto kind = append ? peer::StreamKind::kAppend : peer::StreamKind::kMessage;
-    stream.encoder = peer::MakeEncoder(kind);
-    stream.decoder = peer::MakeDecoder(kind, pair.first, pair.second);
+    const auto kind =
+        append ? server::peer::StreamKind::kAppend : server::peer::StreamKind::kMessage;
+    stream.encoder = server::peer::MakeEncoder(kind);
+    stream.decoder = server::peer::MakeDecoder(kind, pair.first, pair.second);
   }
   std::string bytes;
   stream.encoder->Append(bytes, message);
@@ -202,7 +204,7 @@ void Network::SendFramed(Member& from, const raft::Message& message) {
                                             bytes = std::move(bytes)] {
     Stream& now = streams_[{pair, append}];
     if (now.epoch != epoch || now.decoder == nullptr) return;
-    std::vector<raft::Message> messages;
+    std::vector<server::raft::Message> messages;
     // In two pieces: a stream knows no messages.
     const std::size_t half = bytes.size() / 2;
     const std::string_view all = bytes;
@@ -221,7 +223,7 @@ void Network::SendFramed(Member& from, const raft::Message& message) {
   });
 }
 
-void Network::Arrive(MemberId from, MemberId to, std::vector<raft::Message> messages) {
+void Network::Arrive(MemberId from, MemberId to, std::vector<server::raft::Message> messages) {
   if (!Carries(from, to)) {
     lost_ += messages.size();
     return;
@@ -232,8 +234,8 @@ void Network::Arrive(MemberId from, MemberId to, std::vector<raft::Message> mess
   receiver->Deliver(from, std::move(messages));
 }
 
-void Network::SendSnapshot(Member& from, raft::Message message,
-                           std::shared_ptr<node::SnapshotSource> source,
+void Network::SendSnapshot(Member& from, server::raft::Message message,
+                           std::shared_ptr<server::node::SnapshotSource> source,
                            std::function<void(bool)> done) {
   const std::uint64_t life = from.life();
   const auto ended = [this, sender = from.id(), life, done = std::move(done)](bool whole) {
@@ -266,12 +268,12 @@ void Network::SendSnapshot(Member& from, raft::Message message,
 
 bool Network::TakesSnapshot(MemberId to, const std::string& bytes, const std::string& sent) {
   cluster_.oracle().SetMember(to.value);
-  const bool taken = peer::CheckSnapshotSha256(Sha256::Of(bytes), sent).ok();
+  const bool taken = server::peer::CheckSnapshotSha256(Sha256::Of(bytes), sent).ok();
   cluster_.oracle().SetMember(0);
   return taken;
 }
 
-void Network::Store(MemberId to, const raft::Message& message, const std::string& bytes,
+void Network::Store(MemberId to, const server::raft::Message& message, const std::string& bytes,
                     const std::function<void(bool)>& done) {
   Member* receiver = cluster_.Find(to);
   if (receiver == nullptr || !receiver->up()) return done(false);
@@ -282,7 +284,7 @@ void Network::Store(MemberId to, const raft::Message& message, const std::string
   cluster_.world().Trace("snapshot", message.from.value, to.value,
                          message.snapshot->metadata.index.value);
   ++cluster_.counts().snapshots;
-  std::vector<raft::Message> messages;
+  std::vector<server::raft::Message> messages;
   messages.push_back(message);
   receiver->Deliver(message.from, std::move(messages));
   // The answer travels too.
@@ -290,7 +292,7 @@ void Network::Store(MemberId to, const raft::Message& message, const std::string
                          [this, to, from = message.from, done] { done(Carries(to, from)); });
 }
 
-Result<std::string> ReadAll(node::SnapshotSource& source) {
+Result<std::string> ReadAll(server::node::SnapshotSource& source) {
   std::string bytes(TRY(source.Prepare()), '\0');
   std::size_t have = 0;
   while (have < bytes.size()) {

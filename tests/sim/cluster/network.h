@@ -16,10 +16,10 @@
 #include <utility>
 #include <vector>
 
-#include "node/network.h"
-#include "peer/frames.h"
-#include "sim/cluster/world.h"
-#include "sim/prng.h"
+#include "server/node/network.h"
+#include "server/peer/frames.h"
+#include "tests/sim/cluster/world.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim::cluster {
 
@@ -43,9 +43,10 @@ class Network {
   Network(Cluster& cluster, std::uint64_t seed, bool framed)
       : cluster_(cluster), random_(seed), framed_(framed) {}
 
-  void Send(Member& from, raft::Message message);
-  void SendSnapshot(Member& from, raft::Message message,
-                    std::shared_ptr<node::SnapshotSource> source, std::function<void(bool)> done);
+  void Send(Member& from, server::raft::Message message);
+  void SendSnapshot(Member& from, server::raft::Message message,
+                    std::shared_ptr<server::node::SnapshotSource> source,
+                    std::function<void(bool)> done);
   std::optional<Time> ConnectedSince(MemberId from, MemberId to);
 
   // Cuts add up; a link carries nothing while there is one. quiet: the sender does not learn.
@@ -74,25 +75,25 @@ class Network {
     Time since{0};
   };
   struct Stream {
-    std::unique_ptr<peer::FrameEncoder> encoder;
-    std::unique_ptr<peer::FrameDecoder> decoder;
+    std::unique_ptr<server::peer::FrameEncoder> encoder;
+    std::unique_ptr<server::peer::FrameDecoder> decoder;
     std::uint64_t epoch = 0;
     Time last_arrival{0};
   };
   using Pair = std::pair<MemberId, MemberId>;
 
   Time Travel(std::size_t bytes = 0);
-  void SendFramed(Member& from, const raft::Message& message);
-  Member* WrongReceiver(const raft::Message& message);
-  bool Misdirected(Member& from, const raft::Message& message);
-  void DeliverTo(MemberId other, MemberId from, const raft::Message& message);
+  void SendFramed(Member& from, const server::raft::Message& message);
+  Member* WrongReceiver(const server::raft::Message& message);
+  bool Misdirected(Member& from, const server::raft::Message& message);
+  void DeliverTo(MemberId other, MemberId from, const server::raft::Message& message);
   bool CutsFrame(const Pair& pair);
   bool SpoilSnapshot(std::string& bytes);
   bool TakesSnapshot(MemberId to, const std::string& bytes, const std::string& sent);
-  void SendSingly(Member& from, const raft::Message& message);
+  void SendSingly(Member& from, const server::raft::Message& message);
   void Break(const Pair& pair);
-  void Arrive(MemberId from, MemberId to, std::vector<raft::Message> messages);
-  void Store(MemberId to, const raft::Message& message, const std::string& bytes,
+  void Arrive(MemberId from, MemberId to, std::vector<server::raft::Message> messages);
+  void Store(MemberId to, const server::raft::Message& message, const std::string& bytes,
              const std::function<void(bool)>& done);
 
   Cluster& cluster_;

@@ -1,4 +1,4 @@
-#include "sim/cluster/oracle.h"
+#include "tests/sim/cluster/oracle.h"
 
 #include <algorithm>
 #include <utility>

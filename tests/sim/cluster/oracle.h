@@ -13,8 +13,8 @@
 #include <string_view>
 #include <vector>
 
-#include "base/site.h"
-#include "sim/prng.h"
+#include "foundation/base/site.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim::cluster {
 

@@ -1,10 +1,10 @@
-#include "sim/cluster/plan.h"
+#include "tests/sim/cluster/plan.h"
 
 #include <algorithm>
 #include <array>
 #include <cstdio>
 
-#include "sim/prng.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim::cluster {
 namespace {

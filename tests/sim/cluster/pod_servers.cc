@@ -1,4 +1,4 @@
-#include "sim/cluster/pod_servers.h"
+#include "tests/sim/cluster/pod_servers.h"
 
 #include <algorithm>
 #include <array>
@@ -8,29 +8,29 @@
 #include <utility>
 #include <variant>
 
-#include "app/exit.h"
-#include "app/formation.h"
-#include "app/room_options.h"
-#include "config/parse.h"
-#include "config/validate.h"
-#include "etcdclient/retry.h"
-#include "guard/ownership.h"
-#include "server/api/test_call.h"
-#include "sim/cluster/clients.h"
-#include "sim/cluster/cluster.h"
-#include "sim/cluster/member_api.h"
+#include "foundation/etcdclient/retry.h"
+#include "server/app/room_options.h"
+#include "server/boot/formation.h"
+#include "server/config/parse.h"
+#include "server/config/validate.h"
+#include "server/guard/ownership.h"
+#include "server/process/exit.h"
+#include "tests/server/api/test_call.h"
+#include "tests/sim/cluster/clients.h"
+#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/member_api.h"
 
 namespace quorate::sim::cluster {
 namespace {
 
 using etcdclient::Method;
 using google::protobuf::MessageLite;
-using kube::Json;
+using op::kube::Json;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
 using Exit = EtcdServers::Exit;
 
-// How long app::Form asks other members before it gives up.
+// How long boot::Form asks other members before it gives up.
 constexpr auto kJoinPatience = seconds(20);
 constexpr auto kCallStep = milliseconds(1);
 constexpr auto kCallPause = milliseconds(100);  // between two rounds over the endpoints
@@ -74,26 +74,26 @@ std::string HostOf(const std::string& url) {
   return url.substr(begin, url.find(':', begin) - begin);
 }
 
-std::variant<config::Options, Exit> ReadFlags(const Json& container) {
+std::variant<server::config::Options, Exit> ReadFlags(const Json& container) {
   std::vector<std::string> arguments;
   for (const Json& argument : container.value("args", Json::array())) {
     arguments.push_back(argument.get<std::string>());
   }
   std::map<std::string, std::string> variables;
   for (const Json& one : container.value("env", Json::array())) {
-    variables[kube::Text(one, "/name")] = kube::Text(one, "/value");
+    variables[op::kube::Text(one, "/name")] = op::kube::Text(one, "/value");
   }
-  auto outcome = config::ParseCommandLine(arguments, variables);
+  auto outcome = server::config::ParseCommandLine(arguments, variables);
   if (!outcome.errors.empty()) {
     return Exit{outcome.errors.front().exit_code, outcome.errors.front().message};
   }
-  if (const Status complete = config::Complete(outcome.options); !complete.ok()) {
+  if (const Status complete = server::config::Complete(outcome.options); !complete.ok()) {
     return Exit{static_cast<int>(ExitCode::kBadConfiguration), complete.error().message};
   }
   return std::move(outcome.options);
 }
 
-Exit ExitOf(const app::Ending& ending) {
+Exit ExitOf(const server::guard::ExitReason& ending) {
   return {static_cast<int>(ending.code), ending.message};
 }
 
@@ -112,7 +112,7 @@ struct Probe {
 struct Process {
   std::string host;  // "<pod>.<subdomain>.<namespace>", without what may follow
   std::string volume;
-  config::Options options;
+  server::config::Options options;
   Time started{0};
   Member* member = nullptr;  // null: it still looks for its cluster
   std::uint64_t life = 0;    // of the member
@@ -123,7 +123,8 @@ struct Process {
   // The port for clients opens when the cluster knows the member's name.
   bool Serves() const {
     if (!Lives()) return false;
-    const membership::Member* self = member->machine().cluster().roster()->Find(member->id());
+    const server::membership::Member* self =
+        member->machine().cluster().roster()->Find(member->id());
     return self != nullptr && self->started();
   }
 };
@@ -141,9 +142,10 @@ struct PodServers::Impl {
   }
 
   std::optional<Exit> Begin(Process& process);
-  Result<app::RemoteCluster> AskMembersAt(const std::string& peer_url) const;
-  std::optional<std::variant<app::Formation, app::Ending>> FindCluster(const Process& process);
-  Member& Enter(const Process& process, const app::Formation& formation);
+  Result<server::boot::RemoteCluster> AskMembersAt(const std::string& peer_url) const;
+  std::optional<std::variant<server::boot::Formation, server::guard::ExitReason>> FindCluster(
+      const Process& process);
+  Member& Enter(const Process& process, const server::boot::Formation& formation);
   void Look(Process& process) const;
   void RetireRemoved();
   Process* Answering(const std::string& endpoint);
@@ -177,12 +179,13 @@ std::optional<Exit> PodServers::Impl::Begin(Process& process) {
   if (volume == volumes.end()) {
     const auto found = FindCluster(process);
     if (!found) return std::nullopt;
-    if (const auto* ending = std::get_if<app::Ending>(&*found)) return ExitOf(*ending);
-    process.member = &Enter(process, std::get<app::Formation>(*found));
+    if (const auto* ending = std::get_if<server::guard::ExitReason>(&*found))
+      return ExitOf(*ending);
+    process.member = &Enter(process, std::get<server::boot::Formation>(*found));
   } else {
     process.member = cluster.Find(volume->second);
-    const auto ending = guard::RefuseOtherCluster(process.options.expected_cluster_id, cluster.id(),
-                                                  process.options.data_dir);
+    const auto ending = server::guard::RefuseOtherCluster(process.options.expected_cluster_id,
+                                                          cluster.id(), process.options.data_dir);
     if (ending) return ExitOf(*ending);
   }
   Member& member = *process.member;
@@ -190,8 +193,8 @@ std::optional<Exit> PodServers::Impl::Begin(Process& process) {
     return Exit{static_cast<int>(ExitCode::kStartFailed),
                 "the data directory is in use by another process"};
   }
-  Settings settings{.node = app::NodeOptions(process.options),
-                    .machine = app::MakeMachineOptions(process.options, {})};
+  Settings settings{.node = server::app::NodeOptions(process.options),
+                    .machine = server::app::MakeMachineOptions(process.options, {})};
   if (cuts_log) {
     settings.node.snapshot_count /= kWritesCountAs;
     settings.node.catch_up_entries /= kWritesCountAs;
@@ -200,40 +203,44 @@ std::optional<Exit> PodServers::Impl::Begin(Process& process) {
   member.Boot();
   if (!member.up()) return ExitOf(member);
   process.life = member.life();
-  process.api = std::make_unique<MemberApi>(member, cluster.id(), app::ApiLimits(process.options),
-                                            [this](MemberId id) -> MemberApi* {
-                                              for (auto& [uid, other] : processes) {
-                                                if (other.Lives() && other.member->id() == id)
-                                                  return other.api.get();
-                                              }
-                                              return nullptr;
-                                            });
+  process.api =
+      std::make_unique<MemberApi>(member, cluster.id(), server::app::ApiLimits(process.options),
+                                  [this](MemberId id) -> MemberApi* {
+                                    for (auto& [uid, other] : processes) {
+                                      if (other.Lives() && other.member->id() == id)
+                                        return other.api.get();
+                                    }
+                                    return nullptr;
+                                  });
   return std::nullopt;
 }
 
 // A member's answer to GET /members, without the wait for a list that the leader confirms.
-Result<app::RemoteCluster> PodServers::Impl::AskMembersAt(const std::string& peer_url) const {
+Result<server::boot::RemoteCluster> PodServers::Impl::AskMembersAt(
+    const std::string& peer_url) const {
   for (const auto& [uid, process] : processes) {
     const auto& urls = process.options.initial_advertise_peer_urls;
     if (!process.Lives() || std::ranges::find(urls, peer_url) == urls.end()) continue;
-    return app::RemoteCluster{cluster.id(), process.member->machine().cluster().roster()->List()};
+    return server::boot::RemoteCluster{cluster.id(),
+                                       process.member->machine().cluster().roster()->List()};
   }
   return Error{Code::kUnavailable, "connection refused"};
 }
 
 // Nothing while the server would wait and ask again: it does that here in each tick, and time
 // passes for the others too.
-std::optional<std::variant<app::Formation, app::Ending>> PodServers::Impl::FindCluster(
-    const Process& process) {
+std::optional<std::variant<server::boot::Formation, server::guard::ExitReason>>
+PodServers::Impl::FindCluster(const Process& process) {
   bool asks_again = false;
-  const auto ask = [&](const app::MembersQuestion& question, const app::TakeAnswer& take) {
+  const auto ask = [&](const server::boot::MembersQuestion& question,
+                       const server::boot::TakeAnswer& take) {
     asks_again |= question.pause.count() > 0;
     for (const std::string& url : question.peer_urls) {
       if (take(url, AskMembersAt(url))) return;
     }
   };
-  auto found = app::Form(process.options, ask);
-  const auto* ending = std::get_if<app::Ending>(&found);
+  auto found = server::boot::Form(process.options, ask);
+  const auto* ending = std::get_if<server::guard::ExitReason>(&found);
   const bool nobody = process.options.initial_cluster_existing && ending != nullptr &&
                       ending->code == ExitCode::kStartFailed;
   const bool patient = cluster.world().now() - process.started < kJoinPatience;
@@ -241,7 +248,7 @@ std::optional<std::variant<app::Formation, app::Ending>> PodServers::Impl::FindC
   return found;
 }
 
-Member& PodServers::Impl::Enter(const Process& process, const app::Formation& formation) {
+Member& PodServers::Impl::Enter(const Process& process, const server::boot::Formation& formation) {
   if (!formed) {
     formed = true;
     cluster.SetId(formation.cluster);
@@ -257,15 +264,15 @@ Member& PodServers::Impl::Enter(const Process& process, const app::Formation& fo
     before->PutBack(nothing);
     return *before;
   }
-  membership::Member self;
+  server::membership::Member self;
   self.id = formation.self;
   self.name = process.options.name;
   self.peer_urls = process.options.initial_advertise_peer_urls;
   self.client_urls = process.options.advertise_client_urls;
   std::set<MemberId> others;
-  for (const membership::Member& member : formation.members) others.insert(member.id);
+  for (const server::membership::Member& member : formation.members) others.insert(member.id);
   others.erase(self.id);
-  auto founders = formation.joins ? std::vector<membership::Member>() : formation.members;
+  auto founders = formation.joins ? std::vector<server::membership::Member>() : formation.members;
   Member& member = cluster.Add(std::move(self), std::move(founders), std::move(others));
   member.LeaveStartsToOthers();
   return member;
@@ -299,21 +306,21 @@ PodServers::~PodServers() = default;
 
 std::optional<Exit> PodServers::Start(const Json& pod, const std::string& claim_uid) {
   impl_->CatchUp();
-  const Json* container = kube::Find(pod, "/spec/containers/0");
+  const Json* container = op::kube::Find(pod, "/spec/containers/0");
   if (container == nullptr) return Exit{1, "no container"};
   auto read = ReadFlags(*container);
   if (const auto* exit = std::get_if<Exit>(&read)) return *exit;
   Process process;
-  process.host =
-      kube::Name(pod) + "." + kube::Text(pod, "/spec/subdomain") + "." + kube::Namespace(pod);
+  process.host = op::kube::Name(pod) + "." + op::kube::Text(pod, "/spec/subdomain") + "." +
+                 op::kube::Namespace(pod);
   process.volume = claim_uid;
-  process.options = std::move(std::get<config::Options>(read));
+  process.options = std::move(std::get<server::config::Options>(read));
   process.started = impl_->cluster.world().now();
   if (process.options.force_new_cluster) {
     impl_->cluster.world().Fail("operator: " + process.host +
                                 " forces a new cluster, and gives up what it did not know");
   }
-  const std::string uid = kube::Uid(pod);
+  const std::string uid = op::kube::Uid(pod);
   const auto exit = impl_->Begin(impl_->processes[uid] = std::move(process));
   if (exit) impl_->processes.erase(uid);
   return exit;
@@ -369,7 +376,7 @@ std::vector<EtcdServers::MemberInfo> PodServers::members() const {
   Member* teller = impl_->cluster.Leader();
   if (teller == nullptr) return impl_->listed;
   impl_->listed.clear();
-  for (const membership::Member& member : teller->machine().cluster().roster()->List()) {
+  for (const server::membership::Member& member : teller->machine().cluster().roster()->List()) {
     impl_->listed.push_back(
         {member.id.value, member.peer_urls.front(), member.name, member.is_learner});
   }
@@ -398,7 +405,7 @@ Result<std::string> PodServers::Impl::Call(const Process& process, const Method&
                                            const std::string& request, Clock::Instant deadline) {
   const auto* handler = process.api->router().FindMethod(method.path);
   if (handler == nullptr) return process.api->router().UnknownMethod(method.path);
-  const auto call = std::make_shared<api::TestCall>(method.path, request);
+  const auto call = std::make_shared<server::api::TestCall>(method.path, request);
   handler->second.unary(call);
   while (!call->reply && !call->refusal) {
     if (!process.Lives()) return Error{Code::kUnavailable, "error reading from server: EOF"};

@@ -2,8 +2,8 @@
 //
 // A pod runs a member of this simulator (member.h) on the disk that belongs to the pod's claim. The
 // member reads the arguments of its container with the server's own parser, finds its cluster as
-// app/formation.h does, and answers the operator through the services that ship (member_api.h).
-// Clients write, read and watch all the time (clients.h).
+// server/boot/formation.h does, and answers the operator through the services that ship
+// (member_api.h). Clients write, read and watch all the time (clients.h).
 //
 //   PodServers servers(clock, seed);  // in the place of sim::EtcdWorld
 //   ...                               // the operator works, pods end, volumes are lost
@@ -26,8 +26,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/clock.h"
-#include "sim/etcd_servers.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/etcd_servers.h"
 
 namespace quorate::sim::cluster {
 
@@ -37,7 +37,7 @@ class PodServers final : public EtcdServers {
   PodServers(Clock& clock, std::uint64_t seed, bool verbose = false);
   ~PodServers() override;
 
-  std::optional<Exit> Start(const kube::Json& pod, const std::string& claim_uid) override;
+  std::optional<Exit> Start(const op::kube::Json& pod, const std::string& claim_uid) override;
   void Stop(const std::string& pod_uid) override;
   bool Running(const std::string& pod_uid) const override;
   bool Ready(const std::string& pod_uid) const override;

@@ -1,11 +1,11 @@
-#include "sim/cluster/run.h"
+#include "tests/sim/cluster/run.h"
 
 #include <algorithm>
 #include <cstdio>
 #include <map>
 
-#include "base/log.h"
-#include "support/root.h"
+#include "foundation/base/log.h"
+#include "tests/support/root.h"
 
 namespace quorate::sim::cluster {
 namespace {

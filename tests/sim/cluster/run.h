@@ -9,8 +9,8 @@
 #include <string>
 #include <vector>
 
-#include "sim/cluster/cluster.h"
-#include "sim/cluster/plan.h"
+#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/plan.h"
 
 namespace quorate::sim::cluster {
 

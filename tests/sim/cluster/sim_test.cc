@@ -11,8 +11,8 @@
 #include <set>
 #include <string>
 
-#include "sim/cluster/run.h"
-#include "support/root.h"
+#include "tests/sim/cluster/run.h"
+#include "tests/support/root.h"
 
 namespace quorate::sim::cluster {
 namespace {

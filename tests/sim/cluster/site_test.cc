@@ -1,5 +1,5 @@
 // The simulated compilation asks its thread's oracle; without one nothing happens.
-#include "base/site.h"
+#include "foundation/base/site.h"
 
 #include <gtest/gtest.h>
 

@@ -1,10 +1,10 @@
-#include "sim/cluster/watchers.h"
+#include "tests/sim/cluster/watchers.h"
 
 #include <algorithm>
 
-#include "base/bytes.h"
+#include "foundation/base/bytes.h"
 #include "proto/rpc.pb.h"
-#include "sim/cluster/cluster.h"
+#include "tests/sim/cluster/cluster.h"
 
 namespace quorate::sim::cluster {
 namespace {
@@ -60,9 +60,9 @@ void Watcher::Open(Member& member) {
       member_ = {};  // it is behind what was seen elsewhere: not there
       return;
     }
-    watch::Hub& hub = member.machine().hub();
+    server::watch::Hub& hub = member.machine().hub();
     stream_ = hub.Open(*this);
-    watch::CreateRequest request;
+    server::watch::CreateRequest request;
     request.key = key_;
     request.range_end = range_end_;
     request.start_revision = begun_ ? seen_.value + 1 : 0;
@@ -78,7 +78,7 @@ void Watcher::Open(Member& member) {
   });
 }
 
-bool Watcher::Offer(watch::Response& response) {
+bool Watcher::Offer(server::watch::Response& response) {
   if (!response.events.empty() && !HasRoom()) {
     refused_ = true;
     return false;
@@ -89,7 +89,7 @@ bool Watcher::Offer(watch::Response& response) {
 
 void Watcher::AfterTurn(Member& member) {
   if (member_ != member.id() || life_ != member.life()) return;
-  for (const watch::Response& response : std::exchange(taken_, {})) Take(response);
+  for (const server::watch::Response& response : std::exchange(taken_, {})) Take(response);
   if (!refused_) return;
   refused_ = false;
   cluster_.world().After(milliseconds(1 + random_.Below(300)), [this, &member, life = life_] {
@@ -100,7 +100,7 @@ void Watcher::AfterTurn(Member& member) {
   });
 }
 
-void Watcher::Take(const watch::Response& response) {
+void Watcher::Take(const server::watch::Response& response) {
   if (cluster_.world().violation()) return;
   Record(response);
   if (response.created) {
@@ -121,7 +121,7 @@ void Watcher::Take(const watch::Response& response) {
   if (response.revision < seen_) return Fail("its header's revision went back");
   etcdserverpb::WatchResponse parsed;
   std::string bytes;
-  for (const watch::EventBytes& event : response.events) bytes += *event;
+  for (const server::watch::EventBytes& event : response.events) bytes += *event;
   if (!parsed.ParseFromString(bytes)) return Fail("events that cannot be read");
   cluster_.counts().watch_events += static_cast<std::uint64_t>(parsed.events_size());
   // Events tell everything up to the last of them; an empty response up to its header.
@@ -150,10 +150,10 @@ void Watcher::Take(const watch::Response& response) {
   seen_ = until;
 }
 
-void Watcher::Record(const watch::Response& response) {
+void Watcher::Record(const server::watch::Response& response) {
   etcdserverpb::WatchResponse told;
   std::string bytes;
-  for (const watch::EventBytes& event : response.events) bytes += *event;
+  for (const server::watch::EventBytes& event : response.events) bytes += *event;
   static_cast<void>(told.ParseFromString(bytes));  // Take complains
   told.mutable_header()->set_revision(response.revision.value);
   told.set_watch_id(response.watch_id);

@@ -15,17 +15,17 @@
 #include <string>
 #include <vector>
 
-#include "check/history.h"
-#include "sim/cluster/checks.h"
-#include "sim/prng.h"
-#include "watch/hub.h"
+#include "server/watch/hub.h"
+#include "tests/check/history.h"
+#include "tests/sim/cluster/checks.h"
+#include "tests/sim/prng.h"
 
 namespace quorate::sim::cluster {
 
 class Cluster;
 class Member;
 
-class Watcher final : public watch::Sink {
+class Watcher final : public server::watch::Sink {
  public:
   // history: every stream and what it told goes there; outlives the watcher.
   Watcher(Cluster& cluster, check::History& history, std::uint64_t seed, std::string key,
@@ -40,14 +40,14 @@ class Watcher final : public watch::Sink {
   // At the end of a run: claims that the open stream has told everything until now.
   void Finish();
 
-  bool Offer(watch::Response& response) override;
+  bool Offer(server::watch::Response& response) override;
   bool HasRoom() const override { return taken_.size() < room_; }
 
  private:
   void Look();
   void Open(Member& member);
-  void Take(const watch::Response& response);
-  void Record(const watch::Response& response);
+  void Take(const server::watch::Response& response);
+  void Record(const server::watch::Response& response);
   void Expect(Revision until, std::vector<const HistoryRow*>& rows) const;
   bool Wants(const HistoryRow& row) const;
   void Fail(const std::string& what);
@@ -63,10 +63,10 @@ class Watcher final : public watch::Sink {
   std::uint64_t life_ = 0;  // of the member the stream is open on
   bool created_ = false;
   bool refused_ = false;
-  watch::StreamId stream_ = 0;
+  server::watch::StreamId stream_ = 0;
   Revision seen_;  // everything up to here was told
   bool begun_ = false;
-  std::vector<watch::Response> taken_;
+  std::vector<server::watch::Response> taken_;
 };
 
 }  // namespace quorate::sim::cluster

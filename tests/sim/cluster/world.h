@@ -17,7 +17,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/cluster/plan.h"
+#include "tests/sim/cluster/plan.h"
 
 namespace quorate::sim::cluster {
 

@@ -1,0 +1,207 @@
+#include "backup/archive/archive_survey.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "backup/archive/archive_trim.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+constexpr std::chrono::hours kWholeListingInterval{1};
+constexpr std::chrono::seconds kBackupListingInterval{60};
+constexpr std::chrono::seconds kUrgentListingInterval{10};
+
+// Joins segments that follow each other, so that a month of them takes no memory. Partial ones
+// stay, because SplitByTimeline needs them.
+void JoinSegments(ArchiveLine& line) {
+  std::vector<StoredSegment> joined;
+  for (const StoredSegment& segment : line.segments) {
+    if (joined.empty() || joined.back().last + 1 != segment.first || joined.back().partial() ||
+        segment.partial()) {
+      joined.push_back(segment);
+      continue;
+    }
+    joined.back().last = segment.last;
+    joined.back().until = std::max(joined.back().until, segment.until);
+  }
+  line.segments = std::move(joined);
+  line.marks = std::vector<Heartbeat>();
+}
+
+}  // namespace
+
+void ArchiveSurvey::Tick(const std::string& folder, bool urgent) {
+  if (folder != folder_) {
+    folder_ = folder;
+    listed_.reset();
+    pending_ = {};
+    whole_at_ = {};
+    started_at_.reset();
+  }
+  if (pending_.valid()) {
+    if (pending_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return;
+    Take(pending_.get());
+  }
+  const auto now = clock_.Now();
+  const auto interval = urgent || !listed_ ? kUrgentListingInterval : kBackupListingInterval;
+  if (folder_.empty() || (started_at_ && now < *started_at_ + interval)) return;
+  started_at_ = now;
+  Start(!listed_ || now >= whole_at_);
+}
+
+void ArchiveSurvey::Start(bool whole) {
+  if (whole && listed_) {
+    std::ranges::move(added_, std::back_inserter(listed_->lines));
+    listed_->lines = MergeLines(std::move(listed_->lines));
+  }
+  if (whole) added_.clear();
+  const auto now = std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow());
+  auto job = [whole, now, folder = folder_, keep_for = options_.keep_for, pool = options_.pool,
+              known = listed_ ? listed_->entries
+                              : std::vector<snapshot::Entry>()](objectstore::ObjectStore& store) {
+    return whole ? ListWhole(store, folder, now, keep_for, pool)
+                 : ListBackups(store, folder, known);
+  };
+  if (options_.pool == nullptr) return Take(job(store_));
+  pending_ = options_.pool->Submit(std::move(job));
+}
+
+ArchiveSurvey::Listing ArchiveSurvey::ListWhole(objectstore::ObjectStore& store,
+                                                const std::string& folder,
+                                                snapshot::ArchiveTime now,
+                                                std::chrono::milliseconds keep_for,
+                                                const StorePool* pool) {
+  const std::function<bool()> cancelled = [pool] { return pool != nullptr && pool->stopping(); };
+  // The credentials may not allow this.
+  static_cast<void>(store.DiscardUnfinished(FolderOfArchive(folder) + "/", now).ok());
+  auto contents = ReadContents(store, folder, {.cancelled = cancelled});
+  if (!contents.ok()) return {contents.error()};
+  Listing listing{.whole = true};
+  const auto deleted = TrimArchive(store, *contents, now, keep_for, cancelled);
+  if (!deleted.ok()) {  // a store that does not allow deletions keeps everything
+    listing.log = "old segments were not deleted: " + deleted.error().message;
+  } else if (*deleted > 0) {
+    listing.log = std::to_string(*deleted) + " old segments were deleted: no restore needs them";
+  }
+  for (ArchiveLine& line : contents->lines) JoinSegments(line);
+  listing.contents = std::move(contents).value();
+  return listing;
+}
+
+ArchiveSurvey::Listing ArchiveSurvey::ListBackups(objectstore::ObjectStore& store,
+                                                  const std::string& folder,
+                                                  const std::vector<snapshot::Entry>& known) {
+  auto entries = snapshot::ListOwn(store, folder, known);
+  if (!entries.ok()) return {entries.error()};
+  auto timelines = snapshot::ListTimelines(store, folder);
+  if (!timelines.ok()) return {timelines.error()};
+  return {.contents = StoreContents{std::move(entries).value(), {}, std::move(timelines).value()}};
+}
+
+void ArchiveSurvey::Take(Listing listing) {
+  const std::string problem = listing.status.ok() ? "" : listing.status.error().message;
+  if (!problem.empty() && problem != problem_) options_.log("cannot list the store: " + problem);
+  problem_ = problem;
+  if (!listing.log.empty()) options_.log(listing.log);
+  if (!listing.contents) return;
+  if (listing.whole) {
+    whole_at_ = clock_.Now() + kWholeListingInterval;
+    keys_.clear();
+  } else if (listing.contents->timelines != listed_->timelines) {
+    // Joined segments may span the start of the new timeline.
+    listed_.reset();
+    started_at_.reset();
+    return;
+  } else {
+    listing.contents->lines = std::move(listed_->lines);
+  }
+  listed_ = std::move(listing.contents);
+  CheckKeys();
+}
+
+void ArchiveSurvey::Add(ArchiveLine stored) {
+  const auto known = std::ranges::find(added_, stored.path(), &ArchiveLine::path);
+  if (known == added_.end()) {
+    added_.push_back(std::move(stored));
+    return;
+  }
+  std::vector<ArchiveLine> both;
+  both.push_back(std::move(*known));
+  both.push_back(std::move(stored));
+  *known = std::move(MergeLines(std::move(both)).front());
+}
+
+void ArchiveSurvey::CheckKeysAgain() {
+  keys_.clear();
+  keys_since_.reset();
+  CheckKeys();
+}
+
+// A key that was missing is not asked for again until the next whole listing, because a key command
+// may take long to fail.
+void ArchiveSurvey::CheckKeys() {
+  if (!options_.find_key || !listed_) return;
+  if (!keys_since_) keys_since_ = std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow());
+  std::erase_if(keys_, [](const auto& key) { return key.second; });
+  for (const snapshot::Entry& entry : listed_->entries) {
+    const snapshot::Manifest& manifest = entry.manifest;
+    if (!manifest.encrypted() || keys_.contains(manifest.key_id)) continue;
+    if (snapshot::CreatedAt(entry) > *keys_since_) continue;
+    keys_[manifest.key_id] = options_.find_key(manifest.key, manifest.key_id).ok();
+  }
+}
+
+bool ArchiveSurvey::HasTimelineAfter(const std::string& timeline) const {
+  return listed_ && snapshot::TimelineOf(listed_->timelines, folder_, timeline,
+                                         snapshot::ArchiveTime::max()) != timeline;
+}
+
+std::optional<StoreContents> ArchiveSurvey::View() const {
+  if (!listed_) return std::nullopt;
+  StoreContents view = *listed_;
+  view.lines.insert(view.lines.end(), added_.begin(), added_.end());
+  view.lines = MergeLines(std::move(view.lines));
+  for (ArchiveLine& line : view.lines) {
+    const auto lost = lost_.find(line.path());
+    if (lost == lost_.end()) continue;
+    const std::int64_t revision = lost->second;
+    std::erase_if(line.segments, [&](const StoredSegment& old) { return old.last <= revision; });
+    for (StoredSegment& kept : line.segments) kept.first = std::max(kept.first, revision + 1);
+  }
+  view.lines = SplitByTimeline(std::move(view.lines), view.timelines);
+  std::erase_if(view.entries, [&](const snapshot::Entry& entry) {
+    const auto key = keys_.find(entry.manifest.key_id);
+    return key != keys_.end() && !key->second;
+  });
+  AssignTimelines(view.entries, view.timelines);
+  return view;
+}
+
+LineCoverage ArchiveSurvey::CoverageOf(const StoreContents& view, const std::string& path,
+                                       const std::string& timeline, std::int64_t last,
+                                       const std::string& key_id) const {
+  LineCoverage reach;
+  const auto line = std::ranges::find_if(view.lines, [&](const ArchiveLine& part) {
+    return part.timeline == timeline && part.path() == path;
+  });
+  if (line == view.lines.end()) return reach;
+  std::int64_t reached = 0;
+  for (const StoredSegment& segment : line->segments) {
+    if (reached == 0 || segment.first > reached + 1) reach.first_revision = segment.first;
+    reached = std::max(reached, segment.last);
+  }
+  if (reached < last) reach.first_revision = 0;
+  const std::int64_t oldest_base = reach.first_revision == 0 ? last : reach.first_revision - 1;
+  reach.has_base = std::ranges::any_of(view.entries, [&](const snapshot::Entry& entry) {
+    // A listing does not tell which keys the segments since an earlier key's backup need.
+    const bool before_key_change = keys_since_ && entry.manifest.key_id != key_id &&
+                                   snapshot::CreatedAt(entry) <= *keys_since_;
+    if (before_key_change) return false;
+    return entry.problem.empty() && entry.manifest.revision >= oldest_base &&
+           LineOf(view.lines, entry) == &*line;
+  });
+  return reach;
+}
+
+}  // namespace quorate::backup::archive

@@ -1,0 +1,150 @@
+#include "backup/archive/archive_trim.h"
+
+#include <algorithm>
+#include <limits>
+#include <optional>
+
+#include "foundation/base/bytes.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+constexpr std::chrono::hours kKeptAnyway{24};
+
+// Oldest: where the backups of a line's folder begin.
+struct Oldest {
+  std::optional<std::int64_t> revision;        // of the first backup of the line's cluster
+  std::optional<snapshot::ArchiveTime> later;  // when any cluster of the folder was backed up last
+};
+
+Oldest OldestOf(const std::vector<snapshot::Entry>& entries, const ArchiveLine& line) {
+  Oldest oldest;
+  for (const snapshot::Entry& entry : entries) {
+    if (line.folder != snapshot::FolderAbove(entry.location)) continue;
+    // A manifest that cannot be read now may be that of any cluster.
+    const bool unknown = !entry.problem.empty();
+    if (!unknown)
+      oldest.later =
+          std::max(oldest.later.value_or(snapshot::ArchiveTime{}), snapshot::CreatedAt(entry));
+    const bool own =
+        entry.timeline == line.timeline && entry.manifest.cluster_id == ToHex(line.cluster);
+    if (!unknown && !own) continue;
+    const std::int64_t revision =
+        unknown ? snapshot::RevisionInName(entry.location) : entry.manifest.revision;
+    oldest.revision = std::min(oldest.revision.value_or(revision), revision);
+  }
+  return oldest;
+}
+
+// Whether every backup is newer than the segment.
+bool IsOlder(const StoredSegment& segment, const Oldest& oldest, snapshot::ArchiveTime now) {
+  if (segment.until + kKeptAnyway > now || !oldest.later) return false;
+  return oldest.revision ? segment.last < *oldest.revision : segment.until < *oldest.later;
+}
+
+// The first revision of the line that a restore to a time since `cutoff` needs. Such a restore
+// begins at a backup made since then, or at the newest one before.
+std::int64_t FirstNeeded(const std::vector<snapshot::Entry>& entries,
+                         const std::vector<ArchiveLine>& lines, const ArchiveLine& line,
+                         snapshot::ArchiveTime cutoff) {
+  std::int64_t since = std::numeric_limits<std::int64_t>::max();  // of the backups since then
+  const snapshot::Entry* base = nullptr;    // the newest one before, of this line
+  const snapshot::Entry* newest = nullptr;  // of any line
+  const auto take = [](const snapshot::Entry& entry, const snapshot::Entry*& best) {
+    // As in ChooseRestorePlan, also for backups of the same second.
+    if (best == nullptr || snapshot::CreatedAt(*best) <= snapshot::CreatedAt(entry)) best = &entry;
+  };
+  for (const snapshot::Entry& entry : entries) {
+    const snapshot::ArchiveTime created = snapshot::CreatedAt(entry);
+    if (line.folder != snapshot::FolderAbove(entry.location)) continue;
+    if (entry.unreadable() && snapshot::TimeInName(entry.location) > cutoff) {
+      since = std::min(since, snapshot::RevisionInName(entry.location));
+    }
+    if (!entry.problem.empty() || created == snapshot::ArchiveTime{}) continue;
+    const bool own = LineOf(lines, entry) == &line;
+    if (created > cutoff) {
+      if (own) since = std::min(since, entry.manifest.revision);
+      continue;
+    }
+    take(entry, newest);
+    if (own) take(entry, base);
+  }
+  // The cluster had left this line before its newest backup was made.
+  if (newest != base && line.end() < snapshot::CreatedAt(*newest)) return since;
+  return base == nullptr ? 0 : std::min(since, base->manifest.revision);
+}
+
+// Removes from `lines` what it has deleted. `useless` is in the order of the lines.
+Status DeleteSegments(objectstore::ObjectStore& store, const std::vector<StoredSegment>& useless,
+                      std::vector<ArchiveLine>& lines, const std::function<bool()>& cancelled) {
+  Status result;
+  auto next = useless.begin();
+  for (ArchiveLine& line : lines) {
+    std::vector<StoredSegment> kept;
+    for (const StoredSegment& segment : line.segments) {
+      const bool due = result.ok() && next != useless.end() && next->first == segment.first &&
+                       next->key() == segment.key();
+      if (due) {
+        ++next;
+        result = cancelled && cancelled() ? Status(Error{Code::kCancelled, "interrupted"})
+                                          : store.Delete(segment.key());
+      }
+      if (!due || !result.ok()) kept.push_back(segment);
+    }
+    line.segments = std::move(kept);
+  }
+  return result;
+}
+
+Status DeleteOutdatedMarkers(objectstore::ObjectStore& store, const std::vector<ArchiveLine>& lines,
+                             const std::function<bool()>& cancelled) {
+  for (const ArchiveLine& line : lines) {
+    for (const Heartbeat& mark : line.marks) {
+      if (cancelled && cancelled()) return {};
+      if (mark != line.heartbeat) TRY(store.Delete(KeyOfMark(line.path(), mark)));
+    }
+  }
+  for (const ArchiveLine& line : MergeLines(lines)) {
+    for (const UntimedSpan& span : line.untimed) {
+      if (line.segments.empty() || span.revision >= line.segments.front().first) break;
+      TRY(store.Delete(KeyOfUntimed(line.path(), span)));
+    }
+  }
+  return {};
+}
+
+}  // namespace
+
+std::vector<StoredSegment> ExpiredSegments(const StoreContents& contents, snapshot::ArchiveTime now,
+                                           std::chrono::milliseconds keep_for) {
+  const std::vector<snapshot::Entry>& entries = contents.entries;
+  const std::vector<ArchiveLine>& lines = contents.lines;
+  std::vector<StoredSegment> useless;
+  for (const ArchiveLine& line : lines) {
+    const Oldest oldest = OldestOf(entries, line);
+    const std::int64_t first =
+        keep_for.count() == 0 ? 0 : FirstNeeded(entries, lines, line, now - keep_for);
+    // An archiver compares the newest segment with the cluster. The first one tells when the line
+    // began, unless that is stored elsewhere, and so which backups belong to the line.
+    const std::int64_t last = line.last();
+    const bool dated = line.heartbeat && line.heartbeat->since;
+    for (const StoredSegment& segment : line.segments) {
+      const bool has_role = segment.last == last || (!dated && &segment == &line.segments.front());
+      const bool outdated = segment.last < first && !has_role;
+      if (outdated || IsOlder(segment, oldest, now)) useless.push_back(segment);
+    }
+  }
+  return useless;
+}
+
+Result<std::size_t> TrimArchive(objectstore::ObjectStore& store, StoreContents& contents,
+                                snapshot::ArchiveTime now, std::chrono::milliseconds keep_for,
+                                const std::function<bool()>& cancelled) {
+  const std::vector<StoredSegment> useless = ExpiredSegments(contents, now, keep_for);
+  TRY(DeleteSegments(store, useless, contents.lines, cancelled));
+  // Markers are tiny, and a write-once bucket refuses to delete the recent ones.
+  static_cast<void>(DeleteOutdatedMarkers(store, contents.lines, cancelled).ok());
+  return useless.size();
+}
+
+}  // namespace quorate::backup::archive

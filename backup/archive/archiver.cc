@@ -1,0 +1,495 @@
+#include "backup/archive/archiver.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "backup/snapshot/write_once.h"
+#include "foundation/base/bytes.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+using std::chrono::milliseconds;
+
+constexpr milliseconds kPauseMin{500};  // after a failure; doubled up to the next
+constexpr milliseconds kPauseMax{30000};
+constexpr milliseconds kSliceMax{200};               // how quickly an interruption is noticed
+constexpr std::chrono::seconds kQuestionTimeout{2};  // for a lease or the auth revision
+constexpr std::chrono::seconds kHeartbeatInterval{
+    30};  // how often it is stored that nothing changed
+constexpr std::chrono::minutes kAccessDeniedMax{5};
+constexpr std::size_t kLeasesMax = 100000;
+constexpr int kStallsMax = 3;
+
+std::string RecordOf(const mvccpb::Event& event) {
+  if (event.type() == mvccpb::Event::PUT) return event.kv().SerializeAsString();
+  mvccpb::KeyValue deletion;  // as the store keeps it
+  deletion.set_key(event.kv().key());
+  return deletion.SerializeAsString();
+}
+
+std::string Span(std::int64_t first, std::int64_t last) {
+  return "revisions " + std::to_string(first) + " to " + std::to_string(last);
+}
+
+}  // namespace
+
+Archiver::Archiver(etcdclient::Client& client, objectstore::ObjectStore& store,
+                   const io::Clock& clock, ArchiveOptions options, ArchiverHooks hooks)
+    : member_(client, clock),
+      store_(store),
+      clock_(clock),
+      options_(std::move(options)),
+      hooks_(std::move(hooks)),
+      folder_(options_.cluster_uid.empty() ? "" : ClusterFolder(options_, "")),
+      survey_(store, clock,
+              {options_.keep_for, options_.pool, options_.key ? options_.find_key : FindKey(),
+               hooks_.log}) {}
+
+Status Archiver::Run() {
+  milliseconds pause = kPauseMin;
+  while (!Stopping(milliseconds(0))) {
+    const snapshot::ArchiveTime before =
+        position_ ? position_->known_until : snapshot::ArchiveTime{};
+    const Status followed = Follow();
+    watch_.reset();
+    DropUnfinished();
+    TRY(Store());
+    // The cluster may be lost, and this the last thing that is known of it.
+    if (!known_is_stored_) StoreHeartbeat();
+    if (followed.ok() || (position_ && position_->known_until != before)) pause = kPauseMin;
+    if (followed.ok()) continue;
+    Fail(followed.error());
+    if (Stopping(pause)) break;
+    pause = std::min(pause * 2, kPauseMax);
+  }
+  return IsLockedOut() ? denial_->fatal : Status();
+}
+
+snapshot::ArchiveTime Archiver::Now() const {
+  return std::chrono::floor<milliseconds>(clock_.WallNow());
+}
+
+bool Archiver::IsLockedOut() const {
+  return denial_ && !denial_->fatal.ok();
+}
+
+bool Archiver::Stopping(milliseconds wait) const {
+  return IsLockedOut() || hooks_.interrupted(wait);
+}
+
+std::string Archiver::LinePath() const {
+  return FolderOfLine(folder_, position_->cluster, position_->line);
+}
+
+Result<std::optional<snapshot::Entry>> Archiver::Locate(const ClusterState& state) {
+  if (position_ && position_->cluster != state.cluster) {
+    position_.reset();
+    known_is_stored_ = true;
+  }
+  folder_ = ClusterFolder(options_, ToHex(state.cluster));
+  const snapshot::Timelines timelines =
+      TRY(snapshot::RecordTimelines(store_, folder_, options_.timelines));
+  const std::string timeline = snapshot::LiveTimeline(timelines, folder_).id;
+  std::optional<snapshot::Entry> newest =
+      TRY(snapshot::Newest(store_, folder_, ToHex(state.cluster), Now()));
+  if (newest && snapshot::TimelineOf(timelines, folder_, newest->manifest.timeline,
+                                     snapshot::CreatedAt(*newest)) != timeline) {
+    newest.reset();
+  }
+  if (!position_ || position_->timeline != timeline) TRY(FindPosition(state, timelines, newest));
+  return newest;
+}
+
+// A new line begins at the newest backup of its timeline. Without one it begins as early as it can,
+// because a backup may be running.
+Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelines& timelines,
+                              const std::optional<snapshot::Entry>& newest) {
+  Resumed resumed = TRY(ResumeLine(store_, folder_, timelines, state, options_.find_key));
+  if (hooks_.on_marker) hooks_.on_marker();
+  if (resumed.position) {
+    MoveTo(*std::move(resumed.position));
+    progress_.complete_until = position_->known_until;
+    if (resumed.last_segment.ok()) return {};
+    hooks_.log(resumed.last_segment.error().message +
+               "; a restore beyond it needs a new full backup");
+    survey_.DiscardUpTo(LinePath(), position_->last);
+    return {};
+  }
+  const snapshot::StoredTimeline timeline = snapshot::LiveTimeline(timelines, folder_);
+  const auto begin_at = [&](std::int64_t revision, snapshot::ArchiveTime at) {
+    MoveTo(
+        NewLine(state.cluster, resumed.next_line, timeline.id, revision, std::min(at, state.at)));
+  };
+  if (newest && newest->manifest.revision <= state.revision) {
+    begin_at(newest->manifest.revision, snapshot::CreatedAt(*newest));
+    progress_.complete_until = position_->known_until;
+    return {};
+  }
+  const auto given =
+      std::ranges::find(options_.timelines, timeline.id, &backup_contract::Timeline::id);
+  const std::int64_t branch = given == options_.timelines.end() ? 0 : given->branch_revision;
+  if (branch > 0 && branch <= state.revision) {
+    begin_at(branch, timeline.start);
+    position_->optional_until = state.revision;
+  } else {
+    begin_at(state.revision, state.at);
+  }
+  return {};
+}
+
+void Archiver::MoveTo(ArchivePosition position) {
+  position_ = std::move(position);
+  known_is_stored_ = true;
+  // The line must be in the store before anything changes, so that a later start finds it.
+  due_.confirm = {};
+  due_.heartbeat = {};
+  survey_.Expire();
+  progress_.timeline = position_->timeline;
+  progress_.revision = position_->last;
+  progress_.complete_until.reset();
+}
+
+void Archiver::BeginLine() {
+  progress_.gap = "the cluster's history differs from the archive, which ends at revision " +
+                  std::to_string(position_->last) +
+                  ": the cluster was recovered without its last changes; make a new full backup";
+  hooks_.log(progress_.gap);
+  MoveTo(NewLine(opened_.cluster, position_->next_line, position_->timeline, opened_.revision,
+                 opened_.at));
+}
+
+Status Archiver::Follow() {
+  const ClusterState first = TRY(member_.Choose());
+  progress_.cluster_id = ToHex(first.cluster);
+  const auto newest = Locate(first);
+  if (!newest.ok()) {
+    NoteStoreAnswer(newest.error());
+    return newest.error();
+  }
+  // The store may have taken long, and the backup must be older than this answer.
+  opened_ = TRY(member_.ReadState());
+  if (opened_.cluster != position_->cluster) return {};
+  progress_.cluster_revision = opened_.revision;
+  const std::optional<snapshot::Entry>& backup = *newest;
+  const bool backup_is_lost = backup && backup->manifest.revision > opened_.revision &&
+                              snapshot::CreatedAt(*backup) > position_->since &&
+                              snapshot::CreatedAt(*backup) <= opened_.at;
+  if (opened_.revision < position_->last || backup_is_lost) BeginLine();
+  // The last revision is read again, to compare it. That also makes sure that the next one is not
+  // the compact revision, which may have lost its deletions.
+  watch_ = TRY(ChangeStream::Open(member_.client(), member_.endpoint(), position_->last));
+  progress_.problem.clear();
+  Report();
+  return ReadWatch();
+}
+
+Status Archiver::ReadWatch() {
+  const milliseconds slice = std::min(kSliceMax, options_.interval);
+  while (watch_ != nullptr && !Stopping(milliseconds(0))) {
+    const auto response = TRY(watch_->Next(slice));
+    const auto heard = clock_.Now();
+    if (response) {
+      heard_at_ = Now();
+      if (response->canceled()) return TakeEnd(*response);
+      const auto& header = response->header();
+      if (header.cluster_id() != position_->cluster || header.raft_term() > opened_.term) return {};
+      if (!TRY(Take(*response))) return {};
+    }
+    const auto now = clock_.Now();
+    const bool due = now >= due_.store || writer_.bytes() >= options_.segment_bytes;
+    if (!writer_.empty() && due && unfinished_ == 0) TRY(Store());
+    if (watch_ == nullptr) return {};
+    if (now >= due_.confirm && !TRY(Confirm())) return {};
+    // Nobody has noted when the changes came that wait in the watch now. With a new watch they are
+    // marked as late.
+    if (unfinished_ == 0 && clock_.Now() - heard > kTimeTolerance) return {};
+  }
+  return {};
+}
+
+Result<bool> Archiver::Take(const etcdserverpb::WatchResponse& response) {
+  std::vector<PastChange>& tail = position_->tail;
+  std::size_t compared = 0;  // how many changes of the tail
+  for (const mvccpb::Event& event : response.events()) {
+    const std::int64_t revision = event.kv().mod_revision();
+    PastChange change{event.type() == mvccpb::Event::DELETE, RecordOf(event)};
+    if (revision <= position_->last && revision != unfinished_) {
+      if (tail.empty()) continue;
+      // Some of them may be missing here, because a compaction removes what is outdated.
+      while (compared < tail.size() && tail[compared] != change) ++compared;
+      if (compared < tail.size()) continue;
+      BeginLine();
+      return false;
+    }
+    if (revision != unfinished_) TRY(BeginRevision(revision));
+    writer_.Add({change.deleted, change.record});
+    if (event.kv().lease() != 0) LearnLease(event.kv().lease());
+    tail.push_back(std::move(change));
+  }
+  if (!response.fragment()) unfinished_ = 0;
+  return true;
+}
+
+Status Archiver::BeginRevision(std::int64_t revision) {
+  ArchivePosition& position = *position_;
+  unfinished_ = 0;  // the revision before this one is complete
+  if (revision != position.last + 1 || writer_.bytes() >= options_.segment_bytes) TRY(Store());
+  if (writer_.empty()) due_.store = clock_.Now() + options_.interval;
+  // The store may have kept the rest of a response waiting, so the present time would be too late.
+  writer_.Begin(revision,
+                revision <= opened_.revision ? opened_.at : std::max(heard_at_, opened_.at));
+  unfinished_ = revision;
+  before_unfinished_ = position.last;
+  position.last = revision;
+  position.tail.clear();
+  return {};
+}
+
+void Archiver::DropUnfinished() {
+  if (unfinished_ == 0) return;
+  writer_.DropLast();
+  position_->last = before_unfinished_;
+  position_->tail.clear();
+  unfinished_ = 0;
+}
+
+// The history up to the compact revision was removed before it was read.
+Status Archiver::TakeEnd(const etcdserverpb::WatchResponse& response) {
+  const std::int64_t compacted = response.compact_revision();
+  if (compacted == 0) {
+    return Error{Code::kFailedPrecondition, "the watch was refused: " + response.cancel_reason()};
+  }
+  position_->tail.clear();
+  if (compacted <= position_->last) return {};
+  TRY(Store());
+  if (compacted > position_->optional_until) {
+    progress_.gap = Span(position_->last + 1, compacted) +
+                    " were compacted before they were archived; make a new full backup";
+    hooks_.log(progress_.gap);
+  }
+  position_->last = compacted;
+  return {};
+}
+
+void Archiver::LearnLease(std::int64_t id) {
+  if (leases_.size() >= kLeasesMax) {
+    leases_.clear();
+    unanswered_leases_.clear();
+  }
+  if (leases_.insert(id).second && !FetchLeaseTtl(id)) unanswered_leases_.insert(id);
+}
+
+// False: nobody has answered. Until somebody does, the lease counts as ended.
+bool Archiver::FetchLeaseTtl(std::int64_t id) {
+  const auto lease = member_.client().LeaseTimeToLive(LeaseId{id}, false,
+                                                      member_.OptionsWithTimeout(kQuestionTimeout));
+  const bool alive = lease.ok() && lease->ttl() >= 0;
+  writer_.AddLease(id, alive ? lease->grantedttl() : 0);
+  return lease.ok() || lease.error().code == Code::kPermissionDenied;
+}
+
+Result<bool> Archiver::Confirm() {
+  const ClusterState now = TRY(member_.ReadState());
+  progress_.cluster_revision = now.revision;
+  due_.confirm = clock_.Now() + options_.interval;
+  if (now.cluster != position_->cluster || now.term > opened_.term ||
+      now.revision < position_->last) {
+    return false;
+  }
+  if (writer_.empty() && now.revision == position_->last) {
+    position_->known_until = std::max(position_->known_until, now.at);
+    known_is_stored_ = false;
+    if (clock_.Now() >= due_.heartbeat) {
+      ReloadKey();
+      LearnAuthRevision();
+      StoreHeartbeat();
+    }
+  }
+  // A member may answer reads and yet send no changes.
+  const bool stalls = now.revision > position_->last && stall_.at == position_->last;
+  stall_.at = position_->last;
+  stall_.times = stalls ? stall_.times + 1 : 0;
+  if (stall_.times >= kStallsMax) {
+    stall_.times = 0;
+    member_.NextEndpoint();
+    return false;
+  }
+  Report();
+  // A backup may have recorded a timeline of which the archiver was not told.
+  return !survey_.HasTimelineAfter(position_->timeline);
+}
+
+void Archiver::LearnAuthRevision() {
+  const auto status = member_.client().Call<etcdserverpb::AuthStatusResponse>(
+      etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(),
+      member_.OptionsWithTimeout(kQuestionTimeout));
+  if (!status.ok()) return;  // not allowed: then changes of users are not noticed
+  const auto revision = static_cast<std::int64_t>(status->authrevision());
+  if (auth_revision_ != 0 && revision != auth_revision_) {
+    hooks_.log("users or roles have changed: only a new full backup keeps them as they are now");
+  }
+  auth_revision_ = revision;
+}
+
+// If the key cannot be read now, the one in memory is still better than no archive.
+void Archiver::ReloadKey() {
+  if (!options_.key || !options_.reload_key) return;
+  auto key = options_.reload_key();
+  if (!key.ok() || key->Id() == options_.key->Id()) return;
+  const codec::SealKey old = *std::exchange(options_.key, std::move(key).value());
+  const bool kept = options_.find_key(old.name, old.Id()).ok();
+  hooks_.log("key " + old.name + " was replaced, and its id is now " + options_.key->Id() +
+             (kept ? "" : "; earlier backups and segments need the key with the id " + old.Id()));
+  if (!kept) survey_.DiscardUpTo(LinePath(), progress_.revision);
+  survey_.CheckKeysAgain();
+}
+
+ArchiveLine Archiver::EmptyLine() const {
+  ArchiveLine line;
+  line.folder = folder_;
+  line.cluster = position_->cluster;
+  line.line = position_->line;
+  return line;
+}
+
+Status Archiver::PutLabel() {
+  if (!position_->is_new) return {};
+  TRY(PutMarker(store_, KeyOfLabel(LinePath(), position_->timeline)));
+  position_->is_new = false;
+  ArchiveLine stored = EmptyLine();
+  stored.label = position_->timeline;
+  survey_.Add(std::move(stored));
+  if (hooks_.on_marker) hooks_.on_marker();
+  return {};
+}
+
+// If this fails, the archive only seems to end at its last segment.
+void Archiver::StoreHeartbeat() {
+  due_.heartbeat = clock_.Now() + kHeartbeatInterval;
+  const Heartbeat heartbeat{position_->last, position_->known_until, position_->since,
+                            auth_revision_};
+  const Status labelled = PutLabel();
+  const auto key = labelled.ok() ? PutHeartbeat(store_, LinePath(), heartbeat)
+                                 : Result<std::string>(labelled.error());
+  NoteStoreAnswer(key.ok() ? Status() : key.error());
+  if (!key.ok()) return Fail(key.error());
+  known_is_stored_ = true;
+  progress_.revision = heartbeat.revision;
+  progress_.complete_until = heartbeat.at;
+  progress_.problem.clear();
+  ArchiveLine stored = EmptyLine();
+  stored.heartbeat = heartbeat;
+  survey_.Add(std::move(stored));
+  if (hooks_.stored) hooks_.stored(*key, heartbeat.at);
+}
+
+Status Archiver::Store() {
+  if (writer_.empty()) return {};
+  while (!unanswered_leases_.empty() && FetchLeaseTtl(*unanswered_leases_.begin())) {
+    unanswered_leases_.erase(unanswered_leases_.begin());
+  }
+  // Without a watch the cluster may be lost, and the segment must not wait for it.
+  if (watch_ != nullptr) LearnAuthRevision();
+  ReloadKey();
+  SegmentHead head{.cluster = position_->cluster,
+                   .line = position_->line,
+                   .from = position_->known_until,
+                   .until = {},
+                   .auth_revision = auth_revision_,
+                   .timeline = position_->timeline};
+  ArchiveLine stored = EmptyLine();
+  if (writer_.first() <= opened_.revision) {
+    head.late = std::min(opened_.revision, writer_.last());
+    // More changes of that time follow, so it is not complete with this segment.
+    if (writer_.last() < opened_.revision) head.until = head.from + milliseconds(1);
+    if (writer_.last() < opened_.revision || opened_.at - head.from > kTimeTolerance) {
+      stored.untimed.push_back({opened_.revision, head.from, opened_.at});
+    }
+  }
+  std::string object = writer_.Finish(head, options_.compression_level);
+  const std::string key = KeyOf(folder_, head);
+  object = SealSegment(std::move(object), key, options_.key);
+  // An interruption ends the wait, but what was read is still stored.
+  if (options_.limiter != nullptr) static_cast<void>(options_.limiter->Acquire(object.size()).ok());
+  const auto put = [&]() -> Status {
+    TRY(PutLabel());
+    for (const UntimedSpan& span : stored.untimed)
+      TRY(PutMarker(store_, KeyOfUntimed(LinePath(), span)));
+    return snapshot::PutOnce(store_, key, object);
+  };
+  TRY(Retry(put));
+  writer_.Clear();
+  position_->known_until = std::max(position_->known_until, head.until);
+  known_is_stored_ = true;
+  ++progress_.segments;
+  progress_.stored_bytes += object.size();
+  progress_.revision = head.last;
+  progress_.complete_until = position_->known_until;
+  if (!stored.untimed.empty() && hooks_.on_marker) hooks_.on_marker();
+  if (hooks_.stored) hooks_.stored(key, position_->known_until);
+  stored.segments.push_back({std::make_shared<std::string>(LinePath()), head.first, head.last,
+                             head.from, head.until, object.size()});
+  survey_.Add(std::move(stored));
+  Report();
+  return {};
+}
+
+Status Archiver::Retry(const std::function<Status()>& put) {
+  for (milliseconds pause = kPauseMin;; pause = std::min(pause * 2, kPauseMax)) {
+    Status stored = put();
+    NoteStoreAnswer(stored);
+    if (stored.ok()) break;
+    watch_.reset();  // the members need not keep anything for us meanwhile
+    Fail(stored.error());
+    if (Stopping(pause)) return stored;
+  }
+  progress_.problem.clear();
+  return {};
+}
+
+void Archiver::NoteStoreAnswer(const Status& answer) {
+  if (answer.ok() || answer.error().code != Code::kPermissionDenied) {
+    denial_.reset();
+  } else if (!denial_) {
+    denial_ = AccessDenial{clock_.Now()};
+  } else if (clock_.Now() - denial_->since >= kAccessDeniedMax) {
+    denial_->fatal = answer;
+  }
+}
+
+void Archiver::Fail(const Error& error) {
+  ++progress_.failures;
+  if (progress_.problem != error.message) hooks_.log(error.message);
+  progress_.problem = error.message;
+  Report();
+}
+
+void Archiver::Report() {
+  survey_.Tick(folder_, progress_.needs_base_backup.value_or(false));
+  progress_.ranges.reset();
+  progress_.needs_base_backup.reset();
+  progress_.first_revision = 0;
+  if (const std::optional<StoreContents> view = survey_.View()) {
+    progress_.ranges = FindRecoveryRanges(*view);
+    if (position_ && !position_->is_new) {
+      const std::int64_t last = writer_.empty() ? position_->last : writer_.first() - 1;
+      const LineCoverage reach = survey_.CoverageOf(*view, LinePath(), position_->timeline, last,
+                                                    options_.key ? options_.key->Id() : "");
+      progress_.first_revision = reach.first_revision;
+      progress_.needs_base_backup = !reach.has_base;
+    }
+  }
+  hooks_.on_progress(progress_);
+}
+
+std::string ClusterFolder(const ArchiveOptions& options, const std::string& cluster_id) {
+  snapshot::Manifest manifest;
+  manifest.name_space = options.name_space;
+  manifest.cluster_name = options.cluster_name;
+  manifest.cluster_uid = options.cluster_uid;
+  manifest.cluster_id = cluster_id;
+  return snapshot::FolderOf(manifest);
+}
+
+}  // namespace quorate::backup::archive

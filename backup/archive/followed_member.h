@@ -1,0 +1,52 @@
+// FollowedMember: the member to which an archiver sends all its requests.
+//
+// A member that is cut off from the others keeps its connections and lets requests time out. The
+// client stays with such a member, because it only moves on from one that cannot be reached. So the
+// archiver chooses the endpoint itself, and leaves it after any failure.
+//
+// Ownership: borrows the client.
+// Thread: one.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "backup/snapshot/archive_time.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/io/clock.h"
+
+namespace quorate::backup::archive {
+
+// ClusterState: the answer to a linearizable read, so no acknowledged change is missing in it.
+struct ClusterState {
+  std::uint64_t cluster = 0;
+  std::uint64_t term = 0;
+  std::int64_t revision = 0;
+  snapshot::ArchiveTime at;  // the cluster had no newer revision then
+};
+
+class FollowedMember {
+ public:
+  FollowedMember(etcdclient::Client& client, const io::Clock& clock)
+      : client_(client), clock_(clock) {}
+
+  // Asks the current endpoint, and then each other one, until a member with a leader answers.
+  Result<ClusterState> Choose();
+  // Asks the current endpoint only, and leaves it if that fails.
+  Result<ClusterState> ReadState();
+  // Moves on to the next endpoint.
+  void NextEndpoint();
+
+  etcdclient::Client& client() const { return client_; }
+  std::string endpoint() const;
+  // For another request to the current endpoint.
+  etcdclient::CallOptions OptionsWithTimeout(std::chrono::milliseconds timeout) const;
+
+ private:
+  etcdclient::Client& client_;
+  const io::Clock& clock_;
+  std::size_t index_ = 0;
+};
+
+}  // namespace quorate::backup::archive

@@ -1,0 +1,356 @@
+#include "backup/archive/restore_plan.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+#include <tuple>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+
+namespace quorate::backup::archive {
+namespace {
+
+std::string DescribeTarget(const RestoreTarget& target) {
+  if (target.revision != 0) return "revision " + std::to_string(target.revision);
+  return snapshot::ToText(target.time.value_or(snapshot::ArchiveTime{}));
+}
+
+SegmentChain ChainOf(const snapshot::Entry& entry, const ArchiveLine* line) {
+  const snapshot::ArchiveTime created = snapshot::CreatedAt(entry);
+  if (line != nullptr) return ChainFrom(*line, entry.manifest.revision, created);
+  return {{}, entry.manifest.revision, created};
+}
+
+// History: the backups of one cluster ID and timeline, and the line that leads on from them. A
+// revision means the same in all of it.
+struct History {
+  std::string folder;
+  std::string cluster_id;
+  std::string timeline;
+  const ArchiveLine* line = nullptr;      // null: there is no archive
+  const snapshot::Entry* base = nullptr;  // the newest backup at or before the point; null: none
+  SegmentChain run{};                     // from the base
+  bool reaches = false;
+};
+
+// Whether the restore should rather begin at `entry`.
+bool IsBetterBase(const snapshot::Entry& entry, const snapshot::Entry* base,
+                  const RestoreTarget& target) {
+  const std::int64_t revision = entry.manifest.revision;
+  if (target.revision == 0) {
+    return snapshot::CreatedAt(entry) <= target.time &&
+           (base == nullptr || snapshot::CreatedAt(*base) <= snapshot::CreatedAt(entry));
+  }
+  return revision <= target.revision && (base == nullptr || base->manifest.revision <= revision);
+}
+
+std::vector<History> HistoriesOf(const StoreContents& contents, const RestoreTarget& target) {
+  std::vector<History> histories;
+  for (const snapshot::Entry& entry : contents.entries) {
+    if (!entry.problem.empty()) continue;
+    if (!target.timeline.empty() && entry.timeline != target.timeline) continue;
+    const std::string folder = snapshot::FolderAbove(entry.location);
+    const ArchiveLine* const line = LineOf(contents.lines, entry);
+    auto history = std::ranges::find_if(histories, [&](const History& known) {
+      return known.folder == folder && known.cluster_id == entry.manifest.cluster_id &&
+             known.timeline == entry.timeline && known.line == line;
+    });
+    if (history == histories.end()) {
+      histories.push_back({folder, entry.manifest.cluster_id, entry.timeline, line});
+      history = std::prev(histories.end());
+    }
+    if (IsBetterBase(entry, history->base, target)) history->base = &entry;
+  }
+  for (History& history : histories) {
+    if (history.base == nullptr) continue;
+    history.run = ChainOf(*history.base, history.line);
+    history.reaches = target.revision != 0 ? history.run.last >= target.revision
+                                           : history.run.until >= target.time;
+  }
+  return histories;
+}
+
+std::string Joined(const std::set<std::string>& names) {
+  std::string list;
+  for (const std::string& name : names) list += (list.empty() ? "" : ", ") + name;
+  return list;
+}
+
+Error Several(const std::set<std::string>& names, const std::string& which) {
+  return {Code::kInvalidArgument, "there are several clusters" + which + ": " + Joined(names) +
+                                      "; name the folder of the one that is meant"};
+}
+
+// A cluster that was deleted and created again has the same name, and a folder of its own.
+Status CheckOneName(const std::vector<History>& histories) {
+  std::set<std::string> names;
+  for (const History& history : histories) names.insert(snapshot::FolderAbove(history.folder));
+  return names.size() > 1 ? Status(Several(names, "")) : Status();
+}
+
+// A timeline whose record is missing may have been live at any time.
+bool MayBeLive(const snapshot::Timelines& timelines, const std::string& folder,
+               const std::string& timeline, snapshot::ArchiveTime time) {
+  const bool known = timeline == backup_contract::kInitialTimeline ||
+                     std::ranges::any_of(timelines, [&](const snapshot::StoredTimeline& record) {
+                       return record.folder == folder && record.id == timeline;
+                     });
+  return !known || snapshot::LiveTimeline(timelines, folder, time).id == timeline;
+}
+
+// Whether the restore point is rather on `history` than on `other`. At a time, the cluster had the
+// history that began last. For a revision that neither reaches, the closer one explains why.
+bool IsMeant(const History& history, const History& other, const RestoreTarget& target) {
+  if (target.revision == 0)
+    return snapshot::CreatedAt(*other.base) <= snapshot::CreatedAt(*history.base);
+  return std::pair(other.reaches, other.run.last) <= std::pair(history.reaches, history.run.last);
+}
+
+// Refuses a revision that another history of the cluster has too, restorable or not.
+Status CheckUnambiguous(const StoreContents& contents, const std::vector<History>& histories,
+                        const History& chosen, const RestoreTarget& target) {
+  std::set<std::string> places;
+  std::set<const ArchiveLine*> listed;
+  for (const History& history : histories) {
+    if (!history.reaches) continue;
+    places.insert("timeline " + history.timeline + " (from backup " + history.base->location + ")");
+    listed.insert(history.line);
+  }
+  const auto has_it = [&](const StoredSegment& segment) {
+    return segment.first <= target.revision && target.revision <= segment.last;
+  };
+  for (const ArchiveLine& line : contents.lines) {
+    if (line.folder != chosen.folder || listed.contains(&line)) continue;
+    if (!target.timeline.empty() && line.timeline != target.timeline) continue;
+    if (std::ranges::none_of(line.segments, has_it)) continue;
+    places.insert("timeline " + line.timeline + " (in " + line.path() + ", without a backup)");
+  }
+  if (places.size() == 1) return {};
+  return Error{Code::kAlreadyExists,
+               DescribeTarget(target) + " exists in several histories: " + Joined(places) +
+                   "; name the backup in place of the folder, or choose one with --timeline"};
+}
+
+Error NoBase(const StoreContents& contents, const std::vector<History>& histories,
+             const RestoreTarget& target) {
+  std::string where = target.timeline.empty() ? "" : " on timeline " + target.timeline;
+  if (target.revision == 0 && where.empty() && !histories.empty()) {
+    const snapshot::StoredTimeline live =
+        snapshot::LiveTimeline(contents.timelines, histories.back().folder, *target.time);
+    if (live.id != backup_contract::kInitialTimeline) {
+      where = " on timeline " + live.id + ", which began at " + snapshot::ToText(live.start) + ",";
+    }
+  }
+  return {Code::kNotFound, "no complete backup" + where + " is as old as " +
+                               DescribeTarget(target) +
+                               "; backup moments shows what can be restored"};
+}
+
+Error NotReached(const History& history, const RestoreTarget& target) {
+  if (history.line == nullptr) {
+    return {Code::kNotFound,
+            "this store has no archive that continues backup " + history.base->location +
+                " (revision " + std::to_string(history.run.last) + "), so " +
+                DescribeTarget(target) +
+                " cannot be restored from it; if the archive is in another store, use a backup in "
+                "that store"};
+  }
+  return {Code::kNotFound,
+          "the archive does not reach " + DescribeTarget(target) + ": after backup " +
+              history.base->location + " it is complete up to revision " +
+              std::to_string(history.run.last) + " at " + snapshot::ToText(history.run.until) +
+              "; choose that point or an earlier one"};
+}
+
+RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
+  RestorePlan plan{*history.base, history.run};
+  std::vector<StoredSegment>& segments = plan.run.segments;
+  if (segments.empty()) return plan;
+  // Only the backup knows this time. The archive may have higher revisions of a lost history.
+  if (target.revision == 0 && target.time > history.line->end()) segments.clear();
+  // Only from the end on: if a clock was set back, a later segment has an earlier time, and needs
+  // those before it. The segment with the backup's own revision stays, because the restore compares
+  // the two to see that they have one history.
+  const auto is_later = [&](const StoredSegment& segment) {
+    if (segment.first <= plan.backup.manifest.revision) return false;
+    return target.revision != 0 ? segment.first > target.revision : segment.from > target.time;
+  };
+  while (!segments.empty() && is_later(segments.back())) segments.pop_back();
+  return plan;
+}
+
+void AddUntimed(const ArchiveLine& line, RecoveryRange& range) {
+  for (const UntimedSpan& span : line.untimed) {
+    if (span.revision <= range.first || span.until <= range.from || span.from >= range.until) {
+      continue;
+    }
+    range.untimed.push_back(span);
+    if (range.until < span.until) range.until = std::max(span.from, range.from);
+  }
+}
+
+// Whether a backup that cannot be read now could be the base instead, judging by its name.
+bool CouldBeBase(const snapshot::Entry& entry, const Result<RestorePlan>& plan,
+                 const RestoreTarget& target) {
+  snapshot::Entry named{entry.location};
+  named.manifest.revision = snapshot::RevisionInName(entry.location);
+  const auto created = snapshot::TimeInName(entry.location);
+  if (!created) return true;
+  named.manifest.created = snapshot::ToText(*created);
+  return IsBetterBase(named, plan.ok() ? &plan->backup : nullptr, target);
+}
+
+Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapshot::Entry& named,
+                                   const RestoreTarget& target, snapshot::Stage& stage) {
+  const std::string folder = snapshot::FolderAbove(named.location);
+  StoreContents contents = TRY(ReadContents(store, folder, {.with_backups = false}));
+  contents.entries = {named};
+  AssignTimelines(contents.entries, contents.timelines);
+  stage = snapshot::Stage::kBackup;
+  const snapshot::Entry& entry = contents.entries.front();
+  const std::string is = "backup " + entry.location + " is on timeline " + entry.timeline;
+  if (!target.timeline.empty() && target.timeline != entry.timeline) {
+    return Error{Code::kAborted, is + ", not on " + target.timeline};
+  }
+  if (target.revision == 0 && target.time >= snapshot::CreatedAt(entry) &&
+      !MayBeLive(contents.timelines, folder, entry.timeline, *target.time)) {
+    return Error{Code::kAborted,
+                 is + ", but at " + DescribeTarget(target) + " the cluster was on timeline " +
+                     snapshot::LiveTimeline(contents.timelines, folder, *target.time).id +
+                     "; name a backup of that timeline, or the folder " + folder};
+  }
+  // The backup has chosen the history.
+  std::vector<ArchiveLine> own;
+  if (const ArchiveLine* const line = LineOf(contents.lines, entry)) own.push_back(*line);
+  contents.lines = std::move(own);
+  return ChooseRestorePlan(contents, target);
+}
+
+Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
+                                 const RestoreTarget& target, snapshot::Stage& stage) {
+  const StoreContents contents = TRY(ReadContents(store, folder));
+  Result<RestorePlan> plan = ChooseRestorePlan(contents, target);
+  for (const snapshot::Entry& entry : contents.entries) {
+    if (entry.unreadable() && CouldBeBase(entry, plan, target)) return snapshot::ErrorOf(entry);
+  }
+  stage = snapshot::Stage::kBackup;
+  if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
+  return plan;
+}
+
+}  // namespace
+
+SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot::ArchiveTime at) {
+  SegmentChain run{{}, revision - 1, at};
+  const StoredSegment* best = nullptr;
+  const auto take_best = [&] {
+    if (best == nullptr || best->last <= run.last) return false;
+    run.segments.push_back(*best);
+    run.last = best->last;
+    run.until = std::max(run.until, best->until);
+    return true;
+  };
+  for (const StoredSegment& segment : line.segments) {
+    // Nothing that follows could close the gap, because later segments begin later still.
+    if (segment.first > run.last + 1 && !take_best()) {
+      // The archive may begin right behind the revision.
+      if (!run.segments.empty() || segment.first > revision + 1) break;
+      run.last = revision;
+    }
+    if (segment.first > run.last + 1) break;
+    if (best == nullptr || segment.last > best->last) best = &segment;
+  }
+  take_best();
+  run.last = std::max(run.last, revision);
+  if (line.heartbeat && line.heartbeat->revision == run.last) {
+    run.until = std::max(run.until, line.heartbeat->at);
+    run.auth_revision = line.heartbeat->auth_revision;
+  }
+  return run;
+}
+
+std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
+  std::vector<RecoveryRange> ranges;
+  std::map<const ArchiveLine*, std::size_t> newest;  // the last range of a line
+  for (const snapshot::Entry& entry : contents.entries) {
+    if (!entry.problem.empty()) continue;
+    const snapshot::Manifest& manifest = entry.manifest;
+    const ArchiveLine* const line = LineOf(contents.lines, entry);
+    if (const auto known = newest.find(line); known != newest.end()) {
+      RecoveryRange& range = ranges[known->second];
+      if (range.first <= manifest.revision && manifest.revision <= range.last) {
+        ++range.backups;
+        range.last_backup = entry.location;
+        continue;
+      }
+    }
+    const SegmentChain run = ChainOf(entry, line);
+    ranges.push_back({snapshot::FolderAbove(entry.location), manifest.cluster_id, entry.timeline,
+                      manifest.revision, run.last, snapshot::CreatedAt(entry), run.until, 1,
+                      entry.location});
+    if (line == nullptr) continue;
+    newest[line] = ranges.size() - 1;
+    AddUntimed(*line, ranges.back());
+  }
+  std::ranges::stable_sort(ranges, {}, &RecoveryRange::from);
+  return ranges;
+}
+
+Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const RestoreTarget& target) {
+  const std::vector<History> histories = HistoriesOf(contents, target);
+  TRY(CheckOneName(histories));
+  const History* chosen = nullptr;
+  std::set<std::string> reached_in;  // folders
+  for (const History& history : histories) {
+    if (history.base == nullptr) continue;
+    if (target.revision == 0 &&
+        !MayBeLive(contents.timelines, history.folder, history.timeline, *target.time)) {
+      continue;
+    }
+    if (history.reaches) reached_in.insert(history.folder);
+    if (chosen == nullptr || IsMeant(history, *chosen, target)) chosen = &history;
+  }
+  if (chosen == nullptr) return NoBase(contents, histories, target);
+  if (reached_in.size() > 1) return Several(reached_in, " with " + DescribeTarget(target));
+  if (!chosen->reaches) return NotReached(*chosen, target);
+  if (target.revision != 0) TRY(CheckUnambiguous(contents, histories, *chosen, target));
+  return PlanOf(*chosen, target);
+}
+
+Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
+                                const RestoreTarget& target, snapshot::Stage& stage) {
+  stage = snapshot::Stage::kStore;
+  std::optional<snapshot::Entry> named;
+  if (!location.empty()) {
+    auto found = snapshot::Find(store, location, stage);
+    if (found.ok()) {
+      named = std::move(found).value();
+    } else if (found.error().code != Code::kNotFound) {
+      return std::move(found).error();
+    }
+    stage = snapshot::Stage::kStore;
+  }
+  if (named && named->plain) {
+    stage = snapshot::Stage::kArguments;
+    return Error{Code::kInvalidArgument,
+                 store.AddressOf(location) +
+                     " is a snapshot file, which has no archive: leave out --time and --revision"};
+  }
+  return named ? PlanFromBackup(store, *named, target, stage)
+               : PlanInFolder(store, location, target, stage);
+}
+
+std::optional<RecoveryRange> NewerThan(const RestorePoint& point,
+                                       const std::vector<RecoveryRange>& ranges) {
+  const auto newest = std::ranges::max_element(ranges, {}, [](const RecoveryRange& range) {
+    return std::tuple(range.until, range.from, range.last);
+  });
+  if (newest == ranges.end()) return std::nullopt;
+  const bool same_history =
+      newest->cluster_id == point.cluster_id && newest->timeline == point.timeline;
+  const bool newer = same_history ? newest->last > point.revision : newest->until > point.at;
+  return newer ? std::optional(*newest) : std::nullopt;
+}
+
+}  // namespace quorate::backup::archive

@@ -1,0 +1,45 @@
+// StoreContents: the backups, archive lines and timelines below a folder, from one listing.
+//
+// Every backup and line in it is assigned to one timeline. Restores, retention of segments and the
+// restorable ranges are all computed from it, so they cannot disagree about that.
+//
+// Thread: one.
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "backup/archive/archive_catalog.h"
+#include "backup/snapshot/catalog.h"
+#include "backup/snapshot/timeline.h"
+
+namespace quorate::backup::archive {
+
+struct StoreContents {
+  std::vector<snapshot::Entry> entries{};  // oldest first
+  std::vector<ArchiveLine> lines{};
+  snapshot::Timelines timelines{};
+};
+
+struct ContentsOptions {
+  bool with_backups = true;           // false: no manifest is read, and there are no entries
+  std::function<bool()> cancelled{};  // true ends the listing with kCancelled
+};
+
+// folder: "" for the whole store. Errors: the store's.
+Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::string& folder,
+                                   const ContentsOptions& options = {});
+
+// Sets the timeline of each entry. Pure, as the next one.
+void AssignTimelines(std::vector<snapshot::Entry>& entries, const snapshot::Timelines& timelines);
+
+// Sets the timeline of each line. An archiver that has not heard of a branch goes on with its line,
+// so a line that spans the start of a timeline is cut there into parts with the same path.
+std::vector<ArchiveLine> SplitByTimeline(std::vector<ArchiveLine> lines,
+                                         const snapshot::Timelines& timelines);
+
+// The line to which a backup belongs; nullptr: it has no archive. Pure.
+const ArchiveLine* LineOf(const std::vector<ArchiveLine>& lines, const snapshot::Entry& entry);
+
+}  // namespace quorate::backup::archive

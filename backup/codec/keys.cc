@@ -1,0 +1,107 @@
+#include "backup/codec/keys.h"
+
+#include <openssl/evp.h>
+
+#include "backup/codec/hex_text.h"
+#include "backup/codec/key_command.h"
+
+namespace quorate::backup::codec {
+namespace {
+
+constexpr std::uint64_t kKeyFileBytesMax = 1024;
+constexpr std::size_t kBase64Characters = 44;
+
+std::optional<std::string> FromBase64(std::string_view text) {
+  if (text.size() != kBase64Characters || !text.ends_with('=') || text[42] == '=') return {};
+  std::string bytes(kSealKeyBytes + 1, '\0');
+  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
+                                   reinterpret_cast<const unsigned char*>(text.data()),
+                                   static_cast<int>(text.size()));
+  if (size != static_cast<int>(bytes.size())) return {};
+  bytes.pop_back();  // the place of the "="
+  return bytes;
+}
+
+std::optional<std::string> KeyIn(std::string_view content) {
+  if (content.size() == kSealKeyBytes) return std::string(content);
+  while (content.ends_with('\n') || content.ends_with('\r')) content.remove_suffix(1);
+  if (content.size() == 2 * kSealKeyBytes) return FromHex(content);
+  return FromBase64(content);
+}
+
+Error NoKey(const std::string& what, std::uint64_t bytes) {
+  return {Code::kInvalidArgument,
+          what + " is not a key: it has " + std::to_string(bytes) +
+              " bytes, and a key is 32 bytes, or their text in base64 or hex"};
+}
+
+}  // namespace
+
+Result<SealKey> Keys::Read(const std::string& name) const {
+  if (name.empty() || name.starts_with('.') || name.find('/') != std::string::npos) {
+    return Error{Code::kInvalidArgument, "\"" + name + "\" cannot be the name of a key"};
+  }
+  if (!source_.command.empty()) return ReadFromCommand(name);
+  if (!source_.folder.empty()) return ReadFromFolder(name);
+  return Error{Code::kFailedPrecondition,
+               "key \"" + name +
+                   "\" is needed: name the folder of the keys by --encryption-keys, or a program "
+                   "that prints them by --encryption-key-command"};
+}
+
+Result<SealKey> Keys::ReadFromFolder(const std::string& name) const {
+  const std::string path = io::JoinPath(source_.folder, name);
+  const auto info = disk_.Stat(path);
+  if (!info.ok() && info.error().code == Code::kNotFound) {
+    return Error{Code::kFailedPrecondition, "key \"" + name + "\" is not in " + source_.folder};
+  }
+  if (!info.ok()) return info.error();
+  if (info->directory || info->size > kKeyFileBytesMax) return NoKey(path, info->size);
+  auto key = KeyIn(TRY(io::ReadFile(disk_, path)));
+  if (!key.has_value()) return NoKey(path, info->size);
+  return SealKey{name, std::move(*key)};
+}
+
+Result<SealKey> Keys::ReadFromCommand(const std::string& name) const {
+  const auto known = source_.answers->find(name);
+  if (known != source_.answers->end()) return known->second;
+  const std::string output = TRY(RunKeyCommand(source_.command, name, source_.patience));
+  auto key = KeyIn(output);
+  if (!key.has_value()) {
+    return NoKey("what --encryption-key-command prints for \"" + name + "\"", output.size());
+  }
+  return source_.answers->emplace(name, SealKey{name, std::move(*key)}).first->second;
+}
+
+std::optional<SealKey> Keys::SearchFolder(std::string_view id) const {
+  if (source_.folder.empty()) return std::nullopt;
+  const auto names = disk_.List(source_.folder);
+  if (!names.ok()) return std::nullopt;
+  for (const std::string& name : *names) {
+    auto key = Read(name);
+    if (key.ok() && key->Id() == id) return std::move(key).value();
+  }
+  return std::nullopt;
+}
+
+Result<SealKey> Keys::Find(const std::string& name, std::string_view id) const {
+  auto named = Read(name);
+  if (named.ok() && named->Id() == id) return named;
+  if (auto found = SearchFolder(id)) return *std::move(found);
+  if (!named.ok()) return named;
+  const std::string place =
+      source_.command.empty() ? "in " + source_.folder : "from --encryption-key-command";
+  return Error{Code::kFailedPrecondition,
+               "key \"" + name + "\" " + place + " is another key: its id is " + named->Id() +
+                   ", and the one that is needed has the id " + std::string(id)};
+}
+
+Error NotEncrypted(const std::string& what) {
+  return {Code::kUnauthenticated,
+          what +
+              " is not encrypted, although there are keys: somebody may have put it in the place "
+              "of an encrypted one. If it was stored without encryption, add "
+              "--allow-unencrypted (spec.encryption.allowUnencrypted of an EtcdBackupStore)"};
+}
+
+}  // namespace quorate::backup::codec

@@ -1,0 +1,54 @@
+#include "backup/codec/rate_limiter.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <utility>
+
+namespace quorate::backup::codec {
+namespace {
+
+using std::chrono::milliseconds;
+using std::chrono::nanoseconds;
+
+constexpr milliseconds kWaitMax(1000);
+
+}  // namespace
+
+RateLimiter::RateLimiter(std::uint64_t bytes_per_second, const io::Clock& clock, Wait wait)
+    : bytes_per_second_(bytes_per_second),
+      clock_(clock),
+      wait_(std::move(wait)),
+      free_at_(clock.Now()) {}
+
+Status RateLimiter::Acquire(std::uint64_t bytes) {
+  const Error interrupted{Code::kCancelled, "interrupted: what was not complete was discarded"};
+  if (wait_(milliseconds(0))) return interrupted;
+  if (bytes_per_second_ == 0) return {};
+  free_at_ = std::max(free_at_, clock_.Now() - std::chrono::seconds(1)) +
+             nanoseconds(static_cast<std::int64_t>(1e9 * static_cast<double>(bytes) /
+                                                   static_cast<double>(bytes_per_second_)));
+  for (auto now = clock_.Now(); now < free_at_; now = clock_.Now()) {
+    const auto left = std::chrono::ceil<milliseconds>(free_at_ - now);
+    if (wait_(std::min(left, kWaitMax))) return interrupted;
+  }
+  return {};
+}
+
+Result<std::uint64_t> ParseQuantity(const std::string& text) {
+  static const std::map<std::string, double> kUnits = {
+      {"", 1},           {"k", 1e3},           {"M", 1e6},
+      {"G", 1e9},        {"T", 1e12},          {"Ki", 1024.0},
+      {"Mi", 1048576.0}, {"Gi", 1073741824.0}, {"Ti", 1099511627776.0}};
+  double number = 0;
+  const char* end = text.data() + text.size();
+  const auto parsed = std::from_chars(text.data(), end, number, std::chars_format::fixed);
+  const auto unit = kUnits.find(std::string(parsed.ptr, end));
+  const double bytes = unit == kUnits.end() ? -1 : number * unit->second;
+  if (parsed.ec != std::errc() || !(bytes >= 0 && bytes < 1e18)) {
+    return Error{Code::kInvalidArgument, "\"" + text + "\" is no number of bytes such as 10Mi"};
+  }
+  return static_cast<std::uint64_t>(bytes);
+}
+
+}  // namespace quorate::backup::codec

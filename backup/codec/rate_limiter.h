@@ -1,0 +1,41 @@
+// RateLimiter: holds a transfer to a number of bytes per second, and ends it when the user
+// interrupts.
+//
+// Call Acquire before bytes are sent. After a pause the transfer may catch up by at most one
+// second. The limit is an average: a store may collect some megabytes before it sends them.
+//
+// Thread: one.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <functional>
+#include <string>
+
+#include "foundation/base/result.h"
+#include "foundation/io/clock.h"
+
+namespace quorate::backup::codec {
+
+class RateLimiter {
+ public:
+  // Waits up to this time; true ends the transfer.
+  using Wait = std::function<bool(std::chrono::milliseconds)>;
+
+  // bytes_per_second 0: no limit. Borrows the clock.
+  RateLimiter(std::uint64_t bytes_per_second, const io::Clock& clock, Wait wait);
+
+  // Returns when this many bytes may be sent. Errors: kCancelled.
+  Status Acquire(std::uint64_t bytes);
+
+ private:
+  std::uint64_t bytes_per_second_;
+  const io::Clock& clock_;
+  Wait wait_;
+  io::Clock::Instant free_at_;  // when all bytes so far have had their time
+};
+
+// "1048576", "10Mi" or "2.5M", as in Kubernetes. Errors: kInvalidArgument.
+Result<std::uint64_t> ParseQuantity(const std::string& text);
+
+}  // namespace quorate::backup::codec

@@ -1,0 +1,4 @@
+quorate_library(backup_contract
+  SOURCES contract.cc
+  USES base
+  LINKS vendor::json)

@@ -1,0 +1,25 @@
+// Instant: times in the forms that users, manifests and the services of clouds read and write.
+//
+// Thread: any; pure functions.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <string_view>
+
+namespace quorate::backup::objectstore {
+
+using Instant = std::chrono::system_clock::time_point;
+
+// RFC 3339: "2026-12-24T02:30:00Z" or "2026-12-24T04:30:00.25+02:00". Less than a millisecond is
+// cut off. nullopt for another text.
+std::optional<Instant> ParseInstant(std::string_view text);
+// "2026-12-24T02:30:00Z", without parts of a second.
+std::string FormatInstant(Instant time);
+// "20261224T023000Z".
+std::string FormatCompactInstant(Instant time);
+// "Thu, 24 Dec 2026 02:30:00 GMT", as HTTP writes it.
+std::string FormatHttpDate(Instant time);
+
+}  // namespace quorate::backup::objectstore

@@ -1,0 +1,35 @@
+// S3Text: encodes paths and queries for stores, and reads elements of their XML answers.
+#pragma once
+
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace quorate::backup::objectstore {
+
+// Percent-encodes everything but letters, digits and "-._~"; with keep_slash "/" also stays.
+std::string UriEncode(std::string_view text, bool keep_slash);
+// "a=1&b=x%2Fy": sorted by name, always with an equals sign. The signature covers this form.
+std::string CanonicalQuery(const std::map<std::string, std::string>& parameters);
+
+// The text of the first <name> element, with its entities decoded; nullopt when there is none.
+std::optional<std::string> XmlText(std::string_view xml, std::string_view name);
+// The text between each <name> and its </name>. In S3's answers, elements with the same name are
+// never nested.
+std::vector<std::string_view> XmlElements(std::string_view xml, std::string_view name);
+
+std::string XmlEscape(std::string_view text);
+
+// Removes the blanks and line ends around the text.
+std::string_view Trim(std::string_view text);
+// Removes the slashes at both ends.
+std::string WithoutSlashes(std::string_view text);
+// "prefix/key"; the key alone if there is no prefix.
+std::string KeyBelow(std::string_view prefix, std::string_view key);
+// Whether the text begins with https:// or http:// and has no blank or line break, which would add
+// a header to a request.
+bool IsWebAddress(std::string_view text);
+
+}  // namespace quorate::backup::objectstore

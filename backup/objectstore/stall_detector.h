@@ -1,0 +1,69 @@
+// StallDetector: notices when a transfer hangs or crawls, so that it fails instead of lasting for
+// weeks.
+//
+// It hangs when no byte moves for some time. It crawls when the store takes or gives fewer bytes
+// than the slowest useful line, for twice that time. Time that this program itself takes does not
+// count, and neither does the time after the last byte was sent, while the store is at work.
+//
+// Thread: one.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "foundation/io/clock.h"
+
+namespace quorate::backup::objectstore {
+
+struct StallLimits {
+  std::chrono::seconds hang{30};
+  std::uint64_t bytes_per_second_min = 16384;
+};
+
+class StallDetector {
+ public:
+  StallDetector(StallLimits limits, io::Clock::Instant now)
+      : limits_(limits), moved_at_(now), since_(now) {}
+
+  // moved: all bytes so far. more: the store is still to take or to give some. False: the transfer
+  // is too slow, and problem() says how slow.
+  bool Update(std::uint64_t moved, bool more, io::Clock::Instant now) {
+    now -= own_;
+    if (moved != moved_) {
+      moved_ = moved;
+      moved_at_ = now;
+    }
+    if (now - moved_at_ >= limits_.hang) {
+      problem_ = "no byte moved for " + std::to_string(limits_.hang.count()) + " s";
+    }
+    const std::chrono::seconds stretch = 2 * limits_.hang;
+    if (more && now - since_ < stretch) return problem_.empty();
+    const auto bytes_min =
+        limits_.bytes_per_second_min * static_cast<std::uint64_t>(stretch.count());
+    if (more && moved - moved_before_ < bytes_min && problem_.empty()) {
+      problem_ =
+          "it moves less than " + std::to_string(limits_.bytes_per_second_min) + " bytes a second";
+    }
+    since_ = now;
+    moved_before_ = moved;
+    return problem_.empty();
+  }
+  // The connection stands only now.
+  void Begin(io::Clock::Instant now) { moved_at_ = since_ = now; }
+  // The transfer waited so long for this program.
+  void Exclude(std::chrono::nanoseconds time) { own_ += time; }
+
+  const std::string& problem() const { return problem_; }
+
+ private:
+  const StallLimits limits_;
+  std::uint64_t moved_ = 0;
+  io::Clock::Instant moved_at_;  // without own_, as the next one
+  io::Clock::Instant since_;     // when the present stretch began
+  std::uint64_t moved_before_ = 0;
+  std::chrono::nanoseconds own_{0};
+  std::string problem_;
+};
+
+}  // namespace quorate::backup::objectstore

@@ -1,0 +1,53 @@
+// ContinuityCheck: checks that an archive continues a snapshot, by the last revision that both
+// have.
+//
+// After a recovery that lost changes, the same revisions are given out again. Replaying one
+// history's changes on the other's snapshot would give a state that never existed.
+//
+// Thread: one.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <map>
+#include <string>
+#include <utility>
+
+#include "backup/offline/later_history.h"
+
+namespace quorate::backup::offline {
+
+class ContinuityCheck {
+ public:
+  // Takes the snapshot's rows in order, and keeps those of the last revision.
+  void AddFromSnapshot(const LaterRow& row) {
+    if (row.revision != revision_) snapshot_.clear();
+    revision_ = row.revision;
+    snapshot_[row.sub] = {row.deleted, std::string(row.record)};
+  }
+  // Takes the archive's rows of that revision.
+  void AddFromArchive(const LaterRow& row) {
+    archive_[row.sub] = {row.deleted, std::string(row.record)};
+  }
+
+  // compacted: the snapshot's compact revision; up to it, rows may be gone. Errors: kAborted.
+  Status Check(std::int64_t compacted) const {
+    const bool same =
+        compacted >= revision_ ? std::ranges::includes(archive_, snapshot_) : archive_ == snapshot_;
+    if (same || archive_.empty()) return {};
+    return Error{Code::kAborted,
+                 "the backup and the archive belong to different histories: at revision " +
+                     std::to_string(revision_) +
+                     " their changes differ, as after a recovery that lost changes; name another "
+                     "backup"};
+  }
+
+ private:
+  using Rows = std::map<std::int64_t, std::pair<bool, std::string>>;  // by sub-revision
+
+  std::int64_t revision_ = 0;
+  Rows snapshot_;
+  Rows archive_;
+};
+
+}  // namespace quorate::backup::offline

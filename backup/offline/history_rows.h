@@ -1,0 +1,24 @@
+// ForEachChange: reads the history in a snapshot file.
+//
+//   TRY(ForEachChange(*reader, [&](const LaterRow& row) -> Result<bool> { ...; return true; }));
+//
+// Errors: kDataLoss for a file that is not a database of etcd; those of the visitor.
+// Thread: any.
+#pragma once
+
+#include <functional>
+
+#include "backup/offline/later_history.h"
+#include "foundation/base/result.h"
+
+namespace quorate::server::bolt {
+class Reader;
+}  // namespace quorate::server::bolt
+
+namespace quorate::backup::offline {
+
+// Passes on every change, the oldest first. The visitor returns false to end this.
+Status ForEachChange(server::bolt::Reader& reader,
+                     const std::function<Result<bool>(const LaterRow&)>& visit);
+
+}  // namespace quorate::backup::offline

@@ -1,0 +1,137 @@
+#include "backup/offline/restore.h"
+
+#include <algorithm>
+#include <set>
+
+#include "backup/offline/restored_database.h"
+#include "server/membership/ids.h"
+#include "server/membership/initial_cluster.h"
+#include "server/wal/writer.h"
+#include "server/wire/raftpb.h"
+
+namespace quorate::backup::offline {
+namespace {
+
+constexpr Term kTerm{1};  // for all entries in the log of a new cluster
+constexpr const char* kUnfinished = ".restoring";
+
+struct Plan {
+  Restored restored;
+  server::raft::ConfState conf_state;
+  LogIndex last;  // there is one entry for each member
+};
+
+// Checks names, URLs and ids, in the same order as etcdutl.
+Result<Plan> MakePlan(const RestoreOptions& options) {
+  if ((options.bump_revision > 0) != options.mark_compacted) {
+    return Error{Code::kInvalidArgument, "--mark-compacted required if --revision-bump > 0"};
+  }
+  const auto urls = TRY(server::membership::ParseInitialCluster(options.initial_cluster));
+  const auto advertised = TRY(server::membership::ParseUrls(options.initial_advertise_peer_urls));
+  TRY(server::membership::CheckInitialCluster(urls, options.initial_cluster, options.name,
+                                              advertised));
+
+  Plan plan;
+  Restored& restored = plan.restored;
+  restored.members = server::membership::MakeMembers(urls, options.initial_cluster_token);
+  std::vector<MemberId> ids;
+  for (const server::membership::Member& member : restored.members) {
+    ids.push_back(member.id);
+    if (member.name == options.name) restored.self = member.id;
+  }
+  restored.cluster = server::membership::MakeClusterId(ids);
+  plan.conf_state.voters = std::move(ids);
+  plan.last = LogIndex{restored.members.size()};
+  restored.data_directory =
+      options.data_directory.empty() ? options.name + ".etcd" : options.data_directory;
+  restored.wal_directory = options.wal_directory.empty()
+                               ? io::JoinPath(restored.data_directory, "member/wal")
+                               : options.wal_directory;
+  return plan;
+}
+
+// Checks that the target is empty, so that no files of the user are overwritten. Allowed are our
+// own unfinished restore, the snapshot that a backup was downloaded to, and a volume's lost+found.
+Status CheckDirectories(io::Disk& disk, const Restored& restored) {
+  auto names = disk.List(restored.data_directory);
+  if (names.ok()) {
+    std::erase(*names, std::string("member") + kUnfinished);
+    std::erase(*names, kFetchedSnapshotName);
+    std::erase(*names, "lost+found");
+  }
+  const bool absent = !names.ok() && names.error().code == Code::kNotFound;
+  if (!absent && (!names.ok() || !names->empty())) {
+    return Error{Code::kFailedPrecondition,
+                 "data-dir \"" + restored.data_directory + "\" not empty or could not be read"};
+  }
+  if (TRY(io::Exists(disk, restored.wal_directory))) {
+    return Error{Code::kFailedPrecondition, "wal-dir \"" + restored.wal_directory + "\" exists"};
+  }
+  return {};
+}
+
+// Writes the log that every member of a new cluster begins with: all members, added and committed.
+Status WriteLog(io::Disk& disk, const std::string& directory, const Plan& plan) {
+  TRY(disk.MakeDirectories(io::ParentOf(directory)));
+  const auto writer = TRY(
+      server::wal::Writer::Create(disk, directory, {plan.restored.self, plan.restored.cluster}));
+  std::vector<server::raft::Entry> entries;
+  for (const server::membership::Member& member : plan.restored.members) {
+    const server::raft::ConfChange change{0, server::raft::ConfChangeType::kAddNode, member.id,
+                                          server::membership::ToJson(member)};
+    entries.push_back({server::raft::EntryType::kConfChange, kTerm, LogIndex{entries.size() + 1},
+                       server::raft::Payload(server::wire::EncodeConfChange(change))});
+  }
+  const server::raft::HardState state{kTerm, plan.restored.members.front().id, plan.last};
+  writer->Append(entries, &state);
+  writer->Mark({plan.last, kTerm, plan.conf_state});
+  return writer->Sync();
+}
+
+// Builds the member in the directory `building`, and moves it to its place when it is complete.
+Status BuildMember(io::Disk& disk, std::string_view path, const RestoreOptions& options, Plan& plan,
+                   const std::string& building) {
+  Restored& restored = plan.restored;
+  TRY(io::RemoveTree(disk, building));
+  TRY(disk.MakeDirectories(building + "/snap"));
+  const DatabaseChanges changes{restored.members,      plan.conf_state, plan.last, kTerm,
+                                options.bump_revision, options.later};
+  const Revisions revisions =
+      TRY(WriteRestoredDatabase(disk, path, building + "/snap/db", changes));
+  restored.revision = revisions.latest;
+  restored.revision_bumped = revisions.bumped;
+  TRY(disk.SyncDirectory(building + "/snap"));
+
+  // If the log is in another directory, it is complete before the database gets its name.
+  const bool apart = !options.wal_directory.empty();
+  const std::string log = apart ? restored.wal_directory + kUnfinished : building + "/wal";
+  TRY(io::RemoveTree(disk, log));
+  TRY(WriteLog(disk, log, plan));
+  if (apart) {
+    TRY(disk.Rename(log, restored.wal_directory));
+    TRY(disk.SyncDirectory(io::ParentOf(restored.wal_directory)));
+  }
+  TRY(disk.Rename(building, io::JoinPath(restored.data_directory, "member")));
+  return disk.SyncDirectory(restored.data_directory);
+}
+
+}  // namespace
+
+Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
+                                 const RestoreOptions& options) {
+  Plan plan = TRY(MakePlan(options));
+  const Restored& restored = plan.restored;
+  TRY(CheckDirectories(disk, restored));
+  if (!options.skip_hash_check) TRY(CheckDigest(disk, path));
+  const std::string building = io::JoinPath(restored.data_directory, "member") + kUnfinished;
+  const Status built = BuildMember(disk, path, options, plan, building);
+  if (built.ok()) return std::move(plan.restored);
+  // Half a member is of no use to anybody, and it may have filled the disk.
+  for (const std::string& half : {building, restored.wal_directory + kUnfinished}) {
+    const Status removed = io::RemoveTree(disk, half);
+    static_cast<void>(removed.ok());  // if this fails, the next restore removes it
+  }
+  return built.error();
+}
+
+}  // namespace quorate::backup::offline

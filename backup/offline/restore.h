@@ -1,0 +1,58 @@
+// Restore: makes a new member's data directory from a snapshot file, in etcd's layout.
+//
+// Both etcd and quorate-server can start with the result. It consists of member/snap/db, with the
+// new members and the log position of a new cluster, and of a write-ahead log with one
+// configuration change for each member. Restore every member of the new cluster from the same file,
+// with the same initial cluster and token.
+//
+// The directory is built as member.restoring, and renamed when it is complete and synced. So an
+// interrupted restore can simply be run again. Unlike etcdutl, this restore removes an old NOSPACE
+// alarm, which would block every write to the new cluster.
+//
+// Errors: kInvalidArgument for the flags, kFailedPrecondition for existing directories, kDataLoss
+//   for the file. The texts are etcdutl's.
+// Thread: any.
+// Source: etcd etcdutl/snapshot/v3_snapshot.go (behaviour).
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "backup/offline/later_history.h"
+#include "foundation/io/disk.h"
+#include "server/membership/member.h"
+
+namespace quorate::backup::offline {
+
+// A file with this name may exist in the data directory: it is the snapshot that a backup was
+// downloaded to.
+inline constexpr const char* kFetchedSnapshotName = "backup.fetched";
+
+struct RestoreOptions {
+  std::string name = "default";
+  std::string initial_cluster = "default=http://localhost:2380";
+  std::string initial_cluster_token = "etcd-cluster";
+  std::string initial_advertise_peer_urls = "http://localhost:2380";  // separated by commas
+  std::string data_directory;                                         // "": NAME.etcd
+  std::string wal_directory;                                          // "": DATA/member/wal
+  bool skip_hash_check = false;     // for a file without a SHA-256, copied from a data directory
+  std::uint64_t bump_revision = 0;  // raises the next revision by this number; needs mark_compacted
+  bool mark_compacted = false;      // ends watches of older revisions with an error
+  LaterHistory* later = nullptr;    // borrowed; null: the snapshot is restored as it is
+};
+
+struct Restored {
+  std::string data_directory;
+  std::string wal_directory;
+  ClusterId cluster;
+  MemberId self;
+  std::vector<server::membership::Member> members;  // by id
+  std::int64_t revision = 0;                        // the last change in the file
+  std::int64_t revision_bumped = 0;                 // after bump_revision; 0: not bumped
+};
+
+Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
+                                 const RestoreOptions& options);
+
+}  // namespace quorate::backup::offline

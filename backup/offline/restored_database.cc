@@ -1,0 +1,283 @@
+#include "backup/offline/restored_database.h"
+
+#include <algorithm>
+#include <functional>
+#include <limits>
+#include <map>
+#include <set>
+
+#include "backup/offline/continuity_check.h"
+#include "backup/offline/hash_kv.h"
+#include "backup/offline/newest_changes.h"
+#include "foundation/base/digest.h"
+#include "foundation/base/fields.h"
+#include "server/bolt/reader.h"
+#include "server/bolt/writer.h"
+#include "server/mvcc/revision_id.h"
+#include "server/snapshot/buckets.h"
+#include "server/snapshot/conf_state.h"
+
+namespace quorate::backup::offline {
+namespace {
+
+constexpr std::uint64_t kDigestBytes = 32;
+constexpr std::uint64_t kAlarmNoSpace = 1;
+// Fields of a leasepb.Lease.
+constexpr std::uint32_t kLeaseId = 1;
+constexpr std::uint32_t kLeaseTtl = 2;
+constexpr std::uint32_t kLeaseOfKey = 6;  // field of an mvccpb.KeyValue
+// A lease whose TTL is not known had ended soon. With these seconds, its keys go soon after a
+// restore too.
+constexpr std::int64_t kTtlOfEndedLease = 60;
+
+// The text that Go prints for a slice of bytes.
+std::string GoBytes(std::string_view bytes) {
+  std::string out = "[";
+  for (const char c : bytes) {
+    if (out.size() > 1) out += ' ';
+    out += std::to_string(static_cast<unsigned char>(c));
+  }
+  return out + "]";
+}
+
+bool IsNoSpace(std::string_view alarm) {
+  fields::Reader reader(alarm);
+  while (reader.Next()) {
+    if (reader.field() == 2 && reader.is_number()) return reader.number() == kAlarmNoSpace;
+  }
+  return false;
+}
+
+std::string BigEndian(std::uint64_t number) {
+  std::string bytes;
+  AppendBigEndian64(bytes, number);
+  return bytes;
+}
+
+// Rewrite: reads the old database once and writes the new one.
+class Rewrite {
+ public:
+  Rewrite(server::bolt::Reader& source, const DatabaseChanges& changes, server::bolt::Writer& out)
+      : source_(source), changes_(changes), out_(out) {}
+
+  Result<Revisions> Run() {
+    std::set<std::string> names;
+    for (const server::snapshot::BucketRows& rows : server::snapshot::kBuckets)
+      names.emplace(rows.bucket);
+    for (const server::bolt::Bucket& bucket : source_.buckets()) names.insert(bucket.name);
+    for (const std::string& name : names) {
+      TRY(out_.BeginBucket(name));
+      TRY(WriteBucket(name));
+    }
+    return revisions_;
+  }
+
+ private:
+  using Visit = std::function<Status(std::string_view key, std::string_view value)>;
+
+  Status WriteBucket(std::string_view name) {
+    if (name == "members_removed") return {};
+    if (name == "members") return WriteMembers();
+    if (name == "meta") return WriteMeta();
+    if (name == "key") return WriteHistory();
+    if (name == "lease" && changes_.later != nullptr) return WriteLeases();
+    return ForEach(name, [&](std::string_view key, std::string_view value) -> Status {
+      if (name == "alarm" && IsNoSpace(key)) return {};
+      if (name == "auth" && key == "authRevision" && value.size() == 8 &&
+          changes_.later != nullptr) {
+        changes_.later->NoteAuthRevision(static_cast<std::int64_t>(ReadBigEndian64(value)));
+      }
+      return out_.Put(key, value);
+    });
+  }
+
+  Status ForEach(std::string_view name, const Visit& visit) {
+    const server::bolt::Bucket* const bucket = source_.Find(name);
+    if (bucket == nullptr) return {};
+    server::bolt::Cursor cursor(source_, *bucket);
+    while (TRY(cursor.Next())) TRY(visit(cursor.key(), cursor.value()));
+    return {};
+  }
+
+  Status WriteMembers() {
+    std::map<std::string, std::string> rows;
+    for (const server::membership::Member& member : changes_.members) {
+      rows.emplace(ToHex(member.id.value), server::membership::ToJson(member));
+    }
+    for (const auto& [key, value] : rows) TRY(out_.Put(key, value));
+    return {};
+  }
+
+  // The bucket "key" comes before "meta", so the bumped revision is known by now.
+  Status WriteMeta() {
+    std::map<std::string, std::string, std::less<>> rows;
+    TRY(ForEach("meta", [&](std::string_view key, std::string_view value) -> Status {
+      rows.insert_or_assign(std::string(key), std::string(value));
+      return {};
+    }));
+    rows.insert_or_assign("consistent_index", BigEndian(changes_.index.value));
+    rows.insert_or_assign("term", BigEndian(changes_.term.value));
+    rows.insert_or_assign("confState", server::snapshot::ToJson(changes_.conf_state));
+    if (revisions_.bumped != 0) {
+      const server::mvcc::RowName row({Revision{revisions_.bumped}, 0}, false);
+      rows.insert_or_assign("scheduledCompactRev", std::string(row.text()));
+    }
+    for (const auto& [key, value] : rows) TRY(out_.Put(key, value));
+    return {};
+  }
+
+  Status WriteHistory() {
+    const std::int64_t last = changes_.later == nullptr ? std::numeric_limits<std::int64_t>::max()
+                                                        : changes_.later->last();
+    const std::int64_t compacted = TRY(CompactRevisionOf(source_));
+    if (compacted > last) {
+      return Error{Code::kOutOfRange, "revision " + std::to_string(last) +
+                                          " was compacted before the backup was complete: return "
+                                          "to revision " +
+                                          std::to_string(compacted) + " or later"};
+    }
+    // With a compaction up to the new revision, outdated changes are not worth their room.
+    if (changes_.later != nullptr && changes_.bump_revision != 0) {
+      newest_changes_ = TRY(NewestChanges::Read(*changes_.later));
+    }
+    ContinuityCheck continuity;
+    TRY(ForEach("key", [&](std::string_view key, std::string_view value) -> Status {
+      const auto row = server::mvcc::DecodeRowName(key);
+      if (!row) return Error{Code::kDataLoss, "malformed revision " + ToHex(key) + " in snapshot"};
+      if (row->id.main.value > last) return {};
+      if (changes_.later != nullptr) {
+        continuity.AddFromSnapshot({row->id.main.value, row->id.sub, row->tombstone, value});
+        NoteLease(value);
+      }
+      revisions_.latest = row->id.main.value;
+      if (newest_changes_.Outdates(value, row->id.main.value)) return {};
+      return out_.Put(key, value);
+    }));
+    if (changes_.later != nullptr) TRY(WriteLaterHistory(continuity, compacted));
+    return Bump();
+  }
+
+  // A deletion's record names no lease, like that of a key without one.
+  void NoteLease(std::string_view record) {
+    std::int64_t lease = 0;
+    fields::Reader reader(record);
+    while (reader.Next()) {
+      if (reader.field() == kLeaseOfKey && reader.is_number()) lease = reader.signed_number();
+    }
+    const std::string_view key = KeyOfRecord(record);
+    if (lease != 0) {
+      leased_keys_.insert_or_assign(std::string(key), lease);
+    } else if (const auto found = leased_keys_.find(key); found != leased_keys_.end()) {
+      leased_keys_.erase(found);
+    }
+  }
+
+  // Writes what came after the snapshot. Up to `compacted` the snapshot is complete, although the
+  // last revisions may have left no row.
+  Status WriteLaterHistory(ContinuityCheck& continuity, std::int64_t compacted) {
+    LaterHistory& later = *changes_.later;
+    const std::int64_t latest = revisions_.latest;
+    TRY(later.Replay(latest, [&](const LaterRow& row) -> Status {
+      if (row.revision == latest) {
+        continuity.AddFromArchive(row);
+        return {};
+      }
+      revisions_.latest = row.revision;
+      NoteLease(row.record);
+      if (newest_changes_.Outdates(row.record, row.revision)) return {};
+      return out_.Put(server::mvcc::RowName({Revision{row.revision}, row.sub}, row.deleted).text(),
+                      row.record);
+    }));
+    TRY(continuity.Check(compacted));
+    // An empty store is at revision 1, which has no row.
+    if (later.last() <= std::max({revisions_.latest, compacted, std::int64_t{1}})) return {};
+    return Error{Code::kDataLoss,
+                 "the archive ends at revision " + std::to_string(revisions_.latest)};
+  }
+
+  Status Bump() {
+    if (changes_.bump_revision == 0) return {};
+    const std::uint64_t room =
+        static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max() - revisions_.latest);
+    if (changes_.bump_revision >= room) {
+      return Error{Code::kInvalidArgument, "--bump-revision is too large"};
+    }
+    revisions_.bumped = revisions_.latest + static_cast<std::int64_t>(changes_.bump_revision);
+    return out_.Put(server::mvcc::RowName({Revision{revisions_.bumped}, 0}, false).text(), "");
+  }
+
+  // The bucket "key" comes before "lease", so the later leases are known by now. Of those, only the
+  // ones that still have a key are added: the others have most likely ended.
+  Status WriteLeases() {
+    std::map<std::string, std::string> rows;
+    TRY(ForEach("lease", [&](std::string_view key, std::string_view value) -> Status {
+      rows.emplace(key, value);
+      return {};
+    }));
+    const auto& ttls = changes_.later->leases();
+    for (const auto& [leased, id] : leased_keys_) {
+      const std::int64_t ttl = ttls.contains(id) ? ttls.at(id) : 0;
+      const std::string key = BigEndian(static_cast<std::uint64_t>(id));
+      if (ttl == 0 && rows.contains(key)) continue;
+      std::string record;
+      fields::AppendUnlessZero(record, kLeaseId, id);
+      fields::AppendUnlessZero(record, kLeaseTtl, ttl == 0 ? kTtlOfEndedLease : ttl);
+      rows.insert_or_assign(key, record);
+    }
+    for (const auto& [key, value] : rows) TRY(out_.Put(key, value));
+    return {};
+  }
+
+  server::bolt::Reader& source_;
+  const DatabaseChanges& changes_;
+  server::bolt::Writer& out_;
+  Revisions revisions_;
+  NewestChanges newest_changes_;                                  // empty: every change is kept
+  std::map<std::string, std::int64_t, std::less<>> leased_keys_;  // only with a later history
+};
+
+}  // namespace
+
+Status CheckDigest(io::Disk& disk, std::string_view path) {
+  const auto file = TRY(disk.Open(path, io::OpenMode::kRead));
+  const std::uint64_t size = TRY(file->Size());
+  if (size % 512 != kDigestBytes) {
+    return Error{Code::kDataLoss, "snapshot missing hash but --skip-hash-check=false"};
+  }
+  Sha256 digest;
+  std::string chunk(1U << 20U, '\0');
+  const auto read = [&](std::uint64_t offset, std::size_t bytes) -> Result<std::string_view> {
+    const auto out = std::as_writable_bytes(std::span(chunk.data(), bytes));
+    return std::string_view(chunk.data(), TRY(file->ReadAt(offset, out)));
+  };
+  const std::uint64_t end = size - kDigestBytes;
+  for (std::uint64_t offset = 0; offset < end;) {
+    const std::string_view part =
+        TRY(read(offset, std::min<std::uint64_t>(chunk.size(), end - offset)));
+    if (part.empty()) return Error{Code::kDataLoss, std::string(path) + " became shorter"};
+    digest.Update(part);
+    offset += part.size();
+  }
+  const std::string computed = digest.Finish();
+  const std::string_view stored = TRY(read(end, kDigestBytes));
+  if (computed == stored) return {};
+  return Error{Code::kDataLoss,
+               "expected sha256 " + GoBytes(stored) + ", got " + GoBytes(computed)};
+}
+
+Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
+                                        const DatabaseChanges& changes) {
+  const auto reader = TRY(server::bolt::Reader::Open(disk, from));
+  if (reader->Find("key") == nullptr) {
+    return Error{Code::kDataLoss, std::string(from) + ": not a database of etcd"};
+  }
+  Revisions revisions;
+  const auto fill = [&](server::bolt::Writer& writer) -> Status {
+    revisions = TRY(Rewrite(*reader, changes, writer).Run());
+    return {};
+  };
+  TRY(server::bolt::WriteFile(disk, to, fill));
+  return revisions;
+}
+
+}  // namespace quorate::backup::offline

@@ -1,0 +1,36 @@
+// RestoredDatabase: makes the copy of a snapshot's database with which a new cluster starts.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "backup/offline/later_history.h"
+#include "foundation/io/disk.h"
+#include "server/membership/member.h"
+#include "server/raft/types.h"
+
+namespace quorate::backup::offline {
+
+struct DatabaseChanges {
+  std::vector<server::membership::Member> members;  // ordered by id; they replace the old ones
+  server::raft::ConfState conf_state;
+  LogIndex index;  // the log position to write into the database
+  Term term;
+  std::uint64_t bump_revision = 0;  // 0: no change
+  LaterHistory* later = nullptr;    // borrowed; null: the snapshot is restored as it is
+};
+
+struct Revisions {
+  std::int64_t latest = 0;
+  std::int64_t bumped = 0;  // 0: not bumped
+};
+
+// Checks that the file ends with the SHA-256 of the bytes before. Errors: etcdutl's.
+Status CheckDigest(io::Disk& disk, std::string_view path);
+
+// Copies the database at `from` into a new file `to` with the changes, and syncs it.
+Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
+                                        const DatabaseChanges& changes);
+
+}  // namespace quorate::backup::offline

@@ -1,0 +1,136 @@
+#include "backup/restore/archive_history.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/base/check.h"
+
+namespace quorate::backup::restore {
+namespace {
+
+Error Unclear(std::int64_t revision, snapshot::ArchiveTime from, snapshot::ArchiveTime until) {
+  return {Code::kOutOfRange, "nothing was archived from " + snapshot::ToText(from) + " to " +
+                                 snapshot::ToText(until) +
+                                 ", so it is not known which changes had been made then; restore "
+                                 "one of these two times, or a revision from " +
+                                 std::to_string(revision) + " on"};
+}
+
+Error Gap(std::int64_t expected, const archive::RevisionChanges& changes) {
+  return {Code::kDataLoss, "the archive has a gap: revision " + std::to_string(changes.revision) +
+                               " follows where " + std::to_string(expected) + " is expected"};
+}
+
+}  // namespace
+
+ArchivedHistory::ArchivedHistory(objectstore::ObjectStore& store, archive::RestorePlan plan,
+                                 archive::FindKey find_key, snapshot::Stage& stage,
+                                 std::unique_ptr<archive::StorePool> pool)
+    : store_(store),
+      plan_(std::move(plan)),
+      fetcher_(store, plan_.run.segments, std::move(pool)),
+      find_key_(std::move(find_key)),
+      stage_(stage),
+      created_(snapshot::CreatedAt(plan_.backup)) {}
+
+Result<std::unique_ptr<ArchivedHistory>> ArchivedHistory::Open(
+    objectstore::ObjectStore& store, archive::RestorePlan plan,
+    const archive::RestoreTarget& target, archive::FindKey find_key, snapshot::Stage& stage,
+    std::unique_ptr<archive::StorePool> pool) {
+  CHECK(target.given());
+  std::unique_ptr<ArchivedHistory> history(
+      new ArchivedHistory(store, std::move(plan), std::move(find_key), stage, std::move(pool)));
+  const archive::SegmentChain& run = history->plan_.run;
+  if (target.time && (run.segments.empty() || run.segments.back().until < *target.time)) {
+    history->newest_auth_revision_ = run.auth_revision;
+  }
+  history->last_ = target.revision;
+  if (target.revision == 0) TRY(history->FindRevisionAt(*target.time));
+  return history;
+}
+
+// The newest revision that had been made by then. Nearly always it is in the last segment; only
+// those that were written late may all be of a later time.
+Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
+  const std::int64_t base = plan_.backup.manifest.revision;
+  last_ = base;
+  for (std::size_t i = plan_.run.segments.size(); i-- > 0;) {
+    const std::optional<archive::Segment> read = TRY(Read(i));
+    if (!read) break;
+    const archive::Segment& segment = *read;
+    const archive::SegmentHead& head = segment.head();
+    std::optional<archive::RevisionChanges> next;  // the first one after `time`
+    TRY(segment.ForEach([&](const archive::RevisionChanges& changes) -> Status {
+      if (changes.revision > base && changes.at > time) {
+        if (!next) next = changes;
+        return {};
+      }
+      last_ = std::max(last_, changes.revision);
+      if (changes.revision > base) at_ = changes.at;
+      return {};
+    }));
+    if (next && next->revision <= head.late) {
+      const snapshot::ArchiveTime from = std::max(head.from, created_);
+      if (from < time && next->at - from > archive::kTimeTolerance) {
+        stage_ = snapshot::Stage::kArguments;
+        return Unclear(next->revision - 1, from, next->at);
+      }
+    }
+    if (last_ >= head.first) return {};
+  }
+  return {};
+}
+
+Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index) {
+  const archive::StoredSegment& stored = plan_.run.segments[index];
+  const auto object = fetcher_.Fetch(index);
+  if (!object.ok()) {
+    stage_ =
+        object.error().code == Code::kNotFound ? snapshot::Stage::kBackup : snapshot::Stage::kStore;
+    return object.error();
+  }
+  auto segment = archive::ParseStoredSegment(store_, stored.key(), **object, find_key_,
+                                             plan_.backup.sealed_only);
+  if (segment.ok()) {
+    newest_auth_revision_ = std::max(newest_auth_revision_, segment->head().auth_revision);
+    return std::optional(std::move(segment).value());
+  }
+  const bool key_is_gone = segment.error().code == Code::kFailedPrecondition;
+  if (key_is_gone && stored.last <= plan_.backup.manifest.revision) {
+    return std::optional<archive::Segment>();
+  }
+  stage_ = snapshot::Stage::kBackup;
+  return std::move(segment).error();
+}
+
+Status ArchivedHistory::Replay(std::int64_t revision,
+                               const std::function<Status(const offline::LaterRow&)>& visit) {
+  // The backup has everything up to its own revision.
+  const std::int64_t begin = plan_.backup.manifest.revision + 1;
+  std::int64_t next = revision;
+  for (std::size_t i = 0; i < plan_.run.segments.size(); ++i) {
+    const archive::StoredSegment& stored = plan_.run.segments[i];
+    if (stored.last < next || stored.first > last_) continue;
+    const std::optional<archive::Segment> read = TRY(Read(i));
+    if (!read) continue;
+    const archive::Segment& segment = *read;
+    for (const auto& [id, ttl] : segment.leases()) {
+      if (ttl != 0 || !leases_.contains(id)) leases_[id] = ttl;
+    }
+    const Status passed = segment.ForEach([&](const archive::RevisionChanges& changes) -> Status {
+      if (changes.revision < next || changes.revision > last_) return {};
+      if (changes.revision > std::max(next, begin)) return Gap(std::max(next, begin), changes);
+      next = changes.revision + 1;
+      at_ = changes.at;
+      std::int64_t sub = 0;
+      for (const archive::Change& change : changes.changes) {
+        TRY(visit({changes.revision, sub++, change.deleted, change.record}));
+      }
+      return {};
+    });
+    if (!passed.ok()) return passed;
+  }
+  return {};
+}
+
+}  // namespace quorate::backup::restore

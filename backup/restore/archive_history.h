@@ -1,0 +1,74 @@
+// ArchivedHistory: the segments of a RestorePlan, as the rows that a restore writes after the
+// snapshot.
+//
+//   auto history = TRY(ArchivedHistory::Open(store, route, moment, {}, run.stage));
+//   options.later = history.get();
+//   TRY(Restore(store, route.backup, disk, options, ...));
+//
+// One segment at a time is unpacked; see SegmentFetcher for those that are read ahead.
+//
+// Ownership: borrows the store and the stage.
+// Thread: one.
+#pragma once
+
+#include <map>
+#include <memory>
+#include <optional>
+#include <utility>
+
+#include "backup/archive/archive_object.h"
+#include "backup/archive/restore_plan.h"
+#include "backup/archive/segment_fetcher.h"
+#include "backup/objectstore/object_store.h"
+#include "backup/offline/later_history.h"
+#include "backup/snapshot/report.h"
+
+namespace quorate::backup::restore {
+
+class ArchivedHistory final : public offline::LaterHistory {
+ public:
+  // Finds the revision that the cluster had at the moment. After a failure, `stage` tells whether
+  // the store failed or what is in it. Errors: also kOutOfRange for a time of which the archive
+  // does not know what changed before and what after it. pool: reads segments ahead; null: none.
+  static Result<std::unique_ptr<ArchivedHistory>> Open(
+      objectstore::ObjectStore& store, archive::RestorePlan plan,
+      const archive::RestoreTarget& target, archive::FindKey find_key, snapshot::Stage& stage,
+      std::unique_ptr<archive::StorePool> pool = nullptr);
+
+  std::int64_t last() const override { return last_; }
+  Status Replay(std::int64_t revision,
+                const std::function<Status(const offline::LaterRow&)>& visit) override;
+  const std::map<std::int64_t, std::int64_t>& leases() const override { return leases_; }
+  void NoteAuthRevision(std::int64_t revision) override { auth_revision_ = revision; }
+
+  // When the last revision arrived; nullopt: it is that of the backup.
+  std::optional<snapshot::ArchiveTime> at() const { return at_; }
+  // After Replay: whether users or roles have changed since the backup, whose users and roles are
+  // restored.
+  bool users_changed() const {
+    return auth_revision_ != 0 && newest_auth_revision_ > auth_revision_;
+  }
+
+ private:
+  ArchivedHistory(objectstore::ObjectStore& store, archive::RestorePlan plan,
+                  archive::FindKey find_key, snapshot::Stage& stage,
+                  std::unique_ptr<archive::StorePool> pool);
+
+  // nullopt: the backup has all of this segment, and its key is gone.
+  Result<std::optional<archive::Segment>> Read(std::size_t index);
+  Status FindRevisionAt(snapshot::ArchiveTime time);
+
+  objectstore::ObjectStore& store_;
+  const archive::RestorePlan plan_;
+  archive::SegmentFetcher fetcher_;
+  archive::FindKey find_key_;
+  snapshot::Stage& stage_;
+  snapshot::ArchiveTime created_;  // when the backup began
+  std::int64_t last_ = 0;
+  std::optional<snapshot::ArchiveTime> at_;
+  archive::LeaseTtls leases_;
+  std::int64_t auth_revision_ = 0;         // of the backup
+  std::int64_t newest_auth_revision_ = 0;  // that the archive has noted
+};
+
+}  // namespace quorate::backup::restore

@@ -1,0 +1,351 @@
+#include "backup/restore/key_restore.h"
+
+#include <algorithm>
+#include <map>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "backup/snapshot/report.h"
+#include "foundation/base/digest.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/json_text.h"
+
+namespace quorate::backup::restore {
+namespace {
+
+using std::chrono::milliseconds;
+
+// etcd's default for --max-txn-ops, and less than its default for --max-request-bytes. A cluster
+// that takes less says so, and gets smaller transactions.
+constexpr std::size_t kOperationsMax = 128;
+constexpr std::size_t kTransactionBytes = 1U << 20U;
+constexpr std::int64_t kPageKeysMin = 16;  // the values of a page may be large
+constexpr std::int64_t kPageKeysMax = 4096;
+constexpr std::size_t kPageBytes = 1U << 20U;
+constexpr int kAttempts = 5;  // of a transaction that nobody answers
+constexpr milliseconds kAttemptPause{1000};
+// A pod's termination message holds 4096 bytes.
+constexpr std::size_t kNamesBytesMax = 2000;
+
+// KeyChange: what one key needs.
+struct KeyChange {
+  KeyAction action = KeyAction::kCreated;
+  std::int64_t mod_revision = 0;  // that the key had at the planned revision; 0: it did not exist
+};
+
+struct Operation {
+  std::string key;
+  KeyChange change;
+  std::string value;
+  std::int64_t lease = 0;
+};
+
+bool IsAsWanted(const Operation& wanted, const etcdserverpb::RangeResponse& present) {
+  if (wanted.change.action == KeyAction::kDeleted) return present.kvs().empty();
+  return !present.kvs().empty() && present.kvs(0).value() == wanted.value &&
+         present.kvs(0).lease() == wanted.lease;
+}
+
+etcdserverpb::TxnRequest TransactionOf(const std::vector<Operation>& operations) {
+  etcdserverpb::TxnRequest request;
+  for (const Operation& operation : operations) {
+    auto& compare = *request.add_compare();
+    compare.set_key(operation.key);
+    compare.set_target(etcdserverpb::Compare::MOD);
+    compare.set_result(etcdserverpb::Compare::EQUAL);
+    compare.set_mod_revision(operation.change.mod_revision);
+    if (operation.change.action == KeyAction::kDeleted) {
+      request.add_success()->mutable_request_delete_range()->set_key(operation.key);
+    } else {
+      auto& put = *request.add_success()->mutable_request_put();
+      put.set_key(operation.key);
+      put.set_value(operation.value);
+      put.set_lease(operation.lease);
+    }
+    request.add_failure()->mutable_request_range()->set_key(operation.key);
+  }
+  return request;
+}
+
+bool IsRefusedForSize(const Error& error) {
+  return error.message == errors::kTooManyOperations || error.message == errors::kRequestTooLarge;
+}
+
+bool MayPass(const Error& error) {
+  return error.code == Code::kUnavailable || error.code == Code::kDeadlineExceeded;
+}
+
+class KeyWriter {
+ public:
+  KeyWriter(etcdclient::Client& client, const offline::PastKeys& past,
+            const KeyRestoreOptions& options)
+      : client_(client), past_(past), options_(options) {}
+
+  Result<KeyRestoreResult> Run() {
+    TRY(Compare());
+    if (options_.dry_run) {
+      for (const auto& [key, change] : changes_) Count(change.action, key);
+    } else {
+      TRY(Write());
+    }
+    std::ranges::stable_sort(result_.names, {}, [](const KeyOutcome& named) {
+      return named.action == KeyAction::kConflict ? 0 : 1;
+    });
+    return std::move(result_);
+  }
+
+ private:
+  // Finds out what every key needs.
+  Status Compare() {
+    result_.planned_at = options_.planned_at;
+    if (result_.planned_at == 0) {
+      etcdserverpb::RangeRequest request;
+      request.set_key("\0", 1);
+      request.set_count_only(true);
+      result_.planned_at = TRY(client_.Range(request)).header().revision();
+    }
+    for (const auto& [key, value] : past_.keys()) changes_[key] = KeyChange{};
+    for (const offline::KeySpan& span : offline::Disjoint(options_.keys)) TRY(ReadSpan(span));
+    for (auto it = changes_.begin(); it != changes_.end();) {
+      const auto past = past_.keys().find(it->first);
+      const bool over = it->second.action != KeyAction::kDeleted && past != past_.keys().end() &&
+                        !TRY(Lives(past->second.lease));
+      result_.leased += over ? 1 : 0;
+      it = over ? changes_.erase(it) : std::next(it);
+    }
+    return {};
+  }
+
+  Status ReadSpan(const offline::KeySpan& span) {
+    etcdserverpb::RangeRequest request;
+    request.set_key(span.begin);
+    request.set_range_end(span.end);
+    request.set_revision(result_.planned_at);
+    for (std::int64_t keys = kPageKeysMin;;) {
+      request.set_limit(keys);
+      const auto page = client_.Range(request);
+      if (!page.ok()) return Explain(page.error());
+      for (const auto& living : page->kvs()) Judge(living);
+      if (!page->more() || page->kvs().empty()) return {};
+      request.set_key(page->kvs().rbegin()->key() + std::string(1, '\0'));
+      const bool small = page->ByteSizeLong() < kPageBytes;
+      keys = std::clamp(small ? keys * 2 : keys / 2, kPageKeysMin, kPageKeysMax);
+    }
+  }
+
+  Error Explain(const Error& error) const {
+    const bool unknown =
+        error.message == errors::kCompacted || error.message == errors::kFutureRevision;
+    if (!unknown) return error;
+    return {Code::kFailedPrecondition,
+            "the cluster does not know revision " + std::to_string(result_.planned_at) +
+                " of the plan any more (" + error.message + "); make a new plan"};
+  }
+
+  void Judge(const mvccpb::KeyValue& living) {
+    const auto past = past_.keys().find(living.key());
+    const bool existed = past != past_.keys().end();
+    const std::int64_t lease = existed ? past->second.lease : 0;
+    if (living.lease() != 0 && living.lease() != lease) {
+      ++result_.leased;
+      changes_.erase(living.key());
+    } else if (!existed) {
+      changes_[living.key()] = {KeyAction::kDeleted, living.mod_revision()};
+    } else if (living.lease() == lease && Sha256::Of(living.value()) == past->second.digest) {
+      changes_.erase(living.key());
+    } else {
+      changes_[living.key()] = {KeyAction::kChanged, living.mod_revision()};
+    }
+  }
+
+  Result<bool> Lives(std::int64_t lease) {
+    if (lease == 0) return true;
+    const auto known = leases_.find(lease);
+    if (known != leases_.end()) return known->second;
+    const auto answer = client_.LeaseTimeToLive(LeaseId{lease}, /*keys=*/false);
+    if (!answer.ok() && answer.error().message != errors::kLeaseNotFound) return answer.error();
+    return leases_[lease] = answer.ok() && answer->ttl() > 0;
+  }
+
+  // Values come back in the order in which they had been written, and deletions last. So nothing is
+  // missing in between.
+  Status Write() {
+    TRY(past_.ForEach([&](const offline::PastValue& past) -> Status {
+      const auto found = changes_.find(past.key);
+      if (found == changes_.end() || found->second.action == KeyAction::kDeleted) return {};
+      return Add({found->first, found->second, std::string(past.value), past.lease});
+    }));
+    for (const auto& [key, change] : changes_) {
+      if (change.action == KeyAction::kDeleted) TRY(Add({key, change, "", 0}));
+    }
+    return Flush();
+  }
+
+  Status Add(Operation operation) {
+    // The condition and the request both have the key.
+    const std::size_t bytes = 3 * operation.key.size() + operation.value.size() + 64;
+    const bool full =
+        waiting_.size() >= operations_max_ || waiting_bytes_ + bytes > kTransactionBytes;
+    if (full) TRY(Flush());
+    waiting_.push_back(std::move(operation));
+    waiting_bytes_ += bytes;
+    return {};
+  }
+
+  Status Flush() {
+    waiting_bytes_ = 0;
+    return Commit(std::exchange(waiting_, {}));
+  }
+
+  Status Commit(std::vector<Operation> operations) {
+    for (int attempt = 1; !operations.empty();) {
+      if (options_.interrupted && options_.interrupted(milliseconds(0))) return Interrupted();
+      const auto answer = client_.Txn(TransactionOf(operations));
+      if (answer.ok()) {
+        result_.revision = std::max(result_.revision, answer->header().revision());
+        if (answer->succeeded()) {
+          for (const Operation& done : operations) Count(done.change.action, done.key);
+          return {};
+        }
+        SortOut(*answer, operations);
+      } else if (IsRefusedForSize(answer.error()) && operations.size() > 1) {
+        return CommitHalves(std::move(operations));
+      } else if (answer.error().message == errors::kLeaseNotFound) {
+        TRY(LeaveEndedLeases(operations));
+      } else if (MayPass(answer.error()) && attempt < kAttempts) {
+        // If it was carried out all the same, the next attempt finds its changes.
+        ++attempt;
+        if (options_.interrupted && options_.interrupted(kAttemptPause)) return Interrupted();
+      } else {
+        return Annotate(answer.error(),
+                        "key " + ToText({KeyAction::kChanged, operations[0].key}).substr(2));
+      }
+    }
+    return {};
+  }
+
+  static Error Interrupted() {
+    return {Code::kCancelled, "interrupted; the same command goes on where it ended"};
+  }
+
+  Status CommitHalves(std::vector<Operation> operations) {
+    const std::size_t half = operations.size() / 2;
+    operations_max_ = std::min(operations_max_, std::max<std::size_t>(half, 1));
+    std::vector<Operation> rest(
+        std::make_move_iterator(operations.begin() + static_cast<std::ptrdiff_t>(half)),
+        std::make_move_iterator(operations.end()));
+    operations.resize(half);
+    TRY(Commit(std::move(operations)));
+    return Commit(std::move(rest));
+  }
+
+  // A condition did not hold. Removes the keys that have changed since the plan: they are as wanted
+  // already, or are left as they are.
+  void SortOut(const etcdserverpb::TxnResponse& answer, std::vector<Operation>& operations) {
+    std::vector<Operation> rest;
+    for (std::size_t i = 0; i < operations.size(); ++i) {
+      const auto& present = answer.responses(static_cast<int>(i)).response_range();
+      const std::int64_t revision = present.kvs().empty() ? 0 : present.kvs(0).mod_revision();
+      if (revision == operations[i].change.mod_revision) {
+        rest.push_back(std::move(operations[i]));
+      } else {
+        const bool done = IsAsWanted(operations[i], present);
+        Count(done ? operations[i].change.action : KeyAction::kConflict, operations[i].key);
+      }
+    }
+    operations = std::move(rest);
+  }
+
+  Status LeaveEndedLeases(std::vector<Operation>& operations) {
+    const std::size_t before = operations.size();
+    for (const Operation& operation : operations) leases_.erase(operation.lease);
+    std::vector<Operation> rest;
+    for (Operation& operation : operations) {
+      if (TRY(Lives(operation.lease))) rest.push_back(std::move(operation));
+    }
+    operations = std::move(rest);
+    result_.leased += static_cast<std::int64_t>(before - operations.size());
+    if (operations.size() < before) return {};
+    return errors::LeaseNotFound();
+  }
+
+  void Count(KeyAction action, const std::string& key) {
+    if (action == KeyAction::kCreated) ++result_.created;
+    if (action == KeyAction::kChanged) ++result_.changed;
+    if (action == KeyAction::kDeleted) ++result_.deleted;
+    if (action == KeyAction::kConflict) ++result_.conflicts;
+    if (result_.names.size() < options_.names_max) result_.names.push_back({action, key});
+  }
+
+  etcdclient::Client& client_;
+  const offline::PastKeys& past_;
+  const KeyRestoreOptions& options_;
+  KeyRestoreResult result_;
+  std::map<std::string, KeyChange, std::less<>> changes_;
+  std::map<std::int64_t, bool> leases_;  // whether they live
+  std::vector<Operation> waiting_;
+  std::size_t waiting_bytes_ = 0;
+  std::size_t operations_max_ = kOperationsMax;
+};
+
+char MarkOf(KeyAction action) {
+  switch (action) {
+    case KeyAction::kCreated:
+      return '+';
+    case KeyAction::kChanged:
+      return '~';
+    case KeyAction::kDeleted:
+      return '-';
+    case KeyAction::kConflict:
+      break;
+  }
+  return '!';
+}
+
+// Whether a terminal and a status show the text as it is.
+bool IsPlain(std::string_view text) {
+  return !text.empty() && std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7f'; });
+}
+
+}  // namespace
+
+Result<KeyRestoreResult> RestoreKeys(etcdclient::Client& client, const offline::PastKeys& past,
+                                     const KeyRestoreOptions& options) {
+  return KeyWriter(client, past, options).Run();
+}
+
+std::string ToText(const KeyOutcome& key) {
+  const std::string mark = {MarkOf(key.action), ' '};
+  if (IsPlain(key.key)) return mark + key.key;
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string quoted = "\"";
+  for (const char c : key.key) {
+    if (c >= ' ' && c < '\x7f' && c != '"' && c != '\\') {
+      quoted += c;
+      continue;
+    }
+    const auto byte = static_cast<unsigned char>(c);
+    (quoted += "\\x") += {kDigits[byte >> 4U], kDigits[byte & 15U]};
+  }
+  return mark + quoted + "\"";
+}
+
+std::string ToReport(const std::string& location, const snapshot::Manifest& manifest,
+                     const KeyRestoreResult& result) {
+  auto json = *ParseOrderedJson(snapshot::SuccessReport(location, manifest));
+  auto names = nlohmann::ordered_json::array();
+  std::size_t bytes = 0;
+  for (const KeyOutcome& key : result.names) {
+    std::string text = ToText(key);
+    bytes += text.size() + 8;
+    if (bytes > kNamesBytesMax) break;
+    names.push_back(std::move(text));
+  }
+  json["keys"] = {{"plannedAt", result.planned_at}, {"created", result.created},
+                  {"changed", result.changed},      {"deleted", result.deleted},
+                  {"leased", result.leased},        {"conflicts", result.conflicts},
+                  {"revision", result.revision},    {"names", std::move(names)}};
+  return DumpJson(json) + "\n";
+}
+
+}  // namespace quorate::backup::restore

@@ -1,0 +1,151 @@
+#include "backup/restore/restore.h"
+
+#include <utility>
+
+#include "backup/offline/hash_kv.h"
+#include "backup/offline/inventory.h"
+#include "backup/restore/disk_space.h"
+
+namespace quorate::backup::restore {
+namespace {
+
+Error DamagedBackup(objectstore::ObjectStore& store, const snapshot::Entry& entry,
+                    const std::string& why) {
+  return {Code::kDataLoss, "backup " + store.AddressOf(entry.location) + " is damaged: " + why +
+                               "; use another backup"};
+}
+
+// Only these errors of a restore are about the backup or the arguments. Others keep their stage,
+// which is the disk, or what the archive has set.
+void Attribute(const Error& error, snapshot::Stage& stage) {
+  const Code code = error.code;
+  if (code == Code::kDataLoss || code == Code::kAborted) stage = snapshot::Stage::kBackup;
+  if (stage == snapshot::Stage::kDisk &&
+      (code == Code::kInvalidArgument || code == Code::kOutOfRange)) {
+    stage = snapshot::Stage::kArguments;
+  }
+}
+
+// Compares the file's HashKV with the member's hash for the same compact revision, if there is one.
+Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store,
+                                                 const snapshot::Entry& entry, io::Disk& disk,
+                                                 const std::string& database) {
+  const auto file = TRY(offline::HashKvOfFile(disk, database, Revision{entry.manifest.revision}));
+  for (const auto& noted : entry.manifest.hashes) {
+    if (noted.compact_revision != file.compact_revision) continue;
+    if (noted.hash == file.hash) return std::optional<std::uint32_t>(file.hash);
+    return DamagedBackup(store, entry,
+                         "its HashKV at revision " + std::to_string(entry.manifest.revision) +
+                             " is " + std::to_string(file.hash) + " where its manifest says " +
+                             std::to_string(noted.hash));
+  }
+  return std::optional<std::uint32_t>();
+}
+
+Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
+                                       const snapshot::Entry& entry, io::Disk& disk,
+                                       const std::string& folder, const std::string& snapshot,
+                                       offline::LaterHistory* later) {
+  offline::RestoreOptions options;
+  options.later = later;
+  options.data_directory = io::JoinPath(folder, "data");
+  const auto restored = TRY(offline::RestoreSnapshot(disk, snapshot, options));
+  VerifyResult result;
+  result.restored = true;
+  result.revision = restored.revision;
+  const std::string database = io::JoinPath(restored.data_directory, "member/snap/db");
+  result.content_hash = TRY(offline::ContentHashOfFile(disk, database));
+  if (later != nullptr) {
+    result.later_hash = TRY(offline::HashKvOfFile(disk, database, Revision{later->last()})).hash;
+  } else {
+    result.hash = TRY(CompareHash(store, entry, disk, database));
+    auto match = TRY(offline::CompareInventory(disk, database, entry.manifest.inventory));
+    if (!match.difference.empty()) {
+      return DamagedBackup(store, entry,
+                           "restored, it is not what the cluster had: " + match.difference);
+    }
+    result.same = std::move(match.same);
+  }
+  return result;
+}
+
+// Nothing but the snapshot file itself tells its revision.
+Result<VerifyResult> FileRevision(io::Disk& disk, const std::string& snapshot,
+                                  snapshot::Stage& stage) {
+  const auto file = offline::HashKvOfFile(disk, snapshot, Revision{0});
+  if (!file.ok()) {
+    stage =
+        file.error().code == Code::kDataLoss ? snapshot::Stage::kBackup : snapshot::Stage::kDisk;
+    return file.error();
+  }
+  return VerifyResult{.revision = file->revision};
+}
+
+}  // namespace
+
+Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::Entry& entry,
+                              io::Disk& disk, const offline::RestoreOptions& options,
+                              bool keep_existing, const snapshot::Watcher& watcher,
+                              snapshot::Stage& stage) {
+  stage = snapshot::Stage::kDisk;
+  RestoreResult result;
+  const std::string& directory = options.data_directory;
+  const std::string snapshot = io::JoinPath(directory, offline::kFetchedSnapshotName);
+  if (TRY(io::Exists(disk, io::JoinPath(directory, "member")))) {
+    result.existed = true;
+    if (keep_existing) {
+      // A restore that was killed at its very end has left its snapshot, as large as the store.
+      if (TRY(io::Exists(disk, snapshot))) TRY(disk.Remove(snapshot));
+      return result;
+    }
+    return Error{
+        Code::kFailedPrecondition,
+        "data-dir \"" + directory + "\" already holds a member: restore into an empty one"};
+  }
+  TRY(disk.MakeDirectories(directory));
+  TRY(CheckDiskSpace(disk, directory, entry));
+  TRY(snapshot::Fetch(store, entry, disk, snapshot, watcher, stage));
+  stage = snapshot::Stage::kDisk;
+  auto restored = offline::RestoreSnapshot(disk, snapshot, options);
+  if (!restored.ok()) Attribute(restored.error(), stage);
+  const Status removed = disk.Remove(snapshot);
+  if (!restored.ok() && entry.plain && restored.error().code == Code::kDataLoss) {
+    return Error{Code::kDataLoss, "snapshot file " + store.AddressOf(entry.location) +
+                                      " is damaged: " + restored.error().message};
+  }
+  if (!restored.ok()) return std::move(restored).error();
+  TRY(Status(removed));
+  TRY(disk.SyncDirectory(directory));
+  result.restored = std::move(restored).value();
+  return result;
+}
+
+Result<VerifyResult> Verify(objectstore::ObjectStore& store, const snapshot::Entry& entry,
+                            io::Disk& disk, const std::string& scratch, bool checksum_only,
+                            const snapshot::Watcher& watcher, snapshot::Stage& stage,
+                            offline::LaterHistory* later) {
+  stage = snapshot::Stage::kDisk;
+  const std::string folder = io::JoinPath(scratch, "quorate-verify-" + entry.manifest.sha256);
+  TRY(io::RemoveTree(disk, folder));
+  TRY(disk.MakeDirectories(folder));
+  const std::string snapshot = io::JoinPath(folder, offline::kFetchedSnapshotName);
+  Result<VerifyResult> result = VerifyResult{};
+  Status fetched = snapshot::Fetch(store, entry, disk, snapshot, watcher, stage);
+  if (!fetched.ok()) {
+    result = std::move(fetched).error();
+  } else if (!checksum_only) {
+    stage = snapshot::Stage::kDisk;
+    result = RestoreAndCompare(store, entry, disk, folder, snapshot, later);
+    if (!result.ok()) Attribute(result.error(), stage);
+  } else if (entry.plain) {
+    result = FileRevision(disk, snapshot, stage);
+  }
+  const Status removed = io::RemoveTree(disk, folder);
+  if (result.ok() && !removed.ok()) {
+    stage = snapshot::Stage::kDisk;
+    return removed.error();
+  }
+  return result;
+}
+
+}  // namespace quorate::backup::restore

@@ -1,0 +1,21 @@
+// ArchiveTime: the wall time of a change, in milliseconds, and its text by RFC 3339.
+//
+// Thread: values.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <string_view>
+
+#include "foundation/base/result.h"
+
+namespace quorate::backup::snapshot {
+
+using ArchiveTime = std::chrono::sys_time<std::chrono::milliseconds>;
+
+// "2026-12-24T02:24:35.120Z"; without the decimals if they are zero.
+std::string ToText(ArchiveTime time);
+// Errors: kInvalidArgument, with an example.
+Result<ArchiveTime> ParseArchiveTime(std::string_view text);
+
+}  // namespace quorate::backup::snapshot

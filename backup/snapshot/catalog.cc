@@ -1,0 +1,450 @@
+#include "backup/snapshot/catalog.h"
+
+#include <algorithm>
+#include <charconv>
+#include <map>
+#include <tuple>
+#include <utility>
+
+#include "backup/objectstore/instant.h"
+#include "backup/snapshot/cluster_lineage.h"
+#include "backup/snapshot/object_names.h"
+#include "backup/snapshot/write_once.h"
+#include "foundation/io/real_clock.h"
+
+namespace quorate::backup::snapshot {
+namespace {
+
+using Time = std::chrono::system_clock::time_point;
+
+constexpr std::chrono::minutes kClockTolerance{5};
+
+std::string ManifestKey(const std::string& location) {
+  return location + "/" + std::string(kManifestName);
+}
+
+// "a/b/20261121T084300Z-42-9f3c01ab" -> {"20261121T084300Z", 42}, by which backups are ordered.
+std::pair<std::string_view, std::int64_t> AgeOf(std::string_view location) {
+  const std::string_view name = location.substr(location.rfind('/') + 1);
+  const std::size_t dash = std::min(name.find('-'), name.size());
+  std::int64_t revision = 0;
+  std::from_chars(name.data() + std::min(dash + 1, name.size()), name.data() + name.size(),
+                  revision);
+  return {name.substr(0, dash), revision};
+}
+
+Entry ReadEntry(objectstore::ObjectStore& store, const std::string& location) {
+  Entry entry{location};
+  const auto text = objectstore::Get(store, ManifestKey(location), kManifestBytesMax);
+  auto manifest = text.ok() ? ParseManifest(*text) : Result<Manifest>(text.error());
+  if (manifest.ok()) {
+    entry.manifest = std::move(manifest).value();
+    return entry;
+  }
+  entry.problem = manifest.error().message;
+  const Code code = manifest.error().code;
+  entry.problem_code = code == Code::kResourceExhausted ? Code::kDataLoss : code;  // too large
+  return entry;
+}
+
+bool OlderPlace(const std::string& a, const std::string& b) {
+  return std::pair(AgeOf(a), a) < std::pair(AgeOf(b), b);
+}
+
+// "2026-11-21T08:43:00Z" -> "20261121T084300Z", as in the name of a backup.
+std::string WithoutMarks(std::string time) {
+  std::erase_if(time, [](char c) { return c == '-' || c == ':'; });
+  return time;
+}
+
+// A backup with a later date than this has it from a wrong clock, or our own clock is wrong.
+std::string LatestTime(std::optional<Time> now) {
+  return objectstore::FormatInstant(now.value_or(io::RealClock().WallNow()) + kClockTolerance);
+}
+
+// The name of a backup begins with the year. The archive beside them may have millions of objects.
+std::string OwnPrefix(const std::string& folder) {
+  return PrefixOf(folder) + "2";
+}
+
+Result<BackupCollector> Collect(objectstore::ObjectStore& store, const std::string& prefix) {
+  BackupCollector collector;
+  const objectstore::Visitor add = [&](const objectstore::ObjectInfo& object) {
+    collector.Add(object);
+    return true;
+  };
+  TRY(store.Scan(prefix, "", add));
+  return collector;
+}
+
+// Some stores answer for a folder as for an empty object, and no snapshot file is empty.
+Result<std::uint64_t> SizeOfPlain(objectstore::ObjectStore& store, const std::string& location) {
+  const auto head = store.Head(location);
+  if (!head.ok() && head.error().code != Code::kNotFound) return head.error();
+  return head.ok() ? head->size : 0;
+}
+
+// Where there is no manifest, there may be a snapshot file.
+Result<Entry> FindPlain(objectstore::ObjectStore& store, const std::string& location,
+                        Stage& stage) {
+  Entry entry{.location = location, .plain = true};
+  entry.manifest.stored_bytes = TRY(SizeOfPlain(store, location));
+  if (entry.manifest.stored_bytes != 0) return entry;
+  stage = Stage::kBackup;
+  return Error{Code::kNotFound, "no complete backup at " + store.AddressOf(location) + ": " +
+                                    std::string(kManifestName) + " is missing"};
+}
+
+// Whose backup it is: each cluster has a folder of its own, and so has one that was made anew with
+// the same name. The manifest tells them apart if somebody has put them into one folder.
+std::pair<std::string, std::string> ClusterOf(const Entry& entry) {
+  return {FolderAbove(entry.location), FolderOf(entry.manifest)};
+}
+
+// By the manifest and not by the name: an old backup in a folder with a new name is still old.
+bool Older(const Entry& a, const Entry& b) {
+  return std::tie(a.manifest.created, a.manifest.revision, a.location) <
+         std::tie(b.manifest.created, b.manifest.revision, b.location);
+}
+
+// Whether their revisions can be compared.
+bool OfOneCluster(const Entry& a, const Entry& b) {
+  return a.manifest.cluster_id == b.manifest.cluster_id && ClusterOf(a) == ClusterOf(b);
+}
+
+// Whether at least `count` of one cluster's backups, which are sorted by time, are surely newer.
+//
+// The clock that dated a backup may have been wrong. Within one cluster id, a newer backup has a
+// later time and no lower revision. A restore in place gives the cluster another id, and then only
+// the time is left: the newest backup of an id goes when two other ids have later ones, so no
+// single clock decides. A time that is still to come tells nothing.
+bool HasNewer(const Entry& entry, const std::vector<Entry>& sorted, std::size_t count,
+              const std::string& latest_time) {
+  std::size_t newer = 0;
+  bool sure = false;
+  const Entry* witness = nullptr;  // of another id
+  for (auto other = sorted.rbegin(); other != sorted.rend() && Older(entry, *other); ++other) {
+    if (other->manifest.created > latest_time) continue;
+    if (other->manifest.cluster_id == entry.manifest.cluster_id) {
+      if (other->manifest.revision < entry.manifest.revision) continue;
+      sure = true;
+    } else if (witness == nullptr) {
+      witness = &*other;
+    } else if (witness->manifest.cluster_id != other->manifest.cluster_id) {
+      sure = true;
+    }
+    if (++newer >= count && sure) return true;
+  }
+  return false;
+}
+
+// Adds the backups of one cluster that no rule keeps. `good`: all of them that can be read.
+void AddExpired(std::vector<Entry> good, const Retention& retention, Time now,
+                std::vector<std::string>& expired) {
+  if (retention.keep_last == 0 && !retention.max_age.has_value()) return;
+  std::ranges::sort(good, Older);
+  const std::size_t count = std::max<std::size_t>(retention.keep_last, 1);
+  const std::string young_since =
+      retention.max_age.has_value() ? objectstore::FormatInstant(now - *retention.max_age) : "";
+  for (const Entry& entry : good) {
+    const bool young = retention.max_age.has_value() && entry.manifest.created >= young_since;
+    if (!young && HasNewer(entry, good, count, LatestTime(now))) expired.push_back(entry.location);
+  }
+}
+
+std::string Describe(const Entry& entry) {
+  return entry.location + " (revision " + std::to_string(entry.manifest.revision) + " of " +
+         entry.manifest.created + ")";
+}
+
+// Why the user might have expected another backup than `latest`; "": for no reason.
+std::string DoubtAbout(const Entry& latest, const std::vector<Entry>& entries,
+                       const std::string& latest_time) {
+  const auto is_ahead = [&](const Entry& entry) { return entry.manifest.created > latest_time; };
+  const auto name_of = [](const Entry& entry) { return FolderAbove(ClusterOf(entry).first); };
+  std::string doubt;
+  if (is_ahead(latest)) doubt += "; its time is ahead of this machine's clock";
+  const Entry* ahead = nullptr;   // the last one that was passed over
+  const Entry* higher = nullptr;  // the one with the highest revision, if that is not `latest`
+  const Entry* other = nullptr;   // of a cluster with another name
+  for (const Entry& entry : entries) {
+    if (is_ahead(entry) && !is_ahead(latest)) ahead = &entry;
+    if (name_of(entry) != name_of(latest)) other = &entry;
+    if (is_ahead(entry) || !OfOneCluster(entry, latest)) continue;
+    const std::int64_t known = (higher == nullptr ? latest : *higher).manifest.revision;
+    if (entry.manifest.revision > known) higher = &entry;
+  }
+  if (ahead != nullptr) {
+    doubt += "; backup " + Describe(*ahead) +
+             " was passed over, because its time is ahead of this machine's clock";
+  }
+  if (higher != nullptr) {
+    doubt += "; backup " + Describe(*higher) +
+             " is older and has a higher revision: the cluster has gone back since, or a clock was "
+             "wrong";
+  }
+  if (other != nullptr) {
+    doubt += "; there are other clusters too, such as " + FolderAbove(other->location);
+  }
+  if (!latest.manifest.returns_to.empty()) {
+    doubt +=
+        "; it was made just before the cluster returned to an earlier state, and has what was "
+        "given up then. To restore the state that the cluster returned to: backup restore " +
+        latest.manifest.returns_to;
+  }
+  return doubt.empty() ? "" : "latest is " + Describe(latest) + doubt;
+}
+
+// The newest by time. What is dated ahead is newer only if its revision says so, or if there is
+// nothing else. A backup with an earlier time and a higher revision is not newer: a cluster that
+// was recovered or restored may keep its id, and has gone back.
+Entry Latest(std::vector<Entry> entries, const std::string& latest_time) {
+  std::ranges::sort(entries, Older);
+  const auto ahead = std::ranges::partition_point(
+      entries, [&](const Entry& entry) { return entry.manifest.created <= latest_time; });
+  auto latest = ahead == entries.begin() ? entries.end() - 1 : ahead - 1;
+  if (latest < ahead) {
+    for (auto entry = ahead; entry != entries.end(); ++entry) {
+      const bool more = entry->manifest.revision > latest->manifest.revision;
+      if (more && OfOneCluster(*entry, *latest)) latest = entry;
+    }
+  }
+  Entry found = *latest;
+  found.doubt = DoubtAbout(found, entries, latest_time);
+  return found;
+}
+
+// A missing snapshot is left to the restore, which fails instead of taking an older backup.
+Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& folder, Stage& stage,
+                         std::optional<Time> now) {
+  std::vector<Entry> good;
+  std::vector<Entry> bad;
+  for (const std::string& location : TRY(Collect(store, PrefixOf(folder))).Locations()) {
+    Entry entry = ReadEntry(store, location);
+    if (entry.problem_code == Code::kNotFound) continue;  // deleted since the listing
+    (entry.problem.empty() ? good : bad).push_back(std::move(entry));
+  }
+  std::optional<Entry> latest;
+  if (!good.empty()) latest = Latest(good, LatestTime(now));
+  for (const Entry& entry : bad) {
+    if (latest && OlderPlace(entry.location, latest->location)) continue;
+    if (entry.unreadable()) {
+      if (entry.problem_code == Code::kUnimplemented) stage = Stage::kBackup;
+      return Annotate(ErrorOf(entry), "the newest backup is not known");
+    }
+    if (!latest) continue;
+    if (latest->doubt.empty()) latest->doubt = "latest is " + Describe(*latest);
+    latest->doubt += "; the newer backup " + entry.location + " is damaged: " + entry.problem;
+  }
+  stage = Stage::kBackup;
+  if (!latest) return NoBackupBelow(store, folder);
+  const Entry* const earlier = EarlierCluster(latest->manifest, good);
+  if (earlier == nullptr) return *std::move(latest);
+  return Error{Code::kAlreadyExists,
+               "latest could mean two clusters of one name: the newest backup is " +
+                   Describe(*latest) + ", but its cluster does not continue the data of " +
+                   Describe(*earlier) + "; name " + FolderAbove(earlier->location) + "/latest or " +
+                   FolderAbove(latest->location) + "/latest"};
+}
+
+}  // namespace
+
+std::string FolderAbove(const std::string& location) {
+  const std::size_t slash = location.rfind('/');
+  return slash == std::string::npos ? "" : location.substr(0, slash);
+}
+
+ArchiveTime CreatedAt(const Entry& entry) {
+  const auto time = ParseArchiveTime(entry.manifest.created);
+  return time.ok() ? *time : ArchiveTime{};
+}
+
+std::optional<ArchiveTime> TimeInName(std::string_view location) {
+  std::string text(AgeOf(location).first);
+  if (text.size() != std::string_view("20261121T084300Z").size()) return std::nullopt;
+  text.insert(13, ":").insert(11, ":").insert(6, "-").insert(4, "-");
+  const auto time = ParseArchiveTime(text);
+  return time.ok() ? std::optional(*time) : std::nullopt;
+}
+
+std::int64_t RevisionInName(std::string_view location) {
+  return TimeInName(location) ? AgeOf(location).second : 0;
+}
+
+Error ErrorOf(const Entry& entry) {
+  return {entry.problem_code, "backup " + entry.location + ": " + entry.problem};
+}
+
+Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder) {
+  return {Code::kNotFound, "no complete backup below " + store.AddressOf(folder) +
+                               "; backup list shows the folders that have some"};
+}
+
+void BackupCollector::Add(const objectstore::ObjectInfo& object) {
+  const std::string_view name = NameIn(object.key);
+  if (name.size() == object.key.size()) return;  // in no folder
+  if (name == kManifestName) found_[FolderAbove(object.key)].manifest = true;
+  if (name == kSnapshotName) found_[FolderAbove(object.key)].snapshot = true;
+}
+
+std::vector<std::string> BackupCollector::Locations() const {
+  std::vector<std::string> locations;
+  for (const auto& [location, objects] : found_) {
+    if (objects.manifest) locations.push_back(location);
+  }
+  std::ranges::sort(locations, OlderPlace);
+  return locations;
+}
+
+std::vector<Entry> BackupCollector::Finish(objectstore::ObjectStore& store,
+                                           const std::vector<Entry>& known) const {
+  std::vector<Entry> entries;
+  for (const std::string& location : Locations()) {
+    const auto cached = std::ranges::find(known, location, &Entry::location);
+    const bool reusable = cached != known.end() && cached->problem.empty();
+    Entry entry = reusable ? *cached : ReadEntry(store, location);
+    if (entry.problem_code == Code::kNotFound) continue;  // deleted since the listing
+    if (entry.problem.empty() && entry.manifest.stored_bytes != 0 &&
+        !found_.at(location).snapshot) {
+      entry.problem = std::string(kSnapshotName) + " is missing";
+    }
+    entries.push_back(std::move(entry));
+  }
+  return entries;
+}
+
+Result<std::vector<Entry>> ListOwn(objectstore::ObjectStore& store, const std::string& folder,
+                                   const std::vector<Entry>& known) {
+  return TRY(Collect(store, OwnPrefix(folder))).Finish(store, known);
+}
+
+Result<std::vector<Entry>> List(objectstore::ObjectStore& store, const std::string& folder) {
+  return TRY(Collect(store, PrefixOf(folder))).Finish(store);
+}
+
+Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location, Stage& stage,
+                   std::optional<Time> now) {
+  stage = Stage::kStore;
+  if (const auto folder = FolderContaining(location, "latest")) {
+    return FindLatest(store, *folder, stage, now);
+  }
+  const auto head = store.Head(ManifestKey(location));
+  if (!head.ok()) {
+    // In a directory store a file cannot have anything below it.
+    const Code code = head.error().code;
+    if (code != Code::kNotFound && code != Code::kFailedPrecondition) return head.error();
+    return FindPlain(store, location, stage);
+  }
+  Entry entry = ReadEntry(store, location);
+  if (entry.problem.empty()) return entry;
+  const Code code = entry.problem_code;
+  if (code == Code::kDataLoss || code == Code::kUnimplemented || code == Code::kNotFound) {
+    stage = Stage::kBackup;
+  }
+  return Error{code, entry.problem};
+}
+
+Result<Entry> Find(objectstore::ObjectStore& store, const std::string& location,
+                   std::optional<Time> now) {
+  Stage stage = Stage::kStore;
+  return Find(store, location, stage, now);
+}
+
+Status Unlock(objectstore::ObjectStore& store, const codec::Keys& keys, Entry& entry) {
+  if (!entry.manifest.encrypted()) {
+    if (!keys.sealed_only()) return {};
+    return codec::NotEncrypted((entry.plain ? "snapshot file " : "backup ") +
+                               store.AddressOf(entry.location));
+  }
+  const auto about = [&](Error error) {
+    return Annotate(std::move(error), "encrypted backup " + store.AddressOf(entry.location));
+  };
+  auto key = keys.Find(entry.manifest.key, entry.manifest.key_id);
+  if (!key.ok()) return about(key.error());
+  const std::string text =
+      TRY(objectstore::Get(store, ManifestKey(entry.location), kManifestBytesMax));
+  auto manifest = OpenManifest(text, *key);
+  if (!manifest.ok()) return about(manifest.error());
+  entry.manifest = std::move(manifest).value();
+  entry.key = std::move(key).value();
+  entry.sealed_only = keys.sealed_only();
+  return {};
+}
+
+Result<std::optional<Entry>> Newest(objectstore::ObjectStore& store, const std::string& folder,
+                                    const std::string& cluster_id, std::optional<Time> now) {
+  auto locations = TRY(Collect(store, OwnPrefix(folder))).Locations();
+  const std::string latest_time = WithoutMarks(LatestTime(now));
+  const auto ahead = std::ranges::stable_partition(
+      locations, [&](const std::string& location) { return AgeOf(location).first <= latest_time; });
+  std::optional<Entry> newest;
+  const auto look_at = [&](const std::string& location) {
+    if (newest && AgeOf(location).second <= newest->manifest.revision) return;
+    Entry entry = ReadEntry(store, location);
+    if (entry.problem.empty() && entry.manifest.cluster_id == cluster_id) newest = std::move(entry);
+  };
+  for (auto at = ahead.begin(); at != locations.begin() && !newest;) look_at(*--at);
+  // A clock was ahead, and only the revision tells whether this one is newer.
+  const bool known = newest.has_value();
+  for (auto at = locations.end(); at != ahead.begin() && (known || !newest);) look_at(*--at);
+  return newest;
+}
+
+bool IsMisplaced(const std::string& location, const Manifest& manifest) {
+  const auto [time, revision] = AgeOf(location);
+  if (time.size() != std::string_view("20261121T084300Z").size() || time[8] != 'T') return false;
+  return time != WithoutMarks(manifest.created) || revision != manifest.revision;
+}
+
+Status PutManifest(objectstore::ObjectStore& store, const std::string& key,
+                   const std::string& text) {
+  TRY(PutOnce(store, key, text));
+  const auto stored = objectstore::Get(store, key, kManifestBytesMax);
+  if (!stored.ok() && stored.error().code == Code::kPermissionDenied) return {};
+  if (!stored.ok()) return Annotate(stored.error(), "read back what was stored");
+  if (*stored == text) return {};
+  return Error{Code::kDataLoss, store.AddressOf(key) + " is not what was stored"};
+}
+
+Status Delete(objectstore::ObjectStore& store, const std::string& location) {
+  Stage stage = Stage::kStore;
+  return Delete(store, location, stage);
+}
+
+Status Delete(objectstore::ObjectStore& store, const std::string& location, Stage& stage) {
+  stage = Stage::kStore;
+  TRY(objectstore::CheckKey(location));
+  const std::string manifest = ManifestKey(location);
+  const std::string snapshot = location + "/" + std::string(kSnapshotName);
+  const auto objects = TRY(store.List(location + "/"));
+  const auto plain_bytes = objects.empty() ? SizeOfPlain(store, location) : std::uint64_t{0};
+  if (plain_bytes.ok() && *plain_bytes != 0) {
+    stage = Stage::kArguments;
+    return Error{Code::kFailedPrecondition,
+                 store.AddressOf(location) +
+                     " is a single file and not a backup with a manifest: "
+                     "nothing was deleted"};
+  }
+  for (const auto& object : objects) {
+    if (object.key != manifest && object.key != snapshot) {
+      stage = Stage::kArguments;
+      return Error{Code::kFailedPrecondition,
+                   store.AddressOf(object.key) + " is not part of a backup: nothing was deleted"};
+    }
+  }
+  TRY(store.Delete(manifest));
+  return store.Delete(snapshot);
+}
+
+std::vector<std::string> Expired(const std::vector<Entry>& entries, const Retention& retention,
+                                 std::chrono::system_clock::time_point now) {
+  std::map<std::pair<std::string, std::string>, std::vector<Entry>> clusters;
+  for (const auto& entry : entries) {
+    if (entry.problem.empty()) clusters[ClusterOf(entry)].push_back(entry);
+  }
+  std::vector<std::string> expired;
+  for (auto& [cluster, good] : clusters) AddExpired(std::move(good), retention, now, expired);
+  return expired;
+}
+
+}  // namespace quorate::backup::snapshot

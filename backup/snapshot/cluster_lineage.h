@@ -1,0 +1,26 @@
+// Cluster lineage: what a store knows about the clusters that have had one namespace and name.
+//
+// A cluster that is created again from its manifest has a new UID, and so a new folder. It either
+// continues the earlier cluster's data, by a restore or on its volumes, or it started empty. In the
+// second case its backups are newer, but must not silently take the place of the earlier ones.
+//
+// Thread: one.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "backup/snapshot/catalog.h"
+
+namespace quorate::backup::snapshot {
+
+// The newest of `entries` that belongs to an earlier cluster of the same name whose data `backup`
+// does not continue; nullptr: there is none. Pure.
+const Entry* EarlierCluster(const Manifest& backup, const std::vector<Entry>& entries);
+
+// The same for the backups in a store. No archive is listed.
+Result<std::optional<Entry>> FindEarlierCluster(objectstore::ObjectStore& store,
+                                                const Manifest& backup);
+
+}  // namespace quorate::backup::snapshot

@@ -1,0 +1,128 @@
+#include "backup/snapshot/copy.h"
+
+#include <algorithm>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "backup/snapshot/timeline.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+
+namespace quorate::backup::snapshot {
+namespace {
+
+// Whether the store has the object with the size and the SHA-256 of the manifest. `sink` gets the
+// bytes. Errors: the store's own, without kNotFound.
+Result<bool> Matches(objectstore::ObjectStore& store, const std::string& key,
+                     const Manifest& manifest, const objectstore::Sink& sink) {
+  Sha256 hash;
+  std::uint64_t size = 0;
+  const Status read = store.Read(key, 0, [&](std::string_view bytes) -> Status {
+    hash.Update(bytes);
+    size += bytes.size();
+    return sink(bytes);
+  });
+  if (!read.ok() && read.error().code == Code::kNotFound) return false;
+  if (!read.ok()) return read.error();
+  return size == manifest.stored_bytes && ToHex(hash.Finish()) == manifest.sha256;
+}
+
+// Reads the object only if its size is right.
+Result<bool> Has(objectstore::ObjectStore& store, const std::string& key, const Manifest& manifest,
+                 codec::RateLimiter& limiter) {
+  const auto info = store.Head(key);
+  if (!info.ok() && info.error().code != Code::kNotFound) return info.error();
+  if (!info.ok() || info->size != manifest.stored_bytes) return false;
+  return Matches(store, key, manifest, [&](std::string_view) { return limiter.Acquire(0); });
+}
+
+Status Send(objectstore::ObjectStore& from, const Entry& entry, const std::string& key,
+            objectstore::ObjectStore& to, codec::RateLimiter& limiter, const Watcher& watcher,
+            Stage& stage) {
+  auto upload = TRY(to.BeginUpload(key));
+  std::uint64_t done = 0;
+  const auto send = [&](std::string_view bytes) -> Status {
+    TRY(limiter.Acquire(bytes.size()));
+    done += bytes.size();
+    watcher(done, entry.manifest.stored_bytes);
+    return upload->Write(bytes);
+  };
+  const bool good = TRY(Matches(from, key, entry.manifest, send));
+  if (!good) {
+    stage = Stage::kBackup;
+    return Error{Code::kDataLoss, "backup " + from.AddressOf(entry.location) +
+                                      " is damaged: its snapshot is not the one that its manifest "
+                                      "describes; it was not copied"};
+  }
+  TRY(upload->Finish());
+  if (TRY(Has(to, key, entry.manifest, limiter))) return {};
+  return Error{Code::kDataLoss, to.AddressOf(key) + " is not what was sent there"};
+}
+
+// Whether the other store has the copy already. Removes the manifest of one that is not complete,
+// so that it is not taken for a backup meanwhile. A good backup that differs is left alone: perhaps
+// it is the original that was changed since.
+Result<bool> IsComplete(objectstore::ObjectStore& to, const std::string& location,
+                        const std::string& manifest, Stage& stage) {
+  const std::string description = location + "/" + std::string(kManifestName);
+  const auto there = objectstore::Get(to, description, kManifestBytesMax);
+  if (!there.ok() && there.error().code == Code::kNotFound) return false;
+  if (!there.ok()) return there.error();
+  const auto info = to.Head(location + "/" + std::string(kSnapshotName));
+  if (!info.ok() && info.error().code != Code::kNotFound) return info.error();
+  const auto parsed = ParseManifest(*there);
+  if (parsed.ok() && info.ok() && info->size == parsed->stored_bytes) {
+    if (*there == manifest) return true;
+    stage = Stage::kBackup;
+    return Error{Code::kDataLoss, to.AddressOf(location) +
+                                      " is complete and differs from the backup of this name: one "
+                                      "of the two was changed. Verify both; nothing was copied"};
+  }
+  TRY(to.Delete(description));
+  return false;
+}
+
+}  // namespace
+
+Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
+                    objectstore::ObjectStore& to, codec::RateLimiter& limiter,
+                    const Watcher& watcher, Stage& stage) {
+  const std::string key = entry.location + "/" + std::string(kSnapshotName);
+  const std::string description = entry.location + "/" + std::string(kManifestName);
+  stage = Stage::kStore;
+  const std::string manifest = TRY(objectstore::Get(from, description, kManifestBytesMax));
+  TRY(CopyTimelines(from, FolderAbove(entry.location), to));
+  if (TRY(IsComplete(to, entry.location, manifest, stage))) return Copied::kWasComplete;
+  const bool had = TRY(Has(to, key, entry.manifest, limiter));
+  if (!had) TRY(Send(from, entry, key, to, limiter, watcher, stage));
+  TRY(PutManifest(to, description, manifest));
+  // DeleteIncompleteBackups may have taken a snapshot that was there for an abandoned one.
+  const auto left = to.Head(key);
+  if (!left.ok() && left.error().code == Code::kNotFound) {
+    TRY(to.Delete(description));
+    return Error{Code::kUnavailable, to.AddressOf(key) + " was deleted meanwhile: copy it again"};
+  }
+  return had ? Copied::kFinished : Copied::kSent;
+}
+
+objectstore::Environment EnvironmentOfCopies(objectstore::Environment environment) {
+  // Each line is one provider's credentials, of which some would win over others.
+  static const std::vector<std::vector<std::string>> kCredentials = {
+      {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_PROFILE",
+       "AWS_DEFAULT_PROFILE", "AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE"},
+      {"AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN", "AZURE_TENANT_ID", "AZURE_CLIENT_ID",
+       "AZURE_FEDERATED_TOKEN_FILE"}};
+  return [environment = std::move(environment)](const std::string& name) {
+    const auto own = [&](const std::string& other) { return environment("QUORATE_TO_" + other); };
+    const auto is_own = [&](const std::string& other) { return !own(other).value_or("").empty(); };
+    const bool hidden = std::ranges::any_of(kCredentials, [&](const auto& credentials) {
+      return std::ranges::find(credentials, name) != credentials.end() &&
+             std::ranges::any_of(credentials, is_own);
+    });
+    const auto value = own(name);
+    return value.has_value() || hidden ? value : environment(name);
+  };
+}
+
+}  // namespace quorate::backup::snapshot

@@ -1,0 +1,189 @@
+#include "backup/snapshot/fetch.h"
+
+#include <optional>
+
+#include "backup/codec/inflater.h"
+#include "backup/codec/seal.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+
+namespace quorate::backup::snapshot {
+namespace {
+
+constexpr std::size_t kDigestBytes = 32;
+constexpr std::size_t kSectorBytes = 512;  // a database is a whole number of them
+
+// SnapshotFile: writes the file, and hashes all of it except the SHA-256 at its end.
+class SnapshotFile {
+ public:
+  explicit SnapshotFile(io::File& file) : file_(file) {}
+
+  Status Write(std::string_view bytes) {
+    written_ = file_.Append(AsBytes(bytes));
+    if (!written_.ok()) return written_;
+    size_ += bytes.size();
+    tail_ += bytes;
+    if (tail_.size() > kDigestBytes) {
+      const std::size_t body = tail_.size() - kDigestBytes;
+      hash_.Update(std::string_view(tail_).substr(0, body));
+      tail_.erase(0, body);
+    }
+    return {};
+  }
+  // Adds the SHA-256 that a database copied from a data directory does not have.
+  Status AddDigest() {
+    hash_.Update(tail_);
+    return file_.Append(AsBytes(hash_.Finish()));
+  }
+  std::uint64_t size() const { return size_; }
+  const std::string& tail() const { return tail_; }
+  std::string Digest() { return hash_.Finish(); }
+  // The result of the last write: not ok when it was the disk that failed.
+  const Status& written() const { return written_; }
+
+ private:
+  io::File& file_;
+  std::uint64_t size_ = 0;
+  std::string tail_;
+  Sha256 hash_;
+  Status written_;
+};
+
+// Unpacker: decrypts and decompresses what comes from the store.
+class Unpacker {
+ public:
+  Unpacker(const Entry& entry, SnapshotFile& file)
+      : inflater_([&file](std::string_view bytes) { return file.Write(bytes); }) {
+    if (!entry.key.has_value()) return;
+    opener_.emplace(*entry.key, kSnapshotName,
+                    [this](std::string_view bytes) { return inflater_.Write(bytes); });
+  }
+
+  Status Write(std::string_view bytes) {
+    return opener_.has_value() ? opener_->Write(bytes) : inflater_.Write(bytes);
+  }
+  Status Finish() {
+    if (opener_.has_value()) TRY(opener_->Finish());
+    return inflater_.Finish();
+  }
+
+ private:
+  codec::Inflater inflater_;
+  std::optional<codec::Opener> opener_;
+};
+
+Error Damaged(const std::string& why) {
+  return {Code::kDataLoss, why};
+}
+
+std::string Differs(const std::string& what, const std::string& found,
+                    const std::string& expected) {
+  return what + " is " + found + " where its manifest says " + expected;
+}
+
+// Reads the object to its end, and compares it with the manifest if there is one.
+Status ReadObject(objectstore::ObjectStore& store, const Entry& entry, SnapshotFile& snapshot,
+                  const Watcher& watcher, Stage& stage) {
+  const Manifest& manifest = entry.manifest;
+  const std::string key =
+      entry.plain ? entry.location : entry.location + "/" + std::string(kSnapshotName);
+  Unpacker unpacker(entry, snapshot);
+  Sha256 stored;
+  std::uint64_t done = 0;
+  Status unpacked;
+  stage = Stage::kStore;
+  Status read = store.Read(key, 0, [&](std::string_view bytes) -> Status {
+    stored.Update(bytes);
+    done += bytes.size();
+    watcher(done, manifest.stored_bytes);
+    unpacked = unpacker.Write(bytes);
+    return unpacked;
+  });
+  if (unpacked.ok() && !read.ok() && read.error().code != Code::kNotFound) return read;
+  stage = Stage::kBackup;
+  if (!unpacked.ok()) return unpacked;
+  if (!read.ok()) return Damaged(std::string(kSnapshotName) + " is missing");
+  // A store may unpack a file that was uploaded with "Content-Encoding: gzip". A snapshot file has
+  // its own checks.
+  if (!entry.plain && done != manifest.stored_bytes) {
+    return Damaged(
+        Differs("its stored size", std::to_string(done), std::to_string(manifest.stored_bytes)));
+  }
+  const std::string digest = ToHex(stored.Finish());
+  if (!entry.plain && digest != manifest.sha256) {
+    return Damaged(Differs("its SHA-256", digest, manifest.sha256));
+  }
+  return unpacker.Finish();
+}
+
+Status CheckDatabase(const Manifest& manifest, SnapshotFile& snapshot) {
+  const std::string inner = snapshot.Digest();
+  if (snapshot.size() == manifest.size_bytes && inner == snapshot.tail() &&
+      ToHex(inner) == manifest.database_sha256) {
+    return {};
+  }
+  return Damaged(Differs("the SHA-256 of its database", ToHex(inner), manifest.database_sha256));
+}
+
+// Source: etcd etcdutl/snapshot/v3_snapshot.go (how a file shows that it ends with its SHA-256).
+Status CheckPlain(SnapshotFile& snapshot, Stage& stage) {
+  const std::uint64_t rest = snapshot.size() % kSectorBytes;
+  if (snapshot.size() < kSectorBytes || (rest != 0 && rest != kDigestBytes)) {
+    return Damaged("it is not a snapshot of etcd, or it was cut off: it has " +
+                   std::to_string(snapshot.size()) + " bytes");
+  }
+  if (rest == 0) {
+    stage = Stage::kDisk;
+    return snapshot.AddDigest();
+  }
+  if (snapshot.Digest() == snapshot.tail()) return {};
+  return Damaged("its database does not match the SHA-256 at its end");
+}
+
+Status FetchInto(objectstore::ObjectStore& store, const Entry& entry, io::File& file,
+                 const Watcher& watcher, Stage& stage) {
+  stage = Stage::kBackup;
+  if (entry.manifest.encrypted() && !entry.key.has_value()) {
+    return Error{Code::kFailedPrecondition, "encrypted backup " + store.AddressOf(entry.location) +
+                                                " needs key \"" + entry.manifest.key + "\""};
+  }
+  SnapshotFile snapshot(file);
+  Status good;
+  if (IsMisplaced(entry.location, entry.manifest)) {
+    good = Damaged("its manifest is that of another backup, of " + entry.manifest.created +
+                   " at revision " + std::to_string(entry.manifest.revision));
+  }
+  if (good.ok()) good = ReadObject(store, entry, snapshot, watcher, stage);
+  if (!snapshot.written().ok()) {
+    stage = Stage::kDisk;
+    return snapshot.written();
+  }
+  if (good.ok()) {
+    good = entry.plain ? CheckPlain(snapshot, stage) : CheckDatabase(entry.manifest, snapshot);
+  }
+  if (!good.ok() && stage == Stage::kBackup) {
+    return Error{Code::kDataLoss,
+                 (entry.plain ? "snapshot file " : "backup ") + store.AddressOf(entry.location) +
+                     " is damaged: " + good.error().message + "; use another backup"};
+  }
+  TRY(Status(good));
+  stage = Stage::kDisk;
+  return file.Sync();
+}
+
+}  // namespace
+
+Status Fetch(objectstore::ObjectStore& store, const Entry& entry, io::Disk& disk,
+             const std::string& path, const Watcher& watcher, Stage& stage) {
+  stage = Stage::kDisk;
+  auto file = TRY(disk.Open(path, io::OpenMode::kTruncate));
+  Status done = FetchInto(store, entry, *file, watcher, stage);
+  if (!done.ok()) {
+    file.reset();
+    const Status removed = disk.Remove(path);
+    static_cast<void>(removed.ok());  // if this fails, the next attempt overwrites the file
+  }
+  return done;
+}
+
+}  // namespace quorate::backup::snapshot

@@ -1,0 +1,273 @@
+#include "backup/snapshot/save.h"
+
+#include <algorithm>
+#include <array>
+#include <optional>
+#include <utility>
+
+#include "backup/codec/read_ahead.h"
+#include "backup/objectstore/instant.h"
+#include "backup/snapshot/catalog.h"
+#include "backup/snapshot/incomplete_backups.h"
+#include "backup/snapshot/inventory_collector.h"
+#include "backup/snapshot/timeline.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "foundation/etcdclient/snapshot.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_random.h"
+
+namespace quorate::backup::snapshot {
+namespace {
+
+using std::chrono::system_clock;
+
+// The higher the rank, the better it is to read from this member.
+std::pair<int, std::uint64_t> Rank(const etcdserverpb::StatusResponse& status, bool from_leader) {
+  const bool leads = status.leader() == status.header().member_id();
+  int rank = 0;
+  if (status.errors().empty()) rank += 4;
+  if (status.leader() != 0) rank += 2;
+  if (leads == from_leader && !status.islearner()) rank += 1;
+  return {rank, status.raftappliedindex()};
+}
+
+// Two backups may begin in the same second at the same revision, for example those of two schedules
+// at midnight. The random end of the name gives each its own folder, so that neither can overwrite
+// or delete the other's snapshot.
+std::string NameOf(const Manifest& manifest, system_clock::time_point now) {
+  std::array<std::byte, 4> own{};
+  io::RealRandom().Fill(own);
+  return objectstore::FormatCompactInstant(now) + "-" + std::to_string(manifest.revision) + "-" +
+         ToHex(AsText(own));
+}
+
+void NoteHash(etcdclient::Client& client, const std::string& endpoint, Manifest& manifest) {
+  const auto hash = client.HashKv(endpoint, Revision{manifest.revision}, {.one_round = true});
+  // The revision may have been compacted meanwhile, or the request may be forbidden, and etcd
+  // before 3.6 does not say which revision it hashed. The file's own checksums still protect the
+  // backup.
+  if (!hash.ok() || hash->hash_revision() != manifest.revision) return;
+  const MemberHash noted{hash->hash(), hash->compact_revision()};
+  if (std::find(manifest.hashes.begin(), manifest.hashes.end(), noted) == manifest.hashes.end()) {
+    manifest.hashes.push_back(noted);
+  }
+}
+
+// Reads through the member, which first catches up with the leader, and returns its revision then;
+// nullopt: it did not catch up. The member does so before it looks at the rights of the user, so a
+// refusal is as good as an answer.
+// Source: etcd server/etcdserver/v3_server.go, EtcdServer.Range.
+std::optional<std::int64_t> RevisionAfterRead(etcdclient::Client& client,
+                                              const std::string& endpoint) {
+  const auto read = client.Get("quorate", {.endpoint = endpoint, .one_round = true});
+  const bool refused = !read.ok() && (read.error().code == Code::kPermissionDenied ||
+                                      read.error().code == Code::kUnauthenticated ||
+                                      read.error().code == Code::kInvalidArgument);
+  const auto status = client.StatusOf(endpoint, {.one_round = true});
+  if (!status.ok() || (!read.ok() && !refused)) return std::nullopt;
+  return status->header().revision();
+}
+
+Manifest DescribeSource(const Source& source, const SaveOptions& options) {
+  Manifest manifest;
+  manifest.cluster_id = ToHex(source.status.header().cluster_id());
+  manifest.name_space = options.name_space;
+  manifest.cluster_name = options.cluster_name;
+  manifest.cluster_uid = options.cluster_uid;
+  manifest.member = source.name;
+  manifest.member_id = ToHex(source.status.header().member_id());
+  manifest.server_version = source.status.version();
+  manifest.tool = options.tool;
+  manifest.returns_to = options.returns_to;
+  if (options.key.has_value()) {
+    manifest.key = options.key->name;
+    manifest.key_id = options.key->Id();
+  }
+  // The member's present revision. The snapshot is taken later, so it contains at least this
+  // revision.
+  manifest.revision = source.status.header().revision();
+  return manifest;
+}
+
+// Records the timelines that the options name, and returns the newest one that is known.
+Result<StoredTimeline> CurrentTimeline(objectstore::ObjectStore& store, const std::string& folder,
+                                       const SaveOptions& options) {
+  std::vector<backup_contract::Timeline> given = options.timelines;
+  if (given.empty() && options.recovered_at) {
+    given.push_back(
+        MakeRecoveryTimeline(std::chrono::floor<std::chrono::seconds>(*options.recovered_at)));
+  }
+  return LiveTimeline(TRY(RecordTimelines(store, folder, given)), folder);
+}
+
+// The newest backup of the cluster's current history; nullopt: there is none, or none can be seen.
+Result<std::optional<Entry>> Predecessor(objectstore::ObjectStore& store, const Manifest& manifest,
+                                         const StoredTimeline& timeline) {
+  auto found = Newest(store, FolderOf(manifest), manifest.cluster_id);
+  if (!found.ok() && found.error().code != Code::kPermissionDenied) return found;
+  if (!found.ok() || !found->has_value()) return std::optional<Entry>();
+  const Entry& newest = **found;
+  const bool outdated =
+      newest.manifest.timeline != timeline.id && CreatedAt(newest) < timeline.start;
+  return outdated ? std::optional<Entry>() : std::move(*found);
+}
+
+// A member that lags behind, or that began anew, would become the newest backup, and retention
+// would delete the good ones. Raises the manifest's revision when the member only had to catch up.
+Status CheckRevision(etcdclient::Client& client, const std::string& endpoint, const Entry& newest,
+                     Manifest& manifest) {
+  if (newest.manifest.revision <= manifest.revision) return {};
+  if (const auto caught_up = RevisionAfterRead(client, endpoint)) {
+    // If the revision is still lower, the cluster went on without its last changes.
+    manifest.revision = std::max(manifest.revision, *caught_up);
+    return {};
+  }
+  const std::string& member = manifest.member.empty() ? manifest.member_id : manifest.member;
+  return Error{Code::kFailedPrecondition,
+               "member " + member + " is at revision " + std::to_string(manifest.revision) +
+                   ", and the newest backup of its cluster, " + newest.location +
+                   ", has revision " + std::to_string(newest.manifest.revision) +
+                   ": the member lags behind, or the cluster has lost data. Try again with all "
+                   "members as --endpoints; if the cluster went back on purpose, add "
+                   "--allow-lower-revision"};
+}
+
+// Passes the snapshot from the member through zstd, encryption and SHA-256 to the store.
+Status SendSnapshot(etcdclient::Client& client, const std::string& endpoint,
+                    objectstore::Upload& upload, Manifest& manifest, const SaveOptions& options,
+                    const Watcher& watcher, Stage& stage) {
+  Sha256 stored;
+  const codec::Sink send = [&](std::string_view bytes) -> Status {
+    if (options.limiter != nullptr) TRY(options.limiter->Acquire(bytes.size()));
+    stored.Update(bytes);
+    manifest.stored_bytes += bytes.size();
+    return upload.Write(bytes);
+  };
+  std::optional<codec::Sealer> sealer;
+  if (options.key.has_value()) sealer.emplace(*options.key, kSnapshotName, send);
+  codec::Compressor compressor(
+      [&](std::string_view bytes) { return sealer ? sealer->Write(bytes) : send(bytes); },
+      options.compression_level);
+  codec::ReadAhead ahead([&](std::string_view bytes) { return compressor.Write(bytes); });
+  std::uint64_t done = 0;
+  stage = Stage::kCluster;
+  InventoryCollector questions(client, endpoint);
+  questions.CollectBefore();
+  auto summary = TRY(etcdclient::FetchSnapshot(
+      client, endpoint, [&](std::string_view chunk, std::uint64_t remaining) -> Status {
+        if (options.interrupted && options.interrupted()) {
+          return Error{Code::kCancelled, "interrupted: nothing was stored"};
+        }
+        questions.CollectAfter();
+        done += chunk.size();
+        watcher(done, done + remaining);
+        Status written = ahead.Write(chunk);
+        if (!written.ok()) stage = Stage::kStore;
+        return written;
+      }));
+  stage = Stage::kStore;
+  TRY(ahead.Finish());
+  TRY(compressor.Finish());
+  if (sealer.has_value()) TRY(sealer->Finish());
+  manifest.inventory = questions.known();
+  manifest.size_bytes = summary.bytes;
+  manifest.storage_version = summary.version;
+  manifest.database_sha256 = ToHex(summary.sha256);
+  manifest.sha256 = ToHex(stored.Finish());
+  return {};
+}
+
+// The object in the store must be as long as what was sent.
+Status CheckSize(objectstore::ObjectStore& store, const std::string& object, std::uint64_t sent) {
+  const auto stored = store.Head(object);
+  if (!stored.ok() && stored.error().code == Code::kPermissionDenied) return {};
+  if (!stored.ok()) return Annotate(stored.error(), "read back what was stored");
+  if (stored->size == sent) return {};
+  return Error{Code::kDataLoss, store.AddressOf(object) + " has " + std::to_string(stored->size) +
+                                    " bytes after " + std::to_string(sent) + " were stored"};
+}
+
+}  // namespace
+
+Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
+                   const SaveOptions& options, system_clock::time_point now, const Watcher& watcher,
+                   Stage& stage) {
+  stage = Stage::kCluster;
+  const io::RealClock clock;
+  const auto begin = clock.Now();
+  const Source source = TRY(ChooseSource(client, options.from_leader));
+  Saved saved;
+  Manifest& manifest = saved.manifest;
+  manifest = DescribeSource(source, options);
+  stage = Stage::kStore;
+  const StoredTimeline timeline = TRY(CurrentTimeline(store, FolderOf(manifest), options));
+  manifest.timeline = timeline.id;
+  if (!options.allow_lower_revision) {
+    const std::optional<Entry> newest = TRY(Predecessor(store, manifest, timeline));
+    stage = Stage::kCluster;
+    if (newest) TRY(CheckRevision(client, source.endpoint, *newest, manifest));
+  }
+  // A return to a time takes a backup that was made before. So this must not be before the
+  // revision, although the members or the store may have taken long to answer.
+  now += std::chrono::duration_cast<system_clock::duration>(clock.Now() - begin);
+  manifest.created = objectstore::FormatInstant(now);
+  NoteHash(client, source.endpoint, manifest);
+  saved.location = FolderOf(manifest) + "/" + NameOf(manifest, now);
+  const std::string object = saved.location + "/" + std::string(kSnapshotName);
+  const std::string description = saved.location + "/" + std::string(kManifestName);
+
+  stage = Stage::kStore;
+  auto upload = TRY(store.BeginUpload(object));
+  Status sent = SendSnapshot(client, source.endpoint, *upload, manifest, options, watcher, stage);
+  if (!sent.ok()) {
+    if (sent.error().code == Code::kCancelled) stage = Stage::kCluster;  // the store did not fail
+    return std::move(sent).error();
+  }
+  NoteHash(client, source.endpoint, manifest);
+  stage = Stage::kStore;
+  Status written = upload->Finish();
+  if (written.ok()) written = CheckSize(store, object, manifest.stored_bytes);
+  if (written.ok()) {
+    written = PutManifest(store, description,
+                          options.key ? SealManifest(manifest, *options.key) : ToJson(manifest));
+  }
+  if (!written.ok()) {
+    upload.reset();  // discards an unfinished upload
+    // The store may have finished a request in spite of the error. Without a manifest the folder is
+    // not a backup, so no later command would delete the snapshot in it.
+    for (const auto& key : {description, object}) {
+      const Status removed = store.Delete(key);
+      static_cast<void>(removed.ok());
+    }
+    return written.error();
+  }
+  // An earlier run may have been killed. This one has succeeded, whatever comes of the tidying.
+  static_cast<void>(DeleteIncompleteBackups(store, FolderOf(manifest), now).ok());
+  return saved;
+}
+
+Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader) {
+  std::optional<Source> best;
+  std::optional<Error> last;
+  for (const auto& endpoint : client.endpoints()) {
+    auto status = client.StatusOf(endpoint, {.one_round = true});
+    if (!status.ok()) {
+      last = status.error();
+      continue;
+    }
+    if (!best || Rank(*status, from_leader) > Rank(best->status, from_leader)) {
+      best = Source{endpoint, "", std::move(status).value()};
+    }
+  }
+  if (!best) return last.value_or(Error{Code::kInvalidArgument, "no endpoint was given"});
+  const auto members = client.MemberList(false, {.endpoint = best->endpoint});
+  if (members.ok()) {
+    for (const auto& member : members->members()) {
+      if (member.id() == best->status.header().member_id()) best->name = member.name();
+    }
+  }
+  return std::move(*best);
+}
+
+}  // namespace quorate::backup::snapshot

@@ -1,0 +1,82 @@
+// Save: sends one member's snapshot to a store.
+//
+// The bytes go from the member through zstd, and AES-256-GCM if there is a key, to the store,
+// without touching a disk. The manifest is written last, so a backup is either complete or not
+// there. Save then reads the manifest and the snapshot's size back from the store. After a failure,
+// the bytes already sent are discarded.
+//
+// The member is also asked which leases, users, roles and alarms the snapshot must have
+// (backup/snapshot/inventory_collector.h). A refusal leaves that out of the manifest.
+//
+// Credentials may allow nothing but writing. What they keep us from reading is not checked then.
+//
+// A member whose revision is lower than that of the cluster's newest backup is refused: it lags, or
+// the cluster has lost data, and its backups must not push out the better ones.
+//
+// Thread: one.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "backup/codec/rate_limiter.h"
+#include "backup/codec/seal.h"
+#include "backup/codec/zstd_stream.h"
+#include "backup/contract/contract.h"
+#include "backup/objectstore/object_store.h"
+#include "backup/snapshot/manifest.h"
+#include "backup/snapshot/report.h"
+#include "foundation/base/result.h"
+#include "foundation/etcdclient/client.h"
+
+namespace quorate::backup::snapshot {
+
+// Is called while bytes are transferred. total 0: unknown.
+using Watcher = std::function<void(std::uint64_t done, std::uint64_t total)>;
+
+struct SaveOptions {
+  // The cluster, which determines the folder <namespace>/<name>/<uid>. Without a uid, the cluster's
+  // id takes its place.
+  std::string name_space{};
+  std::string cluster_name{};
+  std::string cluster_uid{};
+  bool from_leader = false;  // false: from a follower, if one answers
+  std::string tool{};        // for the manifest, as the next one
+  std::string returns_to{};
+  // Is called while bytes are transferred; true ends the run and discards the bytes already sent.
+  // Empty: cannot be interrupted.
+  std::function<bool()> interrupted{};
+  std::optional<codec::SealKey> key{};  // encrypts the backup
+  int compression_level = codec::kCompressionLevel;
+  codec::RateLimiter* limiter = nullptr;  // borrowed; null: as fast as possible
+  bool allow_lower_revision = false;      // also store what is older than the newest backup
+  // When the cluster last went on without some of its changes. Backups made before may have a
+  // higher revision. Without `timelines`, it starts a timeline. nullopt: never.
+  std::optional<std::chrono::system_clock::time_point> recovered_at{};
+  std::vector<backup_contract::Timeline> timelines{};  // recorded, unless the store has them
+};
+
+struct Saved {
+  std::string location;  // the backup's folder, relative to the store
+  Manifest manifest;
+};
+
+// `now`: the time of this call. The backup's time is that at which its revision was known. After a
+// failure, `stage` tells which part failed.
+Result<Saved> Save(etcdclient::Client& client, objectstore::ObjectStore& store,
+                   const SaveOptions& options, std::chrono::system_clock::time_point now,
+                   const Watcher& watcher, Stage& stage);
+
+// Chooses the member to read from: a healthy follower with the highest applied index; otherwise the
+// leader; otherwise any member that answers. from_leader: prefers the leader.
+struct Source {
+  std::string endpoint;
+  std::string name;
+  etcdserverpb::StatusResponse status;
+};
+Result<Source> ChooseSource(etcdclient::Client& client, bool from_leader);
+
+}  // namespace quorate::backup::snapshot

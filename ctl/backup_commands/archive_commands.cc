@@ -1,0 +1,279 @@
+#include "ctl/backup_commands/archive_commands.h"
+
+#include <ostream>
+#include <utility>
+
+#include "backup/archive/archive_copier.h"
+#include "backup/archive/archive_report.h"
+#include "backup/archive/archive_trim.h"
+#include "backup/archive/archiver.h"
+#include "ctl/backup_commands/archive_status_server.h"
+#include "ctl/backup_commands/second_store.h"
+#include "ctl/output/format.h"
+#include "ctl/output/table.h"
+
+namespace quorate::ctl::backup_commands {
+namespace {
+
+using backup::snapshot::ArchiveTime;
+using backup::snapshot::Stage;
+using std::chrono::milliseconds;
+
+// How long the end of an archiver waits for the last changes to reach the second store.
+constexpr std::chrono::seconds kFinalCopyTimeout{5};
+
+struct ArchiveFlags {
+  std::chrono::nanoseconds interval = std::chrono::seconds(10);
+  std::uint64_t segment_bytes = 16UL << 20U;
+  std::chrono::nanoseconds keep_for{0};  // 0: for ever
+  std::string listen{};
+  bool trim = false;
+};
+
+ArchiveTime WallTime(const cli::Session& session) {
+  return std::chrono::floor<milliseconds>(session.clock().WallNow());
+}
+
+backup::archive::ArchiveOptions OptionsOf(const BackupFlags& flags, const ArchiveFlags& own) {
+  backup::archive::ArchiveOptions options;
+  options.name_space = flags.save.name_space;
+  options.cluster_name = flags.save.cluster_name;
+  options.cluster_uid = flags.save.cluster_uid;
+  options.interval = std::chrono::ceil<milliseconds>(own.interval);
+  options.segment_bytes = own.segment_bytes;
+  options.keep_for = std::chrono::ceil<milliseconds>(own.keep_for);
+  options.compression_level = flags.save.compression_level;
+  return options;
+}
+
+// Deletes old segments once, without following the cluster.
+cli::Exit TrimOnce(cli::Session& session, BackupRun& run, const BackupFlags& flags,
+                   const ArchiveFlags& own) {
+  const backup::archive::ArchiveOptions options = OptionsOf(flags, own);
+  const std::string folder = backup::archive::ClusterFolder(options, "");
+  if (folder.empty()) {
+    return run.Failed({Code::kInvalidArgument, "--trim needs the cluster, as backup save has it"});
+  }
+  const auto store = run.OpenStore();
+  if (!store.ok()) return run.Failed(store.error());
+  run.stage = Stage::kStore;
+  auto contents = backup::archive::ReadContents(**store, folder);
+  if (!contents.ok()) return run.Failed(contents.error());
+  static_cast<void>(  // the credentials may not allow this
+      (*store)
+          ->DiscardUnfinished(backup::archive::FolderOfArchive(folder) + "/", WallTime(session))
+          .ok());
+  const auto trimmed =
+      backup::archive::TrimArchive(**store, *contents, WallTime(session), options.keep_for);
+  if (!trimmed.ok()) return run.Failed(trimmed.error());
+  session.out() << *trimmed << " segments deleted\n";
+  return run.Done(backup::snapshot::SuccessReport("", {}));
+}
+
+// SecondArchive: the copy of the archive in a second store, if one is named.
+class SecondArchive {
+ public:
+  // Opens the first store once more, because the copier reads from it in its own thread. If the
+  // operator names the second store and that cannot be used, the archive goes on without a copy.
+  static Result<SecondArchive> Open(BackupRun& run, cli::Session& session, const BackupFlags& flags,
+                                    std::chrono::milliseconds keep_for) {
+    SecondArchive second;
+    auto to = OpenSecondStore(session, flags);
+    if (!to.ok() && !flags.to.store.empty()) return to.error();
+    if (!to.ok()) second.progress_.emplace().problem = to.error().message;
+    if (!to.ok() || to->store == nullptr) return second;
+    backup::archive::CopierOptions options{.keep_for = keep_for};
+    if (!to->upload_limit.empty()) {
+      const auto limit = backup::codec::ParseQuantity(to->upload_limit);
+      if (!limit.ok()) return Annotate(limit.error(), "--to-upload-limit");
+      options.bytes_per_second = *limit;
+    }
+    second.from_ = TRY(run.OpenStore());
+    second.to_ = std::move(to->store);
+    second.copier_ = std::make_unique<backup::archive::ArchiveCopier>(*second.from_, *second.to_,
+                                                                      options, session.clock());
+    return second;
+  }
+
+  void Note(const std::string& key, ArchiveTime until) {
+    if (copier_ != nullptr) copier_->Note(key, until);
+  }
+  void NoteMarker() {
+    if (copier_ != nullptr) copier_->NoteMarker();
+  }
+  // nullopt: there is no second store.
+  std::optional<backup::archive::CopyProgress> progress() const {
+    return copier_ != nullptr ? copier_->progress() : progress_;
+  }
+  void Finish() {
+    if (copier_ != nullptr) copier_->Finish(kFinalCopyTimeout);
+  }
+
+ private:
+  std::unique_ptr<backup::objectstore::ObjectStore> from_;
+  std::unique_ptr<backup::objectstore::ObjectStore> to_;
+  std::unique_ptr<backup::archive::ArchiveCopier> copier_;
+  std::optional<backup::archive::CopyProgress> progress_;  // without a copier
+};
+
+// Adds what comes from the keys and the environment.
+Status CompleteOptions(BackupRun& run, cli::Session& session, const BackupFlags& flags,
+                       backup::archive::ArchiveOptions& options) {
+  options.timelines = TRY(run.Timelines());
+  options.key = TRY(run.NewKey());
+  options.find_key = KeysOf(session, flags);
+  options.reload_key = [keys = run.Keys(), name = flags.encryption_key] { return keys.Read(name); };
+  return {};
+}
+
+cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const ArchiveFlags& own) {
+  BackupRun run(session, flags);
+  if (own.keep_for.count() != 0 && own.keep_for < std::chrono::hours(1)) {
+    return run.Failed({Code::kInvalidArgument, "--keep-for must be at least 1h, such as 720h"});
+  }
+  if (own.trim) return TrimOnce(session, run, flags, own);
+  if (own.interval < milliseconds(100) || own.segment_bytes == 0) {
+    return run.Failed(
+        {Code::kInvalidArgument, "--interval must be at least 100ms, --segment-bytes at least 1"});
+  }
+  backup::archive::ArchiveOptions options = OptionsOf(flags, own);
+  const Status completed = CompleteOptions(run, session, flags, options);
+  if (!completed.ok()) return run.Failed(completed.error());
+  auto limiter = run.UploadLimiter();
+  if (!limiter.ok()) return run.Failed(limiter.error());
+  options.limiter = &*limiter;
+  const auto store = run.OpenStore();
+  if (!store.ok()) return run.Failed(store.error());
+  auto survey_store = run.OpenStore();
+  if (!survey_store.ok()) return run.Failed(survey_store.error());
+  const auto client = session.Client();
+  if (!client.ok()) return run.Failed(client.error());
+  std::unique_ptr<ArchiveStatusServer> page;
+  if (!own.listen.empty()) {
+    auto started = ArchiveStatusServer::Start(own.listen, session.clock());
+    if (!started.ok()) return run.Failed(started.error());
+    page = std::move(started).value();
+  }
+  auto second = SecondArchive::Open(run, session, flags, options.keep_for);
+  if (!second.ok()) return run.Failed(second.error());
+  session.Interrupted();  // from here on a signal ends the archiver in order
+  std::vector<std::unique_ptr<backup::objectstore::ObjectStore>> handles;
+  handles.push_back(std::move(survey_store).value());
+  backup::archive::StorePool pool(std::move(handles));
+  options.pool = &pool;
+  const auto note = [&](const std::string& text) {
+    session.err() << backup::snapshot::ToText(WallTime(session)) << " " << text << "\n";
+  };
+  std::string told;  // what was wrong with the copy last
+  const auto tell = [&](const backup::archive::ArchiveProgress& progress) {
+    const auto copy = second->progress();
+    if (page != nullptr) page->Show(progress, copy);
+    const std::string wrong = !copy ? "" : copy->problem.empty() ? copy->damaged : copy->problem;
+    if (wrong != told) {
+      note(wrong.empty() ? "the copy in the second store goes on again" : "second store: " + wrong);
+    }
+    told = wrong;
+  };
+  const backup::archive::ArchiverHooks doors{
+      session.doors().interrupted, tell, note,
+      [&](const std::string& object, ArchiveTime until) { second->Note(object, until); },
+      [&] { second->NoteMarker(); }};
+  backup::archive::Archiver archiver(**client, **store, session.clock(), std::move(options), doors);
+  run.stage = Stage::kStore;
+  const Status done = archiver.Run();
+  second->Finish();
+  return done.ok() ? run.Done(backup::snapshot::SuccessReport("", {})) : run.Failed(done.error());
+}
+
+std::vector<std::string> RowOfRange(const backup::archive::RecoveryRange& range) {
+  return {range.folder,
+          backup::snapshot::ToText(range.from),
+          backup::snapshot::ToText(range.until),
+          std::to_string(range.first),
+          std::to_string(range.last),
+          std::to_string(range.backups),
+          range.timeline};
+}
+
+Result<std::string> PrintRanges(const output::Style& style,
+                                const std::vector<backup::archive::RecoveryRange>& ranges) {
+  std::vector<std::vector<std::string>> rows;
+  rows.reserve(ranges.size());
+  for (const backup::archive::RecoveryRange& range : ranges) rows.push_back(RowOfRange(range));
+  return output::PrintRows(
+      style, {"Folder", "From", "Until", "First revision", "Last revision", "Backups", "Timeline"},
+      rows, backup::archive::ToJson(ranges));
+}
+
+cli::Exit ListMoments(cli::Session& session, const BackupFlags& flags) {
+  BackupRun run(session, flags);
+  const auto store = run.OpenStore();
+  if (!store.ok()) return run.Failed(store.error());
+  run.stage = Stage::kStore;
+  const auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
+  if (!contents.ok()) return run.Failed(contents.error());
+  for (const backup::snapshot::Entry& entry : contents->entries) {
+    if (!entry.problem.empty()) session.err() << backup::snapshot::ErrorOf(entry).message << "\n";
+  }
+  const auto ranges = backup::archive::FindRecoveryRanges(*contents);
+  if (ranges.empty()) session.err() << "no complete backup in " << flags.store.store << "\n";
+  for (const backup::archive::RecoveryRange& range : ranges) {
+    for (const backup::archive::UntimedSpan& span : range.untimed) {
+      session.err() << range.folder << ": the archiver was away from "
+                    << backup::snapshot::ToText(span.from) << " to "
+                    << backup::snapshot::ToText(span.until)
+                    << "; changes in between can be restored by revision, but not by time\n";
+    }
+  }
+  const cli::Exit reported = run.Done(backup::archive::RangesReport(ranges));
+  return reported.code != 0 ? reported : session.Show(PrintRanges(session.style(), ranges));
+}
+
+}  // namespace
+
+backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags) {
+  const backup::codec::Keys keys(session.disk(), flags.keys);
+  return [keys](const std::string& name, std::string_view id) { return keys.Find(name, id); };
+}
+
+cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags) {
+  auto own = std::make_shared<ArchiveFlags>();
+  cli::Command archive{.name = "archive",
+                       .summary = "Stores every change, so that a restore reaches any moment"};
+  archive.flags = {
+      {"cluster-namespace", &flags->save.name_space, "as for backup save, as the next two"},
+      {"cluster-name", &flags->save.cluster_name, "second part of the location"},
+      {"cluster-uid", &flags->save.cluster_uid, "third part of the location (the cluster's id)"},
+      {"interval", &own->interval, "the longest that a change waits (10s)"},
+      {"segment-bytes", &own->segment_bytes, "store earlier when this much waits (16777216)"},
+      {"keep-for", &own->keep_for, "how long every moment stays reachable (as the oldest backup)"},
+      {"listen", &own->listen, "HOST:PORT for /status and /metrics (none)"},
+      {"trim", &own->trim, "only delete what no restore needs, and end"},
+      {"to-upload-limit", &flags->to_upload_limit, "as --upload-limit, for the second store"},
+  };
+  for (cli::Flag& flag : SecondStoreFlags(flags->to)) archive.flags.push_back(std::move(flag));
+  archive.details =
+      "Runs until SIGINT or SIGTERM and goes on where the store ends. It begins at the newest "
+      "full\n"
+      "backup, which it needs as a start. See backup moments, and backup restore --time.\n"
+      "With --to, a second store gets the same within seconds; backup copy brings the full "
+      "backups\n"
+      "there.";
+  archive.run = [flags, own](cli::Session& s) { return Archive(s, *flags, *own); };
+  return archive;
+}
+
+cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags) {
+  cli::Command moments{.name = "moments",
+                       .arguments = "[folder]",
+                       .summary = "Shows to which moments a restore can return",
+                       .words = &flags->words};
+  moments.details =
+      "One line for each range without a gap: folder, from, until, first revision, last revision,\n"
+      "number of full backups, timeline. Every revision within a range can be restored, and every\n"
+      "time but those at which the archiver was away, which are named on stderr.";
+  moments.run = [flags](cli::Session& s) { return ListMoments(s, *flags); };
+  return moments;
+}
+
+}  // namespace quorate::ctl::backup_commands

@@ -1,0 +1,17 @@
+// ArchiveCommands: the commands of `quoratectl backup` for the archive of a cluster's changes.
+#pragma once
+
+#include <memory>
+
+#include "backup/archive/archive_object.h"
+#include "ctl/backup_commands/backup_run.h"
+
+namespace quorate::ctl::backup_commands {
+
+// Finds the keys of encrypted segments. Borrows the session's disk.
+backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags);
+
+cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags);  // follows a cluster
+cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags);  // what can be restored
+
+}  // namespace quorate::ctl::backup_commands

@@ -1,0 +1,123 @@
+#include "ctl/backup_commands/backup_run.h"
+
+#include <ostream>
+
+#include "foundation/base/bytes.h"
+
+namespace quorate::ctl::backup_commands {
+
+using backup::snapshot::Stage;
+
+Result<std::unique_ptr<backup::objectstore::ObjectStore>> BackupRun::OpenStore() {
+  TRY(session_.Settle());
+  TRY(CheckKeyFlags());
+  return backup::objectstore::OpenStore(flags_.store, session_.disk(),
+                                        session_.doors().environment);
+}
+
+Result<std::string> BackupRun::Location() {
+  if (flags_.words.size() != 1) {
+    return Error{Code::kInvalidArgument, "which backup? LOCATION as backup list prints it"};
+  }
+  std::string location = flags_.words[0];
+  while (location.ends_with('/')) location.pop_back();
+  TRY(backup::objectstore::CheckKey(location));
+  return location;
+}
+
+Result<backup::snapshot::Entry> BackupRun::Find(backup::objectstore::ObjectStore& store) {
+  const std::string location = TRY(Location());
+  auto entry = backup::snapshot::Find(store, location, stage);
+  if (entry.ok() && !entry->doubt.empty()) session_.err() << entry->doubt << "\n";
+  if (entry.ok()) TRY(Unlock(store, *entry));
+  return entry;
+}
+
+Status BackupRun::Unlock(backup::objectstore::ObjectStore& store, backup::snapshot::Entry& entry) {
+  stage = Stage::kStore;
+  Status unlocked = backup::snapshot::Unlock(store, Keys(), entry);
+  if (unlocked.ok()) return unlocked;
+  const Code code = unlocked.error().code;
+  const bool key = code == Code::kFailedPrecondition || code == Code::kUnauthenticated;
+  if (code == Code::kDataLoss || key) stage = Stage::kBackup;
+  if (code == Code::kInvalidArgument) stage = Stage::kArguments;
+  return unlocked;
+}
+
+Result<std::optional<backup::codec::SealKey>> BackupRun::NewKey() {
+  TRY(CheckKeyFlags());
+  if (!flags_.encryption_key.empty()) {
+    auto key = Keys().Read(flags_.encryption_key);
+    if (!key.ok() && key.error().code == Code::kFailedPrecondition) stage = Stage::kBackup;
+    return std::optional(TRY(std::move(key)));
+  }
+  if (!flags_.keys.given()) return std::optional<backup::codec::SealKey>();
+  return Error{Code::kInvalidArgument,
+               "there are keys, but not which of them is to encrypt: add --encryption-key=NAME, or "
+               "leave out --encryption-keys and --encryption-key-command to store without "
+               "encryption"};
+}
+
+// Both at once would leave open which of two keys with the same name is meant.
+Status BackupRun::CheckKeyFlags() const {
+  if (flags_.keys.folder.empty() || flags_.keys.command.empty()) return {};
+  return Error{
+      Code::kInvalidArgument,
+      "--encryption-keys and --encryption-key-command exclude each other: use the one that "
+      "has all keys"};
+}
+
+Result<std::vector<backup_contract::Timeline>> BackupRun::Timelines() const {
+  const char* const variable = backup_contract::kTimelinesVariable;
+  const std::string text = session_.doors().environment(variable).value_or("");
+  auto timelines = backup_contract::ParseTimelines(text.empty() ? "[]" : text);
+  if (!timelines.ok()) return Annotate(timelines.error(), variable);
+  for (const backup_contract::Timeline& timeline : *timelines) {
+    const auto start = backup::snapshot::ParseArchiveTime(timeline.start);
+    if (!start.ok()) return Annotate(start.error(), variable);
+  }
+  return timelines;
+}
+
+Result<backup::codec::RateLimiter> BackupRun::UploadLimiter() {
+  std::uint64_t limit = 0;
+  if (!flags_.upload_limit.empty()) {
+    const auto given = backup::codec::ParseQuantity(flags_.upload_limit);
+    if (!given.ok()) return Annotate(given.error(), "--upload-limit");
+    limit = *given;
+  }
+  return backup::codec::RateLimiter(limit, session_.clock(), session_.doors().interrupted);
+}
+
+cli::Exit BackupRun::Failed(const Error& error) {
+  std::string text = backup::snapshot::ReasonOf(stage, error.code) + ": " + error.message;
+  const Status told = WriteReport(backup::snapshot::FailureReport(stage, error));
+  if (!told.ok()) text += " (and " + told.error().message + ")";
+  return cli::Exit::Fail(stage == Stage::kArguments ? cli::kExitBadArguments : cli::kExitError,
+                         text);
+}
+
+cli::Exit BackupRun::Done(const std::string& report) {
+  const Status told = WriteReport(report);
+  return told.ok() ? cli::Exit::Ok() : cli::Exit::Fail(cli::kExitIo, told.error().message);
+}
+
+// Writes into the existing file, because Kubernetes has mounted it: it cannot be replaced by
+// renaming.
+Status BackupRun::WriteReport(const std::string& report) {
+  if (flags_.report.empty()) return {};
+  auto file = TRY(session_.disk().Open(flags_.report, io::OpenMode::kTruncate));
+  return file->Append(AsBytes(report));
+}
+
+std::string FolderOf(const BackupFlags& flags) {
+  std::string folder = flags.words.empty() ? "" : flags.words[0];
+  while (folder.ends_with('/')) folder.pop_back();
+  return folder;
+}
+
+backup::snapshot::Watcher Show(cli::ProgressLine& line) {
+  return [&line](std::uint64_t done, std::uint64_t total) { line.Show(done, total); };
+}
+
+}  // namespace quorate::ctl::backup_commands

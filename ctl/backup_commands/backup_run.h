@@ -1,0 +1,103 @@
+// BackupFlags, BackupRun: what the commands of `quoratectl backup` share.
+//
+// A BackupRun is one run of such a command. It knows its present stage, and writes the report to
+// the program that started it.
+//
+// Thread: one.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "backup/codec/keys.h"
+#include "backup/codec/rate_limiter.h"
+#include "backup/objectstore/open_store.h"
+#include "backup/offline/restore.h"
+#include "backup/snapshot/catalog.h"
+#include "backup/snapshot/report.h"
+#include "backup/snapshot/save.h"
+#include "ctl/cli/command_line.h"
+#include "ctl/cli/progress_line.h"
+#include "ctl/cli/session.h"
+
+namespace quorate::ctl::backup_commands {
+
+struct BackupFlags {
+  backup::objectstore::StoreFlags store{};
+  backup::objectstore::StoreFlags to{};  // of backup copy and backup archive
+  std::string to_upload_limit{};         // of backup archive
+  std::string report{};                  // --termination-log
+  backup::codec::KeySource keys{};
+  std::string encryption_key{};
+  std::string upload_limit{};
+  std::vector<std::string> words{};
+  backup::snapshot::SaveOptions save{};
+  std::string recovered_at{};  // of save
+  backup::offline::RestoreOptions restore{};
+  bool skip_existing = false;
+  bool checksum_only = false;
+  std::string scratch{};
+  std::size_t keep_last = 0;
+  std::string max_age{};
+  bool dry_run = false;
+  bool all = false;
+};
+
+class BackupRun {
+ public:
+  // Borrows both.
+  BackupRun(cli::Session& session, const BackupFlags& flags) : session_(session), flags_(flags) {}
+
+  Result<std::unique_ptr<backup::objectstore::ObjectStore>> OpenStore();
+  // The only argument of the command, which names a backup.
+  Result<std::string> Location();
+  // The backup that the argument names, with the key that it needs.
+  Result<backup::snapshot::Entry> Find(backup::objectstore::ObjectStore& store);
+  // Finds the key that the backup needs, if it is encrypted. Call it before the backup is fetched.
+  Status Unlock(backup::objectstore::ObjectStore& store, backup::snapshot::Entry& entry);
+  // The key for what is newly stored; nullopt: it is not encrypted.
+  Result<std::optional<backup::codec::SealKey>> NewKey();
+  // The cluster's timelines, as the operator passes them; empty: it passes none.
+  Result<std::vector<backup_contract::Timeline>> Timelines() const;
+  // Holds uploads to --upload-limit, and ends them at a signal.
+  Result<backup::codec::RateLimiter> UploadLimiter();
+
+  backup::codec::Keys Keys() const { return {session_.disk(), flags_.keys}; }
+
+  cli::Exit Failed(const Error& error);
+  cli::Exit Done(const std::string& report);
+
+  backup::snapshot::Stage stage = backup::snapshot::Stage::kArguments;
+
+ private:
+  Status CheckKeyFlags() const;
+  Status WriteReport(const std::string& report);
+
+  cli::Session& session_;
+  const BackupFlags& flags_;
+};
+
+// Shows the progress on this line.
+backup::snapshot::Watcher Show(cli::ProgressLine& line);
+
+// For the help of commands that take a LOCATION.
+inline constexpr const char* kLocation =
+    "LOCATION as list prints it; FOLDER/latest is the newest. A snapshot file that etcdctl made\n"
+    "is named by its own key in the store; gzip or zstd may have compressed it.";
+
+// The folder in which a command looks for backups; "": the whole store.
+std::string FolderOf(const BackupFlags& flags);
+
+cli::Command CopyBackupCommand(const std::shared_ptr<BackupFlags>& flags);
+// Flags of objectstore::StoreFlags beyond those that every store has.
+std::vector<cli::Flag> MoreStoreFlags(backup::objectstore::StoreFlags& flags);
+std::vector<cli::Flag> AllStoreFlags(backup::objectstore::StoreFlags& flags);
+
+cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags);
+cli::Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags);
+cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags);
+cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags);
+
+}  // namespace quorate::ctl::backup_commands

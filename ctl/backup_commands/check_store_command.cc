@@ -1,0 +1,82 @@
+#include <cstdlib>
+#include <memory>
+#include <ostream>
+#include <utility>
+
+#include "backup/objectstore/check_store.h"
+#include "ctl/backup_commands/backup_run.h"
+
+namespace quorate::ctl::backup_commands {
+namespace {
+
+cli::Exit CheckStore(cli::Session& session, const BackupFlags& flags) {
+  BackupRun run(session, flags);
+  const auto store = run.OpenStore();
+  if (!store.ok()) return run.Failed(store.error());
+  const std::string name =
+      flags.words.empty() ? backup::objectstore::MakeCheckName() : flags.words[0];
+  if (const Status valid = backup::objectstore::CheckKey(name); !valid.ok()) {
+    return run.Failed(valid.error());
+  }
+  run.stage = backup::snapshot::Stage::kStore;
+  const auto findings = backup::objectstore::CheckStore(**store, name);
+  if (!findings.ok()) return run.Failed(findings.error());
+  session.out() << "Objects can be written, read and listed at " << flags.store.store << "\n";
+  std::vector<std::pair<std::string, std::string>> more;
+  if (findings->delete_error.empty()) {
+    session.out() << "Objects can be deleted\n";
+  } else {
+    session.out() << "Backups can be saved, but not deleted: " << findings->delete_error << "\n";
+    more.emplace_back("keepsAll", findings->delete_error);
+  }
+  if (findings->clock_ahead) {
+    const auto ahead = findings->clock_ahead->count();
+    session.out() << "The store's clock is " << std::abs(ahead) << " s "
+                  << (ahead < 0 ? "behind" : "ahead of") << " this machine's\n";
+    more.emplace_back("clockAheadSeconds", std::to_string(ahead));
+  }
+  if (!flags.encryption_key.empty()) {
+    run.stage = backup::snapshot::Stage::kArguments;
+    const auto key = run.NewKey();
+    if (!key.ok()) return run.Failed(key.error());
+    session.out() << "Key " << flags.encryption_key << " can encrypt backups\n";
+  }
+  return run.Done(backup::snapshot::SuccessReport("", {}, more));
+}
+
+}  // namespace
+
+cli::Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags) {
+  cli::Command check{.name = "check",
+                     .arguments = "[object]",
+                     .summary = "Checks that a store can take backups",
+                     .words = &flags->words};
+  check.details =
+      "Writes, reads, lists and deletes a small object, by default quorate-check-RANDOM, and\n"
+      "compares the store's clock with this machine's. Nothing else in the store is touched. It\n"
+      "also reads the key that --encryption-key names.";
+  check.run = [flags](cli::Session& s) { return CheckStore(s, *flags); };
+  return check;
+}
+
+std::vector<cli::Flag> MoreStoreFlags(backup::objectstore::StoreFlags& flags) {
+  return {
+      {.name = "s3-addressing",
+       .target = &flags.s3_addressing,
+       .help = "where the bucket's name stands (auto)",
+       .choices = {"auto", "path", "virtual"}},
+      {"s3-fips", &flags.s3_fips, "use AWS's endpoints with FIPS 140 cryptography"},
+      {"s3-dualstack", &flags.s3_dual_stack, "use AWS's endpoints with IPv6"},
+      {.name = "s3-sse",
+       .target = &flags.s3_encryption,
+       .help = "how the store encrypts objects (as the bucket says)",
+       .choices = {"AES256", "aws:kms", "aws:kms:dsse"}},
+      {"s3-sse-kms-key-id", &flags.s3_kms_key, "the key for aws:kms (AWS's own)"},
+      {"gcs-endpoint", &flags.gcs_endpoint, "https://HOST[:PORT] (Google)"},
+      {"azure-endpoint", &flags.azure_endpoint, "https://HOST[:PORT][/PATH] (Azure)"},
+      {"instance-metadata", &flags.instance_metadata,
+       "let the cloud's metadata service give credentials"},
+  };
+}
+
+}  // namespace quorate::ctl::backup_commands

@@ -1,0 +1,168 @@
+#include <memory>
+#include <ostream>
+#include <set>
+#include <utility>
+
+#include "backup/archive/copy_archive.h"
+#include "backup/snapshot/copy.h"
+#include "backup/snapshot/incomplete_backups.h"
+#include "ctl/backup_commands/backup_run.h"
+#include "ctl/backup_commands/second_store.h"
+
+namespace quorate::ctl::backup_commands {
+namespace {
+
+using backup::snapshot::Stage;
+
+Result<std::unique_ptr<backup::objectstore::ObjectStore>> OpenTarget(cli::Session& session,
+                                                                     const BackupFlags& flags) {
+  if (flags.to.store.empty()) {
+    return Error{Code::kInvalidArgument,
+                 "--to is missing: it names the other store, as --store does"};
+  }
+  return TRY(OpenSecondStore(session, flags)).store;
+}
+
+// Copying: one run of backup copy, which takes one backup after the other.
+class Copying {
+ public:
+  Copying(cli::Session& session, BackupRun& run, backup::objectstore::ObjectStore& from,
+          backup::objectstore::ObjectStore& to, backup::codec::RateLimiter& limiter)
+      : session_(session), run_(run), from_(from), to_(to), limiter_(limiter) {}
+
+  Status One(const backup::snapshot::Entry& entry) {
+    const auto copied = [&] {
+      cli::ProgressLine progress(session_, "Copying");
+      return backup::snapshot::Copy(from_, entry, to_, limiter_, Show(progress), run_.stage);
+    }();
+    if (!copied.ok()) return copied.error();
+    session_.out() << entry.location
+                   << (*copied == backup::snapshot::Copied::kWasComplete ? " is already at "
+                                                                         : " copied to ")
+                   << to_.AddressOf(entry.location) << "\n";
+    return {};
+  }
+
+  // A backup that is damaged or unreadable does not keep the others from being copied.
+  Status All(const std::vector<backup::snapshot::Entry>& entries) {
+    for (const auto& entry : entries) {
+      Status copied = entry.problem.empty()
+                          ? One(entry)
+                          : Status(Annotate(backup::snapshot::ErrorOf(entry), "cannot copy"));
+      if (copied.ok()) continue;
+      if (entry.problem.empty() && copied.error().code != Code::kDataLoss) return copied;
+      session_.err() << copied.error().message << "\n";
+      skipped_ = std::move(copied);
+    }
+    return {};
+  }
+  // Why the last backup that All has passed over was not copied.
+  const Status& skipped() const { return skipped_; }
+
+  // All changes between the backups below the folder.
+  Status Archive(const std::string& folder) {
+    const auto copied = TRY(backup::archive::CopyArchive(from_, folder, to_, limiter_, run_.stage));
+    if (copied.segments > 0) {
+      session_.out() << copied.segments << " segments of the archive copied to "
+                     << to_.AddressOf(folder) << "\n";
+    }
+    for (const std::string& problem : copied.damaged) session_.err() << problem << "\n";
+    if (copied.damaged.empty()) return {};
+    run_.stage = Stage::kBackup;
+    return Error{Code::kDataLoss, copied.damaged.front() + ": it was not copied"};
+  }
+
+  // Deletes what an earlier copy to the same folder left behind when it was killed.
+  void TidyUp(const std::string& location) {
+    const std::string folder = backup::snapshot::FolderAbove(location);
+    if (!tidied_.insert(folder).second) return;
+    static_cast<void>(
+        backup::snapshot::DeleteIncompleteBackups(to_, folder, session_.clock().WallNow()).ok());
+  }
+
+ private:
+  cli::Session& session_;
+  BackupRun& run_;
+  backup::objectstore::ObjectStore& from_;
+  backup::objectstore::ObjectStore& to_;
+  backup::codec::RateLimiter& limiter_;
+  std::set<std::string> tidied_;  // folders
+  Status skipped_;
+};
+
+Result<backup::snapshot::Entry> FindCopied(cli::Session& session, BackupRun& run,
+                                           backup::objectstore::ObjectStore& store) {
+  const std::string location = TRY(run.Location());
+  auto entry = TRY(backup::snapshot::Find(store, location, run.stage));
+  if (!entry.doubt.empty()) session.err() << entry.doubt << "\n";
+  if (!entry.plain) return entry;
+  run.stage = Stage::kArguments;
+  return Error{Code::kInvalidArgument, store.AddressOf(location) +
+                                           " is a single file and not a backup with a manifest: "
+                                           "copy it with the store's own tools"};
+}
+
+cli::Exit CopyBackups(cli::Session& session, const BackupFlags& flags) {
+  BackupRun run(session, flags);
+  auto limiter = run.UploadLimiter();
+  if (!limiter.ok()) return run.Failed(limiter.error());
+  const auto from = run.OpenStore();
+  if (!from.ok()) return run.Failed(from.error());
+  const auto to = OpenTarget(session, flags);
+  if (!to.ok()) return run.Failed(to.error());
+  session.Interrupted();  // from here on a signal ends the copy, and unfinished uploads are removed
+  (*from)->WaitBy(session.doors().interrupted);
+  (*to)->WaitBy(session.doors().interrupted);
+  Copying copying(session, run, **from, **to, *limiter);
+  if (!flags.all) {
+    const auto entry = FindCopied(session, run, **from);
+    if (!entry.ok()) return run.Failed(entry.error());
+    const Status copied = copying.One(*entry);
+    if (!copied.ok()) return run.Failed(copied.error());
+    copying.TidyUp(entry->location);
+    return run.Done(backup::snapshot::SuccessReport(entry->location, entry->manifest));
+  }
+  run.stage = Stage::kStore;
+  const auto entries = backup::snapshot::List(**from, FolderOf(flags));
+  if (!entries.ok()) return run.Failed(entries.error());
+  Status copied = copying.All(*entries);
+  if (copied.ok()) {
+    for (const auto& entry : *entries) copying.TidyUp(entry.location);
+    copied = copying.Archive(FolderOf(flags));
+  }
+  if (copied.ok() && !copying.skipped().ok()) {
+    run.stage = Stage::kBackup;
+    copied = copying.skipped();
+  }
+  return copied.ok() ? run.Done(backup::snapshot::SuccessReport("", {}))
+                     : run.Failed(copied.error());
+}
+
+}  // namespace
+
+cli::Command CopyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
+  cli::Command copy{.name = "copy",
+                    .arguments = "<location>",
+                    .summary = "Copies a backup to another store",
+                    .words = &flags->words};
+  copy.flags = {
+      {"all", &flags->all,
+       "copy every backup below the folder that is named in place of a location, and the archive"},
+  };
+  for (cli::Flag& flag : SecondStoreFlags(flags->to)) copy.flags.push_back(std::move(flag));
+  copy.details =
+      "LOCATION as list prints it; FOLDER/latest is the newest.\n"
+      "The copy has the same location, and is compared with its manifest after it was sent.\n"
+      "What is already there is not sent again, so an interrupted copy can be run again, and\n"
+      "--all can run every hour. Encrypted backups stay encrypted; no key is needed.\n\n"
+      "--to names the other store, and the flags that begin with --to- are its own.\n"
+      "Credentials of the other store are in variables that begin with QUORATE_TO_, such as\n"
+      "QUORATE_TO_AWS_ACCESS_KEY_ID; those that are not set are the same as for --store.\n\n"
+      "  quoratectl backup copy latest --store s3://backups/prod --to s3://far-away/prod \\\n"
+      "      --to-s3-region eu-west-1\n"
+      "  quoratectl backup copy --all prod/db --store s3://backups --to dir:///mnt/backups";
+  copy.run = [flags](cli::Session& s) { return CopyBackups(s, *flags); };
+  return copy;
+}
+
+}  // namespace quorate::ctl::backup_commands

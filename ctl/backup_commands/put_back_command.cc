@@ -1,0 +1,197 @@
+#include <memory>
+#include <ostream>
+#include <utility>
+
+#include "backup/restore/key_restore.h"
+#include "backup/snapshot/fetch.h"
+#include "ctl/backup_commands/backup_run.h"
+#include "ctl/backup_commands/restore_receipt.h"
+#include "ctl/backup_commands/restore_source.h"
+#include "ctl/backup_commands/second_store.h"
+#include "foundation/base/signature.h"
+#include "foundation/etcdclient/client.h"
+#include "foundation/etcdclient/key_range.h"
+
+namespace quorate::ctl::backup_commands {
+namespace {
+
+using backup::restore::KeyRestoreResult;
+using backup::snapshot::Stage;
+
+struct PutBackFlags {
+  RestoreTargetFlags target{};
+  bool prefix = false;
+  bool range = false;
+  bool base64 = false;
+  bool dry_run = false;
+  std::int64_t planned_at = 0;
+  std::uint64_t names = 50;
+};
+
+// The first word is the backup, and the others are keys.
+Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::string>& words,
+                                                        const PutBackFlags& own) {
+  if (words.size() < 2) {
+    return Error{Code::kInvalidArgument, "which keys? give them after LOCATION"};
+  }
+  if (own.prefix && own.range) {
+    return Error{Code::kInvalidArgument, "--prefix and --range exclude each other"};
+  }
+  std::vector<std::string> keys;
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    const auto key = own.base64 ? FromBase64(words[i]) : std::optional(words[i]);
+    if (!key) return Error{Code::kInvalidArgument, "\"" + words[i] + "\" is not base64"};
+    keys.push_back(*key);
+  }
+  if (own.range && keys.size() % 2 != 0) {
+    return Error{Code::kInvalidArgument, "--range takes pairs of keys: FROM UP-TO ..."};
+  }
+  std::vector<backup::offline::KeySpan> spans;
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    if (own.range) {
+      spans.push_back({keys[i], keys[i + 1].empty() ? etcdclient::kZeroKey : keys[i + 1]});
+      ++i;
+    } else {
+      spans.push_back(
+          {keys[i], own.prefix ? etcdclient::PrefixEnd(keys[i]) : keys[i] + std::string(1, '\0')});
+    }
+    std::string& begin = spans.back().begin;
+    if (begin.empty() && !own.prefix && !own.range) {
+      return Error{Code::kInvalidArgument, "a key is not empty; --prefix \"\" selects all keys"};
+    }
+    if (begin.empty()) begin = etcdclient::kZeroKey;  // as the first key of a request
+  }
+  return spans;
+}
+
+// The snapshot is fetched into a file that goes with this object.
+class ScratchFile {
+ public:
+  ScratchFile(io::Disk& disk, std::string path) : disk_(disk), path_(std::move(path)) {}
+  ~ScratchFile() { static_cast<void>(disk_.Remove(path_).ok()); }
+  ScratchFile(const ScratchFile&) = delete;
+  ScratchFile& operator=(const ScratchFile&) = delete;
+
+  const std::string& path() const { return path_; }
+
+ private:
+  io::Disk& disk_;
+  const std::string path_;
+};
+
+std::string ScratchPath(const cli::Session& session, const BackupFlags& flags) {
+  const std::string temporary = session.doors().environment("TMPDIR").value_or("/tmp");
+  const auto now = session.clock().WallNow().time_since_epoch().count();
+  return io::JoinPath(flags.scratch.empty() ? temporary : flags.scratch,
+                      "quorate-put-back-" + std::to_string(now));
+}
+
+std::string Keys(std::int64_t count) {
+  return std::to_string(count) + (count == 1 ? " key" : " keys");
+}
+
+std::string DescribeResult(const KeyRestoreResult& result, bool dry_run) {
+  std::string text;
+  for (const backup::restore::KeyOutcome& key : result.names)
+    text += backup::restore::ToText(key) + "\n";
+  const std::int64_t all = result.created + result.changed + result.deleted + result.conflicts;
+  const auto named = static_cast<std::int64_t>(result.names.size());
+  if (all > named) text += "... and " + Keys(all - named) + " more\n";
+  const std::string would = dry_run ? " would be" : "";
+  text += Keys(result.created) + would + " created, " + std::to_string(result.changed) +
+          " changed, " + std::to_string(result.deleted) + " deleted";
+  if (result.revision != 0) text += " at revision " + std::to_string(result.revision);
+  text += "\n";
+  if (result.leased != 0) text += Keys(result.leased) + " left to the programs of their leases\n";
+  if (result.conflicts != 0) {
+    text += Keys(result.conflicts) + " left because of changes after revision " +
+            std::to_string(result.planned_at) + "; put them back by a new run\n";
+  }
+  if (dry_run && all != 0) {
+    text += "To do exactly this, leave out --dry-run and add --planned-at=" +
+            std::to_string(result.planned_at) + "\n";
+  }
+  return text;
+}
+
+cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const PutBackFlags& own) {
+  BackupFlags flags = shared;
+  if (flags.words.size() > 1) flags.words.resize(1);
+  BackupRun run(session, flags);
+  backup::restore::KeyRestoreOptions options;
+  auto spans = ReadSpans(shared.words, own);
+  if (!spans.ok()) return run.Failed(spans.error());
+  options.keys = std::move(spans).value();
+  options.planned_at = own.planned_at;
+  options.dry_run = own.dry_run;
+  options.names_max = own.names;
+  const auto found = FindStoreOf(run, session, flags);
+  if (!found.ok()) return run.Failed(found.error());
+  backup::objectstore::ObjectStore& store = *found->store;
+  const auto client = session.Client();
+  if (!client.ok()) return run.Failed(client.error());
+  const auto source = FindSource(run, session, *found, flags, own.target);
+  if (!source.ok()) return run.Failed(source.error());
+  const ScratchFile snapshot(session.disk(), ScratchPath(session, flags));
+  const Status fetched = [&] {
+    cli::ProgressLine progress(session, "Fetching");
+    return backup::snapshot::Fetch(store, source->entry, session.disk(), snapshot.path(),
+                                   Show(progress), run.stage);
+  }();
+  if (!fetched.ok()) return run.Failed(fetched.error());
+  run.stage = Stage::kBackup;
+  const auto past = backup::offline::PastKeys::Read(session.disk(), snapshot.path(), options.keys,
+                                                    source->later.get());
+  if (!past.ok()) return run.Failed(past.error());
+  run.stage = Stage::kCluster;
+  session.Interrupted();  // from here on a signal ends the run between two transactions
+  options.interrupted = session.doors().interrupted;
+  const auto result = backup::restore::RestoreKeys(**client, *past, options);
+  if (!result.ok()) {
+    if (result.error().code == Code::kFailedPrecondition) run.stage = Stage::kArguments;
+    return run.Failed(result.error());
+  }
+  session.out() << DescribeResult(*result, own.dry_run);
+  backup::snapshot::Manifest manifest = source->Restored();
+  if (source->entry.plain) manifest.revision = past->revision();
+  return DoneWithReceipt(run, session, store,
+                         backup::restore::ToReport(source->entry.location, manifest, *result));
+}
+
+}  // namespace
+
+cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags) {
+  auto own = std::make_shared<PutBackFlags>();
+  cli::Command put{.name = "put-back",
+                   .arguments = "<location> <key>...",
+                   .summary = "Gives keys of a running cluster the values of a backup again",
+                   .words = &flags->words};
+  put.flags = FlagsOf(own->target);
+  const std::vector<cli::Flag> more = {
+      {"prefix", &own->prefix, "all keys that begin with one of these"},
+      {"range", &own->range, "pairs: all keys from the first one up to, but not, the second"},
+      {"base64", &own->base64, "the keys are given as base64"},
+      {"dry-run", &own->dry_run, "only say what would be done"},
+      {"planned-at", &own->planned_at,
+       "leave keys as they are that have changed after this revision, which --dry-run tells"},
+      {"names", &own->names, "name at most so many keys (50)"},
+      {"scratch", &flags->scratch, "directory for the snapshot (TMPDIR or /tmp)"},
+  };
+  put.flags.insert(put.flags.end(), more.begin(), more.end());
+  put.details =
+      std::string(kLocation) +
+      "\nKeys that did not exist then are deleted. The cluster serves all the time, and other "
+      "keys\n"
+      "stay as they are. Up to 128 keys and 1 MiB change at once. A run that was interrupted goes\n"
+      "on with the same command and --planned-at.\n"
+      "A key with a lease belongs to a running program: it is put back only while that lease "
+      "lives,\n"
+      "and a key that has got another lease since is left as it is.\n\n"
+      "  quoratectl backup put-back latest /config/ --prefix --dry-run --store s3://backups/prod\n"
+      "  quoratectl backup put-back main /config/ --prefix --time 2026-12-24T02:30:00Z --store "
+      "...";
+  put.run = [flags, own](cli::Session& s) { return PutKeysBack(s, *flags, *own); };
+  return put;
+}
+
+}  // namespace quorate::ctl::backup_commands

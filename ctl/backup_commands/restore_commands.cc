@@ -1,0 +1,164 @@
+#include <memory>
+#include <ostream>
+#include <utility>
+
+#include "backup/restore/restore.h"
+#include "ctl/backup_commands/backup_run.h"
+#include "ctl/backup_commands/restore_receipt.h"
+#include "ctl/backup_commands/restore_source.h"
+#include "ctl/backup_commands/second_store.h"
+#include "ctl/cli/restore_flags.h"
+#include "foundation/base/bytes.h"
+
+namespace quorate::ctl::backup_commands {
+namespace {
+
+using backup::snapshot::Stage;
+
+std::string HowVerified(const Source& source, const backup::restore::VerifyResult& verified) {
+  std::string how = source.entry.plain ? "the snapshot file is whole, up to revision " +
+                                             std::to_string(verified.revision)
+                                       : "SHA-256 matches";
+  if (verified.restored) how += ", restored";
+  if (!verified.same.empty()) how += " with the same " + backup::snapshot::ListOf(verified.same);
+  if (verified.later_hash.has_value()) {
+    how += ", HashKV " + std::to_string(*verified.later_hash) + " at revision " +
+           std::to_string(source.later->last());
+  } else if (verified.hash.has_value()) {
+    how += ", HashKV " + std::to_string(*verified.hash) + " at revision " +
+           std::to_string(source.entry.manifest.revision) + " matches";
+  } else if (verified.restored && !source.entry.plain) {
+    how +=
+        ", HashKV not compared (the cluster was compacted while the backup was made, or runs an "
+        "etcd "
+        "before 3.6)";
+  }
+  return how;
+}
+
+cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
+                       const RestoreTargetFlags& target) {
+  BackupRun run(session, flags);
+  const auto found = FindStoreOf(run, session, flags);
+  if (!found.ok()) return run.Failed(found.error());
+  backup::objectstore::ObjectStore& store = *found->store;
+  const auto source = FindSource(run, session, *found, flags, target);
+  if (!source.ok()) return run.Failed(source.error());
+  const auto newer = NewerDataFields(run, session, store, *source);
+  if (!newer.ok()) return run.Failed(newer.error());
+  const std::string temporary = session.doors().environment("TMPDIR").value_or("/tmp");
+  const auto verified = [&] {
+    cli::ProgressLine progress(session, "Verifying");
+    return backup::restore::Verify(
+        store, source->entry, session.disk(), flags.scratch.empty() ? temporary : flags.scratch,
+        flags.checksum_only, Show(progress), run.stage, source->later.get());
+  }();
+  if (!verified.ok()) return run.Failed(verified.error());
+  backup::snapshot::Manifest manifest = source->Restored();
+  if (source->entry.plain) manifest.revision = verified->revision;
+  session.out() << "Backup " << source->Describe()
+                << " is good: " << HowVerified(*source, *verified) << "\n";
+  std::vector<std::pair<std::string, std::string>> more = {
+      {"verified", verified->hash.has_value() ? "hashkv"
+                   : verified->restored       ? "restore"
+                                              : "checksum"},
+      {"hash", verified->hash.has_value() ? std::to_string(*verified->hash) : ""}};
+  if (verified->content_hash) {
+    more.emplace_back("contentHash", std::to_string(*verified->content_hash));
+  }
+  for (const auto& [what, count] : verified->same) more.emplace_back(what, std::to_string(count));
+  more.insert(more.end(), newer->begin(), newer->end());
+  if (!found->copy.empty()) more.emplace_back("copy", found->copy);
+  return DoneWithReceipt(run, session, store,
+                         backup::snapshot::SuccessReport(source->entry.location, manifest, more));
+}
+
+cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
+                        const RestoreTargetFlags& target) {
+  BackupRun run(session, flags);
+  backup::offline::RestoreOptions options = flags.restore;
+  if (options.data_directory.empty()) options.data_directory = options.name + ".etcd";
+  // A pod that restarts long after the restore must not need the backup or its key any more.
+  const std::string member = io::JoinPath(options.data_directory, "member");
+  const auto exists = io::Exists(session.disk(), member);
+  if (flags.skip_existing && exists.ok() && *exists) {
+    const auto store = run.OpenStore();
+    if (!store.ok()) return run.Failed(store.error());
+    const auto kept = backup::restore::Restore(**store, {}, session.disk(), options,
+                                               /*keep_existing=*/true, {}, run.stage);
+    if (!kept.ok()) return run.Failed(kept.error());
+    session.out() << options.data_directory << " already holds a member: left as it is\n";
+    return run.Done(backup::snapshot::SuccessReport("", {}, {{"skipped", "true"}}));
+  }
+  const auto found = FindStoreOf(run, session, flags);
+  if (!found.ok()) return run.Failed(found.error());
+  backup::objectstore::ObjectStore& store = *found->store;
+  const auto source = FindSource(run, session, *found, flags, target);
+  if (!source.ok()) return run.Failed(source.error());
+  const auto newer = NewerDataFields(run, session, store, *source);
+  if (!newer.ok()) return run.Failed(newer.error());
+  options.later = source->later.get();
+  const auto result = [&] {
+    cli::ProgressLine progress(session, "Restoring");
+    return backup::restore::Restore(store, source->entry, session.disk(), options,
+                                    flags.skip_existing, Show(progress), run.stage);
+  }();
+  if (!result.ok()) return run.Failed(result.error());
+  const std::string& location = source->entry.location;
+  session.out() << "Restored " << source->Describe() << ": " << cli::Describe(result->restored)
+                << "\n";
+  backup::snapshot::Manifest manifest = source->Restored();
+  if (source->entry.plain) manifest.revision = result->restored.revision;
+  std::vector<std::pair<std::string, std::string>> more = {
+      {"newClusterId", ToHex(result->restored.cluster.value)},
+      {"newMemberId", ToHex(result->restored.self.value)}};
+  more.insert(more.end(), newer->begin(), newer->end());
+  if (!found->copy.empty()) more.emplace_back("copy", found->copy);
+  return run.Done(backup::snapshot::SuccessReport(location, manifest, more));
+}
+
+}  // namespace
+
+cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
+  const auto target = std::make_shared<RestoreTargetFlags>();
+  cli::Command verify{.name = "verify",
+                      .arguments = "<location>",
+                      .summary = "Proves that a backup can be restored",
+                      .flags = FlagsOf(*target),
+                      .words = &flags->words};
+  verify.flags.push_back(
+      {"checksum-only", &flags->checksum_only, "compare digests, restore nothing"});
+  verify.flags.push_back(
+      {"scratch", &flags->scratch, "directory to restore into (TMPDIR or /tmp)"});
+  verify.details =
+      std::string(kLocation) +
+      "\nFetches it, compares every digest, restores it into a scratch directory and compares the\n"
+      "HashKV, leases, users, roles and alarms with those of the cluster when the backup was "
+      "made.\n"
+      "With --revision or --time, restores that moment and tells its HashKV.";
+  verify.run = [flags, target](cli::Session& s) { return VerifyBackup(s, *flags, *target); };
+  return verify;
+}
+
+cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
+  const auto target = std::make_shared<RestoreTargetFlags>();
+  cli::Command restore{.name = "restore",
+                       .arguments = "<location>",
+                       .summary = "Makes a new member's data directory of a backup",
+                       .flags = cli::RestoreFlags(flags->restore),
+                       .words = &flags->words};
+  for (cli::Flag& flag : FlagsOf(*target)) restore.flags.push_back(std::move(flag));
+  restore.flags.push_back({"skip-existing", &flags->skip_existing,
+                           "succeed without doing anything when the directory holds a member"});
+  restore.details =
+      std::string(kLocation) +
+      "\nThe new cluster gets ids of its own; give it a new --initial-cluster-token. A damaged\n"
+      "backup is refused and leaves nothing behind; an interrupted restore can be run again.\n"
+      "With --revision or --time, LOCATION may be the folder of a cluster's backups: the newest "
+      "one\n"
+      "before that moment is taken, and the later changes come from the archive.";
+  restore.run = [flags, target](cli::Session& s) { return RestoreBackup(s, *flags, *target); };
+  return restore;
+}
+
+}  // namespace quorate::ctl::backup_commands

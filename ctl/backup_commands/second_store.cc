@@ -1,0 +1,107 @@
+#include "ctl/backup_commands/second_store.h"
+
+#include <algorithm>
+#include <ostream>
+#include <utility>
+
+#include "backup/snapshot/archive_time.h"
+#include "backup/snapshot/copy.h"
+
+namespace quorate::ctl::backup_commands {
+namespace {
+
+using backup::objectstore::ObjectStore;
+using backup::objectstore::StoreFlags;
+using backup::snapshot::Stage;
+
+constexpr char kBetweenWords = '|';
+
+struct NamedStore {
+  StoreFlags store;
+  std::string upload_limit;
+};
+
+Result<NamedStore> ReadVariable(const cli::Session& session) {
+  NamedStore named;
+  const std::string text = session.doors().environment(kSecondStoreVariable).value_or("");
+  if (text.empty()) return named;
+  std::vector<std::string> words;
+  for (std::size_t begin = 0; begin <= text.size();) {
+    const std::size_t end = std::min(text.find(kBetweenWords, begin), text.size());
+    words.push_back(text.substr(begin, end - begin));
+    begin = end + 1;
+  }
+  cli::Command variable{.name = kSecondStoreVariable, .flags = SecondStoreFlags(named.store)};
+  variable.flags.push_back({"to-upload-limit", &named.upload_limit, ""});
+  const auto read = cli::ParseCommandLine(variable, words);
+  if (!read.ok()) return Annotate(read.error(), kSecondStoreVariable);
+  return named;
+}
+
+Result<std::unique_ptr<ObjectStore>> OpenAs(cli::Session& session, const StoreFlags& flags) {
+  if (flags.store.empty()) return std::unique_ptr<ObjectStore>();
+  return backup::objectstore::OpenStore(
+      flags, session.disk(), backup::snapshot::EnvironmentOfCopies(session.doors().environment));
+}
+
+// A store may describe an object that it does not give: one in an archive tier, or one whose KMS
+// key the credentials may not use. So only a read tells.
+Status ReadManifest(ObjectStore& store, const std::string& location) {
+  return store.Read(location + "/" + std::string(backup::snapshot::kManifestName), 0,
+                    [](std::string_view) { return Status(); });
+}
+
+// Whether the second store may take the place of one that cannot be asked.
+bool IsLate(const cli::Session& session) {
+  const auto text = session.doors().environment(kSecondStoreAfterVariable);
+  const auto after = backup::snapshot::ParseArchiveTime(text.value_or(""));
+  return after.ok() && session.clock().WallNow() >= *after;
+}
+
+}  // namespace
+
+std::vector<cli::Flag> SecondStoreFlags(StoreFlags& flags) {
+  std::vector<cli::Flag> named = AllStoreFlags(flags);
+  for (cli::Flag& flag : named) flag.name = flag.name == "store" ? "to" : "to-" + flag.name;
+  return named;
+}
+
+Result<SecondStore> OpenSecondStore(cli::Session& session, const BackupFlags& flags) {
+  NamedStore named{flags.to, flags.to_upload_limit};
+  if (named.store.store.empty()) named = TRY(ReadVariable(session));
+  return SecondStore{TRY(OpenAs(session, named.store)), named.upload_limit};
+}
+
+Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const BackupFlags& flags) {
+  auto first = run.OpenStore();
+  const auto use_first = [&]() -> Result<FoundStore> {
+    return FoundStore{TRY(std::move(first)), "", [&run] { return run.OpenStore(); }};
+  };
+  const auto location = run.Location();
+  const auto named = ReadVariable(session);
+  if (!location.ok() || !named.ok() || named->store.store.empty()) {
+    return use_first();
+  }
+  // Opening fails when credentials are missing, which tells nothing about the backup either.
+  const Status asked = first.ok() ? ReadManifest(**first, *location) : Status(first.error());
+  if (asked.ok()) return use_first();
+  const bool missing = first.ok() && asked.error().code == Code::kNotFound;
+  if (!missing && !IsLate(session)) {
+    run.stage = first.ok() ? Stage::kStore : run.stage;
+    return Error{asked.error().code,
+                 asked.error().message + "; from " +
+                     session.doors().environment(kSecondStoreAfterVariable).value_or("") +
+                     " on, the copy in " + named->store.store + " is used"};
+  }
+  auto second = OpenAs(session, named->store);
+  if (!second.ok() || !ReadManifest(**second, *location).ok()) {
+    return use_first();  // whose own error says more
+  }
+  session.err() << flags.store.store << " does not give backup " << *location << " ("
+                << asked.error().message << "): its copy in " << named->store.store << " is used\n";
+  return FoundStore{
+      std::move(second).value(), named->store.store,
+      [&session, second_flags = named->store] { return OpenAs(session, second_flags); }};
+}
+
+}  // namespace quorate::ctl::backup_commands

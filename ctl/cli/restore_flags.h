@@ -1,0 +1,42 @@
+// RestoreFlags: etcdutl's flags for a restored member, for snapshot restore and backup restore.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "backup/offline/restore.h"
+#include "ctl/cli/command_line.h"
+#include "foundation/base/bytes.h"
+
+namespace quorate::ctl::cli {
+
+inline std::vector<Flag> RestoreFlags(backup::offline::RestoreOptions& options) {
+  return {
+      {"data-dir", &options.data_directory, "where the member is made (NAME.etcd)"},
+      {"wal-dir", &options.wal_directory, "its write-ahead log (DATA/member/wal)"},
+      {"name", &options.name, "human-readable name of the member (default)"},
+      {"initial-cluster", &options.initial_cluster,
+       "all members of the new cluster: name=peerURL,... (default=http://localhost:2380)"},
+      {"initial-cluster-token", &options.initial_cluster_token,
+       "sets the new cluster apart from every other (etcd-cluster)"},
+      {"initial-advertise-peer-urls", &options.initial_advertise_peer_urls,
+       "this member's peer URLs (http://localhost:2380)"},
+      {"bump-revision", &options.bump_revision,
+       "raise the next revision by this, so that caching clients notice"},
+      {"mark-compacted", &options.mark_compacted,
+       "end watches of older revisions; needed with --bump-revision"},
+  };
+}
+
+// "member 8e9e05c52164694d of cluster cdf818194e3a8c32 in DIR, revision 27"
+inline std::string Describe(const backup::offline::Restored& restored) {
+  std::string text = "member " + ToHex(restored.self.value) + " of cluster " +
+                     ToHex(restored.cluster.value) + " in " + restored.data_directory +
+                     ", revision " + std::to_string(restored.revision);
+  if (restored.revision_bumped > 0) {
+    text += " raised to " + std::to_string(restored.revision_bumped);
+  }
+  return text;
+}
+
+}  // namespace quorate::ctl::cli

@@ -1,0 +1,193 @@
+#include <memory>
+#include <ostream>
+#include <utility>
+
+#include "backup/offline/hash_kv.h"
+#include "backup/offline/restore.h"
+#include "backup/offline/snapshot_status.h"
+#include "ctl/cli/progress_line.h"
+#include "ctl/cli/restore_flags.h"
+#include "ctl/cli/session.h"
+#include "ctl/etcd_commands/commands.h"
+#include "ctl/output/print.h"
+#include "ctl/output/text.h"
+#include "foundation/etcdclient/snapshot.h"
+
+namespace quorate::ctl::etcd_commands {
+namespace {
+
+// Writes to path + ".part". The file gets its name only when it is complete and synced.
+Result<etcdclient::SnapshotSummary> SaveTo(cli::Session& session, etcdclient::Client& client,
+                                           const std::string& endpoint, const std::string& path) {
+  const std::string part = path + ".part";
+  auto opened = session.disk().Open(part, io::OpenMode::kTruncate);
+  if (!opened.ok()) {
+    return Error{opened.error().code,
+                 "could not open " + part + " (" + opened.error().message + ")"};
+  }
+  auto file = std::move(opened).value();
+  std::uint64_t done = 0;
+  auto fetched = [&] {
+    cli::ProgressLine progress(session, "Saving snapshot");
+    return etcdclient::FetchSnapshot(
+        client, endpoint, [&](std::string_view chunk, std::uint64_t remaining) -> Status {
+          TRY(file->Append(AsBytes(chunk)));
+          done += chunk.size();
+          progress.Show(done, done + remaining);
+          return {};
+        });
+  }();
+  if (!fetched.ok()) {
+    file.reset();
+    const Status removed = session.disk().Remove(part);
+    return removed.ok() ? std::move(fetched).error()
+                        : Annotate(std::move(fetched).error(), "left behind " + part);
+  }
+  TRY(file->Sync());
+  file.reset();
+  TRY(session.disk().Rename(part, path));
+  TRY(session.disk().SyncDirectory(io::ParentOf(path)));
+  return fetched;
+}
+
+cli::Exit SaveSnapshot(cli::Session& session, const std::vector<std::string>& words) {
+  if (words.size() != 1) {
+    return cli::Exit::BadArguments("snapshot save expects one argument <filename>");
+  }
+  const Status found = session.FindEndpoints();
+  if (!found.ok()) return cli::Exit::SetupFailed(found.error());
+  const auto endpoints = session.Endpoints();
+  if (endpoints.size() != 1) {
+    return cli::Exit::Fail(cli::kExitInterrupted,
+                           "snapshot must be requested to one selected node, not multiple [" +
+                               output::Join(endpoints, " ") + "]");
+  }
+  const auto client = session.Client();
+  if (!client.ok()) return cli::Exit::SetupFailed(client.error());
+  const auto saved = SaveTo(session, **client, endpoints[0], words[0]);
+  if (!saved.ok()) return cli::Exit::Fail(cli::kExitInterrupted, saved.error().message);
+  session.out() << "Snapshot saved at " << words[0] << "\n";
+  if (!saved->version.empty()) session.out() << "Server version " << saved->version << "\n";
+  return cli::Exit::Ok();
+}
+
+cli::Exit StatusOf(cli::Session& session, const std::vector<std::string>& words) {
+  if (words.size() != 1)
+    return cli::Exit::BadArguments("snapshot status requires exactly one argument");
+  const Status settled = session.Settle();
+  if (!settled.ok()) return cli::Exit::SetupFailed(settled.error());
+  const auto status = backup::offline::ReadSnapshotStatus(session.disk(), words[0]);
+  if (!status.ok()) return cli::Exit::Failed(status.error());
+  return session.Show(output::PrintSnapshotStatus(
+      session.style(),
+      {status->hash, status->revision, status->keys, status->size, status->version}));
+}
+
+cli::Exit HashFile(cli::Session& session, const std::vector<std::string>& words,
+                   std::int64_t revision) {
+  if (words.size() != 1) {
+    return cli::Exit::Fail(cli::kExitError,
+                           "accepts 1 arg(s), received " + std::to_string(words.size()));
+  }
+  const Status settled = session.Settle();
+  if (!settled.ok()) return cli::Exit::SetupFailed(settled.error());
+  const auto hash = backup::offline::HashKvOfFile(session.disk(), words[0], Revision{revision});
+  if (!hash.ok()) {
+    // etcdutl prints the store's own words, because no server stands in between.
+    constexpr std::string_view kServer = "etcdserver: ";
+    std::string text = hash.error().message;
+    if (text.starts_with(kServer)) text.erase(0, kServer.size());
+    return cli::Exit::Fail(cli::kExitError, std::move(text));
+  }
+  return session.Show(
+      output::PrintFileHash(session.style(), {hash->hash, hash->revision, hash->compact_revision}));
+}
+
+cli::Exit RestoreMember(cli::Session& session, const std::vector<std::string>& words,
+                        const backup::offline::RestoreOptions& options) {
+  if (words.size() != 1) {
+    return cli::Exit::BadArguments("snapshot restore requires exactly one argument");
+  }
+  const auto restored = backup::offline::RestoreSnapshot(session.disk(), words[0], options);
+  if (!restored.ok()) {
+    // etcdutl finds only this mistake before it reads any file.
+    const bool flags = (options.bump_revision > 0) != options.mark_compacted;
+    return cli::Exit::Fail(flags ? cli::kExitBadArguments : cli::kExitError,
+                           restored.error().message);
+  }
+  session.err() << "Restored " << words[0] << ": " << cli::Describe(*restored) << "\n";
+  return cli::Exit::Ok();
+}
+
+cli::Command StatusCommand(const std::shared_ptr<std::vector<std::string>>& words) {
+  cli::Command status{.name = "status",
+                      .arguments = "<filename>",
+                      .summary = "Gets backend snapshot status of a given file",
+                      .words = words.get()};
+  status.details =
+      "The file is a saved snapshot, or a stopped member's db file.\n"
+      "Simple output: hash, revision, total keys, total size, storage version.";
+  status.run = [words](cli::Session& s) { return StatusOf(s, *words); };
+  return status;
+}
+
+cli::Command RestoreCommand(const std::shared_ptr<std::vector<std::string>>& words) {
+  struct Flags {
+    backup::offline::RestoreOptions options{};
+    std::uint64_t memory_map_size = 0;
+  };
+  auto flags = std::make_shared<Flags>();
+  cli::Command restore{.name = "restore",
+                       .arguments = "<filename>",
+                       .summary = "Restores an etcd member snapshot to an etcd directory",
+                       .words = words.get()};
+  restore.flags = cli::RestoreFlags(flags->options);
+  restore.flags.push_back({"skip-hash-check", &flags->options.skip_hash_check,
+                           "the file has no digest: it was copied from a data directory"});
+  restore.flags.push_back(
+      {"initial-memory-map-size", &flags->memory_map_size, "accepted; nothing is mapped here"});
+  restore.details =
+      "Every member of the new cluster is restored from the same file with the same\n"
+      "--initial-cluster and token, each under its own --name.";
+  restore.run = [words, flags](cli::Session& s) {
+    return RestoreMember(s, *words, flags->options);
+  };
+  return restore;
+}
+
+}  // namespace
+
+cli::Command SnapshotCommands() {
+  auto words = std::make_shared<std::vector<std::string>>();
+  cli::Command save{.name = "save",
+                    .arguments = "<filename>",
+                    .summary = "Stores an etcd node backend snapshot to a given file",
+                    .words = words.get()};
+  save.details =
+      "The file is written whole or not at all. Exactly one endpoint:\n\n"
+      "  snapshot save --endpoints=127.0.0.1:2379 backup.db";
+  save.run = [words](cli::Session& s) { return SaveSnapshot(s, *words); };
+  return {.name = "snapshot",
+          .summary = "Snapshots of one member's store",
+          .commands = {save, StatusCommand(words), RestoreCommand(words)}};
+}
+
+cli::Command HashKvCommand() {
+  struct Flags {
+    std::vector<std::string> words{};
+    std::int64_t revision = 0;
+  };
+  auto flags = std::make_shared<Flags>();
+  cli::Command hash{.name = "hashkv",
+                    .arguments = "<filename>",
+                    .summary = "Prints the KV history hash of a given file",
+                    .words = &flags->words};
+  hash.flags = {{"rev", &flags->revision, "hash up to this revision; 0: the latest"}};
+  hash.details =
+      "The file is a saved snapshot, or a stopped member's db file. A member with the same\n"
+      "history prints the same hash for \"endpoint hashkv\" at that revision.";
+  hash.run = [flags](cli::Session& s) { return HashFile(s, flags->words, flags->revision); };
+  return hash;
+}
+
+}  // namespace quorate::ctl::etcd_commands

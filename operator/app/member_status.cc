@@ -1,0 +1,248 @@
+#include "operator/app/member_status.h"
+
+#include <algorithm>
+#include <chrono>
+#include <future>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/json_text.h"
+#include "foundation/net/endpoint.h"
+#include "operator/api/names.h"
+#include "operator/app/etcd_metrics.h"
+#include "operator/cluster/plan/space.h"
+#include "operator/cluster/plan/view.h"
+#include "operator/kube/object.h"
+
+namespace quorate::op::app {
+namespace {
+
+constexpr std::chrono::milliseconds kPatience{1000};
+constexpr std::size_t kAnswerBytesMax = 1 << 20;
+constexpr int kLooksToSkip = 30;
+constexpr int kLooksBetweenDisks = 6;
+
+// One entry of the status' field `tls` (docs/reference/status-endpoint.md).
+std::vector<std::string> ReadAuthorities(const nlohmann::json& use) {
+  std::vector<std::string> trusted;
+  const auto* authorities = kube::Find(use, "/authorities");
+  if (authorities == nullptr || !authorities->is_array()) return trusted;
+  for (const auto& one : *authorities) {
+    if (one.is_string()) trusted.push_back(one.get<std::string>());
+  }
+  std::ranges::sort(trusted);
+  trusted.erase(std::unique(trusted.begin(), trusted.end()), trusted.end());
+  return trusted;
+}
+
+// The status' field `tls`. A server reads its files anew for each use, so all of them have to
+// agree.
+pki::LoadedCertificates ReadCertificates(const nlohmann::json& uses) {
+  pki::LoadedCertificates files;
+  bool agree = true;
+  for (const auto& use : uses) {
+    const std::string name = kube::Text(use, "/use");
+    const std::string fingerprint = kube::Text(use, "/certificate");
+    if (name == "peers") files.peer = fingerprint;
+    if (name == "clients") files.server = fingerprint;
+    std::vector<std::string> trusted = ReadAuthorities(use);
+    agree = agree && (files.authorities.empty() || files.authorities == trusted);
+    files.authorities = std::move(trusted);
+  }
+  if (!agree) files.authorities.clear();
+  return files;
+}
+
+std::vector<pki::Caller> ReadCallers(const nlohmann::json& clients) {
+  std::vector<pki::Caller> callers;
+  for (const auto& client : clients) {
+    callers.push_back(
+        {.address = kube::Text(client, "/address"),
+         .encrypted = kube::Flag(client, "/encrypted"),
+         .last = api::Time(std::chrono::seconds(kube::Number(client, "/lastUnixSeconds")))});
+  }
+  return callers;
+}
+
+plan::ServerFacts FactsIn(const nlohmann::json& json) {
+  const auto number = [&](const char* pointer) {
+    return static_cast<std::uint64_t>(kube::Number(json, pointer));
+  };
+  const auto id = [&](const char* pointer) {
+    return ParseHex(kube::Text(json, pointer)).value_or(0);
+  };
+  plan::ServerFacts facts;
+  facts.id = MemberId{id("/memberID")};
+  facts.cluster_id = ClusterId{id("/clusterID")};
+  facts.leader = MemberId{id("/leader")};
+  facts.term = Term{number("/term")};
+  facts.applied = LogIndex{number("/appliedIndex")};
+  facts.log_term = Term{number("/durableTerm")};
+  // An older server tells no term, and without it logs cannot be compared.
+  if (facts.log_term.value != 0) facts.log_index = LogIndex{number("/durableIndex")};
+  facts.learner = kube::Flag(json, "/learner");
+  facts.read_only = kube::Flag(json, "/readOnly");
+  facts.version = kube::Text(json, "/quorateVersion");
+  facts.revision = kube::Number(json, "/revision");
+  return facts;
+}
+
+MemberReport AnswerIn(const Result<http::HttpResponse>& response) {
+  MemberReport answer;
+  if (!response.ok() || response->status != 200) return answer;
+  const auto json = ParseJson(response->body);
+  if (!json.is_object()) return answer;
+  answer.server = FactsIn(json);
+  answer.version = answer.server.version;
+  const auto bytes = [&](const char* name) -> std::optional<std::int64_t> {
+    const auto found = json.find(name);
+    if (found == json.end() || !found->is_number_integer()) return std::nullopt;
+    return found->get<std::int64_t>();
+  };
+  answer.disk_free_bytes = bytes("diskFreeBytes");
+  answer.disk_total_bytes = bytes("diskTotalBytes");
+  const auto uses = json.find("tls");
+  if (uses != json.end() && uses->is_array()) answer.certificates = ReadCertificates(*uses);
+  const auto clients = json.find("clients");
+  if (clients != json.end() && clients->is_array()) answer.callers = ReadCallers(*clients);
+  answer.server.serves_both = answer.callers.has_value();
+  return answer;
+}
+
+// etcd itself has no such page.
+bool RunsEtcd(const plan::Slot& slot) {
+  return slot.pod->server == api::ServerKind::kEtcd;
+}
+
+bool KnowsNoLeader(const plan::ServerFacts& server) {
+  return server.leader.value == 0;
+}
+
+void AskForMetrics(http::HttpClient& client, const net::Endpoint& endpoint,
+                   const std::shared_ptr<std::promise<MemberReport>>& promise) {
+  http::HttpRequest request;
+  request.target = "/metrics";
+  client.Fetch(endpoint, std::move(request), kPatience, kAnswerBytesMax,
+               [promise](const Result<http::HttpResponse>& answer) {
+                 const bool told = answer.ok() && answer->status == 200;
+                 promise->set_value(told ? ReadEtcdMetrics(answer->body) : MemberReport());
+               });
+}
+
+bool LacksSpace(const plan::ServerFacts& server) {
+  return plan::HasAlarm(server, "NOSPACE");
+}
+
+}  // namespace
+
+// Members of a formed cluster without quorum whose port for clients is closed.
+void MemberStatusCache::FillSilent(plan::Observed& observed) const {
+  if (!ask_ || observed.members || observed.annotated_cluster_id.empty()) return;
+  std::vector<plan::Slot*> silent;
+  std::vector<std::string> urls;
+  for (plan::Slot& slot : observed.slots) {
+    if (slot.server || !slot.pod || slot.pod->endpoint.empty()) continue;
+    silent.push_back(&slot);
+    urls.push_back(slot.pod->endpoint);
+  }
+  if (urls.empty()) return;
+  const std::vector<MemberReport> answers = ask_(urls);
+  for (std::size_t i = 0; i < silent.size(); ++i) {
+    if (answers[i].version.empty()) continue;
+    plan::ServerFacts& server = silent[i]->server.emplace(answers[i].server);
+    // Its guard let it start only with the data of this cluster.
+    if (RunsEtcd(*silent[i])) {
+      server.cluster_id = plan::ParseClusterId(observed.annotated_cluster_id);
+    }
+  }
+}
+
+void MemberStatusCache::Fill(const std::string& cluster_uid, plan::Observed& observed, bool disks) {
+  FillSilent(observed);
+  Answers before;
+  {
+    MutexLock lock(mutex_);
+    before = std::exchange(clusters_[cluster_uid], {});
+  }
+  Answers now;                                      // only of containers that still exist
+  std::vector<std::pair<std::string, bool>> asked;  // containers, and whether they know no leader
+  std::vector<std::string> urls;
+  std::vector<std::pair<plan::ServerFacts*, std::string>> servers;
+  for (plan::Slot& slot : observed.slots) {
+    if (!ask_ || !slot.server || !slot.pod || RunsEtcd(slot)) continue;
+    if (slot.server->log_index.value != 0) continue;  // FillSilent has just asked it
+    const std::string container = slot.pod->uid + "/" + std::to_string(slot.pod->restarts);
+    Answer& answer = now[container] = before[container];
+    servers.emplace_back(&*slot.server, container);
+    const bool disk_due = disks && --answer.looks_to_disk < 0;
+    if (disk_due) answer.looks_to_disk = kLooksBetweenDisks;
+    const bool known = !answer.told.version.empty() && !disk_due && !LacksSpace(*slot.server) &&
+                       !KnowsNoLeader(*slot.server);
+    if (known || --answer.looks_to_skip > 0) continue;
+    asked.emplace_back(container, KnowsNoLeader(*slot.server));
+    urls.push_back(slot.pod->endpoint);
+  }
+  if (!urls.empty()) {
+    const std::vector<MemberReport> answers = ask_(urls);
+    for (std::size_t i = 0; i < asked.size(); ++i) {
+      const auto& [container, leaderless] = asked[i];
+      Answer& answer = now[container];
+      const bool silent = answers[i].version.empty();
+      answer.looks_to_skip = silent && !leaderless ? kLooksToSkip : 0;
+      answer.told.disk_free_bytes = answers[i].disk_free_bytes;
+      answer.told.disk_total_bytes = answers[i].disk_total_bytes;
+      answer.told.server = answers[i].server;
+      if (!silent) answer.told.version = answers[i].version;
+    }
+  }
+  for (const auto& [server, container] : servers) {
+    const MemberReport& told = now[container].told;
+    server->version = told.version;
+    server->serves_both = told.server.serves_both;
+    server->read_only = told.server.read_only;
+    if (disks || LacksSpace(*server)) {
+      server->disk_free_bytes = told.disk_free_bytes;
+      server->disk_total_bytes = told.disk_total_bytes;
+    }
+    if (!KnowsNoLeader(*server)) continue;
+    server->log_term = told.server.log_term;
+    server->log_index = told.server.log_index;
+  }
+  MutexLock lock(mutex_);
+  if (now.empty()) {
+    clusters_.erase(cluster_uid);
+  } else {
+    clusters_[cluster_uid] = std::move(now);
+  }
+}
+
+FetchMemberStatuses MakeMemberStatusClient(http::HttpClient& client) {
+  return [&client](const std::vector<std::string>& client_urls) {
+    std::vector<std::future<MemberReport>> answers;
+    for (const std::string& url : client_urls) {
+      const auto promise = std::make_shared<std::promise<MemberReport>>();
+      answers.push_back(promise->get_future());
+      auto endpoint = net::ParseUrl(url);
+      if (!endpoint.ok()) {
+        promise->set_value({});
+        continue;
+      }
+      endpoint->port = api::kMetricsPort;
+      endpoint->tls = false;  // probes have no certificate
+      http::HttpRequest request;
+      request.target = "/quorate/status";
+      client.Fetch(*endpoint, std::move(request), kPatience, kAnswerBytesMax,
+                   [promise, &client, endpoint = *endpoint](const auto& answer) {
+                     const bool is_etcd = answer.ok() && answer->status == 404;
+                     if (is_etcd) return AskForMetrics(client, endpoint, promise);
+                     promise->set_value(AnswerIn(answer));
+                   });
+    }
+    std::vector<MemberReport> told;
+    for (std::future<MemberReport>& answer : answers) told.push_back(answer.get());
+    return told;
+  };
+}
+
+}  // namespace quorate::op::app

@@ -1,0 +1,102 @@
+#include "operator/cluster/act/admission.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <map>
+#include <string_view>
+#include <utility>
+
+#include "operator/cluster/act/member_pod.h"
+#include "operator/kube/resource.h"
+
+namespace quorate::op::act {
+namespace {
+
+using kube::Json;
+namespace resources = kube::resources;
+
+using Amounts = std::map<std::string, double>;
+
+// The number that "250m", "1Gi" or "3" stands for; 0 if the text is no amount.
+double AmountOf(const std::string& text) {
+  static const std::map<std::string, double> kUnits = {
+      {"", 1},        {"n", 1e-9},    {"u", 1e-6},    {"m", 1e-3},   {"k", 1e3},     {"M", 1e6},
+      {"G", 1e9},     {"T", 1e12},    {"P", 1e15},    {"E", 1e18},   {"Ki", 0x1p10}, {"Mi", 0x1p20},
+      {"Gi", 0x1p30}, {"Ti", 0x1p40}, {"Pi", 0x1p50}, {"Ei", 0x1p60}};
+  char* end = nullptr;
+  const double number = std::strtod(text.c_str(), &end);
+  const auto unit = kUnits.find(end);
+  return unit == kUnits.end() ? 0 : number * unit->second;
+}
+
+// The list "limits.cpu=2,pods=3" after `title` in the text of a quota; empty if there is none.
+Amounts ListBehind(std::string_view text, std::string_view title) {
+  Amounts amounts;
+  const std::size_t at = text.find(title);
+  if (at == std::string_view::npos) return amounts;
+  text.remove_prefix(at + title.size());
+  text = text.substr(0, text.find(", "));
+  while (!text.empty()) {
+    const std::string_view one = text.substr(0, text.find(','));
+    text.remove_prefix(std::min(one.size() + 1, text.size()));
+    const std::size_t equals = one.find('=');
+    if (equals == std::string_view::npos) return {};
+    amounts[std::string(one.substr(0, equals))] = AmountOf(std::string(one.substr(equals + 1)));
+  }
+  return amounts;
+}
+
+double SumOf(const Json& pod, const char* list, const std::string& field, const std::string& name) {
+  const Json* containers = kube::Find(pod, std::string("/spec/") + list);
+  if (containers == nullptr || !containers->is_array()) return 0;
+  double sum = 0;
+  for (const Json& container : *containers) {
+    const auto amounts = kube::TextMap(container, "/resources/" + field);
+    if (const auto amount = amounts.find(name); amount != amounts.end()) {
+      sum += AmountOf(amount->second);
+    }
+  }
+  return sum;
+}
+
+// How much of this resource a quota counts for the pod.
+double UsageOf(const Json& pod, const std::string& resource) {
+  if (resource == "pods" || resource == "count/pods") return 1;
+  const std::size_t dot = resource.find('.');  // "limits.cpu", "requests.memory", or "cpu"
+  const std::string kind = resource.substr(0, dot);
+  const bool named = dot != std::string::npos && (kind == "requests" || kind == "limits");
+  const std::string field = named ? kind : "requests";
+  const std::string name = named ? resource.substr(dot + 1) : resource;
+  return std::max(SumOf(pod, "containers", field, name), SumOf(pod, "initContainers", field, name));
+}
+
+}  // namespace
+
+bool FitsInQuotaWithout(const Json& present, const std::string& refusal) {
+  if (refusal.find("exceeded quota: ") == std::string::npos) return false;
+  const Amounts requested = ListBehind(refusal, ", requested: ");
+  const Amounts used = ListBehind(refusal, ", used: ");
+  const Amounts limited = ListBehind(refusal, ", limited: ");
+  if (requested.empty()) return false;
+  return std::ranges::all_of(requested, [&](const auto& entry) {
+    const auto& [name, amount] = entry;
+    if (!used.contains(name) || !limited.contains(name)) return false;
+    const double after = used.at(name) - UsageOf(present, name) + amount;
+    return after <= limited.at(name) * (1 + 1e-9);
+  });
+}
+
+Status DryRunNextPod(const Context& context, const plan::CreatePod& successor,
+                     const std::string& present_uid) {
+  const Json pod = MakeMemberPod(context, successor, std::nullopt);
+  const auto asked = context.kube.Create(resources::kPods, pod, {.dry_run = true});
+  if (asked.ok() || kube::IsAlreadyExists(asked.error())) return {};
+  const auto present = context.kube.Get(resources::kPods, context.Ref(successor.slot));
+  if (!present.ok()) return kube::IsNotFound(present.error()) ? Status() : present.error();
+  if (kube::Uid(*present) != present_uid)
+    return OutOfDate("pod " + successor.slot + " is another one");
+  if (FitsInQuotaWithout(*present, asked.error().message)) return {};
+  return asked.error();
+}
+
+}  // namespace quorate::op::act

@@ -1,0 +1,74 @@
+#include "operator/api/cluster_identity.h"
+#include "operator/api/names.h"
+#include "operator/api/written_fields.h"
+#include "operator/cluster/act/steps.h"
+#include "operator/kube/adopt.h"
+#include "operator/kube/find_object.h"
+#include "operator/kube/resource.h"
+
+namespace quorate::op::act {
+namespace {
+
+using kube::Json;
+namespace resources = kube::resources;
+
+const kube::Resource& ResourceOf(plan::ObjectKind kind) {
+  switch (kind) {
+    case plan::ObjectKind::kMember:
+      return resources::kEtcdMembers;
+    case plan::ObjectKind::kPod:
+      return resources::kPods;
+    case plan::ObjectKind::kService:
+      return resources::kServices;
+    case plan::ObjectKind::kDisruptionBudget:
+      break;
+  }
+  return resources::kPodDisruptionBudgets;
+}
+
+}  // namespace
+
+// A copy loses all records of its original. A re-created cluster loses only the approvals that
+// name one of its earlier UIDs.
+Status Do(const Context& context, const plan::RecordIdentity& step) {
+  const api::EtcdCluster cluster = TRY(context.LiveCluster());
+  const api::IdentityState state = api::IdentityStateOf(cluster);
+  if (state == api::IdentityState::kCurrent) return {};
+  Json annotations = Json::object();
+  for (const auto& [key, value] : cluster.meta.annotations) {
+    const bool stale = state == api::IdentityState::kCopied ||
+                       (value != cluster.meta.uid && api::HadUid(cluster, value));
+    if (stale && key.starts_with(api::kAnnotationPrefix)) annotations[key] = nullptr;
+  }
+  std::string overridden;
+  for (const std::string& path : api::OverriddenFields(cluster)) {
+    overridden += (overridden.empty() ? "" : ",") + path;
+  }
+  if (!overridden.empty() && state == api::IdentityState::kUnrecorded) {
+    annotations[std::string(api::kAnnotationFleetOverrides)] = overridden;
+  }
+  context.cert_store.Forget(
+      cluster.meta.uid);  // it may have taken the cluster's Secrets for foreign
+  annotations[std::string(api::kAnnotationIdentity)] =
+      api::MakeIdentityRecord(cluster, step.identity);
+  return context.Merge(
+      resources::kEtcdClusters, cluster.meta.name,
+      {{"metadata",
+        {{"annotations", annotations}, {"resourceVersion", cluster.meta.resource_version}}}});
+}
+
+// The garbage collector deletes objects whose owner does not exist, so the owner is read first.
+Status Do(const Context& context, const plan::AdoptObjects& step) {
+  TRY(context.LiveCluster());
+  for (const plan::ObjectName& name : step.objects) {
+    const kube::Resource& resource = ResourceOf(name.kind);
+    const auto object = TRY(kube::FindObject(context.kube, resource, context.Ref(name.name)));
+    if (!object || kube::Label(*object, api::kLabelClusterUid) != context.desired.identity()) {
+      continue;
+    }
+    TRY(kube::Adopt(context.kube, resource, *object, context.Owner()));
+  }
+  return {};
+}
+
+}  // namespace quorate::op::act

@@ -1,0 +1,25 @@
+// MakeMemberPod: makes the complete pod of one member.
+//
+// The pod meets Pod Security's "restricted" profile: not root, no capabilities, read-only root file
+// system. The liveness probe only asks whether the process serves, the readiness probe whether it
+// answers linearizable reads. The startup probe allows for a long replay of the log. Host name and
+// subdomain give the pod the stable name that its peers know.
+//
+// Thread: pure function.
+#pragma once
+
+#include <optional>
+
+#include "operator/api/etcd_backup_store.h"
+#include "operator/cluster/act/context.h"
+#include "operator/cluster/plan/step.h"
+
+namespace quorate::op::act {
+
+// `store` is the one of observed.restore; it is set only for a pod that restores a backup. `second`
+// is the store with a copy of that backup, if there is one.
+kube::Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
+                         const std::optional<api::EtcdBackupStore>& store,
+                         const std::optional<api::EtcdBackupStore>& second = {});
+
+}  // namespace quorate::op::act

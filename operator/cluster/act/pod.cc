@@ -1,0 +1,170 @@
+#include "foundation/base/bytes.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/cluster/act/admission.h"
+#include "operator/cluster/act/member_pod.h"
+#include "operator/cluster/act/second_store.h"
+#include "operator/cluster/act/steps.h"
+#include "operator/cluster/plan/member_spec.h"
+#include "operator/kube/find_object.h"
+#include "operator/kube/resource.h"
+#include "operator/model/former_members.h"
+#include "operator/model/restore_record.h"
+#include "operator/model/served_spec.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::act {
+namespace {
+
+using kube::Json;
+namespace resources = kube::resources;
+
+// A pod that may form a cluster is created only if no record says that the cluster was formed, and
+// never if it is to join another one.
+Status MayForm(const Context& context) {
+  const api::EtcdCluster cluster = TRY(context.LiveCluster());
+  if (!model::RecordedClusterId(cluster).empty())
+    return OutOfDate("the cluster was formed already");
+  // A return to an earlier state begins with a backup, however the cluster began.
+  const bool returns = !model::IncarnationOf(cluster).restore.empty();
+  const auto& bootstrap = cluster.spec.bootstrap;
+  const bool joins = bootstrap && bootstrap->migrate_from && !returns;
+  return joins ? Status(OutOfDate("the cluster joins another one")) : Status();
+}
+
+// A member of a cluster that gave way to an earlier state must not run again, and neither must one
+// that was left behind when a lost quorum was recovered.
+Status BelongsToThePresent(const Context& context, const plan::CreatePod& step) {
+  const api::EtcdCluster cluster = TRY(context.LiveCluster());
+  const std::string id = ToHex(step.cluster_id.value);
+  if (model::IsPast(model::IncarnationOf(cluster), id)) {
+    return OutOfDate("cluster " + id + " gave way to an earlier state");
+  }
+  const model::FormerMembers former = model::FormerMembersOf(cluster);
+  if (former.volumes.empty()) return {};
+  const std::string name = api::VolumeName(step.slot);
+  const auto claim = context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(name));
+  if (!claim.ok()) return kube::IsNotFound(claim.error()) ? Status() : claim.error();
+  if (!former.Has(kube::Uid(*claim))) return {};
+  return OutOfDate("the cluster has left volume claim " + name + " behind");
+}
+
+// Refuses if the member's claim is being deleted: Kubernetes deletes it with the last scheduled pod
+// that uses it.
+Status KeepsItsData(const Context& context, const std::string& member) {
+  const auto claim =
+      context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(api::VolumeName(member)));
+  if (!claim.ok()) return kube::IsNotFound(claim.error()) ? Status() : claim.error();
+  const bool holds_data = !kube::Annotation(*claim, api::kAnnotationMemberId).empty();
+  if (!kube::IsDeleting(*claim) || !holds_data) return {};
+  const auto slot = TRY(context.LiveSlot(member));
+  if (!slot || slot->spec.leave) return {};
+  const auto cluster = TRY(context.LiveCluster());
+  if (cluster.meta.deleted) return {};
+  return OutOfDate("the volume claim of " + member +
+                   " is being deleted: its data would go with its pod");
+}
+
+// Revisions that were lost are given again from now on. Backups must know that before any is made.
+Status RecordRecovery(const Context& context) {
+  const auto now = std::chrono::floor<std::chrono::seconds>(context.clock.WallNow());
+  const api::EtcdCluster cluster = TRY(context.LiveCluster());
+  Json annotations = {{std::string(api::kAnnotationRecovered), api::FormatTime(now)}};
+  for (const auto& [key, value] : model::BranchForRecovery(cluster, now)) annotations[key] = *value;
+  return context.Merge(
+      resources::kEtcdClusters, context.desired.name(),
+      {{"metadata",
+        {{"annotations", annotations}, {"resourceVersion", cluster.meta.resource_version}}}});
+}
+
+// The store with a copy of the backup that is restored; nullopt: there is none. Whatever is wrong
+// with it, the first store is enough.
+std::optional<api::EtcdBackupStore> FindSecondStore(const Context& context,
+                                                    const api::EtcdBackupStore& first) {
+  const std::string& name = context.observed.restore.copy_store;
+  if (name.empty()) return std::nullopt;
+  const auto object = context.kube.Get(resources::kEtcdBackupStores, context.Ref(name));
+  if (!object.ok()) return std::nullopt;
+  auto second = api::FromJson<api::EtcdBackupStore>(*object);
+  if (!second.ok()) return std::nullopt;
+  const auto obstacle = FindObstacle(first, *second, context.kube);
+  if (!obstacle.ok() || !obstacle->empty()) return std::nullopt;
+  return std::move(second).value();
+}
+
+// Writes onto the EtcdMember which spec this pod and all later ones are made from.
+Status RecordPodSpec(const Context& context, const api::EtcdMember& slot,
+                     const plan::CreatePod& step) {
+  std::string parts = plan::PodPartsFor(context.desired, context.observed, step);
+  if (parts.empty()) parts = model::WritePodParts(context.desired.spec());
+  const std::string key(plan::kAnnotationPodSpec);
+  const auto recorded = slot.meta.annotations.find(key);
+  if (recorded != slot.meta.annotations.end() && recorded->second == parts) return {};
+  return context.MergeOnce(resources::kEtcdMembers, slot.meta.name, slot.meta.uid,
+                           {{"metadata", {{"annotations", {{key, parts}}}}}});
+}
+
+// A step that comes late must not change the spec of a member whose pod is another one by now.
+Status RecordUpdate(const Context& context, const plan::DeletePod& step) {
+  const auto pod = TRY(kube::FindObject(context.kube, resources::kPods, context.Ref(step.pod)));
+  const auto slot = TRY(context.LiveSlot(step.pod));
+  if (!slot || !pod || kube::Uid(*pod) != step.uid) return {};
+  return RecordPodSpec(context, *slot, *step.successor);
+}
+
+// A member whose own spec Kubernetes no longer admits would stay down, although the user has
+// corrected the spec.
+plan::CreatePod ChooseSource(const Context& context, plan::CreatePod step) {
+  const auto is_admitted = [&](const plan::CreatePod& pod) {
+    const auto made = context.kube.Create(
+        resources::kPods, MakeMemberPod(context, pod, std::nullopt), {.dry_run = true});
+    if (made.ok()) return true;
+    const kube::Reason reason = kube::ReasonOf(made.error());
+    return reason != kube::Reason::kInvalid && reason != kube::Reason::kForbidden;
+  };
+  if (step.source != plan::PodSource::kRecordedOrCurrent || is_admitted(step)) return step;
+  plan::CreatePod updated = step;
+  updated.source = plan::PodSource::kCurrent;
+  return is_admitted(updated) ? updated : step;
+}
+
+}  // namespace
+
+Status Do(const Context& context, const plan::CreatePod& step) {
+  const auto slot = TRY(context.LiveSlot(step.slot));
+  if (!slot) return OutOfDate("member " + step.slot + " is not to be");
+  const bool forms = step.start == plan::Start::kNew || step.start == plan::Start::kRestore;
+  TRY(forms ? MayForm(context) : BelongsToThePresent(context, step));
+  std::optional<api::EtcdBackupStore> store;
+  std::optional<api::EtcdBackupStore> second;
+  if (step.start == plan::Start::kRestore) {
+    const auto object = TRY(context.kube.Get(resources::kEtcdBackupStores,
+                                             context.Ref(context.observed.restore.store_name)));
+    store = TRY(api::FromJson<api::EtcdBackupStore>(object));
+    second = FindSecondStore(context, *store);
+  }
+  if (step.start == plan::Start::kRecover) TRY(RecordRecovery(context));
+  // The pod waits for the Secrets that it mounts, so the next pass looks whether they are there.
+  context.cert_store.Forget(context.desired.uid());
+  const plan::CreatePod chosen = ChooseSource(context, step);
+  TRY(RecordPodSpec(context, *slot, chosen));
+  return context.CreateOnce(resources::kPods, MakeMemberPod(context, chosen, store, second));
+}
+
+// Reads the claim again: if it is being deleted, the member's data would end with its pod. The next
+// pod is tried in a dry run before the present one goes.
+Status Do(const Context& context, const plan::DeletePod& step) {
+  TRY(KeepsItsData(context, step.pod));
+  if (step.successor) TRY(DryRunNextPod(context, *step.successor, step.uid));
+  const bool updates = step.successor && step.successor->source == plan::PodSource::kCurrent;
+  if (updates) TRY(RecordUpdate(context, step));
+  return context.DeleteOnce(resources::kPods, step.pod, step.uid);
+}
+
+Status Do(const Context& context, const plan::LabelPod& step) {
+  return context.MergeOnce(
+      resources::kPods, step.pod, step.uid,
+      {{"metadata", {{"labels", {{std::string(api::kLabelRole), step.role}}}}}});
+}
+
+}  // namespace quorate::op::act

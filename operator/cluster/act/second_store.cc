@@ -1,0 +1,149 @@
+#include "operator/cluster/act/second_store.h"
+
+#include <algorithm>
+#include <string_view>
+#include <utility>
+
+#include "operator/cluster/act/store_access.h"
+#include "operator/kube/find_object.h"
+#include "operator/kube/resource.h"
+
+namespace quorate::op::act {
+namespace {
+
+using kube::Json;
+
+constexpr const char* kBelow = "/to";
+constexpr std::string_view kFirstStore = "--store=";
+constexpr std::string_view kUploadLimit = "--upload-limit=";
+constexpr std::string_view kCompression = "--compression-level=";  // a copy stays compressed
+
+// Moves the paths in a text that are those of mounted files.
+std::string Moved(std::string text, const std::vector<std::string>& paths) {
+  for (const std::string& path : paths) {
+    const std::size_t at = text.find(path);
+    if (at != std::string::npos) return text.insert(at, kBelow);
+  }
+  return text;
+}
+
+std::vector<std::string> SecondArguments(const api::BackupStoreSpec& store,
+                                         const std::vector<std::string>& paths) {
+  std::vector<std::string> words;
+  for (const std::string& word : StoreArguments(store)) {
+    if (word.starts_with(kFirstStore)) {
+      words.push_back("--to=" + Moved(word.substr(kFirstStore.size()), paths));
+    } else if (word.starts_with(kUploadLimit)) {
+      words.push_back(word);
+    } else if (!word.starts_with(kCompression)) {
+      words.push_back("--to-" + Moved(word.substr(2), paths));
+    }
+  }
+  return words;
+}
+
+// Adds the second store's variables under names of its own. Where it has none, an empty one hides
+// that of the first store, whose credentials would go to the second one otherwise.
+void AddVariables(const Json& variables, const std::vector<std::string>& paths, Json& container) {
+  Json added = Json::array();
+  const auto add = [&](Json variable) {
+    variable["name"] = "QUORATE_TO_" + variable["name"].get<std::string>();
+    added.push_back(std::move(variable));
+  };
+  for (const Json& first : container["env"]) {
+    const bool has_own = std::ranges::any_of(
+        variables, [&](const Json& own) { return own["name"] == first["name"]; });
+    if (!has_own) add({{"name", first["name"]}, {"value", ""}});
+  }
+  for (Json variable : variables) {
+    if (variable.contains("value")) variable["value"] = Moved(variable["value"], paths);
+    add(std::move(variable));
+  }
+  for (Json& variable : added) container["env"].push_back(std::move(variable));
+}
+
+// Lets the container start without the second store's Secrets.
+void MakeOptional(Json& pod_spec, Json& container) {
+  for (Json& variable : container["env"]) {
+    if (!variable["name"].get<std::string>().starts_with("QUORATE_TO_")) continue;
+    if (variable.contains("valueFrom")) variable["valueFrom"]["secretKeyRef"]["optional"] = true;
+  }
+  for (Json& volume : pod_spec["volumes"]) {
+    const bool second = volume["name"].get<std::string>().starts_with("to-");
+    if (second && volume.contains("secret")) volume["secret"]["optional"] = true;
+  }
+}
+
+}  // namespace
+
+std::optional<std::vector<std::string>> AddSecondAccess(const api::BackupStoreSpec& store,
+                                                        Json& pod_spec, Json& container) {
+  Json spec{{"volumes", Json::array()}};
+  Json access{{"env", Json::array()}, {"volumeMounts", Json::array()}};
+  api::BackupStoreSpec target = store;
+  target.encryption.reset();  // a copy is sent and read as it is stored
+  AddStoreAccess(target, spec, access);
+  const std::string account = kube::Text(spec, "/serviceAccountName");
+  if (account != kube::Text(pod_spec, "/serviceAccountName")) return std::nullopt;
+  std::vector<std::string> paths;
+  for (const Json& mount : access["volumeMounts"]) paths.push_back(mount["mountPath"]);
+  AddVariables(access["env"], paths, container);
+  for (Json mount : access["volumeMounts"]) {
+    mount["name"] = "to-" + mount["name"].get<std::string>();
+    mount["mountPath"] = kBelow + mount["mountPath"].get<std::string>();
+    container["volumeMounts"].push_back(std::move(mount));
+  }
+  for (Json volume : spec["volumes"]) {
+    volume["name"] = "to-" + volume["name"].get<std::string>();
+    pod_spec["volumes"].push_back(std::move(volume));
+  }
+  return SecondArguments(target, paths);
+}
+
+bool OfferSecondStore(const api::BackupStoreSpec& store, std::optional<api::Time> after,
+                      Json& pod_spec, Json& container) {
+  const auto words = AddSecondAccess(store, pod_spec, container);
+  if (!words) return false;
+  MakeOptional(pod_spec, container);
+  std::string text;
+  for (const std::string& word : *words) {
+    const bool limit = word.starts_with(kUploadLimit);
+    text += (text.empty() ? "" : "|") + (limit ? "--to-" + word.substr(2) : word);
+  }
+  container["env"].push_back({{"name", "QUORATE_SECOND_STORE"}, {"value", text}});
+  if (after) {
+    container["env"].push_back(
+        {{"name", "QUORATE_SECOND_STORE_AFTER"}, {"value", api::FormatTime(*after)}});
+  }
+  return true;
+}
+
+Result<std::string> FindObstacle(const api::EtcdBackupStore& first,
+                                 const api::EtcdBackupStore& second, kube::Reader& reader) {
+  const std::string what =
+      "EtcdBackupStore " + second.meta.name + " cannot be used beside " + first.meta.name + ": ";
+  if (first.spec.service_account_name != second.spec.service_account_name) {
+    return what + "it needs another service account; use the same";
+  }
+  if (!second.spec.pvc) return std::string();
+  const std::string& name = second.spec.pvc->claim_name;
+  const auto claim = TRY(kube::FindObject(reader, kube::resources::kPersistentVolumeClaims,
+                                          {second.meta.namespace_name, name}));
+  const Json* modes = claim ? kube::Find(*claim, "/spec/accessModes") : nullptr;
+  const bool shared =
+      modes != nullptr && std::ranges::find(*modes, "ReadWriteMany") != modes->end();
+  if (shared) return std::string();
+  return what + "volume claim " + name +
+         (claim ? " needs the access mode ReadWriteMany" : " does not exist; create it");
+}
+
+api::Time FailoverTime(const api::EtcdBackupStore& first, api::Time since,
+                       std::chrono::seconds patience) {
+  for (const api::Condition& condition : first.status.conditions) {
+    const bool out = condition.type == "Ready" && condition.status == api::ConditionStatus::kFalse;
+    if (out && condition.last_transition) since = std::min(since, *condition.last_transition);
+  }
+  return since + patience;
+}
+
+}  // namespace quorate::op::act

@@ -1,0 +1,39 @@
+// AuthenticationCheck: whether the members enforce the authentication that the spec asks for.
+//
+// The question is an entry in the Raft log, so a yes counts for a minute.
+//
+// Thread: several workers, never two for one cluster.
+#pragma once
+
+#include <chrono>
+#include <map>
+#include <string>
+
+#include "foundation/base/mutex.h"
+#include "foundation/etcdclient/client.h"
+#include "operator/cluster/plan/desired.h"
+#include "operator/cluster/plan/observed.h"
+#include "operator/kube/reader.h"
+
+namespace quorate::op::observe {
+
+class AuthenticationCheck {
+ public:
+  // The value for Observed::auth_problem. `certificate` is the operator's, which `etcd` uses.
+  // REQUIRES: the members have answered with their list.
+  std::string Look(const plan::Desired& desired, etcdclient::Client& etcd,
+                   const etcdclient::CallOptions& options, const std::string& certificate,
+                   kube::Reader& reader, plan::Time now);
+  void Forget(const std::string& cluster_uid);
+
+ private:
+  struct Confirmation {
+    std::string cluster_id;  // a restore brings other data, and with it another answer
+    plan::Time when;
+  };
+
+  Mutex mutex_;
+  std::map<std::string, Confirmation> confirmed_ QUORATE_GUARDED_BY(mutex_);  // by cluster UID
+};
+
+}  // namespace quorate::op::observe

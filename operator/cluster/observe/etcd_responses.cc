@@ -1,0 +1,51 @@
+#include "operator/cluster/observe/etcd_responses.h"
+
+#include <algorithm>
+#include <string>
+#include <vector>
+
+namespace quorate::op::observe {
+namespace {
+
+// etcd lists alarms as "memberID:123 alarm:NOSPACE ".
+std::vector<std::string> AlarmsOf(const etcdserverpb::StatusResponse& status) {
+  std::vector<std::string> alarms;
+  for (const std::string& error : status.errors()) {
+    for (const char* alarm : {"NOSPACE", "CORRUPT"}) {
+      if (error.find(alarm) == std::string::npos) continue;
+      if (std::find(alarms.begin(), alarms.end(), alarm) == alarms.end())
+        alarms.emplace_back(alarm);
+    }
+  }
+  return alarms;
+}
+
+}  // namespace
+
+plan::ServerFacts ServerFactsOf(const etcdserverpb::StatusResponse& status) {
+  plan::ServerFacts facts;
+  facts.id = MemberId{status.header().member_id()};
+  facts.cluster_id = ClusterId{status.header().cluster_id()};
+  facts.leader = MemberId{status.leader()};
+  facts.term = Term{status.raftterm()};
+  facts.applied = LogIndex{status.raftappliedindex()};
+  facts.learner = status.islearner();
+  facts.alarms = AlarmsOf(status);
+  facts.revision = status.header().revision();
+  facts.store_bytes = status.dbsize();
+  if (status.dbsizeinuse() > 0) facts.free_bytes = status.dbsize() - status.dbsizeinuse();
+  facts.quota_bytes = status.dbsizequota();
+  return facts;
+}
+
+plan::ListedMember ListedMemberOf(const etcdserverpb::Member& member) {
+  plan::ListedMember listed;
+  listed.id = MemberId{member.id()};
+  listed.name = member.name();
+  listed.peer_urls.assign(member.peerurls().begin(), member.peerurls().end());
+  listed.client_urls.assign(member.clienturls().begin(), member.clienturls().end());
+  listed.learner = member.islearner();
+  return listed;
+}
+
+}  // namespace quorate::op::observe

@@ -1,0 +1,227 @@
+#include "operator/cluster/observe/foreign_members.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "operator/api/names.h"
+#include "operator/cluster/observe/etcd_responses.h"
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::observe {
+namespace {
+
+using Urls = std::vector<std::string>;
+
+bool HasUrl(const Urls& urls, const std::string& url) {
+  return std::ranges::find(urls, url) != urls.end();
+}
+
+// Whether the peer URLs are those of a slot, as in plan::View.
+bool IsOurs(const plan::Desired& desired, const plan::Observed& observed, const Urls& peer_urls) {
+  return std::ranges::any_of(observed.slots, [&](const plan::Slot& slot) {
+    return api::HasPeerUrl(peer_urls, desired.cluster, slot.object.meta.name);
+  });
+}
+
+ClusterId RecordedId(const plan::Desired& desired, const plan::Observed& observed) {
+  const ClusterId id = plan::ParseClusterId(observed.annotated_cluster_id);
+  return id.value != 0 ? id : plan::ParseClusterId(desired.cluster.status.cluster_id);
+}
+
+class OutsideLook {
+ public:
+  OutsideLook(const plan::Desired& desired, plan::Observed& observed,
+              std::unique_ptr<etcdclient::Client> client, std::chrono::milliseconds patience)
+      : desired_(desired), observed_(observed), client_(std::move(client)) {
+    options_.timeout = patience;
+    options_.one_round = true;
+  }
+
+  void Look() {
+    Urls urls;
+    if (MovesIn(desired_)) urls = desired_.spec().bootstrap->migrate_from->endpoints;
+    const std::string error = Ask(urls);
+    if (!observed_.members && !urls.empty()) FindMembers(error);
+    if (observed_.members) Ask(UrlsOfTheSilent(urls));
+  }
+
+ private:
+  // Asks these endpoints for their status. Returns the last error; "": there was none.
+  std::string Ask(const Urls& urls) {
+    std::string error;
+    if (urls.empty()) return error;
+    const auto answers = client_->StatusOfAll(urls, options_);
+    for (std::size_t i = 0; i < urls.size(); ++i) {
+      if (answers[i].ok()) {
+        error = Take(urls[i], *answers[i]);
+      } else {
+        error = answers[i].error().message;
+      }
+    }
+    return error;
+  }
+
+  // An address may have been given to another cluster since.
+  std::string Take(const std::string& url, const etcdserverpb::StatusResponse& status) {
+    plan::OutsideServer server{url, status.version(), ServerFactsOf(status)};
+    const ClusterId expected = RecordedId(desired_, observed_);
+    if (expected.value != 0 && server.facts.cluster_id != expected) {
+      return url + " belongs to cluster " + ToHex(server.facts.cluster_id.value) + ", this is " +
+             ToHex(expected.value);
+    }
+    const auto known = std::ranges::any_of(Servers(), [&](const plan::OutsideServer& other) {
+      return other.facts.id == server.facts.id;
+    });
+    if (!known) Servers().push_back(std::move(server));
+    return "";
+  }
+
+  void FindMembers(const std::string& error) {
+    plan::OutsideFacts& outside = observed_.outside;
+    const auto leading = std::ranges::find_if(Servers(), [](const plan::OutsideServer& server) {
+      return server.facts.leader.value != 0 && !server.facts.learner;
+    });
+    if (leading == Servers().end()) {
+      outside.problem =
+          Servers().empty() ? "no member answers: " + error : "its members know no leader";
+      return;
+    }
+    etcdclient::CallOptions options = options_;
+    options.endpoint = leading->endpoint;
+    if (RecordedId(desired_, observed_).value == 0 && UsesAuthentication(options)) {
+      outside.problem =
+          "it uses authentication; turn that off while the data moves "
+          "(etcdctl auth disable)";
+      return;
+    }
+    const auto list = client_->MemberList(/*linearizable=*/true, options);
+    if (!list.ok()) {
+      outside.problem = list.error().message;
+      return;
+    }
+    outside.cluster_id = ClusterId{list->header().cluster_id()};
+    std::vector<plan::ListedMember> members;
+    for (const auto& member : list->members()) members.push_back(ListedMemberOf(member));
+    if (LacksMemberOfOurs(members)) {
+      outside.problem = "it does not know the members of this one";
+      return;
+    }
+    observed_.members = std::move(members);
+  }
+
+  // Only the user root may ask while authentication is on.
+  bool UsesAuthentication(const etcdclient::CallOptions& options) {
+    const auto status = client_->Call<etcdserverpb::AuthStatusResponse>(
+        etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(), options);
+    if (status.ok()) return status->enabled();
+    return status.error().code == Code::kPermissionDenied ||
+           status.error().message.find("user name is empty") != std::string::npos;
+  }
+
+  // etcd derives the ids of a new cluster from its members' URLs. So an etcd that was installed
+  // anew in the old one's place has the same id, and knows nothing of the members that moved.
+  bool LacksMemberOfOurs(const std::vector<plan::ListedMember>& members) const {
+    return std::ranges::any_of(observed_.slots, [&](const plan::Slot& slot) {
+      const std::string& id = slot.volume && !slot.volume->member_id.empty()
+                                  ? slot.volume->member_id
+                                  : slot.object.status.member_id;
+      if (id.empty() || slot.object.spec.leave) return false;
+      return std::ranges::none_of(
+          members, [&](const plan::ListedMember& member) { return ToHex(member.id.value) == id; });
+    });
+  }
+
+  // The client URLs of listed members that no endpoint of the spec has led to.
+  Urls UrlsOfTheSilent(const Urls& asked) const {
+    Urls urls;
+    for (const plan::ListedMember& member : *observed_.members) {
+      const bool answered = std::ranges::any_of(
+          observed_.outside.servers,
+          [&](const plan::OutsideServer& server) { return server.facts.id == member.id; });
+      if (answered || IsOurs(desired_, observed_, member.peer_urls)) continue;
+      for (const std::string& url : member.client_urls) {
+        if (!HasUrl(asked, url) && !HasUrl(urls, url)) urls.push_back(url);
+      }
+    }
+    return urls;
+  }
+
+  std::vector<plan::OutsideServer>& Servers() { return observed_.outside.servers; }
+
+  const plan::Desired& desired_;
+  plan::Observed& observed_;
+  const std::unique_ptr<etcdclient::Client> client_;
+  etcdclient::CallOptions options_;
+};
+
+// Whether a member of ours has members on record that are not ours; nullopt: none answers.
+std::optional<bool> RemembersStrangers(const plan::Desired& desired, const Connector& connect,
+                                       pki::CertificateStore& cert_store,
+                                       std::chrono::milliseconds patience,
+                                       const plan::Observed& observed) {
+  for (const plan::Slot& slot : observed.slots) {
+    if (!slot.server || !slot.pod) continue;
+    const std::string& endpoint = slot.pod->endpoint;
+    const auto client =
+        connect({.endpoints = {endpoint}, .tls = cert_store.Access(desired.cluster)});
+    if (!client.ok()) continue;
+    const auto list = (*client)->MemberList(
+        /*linearizable=*/false, {.endpoint = endpoint, .timeout = patience, .one_round = true});
+    if (!list.ok()) continue;
+    return std::ranges::any_of(list->members(), [&](const etcdserverpb::Member& member) {
+      return !IsOurs(desired, observed, ListedMemberOf(member).peer_urls);
+    });
+  }
+  return std::nullopt;
+}
+
+// The endpoints of the spec, or the advertised ones of members that somebody has added.
+Urls FirstUrls(const plan::Desired& desired, const plan::Observed& observed) {
+  if (MovesIn(desired)) return desired.spec().bootstrap->migrate_from->endpoints;
+  Urls urls;
+  if (!observed.members) return urls;
+  for (const plan::ListedMember& member : *observed.members) {
+    if (IsOurs(desired, observed, member.peer_urls)) continue;
+    urls.insert(urls.end(), member.client_urls.begin(), member.client_urls.end());
+  }
+  return urls;
+}
+
+}  // namespace
+
+bool MovesIn(const plan::Desired& desired) {
+  const auto& bootstrap = desired.spec().bootstrap;
+  return bootstrap && bootstrap->migrate_from;
+}
+
+void ObserveForeignMembers(const plan::Desired& desired, const Connector& connect,
+                           pki::CertificateStore& cert_store, std::chrono::milliseconds patience,
+                           plan::Observed& observed) {
+  const bool removes = desired.spec().repair.foreign_members == api::ForeignMembers::kRemove;
+  if (!MovesIn(desired) && !removes) return;
+  if (!observed.members) {
+    observed.outside.remembered =
+        RemembersStrangers(desired, connect, cert_store, patience, observed);
+  }
+  const bool only_ours =
+      observed.members &&
+      std::ranges::all_of(*observed.members, [&](const plan::ListedMember& member) {
+        return IsOurs(desired, observed, member.peer_urls);
+      });
+  Urls urls = FirstUrls(desired, observed);
+  if (only_ours || urls.empty()) return;
+  auto access = cert_store.ExternalClientTls(desired.cluster);
+  if (!access.ok()) {
+    observed.outside.problem = access.error().message;
+    return;
+  }
+  auto client = connect({.endpoints = std::move(urls), .tls = *std::move(access)});
+  if (!client.ok()) {
+    observed.outside.problem = client.error().message;
+    return;
+  }
+  OutsideLook(desired, observed, *std::move(client), patience).Look();
+}
+
+}  // namespace quorate::op::observe

@@ -1,0 +1,73 @@
+#include "operator/cluster/observe/member_nodes.h"
+
+#include <algorithm>
+#include <array>
+#include <string>
+#include <string_view>
+
+#include "operator/cluster/observe/facts.h"
+
+namespace quorate::op::observe {
+namespace {
+
+using kube::Json;
+
+// "node.kubernetes.io/not-ready" and its like.
+constexpr const char* kPassingTaints = "node.kubernetes.io/";
+// Karpenter since 1.0 and before it, and Cluster Autoscaler. They do not cordon.
+constexpr std::array<std::string_view, 3> kDrainTaints = {
+    "karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"};
+
+bool Tolerates(const api::Toleration& toleration, const Json& taint) {
+  const std::string effect = kube::Text(taint, "/effect");
+  if (!toleration.effect.empty() && toleration.effect != effect) return false;
+  const bool exists = toleration.op == "Exists";
+  if (toleration.key.empty()) return exists;
+  return toleration.key == kube::Text(taint, "/key") &&
+         (exists || toleration.value == kube::Text(taint, "/value"));
+}
+
+bool AnnouncesDrain(const Json& taint) {
+  return std::ranges::count(kDrainTaints, kube::Text(taint, "/key")) > 0;
+}
+
+bool IsPassing(const Json& taint) {
+  return kube::Text(taint, "/key").starts_with(kPassingTaints) || AnnouncesDrain(taint);
+}
+
+bool KeepsMembersAway(const api::SchedulingSpec& scheduling, const Json& taint) {
+  if (kube::Text(taint, "/effect") == "PreferNoSchedule") return false;
+  if (IsPassing(taint)) return false;
+  return std::ranges::none_of(scheduling.tolerations, [&](const api::Toleration& toleration) {
+    return Tolerates(toleration, taint);
+  });
+}
+
+}  // namespace
+
+bool IsCordoned(const Json& node) {
+  if (kube::Flag(node, "/spec/unschedulable") || kube::IsDeleting(node)) return true;
+  const Json* taints = kube::Find(node, "/spec/taints");
+  return taints != nullptr && taints->is_array() && std::ranges::any_of(*taints, AnnouncesDrain);
+}
+
+bool MayRunMembers(const api::SchedulingSpec& scheduling, const Json& node) {
+  const auto labels = kube::TextMap(node, "/metadata/labels");
+  const bool selected = std::ranges::all_of(scheduling.node_selector, [&](const auto& wanted) {
+    const auto found = labels.find(wanted.first);
+    return found != labels.end() && found->second == wanted.second;
+  });
+  const Json* taints = kube::Find(node, "/spec/taints");
+  if (!selected || taints == nullptr || !taints->is_array()) return selected;
+  return std::ranges::none_of(
+      *taints, [&](const Json& taint) { return KeepsMembersAway(scheduling, taint); });
+}
+
+bool AcceptsMemberPods(const api::SchedulingSpec& scheduling, const Json& node) {
+  if (!MayRunMembers(scheduling, node) || IsCordoned(node)) return false;
+  if (NodeSilentSince(node) || !NodeProblem(node).empty()) return false;
+  const Json* taints = kube::Find(node, "/spec/taints");
+  return taints == nullptr || !taints->is_array() || std::ranges::none_of(*taints, IsPassing);
+}
+
+}  // namespace quorate::op::observe

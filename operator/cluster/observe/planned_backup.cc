@@ -1,0 +1,131 @@
+#include "operator/cluster/observe/planned_backup.h"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "operator/api/json.h"
+#include "operator/api/truncated_name.h"
+#include "operator/cluster/plan/growth.h"
+#include "operator/kube/find_object.h"
+#include "operator/kube/resource.h"
+#include "operator/model/restore_record.h"
+
+namespace quorate::op::observe {
+namespace {
+
+// A complete backup may be older than this only if the change it belongs to has begun since.
+constexpr auto kFreshForUpdate = std::chrono::hours(24);
+constexpr auto kFreshForSleep = std::chrono::minutes(10);
+
+// The first backup of that name, or of that name and a number, that belongs to the change. If there
+// is none, the result has the name that it will get.
+Result<plan::PlannedBackup> FindByName(const std::string& name, const plan::Desired& desired,
+                                       const api::LocalRef& store, kube::Reader& reader,
+                                       const std::function<bool(const api::EtcdBackup&)>& belongs) {
+  plan::PlannedBackup found;
+  for (int number = 1;; ++number) {
+    found.name = api::TruncatedName(number == 1 ? name : name + "-" + std::to_string(number),
+                                    api::kBackupNameBytesMax);
+    const auto object =
+        TRY(kube::FindObject(reader, kube::resources::kEtcdBackups, {desired.ns(), found.name}));
+    if (!object) return found;
+    const auto backup = TRY(api::FromJson<api::EtcdBackup>(*object));
+    if (backup.meta.deleted || backup.spec.store_ref != store || !belongs(backup)) continue;
+    found.phase = backup.status.phase;
+    found.problem = backup.status.message;
+    return found;
+  }
+}
+
+struct UpdateProgress {
+  std::optional<plan::Time> newest_old;  // when the last pod that waits for the change was made
+  bool begun = false;                    // a member has the new image and volume
+};
+
+UpdateProgress ProgressOf(const plan::View& view) {
+  UpdateProgress progress;
+  for (const plan::MemberView& member : view.members()) {
+    const plan::PodFacts* pod = member.pod();
+    if (pod == nullptr || pod->terminating) continue;
+    if (!pod->other_image &&
+        plan::NeededVolumeChange(view, member) != plan::VolumeChange::kNewVolume) {
+      progress.begun |= pod->revision == view.desired().revision;
+      continue;
+    }
+    const plan::Time created = pod->created.value_or(plan::Time{});
+    progress.newest_old = std::max(progress.newest_old.value_or(created), created);
+  }
+  return progress;
+}
+
+}  // namespace
+
+// Pods that wait for the change are older than the change of the spec, and its backup is newer.
+Result<plan::PlannedBackup> FindUpdateBackup(const plan::Desired& desired,
+                                             const plan::Observed& observed, kube::Reader& reader,
+                                             plan::Time now) {
+  const auto& store = desired.spec().update.backup_store_ref;
+  if (!store) return plan::PlannedBackup();
+  const UpdateProgress progress = ProgressOf(plan::View(desired, observed, now));
+  if (!progress.newest_old) return plan::PlannedBackup();
+  const auto belongs = [&](const api::EtcdBackup& backup) {
+    const plan::Time created = backup.meta.created.value_or(now);
+    if (created < *progress.newest_old) return false;
+    return backup.status.phase != api::BackupPhase::kCompleted || progress.begun ||
+           now - created < kFreshForUpdate;
+  };
+  return FindByName(desired.name() + "-update-" + desired.revision, desired, *store, reader,
+                    belongs);
+}
+
+Result<std::optional<plan::UnneededBackup>> FindUnneededBackup(const plan::Desired& desired,
+                                                               const plan::Observed& observed,
+                                                               kube::Reader& reader) {
+  std::optional<plan::UnneededBackup> unneeded;
+  const std::string& name = desired.cluster.status.update.pending_backup;
+  if (name.empty() || name == observed.update_backup.name) return unneeded;
+  const auto object =
+      TRY(kube::FindObject(reader, kube::resources::kEtcdBackups, {desired.ns(), name}));
+  if (!object) return unneeded;
+  const auto backup = TRY(api::FromJson<api::EtcdBackup>(*object));
+  if (!backup.meta.deleted && backup.status.phase == api::BackupPhase::kPending) {
+    unneeded = {name, backup.meta.uid};
+  }
+  return unneeded;
+}
+
+// The last backup of a deleted cluster is newer than the deletion. One before the cluster sleeps is
+// newer than all pods that still run, and few changes came after it, unless the pods stop already.
+Result<plan::PlannedBackup> FindLastBackup(const plan::Desired& desired,
+                                           const plan::Observed& observed, kube::Reader& reader,
+                                           plan::Time now) {
+  const auto& store = desired.spec().deletion.backup_store_ref;
+  const auto& deleted = desired.cluster.meta.deleted;
+  const bool formed = !model::RecordedClusterId(desired.cluster).empty();
+  if (!store || !formed || (!deleted && desired.spec().replicas != 0)) return plan::PlannedBackup();
+  if (deleted) {
+    return FindByName(desired.name() + "-last", desired, *store, reader,
+                      [&](const api::EtcdBackup& backup) {
+                        return backup.meta.created.value_or(now) >= *deleted;
+                      });
+  }
+  std::optional<plan::Time> newest;
+  bool stops = false;
+  for (const plan::Slot& slot : observed.slots) {
+    const bool runs = slot.pod && !slot.pod->terminating;
+    stops |= !runs;
+    if (runs) newest = std::max(newest, slot.pod->created);
+  }
+  if (!newest) return plan::PlannedBackup();  // it sleeps
+  return FindByName(desired.name() + "-sleep", desired, *store, reader,
+                    [&](const api::EtcdBackup& backup) {
+                      if (backup.meta.created.value_or(now) < *newest) return false;
+                      const auto& done = backup.status.completion_time;
+                      return !done || stops || now - *done < kFreshForSleep;
+                    });
+}
+
+}  // namespace quorate::op::observe

@@ -1,0 +1,235 @@
+#include "operator/cluster/observe/restore_candidates.h"
+
+#include <algorithm>
+#include <string>
+#include <tuple>
+#include <utility>
+
+#include "operator/api/cluster_identity.h"
+#include "operator/api/etcd_backup_store.h"
+#include "operator/api/etcd_restore.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/api/truncated_name.h"
+#include "operator/kube/find_object.h"
+#include "operator/kube/resource.h"
+#include "operator/model/abandoned_backups.h"
+#include "operator/model/restore_record.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::observe {
+namespace {
+
+namespace resources = kube::resources;
+
+constexpr std::size_t kBackupsMax = 5;  // a person chooses among these
+
+bool MayHaveData(const plan::Slot& slot) {
+  const auto& volume = slot.volume;
+  return slot.server || (volume && !volume->lost && !volume->terminating && !volume->node_gone);
+}
+
+bool HasLostQuorum(const api::EtcdCluster& cluster) {
+  return std::ranges::any_of(cluster.status.conditions, [](const api::Condition& condition) {
+    return condition.type == "QuorumLost" && condition.status == api::ConditionStatus::kTrue;
+  });
+}
+
+bool IsUsable(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
+  return backup.status.phase == api::BackupPhase::kCompleted && !backup.meta.deleted &&
+         api::HadUid(cluster, backup.status.cluster_uid) && backup.status.completion_time &&
+         !backup.status.location.empty();
+}
+
+// Whether the archive goes on from the backup. After a backup of a cluster that gave way, it would
+// lead through what went wrong then. The archive leads on from the backups that are not older than
+// its first restore point, which is rounded up to a second.
+bool LeadsOn(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
+  const auto& archive = cluster.spec.archive;
+  const auto& first = cluster.status.backup.first_recoverable_time;
+  return !model::IsPast(model::IncarnationOf(cluster), backup.status.cluster_id) && archive &&
+         archive->store_ref == backup.spec.store_ref &&
+         backup.status.cluster_uid == cluster.meta.uid && first &&
+         *backup.status.completion_time + std::chrono::seconds(1) >= *first;
+}
+
+enum class StoreState { kWell, kSilent, kGone };
+
+// Silent: it may come back, and has all that it had. A bucket that is not there is gone.
+Result<StoreState> StateOfStore(const std::string& name, const std::string& ns,
+                                kube::Reader& reader) {
+  const auto object = TRY(kube::FindObject(reader, resources::kEtcdBackupStores, {ns, name}));
+  if (!object) return StoreState::kGone;
+  const auto store = api::FromJson<api::EtcdBackupStore>(*object);
+  if (!store.ok()) return StoreState::kSilent;
+  for (const api::Condition& condition : store->status.conditions) {
+    if (condition.type != "Ready" || condition.status != api::ConditionStatus::kFalse) continue;
+    return condition.reason == "BucketNotFound" ? StoreState::kGone : StoreState::kSilent;
+  }
+  return StoreState::kWell;
+}
+
+// Sets to which moment the archive leads on from the backup. Without the first store, that is the
+// end of the copy in the second one. If the first one may come back with later changes, only a
+// person may do without them.
+void LookAhead(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, StoreState state,
+               plan::RestoreCandidate& usable) {
+  if (!LeadsOn(backup, cluster)) return;
+  const api::LastBackupStatus& known = cluster.status.backup;
+  const auto after_backup = [&](const std::optional<api::Time>& end) {
+    return end && *backup.status.completion_time < *end ? end : std::nullopt;
+  };
+  usable.leads_on_to = after_backup(known.latest_recoverable_time);
+  const auto& copy = backup.status.copy;
+  const bool copied = copy && copy->phase == api::BackupPhase::kCompleted;
+  if (state == StoreState::kWell || !copied) {
+    const bool later = known.latest_recoverable_time >= backup.status.completion_time &&
+                       known.archived_revision > backup.status.revision;
+    if (later) usable.leads_on_to_revision = known.archived_revision;
+    return;
+  }
+  const bool has_archive = cluster.spec.archive->copy_store_ref == backup.spec.copy_store_ref;
+  const auto end = has_archive ? after_backup(known.latest_copied_time) : std::nullopt;
+  if (state == StoreState::kSilent && usable.leads_on_to && usable.leads_on_to != end) {
+    usable.doubt = "EtcdBackupStore " + backup.spec.store_ref.name +
+                   " does not answer; it has all changes up to " +
+                   api::FormatPreciseTime(*usable.leads_on_to);
+  }
+  usable.leads_on_to = end;
+}
+
+// A backup that can be offered, and what the order of the offer depends on.
+struct Candidate {
+  plan::RestoreCandidate usable;
+  bool is_base = false;
+  bool is_damaged = false;
+  bool is_past = false;    // of an etcd cluster that a restore has replaced
+  bool is_source = false;  // of the last restore
+
+  // One that loses less is greater. Of the past, only the source has all that was restored.
+  auto Rank() const {
+    return std::tuple(!usable.given_up, !is_damaged, !is_past, is_source,
+                      usable.leads_on_to.value_or(usable.time), usable.time, usable.name);
+  }
+};
+
+Candidate MakeCandidate(const api::EtcdBackup& backup, const api::EtcdCluster& cluster,
+                        StoreState store, bool given_up) {
+  const auto& proof = backup.status.verification;
+  Candidate candidate;
+  plan::RestoreCandidate& usable = candidate.usable;
+  usable.name = backup.meta.name;
+  usable.time = *backup.status.completion_time;
+  usable.revision = backup.status.revision;
+  usable.proven = proof && proof->mode == api::VerifyMode::kRestore &&
+                  proof->phase == api::VerificationPhase::kPassed;
+  usable.given_up = given_up;
+  LookAhead(backup, cluster, store, usable);
+  const model::Incarnation incarnation = model::IncarnationOf(cluster);
+  candidate.is_damaged = proof && proof->phase == api::VerificationPhase::kFailed;
+  if (candidate.is_damaged) usable.doubt = "its verification failed";
+  candidate.is_base = model::IsBaseBackup(backup);
+  candidate.is_past = model::IsPast(incarnation, backup.status.cluster_id);
+  candidate.is_source =
+      candidate.is_past && incarnation.source && model::IsSource(backup, *incarnation.source);
+  if (candidate.is_source) {  // the archive still leads from it to the point that was restored
+    usable.leads_on_to = incarnation.source->time;
+    usable.leads_on_to_revision = incarnation.source->revision;
+  }
+  return candidate;
+}
+
+// The policy Auto prefers a verified backup to a newer one. That must not take it back across a
+// restore or a recovery, or to a base backup that no schedule renews.
+void DoubtOutdated(const api::EtcdCluster& cluster, std::vector<Candidate>& best_first) {
+  if (best_first.empty()) return;
+  const plan::RestoreCandidate best = best_first.front().usable;
+  const auto branched = model::BranchTimeOf(cluster);
+  for (Candidate& other : best_first) {
+    plan::RestoreCandidate& usable = other.usable;
+    if (usable.time >= best.time || usable.given_up || !usable.doubt.empty()) continue;
+    if (usable.time < branched && best.time >= branched) {
+      usable.doubt = "it is of an earlier timeline than " + best.name;
+    } else if (other.is_base && !usable.leads_on_to) {
+      usable.doubt = best.name + " is newer";
+    }
+  }
+}
+
+// The name of the EtcdRestore. One that the user has asked for names the backup, so that another
+// backup can follow if the first one is no good. It also counts the cluster's restores, so that it
+// is not the finished EtcdRestore of an earlier loss.
+std::string RestoreName(const plan::Desired& desired) {
+  const api::Labels& annotations = desired.cluster.meta.annotations;
+  const auto chosen = annotations.find(std::string(api::kAnnotationRecover));
+  const bool by_person = chosen != annotations.end() && chosen->second != desired.uid();
+  if (!by_person) return api::TruncatedRestoreName(desired.name() + "-total-loss");
+  const std::size_t earlier = model::IncarnationOf(desired.cluster).restores.size();
+  return api::TruncatedRestoreName(desired.name() +
+                                   (earlier == 0 ? "" : "-" + std::to_string(earlier + 1)) +
+                                   "-from-" + chosen->second);
+}
+
+// Those that a person can choose from, the best first. The newest proven one stays in the list,
+// however old it is, and so does the one that a person has named.
+std::vector<plan::RestoreCandidate> Offer(std::vector<Candidate> candidates,
+                                          const api::EtcdCluster& cluster) {
+  std::ranges::sort(candidates, [](const auto& a, const auto& b) { return a.Rank() > b.Rank(); });
+  DoubtOutdated(cluster, candidates);
+  std::vector<plan::RestoreCandidate> all;
+  all.reserve(candidates.size());
+  for (Candidate& candidate : candidates) all.push_back(std::move(candidate.usable));
+  const auto keep = [&](std::size_t place, const auto& wanted) {
+    const auto found = std::ranges::find_if(all, wanted);
+    if (found - all.begin() <= static_cast<std::ptrdiff_t>(place) || found == all.end()) return;
+    std::swap(all[place], *found);
+  };
+  keep(kBackupsMax - 1, [](const auto& one) { return one.proven && !one.given_up; });
+  const auto named = cluster.meta.annotations.find(std::string(api::kAnnotationRecover));
+  if (named != cluster.meta.annotations.end()) {
+    keep(kBackupsMax - 2, [&](const auto& one) { return one.name == named->second; });
+  }
+  if (all.size() > kBackupsMax) all.resize(kBackupsMax);
+  return all;
+}
+
+}  // namespace
+
+Result<plan::RestoreCandidateFacts> FindRestoreCandidates(const plan::Desired& desired,
+                                                          const plan::Observed& observed,
+                                                          kube::Reader& reader) {
+  plan::RestoreCandidateFacts found;
+  const bool formed =
+      !observed.annotated_cluster_id.empty() || !model::RecordedClusterId(desired.cluster).empty();
+  if (!formed || desired.deleted() || desired.order || observed.slots.empty()) return found;
+  if (std::ranges::any_of(observed.slots, MayHaveData) && !HasLostQuorum(desired.cluster))
+    return found;
+  std::vector<api::EtcdBackup> usable;
+  for (const kube::ObjectPtr& object :
+       TRY(reader.List(resources::kEtcdBackups, desired.ns(), ""))) {
+    if (kube::Text(*object, "/spec/clusterRef/name") != desired.name()) continue;
+    auto backup = api::FromJson<api::EtcdBackup>(*object);
+    if (backup.ok() && IsUsable(*backup, desired.cluster)) usable.push_back(*std::move(backup));
+  }
+  const model::AbandonedBackups given_up(desired.cluster, usable);
+  StoreState store = StoreState::kWell;  // the one that has the archive
+  if (const auto& archive = desired.spec().archive; archive && !usable.empty()) {
+    store = TRY(StateOfStore(archive->store_ref.name, desired.ns(), reader));
+  }
+  std::vector<Candidate> candidates;
+  candidates.reserve(usable.size());
+  for (const api::EtcdBackup& backup : usable) {
+    candidates.push_back(MakeCandidate(backup, desired.cluster, store, given_up.Has(backup)));
+  }
+  found.backups = Offer(std::move(candidates), desired.cluster);
+  found.restore = RestoreName(desired);
+  const auto restore =
+      TRY(kube::FindObject(reader, resources::kEtcdRestores, {desired.ns(), found.restore}));
+  if (!restore) return found;
+  const auto read = TRY(api::FromJson<api::EtcdRestore>(*restore));
+  found.phase = read.status.phase;
+  found.message = read.status.message;
+  return found;
+}
+
+}  // namespace quorate::op::observe

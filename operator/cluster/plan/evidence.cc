@@ -1,0 +1,197 @@
+#include "operator/cluster/plan/evidence.h"
+
+#include <algorithm>
+#include <chrono>
+#include <utility>
+
+#include "foundation/base/exit_code.h"
+#include "operator/api/values.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr std::int32_t kCrashLoopRestarts = 5;
+
+std::string_view MeaningOf(std::int32_t code) {
+  switch (static_cast<ExitCode>(code)) {
+    case ExitCode::kRemoved:
+      return "it was removed from the cluster";
+    case ExitCode::kDataUnusable:
+      return "its data is unusable";
+    case ExitCode::kWrongIdentity:
+      return "its data belongs to another cluster or member";
+    case ExitCode::kDiskFull:
+      return "its disk is full";
+    case ExitCode::kBadConfiguration:
+      return "its configuration is refused";
+    case ExitCode::kBootstrapForbidden:
+      return "its data directory is empty";
+    case ExitCode::kDataRolledBack:
+      return "its data went back in time";
+    case ExitCode::kOk:
+    case ExitCode::kStartFailed:
+    case ExitCode::kBadCommandLine:
+      break;
+  }
+  return code == 137 ? "it was killed" : "its server failed";
+}
+
+// With these exit codes a new volume would not help: full disk, bad flags, a kill or an orderly
+// stop.
+bool HasOtherCure(std::int32_t code) {
+  const auto exit = static_cast<ExitCode>(code);
+  return exit == ExitCode::kDiskFull || exit == ExitCode::kBadConfiguration || code == 0 ||
+         code == 137 || code == 143;
+}
+
+std::string ExitText(const Exit& exit) {
+  if (exit.out_of_memory) {
+    return "it was killed because it ran out of memory; raise resources.limits.memory";
+  }
+  std::string text(MeaningOf(exit.code));
+  text += " (exit code " + std::to_string(exit.code);
+  return text + (exit.message.empty() ? ")" : ": " + exit.message + ")");
+}
+
+// Whether the pod runs, or can still run, and so keeps its claim from being deleted. A pod that has
+// ended keeps the claim too, but will never run again.
+bool HoldsItsClaim(const PodFacts* pod) {
+  return pod != nullptr && !pod->terminating && !pod->node.empty() &&
+         pod->phase != PodPhase::kFailed && pod->phase != PodPhase::kSucceeded;
+}
+
+std::string VolumeEvidence(const Slot& slot) {
+  if (!slot.volume) return "its volume claim is gone";
+  if (slot.volume->lost) return "the volume behind its claim is lost";
+  const std::string& recorded = slot.object.status.pvc_uid;
+  if (slot.volume->member_id.empty() && !recorded.empty() && recorded != slot.volume->uid) {
+    return "its volume claim was replaced by another one";
+  }
+  return "";
+}
+
+// A pod whose volume is in a zone without nodes stays Pending, so its age says for how long.
+std::optional<Time> WithoutNodeSince(const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (pod == nullptr) return std::nullopt;
+  const bool stranded = pod->node.empty() && member.volume() && member.volume()->no_usable_node;
+  return stranded ? pod->created : pod->node_silent_since;
+}
+
+// A learner that was stopped during its first start can leave data on which it never starts again.
+Evidence EvidenceBeforeJoining(const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (member.listed == nullptr || pod == nullptr || !pod->last_exit || member.server()) return {};
+  if (static_cast<ExitCode>(pod->last_exit->code) != ExitCode::kDataUnusable) return {};
+  return {Cause::kDataUnusable, ExitText(*pod->last_exit)};
+}
+
+}  // namespace
+
+bool MeansDataIsUnusable(std::int32_t code) {
+  const auto exit = static_cast<ExitCode>(code);
+  return exit == ExitCode::kRemoved || exit == ExitCode::kDataUnusable ||
+         exit == ExitCode::kWrongIdentity || exit == ExitCode::kBootstrapForbidden ||
+         exit == ExitCode::kDataRolledBack;
+}
+
+Evidence FindEvidence(const View& view, const MemberView& member) {
+  if (member.slot == nullptr || member.leaving || member.healthy) return {};
+  if (!member.joined) return EvidenceBeforeJoining(member);
+  if (std::string lost = VolumeEvidence(*member.slot); !lost.empty()) {
+    return {Cause::kDataGone, std::move(lost)};
+  }
+  // Its server runs, and a new member would get the same certificates.
+  if (!member.slot->tls_error.empty()) return {};
+  const api::RepairSpec& repair = view.spec().repair;
+  const bool grace_over =
+      member.unhealthy_since && view.now() - *member.unhealthy_since >= repair.grace_period;
+  if (member.volume()->terminating && (grace_over || !HoldsItsClaim(member.pod()))) {
+    return {Cause::kDataGone, "its volume claim is being deleted"};
+  }
+  if (member.volume()->node_gone && grace_over) {
+    return {Cause::kNodeGone, "its volume is on a node that no longer exists"};
+  }
+  const PodFacts* pod = member.pod();
+  if (pod == nullptr) return {};
+  if (const auto due = NodeLossDue(view, member); due && *due <= view.now()) {
+    return {Cause::kNodeSilent,
+            (pod->node.empty() ? "no ready node has been able to attach its volume for "
+                               : "its node " + pod->node + " has been silent for ") +
+                api::FormatDuration(view.now() - *WithoutNodeSince(member))};
+  }
+  if (!pod->last_exit || pod->ready || member.server() != nullptr) return {};
+  const std::int32_t code = pod->last_exit->code;
+  if (MeansDataIsUnusable(code)) {
+    const bool unusable = static_cast<ExitCode>(code) == ExitCode::kDataUnusable;
+    return {unusable ? Cause::kDataUnusable : Cause::kWrongData, ExitText(*pod->last_exit)};
+  }
+  if (grace_over && pod->restarts >= kCrashLoopRestarts && !HasOtherCure(code)) {
+    return {Cause::kCrashes, "its server crashed " + std::to_string(pod->restarts) +
+                                 " times: " + ExitText(*pod->last_exit)};
+  }
+  return {};
+}
+
+std::string FailureEvidence(const View& view, const MemberView& member) {
+  return FindEvidence(view, member).text;
+}
+
+std::string PendingDataLoss(const MemberView& member) {
+  if (member.slot == nullptr || member.leaving || !member.joined) return "";
+  const VolumeFacts* volume = member.volume();
+  if (volume != nullptr && volume->terminating) {
+    return "its volume claim is being deleted, and its data will go with its pod";
+  }
+  const std::string lost = VolumeEvidence(*member.slot);
+  return lost.empty() ? "" : lost + ", and only its running pod still has the data";
+}
+
+std::optional<Time> NodeLossDue(const View& view, const MemberView& member) {
+  const auto since = WithoutNodeSince(member);
+  const api::Duration patience = view.spec().repair.node_loss_after;
+  if (!since || patience <= api::Duration(0)) return std::nullopt;
+  return *since + std::chrono::ceil<std::chrono::seconds>(patience);
+}
+
+std::optional<Time> EvidenceDue(const View& view, const MemberView& member) {
+  std::optional<Time> due;
+  const auto consider = [&](Time time) {
+    if (time > view.now() && (!due || time < *due)) due = time;
+  };
+  const auto whole = [](api::Duration d) { return std::chrono::ceil<std::chrono::seconds>(d); };
+  if (member.unhealthy_since)
+    consider(*member.unhealthy_since + whole(view.spec().repair.grace_period));
+  if (const auto lost = NodeLossDue(view, member)) consider(*lost);
+  return due;
+}
+
+std::string Symptom(const MemberView& member) {
+  if (member.slot == nullptr) return "";
+  if (member.healthy) return PendingDataLoss(member);
+  const VolumeFacts* volume = member.volume();
+  const PodFacts* pod = member.pod();
+  if (volume == nullptr) return "it has no volume";
+  if (volume->terminating) return "its volume claim is being deleted";
+  if (volume->lost) return "the volume behind its claim is lost";
+  if (pod == nullptr) return "it has no pod";
+  if (pod->terminating) return "its pod is stopping";
+  if (pod->node_silent_since) return "its node " + pod->node + " is silent";
+  if (pod->node.empty()) {
+    if (volume->no_usable_node) return "no ready node can attach its volume";
+    if (!volume->problem.empty()) return volume->problem;  // the cause of the pod's problem
+    if (!pod->problem.empty()) return "its pod is not scheduled: " + pod->problem;
+    return volume->bound ? "its pod is not scheduled yet" : "its volume claim is not bound yet";
+  }
+  if (!member.slot->tls_error.empty()) {
+    return "the operator's TLS handshake with it fails: " + member.slot->tls_error;
+  }
+  if (member.server() == nullptr && pod->last_exit && !pod->ready) {
+    return ExitText(*pod->last_exit);
+  }
+  if (!pod->problem.empty()) return pod->problem;
+  if (member.server() == nullptr) return "its server does not answer";
+  return member.server()->leader.value == 0 ? "it knows no leader" : "it is not in the member list";
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,120 @@
+#include "operator/cluster/plan/member_spec.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+
+#include "operator/cluster/plan/gate.h"
+#include "operator/cluster/plan/server_kind.h"
+
+namespace quorate::op::plan {
+namespace {
+
+// A pod of the served spec is known to work, so it gets this long to start.
+constexpr auto kServedSpecStartsWithin = std::chrono::minutes(1);
+
+const Slot* SlotNamed(const Observed& observed, const std::string& name) {
+  const auto found = std::ranges::find_if(
+      observed.slots, [&](const Slot& slot) { return slot.object.meta.name == name; });
+  return found == observed.slots.end() ? nullptr : &*found;
+}
+
+const std::string* RecordedParts(const Slot& slot) {
+  const api::Labels& annotations = slot.object.meta.annotations;
+  const auto found = annotations.find(std::string(kAnnotationPodSpec));
+  return found == annotations.end() ? nullptr : &found->second;
+}
+
+bool HoldsMemberData(const Slot& slot) {
+  return slot.volume && !slot.volume->member_id.empty();
+}
+
+// A member that has run the current image keeps it, even if its record is missing or stale: the
+// older image may not be able to read its data.
+std::string PartsOfMember(const Desired& desired, const Slot& slot) {
+  const std::string* recorded = RecordedParts(slot);
+  const std::string& parts = recorded ? *recorded : desired.cluster.status.update.served_spec;
+  const auto& ran = slot.object.status.server;
+  if (!ran || ran->image != desired.image) return parts;
+  const auto old = WithPodParts(desired, parts);
+  return old && old->image == desired.image ? parts : "";
+}
+
+bool IsServing(const Slot& slot) {
+  return HoldsMemberData(slot) && !slot.object.spec.leave && slot.pod && slot.server;
+}
+
+// The member whose spec a new one takes; nullptr: none serves.
+const Slot* ModelFor(const Desired& desired, const Observed& observed, const Slot& fresh) {
+  const Slot* replaced = SlotNamed(observed, fresh.object.spec.replaces);
+  if (replaced != nullptr && IsServing(*replaced)) return replaced;
+  // During a server change the new server ranks first, because the old one may be unable to join
+  // it.
+  const auto rank = [&](const Slot& slot) {
+    const int server = ServerOf(desired, slot) == desired.spec().server ? 4 : 0;
+    if (slot.pod->revision == desired.cluster.status.update.served) return server + 2;
+    return server + (slot.pod->revision == desired.revision ? 0 : 1);
+  };
+  const Slot* best = nullptr;
+  for (const Slot& slot : observed.slots) {
+    if (IsServing(slot) && (best == nullptr || rank(slot) > rank(*best))) best = &slot;
+  }
+  return best;
+}
+
+// Since when the member has not run with its current pod, or has had none; nullopt: not known.
+std::optional<Time> DownSince(const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (pod == nullptr) {
+    return member.joined ? member.unhealthy_since : member.slot->object.meta.created;
+  }
+  return std::max(member.healthy ? pod->ready_changed : member.unhealthy_since, pod->created);
+}
+
+bool IsGraceOver(const View& view, const MemberView& member) {
+  const auto since = DownSince(member);
+  return !since || view.now() - *since >= view.spec().repair.grace_period;
+}
+
+}  // namespace
+
+std::string PodPartsFor(const Desired& desired, const Observed& observed, const CreatePod& step) {
+  const bool forms = step.start == Start::kNew || step.start == Start::kRestore;
+  const Slot* slot = SlotNamed(observed, step.slot);
+  if (forms || step.source == PodSource::kCurrent || slot == nullptr) return "";
+  if (RecordedParts(*slot) || HoldsMemberData(*slot)) return PartsOfMember(desired, *slot);
+  if (slot->object.spec.reason == api::SlotReason::kNewServer) return "";
+  const Slot* model = ModelFor(desired, observed, *slot);
+  if (model == nullptr) return "";
+  const bool updated = model->pod->revision == desired.revision && !model->pod->other_image;
+  return updated ? "" : PartsOfMember(desired, *model);
+}
+
+Desired DesiredForPod(const Desired& desired, const Observed& observed, const CreatePod& step) {
+  const Desired base =
+      WithPodParts(desired, PodPartsFor(desired, observed, step)).value_or(desired);
+  const Slot* slot = SlotNamed(observed, step.slot);
+  return slot ? DesiredFor(base, *slot) : base;
+}
+
+bool MayRepairByUpdate(const View& view, const MemberView& member) {
+  if (!view.formed()) return true;
+  const PodFacts& pod = *member.pod();
+  // Its volume may hold data that the other server cannot read, and does not say so yet.
+  if (member.listed && !HoldsMemberData(*member.slot) && pod.server != view.spec().server) {
+    return false;
+  }
+  if (CheckGate(view, Disruption::kUpdate, &member)) {
+    const bool node_is_the_cause =
+        pod.node_silent_since || (member.volume() && member.volume()->no_usable_node);
+    return !node_is_the_cause && IsGraceOver(view, member);
+  }
+  const bool has_served_spec = pod.revision == view.desired().cluster.status.update.served;
+  return !has_served_spec || !pod.created || view.now() - *pod.created >= kServedSpecStartsWithin;
+}
+
+PodSource SourceForMissingPod(const View& view, const MemberView& member) {
+  return IsGraceOver(view, member) ? PodSource::kRecordedOrCurrent : PodSource::kRecorded;
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,275 @@
+// Observed: everything about one cluster, read once.
+//
+// Observed holds facts as their sources reported them, without conclusions. A fact that could not
+// be read is absent, and absence is never evidence: if no member answers with the member list,
+// `members` is nullopt, not empty.
+//
+// Invariants: slots are sorted by name. A pod or volume belongs to a slot if its name and its
+// cluster UID match; otherwise it is among the strays. Immutable once made.
+// Thread: values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "foundation/base/ids.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/api/etcd_member.h"
+#include "operator/cluster/plan/gate_facts.h"
+#include "operator/cluster/plan/identity_facts.h"
+#include "operator/cluster/plan/restore_candidate_facts.h"
+
+namespace quorate::op::plan {
+
+using api::Time;
+
+struct Exit {
+  std::int32_t code = 0;       // an ExitCode (base/exit_code.h), or a number such as 137
+  std::string message;         // the server's last words; "": none, as after a kill
+  bool out_of_memory = false;  // Kubernetes says OOMKilled
+
+  bool operator==(const Exit&) const = default;
+};
+
+enum class PodPhase { kPending, kRunning, kSucceeded, kFailed, kUnknown };
+
+struct PodFacts {
+  std::string name;
+  std::string uid;
+  PodPhase phase = PodPhase::kPending;
+  bool terminating = false;
+  bool ready = false;                 // its Ready condition
+  std::optional<Time> ready_changed;  // when that condition last flipped
+  std::optional<Time> created;
+  std::string node;                       // "": not scheduled
+  std::string endpoint;                   // client URL of its server; "": none yet
+  std::optional<Time> node_silent_since;  // its node's kubelet is silent since then, or gone
+  bool node_cordoned = false;  // its node accepts no new pods, probably because it is being drained
+  std::string revision;        // of the spec it was made from; see IsMadeFrom
+  bool other_image = false;    // than the spec asks for
+  bool starts_new = false;     // may form a cluster, also because it recovers
+  bool recovers = false;       // makes itself the only member
+  std::string initial_cluster;  // --initial-cluster, as it was given to the pod
+  std::string role;             // its role label: "voter", "learner" or ""
+  std::int32_t restarts = 0;
+  std::optional<Exit> last_exit;  // of the server container's last termination
+  std::string problem;  // why the pod does not start, e.g. "ImagePullBackOff: ..."; "": none known
+  std::string image;    // of its server
+  api::ServerKind server = api::ServerKind::kQuorate;
+  // Of etcd's own server only; 0 and "": not known.
+  std::int64_t quota_bytes = 0;  // --quota-backend-bytes
+  std::string authorities;       // digest of the CAs that it read when it started
+  // The address of the second store from which its data was restored; "": of the first, or none.
+  std::string restored_copy;
+  std::string restored_backup;  // the backup that it restored, as a phrase; "": none, or not known
+
+  bool operator==(const PodFacts&) const = default;
+};
+
+struct VolumeFacts {
+  std::string name;
+  std::string uid;
+  std::string member;  // its member label
+  bool bound = false;
+  bool lost = false;         // phase Lost: the volume behind the claim is gone
+  bool never_bound = false;  // no volume was ever bound to the claim, so it holds no data
+  bool terminating = false;
+  bool node_gone = false;          // the volume is tied to a node that no longer exists
+  bool no_usable_node = false;     // no ready node can attach it, as in a zone without nodes
+  std::string cluster_id;          // annotation, hex; "": not assigned to a member yet
+  std::string member_id;           // annotation, hex
+  bool retained = false;           // kept on purpose after its member was removed
+  std::optional<Time> kept_since;  // the same, also if it was adopted afterwards
+  std::string kept_for;            // UID of the EtcdRestore that its cluster gave way to; "": none
+  bool encrypted = false;          // its member speaks TLS with the others
+  std::string problem;             // why it cannot be bound; "": none known
+  bool binds_at_once = false;      // not bound yet, but its class does not wait for a pod
+  std::string storage_class;       // "": none
+  api::Quantity asked;             // the size in its spec
+  api::Quantity present;           // the size that the volume has; "": not known
+  std::optional<bool> can_grow;  // its class allows it; read only while spec.storage asks for more
+  std::optional<Time> resize_pending_since;  // its file system waits for the node since then
+  std::string resize_problem;                // why it does not grow; "": none known
+  api::ServerKind server = api::ServerKind::kQuorate;  // which program's data it holds
+  std::string identity;                                // its label kLabelClusterUid
+  std::string origin;        // the namespace in which its member ran; "": not known
+  bool last_member = false;  // its member belonged to the cluster when that was deleted
+
+  bool operator==(const VolumeFacts&) const = default;
+};
+
+// The answer of a member's own server in this pass. Absent: it did not answer.
+struct ServerFacts {
+  MemberId id;
+  ClusterId cluster_id;
+  MemberId leader;  // 0: it knows none
+  Term term;
+  LogIndex applied;
+  // The last entry of its log that its disk has; 0: not known. Read only while it knows no leader.
+  Term log_term;
+  LogIndex log_index;
+  bool learner = false;
+  std::string version;          // comparable to spec.version; "": not known (yet)
+  std::string storage_version;  // of etcd's own server: that can open its data; "": not known
+  bool serves_both = false;  // it can accept TLS and plaintext on one port; told with the version
+  bool read_only = false;    // it refuses every change of clients; told with the version
+  std::vector<std::string> alarms;
+  std::int64_t revision = 0;     // of its store
+  std::int64_t store_bytes = 0;  // that count against the quota
+  std::int64_t free_bytes = 0;   // of these; a defragmentation gives them back
+  std::int64_t quota_bytes = 0;  // 0 or less: not known, or no limit
+  // Of the file system that has its data. Read only while the alarm NOSPACE is raised, and now and
+  // then if volumes may grow by themselves.
+  std::optional<std::int64_t> disk_free_bytes;
+  std::optional<std::int64_t> disk_total_bytes;
+
+  bool operator==(const ServerFacts&) const = default;
+};
+
+// One entry of the linearizable member list.
+struct ListedMember {
+  MemberId id;
+  std::string name;  // "": never started
+  std::vector<std::string> peer_urls;
+  std::vector<std::string> client_urls;
+  bool learner = false;
+
+  bool operator==(const ListedMember&) const = default;
+};
+
+struct Slot {
+  api::EtcdMember object;
+  std::optional<PodFacts> pod;
+  std::optional<VolumeFacts> volume;
+  std::optional<ServerFacts> server;
+  std::string tls_error{};  // why the operator's TLS handshake with it failed; "": it did not
+
+  bool operator==(const Slot&) const = default;
+};
+
+// The backup that spec.bootstrap.restore or an approved EtcdRestore names.
+struct RestoreSource {
+  std::string problem;  // sentence; "": it can be used
+  std::string store_name;
+  std::string path;                      // folder below the store's prefix
+  std::optional<api::PreciseTime> time;  // restore to this time
+  std::int64_t revision = 0;             // or to this revision; 0: all that the backup has
+  std::int64_t floor = 1'000'000'000;    // the data's revisions rise by so many
+  // An EtcdBackupStore that has a copy of the backup, for when store_name does not have it; "":
+  // none.
+  std::string copy_store;
+  std::string note;  // sentence: why store_name is the backup's second store; "": it is the first
+
+  bool operator==(const RestoreSource&) const = default;
+};
+
+// A member that the operator did not add, as it answers for itself.
+struct OutsideServer {
+  std::string endpoint;
+  std::string etcd_version;  // "3.5.16"; facts.version stays empty
+  ServerFacts facts;
+
+  bool operator==(const OutsideServer&) const = default;
+};
+
+// Members that the operator did not add. Read only if spec.bootstrap.migrateFrom is set or
+// spec.repair.foreignMembers is Remove.
+struct OutsideFacts {
+  std::string problem;   // sentence: why the cluster at migrateFrom cannot be read; "": it can
+  ClusterId cluster_id;  // of the cluster at migrateFrom; 0: not asked, or it did not answer
+  std::vector<OutsideServer> servers;
+  // Whether a member of ours has such members on record. Read only while the member list is
+  // unknown; nullopt: none of ours answers.
+  std::optional<bool> remembered;
+
+  bool operator==(const OutsideFacts&) const = default;
+};
+
+// The cluster's Secrets with certificates. Their content never comes here.
+struct CertificateFacts {
+  std::string due;          // sentence: what has to be made now; "": nothing
+  std::string waiting;      // sentence: what a change of the CA waits for; "": nothing
+  std::string problem;      // sentence: why a Secret that the spec names cannot be used; "": it can
+  std::string authorities;  // digest of the trusted CAs; "": none
+  api::CertificatesStatus dates;
+  std::string defect{};  // sentence: what is wrong with a supplied certificate or name; "": nothing
+  std::optional<int> ca_phases_done{};  // of the three of a CA rotation; nullopt: there is none
+
+  bool operator==(const CertificateFacts&) const = default;
+};
+
+// The clients that speak the way that is to end, TLS or plaintext. Read only while the members
+// accept both.
+struct FormerClients {
+  std::string silent;             // the first member that does not tell; "": all do
+  std::vector<std::string> from;  // their addresses, sorted
+  std::optional<Time> last;       // when one was seen last; nullopt: none was
+  bool authenticated = false;     // etcd asks clients who they are
+
+  bool operator==(const FormerClients&) const = default;
+};
+
+// The NetworkPolicy of the cluster.
+struct NetworkPolicyFacts {
+  bool right = true;    // is as spec.networkPolicy asks
+  std::string asked;    // the JSON of the spec that it should have; "": there should be none
+  std::string problem;  // sentence: why it cannot be kept; "": it can
+
+  bool operator==(const NetworkPolicyFacts&) const = default;
+};
+
+// A step that the API server refused in this pass. The planner treats it as a wait, not as a step,
+// so that the other rules get their turn.
+struct Refusal {
+  std::string step;     // its name
+  std::string subject;  // the slot or pod it was about; "": the cluster
+  std::string why;      // the API server's message
+
+  bool operator==(const Refusal&) const = default;
+};
+
+struct Observed {
+  std::vector<Slot> slots;
+  std::optional<std::vector<ListedMember>> members;  // nullopt: no quorum answered
+  std::string members_error;                         // why, when nullopt
+  std::vector<PodFacts> stray_pods;  // pods with this cluster's UID, but without a slot
+  std::vector<VolumeFacts> stray_volumes;
+  // Left by earlier clusters of this name.
+  std::vector<VolumeFacts> kept_volumes;
+  std::string annotated_cluster_id;  // on the EtcdCluster, hex
+  IdentityFacts identity;
+  bool has_finalizer = false;
+  bool peer_service = false;  // exists and is as it should be
+  bool client_service = false;
+  std::string service_problem;  // another object has the Service's name; "": none
+  NetworkPolicyFacts network_policy;
+  CertificateFacts certificates;
+  std::string tls_problem;   // sentence: failed TLS handshakes hide whether there is a quorum
+  std::string auth_problem;  // sentence: why spec.auth.enabled is not in effect; "": it is
+  FormerClients former_clients;
+  std::optional<std::int32_t> budget;  // minAvailable of our PodDisruptionBudget; nullopt: none
+  // Read only while members wait for another image or volume and spec.update.backupStoreRef is set.
+  PlannedBackup update_backup;
+  std::optional<UnneededBackup> unneeded_backup;
+  // Read only while the cluster is to end or to sleep and spec.deletion.backupStoreRef is set.
+  PlannedBackup last_backup;
+  RestoreCandidateFacts comeback;
+  WindowFacts window;
+  FleetFacts fleet;
+  std::vector<std::string> disruptive_tasks;  // EtcdTasks that restart or replace healthy members
+  // Nodes that could run members of this cluster, and those of them that take pods now and run no
+  // member. They are counted only while members share a node, and for one or two members; 0: not
+  // counted.
+  std::int32_t member_nodes = 0;
+  std::int32_t free_nodes = 0;
+  RestoreSource restore;  // read only before the cluster is formed, or if it returns
+  OutsideFacts outside;
+  std::string fresh_name;         // an unused name for the next slot
+  std::vector<Refusal> refusals;  // in this pass
+
+  bool operator==(const Observed&) const = default;
+};
+
+}  // namespace quorate::op::plan

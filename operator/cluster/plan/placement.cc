@@ -1,0 +1,204 @@
+#include "operator/cluster/plan/placement.h"
+
+#include <algorithm>
+#include <chrono>
+#include <map>
+
+#include "operator/cluster/plan/update.h"
+
+namespace quorate::op::plan {
+namespace {
+
+// From the last pod that became ready to a rebalancing, so that a drain can go on first.
+constexpr auto kStableFor = std::chrono::seconds(30);
+// Bounds the churn if something else, such as a descheduler, keeps packing the members together.
+constexpr auto kBetweenMoves = std::chrono::minutes(5);
+constexpr auto kRetryUnplaced = std::chrono::hours(1);
+constexpr auto kRetryFailed = std::chrono::minutes(2);
+
+bool IsForHealthyMember(const api::EtcdMember& fresh) {
+  return fresh.spec.reason == api::SlotReason::kMove ||
+         fresh.spec.reason == api::SlotReason::kNewVolume ||
+         fresh.spec.reason == api::SlotReason::kNewServer;
+}
+
+bool IsSmall(const View& view) {
+  return view.spec().replicas == 1 || view.spec().replicas == 2;
+}
+
+// Whether the slot was made for a storage class that the spec no longer asks for.
+bool HasFormerClass(const View& view, const api::EtcdMember& slot) {
+  const auto& tried = slot.spec.storage_class_name;
+  return tried && tried != view.spec().storage.storage_class_name;
+}
+
+// How many voters the cluster can lose at once.
+int Spare(const View& view) {
+  return view.voters() - View::Quorum(view.voters());
+}
+
+std::map<std::string, std::vector<const MemberView*>> VotersByNode(const View& view) {
+  std::map<std::string, std::vector<const MemberView*>> nodes;
+  for (const MemberView& member : view.members()) {
+    if (member.voter() && member.pod() && !member.pod()->node.empty()) {
+      nodes[member.pod()->node].push_back(&member);
+    }
+  }
+  return nodes;
+}
+
+// Whether another member's node takes pods, and the anti-affinity allows a second member there.
+bool HasRoomBesideOthers(const View& view, const MemberView& member) {
+  if (view.spec().scheduling.anti_affinity == api::AntiAffinity::kRequired) return false;
+  return std::ranges::any_of(view.members(), [&](const MemberView& other) {
+    const PodFacts* pod = other.pod();
+    return pod && !pod->node.empty() && !pod->node_cordoned && pod->node != member.pod()->node;
+  });
+}
+
+Time RebalanceDue(const View& view) {
+  Time due = view.now();
+  for (const MemberView& member : view.members()) {
+    if (member.pod() && member.pod()->ready_changed) {
+      due = std::max(due, *member.pod()->ready_changed + kStableFor);
+    }
+    const api::EtcdMember& slot = member.slot->object;
+    if (slot.spec.reason == api::SlotReason::kMove && slot.meta.created) {
+      due = std::max(due, *slot.meta.created + kBetweenMoves);
+    }
+    if (IsFailedMove(view, slot)) due = std::max(due, RetryTime(slot));
+  }
+  return due;
+}
+
+}  // namespace
+
+bool MovesMembers(const View& view) {
+  const api::SchedulingSpec& scheduling = view.spec().scheduling;
+  return !view.spec().paused && scheduling.rebalance == api::Automation::kAuto &&
+         scheduling.anti_affinity != api::AntiAffinity::kNone;
+}
+
+std::vector<const MemberView*> QuorumOnOneNode(const View& view) {
+  if (view.spec().replicas < 3) return {};
+  for (const auto& [node, voters] : VotersByNode(view)) {
+    if (static_cast<int>(voters.size()) > Spare(view)) return voters;
+  }
+  return {};
+}
+
+bool HasBetterNode(const View& view) {
+  if (view.observed().free_nodes > 0) return true;
+  return std::ranges::any_of(VotersByNode(view), [&](const auto& entry) {
+    const auto& voters = entry.second;
+    return !voters.front()->pod()->node_cordoned && static_cast<int>(voters.size()) < Spare(view);
+  });
+}
+
+bool IsStable(const View& view) {
+  if (!view.AllQuiet() || view.Doomed() || !view.observed().refusals.empty()) return false;
+  if (view.voters() != view.spec().replicas) return false;
+  return std::ranges::all_of(view.members(), [&](const MemberView& member) {
+    const PodFacts* pod = member.pod();
+    if (member.slot == nullptr) return false;
+    if (member.leaving) return pod == nullptr;
+    return pod && pod->ready && !pod->terminating && !pod->starts_new &&
+           (pod->revision == view.desired().revision || IsRestartHeld(view));
+  });
+}
+
+std::optional<Rebalance> FindRebalance(const View& view) {
+  if (!MovesMembers(view) || !IsStable(view)) return std::nullopt;
+  const auto neighbours = QuorumOnOneNode(view);
+  if (neighbours.empty() || !HasBetterNode(view)) return std::nullopt;
+  const MemberView* moved = neighbours.back()->leader ? neighbours.front() : neighbours.back();
+  return Rebalance{moved,
+                   "Rebalancing: node " + moved->pod()->node + " runs " +
+                       std::to_string(neighbours.size()) + " of " + std::to_string(view.voters()) +
+                       " members, so its loss would end the quorum; " + moved->name +
+                       " moves to another node",
+                   RebalanceDue(view)};
+}
+
+const MemberView* OnCordonedNode(const View& view) {
+  if (!IsSmall(view)) return nullptr;
+  const MemberView* found = nullptr;
+  for (const MemberView& member : view.members()) {
+    const PodFacts* pod = member.pod();
+    if (!view.IsVoter(member) || member.leaving || pod == nullptr || !pod->node_cordoned) continue;
+    if (found == nullptr || found->leader) found = &member;
+  }
+  return found;
+}
+
+bool CanMoveAway(const View& view, const MemberView& member) {
+  if (member.successor != nullptr) return true;
+  if (!MovesMembers(view) || member.pod() == nullptr) return false;
+  return FindFailedMove(view) == nullptr &&
+         (view.observed().free_nodes > 0 || HasRoomBesideOthers(view, member));
+}
+
+std::string WhyUnschedulable(const View& view, const MemberView& fresh) {
+  const auto is_over = [&](const std::optional<Time>& since) {
+    return since && view.now() - *since >= view.spec().repair.grace_period;
+  };
+  const VolumeFacts* volume = fresh.volume();
+  std::string cause = volume ? volume->problem : "";  // of the pod's problem, too
+  const PodFacts* pod = fresh.pod();
+  if (pod == nullptr) {
+    const bool waits = volume != nullptr && !volume->bound;
+    if (!waits || !is_over(fresh.slot->object.meta.created)) return "";
+    return cause.empty() ? "its volume claim is not bound" : cause;
+  }
+  if (!pod->node.empty() || !is_over(pod->created)) return "";
+  if (!cause.empty()) return cause;
+  return pod->problem.empty() ? "" : "its pod cannot be scheduled: " + pod->problem;
+}
+
+std::string WhyMoveFailed(const View& view, const MemberView& fresh) {
+  const bool moves = std::ranges::any_of(
+      view.members(), [&](const MemberView& member) { return member.successor == &fresh; });
+  if (!moves || !IsForHealthyMember(fresh.slot->object)) return "";
+  const bool has_volume = fresh.volume() != nullptr && fresh.volume()->bound;
+  if (!has_volume && HasFormerClass(view, fresh.slot->object)) {
+    return "the spec asks for another storage class now";
+  }
+  const PodFacts* pod = fresh.pod();
+  if (pod == nullptr || pod->node.empty()) return WhyUnschedulable(view, fresh);
+  if (fresh.slot->object.spec.reason != api::SlotReason::kMove) return "";  // any node will do
+  if (pod->node_cordoned) return "its node " + pod->node + " is cordoned, too";
+  if (IsSmall(view) || view.voters() != view.spec().replicas) return "";
+  const auto nodes = VotersByNode(view);
+  const auto there = nodes.find(pod->node);
+  int neighbours = there == nodes.end() ? 0 : static_cast<int>(there->second.size());
+  for (const MemberView& member : view.members()) {
+    const bool goes = member.successor == &fresh && member.pod();
+    if (goes && member.pod()->node == pod->node) --neighbours;
+  }
+  if (neighbours + 1 <= Spare(view)) return "";
+  return "it was placed on node " + pod->node + ", which would still carry the quorum";
+}
+
+bool WasNotPlaced(const api::EtcdMember& slot) {
+  return slot.spec.leave->member_id.empty();
+}
+
+Time RetryTime(const api::EtcdMember& slot) {
+  const Time dropped = slot.spec.leave->time.value_or(Time());
+  return WasNotPlaced(slot) ? dropped + kRetryUnplaced : dropped + kRetryFailed;
+}
+
+bool IsFailedMove(const View& view, const api::EtcdMember& slot) {
+  const auto& leave = slot.spec.leave;
+  return IsForHealthyMember(slot) && !HasFormerClass(view, slot) && leave &&
+         leave->reason == api::SlotReason::kStuck && view.now() < RetryTime(slot);
+}
+
+const api::EtcdMember* FindFailedMove(const View& view) {
+  for (const Slot& slot : view.observed().slots) {
+    if (IsFailedMove(view, slot.object)) return &slot.object;
+  }
+  return nullptr;
+}
+
+}  // namespace quorate::op::plan

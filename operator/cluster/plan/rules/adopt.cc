@@ -1,0 +1,104 @@
+// Asked before IdentityConflict: a new EtcdCluster finds PVCs that an earlier cluster of this name
+// has left. Starting empty or from a backup beside them would set newer data aside, so
+// spec.bootstrap.adopt has to say what is meant.
+//
+// To adopt them, the cluster takes over their identity, so that the Secrets and Services that are
+// left become its own too. If it already has objects of its own, the PVCs are relabelled instead.
+// Then the old cluster ID is recorded, and the cluster counts as formed: RecordLostSlot
+// (FinishInFlight) and RecreatePod bring its members back under their old names.
+//
+// PVCs of members that had left before the cluster was deleted stay as they are.
+#include <algorithm>
+
+#include "foundation/base/bytes.h"
+#include "operator/api/cluster_defaults.h"
+#include "operator/cluster/plan/last_members.h"
+#include "operator/cluster/plan/rules/verdicts.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr PlanMaker kAdopt{"adopt volumes", api::Operation::kBootstrap};
+
+// PVCs that are already adopted stay among the candidates, so that every pass chooses the same set.
+Volumes VolumesToAdopt(const View& view) {
+  Volumes candidates = KeptVolumes(view);
+  for (const VolumeFacts* volume : OwnVolumes(view)) {
+    if (!IsPast(view.desired().incarnation, volume->cluster_id)) candidates.push_back(volume);
+  }
+  return VolumesOfLastMembers(std::move(candidates));
+}
+
+bool NeedsAdoption(const View& view, const VolumeFacts& volume) {
+  return volume.retained || std::ranges::count(KeptVolumes(view), &volume) > 0;
+}
+
+// Why these volumes cannot become one cluster again; "": they can.
+std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
+  const bool encrypted = api::IsEncrypted(view.spec());
+  for (const VolumeFacts* volume : volumes) {
+    if (!volume->origin.empty() && volume->origin != view.desired().ns()) {
+      return "spec.bootstrap.restore with a backup, and adopt: false, because PVC " + volume->name +
+             " comes from namespace " + volume->origin +
+             " and its member would contact its peers there";
+    }
+    if (volume->cluster_id != volumes.front()->cluster_id) {
+      return "the volume claims of one cluster only to be left: " + NamesOf(volumes) +
+             " belong to several";
+    }
+    if (volume->encrypted != encrypted) {
+      return std::string("spec.tls.mode to be ") + (volume->encrypted ? "SelfSigned" : "None") +
+             ", as it was: the members know each other by such addresses";
+    }
+    if (volume->asked.Units() > view.spec().storage.size.Units()) {
+      return "spec.storage.size to be at least " + volume->asked.text + ", the size of " +
+             volume->name;
+    }
+  }
+  return "";
+}
+
+Verdict TakeOver(const View& view, const Volumes& volumes) {
+  if (const std::string obstacle = ObstacleToAdoption(view, volumes); !obstacle.empty()) {
+    return kAdopt.Stop("spec.bootstrap.adopt is true", obstacle);
+  }
+  const VolumeFacts& first = *volumes.front();
+  const std::string why = "the cluster continues with the data of its predecessor";
+  const std::vector<std::string> then = {"LatchClusterId " + first.cluster_id};
+  const IdentityFacts& identity = view.observed().identity;
+  if (identity.state == api::IdentityState::kUnrecorded && !identity.has_objects) {
+    return kAdopt.Act(RecordIdentity{first.identity}, "", why, then);
+  }
+  for (const VolumeFacts* volume : volumes) {
+    if (!NeedsAdoption(view, *volume)) continue;
+    return kAdopt.Act(AdoptVolume{volume->name, volume->uid}, volume->member, why, then);
+  }
+  const ClusterId id = ParseClusterId(first.cluster_id);
+  return kAdopt.Act(LatchClusterId{id}, "",
+                    "the volumes are adopted: this is cluster " + ToHex(id.value) + " again");
+}
+
+}  // namespace
+
+Verdict Adopt(const View& view) {
+  const bool begins = !view.formed() && view.observed().slots.empty();
+  if (!begins || view.desired().deleted()) return std::nullopt;
+  if (view.desired().incarnation.source) return std::nullopt;  // an approved EtcdRestore
+  const api::BootstrapSpec bootstrap = view.spec().bootstrap.value_or(api::BootstrapSpec());
+  if (bootstrap.migrate_from || bootstrap.adopt == false) return std::nullopt;
+  const Volumes volumes = VolumesToAdopt(view);
+  if (volumes.empty()) {
+    if (!bootstrap.adopt || bootstrap.restore) return std::nullopt;
+    return kAdopt.Stop("spec.bootstrap.adopt is true, but no volume of an earlier cluster is here",
+                       "such a volume, or bootstrap.adopt to be false");
+  }
+  if (bootstrap.adopt) return TakeOver(view, volumes);
+  const auto is_left = [&](const VolumeFacts* volume) { return NeedsAdoption(view, *volume); };
+  if (std::ranges::none_of(volumes, is_left)) return std::nullopt;  // IdentityConflict stops
+  return kAdopt.Stop(
+      "an earlier cluster of this name has left its data (" + NamesOf(volumes) + ")",
+      std::string("spec.bootstrap.adopt to be true, to continue with it, or false, to ") +
+          (bootstrap.restore ? "restore the backup, which may be older" : "start empty"));
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,252 @@
+// Rule 6: form the cluster, exactly once. A single seed starts alone with
+// --initial-cluster-state=new. As soon as it answers, its cluster id is recorded. Then its pod is
+// made again without that flag, so that it can never form a second cluster, not even on an emptied
+// volume. Only after that is the cluster opened to clients and scaled up.
+//
+// Until the cluster is formed, the spec may still change to another volume or another backup. A
+// seed that never ran is then replaced by a new one. A seed whose claim is bound may hold data, and
+// goes on to form the cluster.
+//
+// If the cluster returns to a backup that was restored in a trial, its id is recorded only once the
+// seed has the same keys as that trial (act/cluster_id.cc). Otherwise it never serves a client.
+//
+// The seed's name is derived from the UIDs of the cluster and of the EtcdRestore that it last
+// returned by, so two operators that act at the same time create the same seed.
+#include "operator/cluster/plan/rules/bootstrap.h"
+
+#include <algorithm>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "operator/cluster/plan/addresses.h"
+#include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/rules/verdicts.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr PlanMaker kBootstrap{"6 bootstrap", api::Operation::kBootstrap};
+
+bool Restores(const View& view) {
+  return view.spec().bootstrap && view.spec().bootstrap->restore;
+}
+
+Verdict MakeSeed(const View& view) {
+  const auto mode = Restores(view) ? api::JoinMode::kRestore : api::JoinMode::kSeed;
+  const std::string name = SeedName(view);
+  const std::string& note = view.observed().restore.note;
+  return kBootstrap.Act(
+      CreateSlot{name, mode, api::SlotReason::kBootstrap, ""}, name,
+      std::string("the cluster begins with one member") +
+          (Restores(view) ? ", restored from a backup" : "") + (note.empty() ? "" : "; " + note),
+      {"CreateVolume " + name, "CreatePod " + name, "LatchClusterId once it answers"});
+}
+
+// Whether the member's pod could still form a cluster. One that recovers has to do so first.
+bool IsUnsealed(const View& view, const MemberView& member) {
+  const PodFacts* pod = member.pod();
+  if (pod == nullptr || !pod->starts_new || member.leaving) return false;
+  return !pod->recovers || view.HasQuorum();
+}
+
+// Makes the pod again if the cluster has only one member and its pod could still form a cluster.
+// Not if the member's data would end with the pod: then ReplaceFailed adds a fresh member first.
+Verdict Seal(const View& view) {
+  if (view.active() != 1) return std::nullopt;  // Roll does it
+  for (const MemberView& member : view.members()) {
+    const PodFacts* pod = member.pod();
+    if (!IsUnsealed(view, member) || pod->terminating || member.doomed) continue;
+    return WaitIfRefused(
+        view, kBootstrap.Act(DeletePod{pod->name, pod->uid, PodOf(view, member)}, member.name,
+                             "the cluster is formed: its pod is made again, without the "
+                             "right to form one",
+                             {"CreatePod " + member.name}));
+  }
+  return std::nullopt;
+}
+
+// Until the seed answers again, the cluster is still being formed. This is no loss of quorum,
+// because the cluster has not served any client yet.
+Verdict ComeBackSealed(const View& view) {
+  const MemberView* seed = Sealing(view);
+  if (seed == nullptr || seed->volume() == nullptr) return std::nullopt;
+  const std::string& name = seed->name;
+  const PodFacts* pod = seed->pod();
+  const std::string why = "the cluster is formed: its pod is made again";
+  if (pod && pod->terminating) {
+    return kBootstrap.Wait(name, why, "pod " + pod->name + " to be gone");
+  }
+  if (pod && (pod->phase == PodPhase::kPending || pod->phase == PodPhase::kRunning)) {
+    return kBootstrap.WaitBriefly(view, name, why, "it to serve: " + Symptom(*seed));
+  }
+  if (pod || seed->volume()->terminating) return std::nullopt;  // RecreatePod does it
+  return WaitIfRefused(view, kBootstrap.Act(PodOf(view, *seed), name, why));
+}
+
+// Whether the spec changed after this seed was recorded, and the seed never ran because its claim
+// was never bound.
+bool IsToBeAnother(const View& view, const MemberView& seed) {
+  const VolumeFacts* volume = seed.volume();
+  if (volume != nullptr && (volume->bound || volume->lost)) return false;
+  const api::MemberSpec& recorded = seed.slot->object.spec;
+  const api::StorageSpec& asked = view.spec().storage;
+  const auto mode = Restores(view) ? api::JoinMode::kRestore : api::JoinMode::kSeed;
+  return recorded.join_mode != mode || !api::IsSameAmount(recorded.storage_size, asked.size) ||
+         recorded.storage_class_name != asked.storage_class_name;
+}
+
+// Removes everything that was made for a seed that is no longer wanted; its slot goes last.
+Verdict Discard(const MemberView& seed) {
+  const std::string& name = seed.name;
+  const std::string why = seed.slot->object.spec.leave->message;
+  const VolumeFacts* volume = seed.volume();
+  if (const PodFacts* pod = seed.pod()) {
+    if (pod->terminating) return kBootstrap.Wait(name, why, "pod " + name + " to be gone");
+    return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name, why, {"DeleteSlot " + name});
+  }
+  if (volume && volume->terminating) {
+    return kBootstrap.Wait(name, why, "volume claim " + volume->name + " to be gone");
+  }
+  if (volume && !volume->bound && !volume->lost) {
+    return kBootstrap.Act(DeleteVolume{volume->name, volume->uid}, name, why,
+                          {"DeleteSlot " + name});
+  }
+  return kBootstrap.Act(DeleteSlot{name}, name, why, {"CreateSlot " + name});
+}
+
+// A restore that finds too little room on its volume fails before it has written anything. Without
+// this, a larger spec.storage.size would help only once the cluster is formed.
+Verdict GiveRoom(const View& view, const MemberView& seed) {
+  const bool stuck = seed.pod() != nullptr && !seed.pod()->problem.empty();
+  if (!Restores(view) || !stuck || NeededVolumeChange(view, seed) != VolumeChange::kSize)
+    return std::nullopt;
+  const VolumeFacts& volume = *seed.volume();
+  return WaitIfRefused(
+      view,
+      kBootstrap.Act(GrowVolume{volume.name, volume.uid, view.spec().storage.size.text}, seed.name,
+                     seed.name + " cannot start, and the spec asks for a larger volume"));
+}
+
+std::string SourceOfSeed(const PodFacts& pod) {
+  const std::string& backup = pod.restored_backup;
+  if (pod.restored_copy.empty()) return backup.empty() ? "" : " from backup " + backup;
+  return " from the copy of its backup in " + pod.restored_copy +
+         (backup.empty() ? "" : " (" + backup + ")");
+}
+
+Verdict StartSeed(const View& view, const MemberView& seed) {
+  const std::string& name = seed.name;
+  if (const std::string& difference = view.desired().incarnation.difference; !difference.empty()) {
+    return kBootstrap.Stop(difference,
+                           "a person to take the return back (an EtcdRestore with undo: true), or "
+                           "to return to another backup");
+  }
+  if (IsToBeAnother(view, seed)) {
+    const std::string why =
+        "the spec changed before the cluster was formed: its first member is "
+        "made anew";
+    return kBootstrap.Act(MarkLeaving{name, api::SlotReason::kScaleDown, why, {}}, name, why,
+                          {"DeleteSlot " + name, "CreateSlot " + name});
+  }
+  const VolumeFacts* volume = seed.volume();
+  if (volume == nullptr) {
+    return kBootstrap.Act(CreateVolume{name}, name, name + " needs a volume",
+                          {"CreatePod " + name});
+  }
+  if (Verdict room = GiveRoom(view, seed)) return room;
+  const PodFacts* pod = seed.pod();
+  if (pod == nullptr) {
+    if (volume->terminating) {
+      return kBootstrap.Wait(name, name + " needs a volume",
+                             "volume claim " + volume->name + " to be gone");
+    }
+    if (WaitsForItsVolume(*volume)) {
+      return kBootstrap.Wait(name, name + " needs a volume",
+                             "volume claim " + volume->name + " to be bound");
+    }
+    const bool restore = seed.slot->object.spec.join_mode == api::JoinMode::kRestore;
+    return kBootstrap.Act(
+        CreatePod{name, restore ? Start::kRestore : Start::kNew,
+                  name + "=" + PeerUrl(view.desired(), name), ClusterId{}, "learner"},
+        name, name + " forms the cluster", {"LatchClusterId once it answers"});
+  }
+  if (pod->phase == PodPhase::kFailed && !pod->terminating) {
+    return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name, "its pod failed: " + pod->problem,
+                          {"CreatePod " + name});
+  }
+  // The operator speaks as spec.tls asks now, and a pod from before may refuse that.
+  const bool outdated = pod->ready && pod->revision != view.desired().revision;
+  if (outdated && seed.server() == nullptr && !pod->terminating) {
+    return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name,
+                          "the spec changed before the cluster was formed, and " + name +
+                              " does not answer: its pod is made again",
+                          {"CreatePod " + name});
+  }
+  if (pod->terminating || seed.server() == nullptr || seed.server()->cluster_id.value == 0) {
+    return kBootstrap.WaitBriefly(view, name, name + " forms the cluster",
+                                  "it to serve: " + Symptom(seed));
+  }
+  return kBootstrap.Act(
+      LatchClusterId{seed.server()->cluster_id, /*newborn=*/true}, name,
+      "the cluster was formed" + SourceOfSeed(*pod) + ": it must never be formed a second time",
+      {"DeletePod " + name, "CreatePod " + name});
+}
+
+}  // namespace
+
+std::string SeedName(const View& view) {
+  const auto has_kept_volume = [&view](const std::string& name) {
+    return std::ranges::any_of(view.observed().stray_volumes, [&](const VolumeFacts& volume) {
+      return volume.retained && volume.member == name;
+    });
+  };
+  std::string key = view.desired().uid() + view.desired().incarnation.restore;
+  while (true) {
+    const std::string name = view.desired().name() + "-" + ToHex(Sha256::Of(key)).substr(0, 5);
+    if (!has_kept_volume(name)) return name;
+    key += "+";
+  }
+}
+
+bool IsToBeSealed(const View& view) {
+  return view.formed() && view.active() == 1 &&
+         std::ranges::any_of(view.members(),
+                             [&](const MemberView& member) { return IsUnsealed(view, member); });
+}
+
+const MemberView* Sealing(const View& view) {
+  if (!view.formed() || view.active() != 1) return nullptr;
+  if (view.desired().cluster.status.plan.operation != api::Operation::kBootstrap) return nullptr;
+  for (const MemberView& member : view.members()) {
+    if (member.slot == nullptr || member.leaving) continue;
+    const bool on_its_way = !member.healthy && FailureEvidence(view, member).empty();
+    return on_its_way ? &member : nullptr;
+  }
+  return nullptr;
+}
+
+Verdict Bootstrap(const View& view) {
+  if (view.formed()) {
+    Verdict seal = Seal(view);
+    return seal ? std::move(seal) : ComeBackSealed(view);
+  }
+  if (Restores(view) && !view.observed().restore.problem.empty()) {
+    return kBootstrap.Wait("", view.observed().restore.problem, "a backup that can be restored");
+  }
+  const MemberView* seed = nullptr;
+  for (const MemberView& member : view.members()) {
+    if (member.slot == nullptr) continue;
+    if (member.leaving) return Discard(member);
+    if (seed != nullptr || member.slot->object.spec.join_mode == api::JoinMode::kLearner) {
+      return kBootstrap.Stop(
+          "more than one member is recorded although the cluster was never formed",
+          "a person to remove the member that does not belong here");
+    }
+    seed = &member;
+  }
+  if (view.MovesIn()) return std::nullopt;  // MigrateIn joins another cluster instead
+  return seed ? StartSeed(view, *seed) : MakeSeed(view);
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,53 @@
+// Asked before GrowVolumes: members run another program than spec.server asks for. One after the
+// other gets a successor that runs it (succession.h), the leader last. Etcd and Quorate's server
+// cannot read each other's data, but work in one cluster, so the fresh member gets everything from
+// the others while they serve.
+//
+// It passes the gate (gate.h) like any other update.
+#include <string>
+
+#include "operator/cluster/plan/rules/bootstrap.h"
+#include "operator/cluster/plan/rules/succession.h"
+#include "operator/cluster/plan/server_kind.h"
+#include "operator/cluster/plan/update.h"
+#include "operator/model/encryption.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr const char* kServerRule = "change the server";
+constexpr PlanMaker kChange{kServerRule, api::Operation::kMove};
+constexpr PlanMaker kChangeLater{kServerRule, api::Operation::kNone};  // nothing is under way
+
+Verdict Change(const View& view, const MemberView& member) {
+  const std::string why = ServerChangeProgress(view) + "; " + member.name + " is replaced next";
+  if (Verdict retry = AwaitRetry(view, kChange, member, why)) return retry;
+  const bool to_etcd = view.spec().server == api::ServerKind::kEtcd;
+  if (to_etcd && model::AcceptsBoth(model::EncryptionOf(view.desired().cluster))) {
+    Plan wait =
+        kChangeLater.Wait(member.name, why,
+                          "clients to speak TLS only, or plaintext only (status.encryption), "
+                          "because etcd cannot accept both");
+    wait.hopeless = view.spec().tls.plaintext_clients == api::PlaintextClients::kAllow;
+    return wait;
+  }
+  return CreateSuccessor(view, kChange, member, Disruption::kServerChange, why);
+}
+
+}  // namespace
+
+Verdict ChangeServer(const View& view) {
+  if (!view.formed() || !view.list_known() || view.active() > view.spec().replicas) {
+    return std::nullopt;
+  }
+  const MemberView* next = nullptr;
+  for (const MemberView& member : view.members()) {
+    if (member.leaving || member.successor || !HasOtherServer(view, member)) continue;
+    if (!member.voter() || !member.healthy || member.doomed) continue;
+    if (next == nullptr || next->leader) next = &member;
+  }
+  if (next == nullptr || IsToBeSealed(view)) return std::nullopt;
+  return WaitIfRefused(view, Change(view, *next));
+}
+
+}  // namespace quorate::op::plan

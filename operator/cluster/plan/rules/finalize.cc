@@ -1,0 +1,93 @@
+// Rule 1: clean up after a deleted cluster. If spec.deletion.backupStoreRef asks for it, the
+// members serve on until a last backup is complete; a sleeping cluster wakes for it. Then pods go
+// first, then the volumes as the reclaim policy says (a claim that never had a volume always goes),
+// then the slots, then the finalizer. Members are not removed from the member list one by one:
+// there is no cluster left to protect, and a member that cannot be removed must not block the
+// deletion. Only where the members of another cluster go on without ours, ours leave the list first
+// (LeaveSourceCluster).
+//
+// Foreground deletion, as Argo CD does it, deletes the slots before this rule runs. Their volumes
+// are then strays of this cluster and are treated the same way.
+#include "operator/cluster/plan/rules/migration.h"
+#include "operator/cluster/plan/rules/planned_backup.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr PlanMaker kFinalize{"1 finalize", api::Operation::kDelete};
+
+const PodFacts* AnyPod(const View& view) {
+  for (const MemberView& member : view.members()) {
+    if (member.pod()) return member.pod();
+  }
+  return view.observed().stray_pods.empty() ? nullptr : &view.observed().stray_pods.front();
+}
+
+const PodFacts* AnyRunningPod(const View& view) {
+  for (const MemberView& member : view.members()) {
+    if (member.pod() && !member.pod()->terminating) return member.pod();
+  }
+  for (const PodFacts& pod : view.observed().stray_pods) {
+    if (!pod.terminating) return &pod;
+  }
+  return nullptr;
+}
+
+Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
+  if (volume.terminating || volume.retained) return std::nullopt;
+  if (volume.never_bound) {
+    return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,
+                         "the cluster is deleted, and this claim never had a volume");
+  }
+  if (view.observed().identity.state == api::IdentityState::kRecreated) {
+    return kFinalize.Act(RetainVolume{volume.name, volume.uid}, volume.member,
+                         "the re-created EtcdCluster is deleted before it has adopted this PVC");
+  }
+  if (view.spec().storage.reclaim.on_delete == api::Reclaim::kRetain) {
+    return kFinalize.Act(RetainVolume{volume.name, volume.uid}, volume.member,
+                         "the cluster is deleted; storage.reclaim.onDelete keeps its volumes");
+  }
+  return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,
+                       "the cluster is deleted, and storage.reclaim.onDelete says Delete");
+}
+
+Verdict DisposeOfVolumes(const View& view) {
+  for (const MemberView& member : view.members()) {
+    if (member.volume() == nullptr) continue;
+    if (Verdict verdict = DisposeOf(view, *member.volume())) return verdict;
+  }
+  for (const VolumeFacts& volume : view.observed().stray_volumes) {
+    if (Verdict verdict = DisposeOf(view, volume)) return verdict;
+  }
+  return std::nullopt;
+}
+
+}  // namespace
+
+Verdict Finalize(const View& view) {
+  if (!view.desired().deleted()) return std::nullopt;
+  if (!view.observed().has_finalizer) {
+    return kFinalize.Wait("", "the cluster is deleted and everything is cleaned up",
+                          "the API server to remove the object");
+  }
+  if (Verdict backup = AwaitFinalBackup(view, kFinalize, "the cluster is deleted")) return backup;
+  if (Verdict out = LeaveSourceCluster(view)) return out;
+  if (const PodFacts* pod = AnyRunningPod(view)) {
+    return kFinalize.Act(DeletePod{pod->name, pod->uid}, pod->name,
+                         "the cluster is deleted: its pods stop first");
+  }
+  if (const PodFacts* pod = AnyPod(view)) {
+    return kFinalize.Wait(pod->name, "the cluster is deleted: its pods stop first",
+                          "pod " + pod->name + " to be gone");
+  }
+  if (Verdict volumes = DisposeOfVolumes(view)) return volumes;
+  for (const MemberView& member : view.members()) {
+    if (member.slot == nullptr) continue;
+    return kFinalize.Act(DeleteSlot{member.name}, member.name,
+                         "the cluster is deleted: nothing of this member is left to look after");
+  }
+  return kFinalize.Act(RemoveFinalizer{}, "",
+                       "the cluster is deleted and everything is cleaned up");
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,77 @@
+// Rule 3: the records of clusters and members contradict each other. Any further step could start a
+// member on another member's data or split the cluster in two, so nothing is done until a person
+// has looked.
+#include "foundation/base/bytes.h"
+#include "operator/cluster/plan/rules/verdicts.h"
+
+namespace quorate::op::plan {
+namespace {
+
+// The member id that the volume or the slot has on record; 0: none.
+MemberId RecordedId(const Slot& slot) {
+  if (slot.volume && !slot.volume->member_id.empty()) {
+    return {ParseHex(slot.volume->member_id).value_or(0)};
+  }
+  return {ParseHex(slot.object.status.member_id).value_or(0)};
+}
+
+std::string ConflictOfCluster(const View& view) {
+  const std::string& told = view.desired().cluster.status.cluster_id;
+  const ClusterId in_status = ParseClusterId(told);
+  const model::Incarnation& incarnation = view.desired().incarnation;
+  std::string conflict;
+  if (in_status.value != 0 && in_status != view.cluster_id() && !IsPast(incarnation, told)) {
+    conflict = "status.clusterID says " + ToHex(in_status.value) + ", the annotation says " +
+               ToHex(view.cluster_id().value);
+  }
+  for (const VolumeFacts& volume : view.observed().stray_volumes) {
+    if (!view.formed() && !volume.cluster_id.empty() && !IsPast(incarnation, volume.cluster_id)) {
+      conflict = "volume claim " + volume.name + " holds data of cluster " + volume.cluster_id +
+                 ", but nothing records that this cluster was formed";
+    }
+  }
+  return conflict;
+}
+
+std::string ConflictOf(const View& view, const MemberView& member) {
+  const std::string ours = ", this is cluster " + ToHex(view.cluster_id().value);
+  if (member.slot && member.listed) {
+    const MemberId recorded = RecordedId(*member.slot);
+    if (recorded.value != 0 && recorded != member.listed->id) {
+      return member.name + " is on record as member " + ToHex(recorded.value) +
+             ", the member list has " + ToHex(member.listed->id.value) + " at its address";
+    }
+  }
+  const ServerFacts* server = member.server();
+  if (view.formed() && server && server->cluster_id != view.cluster_id()) {
+    return member.name + " runs in cluster " + ToHex(server->cluster_id.value) + ours;
+  }
+  const VolumeFacts* volume = member.volume();
+  if (volume && !volume->cluster_id.empty() &&
+      ParseClusterId(volume->cluster_id) != view.cluster_id()) {
+    return "volume claim " + volume->name + " holds data of cluster " + volume->cluster_id + ours;
+  }
+  return "";
+}
+
+// Which records contradict each other; "": none.
+std::string Conflict(const View& view) {
+  std::string conflict = ConflictOfCluster(view);
+  for (const MemberView& member : view.members()) {
+    if (std::string one = ConflictOf(view, member); !one.empty()) conflict = std::move(one);
+  }
+  return conflict;
+}
+
+}  // namespace
+
+Verdict IdentityConflict(const View& view) {
+  const std::string conflict = Conflict(view);
+  if (conflict.empty()) return std::nullopt;
+  constexpr PlanMaker kPlans{"3 identity conflict", api::Operation::kBlocked};
+  return kPlans.Stop("identities contradict each other: " + conflict,
+                     "a person to restore or remove the volume or member that does not belong "
+                     "here; nothing is touched until then");
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,96 @@
+// Rule 13: promote a learner that has caught up. Remove one that does not catch up in time, so that
+// a fresh member can try.
+#include <algorithm>
+#include <chrono>
+
+#include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/rules/migration.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr std::uint64_t kLagEntriesMax = 1000;
+constexpr auto kPatience = std::chrono::minutes(30);  // until promotion
+
+// Since when the learner could catch up. Before its pod had a node, it only waited for room. A
+// kubelet sets the condition Ready as soon as it has the pod.
+std::optional<Time> BeganAt(const MemberView& learner) {
+  const auto& created = learner.slot->object.meta.created;
+  const PodFacts* pod = learner.pod();
+  if (pod == nullptr || !pod->ready_changed) return created;
+  return std::max(created, pod->ready_changed);
+}
+
+// nullptr: no healthy member leads.
+const MemberView* LeaderOf(const View& view) {
+  for (const MemberView& member : view.members()) {
+    if (member.leader) return &member;
+  }
+  return nullptr;
+}
+
+Verdict Promote(const View& view, const MemberView& learner, const PlanMaker& plans) {
+  const MemberView* leader = LeaderOf(view);
+  const std::uint64_t target = leader ? leader->server()->applied.value : 0;
+  const std::uint64_t own = learner.server()->applied.value;
+  // etcd itself refuses a learner that has less than nine tenths of the leader's log.
+  const bool caught_up = leader && own + kLagEntriesMax >= target && own * 10 >= target * 9;
+  if (!caught_up) {
+    return plans.WaitBriefly(view, learner.name, learner.name + " is a learner and catches up",
+                             "it to be at most " + std::to_string(kLagEntriesMax) +
+                                 " entries and a tenth of the log behind the leader");
+  }
+  // The learner counts as a voter at once, so the healthy voters and it must form a quorum of the
+  // larger cluster.
+  if (!view.HasQuorum() || view.healthy_voters() + 1 < View::Quorum(view.voters() + 1)) {
+    return plans.WaitBriefly(view, learner.name, learner.name + " caught up",
+                             "enough healthy members to promote it");
+  }
+  return plans.Act(MemberPromote{learner.name, learner.listed->id}, learner.name,
+                   learner.name + " caught up with the leader: it becomes a voter");
+}
+
+// While a cluster moves in, the pod may have waited long before its member was added
+// (AwaitContact). So the time counts for which the operator has done nothing but wait for this
+// learner.
+std::string WhyUnreached(const View& view, const MemberView& learner) {
+  const api::PlanStatus& plan = view.desired().cluster.status.plan;
+  const bool waits = plan.operation == api::Operation::kMigrate && plan.step.empty() &&
+                     plan.member == learner.name && plan.since;
+  if (!waits || view.now() - *plan.since <= kLearnerContactTimeout) return "";
+  return "the old members did not reach it within " + api::FormatDuration(kLearnerContactTimeout) +
+         " (" + Symptom(learner) + ")";
+}
+
+// Why a learner that is not healthy gets no more time; "": it does.
+std::string WhyTooLate(const View& view, const MemberView& learner) {
+  if (view.MovesIn()) return WhyUnreached(view, learner);
+  const auto began = BeganAt(learner);
+  if (!began || view.now() - *began <= kPatience) return "";
+  return "it did not catch up within " + api::FormatDuration(kPatience);
+}
+
+}  // namespace
+
+Verdict Learner(const View& view) {
+  if (!view.formed() || !view.list_known()) return std::nullopt;
+  for (const MemberView& member : view.members()) {
+    if (!member.learner() || member.leaving || member.slot == nullptr) continue;
+    if (view.active() > view.spec().replicas) return std::nullopt;  // ScaleDown removes it again
+    const PlanMaker plans{"13 promote or drop a learner",
+                          OperationOf(member.slot->object.spec.reason)};
+    if (member.healthy && !member.doomed) return Promote(view, member, plans);
+    std::string why = member.healthy ? PendingDataLoss(member) : FailureEvidence(view, member);
+    if (why.empty()) why = WhyTooLate(view, member);
+    if (!why.empty() && view.MayRemove(member)) {
+      return plans.Act(MarkLeaving{member.name, api::SlotReason::kStuck, why, member.listed->id},
+                       member.name, member.name + " is dropped: " + why,
+                       {"MemberRemove " + member.name, "CreateSlot for a fresh member"});
+    }
+    return plans.WaitBriefly(view, member.name, member.name + " is a learner and does not answer",
+                             "it to serve: " + Symptom(member));
+  }
+  return std::nullopt;
+}
+
+}  // namespace quorate::op::plan

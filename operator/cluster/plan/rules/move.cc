@@ -1,0 +1,53 @@
+// Rule 18: move a healthy member to a better node. A fresh member there takes its place
+// (succession.h). spec.scheduling.rebalance can forbid it, and with antiAffinity None no member is
+// moved.
+//
+// Two situations ask for it. A node runs so many members that its loss would end the quorum, while
+// another node is free: one follower moves, once the gate is open (gate.h). Or the node of a
+// cluster of one or two is cordoned: its member moves at once, and the PodDisruptionBudget holds
+// the drain until then.
+#include "operator/cluster/plan/placement.h"
+#include "operator/cluster/plan/rules/succession.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr const char* kMoveRule = "18 move a member";
+constexpr PlanMaker kMove{kMoveRule, api::Operation::kMove};
+constexpr PlanMaker kMoveLater{kMoveRule, api::Operation::kNone};  // nothing is under way yet
+
+Verdict Spread(const View& view) {
+  const auto move = FindRebalance(view);
+  if (!move) return std::nullopt;
+  if (move->due <= view.now()) {
+    return CreateSuccessor(view, kMove, *move->member, Disruption::kRebalance, move->reason);
+  }
+  if (Verdict retry = AwaitRetry(view, kMoveLater, *move->member, move->reason)) {
+    retry->hopeless = false;  // the spec is met; QuorumOnOneNode warns
+    return retry;
+  }
+  Plan wait = kMoveLater.Wait(move->member->name, move->reason,
+                              "the cluster to stay stable until " + api::FormatTime(move->due));
+  wait.look_again = move->due;
+  return wait;
+}
+
+Verdict MoveAheadOfDrain(const View& view) {
+  const MemberView* member = OnCordonedNode(view);
+  if (member == nullptr || !IsStable(view) || !CanMoveAway(view, *member)) return std::nullopt;
+  return CreateSuccessor(view, kMove, *member, Disruption::kDrain,
+                         "node " + member->pod()->node +
+                             " is cordoned, and this cluster can spare no "
+                             "member during a drain; " +
+                             member->name + " moves to another node");
+}
+
+}  // namespace
+
+Verdict Move(const View& view) {
+  if (!view.formed()) return std::nullopt;
+  if (Verdict urgent = MoveAheadOfDrain(view)) return urgent;
+  return Spread(view);
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,123 @@
+// Rule 11: too few members answer. The operator removes no member and deletes no data. RecreatePod
+// keeps starting pods on their own volumes, and this rule waits. If the quorum is lost for good,
+// the status says how to go on from the member that is left (Recover), or how to save its data.
+#include <set>
+
+#include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/rules/bootstrap.h"
+#include "operator/cluster/plan/rules/recovery.h"
+#include "operator/cluster/plan/rules/verdicts.h"
+#include "operator/cluster/plan/undo.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr PlanMaker kQuorumLost{"11 quorum lost", api::Operation::kBlocked};
+
+// The data of these members is not known to be lost.
+std::string HintFor(const View& view) {
+  std::string nodes;
+  std::set<std::string> named;
+  for (const MemberView& member : view.members()) {
+    const PodFacts* pod = member.pod();
+    if (!view.IsVoter(member) || pod == nullptr || !pod->node_silent_since) continue;
+    if (!named.insert(pod->node).second) continue;
+    nodes += (nodes.empty() ? "" : ", ") + pod->node;
+  }
+  if (nodes.empty()) return "";
+  return "; bring back " + nodes +
+         ", or switch it off and run kubectl delete node if a volume can move elsewhere";
+}
+
+// The newest good backup; "": there is none.
+std::string NewestBackup(const View& view) {
+  const api::LastBackupStatus& backup = view.desired().cluster.status.backup;
+  if (backup.last_successful_name.empty()) return "";
+  const auto& time = backup.last_successful_time;
+  return "; the newest is EtcdBackup " + backup.last_successful_name + " with revision " +
+         std::to_string(backup.last_successful_revision) +
+         (time ? " of " + api::FormatTime(*time) : "");
+}
+
+// The choice between the surviving member and the backups; the one that loses less comes first.
+std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
+  const MemberView& survivor = *outlook.survivor;
+  const std::string recovery =
+      "the cluster can go on from " + survivor.name + ", which has revision " +
+      std::to_string(survivor.server()->revision) +
+      " (later writes are lost, all volumes are kept, and clients that watch or cache must be "
+      "restarted). ";
+  const std::string machines =
+      outlook.machines.empty()
+          ? std::string()
+          : "First make sure that the machines of " + outlook.machines + " are switched off. ";
+  const std::string approval = "To agree: " + RecoveryApprovalCommand(view);
+  const std::int64_t stored = RevisionOnlyInBackups(view, survivor);
+  if (stored == 0) return recovery + machines + approval;
+  const auto& backups = view.observed().comeback.backups;
+  const std::string restore = backups.empty()
+                                  ? "Create an EtcdRestore with safetyBackup.policy: Skip"
+                                  : "To restore EtcdBackup " + DescribeBackup(backups.front()) +
+                                        ": " + RestoreCommand(view, backups.front());
+  return "choose a source. A restore loses the least: the backups reach revision " +
+         std::to_string(stored) + ". " + machines + restore + " ; otherwise " + recovery + approval;
+}
+
+// How the cluster comes back, beyond waiting.
+std::string WayOut(const View& view, const QuorumAssessment& outlook) {
+  if (!view.desired().former.returning.empty()) {
+    return HintFor(view) + "; to go back to the members that ran before them: " + UndoCommand(view);
+  }
+  if (outlook.failed.empty() || view.list_known()) return HintFor(view);
+  if (!outlook.IsPermanentlyLost()) {
+    return "; " + outlook.failed + " cannot, but the others are enough" + HintFor(view);
+  }
+  const std::string cannot = "; " + outlook.failed + " cannot, so ";
+  const MemberView* survivor = outlook.survivor;
+  if (!outlook.undecided.empty()) {
+    return cannot + "the cluster can only go on from one member. First bring back " +
+           outlook.undecided +
+           ", which may have the newest data; only if that is impossible, switch its machine off "
+           "and run kubectl delete node";
+  }
+  if (survivor == nullptr) {
+    return cannot +
+           "restore a backup into a new cluster (bootstrap.restore) unless you can bring that data "
+           "back" +
+           NewestBackup(view);
+  }
+  if (outlook.AllowsRecovery()) return cannot + OfferRecovery(view, outlook);
+  return cannot + "save the data of each member that answers, and restore the backup with the " +
+         "highest revision into a new cluster (bootstrap.restore); the operator does not go on "
+         "from " +
+         survivor->name + " by itself, because " + outlook.obstacle;
+}
+
+}  // namespace
+
+Verdict QuorumLost(const View& view) {
+  if (!view.formed() || view.HasQuorum() || view.voters() == 0) return std::nullopt;
+  if (Sealing(view)) return std::nullopt;  // Bootstrap stopped the pod and starts it again
+  if (IsRecoveringFromSurvivor(view)) return std::nullopt;  // Recover tells what it does
+  const QuorumAssessment outlook = AssessQuorum(view);
+  const bool alone = outlook.voters == 1 && outlook.answering == 0;
+  std::string reason = alone ? "the only voter does not run"
+                             : std::to_string(outlook.answering) + " of " +
+                                   Count(outlook.voters, "voter") + " run, " +
+                                   std::to_string(View::Quorum(outlook.voters)) + " are needed";
+  reason += "; nothing is removed";
+  if (!outlook.missing.empty()) reason += " (" + outlook.missing + ")";
+  Plan wait =
+      kQuorumLost.Wait("", reason, "members to come back on their volumes" + WayOut(view, outlook));
+  // Else enough members can come back, or they serve where the operator does not reach them.
+  wait.hopeless = outlook.IsPermanentlyLost() && !view.list_known();
+  if (outlook.AllowsRecovery()) {
+    wait.look_again = view.now() + std::chrono::seconds(10);
+    if (view.desired().former.returning.empty()) {
+      wait.wait_reason = api::WaitReason::kRecoveryApproval;
+    }
+  }
+  return wait;
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,130 @@
+// PlanMaker: how rules put their plans together.
+//
+// Thread: pure.
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "operator/cluster/plan/addresses.h"
+#include "operator/cluster/plan/rules/rules.h"
+
+namespace quorate::op::plan {
+
+// Makes the plans of one rule: all of them have its name and the operation that the status shows.
+struct PlanMaker {
+  const char* rule;
+  api::Operation operation;
+
+  Plan Act(Step step, std::string member, std::string reason,
+           std::vector<std::string> then = {}) const {
+    Plan plan;
+    plan.rule = rule;
+    plan.operation = operation;
+    plan.next = std::move(step);
+    plan.member = std::move(member);
+    plan.reason = std::move(reason);
+    plan.then = std::move(then);
+    return plan;
+  }
+
+  Plan Wait(std::string member, std::string reason, std::string waiting_for,
+            std::optional<api::WaitReason> wait_reason = std::nullopt) const {
+    Plan plan;
+    plan.rule = rule;
+    plan.operation = operation;
+    plan.member = std::move(member);
+    plan.reason = std::move(reason);
+    plan.waiting_for = std::move(waiting_for);
+    plan.wait_reason = wait_reason;
+    return plan;
+  }
+
+  // Waits for a change inside etcd. No watch reports it, so the operator looks again after a
+  // second.
+  Plan WaitBriefly(const View& view, std::string member, std::string reason,
+                   std::string waiting_for) const {
+    Plan plan = Wait(std::move(member), std::move(reason), std::move(waiting_for));
+    plan.look_again = view.now() + std::chrono::seconds(1);
+    return plan;
+  }
+
+  // Stops all rules until a person acts.
+  Plan Stop(std::string reason, std::string waiting_for) const {
+    Plan plan = Wait("", std::move(reason), std::move(waiting_for));
+    plan.stopped = true;
+    return plan;
+  }
+};
+
+// The operation that the status shows while a member joins or leaves for this reason.
+inline api::Operation OperationOf(api::SlotReason reason) {
+  switch (reason) {
+    case api::SlotReason::kBootstrap:
+    case api::SlotReason::kScaleUp:
+      return api::Operation::kScaleUp;
+    case api::SlotReason::kScaleDown:
+      return api::Operation::kScaleDown;
+    case api::SlotReason::kMove:
+    case api::SlotReason::kNewVolume:
+    case api::SlotReason::kNewServer:
+      return api::Operation::kMove;
+    case api::SlotReason::kReplace:
+    case api::SlotReason::kRemovedByHand:
+    case api::SlotReason::kStuck:
+      break;
+    case api::SlotReason::kRecovery:
+      return api::Operation::kRecover;
+    case api::SlotReason::kRestore:
+      return api::Operation::kRestore;
+  }
+  return api::Operation::kReplace;
+}
+
+// The pod for a member of a formed cluster, on the member's own volume.
+inline CreatePod PodOf(const View& view, const MemberView& member) {
+  return {member.name, Start::kExisting, InitialCluster(view, member.name), view.cluster_id(),
+          member.learner() ? "learner" : "voter"};
+}
+
+// Whether a pod would come too early. If a claim is bound a moment after the scheduler has refused
+// its pod, the scheduler may not look at that pod again for five minutes.
+inline bool WaitsForItsVolume(const VolumeFacts& volume) {
+  return !volume.bound && volume.binds_at_once && volume.problem.empty();
+}
+
+// Returns the verdict unchanged, or as a wait if the API server has refused its step in this pass.
+inline Verdict WaitIfRefused(const View& view, Verdict verdict) {
+  if (!verdict || !verdict->next) return verdict;
+  for (const Refusal& refusal : view.observed().refusals) {
+    if (refusal.step != NameOf(*verdict->next) || refusal.subject != SubjectOf(*verdict->next)) {
+      continue;
+    }
+    verdict->next.reset();
+    verdict->then.clear();
+    verdict->refused = true;
+    verdict->wait_reason = api::WaitReason::kStepRefused;
+    verdict->waiting_for = "Kubernetes to allow this step: " + refusal.why;
+    break;
+  }
+  return verdict;
+}
+
+// Whether `plan` is the more important one of two waits for a person to read. Lost quorum comes
+// first, then refused steps; waits that hold up nothing come last.
+inline bool IsMoreUrgent(const Plan& plan, const Plan& other) {
+  const auto weight = [](const Plan& one) {
+    if (one.operation == api::Operation::kBlocked) return 3;
+    if (one.refused) return 2;
+    return one.operation == api::Operation::kNone ? 0 : 1;
+  };
+  return weight(plan) > weight(other);
+}
+
+inline std::string Count(int number, const char* noun) {
+  return std::to_string(number) + " " + noun + (number == 1 ? "" : "s");
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,63 @@
+#include "operator/cluster/plan/space.h"
+
+#include <algorithm>
+
+namespace quorate::op::plan {
+namespace {
+
+// A server refuses writes when less than --quorate-disk-reserve-bytes (64 MiB) is free, and accepts
+// them again only when twice as much is free.
+constexpr std::int64_t kFreeBytesMin = std::int64_t{128} << 20;
+
+}  // namespace
+
+bool HasAlarm(const ServerFacts& server, std::string_view alarm) {
+  return std::ranges::find(server.alarms, alarm) != server.alarms.end();
+}
+
+bool HasAlarm(const View& view, std::string_view alarm) {
+  return std::ranges::any_of(view.members(), [alarm](const MemberView& member) {
+    return member.server() != nullptr && HasAlarm(*member.server(), alarm);
+  });
+}
+
+bool HasSpaceAlarm(const View& view) {
+  return HasAlarm(view, "NOSPACE");
+}
+
+std::string FullVolumes(const View& view) {
+  std::string full;
+  for (const MemberView& member : view.members()) {
+    if (member.server() == nullptr || member.volume() == nullptr) continue;
+    const auto& free = member.server()->disk_free_bytes;
+    if (free && *free < kFreeBytesMin) full += (full.empty() ? "" : ", ") + member.volume()->name;
+  }
+  return full;
+}
+
+// etcd itself raises the alarm only for its quota, so the space on its disk does not matter.
+bool KnowsFreeSpace(const View& view) {
+  return std::ranges::all_of(view.members(), [](const MemberView& member) {
+    const bool has_etcd = member.pod() && member.pod()->server == api::ServerKind::kEtcd;
+    return !member.server() || !member.volume() || member.server()->disk_free_bytes || has_etcd;
+  });
+}
+
+// A twentieth of the quota is left for the next writes.
+bool IsStoreFull(const View& view) {
+  return std::ranges::any_of(view.members(), [](const MemberView& member) {
+    const ServerFacts* server = member.server();
+    return server && server->quota_bytes > 0 &&
+           server->store_bytes > server->quota_bytes - server->quota_bytes / 20;
+  });
+}
+
+std::int64_t RevisionOf(const View& view) {
+  std::int64_t revision = 0;
+  for (const MemberView& member : view.members()) {
+    if (member.server()) revision = std::max(revision, member.server()->revision);
+  }
+  return revision;
+}
+
+}  // namespace quorate::op::plan

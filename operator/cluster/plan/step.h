@@ -1,0 +1,271 @@
+// Step: one action of the operator, with everything needed to carry it out.
+//
+// Every step is idempotent and names its object by id and UID. So a step that is repeated, or that
+// was planned on old facts, does nothing or fails. operator/cluster/act carries the steps out.
+// kName is the step's name in the status, in events and in metrics.
+//
+// Thread: values.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <variant>
+#include <vector>
+
+#include "foundation/base/ids.h"
+#include "operator/api/enums.h"
+#include "operator/api/values.h"
+#include "operator/cluster/plan/identity_facts.h"
+#include "operator/model/former_members.h"
+
+namespace quorate::op::plan {
+
+struct AddFinalizer {
+  static constexpr std::string_view kName = "AddFinalizer";
+};
+struct RemoveFinalizer {
+  static constexpr std::string_view kName = "RemoveFinalizer";
+};
+// Adds the current UID to the cluster's identity annotation (api/cluster_identity.h).
+struct RecordIdentity {
+  static constexpr std::string_view kName = "RecordIdentity";
+  std::string identity;  // the UID that its objects are labelled with
+};
+// Makes the EtcdCluster the owner of objects that carry its identity.
+struct AdoptObjects {
+  static constexpr std::string_view kName = "AdoptObjects";
+  std::vector<ObjectName> objects;
+};
+// Creates the peer Service and the client Service, or corrects them.
+struct EnsureServices {
+  static constexpr std::string_view kName = "EnsureServices";
+};
+// Creates, corrects or deletes the NetworkPolicy.
+struct EnsureNetworkPolicy {
+  static constexpr std::string_view kName = "EnsureNetworkPolicy";
+};
+// Creates an EtcdBackup: before members get another version, and before a cluster ends or sleeps.
+struct StartBackup {
+  static constexpr std::string_view kName = "StartBackup";
+  std::string backup;  // its name
+  std::string store;
+};
+// Deletes such a backup, which has not started.
+struct CancelBackup {
+  static constexpr std::string_view kName = "CancelBackup";
+  std::string backup;
+  std::string uid;
+};
+// Creates an approved EtcdRestore for a cluster that has lost its data or its quorum for good.
+struct StartRestore {
+  static constexpr std::string_view kName = "StartRestore";
+  std::string restore;  // its name
+  std::string backup;   // the EtcdBackup to restore
+  // How far the archive is replayed after the backup: at most one of these.
+  std::optional<api::PreciseTime> until{};
+  std::int64_t until_revision = 0;
+  bool total_loss = false;  // no member has data, so there is nothing that a test restore protects
+};
+// Makes the certificates that are missing or due, and the Secret for applications.
+struct EnsureCertificates {
+  static constexpr std::string_view kName = "EnsureCertificates";
+};
+// Records the next phase of switching TLS on or off (operator/model/encryption.h), before anything
+// follows it.
+struct SetEncryption {
+  static constexpr std::string_view kName = "SetEncryption";
+  api::Encryption phase = api::Encryption::kTls;
+  std::optional<api::Time> since = std::nullopt;  // clients are told to change over since then
+};
+// Writes down which volumes the cluster has left behind, so that no member is started on them. With
+// takes_over, the members that were left behind so far serve again, and no pod may be left.
+struct RecordFormerMembers {
+  static constexpr std::string_view kName = "RecordFormerMembers";
+  model::FormerMembers record;
+  bool takes_over = false;
+};
+// min_available 0 removes the budget.
+struct SetDisruptionBudget {
+  static constexpr std::string_view kName = "SetDisruptionBudget";
+  std::int32_t min_available = 0;
+};
+
+// Writes the cluster id onto the EtcdCluster. From then on no pod may form a cluster any more.
+struct LatchClusterId {
+  static constexpr std::string_view kName = "LatchClusterId";
+  ClusterId cluster_id;
+  bool newborn = false;  // it was formed just now, and has no data from before
+};
+
+// Carries an approved return to an earlier state out (operator/model/restore_record.h): the id of
+// the cluster so far moves to the past, so that one seed may form a cluster, or so that kept
+// volumes serve again. No member may be left.
+struct BeginAnew {
+  static constexpr std::string_view kName = "BeginAnew";
+  std::string restore;  // UID of the EtcdRestore
+};
+
+// Takes a person's consent to a recovery back: it counted for one.
+struct EndRecovery {
+  static constexpr std::string_view kName = "EndRecovery";
+};
+
+// Records a future member, before its volume, pod and membership exist.
+struct CreateSlot {
+  static constexpr std::string_view kName = "CreateSlot";
+  std::string slot;
+  api::JoinMode join_mode = api::JoinMode::kLearner;
+  api::SlotReason reason = api::SlotReason::kScaleUp;
+  std::string replaces;  // "": none
+};
+// Records that a member will be removed.
+struct MarkLeaving {
+  static constexpr std::string_view kName = "MarkLeaving";
+  std::string slot;
+  api::SlotReason reason = api::SlotReason::kScaleDown;
+  std::string message;  // the evidence
+  MemberId id;          // 0: it never was in the member list
+};
+struct DeleteSlot {
+  static constexpr std::string_view kName = "DeleteSlot";
+  std::string slot;
+};
+
+struct CreateVolume {
+  static constexpr std::string_view kName = "CreateVolume";
+  std::string slot;
+};
+// Asks for a larger volume, or for less than a request that was not granted, while its member
+// serves.
+struct GrowVolume {
+  static constexpr std::string_view kName = "GrowVolume";
+  std::string volume;
+  std::string uid;
+  std::string size;  // a quantity, "16Gi"
+};
+// Writes onto the volume which member's data it holds.
+struct BindVolume {
+  static constexpr std::string_view kName = "BindVolume";
+  std::string slot;
+  std::string uid;  // of the claim
+  ClusterId cluster_id;
+  MemberId member_id;
+};
+// Marks a volume that is kept although its member is gone.
+struct RetainVolume {
+  static constexpr std::string_view kName = "RetainVolume";
+  std::string volume;
+  std::string uid;
+  std::string kept_for = {};  // UID of the EtcdRestore that its cluster gave way to; "": none
+};
+// Takes over a volume that an earlier cluster of this name has left, or that was kept after a
+// return.
+struct AdoptVolume {
+  static constexpr std::string_view kName = "AdoptVolume";
+  std::string volume;
+  std::string uid;
+};
+struct DeleteVolume {
+  static constexpr std::string_view kName = "DeleteVolume";
+  std::string volume;
+  std::string uid;
+};
+
+enum class Start {
+  kNew,
+  kRestore,
+  kExisting,
+  kRecover,  // as the only member of its cluster, after the quorum was lost
+};
+// Which spec a pod is made from (member_spec.h).
+enum class PodSource {
+  kRecorded,           // the member's own
+  kRecordedOrCurrent,  // the current one only if Kubernetes refuses a pod of the member's own
+  kCurrent,            // an update
+};
+struct CreatePod {
+  static constexpr std::string_view kName = "CreatePod";
+  std::string slot;
+  Start start = Start::kExisting;
+  std::string initial_cluster;  // "a=http://...,b=http://..."
+  ClusterId cluster_id;         // 0 only while the cluster is being formed
+  std::string role;             // "voter" or "learner"
+  PodSource source = PodSource::kRecorded;
+};
+struct DeletePod {
+  static constexpr std::string_view kName = "DeletePod";
+  std::string pod;
+  std::string uid;
+  // The pod that will follow. The present one is ended only if Kubernetes would accept this one.
+  // With PodSource::kCurrent, the update is recorded on the member first.
+  std::optional<CreatePod> successor = std::nullopt;
+};
+struct LabelPod {
+  static constexpr std::string_view kName = "LabelPod";
+  std::string pod;
+  std::string uid;
+  std::string role;
+};
+
+struct MemberAdd {  // always as a learner
+  static constexpr std::string_view kName = "MemberAdd";
+  std::string slot;
+  std::string peer_url;
+};
+struct MemberRemove {
+  static constexpr std::string_view kName = "MemberRemove";
+  std::string slot;  // "": a member without one
+  MemberId id;
+  std::string peer_url;
+};
+struct MemberPromote {
+  static constexpr std::string_view kName = "MemberPromote";
+  std::string slot;
+  MemberId id;
+};
+// Changes the address under which the others reach a member, from http to https or back.
+struct MemberUpdate {
+  static constexpr std::string_view kName = "MemberUpdate";
+  std::string slot;
+  MemberId id;
+  std::string peer_url;
+};
+struct MoveLeader {
+  static constexpr std::string_view kName = "MoveLeader";
+  std::string from;
+  std::string to;
+  MemberId to_id;
+};
+
+// Removes the history of all keys up to this revision.
+struct CompactHistory {
+  static constexpr std::string_view kName = "CompactHistory";
+  std::int64_t revision = 0;
+};
+// Disarms the alarm NOSPACE, so that writes are taken again.
+struct DisarmSpaceAlarm {
+  static constexpr std::string_view kName = "DisarmSpaceAlarm";
+};
+// Gives the free pages of a member's store back. etcd's own server answers nobody meanwhile.
+struct Defragment {
+  static constexpr std::string_view kName = "Defragment";
+  std::string slot;
+};
+// Lets members of etcd's own go back to this minor version.
+struct AllowDowngrade {
+  static constexpr std::string_view kName = "AllowDowngrade";
+  std::string version;  // "3.5"
+};
+
+using Step =
+    std::variant<AddFinalizer, RemoveFinalizer, EnsureServices, EnsureNetworkPolicy, StartBackup,
+                 CancelBackup, StartRestore, EnsureCertificates, SetDisruptionBudget,
+                 LatchClusterId, BeginAnew, EndRecovery, CreateSlot, MarkLeaving, DeleteSlot,
+                 CreateVolume, GrowVolume, BindVolume, RetainVolume, AdoptVolume, DeleteVolume,
+                 CreatePod, DeletePod, LabelPod, MemberAdd, MemberRemove, MemberPromote, MoveLeader,
+                 CompactHistory, DisarmSpaceAlarm, Defragment, AllowDowngrade, MemberUpdate,
+                 SetEncryption, RecordFormerMembers, RecordIdentity, AdoptObjects>;
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,43 @@
+// Update: which disruptions are pending, how far they are, and which of them the gate holds.
+//
+// Thread: pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "operator/cluster/plan/gate.h"
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::plan {
+
+// Why the pod of this voter has to be created again; nullopt: it does not. A pod that formed the
+// cluster is restarted as a repair.
+std::optional<Disruption> PendingRestart(const View& view, const MemberView& member);
+// Whether the gate holds the restart of any member.
+bool IsRestartHeld(const View& view);
+
+// "Rolling update: 1 of 3 members updated", and the same for spec.server and spec.storage.
+std::string RollingUpdateProgress(const View& view);
+std::string ServerChangeProgress(const View& view);
+std::string VolumeUpdateProgress(const View& view);
+
+struct PausedDisruption {
+  std::string what;  // sentence, with its progress
+  Hold hold;
+};
+// The pending disruptions that wait for approval, a maintenance window or the fleet.
+std::vector<PausedDisruption> PausedDisruptions(const View& view);
+
+// status.update.tasks after a pass.
+std::vector<api::TaskAdmission> AdmitTasks(const View& view);
+
+// Whether 0.2.9 is of a lower minor version than 0.3.0.
+bool IsOlderMinor(const std::string& version, const std::string& other);
+
+// The command that takes the change of version back on which this updated member fails; "": the
+// version did not change, or the data cannot go back.
+std::string VersionRollbackCommand(const View& view, const MemberView& updated);
+
+}  // namespace quorate::op::plan

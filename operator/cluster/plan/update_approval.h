@@ -1,0 +1,33 @@
+// IsUpdateApproved: the approval that spec.update.policy Manual asks for.
+//
+// The annotation quorate.dev/update names one change by its ID. The ID of a rolling update is the
+// pod revision. A change of volumes has an ID that also covers the storage class and size; it
+// approves the rolling update too.
+//
+// An approval expires when the operator sees a spec that it does not name, and
+// status.update.expiredApproval remembers that. If the edit is reverted, the same change gets a
+// second ID, so that it can be approved again. The operator never removes the annotation, because a
+// GitOps tool would put it back.
+//
+// Thread: pure.
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::plan {
+
+enum class UpdateScope : std::uint8_t { kPods, kVolumes };
+
+// Always true with policy Auto.
+bool IsUpdateApproved(const View& view, UpdateScope scope);
+
+// The kubectl command that approves everything that is pending.
+std::string UpdateApprovalCommand(const View& view);
+
+// status.update.expiredApproval after a pass.
+std::string NextExpiredApproval(const View& view);
+
+}  // namespace quorate::op::plan

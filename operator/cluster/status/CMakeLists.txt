@@ -1,0 +1,4 @@
+quorate_library(operator_status
+  SOURCES cluster_status.cc degraded_message.cc conditions.cc encryption_status.cc member_status.cc operation.cc
+    planned_downtime.cc warnings.cc
+  USES base operator_api operator_model operator_plan)

@@ -1,0 +1,13 @@
+// EncryptionStatusOf: how far TLS is switched on, for the status of a formed cluster.
+//
+// Thread: pure.
+#pragma once
+
+#include "operator/api/cluster_status.h"
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::status {
+
+api::EncryptionStatus EncryptionStatusOf(const plan::View& view);
+
+}  // namespace quorate::op::status

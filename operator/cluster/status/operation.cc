@@ -1,0 +1,424 @@
+#include "operator/cluster/status/operation.h"
+
+#include <algorithm>
+#include <array>
+#include <cstddef>
+#include <initializer_list>
+#include <string>
+#include <utility>
+#include <variant>
+
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/cluster/plan/growth.h"
+#include "operator/cluster/plan/rules/rules.h"
+#include "operator/cluster/plan/server_kind.h"
+#include "operator/cluster/plan/update.h"
+#include "operator/cluster/status/member_status.h"
+#include "operator/model/encryption.h"
+
+namespace quorate::op::status {
+namespace {
+
+using api::Operation;
+using api::OperationType;
+using api::SlotReason;
+using plan::MemberView;
+using plan::View;
+
+struct OperationWords {
+  std::string_view phase;
+  std::string_view reason;  // that of the planner's operation, where there is one
+  std::string_view title;
+  std::string_view unit;  // of the progress; "": it has none
+};
+
+// In the order of api::OperationType.
+constexpr auto kOperationWords = std::to_array<OperationWords>({
+    {"Forming", "Bootstrap", "Creating the cluster", "members ready"},
+    {"Adopting", "Bootstrap", "Adopting existing data", "members ready"},
+    {"Restoring", "Restore", "Restoring", "members ready"},
+    {"Migrating", "Migrate", "Migrating", "members ready"},
+    {"ScalingUp", "ScaleUp", "Scaling up", "members ready"},
+    {"ScalingDown", "ScaleDown", "Scaling down", "members removed"},
+    {"Rolling", "Roll", "Rolling update", "members updated"},
+    {"Restarting", "Restart", "Rolling restart", "members restarted"},
+    {"Moving", "Move", "Replacing members", "members replaced"},
+    {"Growing", "Grow", "Expanding volumes", "members updated"},
+    {"ChangingEncryption", "Encrypt", "Switching TLS", "phases complete"},
+    {"RotatingCA", "Roll", "Rotating the CA", "phases complete"},
+    {"Hibernating", "Hibernate", "Hibernating", "members stopped"},
+    {"Waking", "Wake", "Waking from hibernation", "members ready"},
+    {"Deleting", "Delete", "Deleting the cluster", ""},
+});
+static_assert(kOperationWords.size() == api::EnumWords<OperationType>::kWords.size());
+
+constexpr int kCaRotationPhases = 3;
+
+const OperationWords& WordsOf(OperationType type) {
+  return kOperationWords[static_cast<std::size_t>(type)];
+}
+
+struct Progress {
+  int done = 0;
+  int total = 0;
+};
+
+// The member whose pod or PVC the task has deleted for its current step; "": none. The task records
+// that after the deletion, so the object itself is checked too.
+std::string DisruptedByTask(const View& view, const api::EtcdTask& task) {
+  for (const api::TaskStep& step : task.status.steps) {
+    if (step.outcome == api::TaskOutcome::kRunning) return step.member;
+    const auto member = std::ranges::find(view.members(), step.member, &MemberView::name);
+    if (step.outcome != api::TaskOutcome::kPending || member == view.members().end()) continue;
+    const auto is_deleted = [&](const auto* object) {
+      return object != nullptr && object->uid == step.uid && object->terminating;
+    };
+    if (is_deleted(member->pod()) || is_deleted(member->volume())) return step.member;
+  }
+  return "";
+}
+
+// Whether the member is being removed for one of these reasons, and is still in the member list.
+bool IsLeavingFor(const MemberView& member, std::initializer_list<SlotReason> reasons) {
+  return member.leaving && member.listed != nullptr &&
+         std::ranges::count(reasons, member.slot->object.spec.leave->reason) > 0;
+}
+
+class OperationFinder {
+ public:
+  OperationFinder(const View& view, const plan::Plan& plan, const api::EtcdTask* task)
+      : view_(view), plan_(plan), task_(task), before_(view.desired().cluster.status.operation) {
+    if (task_ != nullptr) task_member_ = DisruptedByTask(view_, *task_);
+    ready_ = CountMembers(IsReady);
+    restarting_ = FindRestarting();
+    rolling_ = view_.desired().given_up.empty() &&
+               (HasWork(plan::Roll, Operation::kRoll) ||
+                (!restarting_.empty() && !Was(OperationType::kRestart) && task_member_.empty()));
+  }
+
+  std::optional<CurrentOperation> Find() const {
+    if (const auto type = FindRunning()) return Describe(*type, /*running=*/true);
+    // Without a quorum the rules cannot tell what is left to do.
+    if (before_ && !view_.list_known() && view_.spec().replicas > 0) {
+      return CurrentOperation{*before_, /*running=*/false};
+    }
+    if (const auto type = FindWaiting()) return Describe(*type, /*running=*/false);
+    if (IsFinishing()) return Describe(before_->type, /*running=*/true);
+    return std::nullopt;
+  }
+
+ private:
+  bool Was(OperationType type) const { return before_ && before_->type == type; }
+
+  // Whether the rule has something to do, even if another rule goes first in this pass.
+  bool HasWork(plan::Rule rule, Operation operation) const {
+    const plan::Verdict verdict = rule(view_);
+    return verdict && verdict->operation == operation;
+  }
+
+  template <typename Predicate>
+  int CountMembers(const Predicate& holds) const {
+    return static_cast<int>(std::ranges::count_if(view_.members(), holds));
+  }
+
+  template <typename Step>
+  bool TakesStep() const {
+    return plan_.next && std::holds_alternative<Step>(*plan_.next);
+  }
+
+  // The member that was healthy when its pod was deleted as planned, until it is ready again.
+  std::string FindRestarting() const {
+    const bool deletes_pod = plan_.operation == Operation::kRoll && TakesStep<plan::DeletePod>();
+    for (const MemberView& member : view_.members()) {
+      if (deletes_pod && member.name == plan_.member && member.healthy) return member.name;
+    }
+    if (task_ != nullptr && task_->spec.restart && !task_member_.empty()) return task_member_;
+    if (!before_) return "";
+    const auto member = std::ranges::find(view_.members(), before_->member, &MemberView::name);
+    if (member == view_.members().end() || member->leaving || member->doomed) return "";
+    return IsReady(*member) ? "" : member->name;
+  }
+
+  // The first match wins, in the order in which the planner does the work.
+  std::optional<OperationType> FindRunning() const {
+    if (view_.desired().deleted()) return OperationType::kDelete;
+    if (view_.spec().replicas == 0) {
+      return RunningPods() > 0 ? std::optional(OperationType::kHibernate) : std::nullopt;
+    }
+    if (const auto type = FindStartup()) return type;
+    if (IsReplacing()) return OperationType::kReplace;
+    if (IsGrowing()) return OperationType::kGrowVolumes;
+    if (IsScalingUp()) return OperationType::kScaleUp;
+    if (IsSwitchingTls()) return OperationType::kSwitchTls;
+    if (rolling_) {
+      // etcd reads its CAs only when it starts.
+      const bool same_spec =
+          view_.desired().cluster.status.update.served == view_.desired().revision;
+      const bool for_ca = same_spec && (RotatesCa() || Was(OperationType::kRotateCa));
+      return for_ca ? OperationType::kRotateCa : OperationType::kUpdate;
+    }
+    if (SurplusMembers() > 0 || HasWork(plan::ScaleDown, Operation::kScaleDown)) {
+      return OperationType::kScaleDown;
+    }
+    if (task_ != nullptr && task_->spec.restart && HasTaskBegun()) return OperationType::kRestart;
+    if (Was(OperationType::kRestart) && !restarting_.empty()) return OperationType::kRestart;
+    return std::nullopt;
+  }
+
+  // The operations that begin without a running member, and end when all are ready.
+  std::optional<OperationType> FindStartup() const {
+    if (plan_.operation == Operation::kRestore) return OperationType::kRestore;
+    if (view_.MovesIn()) return OperationType::kMigrate;
+    const auto& bootstrap = view_.spec().bootstrap;
+    if (!view_.formed() && bootstrap && bootstrap->restore && !TakesStep<plan::AdoptVolume>()) {
+      return OperationType::kRestore;
+    }
+    if (api::AwaitsAdoption(view_.desired().cluster) || TakesStep<plan::AdoptVolume>() ||
+        (!view_.formed() && bootstrap && bootstrap->adopt.value_or(false))) {
+      return OperationType::kAdopt;
+    }
+    if (!view_.formed()) return OperationType::kCreate;
+    if (ready_ >= WantedMembers()) return std::nullopt;
+    if (WasHibernating()) return OperationType::kWake;
+    for (const OperationType type : {OperationType::kCreate, OperationType::kAdopt,
+                                     OperationType::kRestore, OperationType::kWake}) {
+      if (Was(type)) return type;
+    }
+    return std::nullopt;
+  }
+
+  std::optional<OperationType> FindWaiting() const {
+    if (!view_.formed() || view_.spec().replicas == 0) return std::nullopt;
+    if (TlsPhase() != TlsGoal()) return OperationType::kSwitchTls;
+    const bool outdated = CountMembers([this](const MemberView& member) {
+                            return member.voter() && member.pod() && !HasCurrentSpec(member);
+                          }) > 0;
+    if (outdated && view_.desired().given_up.empty() &&
+        (Was(OperationType::kUpdate) || Was(OperationType::kSwitchTls))) {
+      return before_->type;
+    }
+    if (Was(OperationType::kReplace) && MembersToReplace() > 0) return OperationType::kReplace;
+    if (RotatesCa()) return OperationType::kRotateCa;
+    return std::nullopt;
+  }
+
+  // Whether the goal of the previous operation is reached, but its last steps remain: labels, the
+  // PodDisruptionBudget, the PVC of a removed member, the authentication of a new cluster.
+  bool IsFinishing() const {
+    if (!before_ || !view_.desired().given_up.empty()) return false;
+    if (Was(OperationType::kCreate) && !view_.observed().auth_problem.empty()) return true;
+    if (plan_.operation == Operation::kReplace) {
+      return Was(OperationType::kReplace) && CountMembers([this](const MemberView& member) {
+                                               return member.name == plan_.member &&
+                                                      member.leaving && !member.listed;
+                                             }) > 0;
+    }
+    if (Was(OperationType::kRotateCa) || IsRepair(plan_)) return false;
+    if (plan_.operation == Operation::kHibernate) return false;
+    return plan_.next || plan_.operation != Operation::kNone;
+  }
+
+  bool WasHibernating() const {
+    const auto is_stopped = [](const api::MemberSummary& member) { return !member.phase; };
+    return Was(OperationType::kHibernate) ||
+           std::ranges::any_of(view_.desired().cluster.status.members, is_stopped);
+  }
+
+  bool HasTaskBegun() const { return !task_member_.empty() || StepsDone() > 0; }
+
+  bool IsReplacing() const {
+    if (task_ != nullptr && task_->spec.replace && HasTaskBegun()) {
+      return Was(OperationType::kReplace) || CountMembers([this](const MemberView& member) {
+                                               return member.name == task_member_ && member.healthy;
+                                             }) > 0;
+    }
+    return CountMembers(IsBeingReplaced) > 0 || plan_.operation == Operation::kMove ||
+           HasWork(plan::ChangeServer, Operation::kMove) ||
+           HasWork(plan::GrowVolumes, Operation::kMove);
+  }
+
+  // The restarts for the larger quota belong to the expansion.
+  bool IsGrowing() const {
+    return HasWork(plan::GrowVolumes, Operation::kGrow) ||
+           (rolling_ && Was(OperationType::kGrowVolumes));
+  }
+
+  bool IsScalingUp() const {
+    const MemberView* joining = view_.Joining();
+    return HasWork(plan::ScaleUp, Operation::kScaleUp) ||
+           (joining != nullptr && joining->slot->object.spec.reason == SlotReason::kScaleUp &&
+            view_.active() <= view_.spec().replicas) ||
+           (Was(OperationType::kScaleUp) && ready_ < view_.spec().replicas);
+  }
+
+  bool IsSwitchingTls() const {
+    if (HasWork(plan::Encrypt, Operation::kEncrypt)) return true;
+    return rolling_ && (TlsPhase() != TlsGoal() || Was(OperationType::kSwitchTls));
+  }
+
+  bool RotatesCa() const { return view_.observed().certificates.ca_phases_done.has_value(); }
+
+  // The position of the cluster on the way that spec.tls asks for: 0 at its start, 3 at its end.
+  int TlsPhase() const {
+    const int phase = static_cast<int>(model::EncryptionOf(view_.desired().cluster));
+    return api::IsEncrypted(view_.spec()) ? phase : static_cast<int>(api::Encryption::kTls) - phase;
+  }
+  int TlsGoal() const {
+    const bool stays_open = api::IsEncrypted(view_.spec()) &&
+                            view_.spec().tls.plaintext_clients == api::PlaintextClients::kAllow;
+    return static_cast<int>(stays_open ? api::Encryption::kPreferTls : api::Encryption::kTls);
+  }
+
+  static bool IsBeingReplaced(const MemberView& member) {
+    const auto reasons = {SlotReason::kMove, SlotReason::kNewVolume, SlotReason::kNewServer};
+    return IsLeavingFor(member, reasons) ||
+           (member.successor != nullptr &&
+            std::ranges::count(reasons, member.successor->slot->object.spec.reason) > 0);
+  }
+
+  bool HasCurrentSpec(const MemberView& member) const {
+    return member.pod() != nullptr && member.pod()->revision == view_.desired().revision;
+  }
+  bool IsUpdated(const MemberView& member) const {
+    return IsReady(member) && HasCurrentSpec(member) && member.name != restarting_;
+  }
+
+  int WantedMembers() const { return std::max(view_.spec().replicas, view_.active()); }
+  int RunningPods() const {
+    return CountMembers([](const MemberView& member) { return member.pod() != nullptr; });
+  }
+  int StepsDone() const {
+    return static_cast<int>(
+        std::ranges::count(task_->status.steps, api::TaskOutcome::kDone, &api::TaskStep::outcome));
+  }
+  int SurplusMembers() const {
+    return std::max(0, view_.active() - view_.spec().replicas) +
+           CountMembers([](const MemberView& member) {
+             return IsLeavingFor(member, {SlotReason::kScaleDown});
+           });
+  }
+  int MembersToReplace() const {
+    return CountMembers([this](const MemberView& member) {
+      if (IsBeingReplaced(member)) return true;
+      if (member.leaving) return member.name == task_member_ && member.listed != nullptr;
+      return member.name == task_member_ || plan::HasOtherServer(view_, member) ||
+             plan::NeededVolumeChange(view_, member) == plan::VolumeChange::kNewVolume;
+    });
+  }
+
+  // For work whose finished parts leave no trace: the total is the most that ever remained.
+  Progress CountDown(OperationType type, int remaining) const {
+    const int total = std::max({1, remaining, Was(type) ? before_->total : 0});
+    const bool begins = !Was(type) && remaining == 0;
+    return {begins ? 0 : total - remaining, total};
+  }
+
+  Progress CountUpdated(bool with_volume) const {
+    const int done = CountMembers([&](const MemberView& member) {
+      if (!with_volume) return IsUpdated(member);
+      return IsReady(member) && (IsUpdated(member) || plan::IsRestartHeld(view_)) &&
+             member.volume() != nullptr &&
+             plan::NeededVolumeChange(view_, member) == plan::VolumeChange::kNothing &&
+             !plan::IsGrowing(view_, *member.volume());
+    });
+    return {done, view_.active()};
+  }
+
+  Progress ProgressOf(OperationType type, bool running) const {
+    switch (type) {
+      case OperationType::kRestore:
+        // The members that still run have the data that is being replaced.
+        if (view_.desired().order) return {0, view_.spec().replicas};
+        [[fallthrough]];
+      case OperationType::kCreate:
+      case OperationType::kAdopt:
+      case OperationType::kMigrate:
+      case OperationType::kScaleUp:
+      case OperationType::kWake:
+        return {ready_, WantedMembers()};
+      case OperationType::kScaleDown:
+        return CountDown(type, SurplusMembers());
+      case OperationType::kReplace:
+        return CountDown(type, MembersToReplace());
+      case OperationType::kHibernate:
+        return CountDown(type, RunningPods());
+      case OperationType::kUpdate:
+      case OperationType::kGrowVolumes:
+        return CountUpdated(/*with_volume=*/type == OperationType::kGrowVolumes);
+      case OperationType::kRestart:
+        if (task_ == nullptr) return {before_->done, before_->total};
+        return {StepsDone(), static_cast<int>(task_->status.steps.size())};
+      case OperationType::kSwitchTls:
+        // A phase is recorded first, and is complete when the members have followed.
+        return {std::clamp(TlsPhase() - (running && !rolling_ && TlsPhase() == TlsGoal() ? 0 : 1),
+                           0, TlsGoal()),
+                TlsGoal()};
+      case OperationType::kRotateCa:
+        return {view_.observed().certificates.ca_phases_done.value_or(kCaRotationPhases - 1),
+                kCaRotationPhases};
+      case OperationType::kDelete:
+        break;
+    }
+    return {};
+  }
+
+  CurrentOperation Describe(OperationType type, bool running) const {
+    const OperationWords& words = WordsOf(type);
+    const Progress progress = ProgressOf(type, running);
+    api::OperationStatus status;
+    status.type = type;
+    status.done = progress.done;
+    status.total = progress.total;
+    status.message = words.title;
+    if (type == OperationType::kSwitchTls) {
+      status.message += api::IsEncrypted(view_.spec()) ? " on" : " off";
+    }
+    if (!words.unit.empty()) {
+      status.message += ": " + std::to_string(progress.done) + " of " +
+                        std::to_string(progress.total) + " " + std::string(words.unit);
+    }
+    status.member = restarting_.empty() ? task_member_ : restarting_;
+    status.start_time = Was(type) && before_->start_time ? *before_->start_time : view_.now();
+    return {std::move(status), running};
+  }
+
+  const View& view_;
+  const plan::Plan& plan_;
+  const api::EtcdTask* const task_;
+  const std::optional<api::OperationStatus>& before_;
+  std::string task_member_;
+  std::string restarting_;
+  int ready_ = 0;
+  bool rolling_ = false;  // members are being restarted with a new pod spec
+};
+
+}  // namespace
+
+std::optional<CurrentOperation> FindOperation(const View& view, const plan::Plan& plan,
+                                              const api::EtcdTask* task) {
+  return OperationFinder(view, plan, task).Find();
+}
+
+bool IsRepair(const plan::Plan& plan) {
+  switch (plan.operation) {
+    case Operation::kReplace:
+    case Operation::kRecreate:
+    case Operation::kBlocked:
+    case Operation::kRecover:
+    case Operation::kMakeRoom:
+      return true;
+    default:
+      return false;
+  }
+}
+
+std::string_view PhaseOf(OperationType type) {
+  return WordsOf(type).phase;
+}
+
+std::string_view ReasonOf(OperationType type) {
+  return WordsOf(type).reason;
+}
+
+}  // namespace quorate::op::status

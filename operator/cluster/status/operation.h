@@ -1,0 +1,40 @@
+// FindOperation: the planned work that a cluster is in, and how far it has got.
+//
+// The planner knows only its next step, and a rolling update consists of steps that also occur in
+// a repair. So an operation is recognised by what the rules still have to do, and it continues from
+// the previous status until its goal is reached. Nothing that is decided depends on the result: if
+// the status is lost, a planned restart is only reported as a failure for a moment.
+//
+// Thread: pure.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "operator/api/cluster_status.h"
+#include "operator/api/etcd_task.h"
+#include "operator/cluster/plan/plan.h"
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::status {
+
+struct CurrentOperation {
+  api::OperationStatus status;
+  // False while it only waits for time or approval between two of its parts, such as the phases of
+  // a CA rotation. The cluster is then Ready.
+  bool running = true;
+};
+
+// `task` is the cluster's running restart or replace task; nullptr: there is none.
+std::optional<CurrentOperation> FindOperation(const plan::View& view, const plan::Plan& plan,
+                                              const api::EtcdTask* task);
+
+// Whether the planner's step is of a kind that repairs a failure.
+bool IsRepair(const plan::Plan& plan);
+
+// status.phase while the operation runs.
+std::string_view PhaseOf(api::OperationType type);
+// The reason of the conditions Progressing and Reconciling while the operation runs.
+std::string_view ReasonOf(api::OperationType type);
+
+}  // namespace quorate::op::status

@@ -1,0 +1,281 @@
+#include "operator/cluster/status/warnings.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <string>
+
+#include "operator/api/extra_args.h"
+#include "operator/api/names.h"
+#include "operator/api/pod_overrides.h"
+#include "operator/cluster/plan/auto_grow.h"
+#include "operator/cluster/plan/drain.h"
+#include "operator/cluster/plan/last_members.h"
+#include "operator/cluster/plan/placement.h"
+#include "operator/cluster/plan/undo.h"
+#include "operator/cluster/plan/update.h"
+
+namespace quorate::op::status {
+namespace {
+
+using plan::MemberView;
+using plan::View;
+
+constexpr const char* kDrainHeld = "DrainHeld";
+constexpr const char* kQuorumOnOneNode = "QuorumOnOneNode";
+constexpr const char* kSmallVolume = "SmallVolume";
+constexpr const char* kVolumesFull = "VolumesNearlyFull";
+constexpr const char* kCertificates = "CertificatesNeedAttention";
+constexpr const char* kNewCa = "ReplacingCA";
+constexpr const char* kOutOfMemory = "OutOfMemory";
+constexpr const char* kEvenMembers = "EvenNumberOfMembers";
+constexpr const char* kUpdateWaits = "UpdateWaits";
+constexpr const char* kWindows = "MaintenanceWindowsInvalid";
+constexpr const char* kNetworkPolicy = "NetworkPolicyMissing";
+constexpr const char* kOtherData = "OtherDataExists";
+constexpr const char* kLeftOut = "SpecPartlyIgnored";
+
+// A member refuses writes when less than 64 MiB of its volume are free, and the two newest segments
+// of its log take 122 MiB. What is left of this size holds a small store.
+constexpr std::int64_t kUsefulBytesMin = std::int64_t{256} << 20;
+
+void WarnOfHeldDrain(const View& view, Conditions& out) {
+  const auto drain = plan::FindBlockedDrain(view);
+  if (!drain) return out.Remove(kDrainHeld);
+  out.Set(kDrainHeld, true, "NoMemberToSpare",
+          drain->reason + "; waiting for " + drain->waiting_for);
+}
+
+std::string HowToSpread(const View& view) {
+  if (!plan::HasBetterNode(view)) return "add a node for members, or uncordon one";
+  if (plan::MovesMembers(view)) return "the operator moves a member to a free node";
+  return "set spec.scheduling.rebalance to Auto, and the operator moves a member";
+}
+
+// While members come, go or do not answer, the warning stays as it was.
+void WarnOfSharedNode(const View& view, Conditions& out) {
+  if (view.spec().scheduling.anti_affinity == api::AntiAffinity::kNone) {
+    return out.Remove(kQuorumOnOneNode);
+  }
+  if (!view.AllQuiet() || view.Doomed() || view.voters() != view.spec().replicas) return;
+  // The node of a member that has left counts as free only when its pod is gone.
+  const bool vacates = std::ranges::any_of(view.members(), [](const MemberView& member) {
+    return member.leaving && member.pod() && !member.pod()->node_silent_since;
+  });
+  if (vacates) return;
+  const bool has_choice = view.observed().member_nodes >= 2;
+  const auto members = plan::QuorumOnOneNode(view);
+  if (members.empty() || !has_choice) return out.Remove(kQuorumOnOneNode);
+  std::string names;
+  for (const MemberView* member : members) names += (names.empty() ? "" : ", ") + member->name;
+  out.Set(kQuorumOnOneNode, true, "MembersShareNode",
+          "node " + members.back()->pod()->node + " runs " + std::to_string(members.size()) +
+              " of " + std::to_string(view.voters()) + " members (" + names +
+              "), and its loss would end the quorum; " + HowToSpread(view));
+}
+
+// Smaller volumes are no error: where volumes are folders of a node, their size has no effect.
+void WarnOfSmallVolume(const View& view, Conditions& out) {
+  const api::Quantity& size = view.spec().storage.size;
+  if (size.Units().value_or(0) >= kUsefulBytesMin) return out.Remove(kSmallVolume);
+  out.Set(
+      kSmallVolume, true, "LittleRoomForData",
+      "storage.size is " + size.text +
+          ", and a volume of less than 256Mi has little or no room for data: the log takes up "
+          "to 122Mi, and writes are refused when less than 64Mi are free; ask for 256Mi or more");
+}
+
+// The volumes would grow by themselves, but have reached their limit.
+void WarnOfFullVolumes(const View& view, Conditions& out) {
+  const std::string full = plan::FullAtLimit(view);
+  if (full.empty()) return out.Remove(kVolumesFull);
+  const api::AutoGrowSpec& grow = *view.spec().storage.auto_grow;
+  out.Set(kVolumesFull, true, "LimitReached",
+          "the volumes are nearly full (" + full +
+              "), and they have grown to storage.autoGrow.limit, " + grow.limit.text +
+              "; raise the limit, or delete keys");
+}
+
+std::string HowToReplaceCa(const api::TlsSpec& tls) {
+  switch (tls.mode) {
+    case api::TlsMode::kSecrets:
+      return "put certificates of a new CA into the Secrets that spec.tls.secrets names";
+    case api::TlsMode::kCertManager:
+      return "renew the CA of the issuer that spec.tls.issuerRef names, and then the cluster's "
+             "Certificates";
+    case api::TlsMode::kSelfSigned:
+    case api::TlsMode::kNone:
+      break;
+  }
+  return "raise spec.tls.caGeneration";
+}
+
+// New certificates are made when a third of their life is left. So one that ends within a week has
+// a problem. A CA is replaced in passes that can take days, and perhaps by people.
+void WarnOfCertificates(const View& view, Conditions& out) {
+  constexpr auto kSoon = std::chrono::hours(24 * 7);
+  constexpr auto kSoonForCa = std::chrono::hours(24 * 14);
+  const plan::CertificateFacts& certificates = view.observed().certificates;
+  const auto& expires = certificates.dates.expires;
+  const bool soon =
+      expires &&
+      *expires - view.now() < std::min<api::Duration>(kSoon, view.spec().tls.cert_duration / 6);
+  const auto& ca_expires = certificates.dates.ca_expires;
+  const bool ca_soon =
+      ca_expires && *ca_expires - view.now() <
+                        std::min<api::Duration>(kSoonForCa, view.spec().tls.ca_duration / 6);
+  if (!certificates.problem.empty()) {
+    out.Set(kCertificates, true, "SecretsUnusable", certificates.problem);
+  } else if (!certificates.defect.empty()) {
+    const std::string until =
+        expires ? "; the certificates in use expire at " + api::FormatTime(*expires) : "";
+    out.Set(kCertificates, true, "InvalidCertificate", certificates.defect + until);
+  } else if (ca_soon && (!soon || *ca_expires <= *expires)) {
+    out.Set(kCertificates, true, "CAExpiresSoon",
+            "the CA of the certificates in use expires at " + api::FormatTime(*ca_expires) +
+                ", and clients and members will then refuse each other; " +
+                HowToReplaceCa(view.spec().tls));
+  } else if (soon) {
+    out.Set(kCertificates, true, "ExpireSoon",
+            "certificates expire at " + api::FormatTime(*expires) +
+                ", and clients and members will then refuse each other; renew them");
+  } else {
+    out.Remove(kCertificates);
+  }
+  if (certificates.waiting.empty()) return out.Remove(kNewCa);
+  out.Set(kNewCa, true, "InPasses", certificates.waiting);
+}
+
+// It shows until the pod is made again, as it is once its limit was raised.
+void WarnOfMemory(const View& view, Conditions& out) {
+  std::string members;
+  for (const MemberView& member : view.members()) {
+    const plan::PodFacts* pod = member.pod();
+    if (pod == nullptr || !pod->last_exit || !pod->last_exit->out_of_memory) continue;
+    members += (members.empty() ? "" : ", ") + member.name;
+  }
+  if (members.empty()) return out.Remove(kOutOfMemory);
+  out.Set(
+      kOutOfMemory, true, "MembersWereKilled",
+      "killed because they ran out of memory: " + members + "; raise spec.resources.limits.memory");
+}
+
+void WarnOfEvenMembers(const View& view, Conditions& out) {
+  const int replicas = view.spec().replicas;
+  if (replicas % 2 == 1) return out.Remove(kEvenMembers);
+  const std::string fewer = std::to_string(replicas - 1);
+  out.Set(kEvenMembers, true, "OneMemberAddsNothing",
+          std::to_string(replicas) + " members bear the loss of no more members than " + fewer +
+              " do; ask for " + fewer + " or " + std::to_string(replicas + 1));
+}
+
+// The plan says the same, unless it is about something more urgent. The fleet's controller reads
+// the reason, so a wait for the fleet takes precedence there.
+void WarnOfHeldUpdate(const View& view, Conditions& out) {
+  const auto paused = plan::PausedDisruptions(view);
+  if (paused.empty()) return out.Remove(kUpdateWaits);
+  const plan::Hold* decisive = &paused.front().hold;
+  std::string message;
+  for (std::size_t i = 0; i < paused.size(); ++i) {
+    const plan::Hold& hold = paused[i].hold;
+    if (hold.wait_reason == api::WaitReason::kFleet) decisive = &hold;
+    message += (i == 0 ? "" : "; ") + paused[i].what;
+    const bool shared = i + 1 < paused.size() && paused[i + 1].hold.waiting_for == hold.waiting_for;
+    if (!shared) message += "; waiting for " + hold.waiting_for;
+  }
+  out.Set(kUpdateWaits, true, plan::ConditionReasonOf(*decisive), message);
+}
+
+// A server that is older than the setting takes writes as ever. Members that are still to be made
+// again as the spec asks do not count.
+void FindWriters(const View& view, std::vector<api::Violation>& refused) {
+  if (!view.spec().config.read_only) return;
+  for (const MemberView& member : view.members()) {
+    const plan::ServerFacts* server = member.server();
+    if (server == nullptr || server->version.empty() || server->read_only) continue;
+    if (!member.pod() || member.pod()->revision != view.desired().revision) continue;
+    refused.push_back({"spec.config.readOnly",
+                       member.name + " takes writes all the same, because its server " +
+                           server->version + " is too old; raise spec.version",
+                       false});
+  }
+}
+
+// A mistake in these parts of the spec holds up nothing else.
+void WarnOfIgnoredSettings(const View& view, Conditions& out) {
+  std::vector<api::Violation> refused = api::ExtraArgsOf(view.spec()).refused;
+  FindWriters(view, refused);
+  const auto more = api::MemberPodOverrides(view.spec().pod.spec).refused;
+  refused.insert(refused.end(), more.begin(), more.end());
+  const std::string& fleet = view.observed().fleet.part.problem;
+  if (!fleet.empty()) {
+    refused.push_back({"EtcdFleet " + view.observed().fleet.part.name, fleet, false});
+  }
+  if (refused.empty()) return out.Remove(kLeftOut);
+  out.Set(kLeftOut, true, "CannotBeUsed", api::Describe(refused));
+}
+
+void WarnOfSettings(const View& view, Conditions& out) {
+  const std::string& windows = view.observed().window.problem;
+  const std::string& policy = view.observed().network_policy.problem;
+  if (windows.empty()) out.Remove(kWindows);
+  if (policy.empty()) out.Remove(kNetworkPolicy);
+  if (!windows.empty()) out.Set(kWindows, true, "NeverOpen", windows);
+  if (!policy.empty()) out.Set(kNetworkPolicy, true, "CannotBeKept", policy);
+}
+
+// The cluster runs, but data of its name exists that may be newer. PVCs that were retained are no
+// news: a user has decided about them.
+void WarnOfOtherData(const View& view, Conditions& out) {
+  plan::Volumes volumes = plan::KeptVolumes(view);
+  std::erase_if(volumes, [](const plan::VolumeFacts* volume) { return volume->retained; });
+  const bool declined = view.spec().bootstrap && view.spec().bootstrap->adopt == false;
+  if (view.formed() && !volumes.empty() && !declined) {
+    return out.Set(kOtherData, true, "VolumesOfEarlierCluster",
+                   "the PVCs " + plan::NamesOf(volumes) +
+                       " hold data of another cluster of this name; to use it, delete this "
+                       "EtcdCluster and its own PVCs, and create it with spec.bootstrap.adopt: "
+                       "true; otherwise set spec.bootstrap.adopt to false");
+  }
+  const api::Labels& annotations = view.desired().cluster.meta.annotations;
+  const auto newer = annotations.find(std::string(api::kAnnotationNewerBackup));
+  if (newer == annotations.end()) return out.Remove(kOtherData);
+  out.Set(kOtherData, true, "NewerBackup",
+          "spec.bootstrap.restore did not take the newest data of this name, which is " +
+              newer->second + "; restore it with an EtcdRestore if you need it, then remove the " +
+              "annotation " + newer->first);
+}
+
+void OfferWayBack(const View& view, Conditions& out) {
+  const std::string offer = plan::DescribeUndo(view);
+  if (offer.empty()) return out.Remove(kRecoveryCanBeUndone);
+  out.Set(kRecoveryCanBeUndone, true, "FormerVolumesAreThere", offer);
+}
+
+}  // namespace
+
+void SetWarnings(const View& view, Conditions& out) {
+  if (view.desired().deleted() || view.spec().replicas == 0) {
+    for (const char* type :
+         {kDrainHeld, kQuorumOnOneNode, kSmallVolume, kVolumesFull, kCertificates, kNewCa,
+          kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy, kLeftOut, kOtherData,
+          kRecoveryCanBeUndone}) {
+      out.Remove(type);
+    }
+    return;
+  }
+  WarnOfHeldDrain(view, out);
+  WarnOfSharedNode(view, out);
+  WarnOfSmallVolume(view, out);
+  WarnOfFullVolumes(view, out);
+  WarnOfCertificates(view, out);
+  WarnOfMemory(view, out);
+  WarnOfEvenMembers(view, out);
+  WarnOfHeldUpdate(view, out);
+  WarnOfSettings(view, out);
+  WarnOfIgnoredSettings(view, out);
+  WarnOfOtherData(view, out);
+  OfferWayBack(view, out);
+}
+
+}  // namespace quorate::op::status

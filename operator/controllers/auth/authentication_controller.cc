@@ -1,0 +1,178 @@
+#include "operator/controllers/auth/authentication_controller.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/base/digest.h"
+#include "foundation/io/clock.h"
+#include "operator/access/accounts.h"
+#include "operator/access/connection.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/pki/secret_store.h"
+
+namespace quorate::op::controllers::auth {
+namespace {
+
+using kube::Json;
+using runtime::EventType;
+using runtime::Requeue;
+
+// On the Secret of root: the UID of the EtcdCluster whose spec.auth.enabled is in effect. A Secret
+// outlives its cluster, and the next one must not switch off what it never asked for.
+constexpr const char* kAnnotationOn = "quorate.dev/authentication";
+constexpr std::chrono::hours kEventLife{1};  // in Kubernetes
+
+// Whether authentication is on because of this cluster's spec. If not, the operator must not open
+// the cluster to everybody, only because the spec says nothing about it.
+bool IsEnabledBySpec(const pki::RootSecret& root, const api::EtcdCluster& cluster) {
+  if (!root.stored) return false;
+  const std::string mark = kube::Annotation(*root.stored, kAnnotationOn);
+  // Release 0.2.0 wrote "true", and made the cluster the Secret's owner.
+  return (mark == "true" ? kube::ControllerUid(*root.stored) : mark) == cluster.meta.uid;
+}
+
+}  // namespace
+
+AuthenticationController::AuthenticationController(kube::Client& live, const MemberAccess& members,
+                                                   io::Clock& clock, io::Random& random,
+                                                   runtime::EventRecorder& events)
+    : live_(live),
+      members_(members),
+      clock_(clock),
+      random_(random),
+      events_(events),
+      settled_(kAccessResyncInterval),
+      secrets_(live),
+      told_(kEventLife) {}
+
+Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) {
+  const std::string key = kube::ToString(ref);
+  const auto cluster = TRY(members_.FindCluster(ref.ns, ref.name));
+  if (!cluster) {
+    members_.Forget(ref);
+    settled_.Forget(key);
+    secrets_.Forget(key);
+    passwords_.Forget(key);
+    told_.Forget(key);
+    return Requeue{};
+  }
+  // Each of them ends with a change of the cluster.
+  if (MemberAccess::ObstacleOf(*cluster) || api::AwaitsAdoption(*cluster)) return Requeue{};
+  const bool wanted = cluster->spec.auth.enabled;
+  const std::string finding = MemberAccess::DataIdentityOf(*cluster) + (wanted ? "/on " : "/off") +
+                              members_.AuthVersionOf(*cluster, Now());
+  // Without authentication, neither the Secret of root nor a change in etcd matters.
+  const auto secrets = [&] {
+    if (!wanted) return std::string();
+    return secrets_.VersionOf(key, {{ref.ns, pki::RootSecretName(ref.name)}}, Now());
+  };
+  const api::Duration rest =
+      wanted ? api::Duration(kAccessRetryInterval) : api::Duration(kAccessResyncInterval);
+  if (const auto left = settled_.Remaining(key, finding + secrets(), Now()); left.count() > 0) {
+    return Requeue{std::min(left, rest)};
+  }
+  const std::string problem = TRY(Sync(*cluster));
+  if (!problem.empty()) {
+    // The cluster is not Ready while it lacks the authentication that it asks for.
+    if (told_.Remaining(key, problem, Now()).count() > 0) return Requeue{rest};
+    RecordEvent(*cluster, EventType::kWarning, "AuthenticationNotSet", problem);
+    told_.Store(key, problem, Now());
+    return Requeue{kAccessRetryInterval};
+  }
+  secrets_.Forget(key);  // it may be new
+  settled_.Store(key, finding + secrets(), Now());
+  return Requeue{rest};
+}
+
+Result<std::string> AuthenticationController::Sync(const api::EtcdCluster& cluster) {
+  const AdminConnection admin = TRY(members_.Connect(cluster));
+  if (!admin.etcd) return admin.obstacle.message;
+  access::Accounts accounts(*admin.etcd);
+  const auto is_on = accounts.IsAuthEnabled();
+  if (!is_on.ok()) return is_on.error().message;
+  const std::string problem = cluster.spec.auth.enabled ? TRY(Enable(cluster, *is_on, admin))
+                                                        : TRY(Disable(cluster, *is_on, admin));
+  if (problem.empty() || !cluster.spec.auth.enabled || *is_on) return problem;
+  return "spec.auth.enabled has no effect yet: " + problem;
+}
+
+Result<std::string> AuthenticationController::Enable(const api::EtcdCluster& cluster, bool is_on,
+                                                     const AdminConnection& admin) {
+  const std::string obstacle = pki::AuthenticationObstacle(cluster, admin.tls.certificate);
+  if (!is_on && !obstacle.empty()) return obstacle;
+  pki::RootSecret root = TRY(pki::ReadRootSecret(live_, cluster));
+  if (!root.problem.empty()) return root.problem;
+  if (!root.stored) root.password = access::NewPassword(random_);
+  // Marked before it is switched on, and until it is off again.
+  TRY(StoreRootSecret(cluster, root, /*enabled=*/true));
+  const std::string name = pki::RootSecretName(cluster.meta.name);
+  if (!root.stored && is_on) {
+    RecordEvent(
+        cluster, EventType::kWarning, "PasswordReplaced",
+        "there was no Secret " + name +
+            " with the password of root, so there is another password in it now; the former one "
+            "is refused, and clients that log in as root have to read the Secret");
+  }
+  Status done = EnsureRootUser(cluster, root.password, *admin.etcd);
+  if (done.ok() && !is_on) done = access::Accounts(*admin.etcd).SetAuthEnabled(true);
+  if (!done.ok()) return done.error().message;
+  if (!is_on) {
+    RecordEvent(cluster, EventType::kNormal, "AuthenticationOn",
+                "clients now need a user; the password of root is in Secret " + name);
+  }
+  return std::string();
+}
+
+Result<std::string> AuthenticationController::Disable(const api::EtcdCluster& cluster, bool is_on,
+                                                      const AdminConnection& admin) {
+  if (!is_on) return std::string();
+  const pki::RootSecret root = TRY(pki::ReadRootSecret(live_, cluster));
+  if (!IsEnabledBySpec(root, cluster)) {
+    return std::string(
+        "authentication is on although spec.auth.enabled is not true: it came with adopted or "
+        "restored data, or somebody used etcdctl; set spec.auth.enabled to true, or run: etcdctl "
+        "auth disable");
+  }
+  const Status switched = access::Accounts(*admin.etcd).SetAuthEnabled(false);
+  if (!switched.ok()) return "authentication is still on: " + switched.error().message;
+  TRY(StoreRootSecret(cluster, root, /*enabled=*/false));
+  RecordEvent(cluster, EventType::kNormal, "AuthenticationOff",
+              "every client with a certificate may do everything now");
+  return std::string();
+}
+
+Status AuthenticationController::StoreRootSecret(const api::EtcdCluster& cluster,
+                                                 const pki::RootSecret& root, bool enabled) {
+  Json wanted = root.supplied ? *root.stored
+                              : pki::MakeRetainedSecret(
+                                    cluster, pki::RootSecretName(cluster.meta.name),
+                                    {{"username", access::kRoot}, {"password", root.password}});
+  wanted["metadata"]["annotations"][kAnnotationOn] = enabled ? cluster.meta.uid : "false";
+  return pki::StoreSecret(live_, root.stored, wanted);
+}
+
+Status AuthenticationController::EnsureRootUser(const api::EtcdCluster& cluster,
+                                                const std::string& password,
+                                                etcdclient::Client& etcd) {
+  const std::string key =
+      kube::ToString(kube::ObjectRef{cluster.meta.namespace_name, cluster.meta.name});
+  const std::string credential = Sha256::Of(MemberAccess::DataIdentityOf(cluster) + "/" + password);
+  const std::string accounts = members_.AuthVersionOf(cluster, Now());
+  const bool is_known = passwords_.IsKnown(key, credential, accounts, Now());
+  TRY(access::Accounts(etcd).EnsureUser(
+      {.name = access::kRoot, .roles = {access::kRoot}, .password = password}, !is_known));
+  if (!is_known) passwords_.Store(key, credential, accounts, Now());
+  return {};
+}
+
+void AuthenticationController::RecordEvent(const api::EtcdCluster& cluster, EventType type,
+                                           const std::string& reason, const std::string& note) {
+  events_.Record(api::ToJson(cluster), type, reason, "Authenticate", note);
+}
+
+api::Time AuthenticationController::Now() const {
+  return std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+}
+
+}  // namespace quorate::op::controllers::auth

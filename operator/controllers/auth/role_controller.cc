@@ -1,0 +1,93 @@
+#include "operator/controllers/auth/role_controller.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/io/clock.h"
+#include "operator/access/accounts.h"
+#include "operator/api/access_validate.h"
+#include "operator/controllers/read_object.h"
+
+namespace quorate::op::controllers::auth {
+
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+RoleController::RoleController(kube::Client& live, kube::Reader& cached,
+                               const MemberAccess& members, io::Clock& clock,
+                               runtime::EventRecorder& events)
+    : live_(live),
+      cached_(cached),
+      members_(members),
+      clock_(clock),
+      events_(events),
+      settled_(kAccessResyncInterval) {}
+
+Result<Requeue> RoleController::Reconcile(const kube::ObjectRef& ref) {
+  const std::string key = kube::ToString(ref);
+  const auto role = TRY(ReadObject<api::EtcdRole>(cached_, events_, resources::kEtcdRoles, ref));
+  if (!role) {
+    settled_.Forget(key);
+    return Requeue{};
+  }
+  if (role->meta.deleted) return Remove(*role);
+  const auto cluster = TRY(members_.FindCluster(ref.ns, role->spec.cluster_ref.name));
+  if (!cluster) {
+    const std::string name = role->spec.cluster_ref.name;
+    TRY(WriteStatus(
+        *role, {false, "ClusterNotFound", "EtcdCluster " + name + " does not exist; create it"}));
+    return Requeue{};
+  }
+  const std::string finding = role->meta.uid + "/" + std::to_string(role->meta.generation) + "/" +
+                              MemberAccess::DataIdentityOf(*cluster) + "/" +
+                              members_.AuthVersionOf(*cluster, Now());
+  if (const auto left = settled_.Remaining(key, finding, Now()); left.count() > 0) {
+    return Requeue{std::min<api::Duration>(left, kAccessRetryInterval)};
+  }
+  const Readiness readiness = TRY(Sync(*role, *cluster));
+  TRY(WriteStatus(*role, readiness));
+  if (readiness.holds) settled_.Store(key, finding, Now());
+  return Requeue{kAccessRetryInterval};
+}
+
+Result<Readiness> RoleController::Sync(const api::EtcdRole& role, const api::EtcdCluster& cluster) {
+  if (const auto violations = api::Validate(role); !violations.empty()) {
+    return Readiness{false, "InvalidSpec", api::Describe(violations)};
+  }
+  if (const auto obstacle = MemberAccess::ObstacleOf(cluster)) {
+    return Readiness{false, obstacle->reason, obstacle->message};
+  }
+  const AdminConnection admin = TRY(members_.Connect(cluster));
+  if (!admin.etcd) return Readiness{false, admin.obstacle.reason, admin.obstacle.message};
+  TRY(SetAccessFinalizer(live_, resources::kEtcdRoles, role.meta, true));
+  const Status kept =
+      access::Accounts(*admin.etcd).EnsureRole(role.meta.name, access::PermissionsOf(role.spec));
+  if (!kept.ok()) {
+    return Readiness{false, "NotAccepted",
+                     "etcd did not take the role; it is tried again: " + kept.error().message};
+  }
+  return Readiness{true, "Kept", "etcd has the role as described"};
+}
+
+Result<Requeue> RoleController::Remove(const api::EtcdRole& role) {
+  if (!HasAccessFinalizer(role.meta)) return Requeue{};
+  const std::string problem = TRY(members_.Remove(
+      role.meta.namespace_name, role.spec.cluster_ref.name,
+      [&](etcdclient::Client& etcd) { return access::Accounts(etcd).RemoveRole(role.meta.name); }));
+  if (!problem.empty()) {
+    TRY(WriteStatus(role, {false, "NotRemoved", "the role is still in etcd: " + problem}));
+    return Requeue{kAccessRetryInterval};
+  }
+  TRY(SetAccessFinalizer(live_, resources::kEtcdRoles, role.meta, false));
+  return Requeue{};
+}
+
+Status RoleController::WriteStatus(const api::EtcdRole& role, const Readiness& readiness) {
+  return WriteReadiness(live_, events_, resources::kEtcdRoles, role, role, readiness, Now());
+}
+
+api::Time RoleController::Now() const {
+  return std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+}
+
+}  // namespace quorate::op::controllers::auth

@@ -1,0 +1,38 @@
+// RoleController: keeps the role of etcd that an EtcdRole describes.
+//
+// Roles are not watched in etcd, so a change by hand is put right at the next look, after a few
+// minutes.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one object.
+#pragma once
+
+#include "operator/access/ttl_cache.h"
+#include "operator/controllers/access_object.h"
+#include "operator/controllers/member_access.h"
+#include "operator/runtime/controller.h"
+
+namespace quorate::op::controllers::auth {
+
+class RoleController : public runtime::Reconciler {
+ public:
+  RoleController(kube::Client& live, kube::Reader& cached, const MemberAccess& members,
+                 io::Clock& clock, runtime::EventRecorder& events);
+
+  Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
+
+ private:
+  Result<Readiness> Sync(const api::EtcdRole& role, const api::EtcdCluster& cluster);
+  Result<runtime::Requeue> Remove(const api::EtcdRole& role);
+  Status WriteStatus(const api::EtcdRole& role, const Readiness& readiness);
+  api::Time Now() const;
+
+  kube::Client& live_;
+  kube::Reader& cached_;
+  const MemberAccess& members_;
+  io::Clock& clock_;
+  runtime::EventRecorder& events_;
+  access::FingerprintCache settled_;
+};
+
+}  // namespace quorate::op::controllers::auth

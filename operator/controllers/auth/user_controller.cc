@@ -1,0 +1,238 @@
+#include "operator/controllers/auth/user_controller.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "foundation/base/digest.h"
+#include "foundation/io/clock.h"
+#include "operator/access/accounts.h"
+#include "operator/access/connection.h"
+#include "operator/api/access_validate.h"
+#include "operator/controllers/listing.h"
+#include "operator/controllers/read_object.h"
+
+namespace quorate::op::controllers::auth {
+namespace {
+
+using kube::ObjectRef;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+constexpr const char* kRoleMissing = "RoleMissing";
+
+std::string Sentence(const std::vector<std::string>& roles) {
+  std::string names;
+  for (const std::string& role : roles) names += (names.empty() ? "" : ", ") + role;
+  return names;
+}
+
+// The Secret for the user's applications, and the one with a given password.
+std::vector<ObjectRef> SecretsOf(const api::EtcdUser& user) {
+  const std::string& ns = user.meta.namespace_name;
+  std::vector<ObjectRef> secrets = {{ns, access::ConnectionSecretName(user)}};
+  if (const auto& given = user.spec.password_secret_ref) secrets.push_back({ns, given->name});
+  return secrets;
+}
+
+}  // namespace
+
+UserController::UserController(kube::Client& live, kube::Reader& cached,
+                               const MemberAccess& members, io::Clock& clock, io::Random& random,
+                               runtime::EventRecorder& events)
+    : live_(live),
+      cached_(cached),
+      members_(members),
+      clock_(clock),
+      random_(random),
+      events_(events),
+      settled_(kAccessResyncInterval),
+      secrets_(live) {}
+
+Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
+  const std::string key = kube::ToString(ref);
+  const auto user = TRY(ReadObject<api::EtcdUser>(cached_, events_, resources::kEtcdUsers, ref));
+  if (!user) {
+    settled_.Forget(key);
+    secrets_.Forget(key);
+    passwords_.Forget(key);
+    return Requeue{};
+  }
+  if (user->meta.deleted) return Remove(*user);
+  const auto cluster = TRY(members_.FindCluster(ref.ns, user->spec.cluster_ref.name));
+  Outcome outcome;
+  std::string finding;
+  const auto secrets = [&] { return secrets_.VersionOf(key, SecretsOf(*user), Now()); };
+  if (cluster) {
+    finding = FingerprintOf(*user, *cluster);
+    const auto left = settled_.Remaining(key, finding + secrets(), Now());
+    if (left.count() > 0) return Requeue{std::min<api::Duration>(left, kAccessRetryInterval)};
+    outcome = TRY(Sync(*user, *cluster));
+  } else {
+    outcome.readiness = {
+        false, "ClusterNotFound",
+        "EtcdCluster " + user->spec.cluster_ref.name + " does not exist; create it"};
+  }
+  api::EtcdUser after = *user;
+  if (!outcome.secret_name.empty()) after.status.secret_name = outcome.secret_name;
+  TRY(WriteReadiness(live_, events_, resources::kEtcdUsers, *user, std::move(after),
+                     outcome.readiness, Now()));
+  if (!cluster) return Requeue{};
+  // A missing role brings the user back when it appears.
+  const bool waits_for_role = outcome.readiness.reason == kRoleMissing;
+  if (!outcome.readiness.holds && !waits_for_role) return Requeue{kAccessRetryInterval};
+  std::chrono::milliseconds wait = kAccessResyncInterval;
+  if (outcome.again) {
+    wait = std::clamp<std::chrono::milliseconds>(*outcome.again - Now(), std::chrono::seconds(1),
+                                                 wait);
+  }
+  if (wait < kAccessResyncInterval || waits_for_role) return Requeue{wait};
+  secrets_.Forget(key);  // it may be new
+  settled_.Store(key, finding + secrets(), Now());
+  return Requeue{kAccessRetryInterval};
+}
+
+std::string UserController::FingerprintOf(const api::EtcdUser& user,
+                                          const api::EtcdCluster& cluster) {
+  std::string text = user.meta.uid + "/" + std::to_string(user.meta.generation) + "/" +
+                     MemberAccess::DataIdentityOf(cluster) +
+                     (cluster.spec.auth.enabled ? "/on " : "/off") +
+                     members_.AuthVersionOf(cluster, Now());
+  // The user's Secret changes at once with each pass in which a CA is replaced.
+  const api::CertificatesStatus& certificates = cluster.status.certificates;
+  for (const auto& end : {certificates.expires, certificates.ca_expires}) {
+    text += "/" + (end ? api::FormatTime(*end) : std::string());
+  }
+  const api::Condition* pass = status::FindCondition(cluster.status.conditions, "ReplacingCA");
+  if (pass != nullptr) text += "/" + pass->message;
+  for (const std::string& name : user.spec.roles) {
+    const auto role = cached_.Get(resources::kEtcdRoles, {user.meta.namespace_name, name});
+    text += "/" + (role.ok() ? kube::Uid(*role) : name);
+  }
+  return text;
+}
+
+Result<UserController::Outcome> UserController::Sync(const api::EtcdUser& user,
+                                                     const api::EtcdCluster& cluster) {
+  const auto stop = [](const Obstacle& obstacle) {
+    return Outcome{{false, obstacle.reason, obstacle.message}, "", std::nullopt};
+  };
+  if (const auto violations = api::Validate(user); !violations.empty()) {
+    return stop({"InvalidSpec", api::Describe(violations)});
+  }
+  if (const std::string twin = TRY(FindDuplicate(user)); !twin.empty()) {
+    return stop({"NameTaken", "EtcdUser " + twin + " is user " + api::NameInEtcd(user) +
+                                  " of this cluster already; delete one of the two"});
+  }
+  const AdminConnection admin = TRY(members_.ConnectIfAvailable(cluster));
+  if (admin.tls.ca.empty()) return stop(admin.obstacle);
+  if (admin.etcd) {
+    TRY(SetAccessFinalizer(live_, resources::kEtcdUsers, user.meta,
+                           user.spec.deletion_policy == api::UserDeletion::kRevoke));
+  }
+  const UserSecret secret = TRY(SyncUserSecret(live_, random_, user, cluster, admin, Now()));
+  RecordSecretEvents(user, secret);
+  if (secret.obstacle) return stop(*secret.obstacle);
+  if (!admin.etcd) return stop(admin.obstacle);
+  return Outcome{TRY(SyncToEtcd(user, cluster, secret, *admin.etcd)),
+                 access::ConnectionSecretName(user), secret.rotate};
+}
+
+void UserController::RecordSecretEvents(const api::EtcdUser& user, const UserSecret& secret) {
+  const std::string name = "Secret " + access::ConnectionSecretName(user);
+  if (secret.is_recreated) {
+    events_.Record(
+        api::ToJson(user), runtime::EventType::kWarning, "SecretMadeAgain", "Recreate",
+        name + " was gone, and is there again" +
+            (secret.is_replaced ? " with another password; the former one is refused, so "
+                                  "applications have to read the Secret again"
+                                : "; applications can go on with what they have read"));
+  } else if (secret.is_replaced) {
+    events_.Record(api::ToJson(user), runtime::EventType::kNormal, "PasswordReplaced", "Rotate",
+                   "there is a new password in " + name + "; applications have to read it");
+  }
+}
+
+Result<Readiness> UserController::SyncToEtcd(const api::EtcdUser& user,
+                                             const api::EtcdCluster& cluster,
+                                             const UserSecret& secret, etcdclient::Client& etcd) {
+  const std::string key = kube::ToString(kube::ObjectRef{user.meta.namespace_name, user.meta.name});
+  const std::string credential =
+      Sha256::Of(MemberAccess::DataIdentityOf(cluster) + "/" + secret.password.value_or("") + "/" +
+                 (secret.password ? "password" : "certificate"));
+  const std::string accounts = members_.AuthVersionOf(cluster, Now());
+  const bool is_known = passwords_.IsKnown(key, credential, accounts, Now());
+  const auto missing = access::Accounts(etcd).EnsureUser(
+      {.name = api::NameInEtcd(user), .roles = user.spec.roles, .password = secret.password},
+      !is_known);
+  if (!missing.ok()) {
+    return Readiness{false, "NotAccepted",
+                     "etcd did not take the user; it is tried again: " + missing.error().message};
+  }
+  if (!is_known) passwords_.Store(key, credential, accounts, Now());
+  if (!missing->empty()) {
+    return Readiness{false, kRoleMissing,
+                     "the cluster has no role " + Sentence(*missing) +
+                         "; create an EtcdRole of that name, or look at its condition Ready"};
+  }
+  // Adopted or restored data brings authentication along, whatever the spec says.
+  const auto is_on = access::Accounts(etcd).IsAuthEnabled();
+  if (is_on.ok() ? !*is_on : !cluster.spec.auth.enabled) {
+    return Readiness{
+        true, "AuthenticationOff",
+        "the user exists, but every client may do everything until EtcdCluster " +
+            cluster.meta.name +
+            (cluster.spec.auth.enabled
+                 ? " has enabled authentication; its condition Ready says why it has not"
+                 : " has spec.auth.enabled: true")};
+  }
+  if (!secret.certificate_source.empty()) {
+    return Readiness{true, "Kept",
+                     "etcd has the user as described; its applications also need a client "
+                     "certificate of " +
+                         secret.certificate_source};
+  }
+  return Readiness{true, "Kept", "etcd has the user as described"};
+}
+
+Result<std::string> UserController::FindDuplicate(const api::EtcdUser& user) {
+  const auto users =
+      TRY(ListObjects<api::EtcdUser>(cached_, resources::kEtcdUsers, user.meta.namespace_name));
+  const auto age = [](const api::EtcdUser& one) {
+    return std::tuple(one.meta.created.value_or(api::Time::max()), one.meta.name);
+  };
+  for (const api::EtcdUser& other : users) {
+    const bool is_same = other.spec.cluster_ref == user.spec.cluster_ref &&
+                         api::NameInEtcd(other) == api::NameInEtcd(user);
+    if (!is_same || other.meta.name == user.meta.name || other.meta.deleted) continue;
+    if (user.meta.deleted || age(other) < age(user)) return other.meta.name;
+  }
+  return std::string();
+}
+
+Result<Requeue> UserController::Remove(const api::EtcdUser& user) {
+  if (!HasAccessFinalizer(user.meta)) return Requeue{};
+  const bool wanted = user.spec.deletion_policy == api::UserDeletion::kRevoke;
+  if (wanted && TRY(FindDuplicate(user)).empty()) {
+    const std::string problem = TRY(members_.Remove(
+        user.meta.namespace_name, user.spec.cluster_ref.name, [&](etcdclient::Client& etcd) {
+          return access::Accounts(etcd).RemoveUser(api::NameInEtcd(user));
+        }));
+    if (!problem.empty()) {
+      TRY(WriteReadiness(live_, events_, resources::kEtcdUsers, user, user,
+                         {false, "NotRemoved",
+                          "the user is still in etcd: " + problem +
+                              ". To leave it there, set deletionPolicy: Retain"},
+                         Now()));
+      return Requeue{kAccessRetryInterval};
+    }
+  }
+  TRY(SetAccessFinalizer(live_, resources::kEtcdUsers, user.meta, false));
+  return Requeue{};
+}
+
+api::Time UserController::Now() const {
+  return std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+}
+
+}  // namespace quorate::op::controllers::auth

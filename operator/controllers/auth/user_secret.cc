@@ -1,0 +1,229 @@
+#include "operator/controllers/auth/user_secret.h"
+
+#include <chrono>
+#include <utility>
+
+#include "operator/access/connection.h"
+#include "operator/api/names.h"
+#include "operator/kube/find_object.h"
+#include "operator/kube/secret.h"
+#include "operator/model/urls.h"
+#include "operator/pki/root_secret.h"
+#include "operator/pki/secret_store.h"
+
+namespace quorate::op::controllers::auth {
+namespace {
+
+using access::Connection;
+using kube::Json;
+using MaybeObstacle = std::optional<Obstacle>;
+using MaybeSecret = std::optional<Json>;
+namespace resources = kube::resources;
+
+// Reads the password that the spec names.
+Result<MaybeObstacle> ReadPassword(kube::Client& live, const api::EtcdUser& user,
+                                   std::string& password) {
+  const api::SecretKeyRef& ref = *user.spec.password_secret_ref;
+  const auto secret =
+      TRY(kube::FindObject(live, resources::kSecrets, {user.meta.namespace_name, ref.name}));
+  const auto trouble = [&](const std::string& what) {
+    return MaybeObstacle({"PasswordMissing", "Secret " + ref.name + " " + what});
+  };
+  if (!secret) return trouble("does not exist; create it with the key " + ref.key);
+  password = kube::SecretValue(*secret, ref.key);
+  const std::string problem = pki::PasswordProblem(password, ref.key);
+  return problem.empty() ? MaybeObstacle() : trouble(problem);
+}
+
+void KeepPassword(io::Random& random, const api::EtcdUser& user, api::Time now,
+                  Connection& connection) {
+  if (user.spec.password_secret_ref || user.spec.client_certificate) {
+    connection.password.clear();
+    connection.generated.reset();
+    return;
+  }
+  const auto age = now - connection.generated.value_or(now);
+  const bool is_old = user.spec.rotate_after && age >= *user.spec.rotate_after;
+  if (!connection.password.empty() && connection.generated && !is_old) return;
+  connection.password = access::NewPassword(random);
+  connection.generated = now;
+}
+
+std::string SourceOf(const api::TlsSpec& tls) {
+  switch (tls.mode) {
+    case api::TlsMode::kSecrets:
+      return "takes its certificates from the Secrets in spec.tls.secrets";
+    case api::TlsMode::kCertManager:
+      return "gets its certificates from cert-manager (spec.tls.mode: CertManager)";
+    case api::TlsMode::kNone:
+      return "gives up TLS (spec.tls.mode: None)";
+    case api::TlsMode::kSelfSigned:
+      break;
+  }
+  return "";
+}
+
+// With certificates from elsewhere the operator has no CA to sign with. A certificate of its former
+// CA serves for as long as the members trust that one.
+MaybeObstacle LeaveCertificate(const api::EtcdUser& user, const api::EtcdCluster& cluster,
+                               const etcdclient::TlsOptions& tls, Connection& connection) {
+  const auto accepted = tls::IsSignedBy({.name = "", .bytes = connection.pair.certificate},
+                                        {.name = "", .bytes = tls.ca});
+  if (!accepted.ok() || !*accepted) connection.pair = {};
+  if (!user.spec.client_certificate) return std::nullopt;
+  return Obstacle{"NoAuthority",
+                  "EtcdCluster " + cluster.meta.name + " " + SourceOf(cluster.spec.tls) +
+                      ", so the operator has no CA to sign the certificate of a user "
+                      "with; remove clientCertificate, and the user gets a password"};
+}
+
+struct Wanted {
+  std::string name;  // common name
+  api::Duration life;
+  api::Time now;
+};
+
+Wanted WantedOf(const api::EtcdUser& user, const api::EtcdCluster& cluster,
+                const Connection& connection, bool etcd_hears, api::Time now) {
+  const auto& named = user.spec.client_certificate;
+  // A user that is to get a password instead has none in etcd yet, and goes on by its name.
+  const bool keeps_name = !etcd_hears && !access::CommonNameOf(connection.pair.certificate).empty();
+  return {.name = named || keeps_name ? api::NameInEtcd(user) : "",
+          .life = named ? named->duration : cluster.spec.tls.cert_duration,
+          .now = now};
+}
+
+// Whether the present certificate serves until a new CA signs for the members too. Before that,
+// some of them may not have read the new CA, and would refuse what it signs.
+bool CanWait(const tls::PemPair& pair, const Wanted& wanted, const etcdclient::TlsOptions& tls) {
+  const auto facts = tls::ReadCertificateFacts({.name = "", .bytes = pair.certificate});
+  if (!facts.ok() || facts->empty() || pair.key.empty()) return false;
+  const tls::CertificateDates& dates = facts->front().dates;
+  const auto life = dates.not_after - dates.not_before - tls::kBackdated;
+  if (dates.common_name != wanted.name || wanted.now > dates.not_after - life / 6) return false;
+  const auto accepted =
+      tls::IsSignedBy({.name = "", .bytes = pair.certificate}, {.name = "", .bytes = tls.ca});
+  return accepted.ok() && *accepted;
+}
+
+Result<MaybeObstacle> KeepCertificate(kube::Client& live, const api::EtcdCluster& cluster,
+                                      const Wanted& wanted, const etcdclient::TlsOptions& tls,
+                                      Connection& connection) {
+  if (access::ReissueReason(connection.pair, wanted.name, tls, wanted.now).empty()) {
+    return MaybeObstacle();
+  }
+  const std::string secret_name = api::AuthoritySecretName(cluster.meta.name);
+  const auto secret =
+      TRY(kube::FindObject(live, resources::kSecrets, {cluster.meta.namespace_name, secret_name}));
+  if (!secret || !pki::IsMadeFor(*secret, cluster)) {
+    return MaybeObstacle({"NoAuthority", "Secret " + secret_name +
+                                             " with the cluster's CA is missing; the operator "
+                                             "makes it again in a moment"});
+  }
+  const tls::PemPair authority = {.certificate = kube::SecretValue(*secret, "tls.crt"),
+                                  .key = kube::SecretValue(*secret, "tls.key")};
+  const auto signs_now = tls::IsSignedBy({.name = "", .bytes = tls.certificate},
+                                         {.name = "", .bytes = authority.certificate});
+  const bool is_new = signs_now.ok() && !*signs_now;
+  if (is_new && CanWait(connection.pair, wanted, tls)) return MaybeObstacle();
+  connection.pair =
+      TRY(tls::MakeCertificate({.common_name = wanted.name,
+                                .organization = "quorate",
+                                .hosts = {},
+                                .validity = std::chrono::ceil<std::chrono::hours>(wanted.life),
+                                .now = wanted.now,
+                                .usages = {tls::KeyUsage::kClient}},
+                               &authority));
+  return MaybeObstacle();
+}
+
+MaybeObstacle Both(const MaybeObstacle& first, const MaybeObstacle& second) {
+  if (!first || !second) return first ? first : second;
+  return Obstacle{first->reason, first->message + ". " + second->message};
+}
+
+// An application that finds no Secret waits for it. One that finds a part of it fails.
+bool HasCredential(const api::EtcdUser& user, const Connection& connection) {
+  return user.spec.password_secret_ref || user.spec.client_certificate ||
+         !connection.password.empty();
+}
+
+Status StoreConnection(kube::Client& live, const api::EtcdUser& user, const MaybeSecret& before,
+                       const Connection& connection) {
+  return pki::StoreSecret(
+      live, before, access::WriteConnection(user, connection),
+      {.keys = {"tls.crt", "tls.key", "password"}, .annotations = {access::kAnnotationGenerated}});
+}
+
+// Whether the Secret with the user's name is the user's, or can be created. One that a backup tool
+// has restored has no owner, or the owner's old UID.
+bool IsForUser(const MaybeSecret& secret, const api::EtcdUser& user,
+               const api::EtcdCluster& cluster) {
+  if (!secret) return user.meta.name != cluster.meta.name;  // that one is the cluster's own
+  if (kube::ControllerUid(*secret) == user.meta.uid) return true;
+  return kube::Label(*secret, api::kLabelManagedBy) == api::kManagedBy &&
+         kube::Label(*secret, api::kLabelCluster).empty() &&
+         access::ReadConnection(*secret).username == api::NameInEtcd(user);
+}
+
+}  // namespace
+
+Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const api::EtcdUser& user,
+                                  const api::EtcdCluster& cluster, const AdminConnection& admin,
+                                  api::Time now) {
+  UserSecret out;
+  const std::string name = access::ConnectionSecretName(user);
+  const auto before =
+      TRY(kube::FindObject(live, resources::kSecrets, {user.meta.namespace_name, name}));
+  if (!IsForUser(before, user, cluster)) {
+    out.obstacle = {"SecretTaken", "Secret " + name +
+                                       " belongs to somebody else; give the EtcdUser another name, "
+                                       "and this one in spec.name"};
+    return out;
+  }
+  if (!before && !admin.etcd && user.status.secret_name.empty()) return out;
+  Connection connection = before ? access::ReadConnection(*before) : Connection();
+  connection.endpoints = model::ServiceUrl(cluster);
+  connection.trusted = admin.tls.ca;
+  connection.username = api::NameInEtcd(user);
+  const std::string former = connection.password;
+  std::string given;
+  MaybeObstacle no_password;
+  if (admin.etcd && user.spec.password_secret_ref)
+    no_password = TRY(ReadPassword(live, user, given));
+  const bool etcd_hears = admin.etcd && !no_password;
+  const MaybeObstacle no_certificate =
+      cluster.spec.tls.mode == api::TlsMode::kSelfSigned
+          ? TRY(KeepCertificate(live, cluster, WantedOf(user, cluster, connection, etcd_hears, now),
+                                admin.tls, connection))
+          : LeaveCertificate(user, cluster, admin.tls, connection);
+  out.obstacle = Both(no_password, no_certificate);
+  // Otherwise etcd is not told, and the password stays as etcd knows it.
+  if (etcd_hears && !no_certificate) KeepPassword(random, user, now, connection);
+  const bool was_there = !user.status.secret_name.empty();
+  if (before || (!no_certificate && HasCredential(user, connection))) {
+    TRY(StoreConnection(live, user, before, connection));
+    out.is_recreated = !before && was_there;
+  } else if (!out.obstacle) {
+    out.obstacle = {admin.obstacle.reason, "Secret " + name +
+                                               " is gone, and returns with another password when "
+                                               "etcd can be told: " +
+                                               admin.obstacle.message};
+  }
+  out.is_replaced = !connection.password.empty() && former != connection.password &&
+                    (was_there || !former.empty());
+  if (out.obstacle) return out;
+  if (!user.spec.client_certificate) out.password = given.empty() ? connection.password : given;
+  if (connection.generated && user.spec.rotate_after) {
+    out.rotate =
+        *connection.generated + std::chrono::ceil<std::chrono::seconds>(*user.spec.rotate_after);
+  }
+  if (cluster.spec.tls.mode == api::TlsMode::kSecrets) {
+    out.certificate_source = "the CA that you use";
+  } else if (cluster.spec.tls.mode == api::TlsMode::kCertManager) {
+    out.certificate_source = "the issuer that spec.tls.issuerRef of the EtcdCluster names";
+  }
+  return out;
+}
+
+}  // namespace quorate::op::controllers::auth

@@ -1,0 +1,229 @@
+#include "operator/controllers/backup/archive_controller.h"
+
+#include <utility>
+
+#include "foundation/base/json_text.h"
+#include "foundation/io/clock.h"
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/api/validate.h"
+#include "operator/cluster/act/second_store.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/archive_pod.h"
+#include "operator/controllers/backup/backup_pod.h"
+#include "operator/controllers/backup/owned_pods.h"
+#include "operator/controllers/backup/store_secrets.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/kube/find_object.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using kube::Json;
+using kube::ObjectRef;
+using runtime::EventType;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+constexpr std::chrono::seconds kArchiveAskInterval{60};
+// How often an answer without news is written to the pod.
+constexpr std::chrono::minutes kArchiveWriteInterval{10};
+constexpr std::chrono::seconds kArchiveFirstAsk{5};
+// A lost cluster returns to the end of its archive, so that has to be known soon.
+constexpr std::chrono::seconds kArchiveLostAsk{5};
+constexpr std::chrono::seconds kArchiveBlockedLook{30};
+constexpr std::chrono::seconds kArchiveAfterDeletion{2};
+// A pod that has ended is made again after this time at the earliest.
+constexpr std::chrono::seconds kArchiveRestartPause{10};
+
+// Why an ended pod failed; "": it did not. Every pod is ended after a day, and that is no failure.
+std::string ArchiveFailure(const Json& pod) {
+  const backup_plan::RunPod run = ReadRunPod(pod);
+  const bool failed = run.phase == backup_plan::RunPodPhase::kFailed;
+  if (!failed || kube::Text(pod, "/status/reason") == "DeadlineExceeded") return "";
+  return backup_plan::ReportOf(run).message;
+}
+
+// Up to when the archive is complete, as its pod has answered.
+std::string EndIn(const std::string& answer) {
+  const Json json = ParseJson(answer);
+  return json.is_object() ? kube::Text(json, "/completeUntil") : "";
+}
+
+std::string ArchiveSettingsOf(const Json& pod) {
+  return kube::Annotation(pod, kAnnotationArchiveSettings);
+}
+
+}  // namespace
+
+ArchiveController::ArchiveController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                                     runtime::EventRecorder& events, std::string default_repository,
+                                     api::UserIds default_ids, PollArchiver ask)
+    : live_(live),
+      cached_(cached),
+      clock_(clock),
+      events_(events),
+      default_repository_(std::move(default_repository)),
+      default_ids_(default_ids),
+      poll_(std::move(ask)) {}
+
+Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
+  const auto object = cached_.Get(resources::kEtcdClusters, ref);
+  // The pod of a deleted cluster goes with its owner.
+  if (!object.ok() && kube::IsNotFound(object.error())) return Requeue{};
+  if (!object.ok()) return object.error();
+  const auto cluster = ReadCluster(cached_, *object);
+  if (!cluster.ok()) return Requeue{};  // the cluster's own controller says so
+  if (!cluster->spec.archive) return DeletePodOf(*cluster);
+
+  const auto found = cached_.Get(resources::kPods, {ref.ns, ArchivePodName(ref.name)});
+  if (!found.ok() && !kube::IsNotFound(found.error())) return found.error();
+  if (found.ok() && IsOrphanedPod(*found)) return Delete(*found);
+  std::string missing;
+  const std::optional<Json> wanted = TRY(WantedPod(*cluster, found.ok(), missing));
+  const bool ours = found.ok() && kube::ControllerUid(*found) == cluster->meta.uid;
+  if (!missing.empty()) {
+    events_.Record(*object, EventType::kWarning, "ArchiveBlocked", "Archive", missing);
+    return Requeue{kArchiveBlockedLook};  // a pod that runs goes on
+  }
+  if (!wanted) return ours ? Delete(*found) : Requeue{};
+  if (!found.ok()) return Create(*cluster, *wanted);
+  if (!ours) {
+    events_.Record(*object, EventType::kWarning, "ArchiveBlocked", "Archive",
+                   "pod " + kube::Name(*found) + " is somebody else's; delete it");
+    return Requeue{kArchiveBlockedLook};
+  }
+  if (kube::IsDeleting(*found)) return Requeue{kArchiveAfterDeletion};
+  if (ReadRunPod(*found).ended()) {
+    const auto created = kube::ParseTime(kube::Text(*found, "/metadata/creationTimestamp"));
+    const auto age = created ? clock_.WallNow() - *created : kArchiveRestartPause;
+    if (age < kArchiveRestartPause) {
+      return Requeue{std::chrono::ceil<std::chrono::milliseconds>(kArchiveRestartPause - age)};
+    }
+    if (const std::string why = ArchiveFailure(*found); !why.empty()) {
+      events_.Record(*object, EventType::kWarning, "ArchiveFailed", "Archive",
+                     "the archive's pod failed and is made again: " + why);
+    }
+    return Delete(*found);
+  }
+  // Without members the pod would get no successor, see WantedPod().
+  const bool replaceable = cluster->status.plan.operation != api::Operation::kBootstrap;
+  if (replaceable && ArchiveSettingsOf(*found) != ArchiveSettingsOf(*wanted)) return Delete(*found);
+  const bool serves = status::IsTrue(cluster->status.conditions, "Available");
+  return Poll(*found, serves ? kArchiveAskInterval : kArchiveLostAsk);
+}
+
+// Most clusters have no archive, and each of their changes comes here. So the pod is looked for in
+// a list, which the cache has. For a single pod that it lacks, the cache makes a request.
+Result<Requeue> ArchiveController::DeletePodOf(const api::EtcdCluster& cluster) {
+  const auto pods = TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
+                                     std::string(api::kLabelArchive) + "=" + cluster.meta.name));
+  for (const kube::ObjectPtr& pod : pods) {
+    if (kube::ControllerUid(*pod) == cluster.meta.uid || IsOrphanedPod(*pod)) return Delete(*pod);
+  }
+  return Requeue{};
+}
+
+Result<std::optional<Json>> ArchiveController::WantedPod(const api::EtcdCluster& cluster,
+                                                         bool exists, std::string& missing) {
+  // A cluster that has lost all members seems to begin for a moment. Its pod stays, because it
+  // alone knows how far the archive goes.
+  const bool begins = !exists && cluster.status.plan.operation == api::Operation::kBootstrap;
+  const bool runs = !cluster.meta.deleted && cluster.spec.replicas > 0 &&
+                    !cluster.status.cluster_id.empty() && !begins;
+  if (!runs) return std::optional<Json>();
+  const std::string& name = cluster.spec.archive->store_ref.name;
+  const auto object =
+      cached_.Get(resources::kEtcdBackupStores, {cluster.meta.namespace_name, name});
+  if (!object.ok() && !kube::IsNotFound(object.error())) return object.error();
+  if (!object.ok()) {
+    missing = "EtcdBackupStore " + name + " does not exist; create it";
+    return std::optional<Json>();
+  }
+  const auto store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
+  const auto violations = api::Validate(store);
+  if (!violations.empty()) {
+    missing = "EtcdBackupStore " + name + ": " + api::Describe(violations);
+    return std::optional<Json>();
+  }
+  if (!exists) missing = TRY(FindSecretProblem(live_, store));
+  if (!missing.empty()) return std::optional<Json>();
+  const auto copy = TRY(FindSecondStore(cluster, store));
+  return std::optional<Json>(MakeArchivePod(cluster, store, copy ? &*copy : nullptr,
+                                            api::ToolsImageOf(cluster.spec, default_repository_),
+                                            PlacementOf(cluster, default_ids_)));
+}
+
+Result<std::optional<api::EtcdBackupStore>> ArchiveController::FindSecondStore(
+    const api::EtcdCluster& cluster, const api::EtcdBackupStore& first) {
+  const auto& ref = cluster.spec.archive->copy_store_ref;
+  if (!ref) return std::optional<api::EtcdBackupStore>();
+  const auto object = TRY(kube::FindObject(cached_, resources::kEtcdBackupStores,
+                                           {cluster.meta.namespace_name, ref->name}));
+  std::string obstacle = "EtcdBackupStore " + ref->name + " does not exist; create it";
+  if (object) {
+    auto store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
+    const auto violations = api::Validate(store);
+    obstacle = violations.empty()
+                   ? TRY(act::FindObstacle(first, store, cached_))
+                   : "EtcdBackupStore " + ref->name + ": " + api::Describe(violations);
+    if (obstacle.empty()) return std::optional<api::EtcdBackupStore>(std::move(store));
+  }
+  events_.Record(api::ToJson(cluster), EventType::kWarning, "ArchiveNotCopied", "Archive",
+                 "the archive goes on without a copy: " + obstacle);
+  return std::optional<api::EtcdBackupStore>();
+}
+
+Result<Requeue> ArchiveController::Create(const api::EtcdCluster& cluster, const Json& pod) {
+  const auto made = live_.Create(resources::kPods, pod);
+  if (made.ok()) return Requeue{kArchiveFirstAsk};
+  if (kube::IsAlreadyExists(made.error()))
+    return Requeue{kArchiveAfterDeletion};  // not in the cache yet
+  const kube::Reason reason = kube::ReasonOf(made.error());
+  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid) return made.error();
+  events_.Record(api::ToJson(cluster), EventType::kWarning, "PodRefused", "Archive",
+                 "the archive's pod was refused: " + made.error().message);
+  return Requeue{kArchiveBlockedLook};
+}
+
+Result<Requeue> ArchiveController::Delete(const Json& pod) {
+  if (!kube::IsDeleting(pod)) TRY(DeletePod(live_, pod));
+  return Requeue{kArchiveAfterDeletion};
+}
+
+Result<Requeue> ArchiveController::Poll(const Json& pod, std::chrono::seconds interval) {
+  const std::string address = kube::Text(pod, "/status/podIP");
+  if (!poll_ || address.empty() || ReadRunPod(pod).phase != backup_plan::RunPodPhase::kRunning) {
+    return Requeue{kArchiveFirstAsk};
+  }
+  Json known = pod;
+  reports_.ApplyNewest(known);
+  const auto now = clock_.WallNow();
+  const auto asked = kube::ParseTime(kube::Annotation(known, kAnnotationArchiveAsked));
+  if (asked && *asked <= now && now - *asked < interval) {
+    return Requeue{std::chrono::ceil<std::chrono::milliseconds>(*asked + interval - now)};
+  }
+  const std::string answer = poll_(address);
+  // It may just have begun to listen. The time of the last answer shows how old that is.
+  if (answer.empty()) return Requeue{asked ? interval : kArchiveFirstAsk};
+  reports_.Note(kube::Uid(pod), answer, now);
+  const std::string before = kube::Annotation(pod, kAnnotationArchive);
+  if (interval == kArchiveLostAsk) {
+    if (EndIn(answer) == EndIn(before)) return Requeue{interval};
+  } else {
+    const auto written = kube::ParseTime(kube::Annotation(pod, kAnnotationArchiveAsked));
+    const bool recent = written && *written <= now && now - *written < kArchiveWriteInterval;
+    if (recent && !IsSignificantChange(before, answer)) return Requeue{interval};
+  }
+  Json patch;
+  patch["metadata"]["uid"] = kube::Uid(pod);
+  patch["metadata"]["annotations"] = {{kAnnotationArchive, answer},
+                                      {kAnnotationArchiveAsked, kube::FormatTime(now)}};
+  const auto done =
+      live_.Patch(resources::kPods, kube::RefOf(pod), kube::PatchType::kMerge, patch, {});
+  if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
+  return Requeue{interval};
+}
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,47 @@
+#include "operator/controllers/backup/archive_reports.h"
+
+#include <utility>
+
+#include "backup/contract/contract.h"
+#include "foundation/base/json_text.h"
+#include "operator/controllers/backup/archive_pod.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using kube::Json;
+
+constexpr std::chrono::hours kAnswerLife{1};
+
+}  // namespace
+
+void ArchiveReports::Note(const std::string& uid, std::string text, Time asked) {
+  const MutexLock lock(mutex_);
+  reports_[uid] = {std::move(text), asked};
+  std::erase_if(reports_, [&](const auto& known) {
+    return known.second.asked + kAnswerLife < asked || known.second.asked > asked + kAnswerLife;
+  });
+}
+
+void ArchiveReports::ApplyNewest(Json& pod) const {
+  const MutexLock lock(mutex_);
+  const auto found = reports_.find(kube::Uid(pod));
+  if (found == reports_.end()) return;
+  pod["metadata"]["annotations"][kAnnotationArchive] = found->second.text;
+  pod["metadata"]["annotations"][kAnnotationArchiveAsked] = kube::FormatTime(found->second.asked);
+}
+
+bool IsSignificantChange(const std::string& before, const std::string& text) {
+  const Json old = ParseJson(before);
+  const Json now = ParseJson(text);
+  if (!old.is_object() || !now.is_object()) return before != text;
+  for (const char* field :
+       {"/clusterId", "/timeline", "/gap", "/problem", "/copy/problem", "/copy/damaged"}) {
+    if (kube::Text(old, field) != kube::Text(now, field)) return true;
+  }
+  const std::string needs_base = std::string("/") + backup_contract::kNeedsBaseBackupField;
+  return kube::Flag(old, needs_base) != kube::Flag(now, needs_base) ||
+         kube::Number(old, "/firstRevision") != kube::Number(now, "/firstRevision");
+}
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,301 @@
+#include "operator/controllers/backup/backup_controller.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/io/clock.h"
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/api/validate.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/usable_store.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/outcome_record.h"
+#include "operator/controllers/read_object.h"
+#include "operator/model/encryption.h"
+#include "operator/model/restore_record.h"
+#include "operator/model/timeline.h"
+#include "operator/model/urls.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using api::BackupPhase;
+using kube::Json;
+using kube::ObjectRef;
+using runtime::EventType;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+constexpr std::chrono::milliseconds kAtOnce{1};
+constexpr std::chrono::seconds kBlockedLook{30};
+constexpr std::chrono::hours kPodsGone{24};
+
+Requeue Until(std::optional<api::Time> due, api::Time now) {
+  if (!due) return {};
+  return {std::max<std::chrono::milliseconds>(*due - now, kAtOnce)};
+}
+
+// Sets the condition that `kubectl wait` and status viewers look at.
+void SetComplete(api::BackupStatus& status, std::int64_t generation, api::Time now) {
+  status::Conditions conditions(std::move(status.conditions), generation, now);
+  conditions.Set("Complete", status.phase == BackupPhase::kCompleted,
+                 status.reason.empty() ? "Unknown" : status.reason, status.message);
+  status.conditions = conditions.Take();
+}
+
+// The earlier one of two times, if there is one.
+std::optional<api::Time> Earlier(std::optional<api::Time> a, std::optional<api::Time> b) {
+  return a && b ? std::min(a, b) : std::max(a, b);
+}
+
+// The version of Quorate that the member runs; empty: not known.
+std::string VersionOf(const api::EtcdCluster& cluster, const std::string& member) {
+  const auto& members = cluster.status.members;
+  const auto found = std::ranges::find(members, member, &api::MemberSummary::name);
+  return found == members.end() ? "" : found->version;
+}
+
+// Why the cluster cannot be backed up now; empty: it can.
+std::string TroubleOf(const api::EtcdCluster& cluster) {
+  const std::string name = "EtcdCluster " + cluster.meta.name;
+  // Until its last backup is complete, its members run on.
+  const bool runs = cluster.spec.deletion.backup_store_ref && cluster.status.replicas > 0;
+  if (cluster.spec.replicas == 0 && !runs) {
+    return name + " sleeps (spec.replicas is 0); raise its replicas to make a backup";
+  }
+  // While the cluster is being formed, its only pod is made again once, after the cluster id is
+  // recorded.
+  const bool forming = cluster.status.plan.operation == api::Operation::kBootstrap;
+  if (cluster.status.cluster_id.empty() || forming) return name + " is not formed yet";
+  const auto& conditions = cluster.status.conditions;
+  const auto it = std::ranges::find(conditions, "Available", &api::Condition::type);
+  if (it != conditions.end() && it->status == api::ConditionStatus::kTrue) return {};
+  const std::string why = it == conditions.end() ? "" : it->message;
+  return name + " is not available" + (why.empty() ? "" : ": " + why);
+}
+
+// A new, empty cluster looks healthy, although its manifests were meant to bring back the old one.
+void WarnOfEarlierCluster(runtime::EventRecorder& events, const api::EtcdCluster& cluster,
+                          const api::EtcdBackup& backup, const api::BackupStatus& status) {
+  const std::string& store = backup.spec.store_ref.name;
+  const std::string note =
+      "EtcdBackupStore " + store + " has backups of an earlier cluster named " + cluster.meta.name +
+      ", and this cluster does not have its data. To get the data back, create an EtcdRestore with "
+      "source.storeRef.name " +
+      store + " and source.path " + status.earlier_cluster_backup +
+      ". Otherwise delete those backups with quoratectl backup delete";
+  for (const Json& object : {api::ToJson(cluster), api::ToJson(backup)}) {
+    events.Record(object, EventType::kWarning, "EarlierClusterFound", "Backup", note);
+  }
+}
+
+}  // namespace
+
+struct BackupController::Sources {
+  std::optional<api::EtcdCluster> cluster;
+  std::optional<api::EtcdBackupStore> store;
+  std::string image;  // of the backup's pods, and where these may run
+  Json placement;
+  std::string missing;  // sentence; empty: cluster and store exist and can be used
+};
+
+BackupController::BackupController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                                   runtime::EventRecorder& events, std::string default_repository,
+                                   api::UserIds default_ids)
+    : live_(live),
+      cached_(cached),
+      clock_(clock),
+      events_(events),
+      default_repository_(std::move(default_repository)),
+      default_ids_(default_ids),
+      pods_(live, cached, events, default_repository_, default_ids),
+      removal_(live, clock, events, pods_),
+      verifier_(live, cached, events, pods_),
+      copy_(live, cached, events, pods_) {}
+
+Result<Requeue> BackupController::Reconcile(const ObjectRef& ref) {
+  if (TRY(IsAtRest(ref))) return Requeue{};
+  // Read from the API server, because the status records the attempts, and an old one would repeat
+  // them.
+  auto backup = TRY(ReadObject<api::EtcdBackup>(live_, events_, resources::kEtcdBackups, ref));
+  if (!backup) return Requeue{};
+  if (TRY(RestoreOutcome(live_, events_, resources::kEtcdBackups, api::ToJson(*backup)))) {
+    return Requeue{kAtOnce};
+  }
+  if (backup->meta.deleted) return removal_.Finalize(*std::move(backup));
+  return Run(*std::move(backup));
+}
+
+Result<bool> BackupController::IsAtRest(const ObjectRef& ref) {
+  const auto object = TRY(kube::FindObject(cached_, resources::kEtcdBackups, ref));
+  if (!object) return false;
+  const auto backup = api::FromJson<api::EtcdBackup>(*object);
+  if (!backup.ok() || backup->meta.deleted) return false;
+  const api::BackupStatus& status = backup->status;
+  // The pods of a run that ended long ago are gone.
+  const bool is_old = status.completion_time && Now() > *status.completion_time + kPodsGone;
+  const bool claimed = backup->spec.deletion_policy != api::Reclaim::kDelete ||
+                       status.location.empty() || BackupRemoval::HasFinalizer(*backup);
+  if (!is_old || !claimed || status.observed_generation != backup->meta.generation) return false;
+  if (!IsOutcomeRecorded(api::ToJson(*backup))) return false;
+  if (status.phase == BackupPhase::kFailed) return true;
+  return status.phase == BackupPhase::kCompleted && backup_plan::IsVerificationFinished(*backup) &&
+         backup_plan::IsCopyFinished(*backup);
+}
+
+Result<Requeue> BackupController::Run(api::EtcdBackup backup) {
+  backup_plan::RunInput input;
+  input.now = Now();
+  const auto violations = api::Validate(backup);
+  const bool over =
+      backup.status.phase == BackupPhase::kCompleted || backup.status.phase == BackupPhase::kFailed;
+  Sources sources;
+  if (!violations.empty()) {
+    input.blocked = api::Describe(violations);
+  } else if (!over) {
+    sources = TRY(FindSources(backup));
+    input.blocked = sources.missing;
+  } else if (!backup.status.location.empty() && !BackupRemoval::HasFinalizer(backup) &&
+             backup.spec.deletion_policy == api::Reclaim::kDelete) {
+    sources = TRY(FindSources(backup));
+    TRY(removal_.AddFinalizer(backup, sources.image, sources.placement, sources.store));
+  }
+  std::optional<Json> pod;
+  // A finished backup keeps the name of its pod, which is nearly always gone.
+  const std::string& pod_name = backup.status.pod_name;
+  const bool may_have_pod = over ? TRY(pods_.MayExist(backup, pod_name)) : !pod_name.empty();
+  if (may_have_pod) {
+    pod = TRY(pods_.Find(backup, pod_name));
+    if (pod) input.pod = ReadRunPod(*pod);
+  }
+  input.backup = backup;
+  backup_plan::RunDecision decision = backup_plan::DecideRun(input);
+  if (decision.action == backup_plan::RunAction::kCreatePod) {
+    TRY(removal_.AddFinalizer(backup, sources.image, sources.placement, sources.store));
+    input.blocked = TRY(CreatePod(backup, sources, decision.pod));
+    if (!input.blocked.empty()) decision = backup_plan::DecideRun(input);
+    decision.status.cluster_uid = sources.cluster->meta.uid;
+    decision.status.timeline = model::CurrentTimelineId(*sources.cluster);
+  }
+  if (!over && decision.status.phase == BackupPhase::kCompleted && sources.cluster) {
+    decision.status.quorate_version = VersionOf(*sources.cluster, decision.status.member);
+  }
+  SetComplete(decision.status, backup.meta.generation, input.now);
+  PendingWork proof;
+  PendingWork copy;
+  if (backup.status.phase == BackupPhase::kCompleted && violations.empty()) {
+    proof = TRY(verifier_.Advance(backup, decision.status, input.now));
+    copy = TRY(copy_.Advance(backup, decision.status, input.now));
+  }
+  TRY(WriteStatus(backup, decision.status));
+  if (!over && !decision.status.earlier_cluster_backup.empty() && sources.cluster) {
+    WarnOfEarlierCluster(events_, *sources.cluster, backup, decision.status);
+  }
+  if (decision.action == backup_plan::RunAction::kCreatePod && pod &&
+      kube::Name(*pod) != decision.pod) {
+    TRY(pods_.Delete(*pod));  // of the previous attempt
+  }
+  if (decision.action == backup_plan::RunAction::kDeletePod && pod && !kube::IsDeleting(*pod)) {
+    TRY(pods_.Delete(*pod));
+  }
+  if (proof.finished_pod) TRY(pods_.Delete(*proof.finished_pod));
+  if (copy.finished_pod) TRY(pods_.Delete(*copy.finished_pod));
+  if (!input.blocked.empty() && !over) return Requeue{kBlockedLook};
+  return Until(Earlier(decision.look_again, Earlier(proof.look_again, copy.look_again)), input.now);
+}
+
+Result<BackupController::Sources> BackupController::FindSources(const api::EtcdBackup& backup) {
+  Sources sources;
+  const std::string& ns = backup.meta.namespace_name;
+  const std::string& name = backup.spec.cluster_ref.name;
+  const auto cluster = cached_.Get(resources::kEtcdClusters, {ns, name});
+  if (!cluster.ok() && !kube::IsNotFound(cluster.error())) return cluster.error();
+  if (cluster.ok()) {
+    sources.cluster = TRY(ReadCluster(cached_, *cluster));
+    sources.image = api::ToolsImageOf(sources.cluster->spec, default_repository_);
+    sources.placement = PlacementOf(*sources.cluster, default_ids_);
+    sources.missing = TroubleOf(*sources.cluster);
+  } else {
+    sources.missing = "EtcdCluster " + name + " does not exist; create it";
+  }
+  UsableStore found = TRY(FindStore(live_, cached_, {ns, backup.spec.store_ref.name}));
+  sources.store = std::move(found.store);
+  // A person has to mend the store. The cluster may become ready by itself.
+  if (!found.trouble.empty()) sources.missing = std::move(found.trouble);
+  return sources;
+}
+
+Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
+                                                const Sources& sources, const std::string& name) {
+  const api::EtcdCluster& cluster = *sources.cluster;
+  BackupPodRequest request;
+  request.name = name;
+  request.image = sources.image;
+  request.deadline = std::chrono::ceil<std::chrono::seconds>(backup.spec.deadline);
+  request.placement = sources.placement;
+  std::string endpoints;
+  for (const std::string& url : cluster.status.endpoints.members) {
+    endpoints += (endpoints.empty() ? "" : ",") + url;
+  }
+  if (endpoints.empty()) {
+    endpoints = model::ServiceUrl(cluster);
+  }
+  request.command = {"save", "--endpoints=" + endpoints,
+                     "--cluster-namespace=" + cluster.meta.namespace_name,
+                     "--cluster-name=" + cluster.meta.name, "--cluster-uid=" + cluster.meta.uid};
+  if (const auto recovered = model::RecoveredAt(cluster)) {
+    request.command.push_back("--recovered-at=" + api::FormatTime(*recovered));
+  }
+  if (model::UsesTls(cluster)) request.encrypted_cluster = cluster.meta.name;
+  Json pod = MakeBackupPod(backup, *sources.store, request);
+  AddTimelines(cluster, pod["spec"]["containers"][0]);
+  const auto returns_to = backup.meta.annotations.find(kAnnotationReturnsTo);
+  if (returns_to != backup.meta.annotations.end()) {
+    pod["spec"]["containers"][0]["env"].push_back(
+        {{"name", "QUORATE_RETURNS_TO"}, {"value", returns_to->second}});
+  }
+  return pods_.Create(backup, pod);
+}
+
+Status BackupController::WriteStatus(const api::EtcdBackup& backup,
+                                     const api::BackupStatus& status) {
+  api::EtcdBackup told = backup;
+  told.status = status;
+  if (status != backup.status) {
+    if (!TRY(live_.ApplyStatus(resources::kEtcdBackups, api::StatusToJson(told)))) return {};
+    Announce(backup, status);
+  }
+  if (status.phase != BackupPhase::kCompleted && status.phase != BackupPhase::kFailed) return {};
+  return RecordOutcome(live_, resources::kEtcdBackups, api::ToJson(told));
+}
+
+// Records events for the changes that a person may want to know.
+void BackupController::Announce(const api::EtcdBackup& backup, const api::BackupStatus& status) {
+  const api::BackupStatus& before = backup.status;
+  verifier_.Announce(backup, status);
+  copy_.Announce(backup, status);
+  const Json object = api::ToJson(backup);
+  const auto tell = [&](EventType type, const char* reason, const std::string& note) {
+    events_.Record(object, type, reason, "Backup", note);
+  };
+  const bool again = status.attempt > 1 && status.attempt != before.attempt;
+  if (status.phase == BackupPhase::kCompleted && before.phase != status.phase) {
+    tell(EventType::kNormal, "BackupCompleted",
+         "revision " + std::to_string(status.revision) + " is stored at " + status.location);
+  } else if (status.phase == BackupPhase::kFailed && before.phase != status.phase) {
+    tell(EventType::kWarning, "BackupFailed", status.reason + ": " + status.message);
+  } else if (again || (status.phase == BackupPhase::kRunning && before.phase != status.phase)) {
+    tell(EventType::kNormal, "BackupStarted",
+         "attempt " + std::to_string(status.attempt) + " runs in pod " + status.pod_name);
+  } else if (status.reason != before.reason && status.phase == BackupPhase::kRunning) {
+    tell(EventType::kWarning, "BackupAttemptFailed", status.reason + ": " + status.message);
+  }
+}
+
+api::Time BackupController::Now() const {
+  return std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+}
+
+}  // namespace quorate::op::controllers::backup

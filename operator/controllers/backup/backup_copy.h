@@ -1,0 +1,46 @@
+// BackupCopy: copies completed backups to their second store: carries out backup_plan::DecideCopy.
+//
+//   quoratectl backup copy LOCATION --store=... --to=...
+//
+// runs in a pod of the EtcdBackup.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one object.
+#pragma once
+
+#include <string>
+
+#include "operator/api/backup_kinds.h"
+#include "operator/backup_plan/copy.h"
+#include "operator/controllers/backup/owned_pods.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/events.h"
+
+namespace quorate::op::controllers::backup {
+
+class BackupCopy {
+ public:
+  BackupCopy(kube::Client& live, kube::Reader& cached, runtime::EventRecorder& events,
+             OwnedPods& pods);
+
+  // Takes the next step for a completed backup, and updates status.copy and the condition Copied.
+  // The caller writes the status.
+  Result<PendingWork> Advance(const api::EtcdBackup& backup, api::BackupStatus& status,
+                              api::Time now);
+
+  // Records events for what has changed.
+  void Announce(const api::EtcdBackup& backup, const api::BackupStatus& status);
+
+ private:
+  // Since when both stores are Ready; nullopt: one of them is not, or is gone.
+  Result<std::optional<api::Time>> StoresReadySince(const api::EtcdBackup& backup);
+  // Empty: the pod exists. Otherwise a sentence that says why it cannot.
+  Result<std::string> CreatePod(const api::EtcdBackup& backup, const std::string& name);
+
+  kube::Client& live_;
+  kube::Reader& cached_;
+  runtime::EventRecorder& events_;
+  OwnedPods& pods_;
+};
+
+}  // namespace quorate::op::controllers::backup

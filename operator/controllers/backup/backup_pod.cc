@@ -1,0 +1,230 @@
+#include "operator/controllers/backup/backup_pod.h"
+
+#include <utility>
+
+#include "backup/contract/contract.h"
+#include "foundation/base/json_text.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/api/pod_overrides.h"
+#include "operator/cluster/act/certificate_access.h"
+#include "operator/cluster/act/pod_template.h"
+#include "operator/cluster/act/restricted.h"
+#include "operator/cluster/act/store_access.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using kube::Json;
+
+// The status of the container that runs quoratectl; nullptr: it has none yet. Webhooks may have
+// added other containers.
+const Json* OwnStatus(const Json& pod) {
+  const Json* statuses = kube::Find(pod, "/status/containerStatuses");
+  if (statuses == nullptr || !statuses->is_array()) return nullptr;
+  for (const Json& status : *statuses) {
+    const std::string name = kube::Text(status, "/name");
+    if (name == "backup" || name == "archive") return &status;
+  }
+  return nullptr;
+}
+
+// An injected sidecar can keep the pod Running after quoratectl has exited, or make it fail. So the
+// pod's phase counts only while our container has no exit code.
+backup_plan::RunPodPhase PhaseOfRun(const Json& pod, const Json* own) {
+  using backup_plan::RunPodPhase;
+  if (own != nullptr && kube::Find(*own, "/state/terminated/exitCode") != nullptr) {
+    const bool succeeded = kube::Number(*own, "/state/terminated/exitCode") == 0;
+    return succeeded ? RunPodPhase::kSucceeded : RunPodPhase::kFailed;
+  }
+  const std::string phase = kube::Text(pod, "/status/phase");
+  if (phase == "Succeeded") return RunPodPhase::kSucceeded;
+  if (phase == "Failed") return RunPodPhase::kFailed;
+  const bool runs = own != nullptr && kube::Find(*own, "/state/running") != nullptr;
+  return runs || phase == "Running" ? RunPodPhase::kRunning : RunPodPhase::kPending;
+}
+
+// Why the containers that run before quoratectl have not ended well, such as the program that has
+// the keys; empty: no reason is known.
+std::string InitProblemOf(const Json& pod) {
+  const Json* statuses = kube::Find(pod, "/status/initContainerStatuses");
+  if (statuses == nullptr || !statuses->is_array()) return {};
+  for (const Json& status : *statuses) {
+    const Json* ended = kube::Find(status, "/state/terminated");
+    if (ended != nullptr && kube::Number(*ended, "/exitCode") != 0) {
+      const std::string message = kube::Text(*ended, "/message");
+      return kube::Text(status, "/name") + " failed: " +
+             (message.empty() ? "exit code " + std::to_string(kube::Number(*ended, "/exitCode"))
+                              : message.substr(0, message.find_last_not_of(" \n") + 1));
+    }
+    const std::string reason = kube::Text(status, "/state/waiting/reason");
+    if (reason.empty() || reason == "ContainerCreating" || reason == "PodInitializing") continue;
+    return kube::Text(status, "/name") + ": " + reason + ": " +
+           kube::Text(status, "/state/waiting/message");
+  }
+  return {};
+}
+
+// Why a pod does not start or was ended; empty: no reason is known.
+std::string ProblemOf(const Json& pod) {
+  const std::string ended = kube::Text(pod, "/status/reason");  // such as Evicted
+  if (!ended.empty()) return ended + ": " + kube::Text(pod, "/status/message");
+  const Json* own = OwnStatus(pod);
+  const Json* waiting = own != nullptr ? kube::Find(*own, "/state/waiting") : nullptr;
+  if (waiting != nullptr) {
+    const std::string reason = kube::Text(*waiting, "/reason");
+    if (reason.empty() || reason == "ContainerCreating") return {};
+    if (reason == "PodInitializing") return InitProblemOf(pod);
+    const std::string message = kube::Text(*waiting, "/message");
+    return reason + (message.empty() ? "" : ": " + message);
+  }
+  const Json* conditions = kube::Find(pod, "/status/conditions");
+  if (conditions == nullptr) return {};
+  for (const Json& condition : *conditions) {
+    if (kube::Text(condition, "/type") == "PodScheduled" &&
+        kube::Text(condition, "/status") == "False") {
+      return kube::Text(condition, "/reason") + ": " + kube::Text(condition, "/message");
+    }
+  }
+  return {};
+}
+
+Json ResourcesOf(const api::EtcdBackupStore& store) {
+  if (store.spec.resources) return api::ToJson(store)["spec"]["resources"];
+  // Both limits are set, because a quota on limits refuses pods that leave one out.
+  return {{"requests", {{"cpu", "50m"}, {"memory", "64Mi"}}},
+          {"limits", {{"cpu", "1"}, {"memory", "512Mi"}}}};
+}
+
+// Limits /tmp, and requests that much ephemeral storage from 1 GiB on. A node whose disk runs full
+// evicts pods, and members of etcd may be among them; GKE Autopilot evicts a pod that uses more
+// than 1 GiB without asking. Less is not requested, because some nodes do not report their disk and
+// would never get the pod. The limit is set too, because a default limit below the request is
+// refused.
+void LimitScratch(std::int64_t bytes, Json& pod_spec, Json& container) {
+  constexpr std::int64_t kMebibyte = 1 << 20;
+  constexpr std::int64_t kRequestedFrom = std::int64_t{1} << 30;
+  constexpr const char* kStorage = "ephemeral-storage";
+  const std::string size = std::to_string((bytes + kMebibyte - 1) / kMebibyte) + "Mi";
+  pod_spec["volumes"][0]["emptyDir"]["sizeLimit"] = size;
+  Json& resources = container["resources"];
+  const auto is_set = [&](const char* part) {
+    return resources.contains(part) && resources[part].contains(kStorage);
+  };
+  if (bytes < kRequestedFrom || is_set("requests") || is_set("limits")) return;
+  resources["requests"][kStorage] = size;
+  resources["limits"][kStorage] = size;
+}
+
+// What spec.pod.spec says about the nodes of members and about the network there.
+void AddPlaceOfMembers(const api::RawObject& spec, Json& placement) {
+  const api::RawObject usable = api::MemberPodOverrides(spec).usable;
+  if (usable.json.empty()) return;
+  const Json members = ParseJson(usable.json);
+  Json piece = Json::object();
+  for (const char* field :
+       {"nodeSelector", "tolerations", "priorityClassName", "imagePullSecrets", "schedulerName",
+        "runtimeClassName", "hostAliases", "dnsPolicy", "dnsConfig"}) {
+    if (members.contains(field)) piece[field] = members[field];
+  }
+  if (const Json* nodes = kube::Find(members, "/affinity/nodeAffinity")) {
+    piece["affinity"]["nodeAffinity"] = *nodes;
+  }
+  api::MergePodSpec(placement, piece);
+}
+
+// The store as the command needs it. A new backup needs only its own key, and a copy or a deletion
+// none. So they go on when the program that has the keys fails, or an old key is gone.
+api::BackupStoreSpec StoreFor(const BackupPodRequest& request, api::BackupStoreSpec store) {
+  const std::string command = request.command.empty() ? "" : request.command[0];
+  if (command == "copy" || command == "delete") store.encryption.reset();
+  if (command == "save" && store.encryption && store.encryption->keys_from) {
+    store.encryption->keys_from->old_keys.clear();
+  }
+  return store;
+}
+
+}  // namespace
+
+Json PlacementOf(const api::EtcdCluster& cluster, api::UserIds default_ids) {
+  // These fields have the same names in our API as in a pod's spec.
+  const Json spec = api::ToJson(cluster)["spec"];
+  const api::UserIds ids = cluster.spec.pod.user_ids.value_or(default_ids);
+  Json placement{{"securityContext", act::RestrictedPod(ids)}};
+  const auto take = [&](const char* name, const char* pointer) {
+    if (const Json* value = kube::Find(spec, pointer)) placement[name] = *value;
+  };
+  take("nodeSelector", "/scheduling/nodeSelector");
+  take("tolerations", "/scheduling/tolerations");
+  take("priorityClassName", "/scheduling/priorityClassName");
+  take("imagePullSecrets", "/image/pullSecrets");
+  AddPlaceOfMembers(cluster.spec.pod.spec, placement);
+  return placement;
+}
+
+Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& store,
+                   const BackupPodRequest& request) {
+  const api::BackupStoreSpec access = StoreFor(request, store.spec);
+  const kube::ObjectRef ref{backup.meta.namespace_name, request.name};
+  Json pod = kube::MakeObject(kube::resources::kPods, ref);
+  Json& meta = pod["metadata"];
+  meta["labels"] = {{std::string(api::kLabelBackup), backup.meta.name},
+                    {std::string(api::kLabelManagedBy), std::string(api::kManagedBy)},
+                    {std::string(api::kLabelName), "quorate"},
+                    {std::string(api::kLabelComponent), "backup"}};
+  meta["ownerReferences"] =
+      Json::array({kube::OwnerReference(kube::resources::kEtcdBackups, api::ToJson(backup))});
+  Json command = {"/usr/local/bin/quoratectl", "backup"};
+  for (const std::string& word : request.command) command.push_back(word);
+  for (const std::string& word : act::StoreArguments(access)) command.push_back(word);
+  command.push_back("--termination-log=/dev/termination-log");
+  Json container{{"name", "backup"},
+                 {"image", request.image},
+                 {"imagePullPolicy", "IfNotPresent"},
+                 {"command", std::move(command)},
+                 {"env", Json::array()},
+                 {"volumeMounts", Json::array({{{"name", "tmp"}, {"mountPath", "/tmp"}}})},
+                 {"terminationMessagePolicy", "FallbackToLogsOnError"},
+                 {"resources", ResourcesOf(store)},
+                 {"securityContext", act::RestrictedContainer()}};
+  pod["spec"] = {{"restartPolicy", "Never"},
+                 {"activeDeadlineSeconds", request.deadline.count()},
+                 {"automountServiceAccountToken", false},
+                 {"enableServiceLinks", false},
+                 {"securityContext", act::RestrictedPod(request.user_ids)},
+                 {"volumes", Json::array({{{"name", "tmp"}, {"emptyDir", Json::object()}}})}};
+  if (request.scratch_bytes > 0) LimitScratch(request.scratch_bytes, pod["spec"], container);
+  if (request.placement.is_object()) pod["spec"].update(request.placement);
+  act::AddStoreAccess(access, pod["spec"], container);
+  if (!request.encrypted_cluster.empty()) {
+    act::AddCertificates(request.encrypted_cluster, {"operator"}, pod["spec"], container);
+  }
+  pod["spec"]["containers"] = Json::array({std::move(container)});
+  act::AddPodTemplate(store.spec, pod);
+  return pod;
+}
+
+void AddTimelines(const api::EtcdCluster& cluster, Json& container) {
+  const auto timelines = model::TimelinesOf(cluster);
+  if (timelines.empty()) return;
+  container["env"].push_back({{"name", backup_contract::kTimelinesVariable},
+                              {"value", backup_contract::FormatTimelines(timelines)}});
+}
+
+backup_plan::RunPod ReadRunPod(const Json& pod) {
+  backup_plan::RunPod out;
+  out.name = kube::Name(pod);
+  out.created = api::ParseTime(kube::Text(pod, "/metadata/creationTimestamp"));
+  const Json* own = OwnStatus(pod);
+  out.phase = PhaseOfRun(pod, own);
+  const Json* ended = own != nullptr ? kube::Find(*own, "/state/terminated") : nullptr;
+  if (ended != nullptr) {
+    out.report = kube::Text(*ended, "/message");
+    out.finished = api::ParseTime(kube::Text(*ended, "/finishedAt"));
+  }
+  out.problem = ProblemOf(pod);
+  return out;
+}
+
+}  // namespace quorate::op::controllers::backup

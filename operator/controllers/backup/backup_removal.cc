@@ -1,0 +1,278 @@
+#include "operator/controllers/backup/backup_removal.h"
+
+#include <algorithm>
+
+#include "foundation/base/json_text.h"
+#include "foundation/base/log.h"
+#include "foundation/io/clock.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/backup_plan/copy.h"
+#include "operator/cluster/act/store_access.h"
+#include "operator/kube/find_object.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using kube::Json;
+using runtime::EventType;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+// An annotation of an EtcdBackup: the store's address, for when the store is gone.
+constexpr const char* kAnnotationStore = "quorate.dev/store";
+constexpr std::chrono::seconds kRemovalDeadline{300};
+constexpr std::chrono::minutes kRemovalRetry{5};
+constexpr std::chrono::seconds kRefusedLook{30};
+constexpr std::chrono::seconds kCopyEnds{2};
+constexpr const char* kRemovalHint =
+    "; it is tried again. To give the stored backup up, remove finalizer ";
+
+// quoratectl 0.1.0 made folders "<time>-<revision>", which two runs could share. Since then, random
+// digits follow.
+bool MayBeShared(const std::string& location) {
+  const std::string_view name = std::string_view(location).substr(location.rfind('/') + 1);
+  return std::ranges::count(name, '-') < 2;
+}
+
+}  // namespace
+
+// The stores that hold the backup, or a part of it, and the pods that delete it there.
+std::vector<BackupRemoval::Target> BackupRemoval::TargetsOf(const api::EtcdBackup& backup) {
+  std::vector<Target> places = {{backup.meta.name + "-delete", backup.spec.store_ref.name}};
+  if (backup.spec.copy_store_ref && backup.status.copy && backup.status.copy->attempt > 0) {
+    places.push_back({backup.meta.name + "-delete-copy", backup.spec.copy_store_ref->name});
+  }
+  return places;
+}
+
+BackupRemoval::BackupRemoval(kube::Client& live, io::Clock& clock, runtime::EventRecorder& events,
+                             OwnedPods& pods)
+    : live_(live), clock_(clock), events_(events), pods_(pods) {}
+
+bool BackupRemoval::HasFinalizer(const api::EtcdBackup& backup) {
+  const auto& all = backup.meta.finalizers;
+  return std::ranges::find(all, api::kBackupFinalizer) != all.end();
+}
+
+Status BackupRemoval::AddFinalizer(const api::EtcdBackup& backup, const std::string& image,
+                                   const Json& placement,
+                                   const std::optional<api::EtcdBackupStore>& store) {
+  if (backup.spec.deletion_policy != api::Reclaim::kDelete || HasFinalizer(backup)) return {};
+  Json patch;
+  patch["metadata"]["resourceVersion"] = backup.meta.resource_version;
+  patch["metadata"]["finalizers"] = backup.meta.finalizers;
+  patch["metadata"]["finalizers"].push_back(std::string(api::kBackupFinalizer));
+  Json& annotations = patch["metadata"]["annotations"];
+  if (!image.empty()) annotations[kAnnotationImage] = image;
+  if (placement.is_object()) {
+    Json lasting = placement;
+    lasting.erase("priorityClassName");  // it may be gone by then
+    annotations[kAnnotationPlacement] = DumpJson(lasting);
+  }
+  if (store) annotations[kAnnotationStore] = act::AddressOf(store->spec);
+  TRY(live_.Patch(resources::kEtcdBackups, {backup.meta.namespace_name, backup.meta.name},
+                  kube::PatchType::kMerge, patch, {}));
+  return {};
+}
+
+Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
+  if (!HasFinalizer(backup)) return Requeue{};
+  if (backup.status.location.empty() && !backup.status.pod_name.empty()) {
+    // The run may have succeeded, although nobody has read its report yet.
+    const auto run = TRY(pods_.Find(backup, backup.status.pod_name));
+    if (run) backup.status.location = backup_plan::ParseReport(ReadRunPod(*run).report).location;
+  }
+  const bool wanted = backup.spec.deletion_policy == api::Reclaim::kDelete;
+  if (!wanted || backup.status.location.empty()) {
+    TRY(RemoveFinalizer(backup));
+    return Requeue{};
+  }
+  if (!backup.status.location.starts_with(backup.meta.namespace_name + "/")) {
+    // The EtcdBackup was copied from another namespace, where the original may still name it.
+    events_.Record(api::ToJson(backup), EventType::kNormal, "StoredBackupKept", "Delete",
+                   "the stored backup at " + backup.status.location +
+                       " was made in another namespace, so it stays");
+    TRY(RemoveFinalizer(backup));
+    return Requeue{};
+  }
+  if (TRY(IsCopying(backup))) return Requeue{kCopyEnds};
+  const std::vector<Target> places = TargetsOf(backup);
+  const bool begun = TRY(pods_.Find(backup, places.front().pod)).has_value();
+  if (!begun && TRY(IsCrdBeingDeleted(backup))) {
+    const auto address = backup.meta.annotations.find(kAnnotationStore);
+    RecordLeftBehind(backup,
+                     {std::nullopt, address == backup.meta.annotations.end() ? "" : address->second,
+                      "the kind EtcdBackup is being deleted, and not this backup alone"});
+    TRY(RemoveFinalizer(backup));
+    return Requeue{};
+  }
+  const std::string sharer = begun ? "" : TRY(FindDuplicate(backup));
+  if (!sharer.empty()) {
+    events_.Record(api::ToJson(backup), EventType::kNormal, "StoredBackupKept", "Delete",
+                   "EtcdBackup " + sharer + " is the same stored backup, at " +
+                       backup.status.location + ": it stays");
+    TRY(RemoveFinalizer(backup));
+    return Requeue{};
+  }
+  std::vector<Outcome> outcomes;
+  outcomes.reserve(places.size());
+  for (const Target& place : places) outcomes.push_back(TRY(RemoveFrom(backup, place)));
+  Requeue wait;
+  for (const Outcome& outcome : outcomes) {
+    if (outcome.wait && (!wait.after || *outcome.wait < *wait.after)) wait.after = outcome.wait;
+  }
+  if (wait.after) return wait;
+  for (const Outcome& outcome : outcomes) {
+    if (!outcome.why_kept.empty()) RecordLeftBehind(backup, outcome);
+  }
+  TRY(RemoveFinalizer(backup));
+  return Requeue{};
+}
+
+// Ends the pod that copies the backup, because it would complete the copy after its removal.
+Result<bool> BackupRemoval::IsCopying(const api::EtcdBackup& backup) {
+  if (backup_plan::IsCopyFinished(backup)) return false;
+  const std::string name = backup_plan::CopyPodName(backup);
+  const auto pod = name.empty() ? std::nullopt : TRY(pods_.Find(backup, name));
+  if (!pod) return false;
+  if (!kube::IsDeleting(*pod)) TRY(pods_.Delete(*pod));
+  return true;
+}
+
+// Two runs of quoratectl 0.1.0 that began in the same second share a folder. It must stay as long
+// as another EtcdBackup uses it.
+Result<std::string> BackupRemoval::FindDuplicate(const api::EtcdBackup& backup) {
+  if (!MayBeShared(backup.status.location)) return std::string();
+  const auto all = TRY(live_.List(resources::kEtcdBackups, backup.meta.namespace_name, ""));
+  for (const kube::ObjectPtr& other : all) {
+    if (kube::Uid(*other) == backup.meta.uid || kube::IsDeleting(*other)) continue;
+    if (kube::Text(*other, "/status/location") == backup.status.location &&
+        kube::Text(*other, "/spec/storeRef/name") == backup.spec.store_ref.name) {
+      return kube::Name(*other);
+    }
+  }
+  return std::string();
+}
+
+Result<BackupRemoval::Outcome> BackupRemoval::RemoveFrom(const api::EtcdBackup& backup,
+                                                         const Target& place) {
+  const auto pod = TRY(pods_.Find(backup, place.pod));
+  if (!pod) return Start(backup, place);
+  const backup_plan::RunPod run = ReadRunPod(*pod);
+  if (run.phase == backup_plan::RunPodPhase::kSucceeded) return Outcome{};
+  if (!run.ended()) return Outcome{kRemovalDeadline, "", ""};
+  const backup_plan::RunReport report = backup_plan::ParseReport(run.report);
+  const std::string why = !report.message.empty() ? report.message
+                          : !run.problem.empty()  ? run.problem
+                                                  : "the pod failed";
+  RecordNotRemoved(backup, why);
+  const api::Time now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+  const api::Time again = run.finished.value_or(now) + kRemovalRetry;
+  if (now < again) return Outcome{again - now, "", ""};
+  TRY(pods_.Delete(*pod));
+  return Outcome{std::chrono::seconds(1), "", ""};
+}
+
+// The API server then refuses to create objects of this kind with 405, before it looks at anything
+// else. The name is taken, so a dry run is refused in any case.
+Result<bool> BackupRemoval::IsCrdBeingDeleted(const api::EtcdBackup& backup) {
+  api::EtcdBackup same;
+  same.meta.name = backup.meta.name;
+  same.meta.namespace_name = backup.meta.namespace_name;
+  same.spec = backup.spec;
+  const auto asked = live_.Create(resources::kEtcdBackups, api::ToJson(same), {.dry_run = true});
+  if (asked.ok()) return false;
+  const kube::Reason reason = kube::ReasonOf(asked.error());
+  const bool answered = reason != kube::Reason::kServiceUnavailable &&
+                        reason != kube::Reason::kTimeout &&
+                        reason != kube::Reason::kTooManyRequests;
+  if (!answered) return asked.error();
+  return reason == kube::Reason::kMethodNotAllowed;
+}
+
+Result<bool> BackupRemoval::IsClusterGone(const api::EtcdBackup& backup) {
+  const auto cluster = TRY(kube::FindObject(
+      live_, resources::kEtcdClusters, {backup.meta.namespace_name, backup.spec.cluster_ref.name}));
+  const std::string& uid = backup.status.cluster_uid;  // "": not known
+  return !cluster || (!uid.empty() && kube::Uid(*cluster) != uid);
+}
+
+void BackupRemoval::RecordNotRemoved(const api::EtcdBackup& backup, const std::string& why) {
+  events_.Record(api::ToJson(backup), EventType::kWarning, "BackupNotRemoved", "Delete",
+                 why + kRemovalHint + std::string(api::kBackupFinalizer));
+}
+
+Result<BackupRemoval::Outcome> BackupRemoval::Start(const api::EtcdBackup& backup,
+                                                    const Target& place) {
+  const std::string& ns = backup.meta.namespace_name;
+  // Read from the API server, because a missing store ends all attempts.
+  const auto object = live_.Get(resources::kEtcdBackupStores, {ns, place.store});
+  if (!object.ok() && kube::IsNotFound(object.error())) {
+    // Without the store the backup cannot be deleted, and the EtcdBackup must not stay forever.
+    const auto address = backup.meta.annotations.find(kAnnotationStore);
+    const bool known =
+        address != backup.meta.annotations.end() && place.store == backup.spec.store_ref.name;
+    return Outcome{std::nullopt, known ? address->second : "",
+                   "EtcdBackupStore " + place.store + " is gone"};
+  }
+  if (!object.ok()) return object.error();
+  const auto store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
+  BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
+  request.name = place.pod;
+  request.command = {"delete", backup.status.location};
+  request.deadline = kRemovalDeadline;
+  Json pod = MakeBackupPod(backup, store, request);
+  if (TRY(IsClusterGone(backup))) {  // then the archive goes with the last backup
+    pod["spec"]["containers"][0]["env"].push_back(
+        {{"name", "QUORATE_CLUSTER_GONE"}, {"value", "true"}});
+  }
+  const auto made = live_.Create(resources::kPods, pod);
+  if (made.ok()) return Outcome{kRemovalDeadline, "", ""};
+  if (kube::IsAlreadyExists(made.error())) {
+    const auto existing = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)));
+    if (existing && IsOrphanedPod(*existing)) TRY(pods_.Delete(*existing));
+    return Outcome{kRefusedLook, "", ""};
+  }
+  if (kube::ReasonOf(made.error()) == kube::Reason::kNamespaceTerminating) {
+    return Outcome{std::nullopt, act::AddressOf(store.spec),
+                   "its namespace is being deleted, and nothing can run there"};
+  }
+  if (!IsPodRefusal(made.error())) return made.error();
+  RecordNotRemoved(backup, made.error().message);
+  return Outcome{kRefusedLook, "", ""};
+}
+
+// The stored backup can no longer be deleted by the operator. It stays, and events say where it is.
+void BackupRemoval::RecordLeftBehind(const api::EtcdBackup& backup, const Outcome& outcome) {
+  const std::string& location = backup.status.location;
+  const std::string place = outcome.store.empty() ? location : outcome.store + "/" + location;
+  log::Warn("a stored backup stays",
+            {{"backup", kube::ToString({backup.meta.namespace_name, backup.meta.name})},
+             {"location", place},
+             {"reason", outcome.why_kept}});
+  const std::string note = "the stored backup at " + place + " stays: " + outcome.why_kept +
+                           "; quoratectl backup delete removes it";
+  events_.Record(api::ToJson(backup), EventType::kWarning, "BackupLeftBehind", "Delete", note);
+  // A namespace that is being deleted accepts no events; events about the namespace itself are kept
+  // in namespace default.
+  const Json ns = kube::MakeObject(resources::kNamespaces, {"", backup.meta.namespace_name});
+  events_.Record(ns, EventType::kWarning, "BackupLeftBehind", "Delete",
+                 "EtcdBackup " + backup.meta.name + ": " + note);
+}
+
+Status BackupRemoval::RemoveFinalizer(const api::EtcdBackup& backup) {
+  Json patch;
+  patch["metadata"]["resourceVersion"] = backup.meta.resource_version;
+  patch["metadata"]["finalizers"] = Json::array();
+  for (const std::string& finalizer : backup.meta.finalizers) {
+    if (finalizer != api::kBackupFinalizer) patch["metadata"]["finalizers"].push_back(finalizer);
+  }
+  const auto done =
+      live_.Patch(resources::kEtcdBackups, {backup.meta.namespace_name, backup.meta.name},
+                  kube::PatchType::kMerge, patch, {});
+  if (!done.ok() && !kube::IsNotFound(done.error())) return done.error();
+  return {};
+}
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,75 @@
+// BackupRemoval: deletes what is stored when an EtcdBackup with deletionPolicy Delete goes.
+//
+// AddFinalizer() adds a finalizer before anything is stored. It keeps the deleted EtcdBackup until
+// a pod has deleted the stored backup. The attempts end only if the namespace or the store is gone;
+// then events say what stays, and where. If the kind EtcdBackup itself is being deleted, nobody has
+// asked for the end of any backup, and everything that is stored stays.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one object.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "operator/api/backup_kinds.h"
+#include "operator/api/etcd_backup_store.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/controllers/backup/owned_pods.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/controller.h"
+#include "operator/runtime/events.h"
+
+namespace quorate::op::controllers::backup {
+
+class BackupRemoval {
+ public:
+  BackupRemoval(kube::Client& live, io::Clock& clock, runtime::EventRecorder& events,
+                OwnedPods& pods);
+
+  static bool HasFinalizer(const api::EtcdBackup& backup);
+  // Adds the finalizer, and the annotations that the removal needs when `cluster` and `store` may
+  // be gone; `image` and `placement` are those of the backup's own pod. Does nothing with another
+  // deletionPolicy.
+  Status AddFinalizer(const api::EtcdBackup& backup, const std::string& image,
+                      const kube::Json& placement,
+                      const std::optional<api::EtcdBackupStore>& store);
+  // Deletes the stored backup and its copy first, then removes the finalizer. If nothing was
+  // stored, the finalizer goes at once. REQUIRES: the EtcdBackup is being deleted.
+  Result<runtime::Requeue> Finalize(api::EtcdBackup backup);
+
+ private:
+  struct Target {
+    std::string pod;
+    std::string store;  // name of the EtcdBackupStore
+  };
+  // How the removal from one store goes.
+  struct Outcome {
+    std::optional<std::chrono::milliseconds> wait;  // nullopt: it is over
+    std::string store;                              // its address; empty: not known
+    std::string why_kept;                           // sentence; empty: the backup is deleted
+  };
+
+  static std::vector<Target> TargetsOf(const api::EtcdBackup& backup);
+  Result<bool> IsCopying(const api::EtcdBackup& backup);
+  // The name of another EtcdBackup for the same stored backup; empty: none.
+  Result<std::string> FindDuplicate(const api::EtcdBackup& backup);
+  // Whether the kind is being deleted (kubectl delete crd), and every EtcdBackup with it.
+  Result<bool> IsCrdBeingDeleted(const api::EtcdBackup& backup);
+  // Whether the cluster of the backup does not exist any more.
+  Result<bool> IsClusterGone(const api::EtcdBackup& backup);
+  Result<Outcome> RemoveFrom(const api::EtcdBackup& backup, const Target& place);
+  Result<Outcome> Start(const api::EtcdBackup& backup, const Target& place);
+  void RecordNotRemoved(const api::EtcdBackup& backup, const std::string& why);
+  void RecordLeftBehind(const api::EtcdBackup& backup, const Outcome& outcome);
+  Status RemoveFinalizer(const api::EtcdBackup& backup);
+
+  kube::Client& live_;
+  io::Clock& clock_;
+  runtime::EventRecorder& events_;
+  OwnedPods& pods_;
+};
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,153 @@
+#include "operator/controllers/backup/base_backup.h"
+
+#include <algorithm>
+#include <cctype>
+#include <chrono>
+#include <string>
+#include <tuple>
+
+#include "operator/api/cluster_identity.h"
+#include "operator/api/names.h"
+#include "operator/api/truncated_name.h"
+#include "operator/backup_plan/scheduled_runs.h"
+#include "operator/model/abandoned_backups.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using api::BackupPhase;
+using api::EtcdBackup;
+
+constexpr std::ptrdiff_t kBaseBackupsMax = 5;
+// After a base backup that failed, or that did not lead into the archive.
+constexpr std::chrono::minutes kBaseBackupPause{10};
+// Later than this after the branch, a timeline without backups has lost them to a user's decision.
+constexpr std::chrono::hours kNewTimelineAge{24};
+// The archiver looks for new backups every ten seconds, and the clocks of nodes differ.
+constexpr std::chrono::seconds kArchiverNoticesWithin{30};
+
+// Complete, and not known to be damaged.
+bool IsGoodBackup(const EtcdBackup& backup) {
+  return backup.status.phase == BackupPhase::kCompleted && backup.status.completion_time &&
+         !backup.meta.deleted && backup_plan::VerificationResultOf(backup) != false;
+}
+
+// The cluster's backups, newest first. One that has not begun has no cluster UID yet.
+std::vector<EtcdBackup> NewestFirst(const BaseBackupInput& input) {
+  std::vector<EtcdBackup> backups = input.backups;
+  std::erase_if(backups, [&](const EtcdBackup& backup) {
+    const std::string& uid = backup.status.cluster_uid;
+    return backup.meta.deleted || (!uid.empty() && !api::HadUid(input.cluster, uid));
+  });
+  const auto order = [&](const EtcdBackup& backup) {
+    return std::tuple(backup.status.completion_time.value_or(input.now), backup.meta.name);
+  };
+  std::ranges::sort(backups, [&](const auto& a, const auto& b) { return order(a) > order(b); });
+  return backups;
+}
+
+// Whether it holds, or is going to hold, the current timeline in the cluster's current folder.
+bool IsOfCurrentTimeline(const EtcdBackup& backup, const api::EtcdCluster& cluster) {
+  const api::BackupStatus& status = backup.status;
+  if (!status.cluster_uid.empty() && status.cluster_uid != cluster.meta.uid) return false;
+  return !status.completion_time || status.completion_time > model::BranchTimeOf(cluster);
+}
+
+std::optional<api::LocalRef> StoreForBase(const api::EtcdCluster& cluster,
+                                          const std::vector<EtcdBackup>& newest_first) {
+  if (cluster.spec.archive) return cluster.spec.archive->store_ref;
+  const auto newest = std::ranges::find_if(newest_first, IsGoodBackup);
+  if (newest == newest_first.end()) return std::nullopt;
+  return newest->spec.store_ref;
+}
+
+// `current`: the backups of the current timeline in the store, newest first.
+bool NeedsBase(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
+  const auto newest = std::ranges::find_if(current, IsGoodBackup);
+  if (input.archive_lacked_base) {
+    return newest == current.end() ||
+           *newest->status.completion_time + kArchiverNoticesWithin < *input.archive_lacked_base;
+  }
+  const auto branched = model::BranchTimeOf(input.cluster);
+  return newest == current.end() && branched && input.now - *branched < kNewTimelineAge;
+}
+
+bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& current) {
+  int recent = 0;
+  for (const EtcdBackup& backup : current) {
+    if (backup.status.phase == BackupPhase::kRunning) return true;
+    if (!model::IsBaseBackup(backup)) continue;
+    if (!backup.status.completion_time) return true;
+    if (input.now - *backup.status.completion_time >= kBaseBackupPause) continue;
+    // The first one of a timeline may precede the archiver's start, so a second follows at once.
+    if (!IsGoodBackup(backup) || ++recent == 2) return true;
+  }
+  return false;
+}
+
+// The name has the minute, so that a pass over a stale cache does not create a second one.
+EtcdBackup MakeBaseBackup(const BaseBackupInput& input, const api::LocalRef& store) {
+  const api::EtcdCluster& cluster = input.cluster;
+  std::string minute = api::FormatTime(input.now);
+  minute.erase(minute.rfind(':'));
+  std::erase_if(minute, [](unsigned char c) { return std::isdigit(c) == 0; });
+  EtcdBackup backup;
+  backup.meta.name =
+      api::TruncatedName(cluster.meta.name + "-base-" + minute, api::kBackupNameBytesMax);
+  backup.meta.namespace_name = cluster.meta.namespace_name;
+  backup.meta.labels = {{std::string(api::kLabelManagedBy), std::string(api::kManagedBy)},
+                        {std::string(model::kLabelBaseBackup), cluster.meta.name}};
+  backup.spec.cluster_ref.name = cluster.meta.name;
+  backup.spec.store_ref = store;
+  if (cluster.spec.archive) backup.spec.copy_store_ref = cluster.spec.archive->copy_store_ref;
+  backup.spec.verify = api::VerifyMode::kRestore;
+  backup.spec.deletion_policy = api::Reclaim::kDelete;
+  return backup;
+}
+
+std::vector<EtcdBackup> FindExpiredBases(const BaseBackupInput& input,
+                                         const std::vector<EtcdBackup>& newest_first) {
+  const auto& archive = input.cluster.spec.archive;
+  const auto window_start = input.now - (archive ? archive->keep_for : api::Duration(0));
+  const auto source = model::IncarnationOf(input.cluster).source;
+  std::vector<EtcdBackup> expired;
+  for (auto at = newest_first.begin(); at != newest_first.end(); ++at) {
+    if (!model::IsBaseBackup(*at) || !at->status.completion_time) continue;
+    if (source && model::IsSource(*at, *source)) continue;
+    const auto is_good_base = [](const EtcdBackup& newer) {
+      return model::IsBaseBackup(newer) && IsGoodBackup(newer);
+    };
+    const auto covers_window = [&](const EtcdBackup& newer) {
+      return IsGoodBackup(newer) && newer.spec.store_ref == at->spec.store_ref &&
+             *newer.status.completion_time <= window_start;
+    };
+    const auto begin = newest_first.begin();
+    const bool superseded = IsGoodBackup(*at)
+                                ? std::count_if(begin, at, is_good_base) >= kBaseBackupsMax ||
+                                      std::any_of(begin, at, covers_window)
+                                : std::any_of(begin, at, model::IsBaseBackup);
+    if (superseded) expired.push_back(*at);
+  }
+  return expired;
+}
+
+}  // namespace
+
+BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input) {
+  const std::vector<EtcdBackup> backups = NewestFirst(input);
+  BaseBackupDecision decision;
+  decision.expired = FindExpiredBases(input, backups);
+  const auto store = StoreForBase(input.cluster, backups);
+  if (!store) return decision;
+  std::vector<EtcdBackup> current = backups;
+  std::erase_if(current, [&](const EtcdBackup& backup) {
+    return backup.spec.store_ref != *store || !IsOfCurrentTimeline(backup, input.cluster);
+  });
+  if (NeedsBase(input, current) && !MustWait(input, current)) {
+    decision.create = MakeBaseBackup(input, *store);
+  }
+  return decision;
+}
+
+}  // namespace quorate::op::controllers::backup

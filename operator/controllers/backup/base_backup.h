@@ -1,0 +1,37 @@
+// DecideBaseBackups: the backups that the operator takes by itself, and when it deletes them again.
+//
+// An archive is useless without a base backup, and the backups from before a restore or a recovery
+// lack everything written since. So the operator takes a backup as soon as a new timeline serves,
+// and whenever no backup leads into the archive. It goes to the archive's store, or without an
+// archive to the store of the cluster's newest backup. A cluster that has neither gets none.
+//
+// A base backup is deleted once a newer backup covers all of spec.archive.keepFor, or once there
+// are five newer base backups. A backup that a restore needs is never deleted.
+//
+// Thread: pure.
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "operator/api/backup_kinds.h"
+#include "operator/api/etcd_cluster.h"
+
+namespace quorate::op::controllers::backup {
+
+struct BaseBackupInput {
+  api::EtcdCluster cluster;              // REQUIRES: it serves
+  std::vector<api::EtcdBackup> backups;  // all whose clusterRef names it
+  // When the archiver last said that no backup leads into the archive; nullopt: one does.
+  std::optional<api::Time> archive_lacked_base;
+  api::Time now;
+};
+
+struct BaseBackupDecision {
+  std::optional<api::EtcdBackup> create;
+  std::vector<api::EtcdBackup> expired;  // to be deleted, unless an unfinished restore needs them
+};
+
+BaseBackupDecision DecideBaseBackups(const BaseBackupInput& input);
+
+}  // namespace quorate::op::controllers::backup

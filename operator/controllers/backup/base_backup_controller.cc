@@ -1,0 +1,103 @@
+#include "operator/controllers/backup/base_backup_controller.h"
+
+#include <chrono>
+#include <string>
+
+#include "foundation/io/clock.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/controllers/backup/archive_pod.h"
+#include "operator/controllers/backup/archive_summary.h"
+#include "operator/controllers/backup/needed_backups.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/listing.h"
+#include "operator/controllers/phases.h"
+#include "operator/kube/find_object.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using kube::Json;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+// Pauses end and backups expire without any object changing.
+constexpr std::chrono::minutes kBaseBackupLook{1};
+
+}  // namespace
+
+BaseBackupController::BaseBackupController(kube::Client& live, kube::Reader& cached,
+                                           io::Clock& clock, runtime::EventRecorder& events,
+                                           const ArchiveReports& archives)
+    : live_(live), cached_(cached), clock_(clock), events_(events), archives_(archives) {}
+
+Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
+  const auto object = TRY(kube::FindObject(cached_, resources::kEtcdClusters, ref));
+  if (!object) return Requeue{};
+  const auto cluster = ReadCluster(cached_, *object);
+  if (!cluster.ok()) return Requeue{};  // the cluster's own controller reports it
+  if (!cluster->spec.archive && !model::BranchTimeOf(*cluster)) return Requeue{};
+  const bool is_steady = IsServing(*cluster) && !cluster->meta.deleted && !cluster->spec.paused &&
+                         cluster->spec.replicas > 0 && !model::OrderOf(*cluster) &&
+                         cluster->status.plan.operation != api::Operation::kRecover &&
+                         !api::AwaitsAdoption(*cluster);
+  if (!is_steady) return Requeue{kBaseBackupLook};
+
+  BaseBackupInput input;
+  input.cluster = *cluster;
+  input.now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+  input.backups = TRY(ListObjects<api::EtcdBackup>(
+      cached_, resources::kEtcdBackups, ref.ns,
+      [&](const Json& backup) { return kube::Text(backup, "/spec/clusterRef/name") == ref.name; }));
+  input.archive_lacked_base = TRY(ReadArchiverReport(input));
+  const BaseBackupDecision decision = DecideBaseBackups(input);
+  if (decision.create) TRY(Create(*object, *decision.create));
+  TRY(Delete(decision.expired));
+  return Requeue{kBaseBackupLook};
+}
+
+Result<std::optional<api::Time>> BaseBackupController::ReadArchiverReport(
+    const BaseBackupInput& input) {
+  const api::EtcdCluster& cluster = input.cluster;
+  if (!cluster.spec.archive) return std::optional<api::Time>();
+  // A list, because the cache makes a request for a single pod that it lacks.
+  for (const kube::ObjectPtr& cached :
+       TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
+                        std::string(api::kLabelArchive) + "=" + cluster.meta.name))) {
+    if (kube::ControllerUid(*cached) != cluster.meta.uid) continue;
+    Json pod = *cached;
+    archives_.ApplyNewest(pod);
+    if (SummarizeArchive(cluster, &pod, input.backups, input.now).needs_base_backup) {
+      return api::ParseTime(kube::Annotation(pod, kAnnotationArchiveAsked));
+    }
+  }
+  return std::optional<api::Time>();
+}
+
+Status BaseBackupController::Create(const Json& cluster, const api::EtcdBackup& backup) {
+  const auto made = live_.Create(resources::kEtcdBackups, api::ToJson(backup));
+  if (!made.ok()) return kube::IsAlreadyExists(made.error()) ? Status() : made.error();
+  events_.Record(cluster, runtime::EventType::kNormal, "BaseBackup", "Backup",
+                 "created EtcdBackup " + backup.meta.name + ", because EtcdBackupStore " +
+                     backup.spec.store_ref.name +
+                     " has no backup from which the current data can be restored");
+  return {};
+}
+
+Status BaseBackupController::Delete(const std::vector<api::EtcdBackup>& expired) {
+  if (expired.empty()) return {};
+  const std::string& ns = expired.front().meta.namespace_name;
+  const NeededBackups needed = TRY(NeededBackups::Read(cached_, ns));
+  for (const api::EtcdBackup& backup : expired) {
+    if (needed.Has(backup)) continue;
+    kube::DeleteOptions options;
+    options.uid = backup.meta.uid;
+    const auto gone = live_.Delete(resources::kEtcdBackups, {ns, backup.meta.name}, options);
+    if (!gone.ok() && !kube::IsNotFound(gone.error())) return gone.error();
+  }
+  return {};
+}
+
+}  // namespace quorate::op::controllers::backup

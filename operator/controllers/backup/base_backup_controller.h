@@ -1,0 +1,38 @@
+// BaseBackupController: creates and deletes the EtcdBackups that base_backup.h decides on.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one cluster.
+#pragma once
+
+#include <optional>
+
+#include "operator/controllers/backup/archive_reports.h"
+#include "operator/controllers/backup/base_backup.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/controller.h"
+#include "operator/runtime/events.h"
+
+namespace quorate::op::controllers::backup {
+
+class BaseBackupController : public runtime::Reconciler {
+ public:
+  BaseBackupController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                       runtime::EventRecorder& events, const ArchiveReports& archives);
+
+  // `ref` names an EtcdCluster.
+  Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
+
+ private:
+  // The value for input.archive_lacked_base.
+  Result<std::optional<api::Time>> ReadArchiverReport(const BaseBackupInput& input);
+  Status Create(const kube::Json& cluster, const api::EtcdBackup& backup);
+  Status Delete(const std::vector<api::EtcdBackup>& expired);
+
+  kube::Client& live_;
+  kube::Reader& cached_;
+  io::Clock& clock_;
+  runtime::EventRecorder& events_;
+  const ArchiveReports& archives_;
+};
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,28 @@
+#include "operator/controllers/backup/second_store.h"
+
+#include <utility>
+
+#include "operator/cluster/act/second_store.h"
+
+namespace quorate::op::controllers::backup {
+
+using kube::Json;
+
+std::string AddSecondStore(const api::EtcdBackupStore& store, Json& pod) {
+  Json& container = pod["spec"]["containers"][0];
+  const auto words = act::AddSecondAccess(store.spec, pod["spec"], container);
+  if (!words) {
+    return "backups cannot be copied to EtcdBackupStore " + store.meta.name +
+           ": it needs another service account than the first store; use the same";
+  }
+  Json command = Json::array();
+  for (const Json& word : container["command"]) {
+    // The first store's limit is for uploads to it.
+    if (!word.get<std::string>().starts_with("--upload-limit=")) command.push_back(word);
+  }
+  for (const std::string& word : *words) command.push_back(word);
+  container["command"] = std::move(command);
+  return {};
+}
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,44 @@
+// StoreCheck: the pod that runs `quoratectl backup check` for an EtcdBackupStore, and its findings.
+//
+// The pod writes, reads, lists and deletes a small object in the store, and compares the clocks.
+//
+// Thread: pure functions.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "operator/api/etcd_backup_store.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/kube/object.h"
+
+namespace quorate::op::controllers::backup {
+
+// Finding: what a condition says.
+struct Finding {
+  api::ConditionStatus status = api::ConditionStatus::kUnknown;
+  std::string reason;
+  std::string message;
+
+  bool operator==(const Finding&) const = default;
+};
+
+struct StoreFindings {
+  std::optional<Finding> reachable;  // nullopt: the check says nothing about it
+  Finding writable;
+  Finding clock;
+};
+
+// placement: fields of a pod's spec, as PlacementOf makes them; if it is no object: anywhere.
+kube::Json MakeCheckPod(const api::EtcdBackupStore& store, const std::string& image,
+                        const kube::Json& placement, api::UserIds user_ids);
+std::string CheckPodName(const api::EtcdBackupStore& store);
+// Whether the pod checks the store as its spec and its Secrets are now.
+bool IsCheckOf(const kube::Json& pod, const api::EtcdBackupStore& store);
+
+// A pod that has not ended could not check the store.
+StoreFindings ReadFindings(const kube::Json& pod);
+// The findings when no pod could check the store.
+StoreFindings Unchecked(const std::string& reason, const std::string& why);
+
+}  // namespace quorate::op::controllers::backup

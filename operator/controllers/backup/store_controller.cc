@@ -1,0 +1,273 @@
+#include "operator/controllers/backup/store_controller.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/base/json_text.h"
+#include "foundation/io/clock.h"
+#include "operator/api/json.h"
+#include "operator/api/validate.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/archive_pod.h"
+#include "operator/controllers/backup/backup_pod.h"
+#include "operator/controllers/backup/backup_summary.h"
+#include "operator/controllers/backup/owned_pods.h"
+#include "operator/controllers/backup/store_keys.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/listing.h"
+#include "operator/controllers/read_object.h"
+
+namespace quorate::op::controllers::backup {
+namespace {
+
+using api::ConditionStatus;
+using kube::Json;
+using runtime::EventType;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+constexpr const char* kReachable = "Reachable";
+constexpr const char* kWritable = "Writable";
+constexpr const char* kClockInSync = "ClockInSync";
+constexpr const char* kKeysAvailable = "KeysAvailable";
+constexpr const char* kReady = "Ready";
+constexpr std::chrono::milliseconds kLookAgain =
+    std::chrono::minutes(5);                    // because Secrets are not watched
+constexpr std::chrono::minutes kCheckAgain{5};  // after a failure
+constexpr std::chrono::hours kCheckUnused{24};  // if no run tells whether it works
+constexpr std::chrono::minutes kPatience{10};   // until a check's pod has started
+constexpr std::chrono::milliseconds kFollow = std::chrono::seconds(5);  // while a check runs
+
+void SetCondition(api::EtcdBackupStore& store, const char* type, const Finding& finding,
+                  api::Time now) {
+  status::Conditions conditions(std::move(store.status.conditions), store.meta.generation, now);
+  conditions.Set(type, finding.status, finding.reason, finding.message);
+  store.status.conditions = conditions.Take();
+}
+
+void SetFindings(api::EtcdBackupStore& store, const StoreFindings& findings, api::Time now) {
+  if (findings.reachable) SetCondition(store, kReachable, *findings.reachable, now);
+  SetCondition(store, kWritable, findings.writable, now);
+  SetCondition(store, kClockInSync, findings.clock, now);
+  store.status.last_checked = now;
+}
+
+// Whether the last check was of the store as its spec is now.
+bool IsChecked(const api::EtcdBackupStore& store) {
+  const api::Condition* writable = status::FindCondition(store.status.conditions, kWritable);
+  return store.status.last_checked && writable != nullptr &&
+         writable->observed_generation == store.meta.generation;
+}
+
+bool HasProblem(const api::EtcdBackupStore& store) {
+  return std::ranges::any_of(store.status.conditions, [](const api::Condition& condition) {
+    return condition.status != ConditionStatus::kTrue && condition.type != kReady &&
+           condition.type != kKeysAvailable && condition.reason != "NotTold";
+  });
+}
+
+// Whether the runs say something newer than the last check. A run that failed and will be tried
+// again always does.
+bool RunsDecide(const api::EtcdBackupStore& store, const StoreSummary& summary,
+                const std::vector<api::EtcdBackup>& backups) {
+  if (!IsChecked(store)) return true;
+  const api::Time checked = *store.status.last_checked;
+  if (summary.last_used && *summary.last_used > checked) return true;
+  if (summary.copy_failed) return *summary.copy_failed > checked;
+  return summary.failing && std::ranges::any_of(backups, [&](const api::EtcdBackup& backup) {
+           if (backup.spec.store_ref.name != store.meta.name) return false;
+           const auto& ended = backup.status.completion_time;
+           return ended ? *ended > checked : backup.status.attempt > 0;
+         });
+}
+
+Finding VerdictOfRuns(const StoreSummary& summary, const std::optional<api::Time>& last_used) {
+  if (summary.failing) return {ConditionStatus::kFalse, summary.reason, summary.message};
+  if (last_used) {
+    return {ConditionStatus::kTrue, "Used", "the last run that reached this store succeeded"};
+  }
+  return {ConditionStatus::kUnknown, "NeverUsed",
+          "no backup was made here yet; the first one will tell"};
+}
+
+// Records the state of the Secrets. Archive pods follow status.secretsVersion (archive_pod.h).
+void FollowSecrets(api::EtcdBackupStore& store, const StoreSecrets& secrets,
+                   const std::vector<api::EtcdBackup>& backups, api::Time now) {
+  const std::string before = std::exchange(store.status.secrets_version, SecretsVersionOf(secrets));
+  if (!before.empty() && before != store.status.secrets_version) store.status.last_checked.reset();
+  const auto& encryption = store.spec.encryption;
+  if (encryption && !encryption->keys_from) {
+    const Json& secret = secrets.objects.at(encryption->secret_ref.name);
+    SetCondition(store, kKeysAvailable, TrackKeys(store, secret, backups, now), now);
+    return;
+  }
+  store.status.keys.clear();
+  std::erase_if(store.status.conditions,
+                [](const api::Condition& condition) { return condition.type == kKeysAvailable; });
+}
+
+// Scripts wait for Ready.
+void SetReady(api::EtcdBackupStore& store, api::Time now) {
+  Finding ready{ConditionStatus::kTrue, "", ""};
+  for (const char* type : {kWritable, kReachable}) {
+    const api::Condition* condition = status::FindCondition(store.status.conditions, type);
+    if (condition == nullptr) continue;
+    const bool bad = condition->status == ConditionStatus::kFalse;
+    if (!bad && ready.status == ConditionStatus::kFalse) continue;
+    ready = {bad ? ConditionStatus::kFalse : ConditionStatus::kTrue, condition->reason,
+             condition->message};
+  }
+  SetCondition(store, kReady, ready, now);
+}
+
+}  // namespace
+
+StoreController::StoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                                 runtime::EventRecorder& events, std::string default_repository,
+                                 api::UserIds default_ids)
+    : live_(live),
+      cached_(cached),
+      clock_(clock),
+      events_(events),
+      default_repository_(std::move(default_repository)),
+      default_ids_(default_ids),
+      throttle_(clock) {}
+
+Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
+  // Every change of a backup in the store comes here, and the pass looks at all of them.
+  if (const auto rest = throttle_.RemainingDelay(ref)) return Requeue{rest};
+  const ReconcileThrottle::Timer lap(throttle_, ref);
+  auto read =
+      TRY(ReadObject<api::EtcdBackupStore>(cached_, events_, resources::kEtcdBackupStores, ref));
+  if (!read) return Requeue{};
+  api::EtcdBackupStore& store = *read;
+  if (store.meta.deleted) return Requeue{};
+  const api::BackupStoreStatus before = store.status;
+  std::chrono::milliseconds wait = kLookAgain;
+  StoreSecrets secrets;
+  if (const auto trouble = TRY(FindTrouble(store, secrets))) {
+    SetCondition(store, kReachable, *trouble, Now());
+    if (store.status.last_checked) {  // what a check said before does not hold any more
+      const Finding unknown{ConditionStatus::kUnknown, trouble->reason, "not checked"};
+      SetFindings(store, {trouble, unknown, unknown}, Now());
+      store.status.last_checked.reset();
+    }
+  } else {
+    const auto backups =
+        TRY(ListObjects<api::EtcdBackup>(cached_, resources::kEtcdBackups, ref.ns));
+    FollowSecrets(store, secrets, backups, Now());
+    const StoreSummary summary = SummarizeStore(backups, store.meta.name);
+    if (summary.last_used) store.status.last_used = summary.last_used;
+    const bool runs_decide = RunsDecide(store, summary, backups);
+    if (runs_decide) {
+      SetCondition(store, kReachable, VerdictOfRuns(summary, store.status.last_used), Now());
+    }
+    const bool doubted = (runs_decide && summary.failing) || TRY(HasTroubledArchive(store));
+    wait = TRY(Check(store, doubted));
+  }
+  SetReady(store, Now());
+  store.status.observed_generation = store.meta.generation;
+  TRY(WriteStatus(store, before));
+  return Requeue{wait};
+}
+
+Result<std::optional<Finding>> StoreController::FindTrouble(const api::EtcdBackupStore& store,
+                                                            StoreSecrets& secrets) {
+  const auto violations = api::Validate(store);
+  if (!violations.empty()) {
+    return std::optional<Finding>(
+        {ConditionStatus::kFalse, "InvalidSpec", api::Describe(violations)});
+  }
+  secrets = TRY(ReadStoreSecrets(live_, store));
+  if (secrets.trouble.empty()) return std::optional<Finding>();
+  return std::optional<Finding>({ConditionStatus::kFalse, "CredentialsMissing", secrets.trouble});
+}
+
+Result<bool> StoreController::HasTroubledArchive(const api::EtcdBackupStore& store) {
+  const std::string& ns = store.meta.namespace_name;
+  const auto clusters = TRY(ListObjects<api::EtcdCluster>(cached_, resources::kEtcdClusters, ns));
+  for (const api::EtcdCluster& cluster : clusters) {
+    const auto& archive = cluster.spec.archive;
+    if (!archive) continue;
+    const api::LocalRef self{store.meta.name};
+    const char* const problem = archive->store_ref == self        ? "/problem"
+                                : archive->copy_store_ref == self ? "/copy/problem"
+                                                                  : nullptr;
+    if (problem == nullptr) continue;
+    const auto pod =
+        TRY(kube::FindObject(cached_, resources::kPods, {ns, ArchivePodName(cluster.meta.name)}));
+    if (!pod) continue;
+    const Json answer = ParseJson(kube::Annotation(*pod, kAnnotationArchive));
+    if (answer.is_object() && !kube::Text(answer, problem).empty()) return true;
+  }
+  return false;
+}
+
+Result<std::chrono::milliseconds> StoreController::Check(api::EtcdBackupStore& store,
+                                                         bool doubted) {
+  if (default_repository_.empty() || store.spec.pvc) return kLookAgain;
+  const auto pod = live_.Get(resources::kPods, {store.meta.namespace_name, CheckPodName(store)});
+  if (!pod.ok() && !kube::IsNotFound(pod.error())) return pod.error();
+  if (!pod.ok()) {
+    const auto& last = store.status.last_checked;
+    const bool again = (doubted || HasProblem(store)) && last && Now() >= *last + kCheckAgain;
+    const bool unused =
+        last && Now() >= std::max(*last, store.status.last_used.value_or(*last)) + kCheckUnused;
+    if (!IsChecked(store) || again || unused) return StartCheck(store);
+    return kLookAgain;
+  }
+  const bool owned = kube::ControllerUid(*pod) == store.meta.uid;
+  if (!owned && !IsOrphanedPod(*pod)) return kLookAgain;  // somebody else's pod
+  const bool current = owned && IsCheckOf(*pod, store);
+  const bool ended = ReadRunPod(*pod).ended();
+  const auto created = api::ParseTime(kube::Text(*pod, "/metadata/creationTimestamp"));
+  const bool late = created && Now() > *created + kPatience;  // no node has room for it
+  if (current && !ended && !late) return kFollow;
+  if (current) SetFindings(store, ReadFindings(*pod), Now());
+  TRY(DeletePod(live_, *pod));
+  return current ? kLookAgain : kFollow;
+}
+
+// Runs where the first cluster of the namespace runs, because images may need its pull secrets and
+// nodes its tolerations.
+Result<std::chrono::milliseconds> StoreController::StartCheck(api::EtcdBackupStore& store) {
+  const auto clusters = TRY(
+      ListObjects<api::EtcdCluster>(cached_, resources::kEtcdClusters, store.meta.namespace_name));
+  Json placement;
+  if (!clusters.empty()) {
+    const auto first = TRY(ReadClusterOfFleet(cached_, clusters.front()));
+    placement = PlacementOf(first.cluster, default_ids_);
+  }
+  const std::string image = default_repository_ + ":" + QUORATE_VERSION;
+  const auto made =
+      live_.Create(resources::kPods, MakeCheckPod(store, image, placement, default_ids_));
+  if (made.ok() || kube::IsAlreadyExists(made.error())) return kFollow;
+  const kube::Reason reason = kube::ReasonOf(made.error());
+  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid) return made.error();
+  SetFindings(store, Unchecked("CheckRefused", made.error().message), Now());
+  return kLookAgain;
+}
+
+Status StoreController::WriteStatus(const api::EtcdBackupStore& store,
+                                    const api::BackupStoreStatus& before) {
+  if (store.status == before) return {};
+  const auto written =
+      TRY(live_.ApplyStatus(resources::kEtcdBackupStores, api::StatusToJson(store)));
+  if (!written) return {};
+  for (const api::Condition& condition : store.status.conditions) {
+    const api::Condition* former = status::FindCondition(before.conditions, condition.type);
+    const bool was_bad = former != nullptr && former->status == ConditionStatus::kFalse;
+    if (condition.type == kReady || condition.status != ConditionStatus::kFalse || was_bad) {
+      continue;
+    }
+    events_.Record(api::ToJson(store), EventType::kWarning, condition.reason, "Check",
+                   condition.message);
+  }
+  return {};
+}
+
+api::Time StoreController::Now() const {
+  return std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+}
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,21 @@
+// FindStore: the EtcdBackupStore that a backup names, or why it cannot be used.
+//
+// Thread: any.
+#pragma once
+
+#include <optional>
+#include <string>
+
+#include "operator/api/etcd_backup_store.h"
+#include "operator/kube/client.h"
+
+namespace quorate::op::controllers::backup {
+
+struct UsableStore {
+  std::optional<api::EtcdBackupStore> store;
+  std::string trouble;  // sentence that says what to do; "": it can be used
+};
+
+Result<UsableStore> FindStore(kube::Client& live, kube::Reader& cached, const kube::ObjectRef& ref);
+
+}  // namespace quorate::op::controllers::backup

@@ -1,0 +1,337 @@
+#include "operator/controllers/cluster/cluster_controller.h"
+
+#include <algorithm>
+#include <optional>
+#include <utility>
+
+#include "foundation/base/log.h"
+#include "foundation/io/clock.h"
+#include "operator/api/json.h"
+#include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/plan/rules/planned_backup.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/archive_pod.h"
+#include "operator/controllers/backup/archive_summary.h"
+#include "operator/controllers/backup/backup_summary.h"
+#include "operator/controllers/cluster/beginning.h"
+#include "operator/controllers/cluster/maintenance_windows.h"
+#include "operator/controllers/cluster/transitions.h"
+#include "operator/controllers/cluster/volume_protection.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/listing.h"
+#include "operator/controllers/task/task_gate.h"
+
+namespace quorate::op::controllers::cluster {
+namespace {
+
+using kube::Json;
+using kube::ObjectRef;
+using runtime::EventType;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+// After a step most changes are reported by a watch. This wait is for the others.
+constexpr std::chrono::milliseconds kAfterStep{200};
+constexpr std::chrono::milliseconds kNotYet{1000};
+
+bool IsNamespaceEnding(const Error& error) {
+  return kube::ReasonOf(error) == kube::Reason::kNamespaceTerminating;
+}
+
+// Whether the API server refused the step itself, so that only a change of some object can help.
+bool IsStepRefusal(const Error& error) {
+  const kube::Reason reason = kube::ReasonOf(error);
+  return reason == kube::Reason::kInvalid || reason == kube::Reason::kForbidden ||
+         IsNamespaceEnding(error);
+}
+
+// The task that is restarting or replacing members of the cluster; nullopt: none is.
+std::optional<api::EtcdTask> FindMemberTask(kube::Reader& cached, const api::EtcdCluster& cluster) {
+  const auto is_running = [&](const Json& task) {
+    return kube::Text(task, "/spec/clusterRef/name") == cluster.meta.name &&
+           kube::Text(task, "/status/phase") == api::Word(api::TaskPhase::kRunning);
+  };
+  auto tasks = ListObjects<api::EtcdTask>(cached, resources::kEtcdTasks,
+                                          cluster.meta.namespace_name, is_running);
+  if (!tasks.ok()) return std::nullopt;  // only the wording of the status depends on it
+  for (api::EtcdTask& task : *tasks) {
+    if (task.spec.restart || task.spec.replace) return std::move(task);
+  }
+  return std::nullopt;
+}
+
+double ConditionValue(api::ConditionStatus status) {
+  switch (status) {
+    case api::ConditionStatus::kTrue:
+      return 1;
+    case api::ConditionStatus::kFalse:
+      return 0;
+    case api::ConditionStatus::kUnknown:
+      return -1;
+  }
+  return -1;
+}
+
+}  // namespace
+
+ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, ClusterWorld& world,
+                                     io::Clock& clock, runtime::EventRecorder& events,
+                                     runtime::Metrics& metrics, Options options)
+    : live_(live),
+      cached_(cached),
+      world_(world),
+      clock_(clock),
+      events_(events),
+      metrics_(metrics),
+      options_(std::move(options)),
+      backups_(cached, clock) {}
+
+Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
+  if (const Status done = ProtectVolumes(live_, cached_, ref); !done.ok()) {
+    log::Warn("PVCs not annotated", {{"cluster", ToString(ref)}, {"error", done.error().message}});
+  }
+  const auto object = cached_.Get(resources::kEtcdClusters, ref);
+  if (!object.ok() && kube::IsNotFound(object.error())) {
+    metrics_.ForgetCluster(ref.ns, ref.name);
+    return Requeue{};
+  }
+  if (!object.ok()) return object.error();
+  auto cluster = api::FromJson<api::EtcdCluster>(*object);
+  if (!cluster.ok()) {
+    // The schema should have refused this object. Its fields cannot be read, so not even a status
+    // can be written.
+    events_.Record(*object, EventType::kWarning, "InvalidSpec", "Validate",
+                   cluster.error().message);
+    return Requeue{};
+  }
+  auto pass = Begin(*cluster);
+  if (!pass.ok()) return Refused(*cluster, pass.error());
+  const Status looked = Look(*pass, cached_);
+  if (!looked.ok()) return Unreadable(*cluster, looked.error());
+  if (pass->plan.next) {
+    const Status taken = TakeStep(*pass);
+    if (!taken.ok() && kube::IsNotFound(taken.error())) return Requeue{};  // deleted by now
+    TRY(taken);
+  }
+  TRY(Tell(*pass));
+  if (!pass->outcome.error) return NextLook(*pass);
+  // This is no failure. The state has changed since it was read, or etcd is not ready for the step,
+  // for example because a learner has not caught up.
+  if (pass->outcome.error->code == Code::kFailedPrecondition) return Requeue{kNotYet};
+  // The failure is in the status now. The queue waits longer after each one.
+  return *pass->outcome.error;
+}
+
+Result<ClusterController::Pass> ClusterController::Begin(api::EtcdCluster cluster) {
+  Pass pass;
+  FleetCluster read = TRY(ReadClusterOfFleet(cached_, std::move(cluster)));
+  pass.cluster = std::move(read.cluster);
+  pass.desired =
+      TRY(plan::MakeDesired(pass.cluster, options_.default_repository, options_.user_ids));
+  pass.observed.fleet = std::move(read.fleet);
+  return pass;
+}
+
+Status ClusterController::Look(Pass& pass, kube::Reader& reader) {
+  plan::Observed observed = TRY(world_.Observe(pass.desired, reader));
+  observed.fleet = std::move(pass.observed.fleet);
+  observed.window = FindWindow(pass.cluster, options_.zones, Now());
+  observed.disruptive_tasks = TRY(task::ListDisruptiveTasks(cached_, pass.cluster));
+  pass.observed = std::move(observed);
+  pass.plan = plan::MakePlan(pass.desired, pass.observed, Now());
+  return HoldBeginning(cached_, pass.desired, pass.observed, Now(), pass.plan);
+}
+
+Status ClusterController::TakeStep(Pass& pass) {
+  const ObjectRef ref{pass.cluster.meta.namespace_name, pass.cluster.meta.name};
+  const Json object = TRY(live_.Get(resources::kEtcdClusters, ref));
+  if (kube::Uid(object) != pass.cluster.meta.uid) {
+    return Error{Code::kNotFound, "another EtcdCluster has taken the name " + ToString(ref)};
+  }
+  api::EtcdCluster fresh = TRY(api::FromJson<api::EtcdCluster>(object));
+  pass = TRY(Begin(std::move(fresh)));
+  pass.from_cache = false;
+  TRY(Look(pass, live_));
+  while (pass.plan.next) {
+    const plan::Step step = *pass.plan.next;
+    const std::string name = plan::NameOf(step);
+    Status done = world_.Act(pass.desired, pass.observed, step);
+    metrics_.Step(name, done.ok() ? "done" : "failed");
+    if (done.ok()) {
+      log::Info("step taken", {{"cluster", ToString(ref)},
+                               {"step", plan::Describe(step)},
+                               {"rule", pass.plan.rule},
+                               {"reason", pass.plan.reason}});
+      events_.Record(object, EventType::kNormal, name, name,
+                     plan::Describe(step) + ": " + pass.plan.reason);
+      return {};
+    }
+    // Another client wrote the object in the meantime. That is no failure of the step; the next
+    // pass plans again.
+    if (kube::IsConflict(done.error())) return done;
+    NoteFailure(pass, step, done.error(), object);
+    if (!IsStepRefusal(done.error()) || !PlanAround(pass, step, done.error())) return {};
+    pass.outcome.error.reset();
+  }
+  return {};
+}
+
+bool ClusterController::PlanAround(Pass& pass, const plan::Step& step, const Error& refusal) {
+  const std::string name = plan::NameOf(step);
+  const std::string subject = plan::SubjectOf(step);
+  pass.observed.refusals.push_back(
+      {name, subject,
+       IsNamespaceEnding(refusal) ? std::string(plan::kNamespaceDeletedReason) : refusal.message});
+  plan::Plan other = plan::MakePlan(pass.desired, pass.observed, Now());
+  if (!HoldBeginning(cached_, pass.desired, pass.observed, Now(), other).ok()) return false;
+  const bool same =
+      other.next && plan::NameOf(*other.next) == name && plan::SubjectOf(*other.next) == subject;
+  if (!same) pass.plan = std::move(other);
+  return !same;
+}
+
+void ClusterController::NoteFailure(Pass& pass, const plan::Step& step, const Error& error,
+                                    const Json& object) {
+  pass.outcome.error = Annotate(error, plan::Describe(step));
+  const std::string& text = pass.outcome.error->message;
+  if (error.code == Code::kFailedPrecondition) {
+    log::Info("step not possible yet",
+              {{"cluster", kube::ToString(kube::RefOf(object))}, {"why", text}});
+    return;
+  }
+  // A refusal stays until somebody acts. It is recorded as an event once, and stays in the status.
+  const api::PlanStatus& before = pass.cluster.status.plan;
+  const bool was_held = before.wait_reason == api::WaitReason::kStepRefused ||
+                        before.wait_reason == api::WaitReason::kStepFailed;
+  if (was_held && before.operation == pass.plan.operation && before.member == pass.plan.member) {
+    return;
+  }
+  const std::string name = plan::NameOf(step);
+  events_.Record(object, EventType::kWarning, name + "Failed", name, text);
+}
+
+Result<Requeue> ClusterController::Refused(const api::EtcdCluster& cluster, const Error& error) {
+  TRY(WriteClusterStatus(cluster, status::MakeInvalidStatus(cluster, error, Now()),
+                         /*from_cache=*/true));
+  return Requeue{};  // until the spec changes
+}
+
+Result<Requeue> ClusterController::Unreadable(const api::EtcdCluster& cluster, const Error& error) {
+  const Status told = WriteClusterStatus(cluster, status::MakeUnknownStatus(cluster, error, Now()),
+                                         /*from_cache=*/true);
+  if (!told.ok()) log::Debug("status not written", {{"error", told.error().message}});
+  return error;
+}
+
+Status ClusterController::Tell(const Pass& pass) {
+  const auto backups = TRY(Backups(pass.cluster));
+  status::BackupSummary told = backups;
+  // A lost cluster returns to the end of its archive, so its status has the newest moment.
+  if (status::IsTrue(pass.cluster.status.conditions, "Available")) {
+    backup::KeepRecentStatus(pass.cluster.status.backup, told.last);
+  }
+  const std::optional<api::EtcdTask> task = FindMemberTask(cached_, pass.cluster);
+  const api::ClusterStatus status = status::MakeStatus(
+      pass.desired, pass.observed, pass.plan, pass.outcome, told, Now(), task ? &*task : nullptr);
+  ExportConditions(pass.cluster, status);
+  metrics_.ClusterBackups(pass.cluster.meta.namespace_name, pass.cluster.meta.name,
+                          backup::FiguresOf(backups, pass.cluster));
+  TRY(WriteMemberStatuses(pass, status));
+  return WriteClusterStatus(pass.cluster, status, pass.from_cache);
+}
+
+void ClusterController::ExportConditions(const api::EtcdCluster& cluster,
+                                         const api::ClusterStatus& status) {
+  const api::ObjectMeta& meta = cluster.meta;
+  // Most conditions are absent while they are false.
+  for (const api::Condition& before : cluster.status.conditions) {
+    if (status::FindCondition(status.conditions, before.type) != nullptr) continue;
+    metrics_.ClusterCondition(meta.namespace_name, meta.name, before.type,
+                              ConditionValue(api::ConditionStatus::kFalse));
+  }
+  for (const api::Condition& condition : status.conditions) {
+    metrics_.ClusterCondition(meta.namespace_name, meta.name, condition.type,
+                              ConditionValue(condition.status));
+  }
+  // This one is absent where no backups are asked for, and 0 would mean that they fail.
+  if (status::FindCondition(status.conditions, "BackupHealthy") == nullptr) {
+    metrics_.ForgetClusterCondition(meta.namespace_name, meta.name, "BackupHealthy");
+  }
+}
+
+Status ClusterController::WriteClusterStatus(const api::EtcdCluster& cluster,
+                                             const api::ClusterStatus& status, bool from_cache) {
+  if (status == cluster.status) return {};
+  api::EtcdCluster told = cluster;
+  told.status = status;
+  std::optional<Json> written;
+  if (from_cache) {
+    // The status continues the previous one, so it must not overwrite a newer one that the cache
+    // does not have yet. The conflict repeats the pass.
+    kube::PatchOptions options;
+    options.subresource = "status";
+    auto applied = live_.Apply(resources::kEtcdClusters, api::StatusToJson(told), options);
+    if (!applied.ok() && !kube::IsNotFound(applied.error())) return std::move(applied).error();
+    if (applied.ok()) written = std::move(applied).value();
+  } else {
+    written = TRY(live_.ApplyStatus(resources::kEtcdClusters, api::StatusToJson(told)));
+  }
+  if (!written) return {};  // this pass removed the last finalizer, so the cluster is gone
+  for (const Transition& change : Transitions(cluster.status, status)) {
+    // For a deleted cluster only a change that holds up the deletion is worth an event.
+    if (cluster.meta.deleted && change.reason != "Stalled") continue;
+    events_.Record(*written, change.warning ? EventType::kWarning : EventType::kNormal,
+                   change.reason, "Reconcile", change.note);
+  }
+  return {};
+}
+
+Status ClusterController::WriteMemberStatuses(const Pass& pass, const api::ClusterStatus& cluster) {
+  for (const plan::Slot& slot : pass.observed.slots) {
+    const api::MemberStatus status = status::MakeMemberStatus(
+        pass.desired, pass.observed, slot.object.meta.name, Now(), cluster.members);
+    if (status == slot.object.status) continue;
+    api::EtcdMember told = slot.object;
+    told.status = status;
+    TRY(live_.ApplyStatus(resources::kEtcdMembers, api::StatusToJson(told)));
+  }
+  return {};
+}
+
+Requeue ClusterController::NextLook(const Pass& pass) const {
+  if (pass.plan.next) return {kAfterStep};
+  std::chrono::milliseconds wait = options_.poll_period;
+  if (pass.plan.look_again) {
+    const auto left = *pass.plan.look_again - Now();
+    wait = std::clamp<std::chrono::milliseconds>(left, kAfterStep, wait);
+  }
+  return {wait};
+}
+
+Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster& cluster) {
+  const std::string& ns = cluster.meta.namespace_name;
+  const auto schedules =
+      TRY(ListObjects<api::EtcdBackupSchedule>(cached_, resources::kEtcdBackupSchedules, ns));
+  const bool scheduled = std::ranges::any_of(schedules, [&](const auto& schedule) {
+    return backup_plan::Selects(schedule.spec, cluster);
+  });
+  const auto backups = TRY(backups_.OfCluster({ns, cluster.meta.name}));
+  status::BackupSummary summary = backup::SummarizeCluster(backups, cluster, scheduled);
+  if (cluster.spec.archive) {
+    std::optional<Json> pod;  // a cluster that sleeps has none
+    if (cluster.spec.replicas > 0) {
+      auto found = cached_.Get(resources::kPods, {ns, backup::ArchivePodName(cluster.meta.name)});
+      if (found.ok()) pod.emplace(std::move(found).value());
+      if (pod && options_.archives != nullptr) options_.archives->ApplyNewest(*pod);
+    }
+    backup::AddArchive(backup::SummarizeArchive(cluster, pod ? &*pod : nullptr, backups, Now()),
+                       summary);
+  }
+  return summary;
+}
+
+api::Time ClusterController::Now() const {
+  return std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+}
+
+}  // namespace quorate::op::controllers::cluster

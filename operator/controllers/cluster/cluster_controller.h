@@ -1,0 +1,88 @@
+// ClusterController: the loop of every EtcdCluster: observe, plan, act, write the status.
+//
+// A pass first plans from cached objects. Only if the plan has a step are all objects read from the
+// API server and the step planned again. So a quiet cluster costs the API server nothing, and no
+// step relies on old facts. A pass takes at most one step; the next pass sees its result.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one cluster.
+#pragma once
+
+#include <chrono>
+#include <optional>
+#include <string>
+
+#include "operator/cluster/status/cluster_status.h"
+#include "operator/controllers/backup/archive_reports.h"
+#include "operator/controllers/backup/backup_index.h"
+#include "operator/controllers/cluster/cluster_world.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/controller.h"
+#include "operator/runtime/events.h"
+#include "operator/runtime/metrics.h"
+
+namespace quorate::io {
+class Disk;
+}  // namespace quorate::io
+
+namespace quorate::op::controllers::cluster {
+
+class ClusterController : public runtime::Reconciler {
+ public:
+  struct Options {
+    std::string default_repository;
+    api::UserIds user_ids = api::UserIds::kFixed;   // for clusters that set none
+    std::chrono::milliseconds poll_period{10'000};  // no watch reports the members' state
+    io::Disk* zones = nullptr;  // has /usr/share/zoneinfo; nullptr: only UTC is known
+    const backup::ArchiveReports* archives = nullptr;  // nullptr: those on the pods count
+  };
+
+  ClusterController(kube::Client& live, kube::Reader& cached, ClusterWorld& world, io::Clock& clock,
+                    runtime::EventRecorder& events, runtime::Metrics& metrics, Options options);
+
+  Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
+
+ private:
+  // One pass: the requested state, the present state, and the plan.
+  struct Pass {
+    api::EtcdCluster cluster;
+    plan::Desired desired;
+    plan::Observed observed;
+    plan::Plan plan;
+    status::Outcome outcome;
+    bool from_cache = true;  // `cluster` may be older than the last status that was written
+  };
+
+  // What is requested. An error tells why that cannot be kept.
+  Result<Pass> Begin(api::EtcdCluster cluster);
+  // Adds the present state and the plan.
+  Status Look(Pass& pass, kube::Reader& reader);
+  Result<runtime::Requeue> Refused(const api::EtcdCluster& cluster, const Error& error);
+  Result<runtime::Requeue> Unreadable(const api::EtcdCluster& cluster, const Error& error);
+  // Reads everything again from the API server, plans again, and takes the step, if there still is
+  // one. If the API server refuses it, the next best step is planned, so that a refusal holds up
+  // nothing else.
+  Status TakeStep(Pass& pass);
+  bool PlanAround(Pass& pass, const plan::Step& step, const Error& refusal);
+  void NoteFailure(Pass& pass, const plan::Step& step, const Error& error,
+                   const kube::Json& object);
+  Status Tell(const Pass& pass);
+  Status WriteClusterStatus(const api::EtcdCluster& cluster, const api::ClusterStatus& status,
+                            bool from_cache);
+  Status WriteMemberStatuses(const Pass& pass, const api::ClusterStatus& cluster);
+  void ExportConditions(const api::EtcdCluster& cluster, const api::ClusterStatus& status);
+  runtime::Requeue NextLook(const Pass& pass) const;
+  Result<status::BackupSummary> Backups(const api::EtcdCluster& cluster);
+  api::Time Now() const;
+
+  kube::Client& live_;
+  kube::Reader& cached_;
+  ClusterWorld& world_;
+  io::Clock& clock_;
+  runtime::EventRecorder& events_;
+  runtime::Metrics& metrics_;
+  const Options options_;
+  backup::BackupIndex backups_;
+};
+
+}  // namespace quorate::op::controllers::cluster

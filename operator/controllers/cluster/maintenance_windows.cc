@@ -1,0 +1,59 @@
+#include "operator/controllers/cluster/maintenance_windows.h"
+
+#include <algorithm>
+#include <chrono>
+#include <optional>
+#include <string>
+
+#include "foundation/io/disk.h"
+#include "operator/schedule/cron.h"
+#include "operator/schedule/time_zone.h"
+
+namespace quorate::op::controllers::cluster {
+namespace {
+
+Result<schedule::TimeZone> WindowZone(const std::string& name, io::Disk* zones) {
+  if (name.empty() || name == "UTC") return schedule::TimeZone::Utc();
+  const Error unknown{
+      Code::kInvalidArgument,
+      "timeZone '" + name + "' is no time zone; give a name such as Europe/Berlin, or UTC"};
+  if (zones == nullptr || !schedule::TimeZone::IsName(name)) return unknown;
+  const auto bytes = io::ReadFile(*zones, io::JoinPath("/usr/share/zoneinfo", name));
+  if (!bytes.ok()) return unknown;
+  return schedule::TimeZone::Parse(*bytes);
+}
+
+// The first opening of the window that is not over now. One in the past: the window is open.
+Result<api::Time> OpeningOf(const api::WindowSpec& window, api::Time anchor, io::Disk* zones,
+                            api::Time now) {
+  const schedule::Cron cron = TRY(schedule::Cron::Parse(window.schedule));
+  const schedule::TimeZone zone = TRY(WindowZone(window.time_zone, zones));
+  const auto duration = std::chrono::floor<std::chrono::seconds>(window.duration);
+  const std::optional<api::Time> opening = cron.Next(now - duration, anchor, zone);
+  if (opening) return *opening;
+  return Error{Code::kInvalidArgument,
+               "there is no such date within ten years; correct the schedule"};
+}
+
+}  // namespace
+
+plan::WindowFacts FindWindow(const api::EtcdCluster& cluster, io::Disk* zones, api::Time now) {
+  plan::WindowFacts facts;
+  const api::Time anchor = cluster.meta.created.value_or(api::Time{});
+  bool open = false;
+  for (const api::WindowSpec& window : cluster.spec.maintenance.windows) {
+    const auto opening = OpeningOf(window, anchor, zones, now);
+    if (!opening.ok()) {
+      facts.problem += (facts.problem.empty() ? "" : "; ") + ("window \"" + window.schedule) +
+                       "\" of spec.maintenance.windows: " + opening.error().message;
+      continue;
+    }
+    open |= *opening <= now;
+    facts.opens = facts.opens ? std::min(*facts.opens, *opening) : *opening;
+  }
+  facts.closed = !open && !cluster.spec.maintenance.windows.empty();
+  if (!facts.closed) facts.opens.reset();
+  return facts;
+}
+
+}  // namespace quorate::op::controllers::cluster

@@ -1,0 +1,73 @@
+#include "operator/controllers/fleet_membership.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "operator/api/json.h"
+#include "operator/controllers/listing.h"
+#include "operator/kube/api_error.h"
+#include "operator/model/fleet_defaults.h"
+
+namespace quorate::op::controllers {
+namespace {
+
+// A fleet that its controller has not seen yet has no checked defaults.
+const api::RawObject& DefaultsOfFleet(const api::EtcdFleet& fleet) {
+  return fleet.status.observed_generation < 0 ? fleet.spec.defaults : fleet.status.defaults;
+}
+
+bool HasTurn(const api::EtcdFleet& fleet, const std::string& cluster) {
+  const auto& updating = fleet.status.updating;
+  return std::ranges::find(updating, cluster) != updating.end();
+}
+
+}  // namespace
+
+const api::EtcdFleet* FleetOf(const std::vector<api::EtcdFleet>& fleets,
+                              const api::EtcdCluster& cluster) {
+  const api::EtcdFleet* first = nullptr;
+  for (const api::EtcdFleet& fleet : fleets) {
+    if (!model::Selects(fleet.spec.selector, cluster)) continue;
+    if (first == nullptr || fleet.meta.name < first->meta.name) first = &fleet;
+  }
+  return first;
+}
+
+Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster cluster) {
+  const std::string before = cluster.status.fleet.name;
+  // An operator may be newer than its CustomResourceDefinitions. Then there are no fleets.
+  auto listed = ListObjects<api::EtcdFleet>(cached, kube::resources::kEtcdFleets,
+                                            cluster.meta.namespace_name);
+  if (!listed.ok() && !kube::IsNotFound(listed.error())) return std::move(listed).error();
+  const std::vector<api::EtcdFleet> fleets =
+      listed.ok() ? std::move(listed).value() : std::vector<api::EtcdFleet>();
+  const api::EtcdFleet* fleet = FleetOf(fleets, cluster);
+  const bool lost = fleet == nullptr && !before.empty() &&
+                    std::ranges::none_of(
+                        fleets, [&](const api::EtcdFleet& one) { return one.meta.name == before; });
+  if (fleet == nullptr && !lost) return FleetCluster{std::move(cluster), {}};
+
+  const api::RawObject defaults =
+      lost ? model::DefaultsOfDeletedFleet(cluster.status.fleet.defaults) : DefaultsOfFleet(*fleet);
+  model::DefaultedCluster completed = TRY(model::ApplyFleetDefaults(cluster, defaults));
+  FleetCluster out{std::move(completed.cluster), {}};
+  out.fleet.part = {lost ? before : fleet->meta.name, std::move(completed.defaults),
+                    std::move(completed.problem)};
+  if (lost) {
+    out.fleet.part.problem =
+        "it is gone, and the cluster keeps what it had from there; make a fleet that selects the "
+        "cluster, or write the values into its spec";
+  } else {
+    out.fleet.budget_exhausted = !HasTurn(*fleet, out.cluster.meta.name);
+    out.fleet.max_updating = fleet->spec.max_updating;
+  }
+  return out;
+}
+
+Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& object) {
+  api::EtcdCluster cluster = TRY(api::FromJson<api::EtcdCluster>(object));
+  FleetCluster read = TRY(ReadClusterOfFleet(cached, std::move(cluster)));
+  return std::move(read.cluster);
+}
+
+}  // namespace quorate::op::controllers

@@ -1,0 +1,47 @@
+// Restore approval: whether an EtcdRestore may run, and the records that keep it from running
+// twice.
+//
+// The annotation quorate.dev/approve names status.planID. That ID depends on the object's UID and
+// on the exact restore point, so it approves one plan of one object. The cluster's name approves
+// any plan in advance, but only that of a restore that was tested and has never run.
+//
+// A copy of a finished EtcdRestore that comes from Git has neither its UID nor its status. It is
+// recognised by a key made from its name and spec, which is recorded in two places: in an
+// annotation of the EtcdCluster, and in a receipt in the backup store, which outlives the
+// namespace.
+//
+// Thread: pure.
+#pragma once
+
+#include <string>
+
+#include "operator/controllers/restore/restore_decision.h"
+
+namespace quorate::op::controllers::restore {
+
+// On the EtcdCluster: the most recent EtcdRestores that began to change it, as a JSON array.
+inline constexpr const char* kAnnotationStartedRestores = "quorate.dev/started-restores";
+// The reason of the condition Complete while the approval has a value that does not count.
+inline constexpr const char* kReasonInvalidApproval = "InvalidApproval";
+
+// The value of the approval annotation; "": there is none.
+std::string ApprovalOf(const api::EtcdRestore& restore);
+bool IsApproved(const api::EtcdRestore& restore);
+// Waits, with the command that approves the plan and with what is wrong with a given approval.
+RestoreDecision AwaitApproval(const RestoreInput& input);
+
+// The ID of the plan in the restore's status. REQUIRES: the cluster exists.
+std::string PlanIdOf(const RestoreInput& input);
+
+// The value for status.planIDRequired, as far as the cluster tells; "": its name may approve.
+// REQUIRES: the cluster exists, and the restore has not begun to change it.
+std::string WhyPlanIdIsRequired(const RestoreInput& input);
+// Sets status.planIDRequired if the report of the restore's pod tells of another object's receipt.
+void NoteReceipt(const std::string& report, api::EtcdRestoreStatus& status);
+
+// The key of the restore's receipt in a backup store.
+std::string ReceiptKeyOf(const api::EtcdRestore& restore);
+// The value of kAnnotationStartedRestores with this restore in it. REQUIRES: the cluster exists.
+std::string RecordOfStartedRestores(const RestoreInput& input);
+
+}  // namespace quorate::op::controllers::restore

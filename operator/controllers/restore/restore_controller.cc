@@ -1,0 +1,405 @@
+#include "operator/controllers/restore/restore_controller.h"
+
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "foundation/io/clock.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/api/restore_validate.h"
+#include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/act/second_store.h"
+#include "operator/cluster/observe/restore_source.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/backup/backup_pod.h"
+#include "operator/controllers/backup/owned_pods.h"
+#include "operator/controllers/backup/usable_store.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/listing.h"
+#include "operator/controllers/outcome_record.h"
+#include "operator/controllers/phases.h"
+#include "operator/controllers/read_object.h"
+#include "operator/controllers/restore/restore_approval.h"
+#include "operator/controllers/restore/restore_pod.h"
+#include "operator/controllers/restore/restore_steps.h"
+#include "operator/kube/resource.h"
+#include "operator/model/restore_record.h"
+
+namespace quorate::op::controllers::restore {
+namespace {
+
+using kube::Json;
+using kube::ObjectRef;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+// No watch tells when a backup goes on, or a cluster that was named does not exist yet.
+constexpr std::chrono::seconds kLook{5};
+
+// On the objects that a restore makes: its UID.
+constexpr const char* kAnnotationMadeFor = "quorate.dev/made-for";
+
+bool IsOurs(const api::ObjectMeta& meta, const api::EtcdRestore& restore) {
+  const auto found = meta.annotations.find(kAnnotationMadeFor);
+  return found != meta.annotations.end() && found->second == restore.meta.uid;
+}
+
+Error Taken(std::string_view kind, const std::string& name) {
+  return {Code::kFailedPrecondition, std::string(kind) + " " + name +
+                                         " exists already and is somebody else's; delete it, or "
+                                         "give the EtcdRestore another name"};
+}
+
+template <typename T>
+Result<std::optional<T>> FindOurs(kube::Reader& reader, const kube::Resource& resource,
+                                  const std::string& name, const api::EtcdRestore& restore) {
+  const auto object = TRY(kube::FindObject(reader, resource, {restore.meta.namespace_name, name}));
+  if (!object) return std::optional<T>();
+  T found = TRY(api::FromJson<T>(*object));
+  if (!IsOurs(found.meta, restore)) return Taken(resource.kind, name);
+  return std::optional<T>(std::move(found));
+}
+
+// A pod of a restore that came back without its owner when the namespace was restored.
+bool IsOrphanedCopy(const Json& pod) {
+  return kube::ControllerUid(pod).empty() &&
+         kube::Label(pod, api::kLabelManagedBy) == api::kManagedBy;
+}
+
+Status DeleteExactly(kube::Client& live, const Json& pod) {
+  if (kube::IsDeleting(pod)) return {};
+  kube::DeleteOptions options;
+  options.uid = kube::Uid(pod);
+  const auto gone = live.Delete(resources::kPods, kube::RefOf(pod), options);
+  return gone.ok() || kube::IsNotFound(gone.error()) ? Status() : Status(gone.error());
+}
+
+std::string CompleteReasonOf(const api::EtcdRestoreStatus& status) {
+  const api::Condition* const complete = status::FindCondition(status.conditions, "Complete");
+  return complete == nullptr ? "" : complete->reason;
+}
+
+// Makes Quorate's server run in place of etcd, which cannot be read-only. Both read the same data.
+void RunQuorate(api::ClusterSpec& spec) {
+  spec.server = api::ServerKind::kQuorate;
+  spec.version = QUORATE_VERSION;
+  spec.image.repository.clear();
+  spec.image.tag.clear();
+  spec.image.digest.clear();
+}
+
+// A cluster of one member that shows the data, with the pods and volumes of the living one. Nobody
+// can write to it, so that it is not taken for the living one.
+api::EtcdCluster SideClusterOf(const api::EtcdRestore& restore, const api::EtcdCluster& living) {
+  api::EtcdCluster inspection;
+  inspection.meta.name = restore.meta.name;
+  inspection.meta.namespace_name = restore.meta.namespace_name;
+  inspection.meta.annotations = {{kAnnotationMadeFor, restore.meta.uid}};
+  inspection.meta.owners = {{std::string(api::kApiVersion),
+                             std::string(api::Kind<api::EtcdRestore>::kName), restore.meta.name,
+                             restore.meta.uid, true, true}};
+  inspection.spec.replicas = 1;
+  inspection.spec.server = living.spec.server;
+  inspection.spec.version = living.spec.version;
+  inspection.spec.image = living.spec.image;
+  inspection.spec.storage = living.spec.storage;
+  inspection.spec.config = living.spec.config;
+  inspection.spec.config.read_only = true;
+  // The data may need as much room as the living volumes have got by themselves.
+  const api::Quantity& grown = living.status.growth.size;
+  if (grown.Units() > inspection.spec.storage.size.Units()) {
+    inspection.spec.storage.size = grown;
+    inspection.spec.storage.auto_grow.reset();
+    inspection.spec.config.quota_backend = grown;
+  }
+  inspection.spec.storage.reclaim.on_delete = api::Reclaim::kDelete;
+  inspection.spec.resources = living.spec.resources;
+  inspection.spec.scheduling = living.spec.scheduling;
+  inspection.spec.pod = living.spec.pod;
+  inspection.spec.auth = living.spec.auth;
+  if (living.spec.tls.mode == api::TlsMode::kNone) inspection.spec.tls.mode = api::TlsMode::kNone;
+  inspection.spec.bootstrap.emplace().restore = restore.spec.source;
+  inspection.spec.bootstrap->adopt = false;  // PVCs of an earlier inspection hold nothing newer
+  if (inspection.spec.server == api::ServerKind::kEtcd) RunQuorate(inspection.spec);
+  return inspection;
+}
+
+}  // namespace
+
+RestoreController::RestoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                                     runtime::EventRecorder& events, std::string default_repository,
+                                     api::UserIds default_ids)
+    : live_(live),
+      cached_(cached),
+      clock_(clock),
+      events_(events),
+      default_repository_(std::move(default_repository)),
+      default_ids_(default_ids),
+      volumes_(live, cached, clock, events) {}
+
+Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
+  // Each change of a cluster brings its old EtcdRestores back, and those cost no request.
+  const auto seen =
+      TRY(ReadObject<api::EtcdRestore>(cached_, events_, resources::kEtcdRestores, ref));
+  if (!seen || seen->meta.deleted) return Requeue{};
+  if (IsFinished(*seen)) return ReconcileFinished(*seen);
+  const auto restore =
+      TRY(ReadObject<api::EtcdRestore>(live_, events_, resources::kEtcdRestores, ref));
+  if (!restore || restore->meta.deleted || IsFinished(*restore)) return Requeue{};
+  if (TRY(RestoreOutcome(live_, events_, resources::kEtcdRestores, api::ToJson(*restore)))) {
+    return Requeue{std::chrono::milliseconds(1)};
+  }
+  auto input = Observe(*restore);
+  if (!input.ok() && input.error().code != Code::kFailedPrecondition) return input.error();
+  if (!input.ok()) {  // an object of somebody else is in the way
+    api::EtcdRestoreStatus status = restore->status;
+    status.message = input.error().message;
+    TRY(WriteStatus(*restore, status));
+    return Requeue{kLook};
+  }
+  RestoreDecision decision = DecideRestore(*input);
+  if (decision.action == RestoreAction::kCreatePod) {
+    TRY(CreatePod(*input));
+    if (!input->pod_problem.empty()) decision = DecideRestore(*input);
+  }
+  const Status done = Act(*input, decision);
+  if (!done.ok() && kube::IsConflict(done.error())) return Requeue{std::chrono::seconds(1)};
+  TRY(done);
+  TRY(WriteStatus(*restore, decision.status));
+  return Requeue{kLook};
+}
+
+Result<Requeue> RestoreController::ReconcileFinished(const api::EtcdRestore& restore) {
+  api::EtcdRestore outcome = restore;
+  // Annotations are copied to places where no keys of etcd belong.
+  if (outcome.status.keys) outcome.status.keys->names.clear();
+  TRY(RecordOutcome(live_, resources::kEtcdRestores, api::ToJson(outcome)));
+  return KeptVolumes::WillExpire(restore) ? volumes_.Reconcile(restore) : Requeue{};
+}
+
+Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore) {
+  RestoreInput input;
+  input.restore = restore;
+  input.now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+  input.invalid = api::Describe(api::Validate(restore));
+  if (!input.invalid.empty()) return input;
+  const ObjectRef ref{restore.meta.namespace_name, restore.spec.cluster_ref.name};
+  // Read from the API server, because the order must not be written twice.
+  input.cluster = TRY(ReadObject<api::EtcdCluster>(live_, events_, resources::kEtcdClusters, ref));
+  if (input.cluster && input.cluster->meta.deleted) input.cluster.reset();
+  if (input.cluster) {
+    input.cluster = TRY(ReadClusterOfFleet(cached_, *std::move(input.cluster))).cluster;
+  }
+  input.source = TRY(FindSource(restore, input.cluster));
+  if (restore.spec.mode == api::RestoreMode::kInspect) {
+    input.inspection = TRY(
+        FindOurs<api::EtcdCluster>(live_, resources::kEtcdClusters, restore.meta.name, restore));
+    return input;
+  }
+  const bool is_tested =
+      restore.spec.source && restore.status.phase != api::RestorePhase::kRestoring;
+  if (is_tested || restore.spec.mode == api::RestoreMode::kKeys) {
+    const auto pod = TRY(FindPod(restore));
+    input.pod_terminating = pod && kube::IsDeleting(*pod);
+    if (pod && !input.pod_terminating) {
+      input.pod = backup::ReadRunPod(*pod);
+      input.pod_approval = kube::Annotation(*pod, api::kAnnotationApprove);
+    }
+  }
+  if (input.cluster) input.blocked_by = TRY(FindBlocker(restore, *input.cluster));
+  input.safety = TRY(FindOurs<api::EtcdBackup>(live_, resources::kEtcdBackups,
+                                               SafetyBackupName(restore), restore));
+  return input;
+}
+
+Result<SourceInfo> RestoreController::FindSource(const api::EtcdRestore& restore,
+                                                 const std::optional<api::EtcdCluster>& cluster) {
+  SourceInfo source;
+  std::optional<api::RestoreSpec> spec = restore.spec.source;
+  if (!spec && cluster) spec = model::IncarnationOf(*cluster).source;
+  if (!spec) return source;
+  const std::string& ns = restore.meta.namespace_name;
+  const plan::RestoreSource found = TRY(observe::FindRestoreSource(*spec, ns, cached_));
+  source.problem = found.problem;
+  source.store = found.store_name;
+  source.path = found.path;
+  source.copy_store = found.copy_store;
+  source.name = "the backup at " + found.path;
+  if (!spec->backup_ref || !source.problem.empty()) return source;
+  source.name = "EtcdBackup " + spec->backup_ref->name;
+  if (!found.note.empty()) {
+    source.name += " (from its copy in EtcdBackupStore " + found.store_name + ")";
+  }
+  const auto object =
+      TRY(kube::FindObject(cached_, resources::kEtcdBackups, {ns, spec->backup_ref->name}));
+  if (!object) return source;
+  const auto backup = TRY(api::FromJson<api::EtcdBackup>(*object));
+  source.revision = backup.status.revision;
+  source.size_bytes = backup.status.size_bytes;
+  source.time = backup.status.completion_time;
+  const auto& proof = backup.status.verification;
+  if (proof && backup_plan::PassedTestRestore(backup)) source.content_hash = proof->content_hash;
+  source.foreign = cluster && !api::HadUid(*cluster, backup.status.cluster_uid);
+  return source;
+}
+
+Result<std::string> RestoreController::FindBlocker(const api::EtcdRestore& restore,
+                                                   const api::EtcdCluster& cluster) {
+  for (const kube::ObjectPtr& object :
+       TRY(live_.List(resources::kEtcdRestores, restore.meta.namespace_name, ""))) {
+    const auto other = api::FromJson<api::EtcdRestore>(*object);
+    if (other.ok() && HasPrecedence(*other, restore, cluster)) return other->meta.name;
+  }
+  return std::string();
+}
+
+Status RestoreController::Act(const RestoreInput& input, const RestoreDecision& decision) {
+  switch (decision.action) {
+    case RestoreAction::kNone:
+    case RestoreAction::kCreatePod:  // it is made by now
+      break;
+    case RestoreAction::kDeletePod:
+      return DeletePod(input.restore);
+    case RestoreAction::kCreateSafetyBackup:
+      return CreateSafetyBackup(input);
+    case RestoreAction::kIssueOrder:
+      return IssueOrder(input, decision.status);
+    case RestoreAction::kRecordStart:
+      return RecordStart(input, Json::object());
+    case RestoreAction::kCreateInspectionCluster:
+      return CreateInspectionCluster(input);
+  }
+  return {};
+}
+
+Result<std::optional<Json>> RestoreController::FindPod(const api::EtcdRestore& restore) {
+  auto pod = TRY(kube::FindObject(live_, resources::kPods,
+                                  {restore.meta.namespace_name, RestorePodName(restore)}));
+  if (pod && kube::ControllerUid(*pod) != restore.meta.uid) pod.reset();
+  return pod;
+}
+
+Status RestoreController::CreatePod(RestoreInput& input) {
+  const api::EtcdRestore& restore = input.restore;
+  const backup::UsableStore store =
+      TRY(backup::FindStore(live_, cached_, {restore.meta.namespace_name, input.source.store}));
+  input.pod_problem = store.trouble;
+  if (!store.trouble.empty()) return {};
+  Json pod = MakeRestorePod(input, *store.store, default_repository_, default_ids_);
+  TRY(OfferCopy(input, *store.store, pod));
+  const auto made = live_.Create(resources::kPods, pod);
+  if (made.ok()) return {};
+  input.pod_refused = backup::IsPodRefusal(made.error());
+  if (input.pod_refused) {
+    input.pod_problem = "its pod was refused: " + made.error().message;
+  } else if (!kube::IsAlreadyExists(made.error())) {
+    return made.error();
+  } else if (const auto other = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)))) {
+    if (IsOrphanedCopy(*other)) return DeleteExactly(live_, *other);
+    if (kube::ControllerUid(*other) != restore.meta.uid) {
+      input.pod_problem = Taken("pod", kube::Name(pod)).message;
+    }
+  }
+  return {};
+}
+
+// Lets the pod read the backup's copy if the first store does not have it. Whatever is wrong with
+// the second store, the first one may be enough.
+Status RestoreController::OfferCopy(const RestoreInput& input, const api::EtcdBackupStore& first,
+                                    Json& pod) {
+  if (input.source.copy_store.empty()) return {};
+  const auto second = TRY(backup::FindStore(
+      live_, cached_, {input.restore.meta.namespace_name, input.source.copy_store}));
+  if (!second.trouble.empty()) return {};
+  if (!TRY(act::FindObstacle(first, *second.store, cached_)).empty()) return {};
+  const auto patience =
+      std::chrono::floor<std::chrono::seconds>(input.cluster->spec.repair.grace_period);
+  const api::Time since = input.restore.meta.created.value_or(input.now);
+  act::OfferSecondStore(second.store->spec, act::FailoverTime(first, since, patience), pod["spec"],
+                        pod["spec"]["containers"][0]);
+  return {};
+}
+
+Status RestoreController::DeletePod(const api::EtcdRestore& restore) {
+  const auto pod = TRY(FindPod(restore));
+  return pod ? DeleteExactly(live_, *pod) : Status();
+}
+
+Status RestoreController::CreateSafetyBackup(const RestoreInput& input) {
+  const api::EtcdRestore& restore = input.restore;
+  const auto& store = restore.spec.safety_backup.store_ref;
+  api::EtcdBackup backup;
+  backup.meta.name = SafetyBackupName(restore);
+  backup.meta.namespace_name = restore.meta.namespace_name;
+  backup.meta.labels = {{std::string(api::kLabelManagedBy), std::string(api::kManagedBy)}};
+  backup.meta.annotations = {{kAnnotationMadeFor, restore.meta.uid}};
+  if (restore.spec.mode == api::RestoreMode::kInPlace && restore.spec.source) {
+    std::vector<std::string> words = {SourcePathOf(input)};
+    AddRestorePointFlags(PinnedSourceOf(input), words);
+    std::string& state = backup.meta.annotations[backup::kAnnotationReturnsTo];
+    for (const std::string& word : words) state += (state.empty() ? "" : " ") + word;
+  }
+  backup.spec.cluster_ref = restore.spec.cluster_ref;
+  backup.spec.store_ref = store ? *store : api::LocalRef{input.source.store};
+  const auto made = live_.Create(resources::kEtcdBackups, api::ToJson(backup));
+  if (!made.ok() && !kube::IsAlreadyExists(made.error())) return made.error();
+  return {};
+}
+
+Status RestoreController::IssueOrder(const RestoreInput& input,
+                                     const api::EtcdRestoreStatus& planned) {
+  model::RestoreOrder order{input.restore.meta.uid, input.restore.meta.name, std::nullopt,
+                            planned.from_revision, planned.content_hash};
+  if (input.restore.spec.source) {
+    order.source = PinnedSourceOf(input);
+    order.source_path = SourcePathOf(input);
+    order.source_revision = planned.to_revision;
+  }
+  Json annotations = Json::object();
+  for (const auto& [key, value] : model::MakeOrder(order)) annotations[key] = *value;
+  return RecordStart(input, std::move(annotations));
+}
+
+// The write fails if the cluster has changed since it was read. So two orders never meet.
+Status RestoreController::RecordStart(const RestoreInput& input, Json annotations) {
+  const api::EtcdCluster& cluster = *input.cluster;
+  annotations[kAnnotationStartedRestores] = RecordOfStartedRestores(input);
+  const auto written = live_.Patch(
+      resources::kEtcdClusters, {cluster.meta.namespace_name, cluster.meta.name},
+      kube::PatchType::kMerge,
+      {{"metadata",
+        {{"annotations", annotations}, {"resourceVersion", cluster.meta.resource_version}}}},
+      {});
+  return written.ok() ? Status() : written.error();
+}
+
+Status RestoreController::CreateInspectionCluster(const RestoreInput& input) {
+  const auto made = live_.Create(resources::kEtcdClusters,
+                                 api::ToJson(SideClusterOf(input.restore, *input.cluster)));
+  if (!made.ok() && !kube::IsAlreadyExists(made.error())) return made.error();
+  return {};
+}
+
+Status RestoreController::WriteStatus(const api::EtcdRestore& restore,
+                                      const api::EtcdRestoreStatus& status) {
+  if (status == restore.status) return {};
+  api::EtcdRestore told = restore;
+  told.status = status;
+  const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(told)));
+  if (!written) return {};
+  if (CompleteReasonOf(status) == kReasonInvalidApproval) {
+    if (status.message == restore.status.message) return {};
+    events_.Record(*written, runtime::EventType::kWarning, kReasonInvalidApproval, "Restore",
+                   status.message);
+    return {};
+  }
+  if (status.phase == restore.status.phase) return {};
+  const bool failed = status.phase == api::RestorePhase::kFailed;
+  events_.Record(*written, failed ? runtime::EventType::kWarning : runtime::EventType::kNormal,
+                 std::string(api::Word(status.phase)), "Restore", status.message);
+  return {};
+}
+
+}  // namespace quorate::op::controllers::restore

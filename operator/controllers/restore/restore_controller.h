@@ -1,0 +1,60 @@
+// RestoreController: returns a cluster to an earlier state, as an EtcdRestore asks.
+//
+// DecideRestore() decides, and this class reads and writes. It never touches a member: it writes an
+// order onto the EtcdCluster, which the planner carries out (plan/rules/restore_in_place.cc).
+// Trials and keys are the work of a pod (restore_pod.h). KeptVolumes looks after a return that is
+// complete.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one object.
+#pragma once
+
+#include <string>
+
+#include "operator/api/etcd_backup_store.h"
+#include "operator/controllers/restore/restore_decision.h"
+#include "operator/controllers/restore/restore_volumes.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/controller.h"
+#include "operator/runtime/events.h"
+
+namespace quorate::op::controllers::restore {
+
+class RestoreController : public runtime::Reconciler {
+ public:
+  // default_repository, default_ids: for its pods, where the cluster sets none.
+  RestoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                    runtime::EventRecorder& events, std::string default_repository = {},
+                    api::UserIds default_ids = api::UserIds::kFixed);
+
+  Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
+
+ private:
+  Result<runtime::Requeue> ReconcileFinished(const api::EtcdRestore& restore);
+  Result<RestoreInput> Observe(const api::EtcdRestore& restore);
+  Result<SourceInfo> FindSource(const api::EtcdRestore& restore,
+                                const std::optional<api::EtcdCluster>& cluster);
+  Result<std::string> FindBlocker(const api::EtcdRestore& restore, const api::EtcdCluster& cluster);
+  Status Act(const RestoreInput& input, const RestoreDecision& decision);
+  // The pod of restore_pod.h. If it cannot be made, CreatePod says why in the input.
+  Result<std::optional<kube::Json>> FindPod(const api::EtcdRestore& restore);
+  Status CreatePod(RestoreInput& input);
+  Status OfferCopy(const RestoreInput& input, const api::EtcdBackupStore& first, kube::Json& pod);
+  Status DeletePod(const api::EtcdRestore& restore);
+  Status CreateSafetyBackup(const RestoreInput& input);
+  Status IssueOrder(const RestoreInput& input, const api::EtcdRestoreStatus& planned);
+  // Writes these annotations and the record that the restore has started.
+  Status RecordStart(const RestoreInput& input, kube::Json annotations);
+  Status CreateInspectionCluster(const RestoreInput& input);
+  Status WriteStatus(const api::EtcdRestore& restore, const api::EtcdRestoreStatus& status);
+
+  kube::Client& live_;
+  kube::Reader& cached_;
+  io::Clock& clock_;
+  runtime::EventRecorder& events_;
+  const std::string default_repository_;
+  const api::UserIds default_ids_;
+  KeptVolumes volumes_;
+};
+
+}  // namespace quorate::op::controllers::restore

@@ -1,0 +1,255 @@
+#include "operator/controllers/restore/restore_decision.h"
+
+#include <algorithm>
+#include <tuple>
+#include <utility>
+
+#include "foundation/base/duration.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/names.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/phases.h"
+#include "operator/controllers/restore/restore_approval.h"
+#include "operator/controllers/restore/restore_keys.h"
+#include "operator/controllers/restore/restore_steps.h"
+#include "operator/controllers/restore/restore_volumes.h"
+#include "operator/controllers/restore/test_restore.h"
+#include "operator/model/restore_record.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::controllers::restore {
+namespace {
+
+using api::RestorePhase;
+
+// How long a restore may take before its message says how to undo it.
+constexpr std::chrono::minutes kUndoHintAfter{10};
+
+std::string UndoHint(const RestoreInput& input) {
+  const auto began = model::BranchTimeOf(*input.cluster);
+  const bool stuck = status::IsTrue(input.cluster->status.conditions, "Stalled") ||
+                     (began && input.now - *began > kUndoHintAfter);
+  if (!stuck || input.restore.spec.undo) return "";
+  return "; if it cannot, undo the restore: create an EtcdRestore with undo: true and "
+         "safetyBackup.policy: Skip";
+}
+
+std::string PlanOfUndo(const RestoreInput& input, const model::Incarnation& incarnation) {
+  return DescribeCluster(input) + " goes on with the volumes that were kept when EtcdRestore " +
+         incarnation.name +
+         " began. Changes made since then are lost to its clients. Revisions fall back, so clients "
+         "that watch or cache must be restarted.";
+}
+
+std::string PlanOf(const RestoreInput& input) {
+  const std::int64_t found = input.restore.status.to_revision;
+  const bool by_time = input.restore.spec.source->time.has_value();
+  std::string text = DescribeCluster(input) + " returns to " + DescribeSource(input) +
+                     (by_time && found != 0 ? " (revision " + std::to_string(found) + ")" : "") +
+                     ". All later changes are lost to its clients";
+  const std::int64_t newest = NewestRevision(*input.cluster, std::nullopt);
+  if (newest != 0) text += "; it has had revision " + std::to_string(newest) + " or more";
+  text += model::RecordedClusterId(*input.cluster).empty()
+              ? ". It is not serving any data now, so no safety backup is taken."
+              : ". Its volumes are kept, and undo brings them back.";
+  if (input.source.foreign) text += " The backup is of another cluster.";
+  return text + DescribeTestResult(input.restore.status);
+}
+
+RestoreDecision IssueOrder(const RestoreInput& input) {
+  const auto order = model::OrderOf(*input.cluster);
+  if (order && order->restore != input.restore.meta.uid) {
+    return SetPhase(input, input.restore.status.phase,
+                    "waits until EtcdRestore " + order->name +
+                        " was carried out: " + input.cluster->status.message);
+  }
+  if (auto renewal = RenewTestRestore(input)) return *std::move(renewal);
+  RestoreDecision decision =
+      SetPhase(input, RestorePhase::kRestoring, DescribeCluster(input) + " stops its members",
+               RestoreAction::kIssueOrder);
+  decision.status.from_revision = NewestRevision(*input.cluster, input.safety);
+  return decision;
+}
+
+// The order was carried out: the old cluster has given way.
+RestoreDecision Follow(const RestoreInput& input, const model::Incarnation& incarnation) {
+  const api::EtcdCluster& cluster = *input.cluster;
+  if (incarnation.restore != input.restore.meta.uid) {
+    return FailRestore(
+        input, "GaveWay",
+        "EtcdRestore " + incarnation.name + " followed before the cluster had served");
+  }
+  if (!incarnation.difference.empty()) {
+    return FailRestore(input, "RestoredDiffers",
+                       DescribeCluster(input) + " serves nobody, because " +
+                           incarnation.difference +
+                           ". Take the return back (an EtcdRestore with undo: true), or return to "
+                           "another backup");
+  }
+  if (IsServing(cluster)) {
+    const bool for_ever = input.restore.spec.keep_volumes_for.count() == 0;
+    RestoreDecision decision = SetPhase(
+        input, RestorePhase::kCompleted,
+        DescribeCluster(input) + " serves the earlier state; the volumes from before are kept " +
+            (for_ever ? "until somebody deletes them" : "as spec.keepVolumesFor says"));
+    SetVolumesKept(input.restore, decision.status, input.now);
+    return decision;
+  }
+  return SetPhase(
+      input, RestorePhase::kRestoring,
+      DescribeCluster(input) + " is being restored: " + cluster.status.message + UndoHint(input));
+}
+
+// Backs the present state up first, if that is wanted.
+RestoreDecision BeginReturn(const RestoreInput& input) {
+  auto backup = SkipsSafetyBackup(input) ? std::nullopt : DecideSafetyBackup(input);
+  return backup ? *std::move(backup) : IssueOrder(input);
+}
+
+// Why the cluster's last return cannot be taken back; "": it can.
+std::string ObstacleToUndo(const RestoreInput& input, const model::Incarnation& incarnation) {
+  if (incarnation.past.empty())
+    return DescribeCluster(input) + " never returned to an earlier state";
+  if (std::ranges::find(incarnation.gone, incarnation.past.back()) == incarnation.gone.end()) {
+    return "";
+  }
+  return "the volumes that EtcdRestore " + incarnation.name +
+         " had kept were deleted after its keepVolumesFor; return to a backup instead";
+}
+
+// Every step before the order. Each pass checks all of them again, the approval too.
+RestoreDecision Propose(const RestoreInput& input, const model::Incarnation& incarnation) {
+  const api::EtcdRestore& restore = input.restore;
+  if (restore.spec.undo) {
+    const std::string obstacle = ObstacleToUndo(input, incarnation);
+    if (!obstacle.empty()) return FailRestore(input, "NothingToUndo", obstacle);
+  } else if (!input.source.problem.empty()) {
+    return SetPhase(input, RestorePhase::kPending, input.source.problem);
+  } else if (auto trial = DecideTestRestore(input)) {
+    return *std::move(trial);
+  }
+  RestoreInput planned = input;
+  api::EtcdRestoreStatus& status = planned.restore.status;
+  status.plan = restore.spec.undo ? PlanOfUndo(input, incarnation) : PlanOf(input);
+  if (!restore.spec.undo) SetRestorePoint(input, status);
+  const auto& source = restore.spec.source;
+  if (source && !source->time && source->revision == 0 && status.content_hash.empty()) {
+    status.content_hash = input.source.content_hash;
+  }
+  if (!status.plan_id_required.empty()) status.plan += " Note: " + status.plan_id_required + ".";
+  status.plan_id = PlanIdOf(planned);
+  if (!IsApproved(planned.restore)) return AwaitApproval(planned);
+  if (!input.blocked_by.empty()) {
+    const bool begun = status.phase == RestorePhase::kSafetyBackup;
+    return AwaitOtherRestore(planned, begun ? status.phase : RestorePhase::kAwaitingApproval);
+  }
+  return BeginReturn(planned);
+}
+
+RestoreDecision Inspect(const RestoreInput& input) {
+  const std::string name = "EtcdCluster " + input.restore.meta.name;
+  if (!input.inspection) {
+    if (!input.source.problem.empty()) {
+      return SetPhase(input, RestorePhase::kPending, input.source.problem);
+    }
+    return SetPhase(input, RestorePhase::kRestoring, name + " begins with " + input.source.name,
+                    RestoreAction::kCreateInspectionCluster);
+  }
+  if (IsServing(*input.inspection)) {
+    const api::Condition* const ignored =
+        status::FindCondition(input.inspection->status.conditions, "SpecPartlyIgnored");
+    return SetPhase(input, RestorePhase::kCompleted,
+                    name + " shows the earlier state at " +
+                        input.inspection->status.endpoints.client +
+                        " and takes no writes; it goes when this EtcdRestore is deleted" +
+                        (ignored != nullptr ? ". But " + ignored->message : ""));
+  }
+  return SetPhase(input, RestorePhase::kRestoring,
+                  name + " has to serve: " + input.inspection->status.message);
+}
+
+// Everything but the end of a restore that never begins.
+RestoreDecision DecideNext(const RestoreInput& input) {
+  const api::EtcdRestore& restore = input.restore;
+  if (!input.invalid.empty()) return FailRestore(input, "InvalidSpec", input.invalid);
+  if (!input.cluster) {
+    return SetPhase(input, restore.status.phase,
+                    DescribeCluster(input) + " does not exist; create it");
+  }
+  if (restore.spec.mode == api::RestoreMode::kInspect) return Inspect(input);
+  if (api::AwaitsAdoption(*input.cluster)) {
+    return SetPhase(input, restore.status.phase,
+                    DescribeCluster(input) + " was re-created and is adopting its objects");
+  }
+  RestoreInput checked = input;
+  if (restore.status.phase != RestorePhase::kRestoring) {
+    checked.restore.status.plan_id_required = WhyPlanIdIsRequired(input);
+  }
+  if (restore.spec.mode == api::RestoreMode::kKeys) return DecideKeys(checked);
+  const model::Incarnation incarnation = model::IncarnationOf(*input.cluster);
+  if (model::IsDone(incarnation, restore.meta.uid)) return Follow(input, incarnation);
+  const auto order = model::OrderOf(*input.cluster);
+  if (order && order->restore == restore.meta.uid) {
+    return SetPhase(
+        input, RestorePhase::kRestoring,
+        DescribeCluster(input) + " stops its members: " + input.cluster->status.message);
+  }
+  if (restore.status.phase == RestorePhase::kRestoring) {
+    return FailRestore(input, "Withdrawn",
+                       "the annotation " + std::string(api::kAnnotationRestore) +
+                           " was taken off " + DescribeCluster(input) +
+                           " before its return began; it goes on as it was");
+  }
+  return Propose(checked, incarnation);
+}
+
+}  // namespace
+
+RestoreDecision DecideRestore(const RestoreInput& input) {
+  RestoreDecision next = DecideNext(input);
+  const api::EtcdRestore& restore = input.restore;
+  api::EtcdRestore after = restore;
+  after.status = next.status;
+  const bool waits = next.status.phase == RestorePhase::kPending ||
+                     (next.status.phase == RestorePhase::kAwaitingApproval && !IsApproved(after));
+  const api::Time begun = restore.meta.created.value_or(input.now);
+  if (!waits || input.now - begun < restore.spec.approve_within) return next;
+  // Until now, retention has kept its backup.
+  return FailRestore(
+      input, "NotApproved",
+      "it was not approved, or could not begin, within " +
+          FormatDuration(restore.spec.approve_within) +
+          " (spec.approveWithin), and does not keep its backup any longer; make another "
+          "EtcdRestore. The last word was: " +
+          next.status.message);
+}
+
+bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restore,
+                   const api::EtcdCluster& cluster) {
+  const auto has_begun = [](const api::EtcdRestore& one) {
+    return one.status.phase == RestorePhase::kSafetyBackup ||
+           one.status.phase == RestorePhase::kRestoring;
+  };
+  const bool same = other.spec.cluster_ref == restore.spec.cluster_ref &&
+                    other.spec.mode == api::RestoreMode::kInPlace &&
+                    other.meta.uid != restore.meta.uid;
+  // One that was carried out may never serve. Then another one must be able to follow.
+  const bool carried_out = model::IsDone(model::IncarnationOf(cluster), other.meta.uid);
+  if (!same || carried_out || !has_begun(other)) return false;
+  if (!has_begun(restore)) return true;
+  return std::tie(other.meta.created, other.meta.uid) <
+         std::tie(restore.meta.created, restore.meta.uid);
+}
+
+std::string SafetyBackupName(const api::EtcdRestore& restore) {
+  return restore.meta.name + "-before";
+}
+
+std::int64_t NewestRevision(const api::EtcdCluster& cluster,
+                            const std::optional<api::EtcdBackup>& safety) {
+  const api::LastBackupStatus& backup = cluster.status.backup;
+  return std::max({backup.last_successful_revision, backup.archived_revision,
+                   safety ? safety->status.revision : 0});
+}
+
+}  // namespace quorate::op::controllers::restore

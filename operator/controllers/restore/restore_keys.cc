@@ -1,0 +1,202 @@
+#include "operator/controllers/restore/restore_keys.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/base/json_text.h"
+#include "foundation/base/signature.h"
+#include "foundation/etcdclient/key_range.h"
+#include "operator/api/names.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/restore/restore_approval.h"
+#include "operator/controllers/restore/restore_steps.h"
+#include "operator/model/urls.h"
+
+namespace quorate::op::controllers::restore {
+namespace {
+
+using api::RestorePhase;
+using kube::Json;
+
+constexpr std::size_t kKeyNamesMax = 64;  // as in the CRD
+constexpr std::int64_t kScratchBeyond = 256 << 20;
+
+bool IsBeingWritten(const api::EtcdRestore& restore) {
+  return restore.status.phase == RestorePhase::kRestoring;
+}
+
+api::KeysStatus ReadKeys(const std::string& report) {
+  const Json json = ParseJson(report);
+  const auto number = [&](const char* name) {
+    return json.is_object() ? kube::Number(json, std::string("/keys/") + name) : 0;
+  };
+  api::KeysStatus keys;
+  keys.planned_at = number("plannedAt");
+  keys.created = number("created");
+  keys.changed = number("changed");
+  keys.deleted = number("deleted");
+  keys.leased = number("leased");
+  keys.conflicts = number("conflicts");
+  keys.revision = number("revision");
+  const Json* const names = json.is_object() ? kube::Find(json, "/keys/names") : nullptr;
+  if (names == nullptr || !names->is_array()) return keys;
+  for (const Json& name : *names) {
+    if (!name.is_string() || keys.names.size() == kKeyNamesMax) continue;
+    keys.names.push_back(name.get<std::string>());
+  }
+  return keys;
+}
+
+std::string CountsOf(const api::KeysStatus& keys) {
+  std::string text = std::to_string(keys.created) + " created, " + std::to_string(keys.changed) +
+                     " changed and " + std::to_string(keys.deleted) + " deleted";
+  if (keys.leased != 0) {
+    text += "; " + std::to_string(keys.leased) + " are left to the programs that hold their leases";
+  }
+  return text;
+}
+
+std::string PlanOfKeys(const RestoreInput& input, const api::KeysStatus& keys) {
+  std::string text = "Keys of " + DescribeCluster(input) + " become as they were in " +
+                     DescribeSource(input) + ": " + CountsOf(keys) +
+                     ". The first ones are in status.keys.names. The cluster serves on.";
+  if (input.source.foreign) text += " The backup is of another cluster.";
+  return text;
+}
+
+// What the pod of the present step has done; nullopt: `wait` says what happens meanwhile.
+std::optional<backup_plan::RunReport> ReportOfKeys(const RestoreInput& input,
+                                                   RestoreDecision& wait) {
+  auto report = ReportOfStep(input, wait);
+  if (!report || report->good) return report;
+  wait = IsFinalFailure(*report) ? FailRestore(input, report->reason.c_str(),
+                                               report->message + "; make another EtcdRestore")
+                                 : RetryStep(input, *report);
+  return std::nullopt;
+}
+
+RestoreDecision CompareKeys(const RestoreInput& input) {
+  if (!input.source.problem.empty()) {
+    return SetPhase(input, RestorePhase::kPending, input.source.problem);
+  }
+  if (!status::IsTrue(input.cluster->status.conditions, "Available")) {
+    return SetPhase(input, RestorePhase::kPending,
+                    DescribeCluster(input) + " has to serve: " + input.cluster->status.message);
+  }
+  if (input.cluster->spec.config.read_only) {
+    return SetPhase(
+        input, RestorePhase::kPending,
+        DescribeCluster(input) + " is read-only; set its spec.config.readOnly to false");
+  }
+  RestoreDecision wait;
+  const auto report = ReportOfKeys(input, wait);
+  if (!report) return wait;
+  RestoreInput planned = input;
+  api::EtcdRestoreStatus& status = planned.restore.status;
+  status.keys = ReadKeys(input.pod->report);
+  SetRestorePoint(input, status);
+  NoteSourceWasRead(input, *report, status);
+  status.from_revision = status.keys->planned_at;
+  status.plan = PlanOfKeys(input, *status.keys);
+  if (!status.plan_id_required.empty()) status.plan += " Note: " + status.plan_id_required + ".";
+  status.plan_id = PlanIdOf(planned);
+  const api::KeysStatus& keys = *status.keys;
+  if (keys.created + keys.changed + keys.deleted == 0) {
+    return SetPhase(planned, RestorePhase::kCompleted, "the keys are as they were already",
+                    RestoreAction::kDeletePod);
+  }
+  RestoreDecision next = IsApproved(planned.restore)
+                             ? SetPhase(planned, RestorePhase::kPending, "the keys were compared")
+                             : AwaitApproval(planned);
+  next.action = RestoreAction::kDeletePod;
+  return next;
+}
+
+RestoreDecision WriteKeys(const RestoreInput& input) {
+  RestoreDecision wait;
+  if (!ReportOfKeys(input, wait)) return wait;
+  RestoreInput done = input;
+  api::KeysStatus& keys = done.restore.status.keys.emplace(ReadKeys(input.pod->report));
+  std::string text = "the keys are back: " + CountsOf(keys);
+  if (keys.conflicts != 0) {
+    text += "; " + std::to_string(keys.conflicts) +
+            " changed after the plan and are left as they are (marked ! in status.keys.names)";
+  }
+  const std::string& backup = input.restore.status.safety_backup;
+  if (!backup.empty()) {
+    text += ". To take that back, make an EtcdRestore with the same keys and source.backupRef " +
+            backup;
+  }
+  return SetPhase(done, RestorePhase::kCompleted, text, RestoreAction::kDeletePod);
+}
+
+RestoreDecision BeginWriting(const RestoreInput& input) {
+  if (!SkipsSafetyBackup(input)) {
+    if (auto backup = DecideSafetyBackup(input)) return *std::move(backup);
+  }
+  return SetPhase(input, RestorePhase::kRestoring, "the keys are being put back",
+                  RestoreAction::kRecordStart);
+}
+
+// As quoratectl takes it: two words of base64.
+void AddRange(const api::KeySelection& keys, std::vector<std::string>& command) {
+  const auto text = [&](const std::string& written) {
+    return keys.encoding == api::KeyEncoding::kBase64 ? FromBase64(written).value_or("") : written;
+  };
+  const std::string& no_end = etcdclient::kZeroKey;
+  std::string begin;
+  std::string end;
+  if (keys.key) {
+    begin = text(*keys.key);
+    end = begin + std::string(1, '\0');
+  } else if (keys.prefix) {
+    begin = text(*keys.prefix);
+    end = etcdclient::PrefixEnd(begin);
+  } else if (keys.range) {
+    begin = text(keys.range->begin);
+    end = text(keys.range->end);
+  }
+  command.push_back(ToBase64(begin.empty() ? no_end : begin));
+  command.push_back(ToBase64(end.empty() ? no_end : end));
+}
+
+std::vector<std::string> CommandOfKeys(const RestoreInput& input) {
+  const api::EtcdCluster& cluster = *input.cluster;
+  const api::EtcdRestoreSpec& spec = input.restore.spec;
+  std::string endpoints;
+  for (const std::string& url : cluster.status.endpoints.members) endpoints += url + ",";
+  std::vector<std::string> command = {"put-back", SourcePathOf(input), "--range", "--base64",
+                                      "--endpoints=" + endpoints + model::ServiceUrl(cluster)};
+  for (const api::KeySelection& keys : spec.keys) AddRange(keys, command);
+  AddRestorePointFlags(PinnedSourceOf(input), command);
+  const auto& plan = input.restore.status.keys;
+  command.push_back(IsBeingWritten(input.restore) && plan
+                        ? "--planned-at=" + std::to_string(plan->planned_at)
+                        : "--dry-run");
+  return command;
+}
+
+}  // namespace
+
+RestoreDecision DecideKeys(const RestoreInput& input) {
+  const api::EtcdRestoreStatus& status = input.restore.status;
+  if (status.phase == RestorePhase::kRestoring) return WriteKeys(input);
+  if (status.phase == RestorePhase::kSafetyBackup) return BeginWriting(input);
+  if (!status.keys) return CompareKeys(input);
+  RestoreInput planned = input;
+  planned.restore.status.plan_id = PlanIdOf(input);
+  if (!IsApproved(planned.restore)) return AwaitApproval(planned);
+  if (!input.blocked_by.empty()) return AwaitOtherRestore(planned, RestorePhase::kAwaitingApproval);
+  return BeginWriting(planned);
+}
+
+std::string KeysPodName(const api::EtcdRestore& restore) {
+  return restore.meta.name + (IsBeingWritten(restore) ? "-put-back" : "-compare");
+}
+
+RestorePodStep KeysStep(const RestoreInput& input) {
+  const std::int64_t size = input.source.size_bytes;
+  return {KeysPodName(input.restore), CommandOfKeys(input), size > 0 ? size + kScratchBeyond : 0};
+}
+
+}  // namespace quorate::op::controllers::restore

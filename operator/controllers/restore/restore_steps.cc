@@ -1,0 +1,146 @@
+#include "operator/controllers/restore/restore_steps.h"
+
+#include <utility>
+
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/restore/restore_approval.h"
+#include "operator/model/restore_record.h"
+
+namespace quorate::op::controllers::restore {
+namespace {
+
+using api::RestorePhase;
+
+// Its backup may wait for a cluster that never serves again.
+constexpr const char* kGoesFirst =
+    " was carried out; if that one cannot go on, delete it, and this one begins";
+
+}  // namespace
+
+RestoreDecision SetPhase(const RestoreInput& input, RestorePhase phase, const std::string& message,
+                         RestoreAction action, std::string reason) {
+  RestoreDecision decision;
+  decision.action = action;
+  decision.status = input.restore.status;
+  decision.status.observed_generation = input.restore.meta.generation;
+  decision.status.phase = phase;
+  decision.status.message = message;
+  if (phase == RestorePhase::kCompleted) decision.status.completion_time = input.now;
+  if (reason.empty()) reason = api::Word(phase);
+  status::Conditions conditions(std::move(decision.status.conditions),
+                                input.restore.meta.generation, input.now);
+  conditions.Set("Complete", phase == RestorePhase::kCompleted, reason, message);
+  decision.status.conditions = conditions.Take();
+  return decision;
+}
+
+RestoreDecision FailRestore(const RestoreInput& input, const char* reason,
+                            const std::string& message) {
+  return SetPhase(input, RestorePhase::kFailed, message, RestoreAction::kNone, reason);
+}
+
+std::string DescribeCluster(const RestoreInput& input) {
+  return "EtcdCluster " + input.restore.spec.cluster_ref.name;
+}
+
+std::string DescribeSource(const RestoreInput& input) {
+  const SourceInfo& source = input.source;
+  const api::RestoreSpec& spec = *input.restore.spec.source;
+  std::string text = source.name;
+  if (source.revision != 0) text += ", revision " + std::to_string(source.revision);
+  if (source.time) text += " of " + api::FormatTime(*source.time);
+  if (spec.revision != 0)
+    text += ", and from there on to revision " + std::to_string(spec.revision);
+  if (spec.time) text += ", and from there on to " + api::FormatPreciseTime(*spec.time);
+  return text;
+}
+
+void AddRestorePointFlags(const api::RestoreSpec& source, std::vector<std::string>& command) {
+  if (source.time) command.push_back("--time=" + api::FormatPreciseTime(*source.time));
+  if (source.revision != 0) command.push_back("--revision=" + std::to_string(source.revision));
+}
+
+void SetRestorePoint(const RestoreInput& input, api::EtcdRestoreStatus& status) {
+  const api::RestoreSpec& source = *input.restore.spec.source;
+  if (source.revision != 0) {
+    status.to_revision = source.revision;
+  } else if (!source.time && status.to_revision == 0) {  // only a pod finds that of a time
+    status.to_revision = input.source.revision;
+  }
+  status.to_time = source.time;
+  if (!source.time) status.to_time = input.source.time;
+}
+
+std::string SourcePathOf(const RestoreInput& input) {
+  const auto& test = input.restore.status.test_restore;
+  return test && !test->path.empty() ? test->path : input.source.path;
+}
+
+api::RestoreSpec PinnedSourceOf(const RestoreInput& input) {
+  api::RestoreSpec source = *input.restore.spec.source;
+  const api::EtcdRestoreStatus& status = input.restore.status;
+  if (!status.test_restore || status.test_restore->path.empty()) return source;
+  if (source.store_ref) source.path = status.test_restore->path;
+  if (source.time) {
+    source.time.reset();
+    source.revision = status.to_revision;
+  }
+  return source;
+}
+
+void NoteSourceWasRead(const RestoreInput& input, const backup_plan::RunReport& report,
+                       api::EtcdRestoreStatus& status) {
+  status.test_restore = api::TestRestoreStatus{
+      report.location, report.copy, input.pod->finished.value_or(input.now), input.pod_approval};
+  status.to_revision = report.revision;
+  NoteReceipt(input.pod->report, status);
+}
+
+RestoreDecision AwaitOtherRestore(const RestoreInput& input, RestorePhase phase) {
+  return SetPhase(input, phase, "waits until EtcdRestore " + input.blocked_by + kGoesFirst);
+}
+
+std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
+  const std::string name = SafetyBackupName(input.restore);
+  if (!input.blocked_by.empty()) {
+    return AwaitOtherRestore(input, RestorePhase::kSafetyBackup);
+  }
+  const bool has_store = input.restore.spec.safety_backup.store_ref || !input.source.store.empty();
+  if (!input.safety && !has_store) {
+    return FailRestore(
+        input, "NoStore",
+        "the backup of the present state has no store; make another EtcdRestore and name "
+        "one in safetyBackup.storeRef");
+  }
+  if (!input.safety) {
+    RestoreDecision decision = SetPhase(input, RestorePhase::kSafetyBackup,
+                                        "EtcdBackup " + name + " of the present state begins",
+                                        RestoreAction::kCreateSafetyBackup);
+    decision.status.safety_backup = name;
+    return decision;
+  }
+  const api::BackupStatus& backup = input.safety->status;
+  if (backup.phase == api::BackupPhase::kCompleted) return std::nullopt;
+  if (backup.phase == api::BackupPhase::kFailed) {
+    return FailRestore(input, "SafetyBackupFailed",
+                       "nothing was changed, because EtcdBackup " + name +
+                           " of the present state failed: " + backup.message +
+                           ". Correct that and make another EtcdRestore, or one with "
+                           "safetyBackup.policy: Skip, because the volumes are kept too");
+  }
+  std::string text = "EtcdBackup " + name + " of the present state has to be complete";
+  if (!backup.message.empty()) text += ": " + backup.message;
+  if (!status::IsTrue(input.cluster->status.conditions, "Available")) {
+    text +=
+        "; if the cluster cannot serve any more, delete this EtcdRestore and make another one with "
+        "safetyBackup.policy: Skip";
+  }
+  return SetPhase(input, RestorePhase::kSafetyBackup, text);
+}
+
+bool SkipsSafetyBackup(const RestoreInput& input) {
+  return input.restore.spec.safety_backup.policy == api::SafetyBackup::kSkip ||
+         model::RecordedClusterId(*input.cluster).empty();
+}
+
+}  // namespace quorate::op::controllers::restore

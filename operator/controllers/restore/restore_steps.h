@@ -1,0 +1,46 @@
+// RestoreSteps: what the decisions for all modes of an EtcdRestore have in common.
+//
+// Thread: pure.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "operator/controllers/restore/restore_decision.h"
+
+namespace quorate::op::controllers::restore {
+
+// The decision to be in this phase. reason: of the condition Complete; "": that of the phase.
+RestoreDecision SetPhase(const RestoreInput& input, api::RestorePhase phase,
+                         const std::string& message, RestoreAction action = RestoreAction::kNone,
+                         std::string reason = "");
+RestoreDecision FailRestore(const RestoreInput& input, const char* reason,
+                            const std::string& message);
+
+// "EtcdCluster main"
+std::string DescribeCluster(const RestoreInput& input);
+// "EtcdBackup monday, revision 42 of ..., and from there on to revision 50"
+std::string DescribeSource(const RestoreInput& input);
+// The flags of quoratectl that lead from the backup on to this moment, if there is one.
+void AddRestorePointFlags(const api::RestoreSpec& source, std::vector<std::string>& command);
+// REQUIRES: the source is known.
+void SetRestorePoint(const RestoreInput& input, api::EtcdRestoreStatus& status);
+
+// Once a pod has read the source, these name the exact backup and revision that it found. So
+// `latest`, a folder or a time cannot come to mean something else, such as the safety backup.
+std::string SourcePathOf(const RestoreInput& input);
+// REQUIRES: the restore has a source.
+api::RestoreSpec PinnedSourceOf(const RestoreInput& input);
+// Records what the restore's pod has read. REQUIRES: the pod has ended with this good report.
+void NoteSourceWasRead(const RestoreInput& input, const backup_plan::RunReport& report,
+                       api::EtcdRestoreStatus& status);
+
+RestoreDecision AwaitOtherRestore(const RestoreInput& input, api::RestorePhase phase);
+
+// Makes the backup of the present state, or follows it; nullopt: it is complete.
+std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input);
+// Whether the spec asks for no such backup, or the cluster has nothing to back up.
+bool SkipsSafetyBackup(const RestoreInput& input);
+
+}  // namespace quorate::op::controllers::restore

@@ -1,0 +1,172 @@
+#include "operator/controllers/restore/restore_volumes.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "foundation/io/clock.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/listing.h"
+#include "operator/controllers/phases.h"
+#include "operator/controllers/read_object.h"
+#include "operator/controllers/restore/restore_steps.h"
+#include "operator/model/restore_record.h"
+
+namespace quorate::op::controllers::restore {
+namespace {
+
+using kube::Json;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+constexpr const char* kVolumesKept = "VolumesKept";
+constexpr std::chrono::minutes kVolumesLook{10};
+constexpr std::chrono::hours kVolumesSleepMost{24};
+
+bool IsKeptFor(const Json& claim, const api::EtcdRestore& restore) {
+  return kube::Annotation(claim, api::kAnnotationKeptFor) == restore.meta.uid &&
+         !kube::IsDeleting(claim);
+}
+
+}  // namespace
+
+KeptVolumes::KeptVolumes(kube::Client& live, kube::Reader& cached, io::Clock& clock,
+                         runtime::EventRecorder& events)
+    : live_(live), cached_(cached), clock_(clock), events_(events) {}
+
+bool KeptVolumes::WillExpire(const api::EtcdRestore& restore) {
+  return restore.status.phase == api::RestorePhase::kCompleted && restore.status.completion_time &&
+         restore.spec.mode == api::RestoreMode::kInPlace &&
+         restore.spec.keep_volumes_for.count() > 0 &&
+         status::IsTrue(restore.status.conditions, kVolumesKept);
+}
+
+Result<Requeue> KeptVolumes::Reconcile(const api::EtcdRestore& restore) {
+  const std::chrono::nanoseconds left =
+      *restore.status.completion_time + restore.spec.keep_volumes_for - clock_.WallNow();
+  if (left.count() > 0) {
+    const auto sleep = std::min<std::chrono::nanoseconds>(left, kVolumesSleepMost);
+    return Requeue{std::chrono::ceil<std::chrono::milliseconds>(sleep)};
+  }
+  // Each change of the cluster comes here, so the caches are asked first.
+  std::string reason = TRY(FindReasonToKeep(restore, cached_));
+  if (reason.empty()) reason = TRY(FindReasonToKeep(restore, live_));
+  if (!reason.empty()) {
+    TRY(WriteCondition(restore, true, "StillNeeded",
+                       "the volumes from before stay until " + reason));
+    return Requeue{kVolumesLook};
+  }
+  const auto deleted = DeleteVolumes(restore);
+  if (!deleted.ok() && kube::IsConflict(deleted.error())) return Requeue{std::chrono::seconds(1)};
+  if (!deleted.ok()) return deleted.error();
+  TRY(WriteCondition(restore, false, "Deleted",
+                     std::to_string(*deleted) +
+                         " volumes from before were deleted after spec.keepVolumesFor; "
+                         "the state before is in EtcdBackup " +
+                         SafetyBackupName(restore)));
+  return Requeue{};
+}
+
+Result<std::string> KeptVolumes::FindReasonToKeep(const api::EtcdRestore& restore,
+                                                  kube::Reader& reader) {
+  const std::string& ns = restore.meta.namespace_name;
+  const std::string& name = restore.spec.cluster_ref.name;
+  const auto cluster =
+      TRY(ReadObject<api::EtcdCluster>(reader, events_, resources::kEtcdClusters, {ns, name}));
+  if (!cluster || cluster->meta.deleted)
+    return std::string("a person deletes them, because the cluster is gone");
+  const auto backups = TRY(ListObjects<api::EtcdBackup>(
+      reader, resources::kEtcdBackups, ns,
+      [&](const Json& backup) { return kube::Text(backup, "/spec/clusterRef/name") == name; }));
+  return WhyVolumesStay(restore, *cluster, backups);
+}
+
+Result<std::size_t> KeptVolumes::DeleteVolumes(const api::EtcdRestore& restore) {
+  const kube::ObjectRef ref{restore.meta.namespace_name, restore.spec.cluster_ref.name};
+  const Json object = TRY(live_.Get(resources::kEtcdClusters, ref));
+  const auto cluster = TRY(api::FromJson<api::EtcdCluster>(object));
+  const model::Incarnation incarnation = model::IncarnationOf(cluster);
+  const std::string present = model::RecordedClusterId(cluster);
+  std::vector<kube::ObjectPtr> claims =
+      TRY(live_.List(resources::kPersistentVolumeClaims, ref.ns,
+                     std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster)));
+  std::erase_if(claims, [&](const kube::ObjectPtr& claim) {
+    const std::string id = kube::Annotation(*claim, api::kAnnotationClusterId);
+    return !IsKeptFor(*claim, restore) || id == present || !model::IsPast(incarnation, id);
+  });
+  api::EtcdCluster after = cluster;
+  for (const kube::ObjectPtr& claim : claims) {
+    const std::string id = kube::Annotation(*claim, api::kAnnotationClusterId);
+    for (const auto& [key, value] : model::ReleasePastCluster(after, id)) {
+      if (value) after.meta.annotations[key] = *value;
+    }
+  }
+  if (after != cluster) {
+    const std::string key(api::kAnnotationIncarnation);
+    TRY(live_.Patch(resources::kEtcdClusters, ref, kube::PatchType::kMerge,
+                    {{"metadata",
+                      {{"annotations", {{key, after.meta.annotations[key]}}},
+                       {"resourceVersion", cluster.meta.resource_version}}}},
+                    {}));
+  }
+  for (const kube::ObjectPtr& claim : claims) {
+    kube::DeleteOptions options;
+    options.uid = kube::Uid(*claim);
+    options.resource_version = kube::Text(*claim, "/metadata/resourceVersion");
+    const auto gone =
+        live_.Delete(resources::kPersistentVolumeClaims, kube::RefOf(*claim), options);
+    if (!gone.ok() && !kube::IsNotFound(gone.error())) return gone.error();
+  }
+  return claims.size();
+}
+
+Status KeptVolumes::WriteCondition(const api::EtcdRestore& restore, bool kept,
+                                   const std::string& reason, const std::string& message) {
+  api::EtcdRestore told = restore;
+  status::Conditions conditions(std::move(told.status.conditions), restore.meta.generation,
+                                std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
+  conditions.Set(kVolumesKept, kept, reason, message);
+  told.status.conditions = conditions.Take();
+  if (told.status == restore.status) return {};
+  const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(told)));
+  if (written && !kept) {
+    events_.Record(*written, runtime::EventType::kNormal, "VolumesDeleted", "Restore", message);
+  }
+  return {};
+}
+
+std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdCluster& cluster,
+                           const std::vector<api::EtcdBackup>& backups) {
+  if (!model::IsDone(model::IncarnationOf(cluster), restore.meta.uid)) {
+    return "a person deletes them, because the cluster has no record of this return";
+  }
+  if (const auto order = model::OrderOf(cluster)) return "EtcdRestore " + order->name + " is done";
+  if (!IsServing(cluster)) return "EtcdCluster " + cluster.meta.name + " serves";
+  const std::string id = model::RecordedClusterId(cluster);
+  const bool proven = std::ranges::any_of(backups, [&](const api::EtcdBackup& backup) {
+    return !backup.meta.deleted && backup.status.phase == api::BackupPhase::kCompleted &&
+           backup.status.cluster_uid == cluster.meta.uid && backup.status.cluster_id == id &&
+           backup.status.start_time >= restore.status.completion_time &&
+           backup_plan::PassedTestRestore(backup);
+  });
+  return proven ? ""
+                : "a backup that was made since then has been restored in a trial (spec.verify "
+                  "Restore of an EtcdBackup)";
+}
+
+void SetVolumesKept(const api::EtcdRestore& restore, api::EtcdRestoreStatus& status,
+                    api::Time now) {
+  if (restore.spec.keep_volumes_for.count() == 0) return;
+  const api::Time until =
+      std::chrono::ceil<std::chrono::seconds>(now + restore.spec.keep_volumes_for);
+  status::Conditions conditions(std::move(status.conditions), restore.meta.generation, now);
+  conditions.Set(kVolumesKept, true, "Kept",
+                 "the volumes from before stay until " + api::FormatTime(until) +
+                     ", and until a newer backup has been restored in a trial");
+  status.conditions = conditions.Take();
+}
+
+}  // namespace quorate::op::controllers::restore

@@ -1,0 +1,246 @@
+#include "operator/controllers/task/task_controller.h"
+
+#include <utility>
+
+#include "foundation/io/clock.h"
+#include "operator/api/json.h"
+#include "operator/api/task_validate.h"
+#include "operator/cluster/status/conditions.h"
+#include "operator/controllers/approval.h"
+#include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/listing.h"
+#include "operator/controllers/outcome_record.h"
+#include "operator/controllers/read_object.h"
+#include "operator/controllers/task/task_gate.h"
+
+namespace quorate::op::controllers::task {
+namespace {
+
+using api::TaskPhase;
+using runtime::EventType;
+using runtime::Requeue;
+namespace resources = kube::resources;
+
+constexpr std::chrono::seconds kTaskLook{5};  // while something else has to happen
+constexpr std::chrono::milliseconds kNextStep{1};
+constexpr std::chrono::minutes kApprovalLook{1};  // the approval itself is an event
+
+std::string HowToApprove(const api::EtcdTask& task) {
+  return "read status.plan; to agree: " +
+         ApprovalCommand("etcdtask", task.meta, task.spec.cluster_ref.name);
+}
+
+// A call that failed ends no task.
+TaskResult TryAgain(const Error& error) {
+  return TaskResult::Wait("it is tried again: " + error.message);
+}
+
+void SetTaskConditions(api::TaskStatus& status, const api::ObjectMeta& meta, const TaskResult& turn,
+                       api::Time now) {
+  status::Conditions conditions(status.conditions, meta.generation, now);
+  const bool done = status.phase == TaskPhase::kSucceeded;
+  const bool failed = status.phase == TaskPhase::kFailed;
+  conditions.Set("Complete", done, api::Word(status.phase), turn.text);
+  // kstatus expects that Reconciling and Stalled exist only while they are true.
+  if (done || failed) {
+    conditions.Remove("Reconciling");
+  } else {
+    conditions.Set("Reconciling", true, api::Word(status.phase), turn.text);
+  }
+  if (failed) conditions.Set("Stalled", true, "Failed", turn.text);
+  status.conditions = conditions.Take();
+}
+
+// The outcome on record while the task runs: a copy of it cannot know which steps were taken.
+kube::Json AsInterrupted(api::EtcdTask task) {
+  const TaskResult turn = TaskResult::Failed(
+      "this task was re-created while it ran, and is not repeated; create another one if needed");
+  task.status = {.task = task.status.task, .phase = TaskPhase::kFailed, .result = turn.text};
+  SetTaskConditions(task.status, task.meta, turn, task.meta.created.value_or(api::Time()));
+  return api::ToJson(task);
+}
+
+// Argo CD and Flux would create the task again after its deletion, and it would run again.
+bool IsSyncedFromGit(const api::ObjectMeta& meta) {
+  return meta.annotations.contains("argocd.argoproj.io/tracking-id") ||
+         meta.labels.contains("argocd.argoproj.io/instance") ||
+         meta.labels.contains("kustomize.toolkit.fluxcd.io/name") ||
+         meta.labels.contains("helm.toolkit.fluxcd.io/name");
+}
+
+}  // namespace
+
+TaskHandler HandlerFor(const api::TaskSpec& spec) {
+  if (spec.compact) return kCompactHandler;
+  if (spec.defragment) return kDefragmentHandler;
+  if (spec.move_leader) return kMoveLeaderHandler;
+  if (spec.promote) return kPromoteHandler;
+  if (spec.disarm_alarm) return kDisarmAlarmHandler;
+  if (spec.check_consistency) return kCheckConsistencyHandler;
+  if (spec.backup) return kBackupHandler;
+  if (spec.restart) return kRestartHandler;
+  if (spec.replace) return kReplaceHandler;
+  if (spec.remove_unknown_member) return kRemoveUnknownMemberHandler;
+  if (spec.recover_quorum) return kRecoverQuorumHandler;
+  if (spec.undo_recovery) return kUndoRecoveryHandler;
+  return kRotateCertificatesHandler;
+}
+
+TaskController::TaskController(kube::Client& live, kube::Reader& cached, MemberAccess& members,
+                               io::Clock& clock, runtime::EventRecorder& events)
+    : live_(live), cached_(cached), members_(members), clock_(clock), events_(events) {}
+
+Result<Requeue> TaskController::Reconcile(const kube::ObjectRef& ref) {
+  auto task = TRY(ReadObject<api::EtcdTask>(cached_, events_, resources::kEtcdTasks, ref));
+  if (!task || task->meta.deleted) return Requeue{};
+  // Each change of a cluster brings its old tasks back, and those cost no request.
+  if (IsOver(*task)) return Retire(*task);
+  // The status records what was done, and an old one would repeat it.
+  task = TRY(ReadObject<api::EtcdTask>(live_, events_, resources::kEtcdTasks, ref));
+  if (!task || task->meta.deleted) return Requeue{};
+  if (IsOver(*task)) return Retire(*task);
+  if (TRY(RestoreOutcome(live_, events_, resources::kEtcdTasks, api::ToJson(*task)))) {
+    return Requeue{kNextStep};
+  }
+  if (task->status.start_time && !IsOutcomeRecorded(AsInterrupted(*task))) {
+    TRY(RecordOutcome(live_, resources::kEtcdTasks, AsInterrupted(*task)));
+    task = TRY(ReadObject<api::EtcdTask>(live_, events_, resources::kEtcdTasks, ref));
+    if (!task || task->meta.deleted) return Requeue{};
+  }
+  const auto object =
+      TRY(kube::FindObject(live_, resources::kEtcdClusters, {ref.ns, task->spec.cluster_ref.name}));
+  std::optional<api::EtcdCluster> cluster;
+  if (object) cluster = TRY(ReadCluster(cached_, *object));
+  if (cluster && cluster->meta.deleted) cluster.reset();
+
+  api::TaskStatus status = task->status;
+  TaskResult turn = TRY(Pass(*task, cluster, status));
+  const bool goes_on =
+      turn.kind == TaskResult::Kind::kWait || turn.kind == TaskResult::Kind::kAgain;
+  const bool late =
+      goes_on && status.start_time && task->status.start_time && Now() >= DeadlineOf(*task);
+  if (late) {
+    turn = TaskResult::Failed(
+        "it took longer than spec.deadline allows (" + api::FormatDuration(task->spec.deadline) +
+        "). At the end: " + turn.text + ". When that has changed, make the task again");
+  }
+  const bool awaits_approval = status.phase == TaskPhase::kAwaitingApproval;
+  TRY(WriteStatus(*task, std::move(status), turn, cluster));
+  if (turn.kind == TaskResult::Kind::kWait && awaits_approval) return Requeue{kApprovalLook};
+  if (turn.kind == TaskResult::Kind::kWait) return Requeue{kTaskLook};
+  return Requeue{kNextStep};
+}
+
+Result<TaskResult> TaskController::Pass(const api::EtcdTask& task,
+                                        const std::optional<api::EtcdCluster>& cluster,
+                                        api::TaskStatus& status) {
+  if (const auto violations = api::Validate(task); !violations.empty()) {
+    return TaskResult::Failed(api::Describe(violations));
+  }
+  status.task = api::TaskTypeNames(task.spec).front();
+  if (!cluster) {
+    const std::string name = "EtcdCluster " + task.spec.cluster_ref.name;
+    return task.status.start_time ? TaskResult::Failed(name + " was deleted")
+                                  : TaskResult::Wait(name + " does not exist; create it");
+  }
+  if (!IsApproved(task)) return AwaitApproval(task, *cluster, status);
+  if (status.phase == TaskPhase::kAwaitingApproval) status.phase = TaskPhase::kPending;
+  if (const std::string hold = HoldOf(task, *cluster); !hold.empty()) {
+    status.phase = TaskPhase::kPending;
+    status.start_time.reset();
+    return TaskResult::Wait("waiting for " + hold);
+  }
+  auto all =
+      TRY(ListObjects<api::EtcdTask>(live_, resources::kEtcdTasks, task.meta.namespace_name));
+  std::erase_if(all, [&](const api::EtcdTask& other) {
+    return other.status.phase != TaskPhase::kRunning && !HoldOf(other, *cluster).empty();
+  });
+  if (const std::string before = TaskBefore(task, all); !before.empty()) {
+    return TaskResult::Wait("first EtcdTask " + before + " must end");
+  }
+  TRY(live_.MayWrite("work on a task"));
+  auto turn = Work(task, *cluster, status);
+  return turn.ok() ? turn : TryAgain(turn.error());
+}
+
+Result<TaskResult> TaskController::AwaitApproval(const api::EtcdTask& task,
+                                                 const api::EtcdCluster& cluster,
+                                                 api::TaskStatus& status) {
+  if (status.plan.empty()) {
+    const auto turn = HandlerFor(task.spec).plan({live_, members_, task, cluster, Now()}, status);
+    if (!turn.ok() || turn->kind != TaskResult::Kind::kAgain) {
+      status.plan.clear();
+      status.steps.clear();
+      return turn.ok() ? turn : TryAgain(turn.error());
+    }
+  }
+  status.phase = TaskPhase::kAwaitingApproval;
+  return TaskResult::Wait(HowToApprove(task));
+}
+
+Result<TaskResult> TaskController::Work(const api::EtcdTask& task, const api::EtcdCluster& cluster,
+                                        api::TaskStatus& status) {
+  if (!status.start_time) {
+    status.start_time = Now();
+    status.phase = TaskPhase::kRunning;
+    if (!status.plan.empty()) return TaskResult::Again(status.plan);  // it was approved, or held
+  }
+  const TaskContext scene{live_, members_, task, cluster, Now()};
+  const TaskHandler work = HandlerFor(task.spec);
+  if (!task.status.plan.empty()) return work.act(scene, status);
+  TaskResult turn = TRY(work.plan(scene, status));
+  if (turn.kind != TaskResult::Kind::kAgain) status.plan.clear();
+  if (turn.kind == TaskResult::Kind::kAgain && task.spec.dry_run) {
+    return TaskResult::Done("dry run, nothing was changed: " + status.plan);
+  }
+  return turn;
+}
+
+Status TaskController::WriteStatus(const api::EtcdTask& before, api::TaskStatus status,
+                                   const TaskResult& turn,
+                                   const std::optional<api::EtcdCluster>& cluster) {
+  const bool done = turn.kind == TaskResult::Kind::kDone;
+  const bool failed = turn.kind == TaskResult::Kind::kFailed;
+  if (done || failed) {
+    status.phase = done ? TaskPhase::kSucceeded : TaskPhase::kFailed;
+    status.completion_time = Now();
+    status.result = turn.text;
+    if (before.spec.ttl_after_finished && IsSyncedFromGit(before.meta)) {
+      status.result +=
+          "; spec.ttlAfterFinished does not apply, because a GitOps tool would create the task "
+          "again";
+    }
+  }
+  status.observed_generation = before.meta.generation;
+  SetTaskConditions(status, before.meta, turn, Now());
+  if (status == before.status) return {};
+  api::EtcdTask after = before;
+  after.status = std::move(status);
+  const auto written = TRY(live_.ApplyStatus(resources::kEtcdTasks, api::StatusToJson(after)));
+  if (!written || !cluster || after.status.phase == before.status.phase) return {};
+  const std::string word(api::Word(after.status.phase));
+  events_.Record(api::ToJson(*cluster), failed ? EventType::kWarning : EventType::kNormal,
+                 "Task" + word, "Task",
+                 "EtcdTask " + after.meta.name + " (" + after.status.task + "): " + turn.text);
+  return {};
+}
+
+Result<Requeue> TaskController::Retire(const api::EtcdTask& task) {
+  TRY(RecordOutcome(live_, resources::kEtcdTasks, api::ToJson(task)));
+  if (!task.spec.ttl_after_finished || !task.status.completion_time) return Requeue{};
+  if (IsSyncedFromGit(task.meta)) return Requeue{};
+  const api::Duration left = *task.status.completion_time + *task.spec.ttl_after_finished - Now();
+  if (left.count() > 0) return Requeue{left};
+  kube::DeleteOptions options;
+  options.uid = task.meta.uid;
+  const Status gone =
+      live_.Delete(resources::kEtcdTasks, {task.meta.namespace_name, task.meta.name}, options);
+  if (!gone.ok() && !kube::IsNotFound(gone.error())) return gone.error();
+  return Requeue{};
+}
+
+api::Time TaskController::Now() const {
+  return std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+}
+
+}  // namespace quorate::op::controllers::task

@@ -1,0 +1,56 @@
+// TaskController: does what EtcdTasks ask for, one task at a time for each cluster.
+//
+// A task waits until older ones of its cluster have ended. Then it makes a plan, which is all that
+// a dry run does, and carries it out step by step (task_handler.h). With spec.approval, the plan
+// comes first, and the task waits its turn once a person has approved it. Its status is the record:
+// it is written after each step, and the next call goes on from there. An annotation keeps the
+// outcome, so a task that is re-created without its status does not run again (outcome_record.h).
+//
+// While the disruption gate holds a task (task_gate.h), it is Pending: other tasks go first, and
+// its deadline starts again when it is admitted.
+//
+// Ownership: borrows everything.
+// Thread: several workers, never two for one object.
+#pragma once
+
+#include <optional>
+
+#include "operator/controllers/member_access.h"
+#include "operator/controllers/task/task_handler.h"
+#include "operator/kube/client.h"
+#include "operator/runtime/controller.h"
+#include "operator/runtime/events.h"
+
+namespace quorate::op::controllers::task {
+
+class TaskController : public runtime::Reconciler {
+ public:
+  TaskController(kube::Client& live, kube::Reader& cached, MemberAccess& members, io::Clock& clock,
+                 runtime::EventRecorder& events);
+
+  Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
+
+ private:
+  // One call of the task's work, or what it waits for.
+  Result<TaskResult> Pass(const api::EtcdTask& task, const std::optional<api::EtcdCluster>& cluster,
+                          api::TaskStatus& status);
+  // Writes the plan, and waits for a person. Nothing else waits meanwhile, and no deadline runs.
+  Result<TaskResult> AwaitApproval(const api::EtcdTask& task, const api::EtcdCluster& cluster,
+                                   api::TaskStatus& status);
+  Result<TaskResult> Work(const api::EtcdTask& task, const api::EtcdCluster& cluster,
+                          api::TaskStatus& status);
+  // Writes the status, and tells the cluster's events about the beginning and the end.
+  Status WriteStatus(const api::EtcdTask& before, api::TaskStatus status, const TaskResult& turn,
+                     const std::optional<api::EtcdCluster>& cluster);
+  // Records the outcome of a task that is over, and deletes it after spec.ttlAfterFinished.
+  Result<runtime::Requeue> Retire(const api::EtcdTask& task);
+  api::Time Now() const;
+
+  kube::Client& live_;
+  kube::Reader& cached_;
+  MemberAccess& members_;
+  io::Clock& clock_;
+  runtime::EventRecorder& events_;
+};
+
+}  // namespace quorate::op::controllers::task

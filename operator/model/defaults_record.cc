@@ -1,0 +1,39 @@
+#include "operator/model/defaults_record.h"
+
+#include "operator/api/names.h"
+#include "operator/model/restore_record.h"
+
+namespace quorate::op::model {
+namespace {
+
+constexpr const char* kFirstText = "1";
+constexpr const char* kSecondWithHistoryText = "2-history";
+constexpr const char* kSecondText = "2";
+
+}  // namespace
+
+std::string RecordedDefaults(const api::EtcdCluster& cluster) {
+  const auto found = cluster.meta.annotations.find(std::string(api::kAnnotationDefaults));
+  const bool annotated = found != cluster.meta.annotations.end() && !found->second.empty();
+  return annotated ? found->second : cluster.status.defaults;
+}
+
+// A text that a newer operator has written counts as the newest one that is known here.
+Defaults DefaultsOf(const api::EtcdCluster& cluster) {
+  const std::string recorded = RecordedDefaults(cluster);
+  if (recorded == kFirstText) return Defaults::kFirst;
+  if (recorded == kSecondWithHistoryText) return Defaults::kSecondWithHistory;
+  if (!recorded.empty()) return Defaults::kSecond;
+  const bool has_served =
+      !RecordedClusterId(cluster).empty() || !IncarnationOf(cluster).restores.empty();
+  return has_served ? Defaults::kFirst : Defaults::kSecond;
+}
+
+std::string DefaultsRecord(const api::EtcdCluster& cluster, bool newborn) {
+  std::string recorded = RecordedDefaults(cluster);
+  if (!recorded.empty()) return recorded;
+  if (DefaultsOf(cluster) == Defaults::kFirst) return kFirstText;
+  return newborn ? kSecondText : kSecondWithHistoryText;
+}
+
+}  // namespace quorate::op::model

@@ -1,0 +1,211 @@
+#include "operator/model/fleet_defaults.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+#include <set>
+#include <utility>
+
+#include "foundation/base/json_text.h"
+#include "operator/api/json.h"
+#include "operator/api/pod_overrides.h"
+#include "operator/api/release.h"
+#include "operator/api/written_fields.h"
+
+namespace quorate::op::model {
+namespace {
+
+using Json = nlohmann::json;
+
+// Maps from names to texts. Everything else that the kind's defaults lack is one value: a cluster
+// has all of it, or the fleet's.
+bool IsMap(const std::string& field) {
+  static const std::set<std::string> kMaps = {"labels",    "annotations", "nodeSelector",
+                                              "extraArgs", "requests",    "limits"};
+  return kMaps.contains(field);
+}
+
+// Whether the value at `path` is the cluster's own even if it equals the CRD's default. Where it is
+// not known what the user wrote, a Retain is taken as written, because the other guess loses data.
+bool IsOwnChoice(const api::WrittenFields& written, const std::string& path, const Json& value) {
+  if (std::ranges::binary_search(written.paths, path)) return true;
+  return !written.complete && path.starts_with("storage.reclaim.") &&
+         value == std::string(api::Word(api::Reclaim::kRetain));
+}
+
+// Fills `own` from `more` where it is as `usual` and was not written, and returns what was taken.
+Json Take(Json& own, const Json& usual, const Json& more, const api::WrittenFields& written,
+          const std::string& prefix) {
+  Json taken = Json::object();
+  for (const auto& [field, value] : more.items()) {
+    const Json normal = usual.is_object() ? usual.value(field, Json()) : Json();
+    const std::string path = prefix + field;
+    if (!value.is_object() && IsOwnChoice(written, path, normal)) continue;
+    const auto mine = own.find(field);
+    if (mine == own.end()) {
+      own[field] = value;
+      taken[field] = value;
+    } else if (mine->is_object() && value.is_object() && (normal.is_object() || IsMap(field))) {
+      Json inner = Take(*mine, normal, value, written, path + ".");
+      if (!inner.empty()) taken[field] = std::move(inner);
+    } else if (*mine == normal && value != normal) {
+      *mine = value;
+      taken[field] = value;
+    }
+  }
+  return taken;
+}
+
+// Leaves the fields that the fleet still overrides out of `written`, and says which they are.
+std::string KeepOverrides(const api::EtcdCluster& cluster, api::WrittenFields& written) {
+  std::string fields;
+  for (const std::string& path : api::OverriddenFields(cluster)) {
+    std::erase(written.paths, path);
+    fields += (fields.empty() ? "spec." : ", spec.") + path;
+  }
+  if (fields.empty()) return "";
+  return "it overrides " + fields +
+         ", as it did before the operator was upgraded; to use the cluster's own values, remove "
+         "the annotation " +
+         std::string(api::kAnnotationFleetOverrides);
+}
+
+// The piece of a pod's spec is merged by Kubernetes' rules, and the cluster's own has the last
+// word.
+Json TakePod(Json& own, Json& more) {
+  const Json* theirs =
+      more.contains("pod") && more["pod"].is_object() && more["pod"].contains("spec")
+          ? &more["pod"]["spec"]
+          : nullptr;
+  if (theirs == nullptr || !own["pod"].contains("spec")) return Json();
+  Json merged = *theirs;
+  api::MergePodSpec(merged, own["pod"]["spec"]);
+  own["pod"]["spec"] = std::move(merged);
+  Json taken = *theirs;
+  more["pod"].erase("spec");
+  return taken;
+}
+
+bool IsOlderVersion(const std::string& a, const std::string& b) {
+  return api::ReleaseOf(a) < api::ReleaseOf(b);
+}
+
+// Raises the cluster's version to the fleet's, and never below one that its members have run. The
+// rules of the CRD, which keep a person from a step that is too large, do not see the fleet.
+std::string TakeVersion(const api::EtcdCluster& cluster, const std::string& theirs, Json& own,
+                        Json& taken) {
+  const std::string& ran = cluster.status.newest_version;
+  std::string wanted = IsOlderVersion(cluster.spec.version, theirs) ? theirs : cluster.spec.version;
+  std::string problem;
+  if (!cluster.status.cluster_id.empty() && !ran.empty()) {
+    api::EtcdCluster before = cluster;
+    before.spec.version = ran;
+    api::EtcdCluster after = before;
+    after.spec.version = wanted;
+    if (!api::ValidateChange(before, after).empty()) {
+      problem = "members have run version " + ran + " and cannot go to " + wanted +
+                " at once; bring the fleet there one minor version at a time, and never back";
+      wanted = IsOlderVersion(cluster.spec.version, ran) ? ran : cluster.spec.version;
+    }
+  }
+  if (wanted != cluster.spec.version) own["version"] = taken["version"] = wanted;
+  return problem;
+}
+
+// The first field of `written` that the kind does not have; "": it has all.
+std::string UnknownField(const Json& written, const Json& known, const std::string& path) {
+  for (const auto& [field, value] : written.items()) {
+    std::string name = path;
+    name += "." + field;
+    if (value.is_null() || value == "" || (value.is_structured() && value.empty())) continue;
+    if (!known.is_object() || !known.contains(field)) return name;
+    if (!value.is_object() || name == "spec.defaults.pod.spec") continue;
+    if (std::string unknown = UnknownField(value, known[field], name); !unknown.empty()) {
+      return unknown;
+    }
+  }
+  return "";
+}
+
+}  // namespace
+
+bool Selects(const api::ClusterSelector& selector, const api::EtcdCluster& cluster) {
+  return std::ranges::all_of(selector.match_labels, [&](const auto& wanted) {
+    const auto found = cluster.meta.labels.find(wanted.first);
+    return found != cluster.meta.labels.end() && found->second == wanted.second;
+  });
+}
+
+Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
+                                            const api::RawObject& defaults) {
+  DefaultedCluster out{cluster, {}, ""};
+  if (defaults.json.empty()) return out;
+  static const Json kUsual = api::ToJson(api::EtcdCluster())["spec"];
+  Json more = ParseJson(defaults.json);
+  Json object = api::ToJson(cluster);
+  Json& own = object["spec"];
+  // What belongs to one mode of TLS says nothing to a cluster that has chosen another one.
+  if (cluster.spec.tls.mode != api::TlsSpec().mode && more.contains("tls") &&
+      more["tls"].is_object()) {
+    more["tls"].erase("secrets");
+    more["tls"].erase("issuerRef");
+  }
+  const std::string version =
+      more.value("version", Json("")).is_string() ? more.value("version", "") : std::string();
+  more.erase("version");
+  const Json pod = TakePod(own, more);
+  api::WrittenFields written = cluster.written;
+  const std::string overrides = KeepOverrides(cluster, written);
+  Json taken = Take(own, kUsual, more, written, "");
+  if (!pod.is_null()) taken["pod"]["spec"] = pod;
+  if (!version.empty()) out.problem = TakeVersion(cluster, version, own, taken);
+  if (out.problem.empty()) out.problem = overrides;
+  out.cluster = TRY(api::FromJson<api::EtcdCluster>(object));
+  out.cluster.written = cluster.written;
+  if (!taken.empty()) out.defaults.json = DumpJson(taken);
+  return out;
+}
+
+api::RawObject DefaultsOfDeletedFleet(const api::RawObject& defaults) {
+  Json kept = ParseJson(defaults.json);
+  const Json::json_pointer reclaim("/storage/reclaim");
+  if (!kept.is_object() || !kept.contains(reclaim) || !kept[reclaim].is_object()) return defaults;
+  Json retaining = Json::object();
+  for (const auto& [event, policy] : kept[reclaim].items()) {
+    if (policy != std::string(api::Word(api::Reclaim::kDelete))) retaining[event] = policy;
+  }
+  kept[reclaim] = std::move(retaining);
+  return {DumpJson(kept)};
+}
+
+std::vector<api::Violation> Validate(const api::EtcdFleet& fleet) {
+  std::vector<api::Violation> violations;
+  if (fleet.spec.defaults.json.empty()) return violations;
+  const Json defaults = ParseJson(fleet.spec.defaults.json);
+  for (const char* field : {"replicas", "server", "bootstrap", "deletionProtection"}) {
+    if (!defaults.contains(field)) continue;
+    violations.push_back({std::string("spec.defaults.") + field,
+                          "belongs to each cluster alone; set it there", false});
+  }
+  api::EtcdCluster sample;
+  sample.meta.name = "sample";
+  sample.spec.version = "0.0.0";
+  sample.written.complete = true;
+  const auto completed = ApplyFleetDefaults(sample, fleet.spec.defaults);
+  if (!completed.ok()) {
+    violations.push_back({"spec.defaults", completed.error().message, false});
+    return violations;
+  }
+  const std::string unknown =
+      UnknownField(defaults, api::ToJson(completed->cluster)["spec"], "spec.defaults");
+  if (!unknown.empty()) {
+    violations.push_back(
+        {unknown, "is no field of an EtcdCluster; see kubectl explain etcdcluster.spec", false});
+  }
+  for (api::Violation& one : Validate(completed->cluster)) {
+    if (one.path.starts_with("spec.")) one.path.insert(5, "defaults.");
+    violations.push_back(std::move(one));
+  }
+  return violations;
+}
+
+}  // namespace quorate::op::model

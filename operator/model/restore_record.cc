@@ -1,0 +1,226 @@
+#include "operator/model/restore_record.h"
+
+#include <algorithm>
+#include <nlohmann/json.hpp>
+
+#include "foundation/base/json_text.h"
+#include "operator/api/names.h"
+#include "operator/model/encryption.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::model {
+namespace {
+
+using Json = nlohmann::json;
+
+// As etcd's documentation advises: how far restored data begins above all that clients know.
+constexpr std::int64_t kRevisionsBeyond = 1'000'000'000;
+
+std::string RecordedText(const Json& json, const char* key) {
+  const auto found = json.find(key);
+  return found != json.end() && found->is_string() ? found->get<std::string>() : "";
+}
+
+std::int64_t NumberOf(const Json& json, const char* key) {
+  const auto found = json.find(key);
+  return found != json.end() && found->is_number_integer() ? found->get<std::int64_t>() : 0;
+}
+
+std::vector<std::string> TextsOf(const Json& json, const char* key) {
+  std::vector<std::string> texts;
+  const auto found = json.find(key);
+  if (found == json.end() || !found->is_array()) return texts;
+  for (const Json& one : *found) {
+    if (one.is_string()) texts.push_back(one.get<std::string>());
+  }
+  return texts;
+}
+
+// The parsed annotation; null: it is absent or no JSON object.
+Json RecordOf(const api::EtcdCluster& cluster, std::string_view annotation) {
+  const auto found = cluster.meta.annotations.find(std::string(annotation));
+  if (found == cluster.meta.annotations.end()) return {};
+  Json json = ParseJson(found->second);
+  return json.is_object() ? json : Json();
+}
+
+Json WriteSource(const api::RestoreSpec& source) {
+  Json json = Json::object();
+  if (source.backup_ref) json["backupRef"] = source.backup_ref->name;
+  if (source.store_ref) json["storeRef"] = source.store_ref->name;
+  if (!source.path.empty()) json["path"] = source.path;
+  if (source.time) json["time"] = api::FormatPreciseTime(*source.time);
+  if (source.revision != 0) json["revision"] = source.revision;
+  return json;
+}
+
+std::optional<api::RestoreSpec> ReadSource(const Json& record) {
+  const auto found = record.find("source");
+  if (found == record.end() || !found->is_object()) return std::nullopt;
+  api::RestoreSpec source;
+  if (const std::string name = RecordedText(*found, "backupRef"); !name.empty()) {
+    source.backup_ref = api::LocalRef{name};
+  }
+  if (const std::string name = RecordedText(*found, "storeRef"); !name.empty()) {
+    source.store_ref = api::LocalRef{name};
+  }
+  source.path = RecordedText(*found, "path");
+  source.time = api::ParsePreciseTime(RecordedText(*found, "time"));
+  source.revision = NumberOf(*found, "revision");
+  return source;
+}
+
+std::string Write(const Incarnation& incarnation) {
+  Json json = {{"restore", incarnation.restore},
+               {"name", incarnation.name},
+               {"floor", incarnation.floor},
+               {"past", incarnation.past},
+               {"restores", incarnation.restores}};
+  if (!incarnation.gone.empty()) json["gone"] = incarnation.gone;
+  if (!incarnation.content_hash.empty()) json["contentHash"] = incarnation.content_hash;
+  if (!incarnation.difference.empty()) json["difference"] = incarnation.difference;
+  if (incarnation.source) json["source"] = WriteSource(*incarnation.source);
+  return DumpJson(json);
+}
+
+// No client has seen a revision above this one. A backup is never newer than its cluster, so data
+// that was restored above a floor began below twice the floor.
+std::int64_t FloorAfter(const Incarnation& before, std::int64_t newest) {
+  const std::int64_t known = newest > before.floor ? newest : 2 * before.floor;
+  return std::max(before.floor, known) + kRevisionsBeyond;
+}
+
+}  // namespace
+
+std::optional<RestoreOrder> OrderOf(const api::EtcdCluster& cluster) {
+  const Json json = RecordOf(cluster, api::kAnnotationRestore);
+  if (json.is_null()) return std::nullopt;
+  RestoreOrder order;
+  order.restore = RecordedText(json, "restore");
+  order.name = RecordedText(json, "name");
+  order.source = ReadSource(json);
+  order.revision = NumberOf(json, "revision");
+  order.content_hash = RecordedText(json, "contentHash");
+  order.source_path = RecordedText(json, "sourcePath");
+  order.source_revision = NumberOf(json, "sourceRevision");
+  if (order.restore.empty() || IsDone(IncarnationOf(cluster), order.restore)) return std::nullopt;
+  return order;
+}
+
+Incarnation IncarnationOf(const api::EtcdCluster& cluster) {
+  const Json json = RecordOf(cluster, api::kAnnotationIncarnation);
+  Incarnation incarnation;
+  if (json.is_null()) return incarnation;
+  incarnation.restore = RecordedText(json, "restore");
+  incarnation.name = RecordedText(json, "name");
+  incarnation.source = ReadSource(json);
+  incarnation.floor = NumberOf(json, "floor");
+  incarnation.past = TextsOf(json, "past");
+  incarnation.gone = TextsOf(json, "gone");
+  incarnation.restores = TextsOf(json, "restores");
+  incarnation.content_hash = RecordedText(json, "contentHash");
+  incarnation.difference = RecordedText(json, "difference");
+  return incarnation;
+}
+
+bool IsPast(const Incarnation& incarnation, const std::string& cluster_id) {
+  return !cluster_id.empty() &&
+         std::ranges::find(incarnation.past, cluster_id) != incarnation.past.end();
+}
+
+bool IsDone(const Incarnation& incarnation, const std::string& restore) {
+  return std::ranges::find(incarnation.restores, restore) != incarnation.restores.end();
+}
+
+std::string RecordedClusterId(const api::EtcdCluster& cluster) {
+  const Incarnation incarnation = IncarnationOf(cluster);
+  const auto found = cluster.meta.annotations.find(std::string(api::kAnnotationClusterId));
+  const bool latched = found != cluster.meta.annotations.end() && !found->second.empty();
+  if (latched && !IsPast(incarnation, found->second)) return found->second;
+  const std::string& told = cluster.status.cluster_id;
+  return IsPast(incarnation, told) ? "" : told;
+}
+
+std::optional<api::Time> RecoveredAt(const api::EtcdCluster& cluster) {
+  const auto found = cluster.meta.annotations.find(std::string(api::kAnnotationRecovered));
+  return found == cluster.meta.annotations.end() ? std::nullopt : api::ParseTime(found->second);
+}
+
+AnnotationChanges MakeOrder(const RestoreOrder& order) {
+  Json json = {{"restore", order.restore}, {"name", order.name}, {"revision", order.revision}};
+  if (order.source) json["source"] = WriteSource(*order.source);
+  if (!order.content_hash.empty()) json["contentHash"] = order.content_hash;
+  if (!order.source_path.empty()) json["sourcePath"] = order.source_path;
+  if (order.source_revision != 0) json["sourceRevision"] = order.source_revision;
+  return {{std::string(api::kAnnotationRestore), DumpJson(json)}};
+}
+
+AnnotationChanges ReleasePastCluster(const api::EtcdCluster& cluster,
+                                     const std::string& cluster_id) {
+  Incarnation incarnation = IncarnationOf(cluster);
+  if (IsPast(incarnation, cluster_id) &&
+      std::ranges::find(incarnation.gone, cluster_id) == incarnation.gone.end()) {
+    incarnation.gone.push_back(cluster_id);
+  }
+  return {{std::string(api::kAnnotationIncarnation), Write(incarnation)}};
+}
+
+AnnotationChanges RejectRestoredData(const api::EtcdCluster& cluster,
+                                     const std::string& difference) {
+  Incarnation incarnation = IncarnationOf(cluster);
+  incarnation.difference = difference;
+  return {{std::string(api::kAnnotationIncarnation), Write(incarnation)}};
+}
+
+Result<AnnotationChanges> BeginIncarnation(const api::EtcdCluster& cluster,
+                                           const std::string& restore) {
+  const auto order = OrderOf(cluster);
+  if (!order || order->restore != restore) {
+    return Error{Code::kFailedPrecondition,
+                 "the cluster has no order of EtcdRestore " + restore + " to carry out"};
+  }
+  Incarnation before = IncarnationOf(cluster);
+  // If the cluster began with a backup, its revisions are above the first floor already.
+  const auto& bootstrap = cluster.spec.bootstrap;
+  const auto timelines = TimelinesOf(cluster);  // spec.bootstrap may have been removed since
+  const bool restored =
+      (bootstrap && bootstrap->restore) ||
+      (!timelines.empty() && timelines[0].cause == backup_contract::kCauseRestore);
+  if (before.restores.empty() && restored) before.floor = kRevisionsBeyond;
+  Incarnation after = before;
+  after.restore = order->restore;
+  after.name = order->name;
+  after.source = order->source;
+  after.floor = FloorAfter(before, order->revision);
+  after.restores.push_back(order->restore);
+  after.content_hash = order->content_hash;
+  after.difference.clear();
+  std::optional<std::string> present;  // the id of the cluster that goes on
+  if (!order->source) {
+    const bool gone = !before.past.empty() &&
+                      std::ranges::find(before.gone, before.past.back()) != before.gone.end();
+    if (before.past.empty() || gone) {
+      return Error{Code::kFailedPrecondition, "the cluster has no earlier state on its volumes"};
+    }
+    present = before.past.back();
+    after.past.pop_back();
+  }
+  // A cluster that is formed anew begins as spec.tls asks. Members that come back know each other
+  // by the addresses of their time, so all accept both kinds until these are right again.
+  std::optional<std::string> encryption;
+  const bool switched = cluster.meta.annotations.contains(std::string(api::kAnnotationEncryption));
+  if (switched && !order->source) {
+    encryption = FormatEncryptionRecord(
+        UsesTls(cluster) ? api::Encryption::kPreferTls : api::Encryption::kPreferPlaintext,
+        std::nullopt);
+  }
+  const std::string ended = RecordedClusterId(cluster);
+  if (!ended.empty()) after.past.push_back(ended);
+  return AnnotationChanges{{std::string(api::kAnnotationClusterId), present},
+                           {std::string(api::kAnnotationIncarnation), Write(after)},
+                           {std::string(api::kAnnotationEncryption), encryption},
+                           {std::string(api::kAnnotationRestore), std::nullopt},
+                           {std::string(api::kAnnotationRecover), std::nullopt}};
+}
+
+}  // namespace quorate::op::model

@@ -1,0 +1,61 @@
+#include "operator/model/served_spec.h"
+
+#include <array>
+#include <cstddef>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "foundation/base/json_text.h"
+#include "operator/api/cluster_defaults.h"
+#include "operator/api/json.h"
+
+namespace quorate::op::model {
+namespace {
+
+using Json = nlohmann::json;
+
+constexpr std::size_t kTextBytesMax = 64 << 10;  // crds/etcdclusters.yaml: servedSpec
+constexpr std::array kParts = {"server",    "version",    "image", "config",
+                               "resources", "scheduling", "pod"};
+
+}  // namespace
+
+// Some defaults follow from fields that are not among these parts, or from the age of the cluster.
+// So they are written out.
+std::string WritePodParts(const api::ClusterSpec& spec) {
+  api::EtcdCluster cluster;
+  cluster.spec = spec;
+  cluster.spec.config.quota_backend = {std::to_string(api::QuotaBytesOf(spec))};
+  if (!spec.config.auto_compaction) {
+    cluster.spec.config.auto_compaction = {api::CompactionMode::kPeriodic, "0"};
+  }
+  const Json all = api::ToJson(cluster)["spec"];
+  Json parts = Json::object();
+  for (const char* name : kParts) {
+    if (all.contains(name)) parts[name] = all[name];
+  }
+  std::string text = DumpJson(parts);
+  return text.size() <= kTextBytesMax ? text : "";
+}
+
+bool ReadPodParts(const std::string& text, api::ClusterSpec& spec) {
+  Json parts = ParseJson(text);
+  if (!parts.is_object()) return false;
+  Json object = api::ToJson(api::EtcdCluster());
+  object["spec"] = std::move(parts);
+  auto cluster = api::FromJson<api::EtcdCluster>(object);
+  if (!cluster.ok() || cluster->spec.version.empty()) return false;
+  const auto rebalance = spec.scheduling.rebalance;  // of no pod
+  api::ClusterSpec& before = cluster->spec;
+  spec.server = before.server;
+  spec.version = std::move(before.version);
+  spec.image = std::move(before.image);
+  spec.config = std::move(before.config);
+  spec.resources = std::move(before.resources);
+  spec.scheduling = std::move(before.scheduling);
+  spec.scheduling.rebalance = rebalance;
+  spec.pod = std::move(before.pod);
+  return true;
+}
+
+}  // namespace quorate::op::model

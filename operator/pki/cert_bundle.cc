@@ -1,0 +1,90 @@
+#include "operator/pki/cert_bundle.h"
+
+#include <charconv>
+
+#include "operator/api/names.h"
+#include "operator/kube/secret.h"
+#include "operator/pki/secret_store.h"
+
+namespace quorate::op::pki {
+namespace {
+
+using kube::Json;
+
+constexpr const char* kAnnotationGeneration = "quorate.dev/ca-generation";
+constexpr const char* kAnnotationTrustedSince = "quorate.dev/trusted-since";
+constexpr const char* kAnnotationIssued = "quorate.dev/issued";
+
+struct StoredLeaf {
+  Leaf leaf;
+  const char* name;
+};
+constexpr std::array kOfMembers = {StoredLeaf{Leaf::kServer, "server"},
+                                   StoredLeaf{Leaf::kPeer, "peer"},
+                                   StoredLeaf{Leaf::kOperator, "operator"}};
+
+tls::PemPair PairIn(const Json& secret, const std::string& name) {
+  return {.certificate = kube::SecretValue(secret, name + ".crt"),
+          .key = kube::SecretValue(secret, name + ".key")};
+}
+
+void PutPair(Json& values, const std::string& name, const tls::PemPair& pair) {
+  values[name + ".crt"] = pair.certificate;
+  values[name + ".key"] = pair.key;
+}
+
+void Annotate(Json& secret, const char* key, const std::optional<api::Time>& time) {
+  if (time) secret["metadata"]["annotations"][key] = api::FormatTime(*time);
+}
+
+}  // namespace
+
+CertBundle ReadCertBundle(const Secrets& secrets) {
+  CertBundle certs;
+  if (secrets.authority) {
+    certs.authority = PairIn(*secrets.authority, "tls");
+    const std::string text = kube::Annotation(*secrets.authority, kAnnotationGeneration);
+    std::from_chars(text.data(), text.data() + text.size(), certs.generation);
+  }
+  if (secrets.members) {
+    certs.trusted = kube::SecretValue(*secrets.members, "ca.crt");
+    certs.since = api::ParseTime(kube::Annotation(*secrets.members, kAnnotationTrustedSince));
+    certs.issued = api::ParseTime(kube::Annotation(*secrets.members, kAnnotationIssued));
+    for (const auto& [leaf, name] : kOfMembers) certs[leaf] = PairIn(*secrets.members, name);
+  }
+  if (secrets.connection) {
+    certs[Leaf::kApplication] = PairIn(*secrets.connection, "tls");
+    // Applications may still have certificates of a CA that no longer signs.
+    if (!secrets.members) certs.trusted = kube::SecretValue(*secrets.connection, "ca.crt");
+    // Otherwise applications have to be told again.
+    const bool current = kube::SecretValue(*secrets.connection, "ca.crt") == certs.trusted;
+    if (current) certs.endpoints = kube::SecretValue(*secrets.connection, "endpoints");
+  }
+  return certs;
+}
+
+Secrets WriteCertBundle(const api::EtcdCluster& cluster, const CertBundle& certs) {
+  const std::string& name = cluster.meta.name;
+  Secrets secrets;
+  if (!certs.authority.key.empty()) {
+    Json values;
+    PutPair(values, "tls", certs.authority);
+    secrets.authority =
+        MakeRetainedSecret(cluster, api::AuthoritySecretName(name), std::move(values));
+    (*secrets.authority)["metadata"]["annotations"][kAnnotationGeneration] =
+        std::to_string(certs.generation);
+  }
+  Json members{{"ca.crt", certs.trusted}};
+  for (const auto& [leaf, file] : kOfMembers) PutPair(members, file, certs[leaf]);
+  secrets.members = MakeClusterSecret(cluster, api::MembersSecretName(name), std::move(members));
+  Annotate(*secrets.members, kAnnotationTrustedSince, certs.since);
+  Annotate(*secrets.members, kAnnotationIssued, certs.issued);
+  if (certs.endpoints.empty()) return secrets;
+  Json connection{{"ca.crt", certs.trusted}, {"endpoints", certs.endpoints}};
+  PutPair(connection, "tls", certs[Leaf::kApplication]);
+  secrets.connection =
+      MakeClusterSecret(cluster, api::ConnectionSecretName(name), std::move(connection));
+  return secrets;
+}
+
+}  // namespace quorate::op::pki

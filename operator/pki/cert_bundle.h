@@ -1,0 +1,57 @@
+// CertBundle: the certificates of one cluster, as its Secrets hold them.
+//
+//   <cluster>-ca          the CA that signs: tls.crt, tls.key. Only the operator reads it. It stays
+//                         as long as the data does (secret_store.h).
+//   <cluster>-tls         ca.crt, which every member trusts, and the certificates of the members'
+//                         client port (server), of their peer port (peer) and of the operator
+//   <cluster>-connection  for applications: ca.crt, tls.crt, tls.key, endpoints
+//
+// ca.crt can hold several CAs, so that a CA can be replaced while everybody goes on. renewal.h
+// decides when that happens.
+//
+// Thread: values.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "foundation/tls/certificate.h"
+#include "operator/api/etcd_cluster.h"
+#include "operator/kube/object.h"
+
+namespace quorate::op::pki {
+
+enum class Leaf : std::uint8_t { kServer, kPeer, kOperator, kApplication };
+inline constexpr std::array kLeaves = {Leaf::kServer, Leaf::kPeer, Leaf::kOperator,
+                                       Leaf::kApplication};
+
+struct CertBundle {
+  tls::PemPair authority;          // empty: not made yet, or the certificates come from elsewhere
+  std::int32_t generation = 0;     // the spec's tls.caGeneration when the authority was made
+  std::string trusted;             // PEM certificates
+  std::optional<api::Time> since;  // when `trusted` was last changed
+  std::array<tls::PemPair, kLeaves.size()> leaves;
+  std::optional<api::Time> issued;  // when a leaf was last made
+  std::string endpoints;            // for applications, with commas between them
+
+  tls::PemPair& operator[](Leaf leaf) { return leaves[static_cast<std::size_t>(leaf)]; }
+  const tls::PemPair& operator[](Leaf leaf) const { return leaves[static_cast<std::size_t>(leaf)]; }
+};
+
+// The Secrets of a cluster as they are stored; nullopt: there is none.
+struct Secrets {
+  std::optional<kube::Json> authority;
+  std::optional<kube::Json> members;
+  std::optional<kube::Json> connection;
+};
+
+// A damaged value reads as a missing one.
+CertBundle ReadCertBundle(const Secrets& secrets);
+// Complete objects. Without an authority in the wallet the first one is nullopt, and without an
+// address for applications the last one.
+Secrets WriteCertBundle(const api::EtcdCluster& cluster, const CertBundle& certs);
+
+}  // namespace quorate::op::pki

@@ -1,0 +1,156 @@
+#include "operator/pki/cert_manager.h"
+
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "foundation/base/json_text.h"
+#include "foundation/net/resolver.h"
+#include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
+#include "operator/api/names.h"
+#include "operator/kube/find_object.h"
+#include "operator/pki/secret_store.h"
+
+namespace quorate::op::pki {
+namespace {
+
+using kube::Json;
+namespace resources = kube::resources;
+
+// On a Certificate: a digest of what was asked for. cert-manager and its webhooks may write the
+// fields in another way.
+constexpr const char* kAnnotationRequest = "quorate.dev/request";
+
+const char* WordOf(Leaf leaf) {
+  switch (leaf) {
+    case Leaf::kServer:
+      return "server";
+    case Leaf::kPeer:
+      return "peer";
+    case Leaf::kOperator:
+      return "operator";
+    case Leaf::kApplication:
+      return "application";
+  }
+  return "";
+}
+
+void AddHosts(const std::vector<std::string>& hosts, Json& spec) {
+  for (const std::string& host : hosts) {
+    Json& list = spec[net::IsAddress(host) ? "ipAddresses" : "dnsNames"];
+    bool known = false;  // a Service may have an address that extraSANs names too
+    for (const Json& one : list) known = known || one == host;
+    if (!known) list.push_back(host);
+  }
+}
+
+// etcd takes the common name for the name of a user, and issuers may demand one. Where that
+// matters, it is a name that nobody gives to a user by accident. Other clusters keep the names that
+// their issuer has accepted so far.
+std::string RequestedCommonName(Leaf leaf, const DesiredCerts& desired) {
+  if (leaf == Leaf::kOperator) return "root";
+  const bool application = leaf == Leaf::kApplication;
+  if (desired.authenticates) return application ? "application.quorate.dev" : "member.quorate.dev";
+  return application ? "application" : desired.cluster;
+}
+
+// A member's certificate for clients is also what etcdctl uses inside its pod.
+Json SpecOf(const api::EtcdCluster& cluster, const DesiredCerts& desired, Leaf leaf) {
+  const api::IssuerRef& issuer = *cluster.spec.tls.issuer_ref;
+  const bool serves = leaf == Leaf::kServer || leaf == Leaf::kPeer;
+  Json spec = {
+      {"secretName", IssuedName(cluster.meta.name, leaf)},
+      {"issuerRef", {{"name", issuer.name}, {"kind", issuer.kind}, {"group", issuer.group}}},
+      {"commonName", RequestedCommonName(leaf, desired)},
+      {"subject", {{"organizations", {"quorate"}}}},
+      {"duration", api::FormatDuration(cluster.spec.tls.cert_duration)},
+      {"privateKey", {{"algorithm", "ECDSA"}, {"size", 256}, {"rotationPolicy", "Always"}}},
+      {"usages", Json::array({"digital signature", "key encipherment", "client auth"})}};
+  if (serves) spec["usages"].push_back("server auth");
+  if (leaf == Leaf::kServer) AddHosts(desired.server_hosts, spec);
+  if (leaf == Leaf::kPeer) AddHosts(desired.peer_hosts, spec);
+  return spec;
+}
+
+Json CertificateOf(const api::EtcdCluster& cluster, const DesiredCerts& desired, Leaf leaf) {
+  Json certificate = kube::MakeObject(
+      resources::kCertificates, {cluster.meta.namespace_name, IssuedName(cluster.meta.name, leaf)});
+  certificate["metadata"]["labels"] =
+      api::ClusterLabels(cluster.meta.name, api::IdentityOf(cluster));
+  certificate["metadata"]["ownerReferences"] =
+      Json::array({kube::OwnerReference(resources::kEtcdClusters, api::ToJson(cluster))});
+  certificate["spec"] = SpecOf(cluster, desired, leaf);
+  const std::string digest = Sha256::Of(DumpJson(certificate["spec"]));
+  certificate["metadata"]["annotations"][kAnnotationRequest] =
+      ToHex(std::string_view(digest)).substr(0, 16);
+  return certificate;
+}
+
+}  // namespace
+
+std::string IssuedName(const std::string& cluster, Leaf leaf) {
+  return cluster + "-issued-" + WordOf(leaf);
+}
+
+Result<Issuance> ObserveIssuance(kube::Client& kube, const api::EtcdCluster& cluster,
+                                 const DesiredCerts& desired) {
+  const auto present = kube.List(resources::kCertificates, cluster.meta.namespace_name,
+                                 std::string(api::kLabelCluster) + "=" + cluster.meta.name);
+  if (!present.ok() && kube::IsNotFound(present.error())) {
+    return Issuance{"",
+                    "Kubernetes has no kind Certificate of cert-manager.io/v1; install "
+                    "cert-manager, or choose another tls.mode"};
+  }
+  if (!present.ok() && kube::ReasonOf(present.error()) == kube::Reason::kForbidden) {
+    return Issuance{"",
+                    "the operator may not read certificates of cert-manager, which its chart "
+                    "allows it: " +
+                        present.error().message};
+  }
+  if (!present.ok()) return present.error();
+  for (const Leaf leaf : kLeaves) {
+    const Json wanted = CertificateOf(cluster, desired, leaf);
+    bool same = false;
+    for (const kube::ObjectPtr& one : *present) {
+      same = same || (kube::Name(*one) == kube::Name(wanted) && !NeedsAdoption(*one, wanted) &&
+                      kube::Annotation(*one, kAnnotationRequest) ==
+                          kube::Annotation(wanted, kAnnotationRequest));
+    }
+    if (!same) {
+      return Issuance{"cert-manager has to be asked for the certificate " + kube::Name(wanted), ""};
+    }
+  }
+  return Issuance{};
+}
+
+Status RequestCertificates(kube::Client& kube, const api::EtcdCluster& cluster,
+                           const DesiredCerts& desired) {
+  for (const Leaf leaf : kLeaves) {
+    const Json wanted = CertificateOf(cluster, desired, leaf);
+    const auto present = TRY(kube::FindObject(kube, resources::kCertificates, kube::RefOf(wanted)));
+    if (present && !IsMadeFor(*present, cluster)) {
+      return Error{Code::kFailedPrecondition, "Certificate " + kube::Name(wanted) +
+                                                  " belongs to somebody else; delete it, or give "
+                                                  "the cluster another name"};
+    }
+    TRY(kube.Apply(resources::kCertificates, wanted, {}));
+  }
+  return {};
+}
+
+Result<std::string> WhyNotIssued(kube::Client& kube, const api::EtcdCluster& cluster, Leaf leaf) {
+  const std::string name = IssuedName(cluster.meta.name, leaf);
+  std::string text = "cert-manager has not issued the certificate " + name + " yet";
+  const auto certificate =
+      TRY(kube::FindObject(kube, resources::kCertificates, {cluster.meta.namespace_name, name}));
+  const Json* conditions = certificate ? kube::Find(*certificate, "/status/conditions") : nullptr;
+  if (conditions == nullptr || !conditions->is_array()) return text;
+  for (const Json& condition : *conditions) {
+    const std::string message = kube::Text(condition, "/message");
+    if (kube::Text(condition, "/status") != "True" && !message.empty()) text += ": " + message;
+  }
+  return text;
+}
+
+}  // namespace quorate::op::pki

@@ -1,0 +1,32 @@
+// Chains: which CA of a bundle has signed which certificate.
+//
+// All texts are PEM. A damaged one reads as an empty one.
+//
+// Thread: pure.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "foundation/tls/certificate.h"
+#include "operator/pki/cert_bundle.h"
+
+namespace quorate::op::pki {
+
+std::vector<tls::CertificateFacts> FactsOf(const std::string& pem);
+// Whether the first certificate of `pem` is in the bundle.
+bool IsInBundle(const std::string& pem, const std::string& bundle);
+bool HasSigned(const std::string& authority, const std::string& certificate);
+
+// The CAs between a certificate in use and its root. ca.crt can hold others too: a new one that
+// signs nothing yet, or the many of a company.
+std::vector<std::string> AuthoritiesInUse(const CertBundle& certs);
+// Whether one of those has signed a certificate of the chain.
+bool IsSignedByCaInUse(const CertBundle& certs, const std::string& chain);
+
+// Without a key identifier, OpenSSL takes the first valid CA with the issuer's subject and tries no
+// other. Returns the bundle without the CAs that it would take instead of the one that signed the
+// chain; the same text if there are none.
+std::string WithoutShadowingCas(const std::string& bundle, const std::string& chain, api::Time now);
+
+}  // namespace quorate::op::pki

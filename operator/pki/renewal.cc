@@ -1,0 +1,407 @@
+#include "operator/pki/renewal.h"
+
+#include <algorithm>
+#include <array>
+#include <chrono>
+#include <cstddef>
+#include <utility>
+
+#include "operator/api/values.h"
+#include "operator/pki/chains.h"
+
+namespace quorate::op::pki {
+namespace {
+
+using Facts = std::vector<tls::CertificateFacts>;
+using std::chrono::floor;
+using std::chrono::seconds;
+
+// Kubernetes needs up to a minute and a half to bring a changed Secret into a pod's folder.
+constexpr auto kDelivery = std::chrono::minutes(2);
+
+// A CA in use that expires within this time cannot wait for the end of a pass.
+constexpr auto kCaExpiresSoon = 3 * kDelivery;
+
+// How much of the certificate's life is over, in sixths. The life begins when it was issued.
+int SixthsOver(const tls::CertificateDates& dates, std::chrono::hours backdated, api::Time now) {
+  const auto issued = dates.not_before + backdated;
+  const auto life = dates.not_after - issued;
+  // A certificate of the future was made while the clock was wrong.
+  if (life.count() <= 0 || now >= dates.not_after || now < dates.not_before) return 6;
+  return static_cast<int>((now - issued) / (life / 6));
+}
+constexpr int kRenewAfter = 4;
+constexpr int kHurryAfter = 5;
+
+const char* NameOf(Leaf leaf) {
+  switch (leaf) {
+    case Leaf::kServer:
+      return "the members' certificate for clients";
+    case Leaf::kPeer:
+      return "the members' certificate for each other";
+    case Leaf::kOperator:
+      return "the operator's certificate";
+    case Leaf::kApplication:
+      return "the certificate of applications";
+  }
+  return "";
+}
+
+const char* CommonNameOf(Leaf leaf) {
+  return leaf == Leaf::kOperator ? "root" : "";
+}
+
+std::string WithoutShadows(const CertBundle& certs, api::Time now) {
+  return WithoutShadowingCas(certs.trusted, certs[Leaf::kServer].certificate, now);
+}
+
+// What is wrong with a leaf.
+struct Trouble {
+  std::string what;     // sentence; "": nothing
+  bool urgent = false;  // a new one cannot wait until everybody trusts the new CA
+};
+
+class Judge {
+ public:
+  Judge(const CertBundle& certs, const DesiredCerts& desired, api::Time now)
+      : wallet_(certs),
+        wish_(desired),
+        now_(now),
+        present_(FactsOf(desired.supplied_certs ? desired.supplied_certs->trusted
+                                                : certs.authority.certificate)),
+        trusted_(FactsOf(certs.trusted)) {
+    for (const Leaf leaf : kLeaves) troubles_[static_cast<std::size_t>(leaf)] = FindTrouble(leaf);
+  }
+
+  RenewalPlan Next() const {
+    if (WithoutShadows(wallet_, now_) != wallet_.trusted) {
+      return {RenewalStep::kRemoveShadowingCas,
+              "a new CA has the subject of the one in use, and clients cannot tell them apart", ""};
+    }
+    if (wish_.disabling_tls && wallet_.authority.key.empty()) return AboutEndpoints();
+    RenewalPlan due = AboutAuthority();
+    if (due.work != RenewalStep::kNothing) {
+      if (!IsFirst()) due.phases_done = 0;
+      return due;
+    }
+    if (IsRotating()) return AboutRotation();
+    if (due = AboutLeaves(); due.work != RenewalStep::kNothing) return due;
+    if (due = AboutEndpoints(); due.work != RenewalStep::kNothing) return due;
+    if (IsGenerationLowered())
+      return {RenewalStep::kRecordGeneration, "tls.caGeneration was lowered", ""};
+    // The former CA has just gone: its last pass ends when every member has noticed.
+    if (wallet_.since > wallet_.issued && !wish_.late.empty()) {
+      return {RenewalStep::kNothing, "",
+              "the former CA is no longer trusted; the change is over when " + wish_.late +
+                  " has read the changed Secret",
+              2};
+    }
+    return {};
+  }
+
+  // The leaves that are to be issued now.
+  std::vector<Leaf> DueLeaves() const {
+    std::vector<Leaf> troubled;
+    std::vector<Leaf> urgent;
+    for (const Leaf leaf : kLeaves) {
+      if (!TroubleOf(leaf).what.empty()) troubled.push_back(leaf);
+      if (TroubleOf(leaf).urgent) urgent.push_back(leaf);
+    }
+    if (troubled == urgent || WaitsFor(wallet_.since).empty() || !IsRotating()) return troubled;
+    return DatesOf(wallet_).ca_expires < now_ + kCaExpiresSoon ? troubled : urgent;
+  }
+
+  const std::vector<std::string>& HostsOf(Leaf leaf) const {
+    static const std::vector<std::string> kNone;
+    if (leaf == Leaf::kServer) return wish_.server_hosts;
+    return leaf == Leaf::kPeer ? wish_.peer_hosts : kNone;
+  }
+
+ private:
+  // Nobody uses these certificates yet.
+  bool IsFirst() const {
+    return std::ranges::all_of(wallet_.leaves, [](const auto& pair) { return pair.key.empty(); });
+  }
+
+  const Trouble& TroubleOf(Leaf leaf) const { return troubles_[static_cast<std::size_t>(leaf)]; }
+
+  Trouble FindTrouble(Leaf leaf) const {
+    if (leaf == Leaf::kApplication && !wish_.publishes_connection) return {};
+    const tls::PemPair& pair = wallet_[leaf];
+    const Facts facts = FactsOf(pair.certificate);
+    const std::string name = NameOf(leaf);
+    if (facts.empty() || pair.key.empty()) return {name + " has to be made", true};
+    const auto backdated = wish_.supplied_certs ? std::chrono::hours(0) : tls::kBackdated;
+    const int over = SixthsOver(facts.front().dates, backdated, now_);
+    const bool urgent = over >= kHurryAfter;
+    if (wish_.supplied_certs) {
+      const bool same = pair.certificate == (*wish_.supplied_certs)[leaf].certificate &&
+                        pair.key == (*wish_.supplied_certs)[leaf].key;
+      return same ? Trouble() : Trouble{name + " was renewed in its Secret", urgent};
+    }
+    if (over >= kRenewAfter) return {"two thirds of the life of " + name + " are over", urgent};
+    if (const std::string names = WrongNames(leaf, facts.front()); !names.empty()) {
+      return {name + " " + names, false};
+    }
+    if (HasSigned(wallet_.authority.certificate, pair.certificate)) return {};
+    return {"a new CA signs " + name, false};
+  }
+
+  // Continues "the certificate ..."; "": it has the right names.
+  std::string WrongNames(Leaf leaf, const tls::CertificateFacts& facts) const {
+    std::vector<std::string> others = facts.hosts;
+    for (const std::string& host : HostsOf(leaf)) {
+      const std::string canonical = tls::CanonicalHost(host);
+      if (std::ranges::find(facts.hosts, canonical) == facts.hosts.end()) {
+        return "lacks the name " + host;
+      }
+      std::erase(others, canonical);
+    }
+    if (!others.empty() && wish_.knows_all_hosts) return "still has the name " + others.front();
+    if (!wish_.authenticates || facts.dates.common_name == CommonNameOf(leaf)) return "";
+    return "would authenticate as the user \"" + facts.dates.common_name + "\"";
+  }
+
+  RenewalPlan AboutEndpoints() const {
+    if (!wish_.publishes_connection || wallet_.endpoints == wish_.endpoints) return {};
+    return {RenewalStep::kPublishEndpoints, "applications must know the cluster's address", ""};
+  }
+
+  RenewalPlan AboutAuthority() const {
+    if (std::string why = WhyNewAuthority(); !why.empty()) {
+      return {RenewalStep::kMakeAuthority, std::move(why), ""};
+    }
+    if (TrustsPresent()) return {};
+    return {RenewalStep::kTrust,
+            IsFirst() ? "the members must know the CA"
+                      : "a new CA signs from now on; both are trusted meanwhile",
+            ""};
+  }
+
+  // "": the CA is good.
+  std::string WhyNewAuthority() const {
+    if (wish_.supplied_certs) return "";
+    if (present_.empty() || wallet_.authority.key.empty()) return "the cluster has no CA yet";
+    const tls::PemPair& pair = wallet_.authority;
+    if (!tls::CleanPair({.name = "", .bytes = pair.certificate}, {.name = "", .bytes = pair.key})
+             .ok()) {
+      return "the CA's certificate and key do not fit together";
+    }
+    const int over = SixthsOver(present_.front().dates, tls::kBackdated, now_);
+    // One rotation after the other, unless the new CA would not last.
+    if (TrustsPresent() && TrustsFormer() && over < kHurryAfter) return "";
+    if (wallet_.generation < wish_.spec.ca_generation) {
+      return "tls.caGeneration was raised to " + std::to_string(wish_.spec.ca_generation);
+    }
+    return over >= kRenewAfter ? "two thirds of the CA's life are over" : "";
+  }
+
+  RenewalPlan AboutLeaves() const {
+    const std::vector<Leaf> due = DueLeaves();
+    return due.empty() ? RenewalPlan()
+                       : RenewalPlan{RenewalStep::kIssue, TroubleOf(due.front()).what, ""};
+  }
+
+  // Supplied Secrets may list the old CA beside the new one, or be renewed one after the other.
+  // Then only the signer of a supplied certificate shows the rotation.
+  bool IsRotating() const {
+    if (TrustsFormer()) return true;
+    return wish_.supplied_certs && std::ranges::any_of(kLeaves, [this](Leaf leaf) {
+             const std::string& current = wallet_[leaf].certificate;
+             const std::string& next = (*wish_.supplied_certs)[leaf].certificate;
+             return !current.empty() && next != current && !IsSignedByCaInUse(wallet_, next);
+           });
+  }
+
+  RenewalPlan AboutRotation() const {
+    if (!wallet_.since || !wallet_.issued) {
+      return {RenewalStep::kRecordTimes, "the start of this phase of the CA rotation is unknown",
+              "", 0};
+    }
+    RenewalPlan due = AboutLeaves();
+    if (due.work != RenewalStep::kNothing) return {due.work, due.why, "", 1};
+    const bool signs =
+        std::ranges::all_of(kLeaves, [this](Leaf leaf) { return TroubleOf(leaf).what.empty(); });
+    due = AboutEndpoints();
+    due.phases_done = signs ? 1 : 0;
+    if (due.work != RenewalStep::kNothing) return due;
+    const std::string waiting = WaitsFor(signs ? wallet_.issued : wallet_.since);
+    if (waiting.empty())
+      return {RenewalStep::kRemoveOldCas, "every certificate is signed by the new CA", "", 2};
+    due.waiting = (signs ? "the former CA is trusted until " : "the new CA begins to sign after ") +
+                  waiting + RotationRemarks();
+    return due;
+  }
+
+  // Changes of the spec that have no effect during a rotation.
+  std::string RotationRemarks() const {
+    std::string text;
+    if (IsGenerationLowered()) text += "; lowering tls.caGeneration does not stop a rotation";
+    const Facts server = FactsOf(wallet_[Leaf::kServer].certificate);
+    if (wish_.supplied_certs || server.empty()) return text;
+    const std::string names = WrongNames(Leaf::kServer, server.front());
+    if (names.empty()) return text;
+    return text + "; until then " + NameOf(Leaf::kServer) + " " + names;
+  }
+
+  bool IsGenerationLowered() const {
+    return !wish_.supplied_certs && wish_.spec.ca_generation < wallet_.generation;
+  }
+
+  // What a pass that began at `since` still waits for; "": nothing.
+  std::string WaitsFor(const std::optional<api::Time>& since) const {
+    api::Duration overlap = wish_.spec.ca_overlap;
+    // Each renewal starts the second pass again, so a pass must be shorter than their interval.
+    if (wish_.spec.mode != api::TlsMode::kSecrets) {
+      overlap = std::min(overlap, wish_.spec.cert_duration / 2);
+    }
+    overlap = std::max<api::Duration>(overlap, kDelivery);
+    const api::Time due = since.value_or(now_) + std::chrono::ceil<seconds>(overlap);
+    if (due > now_) return api::FormatTime(due) + ", so that everybody can read the Secret again";
+    return wish_.late.empty() ? "" : wish_.late + " has read the changed Secret";
+  }
+
+  bool TrustsPresent() const {
+    return std::ranges::all_of(present_, [&](const auto& one) { return Has(trusted_, one); });
+  }
+  bool TrustsFormer() const {
+    return std::ranges::any_of(trusted_, [&](const auto& one) { return !Has(present_, one); });
+  }
+  static bool Has(const Facts& facts, const tls::CertificateFacts& one) {
+    return std::ranges::find(facts, one.fingerprint, &tls::CertificateFacts::fingerprint) !=
+           facts.end();
+  }
+
+  const CertBundle& wallet_;
+  const DesiredCerts& wish_;
+  const api::Time now_;
+  const Facts present_;  // the CAs that sign now
+  const Facts trusted_;
+  std::array<Trouble, kLeaves.size()> troubles_;
+};
+
+std::chrono::hours Hours(api::Duration duration) {
+  return std::chrono::ceil<std::chrono::hours>(duration);
+}
+
+Status MakeAuthority(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+  certs.authority = TRY(tls::MakeCertificate(
+      {.common_name = desired.cluster + " CA " + std::to_string(desired.spec.ca_generation),
+       .organization = "quorate",
+       .hosts = {},
+       .validity = Hours(desired.spec.ca_duration),
+       .is_ca = true,
+       .now = now,
+       .unique_subject = true}));
+  certs.generation = desired.spec.ca_generation;
+  return {};
+}
+
+Status Issue(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+  const Judge judge(certs, desired, now);
+  CertBundle next = certs;
+  for (const Leaf leaf : judge.DueLeaves()) {
+    next[leaf] = desired.supplied_certs ? (*desired.supplied_certs)[leaf]
+                                        : TRY(IssueLeaf(leaf, judge.HostsOf(leaf), certs.authority,
+                                                        desired.spec.cert_duration, now));
+  }
+  next.issued = now;
+  certs = std::move(next);
+  return {};
+}
+
+// If the operator's new CA is among those that go, another one takes its place.
+Status Distrust(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+  const bool was_trusted = IsInBundle(certs.authority.certificate, certs.trusted);
+  certs.trusted = WithoutShadows(certs, now);
+  certs.since = now;
+  if (!was_trusted || IsInBundle(certs.authority.certificate, certs.trusted)) return {};
+  return MakeAuthority(certs, desired, now);
+}
+
+const std::string& AuthoritiesOf(const CertBundle& certs, const DesiredCerts& desired) {
+  return desired.supplied_certs ? desired.supplied_certs->trusted : certs.authority.certificate;
+}
+
+Status Carry(RenewalStep work, CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+  switch (work) {
+    case RenewalStep::kRemoveShadowingCas:
+      return Distrust(certs, desired, now);
+    case RenewalStep::kMakeAuthority:
+      return MakeAuthority(certs, desired, now);
+    case RenewalStep::kTrust:
+      certs.trusted = AuthoritiesOf(certs, desired) + certs.trusted;
+      certs.since = now;
+      return {};
+    case RenewalStep::kIssue:
+      return Issue(certs, desired, now);
+    case RenewalStep::kRemoveOldCas:
+      certs.trusted = AuthoritiesOf(certs, desired);
+      certs.since = now;
+      return {};
+    case RenewalStep::kPublishEndpoints:
+      certs.endpoints = desired.endpoints;
+      return {};
+    case RenewalStep::kRecordTimes:
+      certs.since = certs.since.value_or(now);
+      certs.issued = certs.issued.value_or(now);
+      return {};
+    case RenewalStep::kRecordGeneration:
+      certs.generation = desired.spec.ca_generation;
+      return {};
+    case RenewalStep::kNothing:
+      break;
+  }
+  return {};
+}
+
+}  // namespace
+
+Result<tls::PemPair> IssueLeaf(Leaf leaf, const std::vector<std::string>& hosts,
+                               const tls::PemPair& authority, api::Duration life, api::Time now) {
+  tls::CertificateRequest request{.common_name = CommonNameOf(leaf),
+                                  .organization = "quorate",
+                                  .hosts = hosts,
+                                  .validity = Hours(life),
+                                  .now = now};
+  if (leaf == Leaf::kOperator || leaf == Leaf::kApplication) {
+    request.usages = {tls::KeyUsage::kClient};
+  }
+  return tls::MakeCertificate(request, &authority);
+}
+
+RenewalPlan PlanRenewal(const CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+  return Judge(certs, desired, now).Next();
+}
+
+// The passes of a change follow each other by their times, because Carry notes `now`.
+Result<CertBundle> Renew(CertBundle certs, const DesiredCerts& desired, api::Time now) {
+  constexpr int kRoundsMax = 12;
+  if (FactsOf(certs.trusted).empty()) certs.trusted.clear();  // damaged
+  for (int round = 0; round < kRoundsMax; ++round) {
+    const RenewalPlan due = PlanRenewal(certs, desired, now);
+    if (due.work == RenewalStep::kNothing) return certs;
+    TRY(Carry(due.work, certs, desired, now));
+  }
+  return Error{Code::kInvalidArgument, "the certificates cannot be made as spec.tls asks: " +
+                                           PlanRenewal(certs, desired, now).why};
+}
+
+api::CertificatesStatus DatesOf(const CertBundle& certs) {
+  api::CertificatesStatus dates;
+  const auto earliest = [](std::optional<api::Time>& out, const std::string& pem) {
+    const Facts facts = FactsOf(pem);
+    if (facts.empty()) return;
+    const auto end = floor<seconds>(facts.front().dates.not_after);
+    if (!out || end < *out) out = end;
+  };
+  for (const tls::PemPair& pair : certs.leaves) earliest(dates.expires, pair.certificate);
+  for (const std::string& authority : AuthoritiesInUse(certs)) {
+    earliest(dates.ca_expires, authority);
+  }
+  if (IsInBundle(certs.authority.certificate, certs.trusted))
+    dates.ca_generation = certs.generation;
+  return dates;
+}
+
+}  // namespace quorate::op::pki

@@ -1,0 +1,3 @@
+quorate_library(operator_schedule
+  SOURCES cron.cc time_zone.cc
+  USES base operator_api)

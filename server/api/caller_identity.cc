@@ -1,0 +1,42 @@
+#include "server/api/caller_identity.h"
+
+#include "foundation/base/log.h"
+
+namespace quorate::server::api {
+
+auth::Credentials CredentialsOf(const Context& context, const rpc::Call& call) {
+  auth::Credentials credentials;
+  if (call.has_metadata("token")) {
+    credentials.token = call.metadata("token");
+  } else if (call.has_metadata("authorization")) {
+    credentials.token = call.metadata("authorization");
+  }
+  if (context.limits.client_cert_auth && call.tls() && call.tls()->verified) {
+    credentials.common_name = call.tls()->common_name;
+  }
+  credentials.from_gateway = call.has_metadata("grpcgateway-accept");
+  return credentials;
+}
+
+Result<auth::Caller> Identify(const Context& context, const rpc::Call& call) {
+  if (!context.tokens->enabled()) return auth::Caller{};
+  const auth::Credentials credentials = CredentialsOf(context, call);
+  auto caller = context.tokens->Identify(credentials);
+  if (caller.ok() || !credentials.token) return caller;
+  context.usage.bad_tokens.Write(net::EventLoop::Now(), log::Level::kWarn, "invalid auth token",
+                                 {{"token-fingerprint", auth::Fingerprint(*credentials.token)}});
+  return caller;
+}
+
+Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
+                                const Result<auth::Caller>& before) {
+  if (!state.tokens->enabled()) return auth::Caller{};
+  return state.tokens->Reidentify(CredentialsOf(state, call), before);
+}
+
+Status CheckAuthenticated(const Context& context, const rpc::Call& call) {
+  if (!context.tokens->enabled()) return {};
+  return context.tokens->CheckUser(TRY(Identify(context, call)));
+}
+
+}  // namespace quorate::server::api

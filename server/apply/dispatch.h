@@ -1,0 +1,41 @@
+// ApplyRequest: carries out a committed request: the table of all requests, and the checks before
+// them.
+//
+// Every request passes here once, on every member. What refuses a request here must therefore
+// follow from the log alone, so that all members decide alike.
+//
+// Thread: the raft+apply loop.
+#pragma once
+
+#include <optional>
+#include <string_view>
+
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "proto/raft_internal.pb.h"
+#include "server/apply/answer.h"
+#include "server/apply/request.h"
+#include "server/apply/state.h"
+
+namespace quorate::server::apply {
+
+// Request: the request of a committed entry, decoded. The views point into the entry.
+struct Request {
+  RequestHeader header;
+  RequestField field = RequestField::kNone;
+  LogIndex index;
+  bool awaited = false;  // a client waits at this member; otherwise the reply may be incomplete
+  // A put is read in place, because puts are the most frequent requests. Any other request is in
+  // `message`, which a put does not have.
+  PutView put;
+  std::optional<etcdserverpb::InternalRaftRequest> message;
+};
+
+// Sets the request's header in any case. Errors: this version cannot read the request.
+Status Decode(std::string_view entry, Request* request);
+
+// After an error nothing has changed, unless state.fatal is set, or the error comes from this
+// member's quota or response budget.
+Result<Reply> ApplyRequest(const Request& request, State& state);
+
+}  // namespace quorate::server::apply

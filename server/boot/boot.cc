@@ -1,0 +1,257 @@
+#include "server/boot/boot.h"
+
+#include <optional>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/log.h"
+#include "server/boot/force_new_cluster.h"
+#include "server/guard/ownership.h"
+#include "server/raft/core.h"
+#include "server/snapshot/import.h"
+#include "server/statemachine/incoming.h"
+#include "server/statemachine/replay.h"
+#include "server/storage/rocks_backend.h"
+#include "server/wal/reader.h"
+#include "server/wal/segment.h"
+
+namespace quorate::server::boot {
+namespace {
+
+using membership::Member;
+using Step = std::optional<guard::ExitReason>;  // nothing: go on
+
+constexpr std::chrono::milliseconds kLockPause{100};
+constexpr std::chrono::seconds kStopTakes{10};  // at most, after the shutdown delay
+
+std::string MemberDirectory(const config::Options& options) {
+  return options.data_dir + "/member";
+}
+
+class Booting {
+ public:
+  Booting(const config::Options& options, io::Disk& disk, const AskMembers& ask,
+          const FindMembers& find, const membership::LookUp& look_up, const Pause& pause)
+      : options_(options), disk_(disk), ask_(ask), find_(find), look_up_(look_up), pause_(pause) {}
+
+  std::variant<Boot, guard::ExitReason> Run() {
+    Result<Step> outcome = Go();
+    if (!outcome.ok()) return ToExitReason(outcome.error());
+    if (*outcome) return **outcome;
+    return std::move(boot_);
+  }
+
+ private:
+  Result<Step> Go() {
+    if (Step step = TRY(Lock())) return step;
+    boot_.incarnation_log =
+        TRY(guard::IncarnationLog::Open(disk_, MemberDirectory(options_) + "/recollection.json"));
+    if (Step verdict = boot_.incarnation_log->verdict()) return verdict;
+    TRY(RemoveTemporary());
+    const bool has_log = TRY(wal::HasLog(disk_, options_.wal_dir));
+    if (!has_log) {
+      if (Step step = TRY(RefuseOrphans())) return step;
+      if (Step step = TRY(CreateLog())) return step;
+    }
+    TRY(OpenStore());
+    TRY(ReplayAll());
+    if (Step step = guard::RefuseOtherCluster(options_.expected_cluster_id, boot_.cluster,
+                                              options_.data_dir)) {
+      return step;
+    }
+    if (blank_) {
+      if (Step step = TRY(FinishFormation())) return step;
+    } else if (options_.discovery.registers()) {
+      log::Warn(
+          "discovery token is ignored since cluster already initialized; valid logs are found",
+          {{"wal-dir", options_.wal_dir}});
+    }
+    boot_.mark = replayed_.mark;
+    boot_.start = std::move(replayed_.start);
+    boot_.writer = std::move(replayed_.writer);
+    // A new directory has no cluster to save. If the flag counted there, this member would begin a
+    // cluster of its own beside that of the others, under the same id.
+    if (options_.force_new_cluster && !blank_) TRY(Force());
+    boot_.start.applied = boot_.backend->position().index;
+    return Step();
+  }
+
+  Result<Step> Lock() {
+    TRY(disk_.MakeDirectories(SnapshotDirectory(options_)));
+    if (Step step = TRY(AwaitLock())) return step;
+    boot_.reserve = std::make_shared<DiskReserve>(disk_, MemberDirectory(options_),
+                                                  options_.disk_reserve_bytes);
+    TRY(boot_.reserve->Prepare());
+    return Step();
+  }
+
+  // With --quorate-shutdown-delay, the process that had the directory before may still serve on.
+  Result<Step> AwaitLock() {
+    const std::int64_t pauses = options_.shutdown_delay.count() == 0
+                                    ? 0
+                                    : (options_.shutdown_delay + kStopTakes) / kLockPause;
+    for (std::int64_t paused = 0;; ++paused) {
+      boot_.lock = TRY(guard::LockDirectory(disk_, MemberDirectory(options_)));
+      if (boot_.lock != nullptr) return Step();
+      if (paused == pauses) break;
+      if (paused == 0) {
+        log::Warn("waiting for the data directory, which another process still uses",
+                  {{"data-dir", options_.data_dir}});
+      }
+      if (!pause_(kLockPause)) return Step(guard::ExitReason{ExitCode::kOk, "stopped by a signal"});
+    }
+    return Step(guard::ExitReason{ExitCode::kStartFailed,
+                                  "the data directory " + options_.data_dir +
+                                      " is in use by another process; stop that one first"});
+  }
+
+  // Removes what a crash left of snapshots that were being received or sent.
+  Status RemoveTemporary() {
+    for (const std::string& name : TRY(disk_.List(SnapshotDirectory(options_)))) {
+      if (name.starts_with("tmp-")) TRY(disk_.Remove(SnapshotDirectory(options_) + "/" + name));
+    }
+    return {};
+  }
+
+  // A store or an etcd database without a log is not a new member's directory.
+  Result<Step> RefuseOrphans() {
+    for (const std::string& path :
+         {StorePath(), SnapshotDirectory(options_) + "/db", options_.wal_dir + ".broken"}) {
+      if (!TRY(io::Exists(disk_, path))) continue;
+      return Step(
+          guard::ExitReason{ExitCode::kDataUnusable,
+                            "there is " + path + " but no log in " + options_.wal_dir +
+                                "; bring the log back, or start with an empty data directory as a "
+                                "member newly added"});
+    }
+    return Step();
+  }
+
+  Result<Step> CreateLog() {
+    if (!options_.refused_when_new.empty()) {
+      return Step(guard::ExitReason{ExitCode::kBadConfiguration, options_.refused_when_new});
+    }
+    auto formed = FindAndForm(options_, find_, false, ask_, look_up_);
+    if (auto* ending = std::get_if<guard::ExitReason>(&formed)) return Step(*ending);
+    formation_ = std::move(std::get<Formation>(formed));
+    TRY(disk_.MakeDirectories(io::ParentOf(options_.wal_dir)));
+    auto writer =
+        TRY(wal::Writer::Create(disk_, options_.wal_dir, {formation_->self, formation_->cluster}));
+    log::Info("starting local member", {{"local-member-id", ToHex(formation_->self.value)},
+                                        {"cluster-id", ToHex(formation_->cluster.value)},
+                                        {"joins", formation_->joins}});
+    return Step();
+  }
+
+  Status OpenStore() {
+    storage::Options store;
+    boot_.backend = TRY(storage::OpenRocksBackend(StorePath(), store));
+    const bool of_etcd = TRY(io::Exists(disk_, SnapshotDirectory(options_) + "/db"));
+    if (!of_etcd) return {};
+    const auto marks = TRY(wal::ValidSnapshots(disk_, options_.wal_dir));
+    raft::SnapshotMetadata newest;
+    if (!marks.empty()) {
+      newest.index = marks.back().index;
+      newest.term = marks.back().term;
+      newest.conf_state = marks.back().conf_state.value_or(raft::ConfState{});
+    }
+    const auto imported =
+        TRY(snapshot::TakeOverEtcd(disk_, MemberDirectory(options_), newest, *boot_.backend));
+    if (imported) {
+      log::Info("took over the data of etcd",
+                {{"index", imported->position.index}, {"rows", imported->rows}});
+      for (const std::string& bucket : imported->ignored) {
+        log::Warn("left out a bucket that is not known", {{"bucket", bucket}});
+      }
+    }
+    return {};
+  }
+
+  Status ReplayAll() {
+    statemachine::Replayed replayed = TRY(statemachine::ReplayLog(
+        disk_, options_.wal_dir, SnapshotDirectory(options_), *boot_.backend));
+    statemachine::RemoveReceived(disk_, SnapshotDirectory(options_),
+                                 boot_.backend->position().index);
+    blank_ = statemachine::IsBlank(replayed, *boot_.backend);
+    boot_.self = replayed.identity.member;
+    boot_.cluster = replayed.identity.cluster;
+    replayed_ = std::move(replayed);
+    return {};
+  }
+
+  Result<Step> FinishFormation() {
+    if (!formation_) {
+      // An earlier start was interrupted. Form the cluster again; the ids must come out the same.
+      auto formed = FindAndForm(options_, find_, true, ask_, look_up_);
+      if (auto* ending = std::get_if<guard::ExitReason>(&formed)) return Step(*ending);
+      formation_ = std::move(std::get<Formation>(formed));
+      if (formation_->self != boot_.self || formation_->cluster != boot_.cluster) {
+        return Step(guard::ExitReason{
+            ExitCode::kWrongIdentity,
+            "the data directory was begun as member " + ToHex(boot_.self.value) + " of cluster " +
+                ToHex(boot_.cluster.value) + ", but the flags now make it " +
+                ToHex(formation_->self.value) + " of " + ToHex(formation_->cluster.value) +
+                "; empty the directory, which holds no data yet, or correct the flags"});
+      }
+    }
+    boot_.known_members = formation_->members;
+    if (formation_->joins) return Step();
+    TRY(statemachine::Bootstrap(formation_->members, replayed_));
+    return Step();
+  }
+
+  Status Force() {
+    const storage::LogPosition position = boot_.backend->position();
+    ForcedLog forced =
+        TRY(ForceNewCluster(boot_.self, boot_.start.conf_state, position.index,
+                            boot_.start.hard_state, boot_.start.entries, position.term));
+    log::Warn("forcing a new cluster of this member alone",
+              {{"commit-index", forced.hard_state.commit}});
+    auto& entries = boot_.start.entries;
+    entries.insert(entries.end(), forced.appended.begin(), forced.appended.end());
+    boot_.start.hard_state = forced.hard_state;
+    boot_.writer->Append(forced.appended, &forced.hard_state);
+    return boot_.writer->Sync();
+  }
+
+  std::string StorePath() const { return MemberDirectory(options_) + "/store"; }
+
+  const config::Options& options_;
+  io::Disk& disk_;
+  const AskMembers& ask_;
+  const FindMembers& find_;
+  const membership::LookUp& look_up_;
+  const Pause& pause_;
+  std::optional<Formation> formation_;
+  statemachine::Replayed replayed_;
+  bool blank_ = false;  // the log was created but nothing has happened in it yet
+  Boot boot_;
+};
+
+}  // namespace
+
+std::variant<Boot, guard::ExitReason> BootMember(const config::Options& options, io::Disk& disk,
+                                                 const AskMembers& ask, const FindMembers& find,
+                                                 const membership::LookUp& look_up,
+                                                 const Pause& pause) {
+  return Booting(options, disk, ask, find, look_up, pause).Run();
+}
+
+std::string SnapshotDirectory(const config::Options& options) {
+  return MemberDirectory(options) + "/snap";
+}
+
+guard::ExitReason ToExitReason(const Error& error) {
+  switch (error.code) {
+    case Code::kResourceExhausted:
+      return {ExitCode::kDiskFull, error.message + "; make room on the volume and start again"};
+    case Code::kDataLoss:
+      return {ExitCode::kDataUnusable, error.message};
+    case Code::kUnimplemented:
+      return {ExitCode::kDataUnusable, error.message};
+    default:
+      return {ExitCode::kStartFailed, error.message};
+  }
+}
+
+}  // namespace quorate::server::boot

@@ -1,0 +1,23 @@
+// LogRejections: logs refused TLS handshakes as etcd does, but never floods the log.
+//
+// A client with a wrong certificate tries again and again, often many times a second. So at most
+// ten lines a minute are written. The first line after a pause tells in `left-out` how many were
+// not. A client that only connects and closes, such as a TCP health check, is logged at level
+// debug.
+//
+// Thread: any.
+// Source: etcd server/embed/config_logging.go (the texts).
+#pragma once
+
+#include <functional>
+#include <string>
+
+#include "foundation/base/result.h"
+
+namespace quorate::server::duties {
+
+// For net::ListenOptions::on_rejected. endpoint: "client" or "peer".
+std::function<void(const std::string& remote, const std::string& server_name, const Error& error)>
+LogRejections(const std::string& endpoint);
+
+}  // namespace quorate::server::duties

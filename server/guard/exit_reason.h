@@ -1,0 +1,15 @@
+// ExitReason: an exit code and the reason in words.
+#pragma once
+
+#include <string>
+
+#include "foundation/base/exit_code.h"
+
+namespace quorate::server::guard {
+
+struct ExitReason {
+  ExitCode code = ExitCode::kOk;
+  std::string message;
+};
+
+}  // namespace quorate::server::guard

@@ -1,0 +1,49 @@
+// LeaderClient: asks the leader questions that only a leader can answer, and waits until there is
+// one.
+//
+// If there is no leader, or the leader does not answer or has just been deposed, the question is
+// asked again every 50 ms, for as long as a request may take. So the keep-alive stream of a lease
+// survives an election, and a client that repeats a failed request at once is slowed down. "Not
+// found" and "failed precondition" count as answers.
+//
+// Errors: `etcdserver: no leader` when there was none until the end, `etcdserver: request timed
+// out` when the leader did not answer, `etcdserver: server stopped`.
+// Ownership: borrows the loop; questions that wait keep what they need.
+// Thread: Ask from any; `done` on any.
+// Source: etcd server/etcdserver/v3_server.go, LeaseRenew and waitLeader.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "foundation/base/result.h"
+#include "foundation/net/event_loop.h"
+
+namespace quorate::server::peerclient {
+
+class LeaderClient {
+ public:
+  using Answered = std::function<void(Result<std::string>)>;
+  struct Parts {
+    net::EventLoop* loop = nullptr;
+    std::function<std::optional<std::vector<std::string>>()> leader_urls;  // nullopt: no leader
+    std::function<void(std::vector<std::string> urls, std::string path, std::string body, Answered)>
+        post;
+    std::function<bool()> stopped;
+    std::chrono::nanoseconds patience = std::chrono::seconds(7);
+  };
+
+  explicit LeaderClient(Parts parts);
+
+  void Ask(std::string path, std::string body, Answered done);
+
+ private:
+  struct State;
+  const std::shared_ptr<State> state_;
+};
+
+}  // namespace quorate::server::peerclient

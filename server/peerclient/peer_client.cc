@@ -1,0 +1,205 @@
+#include "server/peerclient/peer_client.h"
+
+#include <deque>
+#include <nlohmann/json.hpp>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/mutex.h"
+#include "foundation/net/endpoint.h"
+#include "server/listeners/peer_port.h"
+
+namespace quorate::server::peerclient {
+namespace {
+
+constexpr std::size_t kAnswerBytesMax = 4 << 20;
+constexpr auto kPatience = std::chrono::seconds(5);
+
+std::string TextOf(const http::HttpResponse& answer) {
+  std::string text = answer.body;
+  while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
+  return text;
+}
+
+Result<boot::RemoteCluster> ParseMembersAnswer(const http::HttpResponse& answer) {
+  if (answer.status != 200) {
+    return Error{Code::kUnavailable,
+                 "HTTP " + std::to_string(answer.status) + ": " + TextOf(answer)};
+  }
+  const auto id = ParseHex(answer.headers.Get("X-Etcd-Cluster-ID"));
+  if (!id) return Error{Code::kUnavailable, "the answer names no cluster id"};
+  return boot::RemoteCluster{ClusterId{*id}, TRY(membership::ParseMembers(answer.body))};
+}
+
+// MembersAnswers: the answers so far, for the thread that waits. Shared, because some may arrive
+// after it has stopped waiting.
+class MembersAnswers {
+ public:
+  using Answer = std::pair<std::string, Result<boot::RemoteCluster>>;
+
+  void Add(std::string url, Result<boot::RemoteCluster> answer) {
+    MutexLock lock(mutex_);
+    answers_.emplace_back(std::move(url), std::move(answer));
+    came_.notify_one();
+  }
+  // Each question ends by its own timeout, so an answer or an error always comes.
+  Answer Next() {
+    MutexLock lock(mutex_);
+    came_.wait(mutex_, [this]() QUORATE_REQUIRES(mutex_) { return !answers_.empty(); });
+    Answer next = std::move(answers_.front());
+    answers_.pop_front();
+    return next;
+  }
+  void Pause(std::chrono::milliseconds time) {
+    MutexLock lock(mutex_);
+    came_.wait_for(mutex_, time, [] { return false; });
+  }
+
+ private:
+  Mutex mutex_;
+  Condition came_;
+  std::deque<Answer> answers_ QUORATE_GUARDED_BY(mutex_);
+};
+
+Result<membership::MemberVersion> ParseVersionAnswer(const http::HttpResponse& answer) {
+  if (answer.status != 200) {
+    return Error{Code::kUnavailable, "HTTP " + std::to_string(answer.status)};
+  }
+  const auto json = ParseJson(answer.body);
+  if (!json.is_object()) return Error{Code::kUnavailable, "the answer is not a version"};
+  const auto field = json.find("etcdserver");
+  const bool is_text = field != json.end() && field->is_string();
+  const auto version =
+      is_text ? membership::ParseVersion(field->get_ref<const std::string&>()) : std::nullopt;
+  if (!version) return Error{Code::kUnavailable, "the answer holds no version"};
+  return membership::MemberVersion{.server = *version, .is_quorate = json.contains("quorate")};
+}
+
+Error ToError(const http::HttpResponse& answer) {
+  const std::string text = TextOf(answer);
+  switch (answer.status) {
+    case 404:
+      return {Code::kNotFound, text};
+    case 412:
+      return {Code::kFailedPrecondition, text};
+    case 408:
+      return errors::TimedOut();
+    default:
+      return {Code::kUnknown, text};
+  }
+}
+
+// Attempt: one request sent to one URL after another until something answers.
+struct Attempt : std::enable_shared_from_this<Attempt> {
+  http::HttpClient* client = nullptr;
+  std::vector<std::string> urls;
+  http::HttpRequest request;
+  std::function<void(Result<http::HttpResponse>)> done;
+  std::size_t next = 0;
+
+  void Run(Error last) {
+    if (next == urls.size()) return done(std::move(last));
+    const auto endpoint = net::ParseUrl(urls[next++]);
+    if (!endpoint.ok()) return Run(endpoint.error());
+    client->Fetch(*endpoint, request, kPatience, kAnswerBytesMax,
+                  [self = shared_from_this()](Result<http::HttpResponse> answer) {
+                    if (!answer.ok()) return self->Run(answer.error());
+                    self->done(std::move(answer));
+                  });
+  }
+};
+
+http::HttpClientOptions OptionsWith(std::shared_ptr<tls::TlsClient> tls) {
+  http::HttpClientOptions options;
+  options.tls = std::move(tls);
+  return options;
+}
+
+void Try(http::HttpClient& client, std::vector<std::string> urls, http::HttpRequest request,
+         std::function<void(Result<http::HttpResponse>)> done) {
+  auto attempt = std::make_shared<Attempt>();
+  attempt->client = &client;
+  attempt->urls = std::move(urls);
+  attempt->request = std::move(request);
+  attempt->done = std::move(done);
+  attempt->Run(errors::NoLeader());
+}
+
+}  // namespace
+
+PeerClient::PeerClient(net::EventLoop& loop, std::shared_ptr<tls::TlsClient> tls)
+    : client_(loop, OptionsWith(std::move(tls))) {}
+
+void PeerClient::SetCluster(ClusterId cluster, MemberId self) {
+  cluster_ = cluster;
+  self_ = self;
+}
+
+http::HttpRequest PeerClient::MakeRequest(std::string method, std::string path,
+                                          std::string body) const {
+  http::HttpRequest request;
+  request.method = std::move(method);
+  request.target = std::move(path);
+  request.body = std::move(body);
+  if (cluster_ != ClusterId{}) {
+    request.headers.Set("X-Etcd-Cluster-ID", ToHex(cluster_.value));
+    request.headers.Set("X-Server-From", ToHex(self_.value));
+  }
+  return request;
+}
+
+void PeerClient::AskMembers(const boot::MembersQuestion& question, const boot::TakeAnswer& take) {
+  const auto answers = std::make_shared<MembersAnswers>();
+  if (question.pause.count() > 0) answers->Pause(question.pause);
+  for (const std::string& url : question.peer_urls) {
+    const auto endpoint = net::ParseUrl(url);
+    if (!endpoint.ok()) {
+      answers->Add(url, endpoint.error());
+      continue;
+    }
+    http::HttpRequest request = MakeRequest("GET", "/members", "");
+    if (question.forms_anew) request.headers.Set(listeners::kFormsAnewHeader, "true");
+    client_.Fetch(*endpoint, std::move(request), question.patience, kAnswerBytesMax,
+                  [answers, url](const Result<http::HttpResponse>& answer) {
+                    answers->Add(url, answer.ok() ? ParseMembersAnswer(*answer)
+                                                  : Result<boot::RemoteCluster>(answer.error()));
+                  });
+  }
+  for (std::size_t taken = 0; taken < question.peer_urls.size(); ++taken) {
+    auto [url, answer] = answers->Next();
+    if (take(url, std::move(answer))) return;
+  }
+}
+
+void PeerClient::AskVersion(std::vector<std::string> peer_urls,
+                            std::function<void(Result<membership::MemberVersion>)> done) {
+  Try(client_, std::move(peer_urls), MakeRequest("GET", "/version", ""),
+      [done = std::move(done)](Result<http::HttpResponse> answer) {
+        if (!answer.ok()) return done(answer.error());
+        done(ParseVersionAnswer(*answer));
+      });
+}
+
+void PeerClient::PostTo(std::vector<std::string> peer_urls, std::string path, std::string body,
+                        std::function<void(Result<std::string>)> done) {
+  Ask(std::move(peer_urls), MakeRequest("POST", std::move(path), std::move(body)), std::move(done));
+}
+
+void PeerClient::GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,
+                         std::function<void(Result<std::string>)> done) {
+  Ask(std::move(peer_urls), MakeRequest("GET", std::move(path), std::move(body)), std::move(done));
+}
+
+void PeerClient::Ask(std::vector<std::string> peer_urls, http::HttpRequest request,
+                     std::function<void(Result<std::string>)> done) {
+  Try(client_, std::move(peer_urls), std::move(request),
+      [done = std::move(done)](Result<http::HttpResponse> answer) {
+        if (!answer.ok()) return done(answer.error());
+        if (answer->status != 200) return done(ToError(*answer));
+        done(std::move(answer->body));
+      });
+}
+
+}  // namespace quorate::server::peerclient

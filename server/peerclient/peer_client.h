@@ -1,0 +1,60 @@
+// PeerClient: the questions that a member asks another one's peer port over HTTP: the members of
+// the cluster, their versions, and requests that only the leader can answer.
+//
+// Ownership: borrows the loop.
+// Thread: AskVersion, PostTo and GetFrom from any, callbacks on the loop; AskMembers blocks and is
+// for the start only.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "foundation/http/http_client.h"
+#include "foundation/net/event_loop.h"
+#include "foundation/tls/tls.h"
+#include "server/boot/formation.h"
+#include "server/membership/downgrade.h"
+
+namespace quorate::server::peerclient {
+
+class PeerClient {
+ public:
+  // tls: needed for members with https:// URLs.
+  explicit PeerClient(net::EventLoop& loop, std::shared_ptr<tls::TlsClient> tls = nullptr);
+
+  // As boot::AskMembers.
+  void AskMembers(const boot::MembersQuestion& question, const boot::TakeAnswer& take);
+
+  // Tries the URLs in turn.
+  void AskVersion(std::vector<std::string> peer_urls,
+                  std::function<void(Result<membership::MemberVersion>)> done);
+
+  // POSTs to the first URL that answers. Returns the body for status 200. Other statuses become
+  // errors with the body's text: 404 NotFound, 412 FailedPrecondition, 408 Unavailable, else
+  // Unknown.
+  void PostTo(std::vector<std::string> peer_urls, std::string path, std::string body,
+              std::function<void(Result<std::string>)> done);
+
+  // The same with GET. It has a body too, because etcd asks for /members/hashkv that way.
+  void GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,
+               std::function<void(Result<std::string>)> done);
+
+  // From now on requests carry the cluster's id, so that a member of another cluster refuses them.
+  void SetCluster(ClusterId cluster, MemberId self);
+
+ private:
+  void Ask(std::vector<std::string> peer_urls, http::HttpRequest request,
+           std::function<void(Result<std::string>)> done);
+  http::HttpRequest MakeRequest(std::string method, std::string path, std::string body) const;
+
+  http::HttpClient client_;
+  ClusterId cluster_;
+  MemberId self_;
+};
+
+}  // namespace quorate::server::peerclient

@@ -1,0 +1,120 @@
+#include "server/queue/contender.h"
+
+#include <utility>
+
+#include "foundation/base/etcd_errors.h"
+#include "foundation/proto/queue.h"
+
+namespace quorate::server::queue {
+namespace {
+
+constexpr std::int64_t kNewLeaseSeconds = 60;
+
+}  // namespace
+
+etcdserverpb::LeaseGrantRequest NewLease() {
+  etcdserverpb::LeaseGrantRequest request;
+  request.set_ttl(kNewLeaseSeconds);
+  return request;
+}
+
+Contender::Step Contender::Begin() {
+  if (enqueue_.lease == LeaseId{}) return NewLease();
+  return Take();
+}
+
+Contender::Step Contender::Answered(const etcdserverpb::LeaseGrantResponse& answer) {
+  enqueue_.lease = LeaseId{answer.id()};
+  return Take();
+}
+
+// The transaction also counts the places in the queue, which is cheap however many there are.
+Contender::Step Contender::Take() {
+  key_ = proto::WaiterKey(enqueue_.name, enqueue_.lease.value);
+  etcdserverpb::TxnRequest txn =
+      proto::MakeEnqueueTxn(enqueue_.name, enqueue_.lease.value, enqueue_.value);
+  for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
+    auto& count = *operations->Add()->mutable_request_range();
+    count.set_key(proto::QueuePrefix(enqueue_.name));
+    count.set_range_end(proto::QueueEnd(enqueue_.name));
+    count.set_count_only(true);
+  }
+  return txn;
+}
+
+Contender::Step Contender::Answered(const etcdserverpb::TxnResponse& answer) {
+  if (phase_ == Phase::kTaking) return Taken(answer);
+  if (!answer.succeeded()) return Lost();
+  return FindPredecessor();
+}
+
+Contender::Step Contender::Taken(const etcdserverpb::TxnResponse& answer) {
+  header_ = answer.header();
+  alone_ = answer.responses(1).response_range().count() == 1;
+  if (answer.succeeded()) {
+    created_ = Revision{answer.header().revision()};
+    return FindPredecessor();
+  }
+  const mvccpb::KeyValue& own = answer.responses(0).response_range().kvs(0);
+  created_ = Revision{own.create_revision()};
+  return enqueue_.election && own.value() != enqueue_.value ? Proclaim() : FindPredecessor();
+}
+
+Contender::Step Contender::Proclaim() {
+  phase_ = Phase::kProclaiming;
+  etcdserverpb::TxnRequest txn = proto::IfCreatedAt(key_, created_.value);
+  auto& put = *txn.add_success()->mutable_request_put();
+  put.set_key(key_);
+  put.set_value(enqueue_.value);
+  put.set_lease(enqueue_.lease.value);
+  return txn;
+}
+
+// This member has applied the transaction that took the place, so it knows all places before it,
+// and no new one can get before it. Its own state is therefore enough.
+Contender::Step Contender::FindPredecessor() {
+  if (alone_) return AtFront();
+  phase_ = Phase::kLooking;
+  etcdserverpb::RangeRequest range = proto::MakePredecessorRange(enqueue_.name, created_.value);
+  range.set_serializable(true);
+  return range;
+}
+
+Contender::Step Contender::Answered(const etcdserverpb::RangeResponse& answer) {
+  if (phase_ == Phase::kConfirming) return Confirmed(answer);
+  if (answer.kvs().empty()) return waited_ ? Confirm() : AtFront();
+  waited_ = true;
+  return Deletion{answer.kvs(0).key(), Revision{answer.header().revision()} + 1};
+}
+
+// The lease may have ended while the client waited.
+Contender::Step Contender::Confirm() {
+  phase_ = Phase::kConfirming;
+  etcdserverpb::RangeRequest range;
+  range.set_key(key_);
+  return range;
+}
+
+Contender::Step Contender::Confirmed(const etcdserverpb::RangeResponse& answer) {
+  if (answer.kvs().empty() || answer.kvs(0).create_revision() != created_.value) return Lost();
+  // In etcd the answer to Campaign has the header of the transaction that took the place.
+  if (!enqueue_.election) header_ = answer.header();
+  return AtFront();
+}
+
+Contender::Step Contender::AtFront() const {
+  return Front{.header = header_, .key = key_, .created = created_, .lease = enqueue_.lease};
+}
+
+Contender::Step Contender::Lost() {
+  created_ = Revision{};
+  return enqueue_.election ? errors::ElectionNotLeader() : errors::SessionExpired();
+}
+
+std::optional<etcdserverpb::TxnRequest> Contender::Leave() {
+  const Revision created = std::exchange(created_, Revision{});
+  if (created == Revision{}) return std::nullopt;
+  return proto::MakeDequeueTxn(key_, created.value);
+}
+
+}  // namespace quorate::server::queue

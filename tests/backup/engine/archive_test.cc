@@ -1,0 +1,579 @@
+// The archive with a real server: what a recorder saw at each revision is what a restore gives.
+#include <gmock/gmock.h>
+
+#include <atomic>
+#include <filesystem>
+#include <random>
+#include <thread>
+
+#include "backup/archive/archiver.h"
+#include "backup/objectstore/directory_store.h"
+#include "backup/offline/hash_kv.h"
+#include "backup/restore/archive_history.h"
+#include "backup/restore/restore.h"
+#include "backup/snapshot/save.h"
+#include "foundation/io/real_clock.h"
+#include "foundation/io/real_disk.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
+
+namespace quorate::backup {
+namespace {
+
+using std::chrono::milliseconds;
+
+// ShakyStore: a store that a test can break, also at one certain write.
+class ShakyStore final : public objectstore::ObjectStore {
+ public:
+  explicit ShakyStore(objectstore::ObjectStore& store) : store_(store) {}
+
+  std::string AddressOf(std::string_view key) const override { return store_.AddressOf(key); }
+  Status Put(const std::string& key, std::string_view bytes) override {
+    const int left = --writes_left;
+    if (before_put) before_put();
+    if (broken || left < 0) return Broken();
+    if (left > 0 || effect_of_last) TRY(store_.Put(key, bytes));
+    return left > 0 ? Status() : Broken();
+  }
+  Result<std::unique_ptr<objectstore::Upload>> BeginUpload(const std::string& key) override {
+    return store_.BeginUpload(key);
+  }
+  Status Read(const std::string& key, std::uint64_t offset,
+              const objectstore::Sink& sink) override {
+    return store_.Read(key, offset, sink);
+  }
+  Result<objectstore::ObjectInfo> Head(const std::string& key) override { return store_.Head(key); }
+  Result<std::vector<objectstore::ObjectInfo>> List(const std::string& prefix) override {
+    return store_.List(prefix);
+  }
+  Status Delete(const std::string& key) override { return store_.Delete(key); }
+
+  std::atomic<bool> broken = false;
+  std::atomic<int> writes_left = 1 << 30;  // the last of them fails
+  bool effect_of_last = false;             // it fails after it has had its effect
+  std::function<void()> before_put;
+
+ private:
+  static Status Broken() { return Error{Code::kUnavailable, "connection reset"}; }
+
+  objectstore::ObjectStore& store_;
+};
+
+// LeapingClock: the real time, of which a test can let some pass at once.
+class LeapingClock final : public io::Clock {
+ public:
+  Instant Now() const override { return real_.Now() + leap; }
+  std::chrono::system_clock::time_point WallNow() const override { return real_.WallNow() + leap; }
+
+  std::chrono::minutes leap{0};
+
+ private:
+  io::RealClock real_;
+};
+
+// Recorded: the cluster at one revision.
+struct Recorded {
+  std::uint32_t hash = 0;
+  std::int64_t compact_revision = -1;
+};
+
+class ArchiveTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    server_ = std::make_unique<test::EtcdServer>(test::Program("quorate-server"));
+    ASSERT_TRUE(server_->AwaitHealthy()) << server_->Log();
+    client_ = *etcdclient::MakeClient({.endpoints = {server_->endpoint()}});
+  }
+
+  std::int64_t Put(const std::string& key, const std::string& value, std::int64_t lease = 0) {
+    etcdserverpb::PutRequest request;
+    request.set_key(key);
+    request.set_value(value);
+    request.set_lease(lease);
+    const auto answer = client_->Put(request);
+    EXPECT_TRUE(answer.ok()) << answer.error().message;
+    return answer.ok() ? answer->header().revision() : 0;
+  }
+  void SaveBackup(std::chrono::minutes later = {}) {
+    snapshot::Stage stage = snapshot::Stage::kArguments;
+    const auto saved = snapshot::Save(
+        *client_, store_, {.cluster_name = "db", .cluster_uid = "u"}, clock_.WallNow() + later,
+        [](std::uint64_t, std::uint64_t) {}, stage);
+    ASSERT_TRUE(saved.ok()) << saved.error().message;
+  }
+  Recorded Record(std::int64_t revision) {
+    const auto hash = client_->HashKv(server_->endpoint(), Revision{revision});
+    EXPECT_TRUE(hash.ok()) << hash.error().message;
+    return hash.ok() ? Recorded{hash->hash(), hash->compact_revision()} : Recorded{};
+  }
+
+  // Archives until `enough`, or until the store has broken for good.
+  archive::ArchiveProgress ArchiveUntil(
+      const std::function<bool(const archive::ArchiveProgress&)>& enough,
+      std::size_t segment_bytes = 1500) {
+    archive::ArchiveProgress last;
+    bool done = false;
+    const auto deadline = clock_.Now() + std::chrono::seconds(10);
+    const archive::ArchiverHooks doors{
+        [&](milliseconds wait) {
+          if (done || shaky_.writes_left <= 0) return true;
+          std::this_thread::sleep_for(std::min(wait, milliseconds(20)));
+          return clock_.Now() > deadline;
+        },
+        [&](const archive::ArchiveProgress& progress) {
+          last = progress;
+          done = done || enough(progress);
+        },
+        [&](const std::string& note) { notes_ += note + "\n"; }};
+    archive::ArchiveOptions options;
+    options.cluster_name = "db";
+    options.cluster_uid = "u";
+    options.interval = milliseconds(50);
+    options.segment_bytes = segment_bytes;
+    options.keep_for = keep_for_;
+    const Status run = archive::Archiver(*client_, shaky_, archive_clock_, options, doors).Run();
+    EXPECT_TRUE(run.ok() || shaky_.writes_left <= 0) << run.error().message;
+    EXPECT_TRUE(done || shaky_.writes_left <= 0) << "not archived in time: " << notes_;
+    return last;
+  }
+  archive::ArchiveProgress ArchiveUpTo(std::int64_t revision) {
+    return ArchiveUntil(
+        [=](const archive::ArchiveProgress& now) { return now.revision >= revision; });
+  }
+
+  // The restored data directory; an Error's text otherwise.
+  Result<std::string> Return(const archive::RestoreTarget& target) {
+    snapshot::Stage stage = snapshot::Stage::kArguments;
+    auto plan = TRY(archive::PlanRestore(store_, "db/u", target, stage));
+    const snapshot::Entry entry = plan.backup;
+    const auto later =
+        TRY(restore::ArchivedHistory::Open(store_, std::move(plan), target, {}, stage));
+    offline::RestoreOptions options = options_;
+    options.data_directory = scratch_.path() + "/data-" + std::to_string(++restores_);
+    options.later = later.get();
+    const auto restored = TRY(restore::Restore(
+        store_, entry, disk_, options, false, [](std::uint64_t, std::uint64_t) {}, stage));
+    revision_ = restored.restored.revision;
+    return options.data_directory;
+  }
+  std::string WhyNot(const archive::RestoreTarget& target) {
+    const auto returned = Return(target);
+    return returned.ok() ? "" : returned.error().message;
+  }
+  void ExpectSame(std::int64_t revision, const Recorded& recorded) {
+    const auto data = Return({.revision = revision});
+    ASSERT_TRUE(data.ok()) << data.error().message;
+    EXPECT_EQ(revision_, revision);
+    const auto hash = offline::HashKvOfFile(disk_, *data + "/member/snap/db", Revision{revision},
+                                            recorded.compact_revision);
+    ASSERT_TRUE(hash.ok()) << hash.error().message;
+    EXPECT_EQ(hash->hash, recorded.hash) << "at revision " << revision;
+  }
+
+  test::ScratchDirectory scratch_;
+  io::RealDisk disk_;
+  io::RealClock clock_;
+  LeapingClock archive_clock_;
+  std::chrono::hours keep_for_{0};
+  objectstore::DirectoryStore store_{disk_, scratch_.path() + "/store"};
+  ShakyStore shaky_{store_};
+  std::unique_ptr<test::EtcdServer> server_;
+  std::unique_ptr<etcdclient::Client> client_;
+  std::string notes_;
+  offline::RestoreOptions options_;
+  int restores_ = 0;
+  std::int64_t revision_ = 0;  // of the last restore
+};
+
+// Writer: makes random changes of all kinds.
+class Writer {
+ public:
+  explicit Writer(etcdclient::Client& client) : client_(client) {}
+
+  // Returns the revision after one change.
+  std::int64_t Change() {
+    switch (Draw(10)) {
+      case 0: {
+        etcdserverpb::DeleteRangeRequest request;
+        request.set_key(Key());
+        request.set_range_end("k9");
+        return client_.DeleteRange(request)->header().revision();
+      }
+      case 1:
+      case 2: {
+        etcdserverpb::TxnRequest request;
+        for (int i = 0; i < 3; ++i) {
+          auto& put = *request.add_success()->mutable_request_put();
+          put.set_key("t" + std::to_string(i) + Key());
+          put.set_value(std::string(static_cast<std::size_t>(Draw(200)), 'v'));
+        }
+        request.add_success()->mutable_request_delete_range()->set_key(Key());
+        return client_.Txn(request)->header().revision();
+      }
+      case 3:
+        lease_ = client_.LeaseGrant(std::chrono::seconds(100 + Draw(50)))->id();
+        return Put(lease_);
+      case 4:
+        if (lease_ == 0) return Put(0);
+        return client_.LeaseRevoke(LeaseId{std::exchange(lease_, 0)})->header().revision();
+      default:
+        return Put(lease_);
+    }
+  }
+  int Draw(int end) { return std::uniform_int_distribution<int>(0, end - 1)(random_); }
+
+ private:
+  std::string Key() { return "k" + std::to_string(Draw(9)); }
+  std::int64_t Put(std::int64_t lease) {
+    etcdserverpb::PutRequest request;
+    request.set_key(Key());
+    request.set_value(std::to_string(Draw(1000)));
+    request.set_lease(lease);
+    return client_.Put(request)->header().revision();
+  }
+
+  etcdclient::Client& client_;
+  std::mt19937 random_{7};  // NOLINT: a fixed seed replays
+  std::int64_t lease_ = 0;
+};
+
+TEST_F(ArchiveTest, EveryRevisionIsWhatARecorderSaw) {
+  Writer writer(*client_);
+  std::map<std::int64_t, Recorded> seen;
+  const auto write = [&](int changes) {
+    for (int i = 0; i < changes; ++i) {
+      const std::int64_t revision = writer.Change();
+      seen[revision] = Record(revision);
+    }
+  };
+  write(20);
+  SaveBackup();
+  const std::int64_t first = seen.rbegin()->first;
+  write(60);
+  ASSERT_TRUE(client_->Compact(Revision{seen.rbegin()->first - 10}, true).ok());
+  write(40);
+  const std::int64_t last = seen.rbegin()->first;
+  // The archiver comes late, and must begin at the compacted revision: the history before is lost.
+  ArchiveUpTo(last);
+  EXPECT_THAT(notes_, testing::HasSubstr("were compacted before they were archived"));
+  EXPECT_THAT(WhyNot({.revision = last}), testing::HasSubstr("the archive does not reach"));
+  SaveBackup();
+  write(60);
+  ArchiveUpTo(seen.rbegin()->first);
+  for (int i = 0; i < 8; ++i) {
+    const auto chosen = std::next(seen.lower_bound(last), writer.Draw(40));
+    ExpectSame(chosen->first, chosen->second);
+  }
+  ExpectSame(first, seen[first]);
+}
+
+TEST_F(ArchiveTest, ARestoredClusterHasTheKeysAndTheirLeases) {
+  SaveBackup();
+  const std::int64_t lease = client_->LeaseGrant(std::chrono::seconds(1234))->id();
+  Put("leased", "1", lease);
+  const std::int64_t revision = Put("other", "2");
+  Put("other", "3");
+  ArchiveUpTo(revision + 1);
+  const auto data = Return({.revision = revision});
+  ASSERT_TRUE(data.ok()) << data.error().message;
+  const test::EtcdServer reborn(test::Program("quorate-server"), {"--data-dir=" + *data});
+  const auto client = *etcdclient::MakeClient({.endpoints = {reborn.endpoint()}});
+  ASSERT_TRUE(test::WaitFor([&] { return client->Get("other").ok(); })) << reborn.Log();
+  EXPECT_EQ(*client->Get("other"), "2");
+  const auto found = client->LeaseTimeToLive(LeaseId{lease}, true);
+  ASSERT_TRUE(found.ok()) << found.error().message;
+  EXPECT_EQ(found->grantedttl(), 1234);
+  ASSERT_EQ(found->keys_size(), 1);
+  EXPECT_EQ(found->keys(0), "leased");
+}
+
+// ElectingClient: the members have no leader when they are first asked for a lease.
+class ElectingClient final : public etcdclient::Client {
+ public:
+  explicit ElectingClient(std::unique_ptr<etcdclient::Client> client)
+      : client_(std::move(client)) {}
+
+  Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite& request,
+               google::protobuf::MessageLite& response,
+               const etcdclient::CallOptions& options) override {
+    const bool asks = std::string_view(method.path) == etcdclient::kLeaseTimeToLive.path;
+    if (asks && asked++ == 0) return Error{Code::kUnavailable, "no leader"};
+    return client_->Unary(method, request, response, options);
+  }
+  Result<std::unique_ptr<etcdclient::Stream>> Open(
+      const etcdclient::Method& method, const etcdclient::CallOptions& options) override {
+    return client_->Open(method, options);
+  }
+  std::vector<std::string> endpoints() const override { return client_->endpoints(); }
+  void SetEndpoints(std::vector<std::string> endpoints) override {
+    client_->SetEndpoints(std::move(endpoints));
+  }
+
+  int asked = 0;
+
+ private:
+  std::unique_ptr<etcdclient::Client> client_;
+};
+
+// The key of such a lease was gone a minute after the restore.
+TEST_F(ArchiveTest, ALeaseIsAskedForAgainWhenNobodyHasAnswered) {
+  SaveBackup();
+  const std::int64_t lease = client_->LeaseGrant(std::chrono::seconds(1234))->id();
+  const std::int64_t last = Put("leased", "1", lease);
+  client_ = std::make_unique<ElectingClient>(std::move(client_));
+  ArchiveUpTo(last);
+  const auto lines = archive::ListArchive(store_, "db/u");
+  const auto segment = archive::ReadSegment(store_, lines->at(0).segments.back().key(), {});
+  ASSERT_TRUE(segment.ok()) << segment.error().message;
+  EXPECT_EQ(segment->leases().at(lease), 1234);
+}
+
+// Clusters are restored with a compaction up to their new revision. The changes of a whole day
+// would make the database larger than its quota, although nobody can read them.
+TEST_F(ArchiveTest, OutdatedChangesAreLeftOutWhenTheHistoryCountsAsCompacted) {
+  Put("gone", "1");
+  SaveBackup();
+  for (int i = 0; i < 60; ++i) Put("k", std::to_string(i) + std::string(10000, 'x'));
+  etcdserverpb::DeleteRangeRequest deletion;
+  deletion.set_key("gone");
+  const std::int64_t last = client_->DeleteRange(deletion)->header().revision();
+  ArchiveUpTo(last);
+  options_.bump_revision = 1000;
+  options_.mark_compacted = true;
+  const auto data = Return({.revision = last});
+  ASSERT_TRUE(data.ok()) << data.error().message;
+  EXPECT_LT(std::filesystem::file_size(*data + "/member/snap/db"), 100000U);
+  const test::EtcdServer reborn(test::Program("quorate-server"), {"--data-dir=" + *data});
+  const auto client = *etcdclient::MakeClient({.endpoints = {reborn.endpoint()}});
+  ASSERT_TRUE(test::WaitFor([&] { return client->Get("k").ok(); })) << reborn.Log();
+  EXPECT_TRUE((*client->Get("k"))->starts_with("59x"));
+  EXPECT_EQ(*client->Get("gone"), std::nullopt);
+}
+
+// A compaction leaves nothing of a deletion, not even its revision.
+TEST_F(ArchiveTest, ABackupWhoseLastChangeWasCompactedCanBeRestored) {
+  Put("kept", "1");
+  Put("gone", "1");
+  etcdserverpb::DeleteRangeRequest deletion;
+  deletion.set_key("gone");
+  const std::int64_t last = client_->DeleteRange(deletion)->header().revision();
+  ASSERT_TRUE(client_->Compact(Revision{last}, true).ok());
+  SaveBackup();
+  EXPECT_EQ(WhyNot({.revision = last}), "");
+}
+
+// A backup that no longer leads into the archive must not count as the first recoverable moment.
+TEST_F(ArchiveTest, OldChangesAreDeletedAndTheProgressSaysSo) {
+  const std::int64_t begin = Put("k", "begin");
+  SaveBackup();
+  std::int64_t last = 0;
+  for (int i = 0; i < 10; ++i) last = Put("k", std::string(600, 'a'));
+  ArchiveUpTo(last);
+  SaveBackup(std::chrono::minutes(1));
+  const std::int64_t after = Put("k", "end");
+  archive_clock_.leap = std::chrono::hours(48);
+  keep_for_ = std::chrono::hours(1);
+  const archive::ArchiveProgress end = ArchiveUntil([&](const archive::ArchiveProgress& now) {
+    return now.revision >= after && now.first_revision > begin + 1;
+  });
+  EXPECT_LE(end.first_revision, last + 1) << "the second backup leads on";
+  EXPECT_EQ(WhyNot({.revision = begin}), "");
+  EXPECT_THAT(WhyNot({.revision = begin + 5}), testing::HasSubstr("the archive does not reach"));
+  EXPECT_EQ(WhyNot({.revision = after}), "");
+}
+
+// Members split what is longer than a request, also within one revision.
+TEST_F(ArchiveTest, LongResponsesComeInParts) {
+  Put("k", "begin");
+  SaveBackup();
+  std::int64_t last = 0;
+  for (int i = 0; i < 12; ++i) {
+    etcdserverpb::TxnRequest request;
+    for (int key = 0; key < 5; ++key) {
+      auto& put = *request.add_success()->mutable_request_put();
+      put.set_key("k" + std::to_string(key));
+      put.set_value(std::string(250000, static_cast<char>('a' + i)));
+    }
+    last = client_->Txn(request)->header().revision();
+  }
+  const archive::ArchiveProgress end = ArchiveUpTo(last);
+  EXPECT_GE(end.segments, 12U) << "a segment has little more than its size";
+  ExpectSame(last, Record(last));
+  ExpectSame(last - 7, Record(last - 7));
+}
+
+// Whatever write is the last one of an archiver, the next one goes on without a gap.
+TEST_F(ArchiveTest, ACrashAtAnyWriteLeavesNoGap) {
+  Put("k", "begin");
+  SaveBackup();
+  std::map<std::int64_t, Recorded> seen;
+  for (int crash = 0; crash < 8; ++crash) {
+    for (int i = 0; i < 4; ++i) {
+      const std::int64_t revision = Put("k" + std::to_string(i), std::string(600, 'a'));
+      seen[revision] = Record(revision);
+    }
+    shaky_.writes_left = 1 + crash / 2;
+    shaky_.effect_of_last = crash % 2 == 1;
+    ArchiveUpTo(seen.rbegin()->first);
+    shaky_.writes_left = 1 << 30;
+  }
+  ArchiveUpTo(seen.rbegin()->first);
+  const auto ranges = archive::FindRecoveryRanges(*archive::ReadContents(store_, "db"));
+  ASSERT_EQ(ranges.size(), 1U);
+  EXPECT_EQ(ranges[0].last, seen.rbegin()->first);
+  for (const std::int64_t back : {0, 7, 20}) {
+    const auto chosen = std::next(seen.rbegin(), back);
+    ExpectSame(chosen->first, chosen->second);
+  }
+}
+
+TEST_F(ArchiveTest, ADeadStoreOnlyDelaysTheArchive) {
+  Put("k", "begin");
+  SaveBackup();
+  Put("k", "1");
+  shaky_.broken = true;
+  std::int64_t last = 0;
+  const archive::ArchiveProgress end = ArchiveUntil([&](const archive::ArchiveProgress& now) {
+    if (shaky_.broken && now.problem == "connection reset") {
+      for (int i = 0; i < 30; ++i) last = Put("k", std::string(500, 'b'));
+      shaky_.broken = false;
+    }
+    return last != 0 && now.revision >= last;
+  });
+  EXPECT_EQ(end.problem, "");
+  EXPECT_GT(end.failures, 0U);
+  ExpectSame(last, Record(last));
+  ExpectSame(last - 9, Record(last - 9));
+}
+
+// Nobody can tell when a change was made that waited while the store took a segment.
+TEST_F(ArchiveTest, ASlowStoreDoesNotMakeChangesLater) {
+  Put("k", "begin");
+  SaveBackup();
+  const std::int64_t first = Put("k", "1");
+  std::int64_t last = 0;
+  shaky_.before_put = [&] {
+    if (last != 0) return;
+    last = Put("k", "2");
+    archive_clock_.leap = std::chrono::minutes(30);
+  };
+  ArchiveUntil(
+      [&](const archive::ArchiveProgress& now) { return last != 0 && now.revision >= last; });
+  const snapshot::ArchiveTime now = std::chrono::floor<milliseconds>(clock_.WallNow());
+  EXPECT_THAT(WhyNot({.time = now + std::chrono::minutes(15)}),
+              testing::HasSubstr("nothing was archived from"));
+  ExpectSame(first, Record(first));
+  ExpectSame(last, Record(last));
+}
+
+TEST_F(ArchiveTest, ATimeBetweenTwoRevisionsGivesTheEarlierOne) {
+  Put("k", "begin");
+  SaveBackup();
+  std::int64_t first = 0;
+  snapshot::ArchiveTime between;
+  snapshot::ArchiveTime end;
+  ArchiveUntil([&](const archive::ArchiveProgress& now) {
+    if (first == 0) {
+      first = Put("k", "1");
+    } else if (between == snapshot::ArchiveTime{} && now.revision >= first) {
+      std::this_thread::sleep_for(milliseconds(30));
+      between = std::chrono::floor<milliseconds>(clock_.WallNow());
+      std::this_thread::sleep_for(milliseconds(30));
+      Put("k", "2");
+    } else if (now.revision > first && now.complete_until) {
+      end = *now.complete_until;
+      return true;
+    }
+    return false;
+  });
+  ASSERT_EQ(WhyNot({.time = between}), "");
+  EXPECT_EQ(revision_, first);
+  ASSERT_EQ(WhyNot({.time = end}), "");
+  EXPECT_EQ(revision_, first + 1);
+  EXPECT_THAT(WhyNot({.time = end + std::chrono::hours(1)}),
+              testing::HasSubstr("the archive does not reach"));
+}
+
+// A quiet cluster stores no segments. What the progress promises then must be in the store as well:
+// the archiver may be lost together with the cluster.
+TEST_F(ArchiveTest, EveryMomentThatItReportsCanBeReturnedTo) {
+  Put("k", "begin");
+  SaveBackup();
+  const std::int64_t last = Put("k", "1");
+  int reports = 0;
+  ArchiveUntil([&](const archive::ArchiveProgress& now) {
+    if (now.revision < last || !now.complete_until) return false;
+    const auto plan = archive::ChooseRestorePlan(*archive::ReadContents(store_, "db/u"),
+                                                 {.time = now.complete_until});
+    EXPECT_TRUE(plan.ok()) << "report " << reports << ": " << plan.error().message;
+    return ++reports == 20;
+  });
+}
+
+TEST_F(ArchiveTest, WhenTheClusterIsLostTheLastQuietMomentIsStored) {
+  Put("k", "begin");
+  SaveBackup();
+  const std::int64_t last = Put("k", "1");
+  int reports = 0;
+  snapshot::ArchiveTime alive;
+  const archive::ArchiveProgress end = ArchiveUntil([&](const archive::ArchiveProgress& now) {
+    if (now.revision >= last && ++reports == 20) {
+      alive = std::chrono::floor<milliseconds>(clock_.WallNow());
+      server_->Kill();
+    }
+    return alive != snapshot::ArchiveTime{} && now.failures > 0;
+  });
+  ASSERT_TRUE(end.complete_until);
+  EXPECT_GT(*end.complete_until, alive - std::chrono::seconds(1));
+  EXPECT_EQ(WhyNot({.time = end.complete_until}), "");
+}
+
+// A cluster that is recovered from an old copy tells another history under the same ids.
+TEST_F(ArchiveTest, AnotherHistoryBeginsANewLine) {
+  Put("k", "begin");
+  SaveBackup();
+  server_->Kill();
+  const std::string copy = scratch_.path() + "/copy";
+  std::filesystem::copy(server_->data_directory(), copy, std::filesystem::copy_options::recursive);
+  server_->Restart();
+  ASSERT_TRUE(server_->AwaitHealthy()) << server_->Log();
+  Put("k", "lost");
+  const std::int64_t lost = Put("k", "lost too");
+  ArchiveUpTo(lost);
+  server_->Kill();
+  std::filesystem::remove_all(server_->data_directory());
+  std::filesystem::rename(copy, server_->data_directory());
+  server_->Restart();
+  ASSERT_TRUE(server_->AwaitHealthy()) << server_->Log();
+  for (int i = 0; i < 3; ++i) Put("k", "new");
+  ArchiveUntil([&](const archive::ArchiveProgress&) {
+    return archive::ListArchive(store_, "db/u")->size() == 2;
+  });
+  EXPECT_THAT(notes_, testing::HasSubstr("the cluster's history differs from the archive"));
+  SaveBackup();
+  const std::int64_t last = Put("k", "newest");
+  ArchiveUpTo(last);
+  ExpectSame(last, Record(last));
+}
+
+TEST_F(ArchiveTest, ALeaseThatHadEndedIsNotRestored) {
+  SaveBackup();
+  const std::int64_t ended = client_->LeaseGrant(std::chrono::seconds(1234))->id();
+  const std::int64_t alive = client_->LeaseGrant(std::chrono::seconds(1234))->id();
+  Put("a", "1", ended);
+  ArchiveUpTo(Put("b", "1", alive));
+  const std::int64_t last = client_->LeaseRevoke(LeaseId{ended})->header().revision();
+  ArchiveUpTo(last);
+  const auto data = Return({.revision = last});
+  ASSERT_TRUE(data.ok()) << data.error().message;
+  const test::EtcdServer reborn(test::Program("quorate-server"), {"--data-dir=" + *data});
+  const auto client = *etcdclient::MakeClient({.endpoints = {reborn.endpoint()}});
+  ASSERT_TRUE(test::WaitFor([&] { return client->Get("b").ok(); })) << reborn.Log();
+  const auto leases = client->LeaseLeases();
+  ASSERT_EQ(leases->leases_size(), 1);
+  EXPECT_EQ(leases->leases(0).id(), alive);
+}
+
+}  // namespace
+}  // namespace quorate::backup

@@ -1,0 +1,151 @@
+#include "tests/backup/engine/backup_world.h"
+
+#include <utility>
+
+#include "backup/offline/hash_kv.h"
+#include "backup/offline/history_rows.h"
+#include "backup/restore/archive_history.h"
+#include "backup/restore/restore.h"
+#include "backup/snapshot/save.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "server/bolt/reader.h"
+#include "tests/backup/engine/no_progress.h"
+
+namespace quorate::backup {
+
+BackupWorld::BackupWorld() {
+  cluster.idle = [this] { Advance(); };
+  options.find_key = [this](const std::string& name, std::string_view id) {
+    return MakeKeys().Find(name, id);
+  };
+}
+
+void BackupWorld::Play(const std::vector<Step>& steps) {
+  steps_ = steps;
+  half_steps_ = 0;
+  while (half_steps_ < 2 * steps_.size()) {
+    if (!archiver_off) RunArchiver();
+    if (archiver_off || !archiver_result.ok()) Advance();
+  }
+}
+
+void BackupWorld::Wait(std::chrono::seconds duration) {
+  Play(std::vector<Step>(static_cast<std::size_t>(duration / pause), [] {}));
+}
+
+void BackupWorld::Advance() {
+  if (half_steps_ == 2 * steps_.size()) return;
+  const std::size_t half = half_steps_++;
+  if (half % 2 == 0) return clock.Advance(pause);
+  steps_[half / 2]();
+}
+
+void BackupWorld::RunArchiver() {
+  restart_ = false;
+  archive::ArchiveOptions own = options;
+  own.timelines = announced;
+  if (!key_name_.empty()) {
+    own.key = MakeKeys().Read(key_name_).value();
+    own.reload_key = [this, name = key_name_] { return MakeKeys().Read(name); };
+  }
+  const auto interrupted = [this](std::chrono::milliseconds wait) {
+    const auto is_over = [&] {
+      return restart_ || archiver_off || half_steps_ == 2 * steps_.size();
+    };
+    if (wait.count() > 0 && !is_over()) Advance();
+    return is_over();
+  };
+  const auto tell = [this](const archive::ArchiveProgress& now) {
+    progress = now;
+    reported_at = Now();
+  };
+  const auto note = [this](const std::string& text) { notes += text + "\n"; };
+  const Status result =
+      archive::Archiver(cluster, store, clock, own, {interrupted, tell, note}).Run();
+  archiver_result = interrupted({}) ? Status() : result;
+}
+
+snapshot::ArchiveTime BackupWorld::Now() const {
+  return std::chrono::floor<std::chrono::milliseconds>(clock.WallNow());
+}
+
+std::int64_t BackupWorld::Write(int revisions) {
+  for (int i = 0; i < revisions; ++i) {
+    ++counter_;
+    cluster.Write({{"k" + std::to_string(counter_ % 7), "v" + std::to_string(counter_)}});
+  }
+  return cluster.current().revision();
+}
+
+std::string BackupWorld::Backup() {
+  snapshot::SaveOptions save{.name_space = options.name_space,
+                             .cluster_name = options.cluster_name,
+                             .cluster_uid = options.cluster_uid,
+                             .timelines = announced};
+  if (!key_name_.empty()) save.key = MakeKeys().Read(key_name_).value();
+  snapshot::Stage stage = snapshot::Stage::kArguments;
+  const auto saved = snapshot::Save(cluster, store, save, clock.WallNow(), Ignore, stage);
+  return saved.ok() ? saved->location : "";
+}
+
+void BackupWorld::Announce() {
+  announced = cluster.timelines();
+  RestartArchiver();
+}
+
+void BackupWorld::SetKey(const std::string& name) {
+  if (name != key_name_) RestartArchiver();
+  key_name_ = name;
+  std::string bytes = std::to_string(++counter_);
+  bytes.resize(codec::kSealKeyBytes, 'k');
+  CHECK(keys_disk.MakeDirectories("keys").ok());
+  CHECK(io::WriteFile(keys_disk, "keys/" + name, AsBytes(bytes)).ok());
+}
+
+codec::Keys BackupWorld::MakeKeys() {
+  return {keys_disk, key_name_.empty() ? "" : "keys", /*allow_unencrypted=*/true};
+}
+
+Outcome BackupWorld::Restore(const archive::RestoreTarget& target, const std::string& location,
+                             std::unique_ptr<archive::StorePool> pool) {
+  Outcome outcome;
+  snapshot::Stage stage = snapshot::Stage::kArguments;
+  const Status restored = RestoreInto(target, location, std::move(pool), outcome, stage);
+  if (restored.ok()) return outcome;
+  return {snapshot::ReasonOf(stage, restored.error().code), restored.error().message};
+}
+
+Status BackupWorld::RestoreInto(const archive::RestoreTarget& target, const std::string& location,
+                                std::unique_ptr<archive::StorePool> pool, Outcome& outcome,
+                                snapshot::Stage& stage) {
+  archive::RestorePlan plan = TRY(archive::PlanRestore(store, location, target, stage));
+  TRY(snapshot::Unlock(store, MakeKeys(), plan.backup));
+  const snapshot::Entry entry = plan.backup;
+  const auto later = TRY(restore::ArchivedHistory::Open(store, std::move(plan), target,
+                                                        options.find_key, stage, std::move(pool)));
+  offline::RestoreOptions restore;
+  restore.data_directory = "data";
+  restore.later = later.get();
+  restore.mark_compacted = later->last() % 2 == 0;  // the archive is then replayed twice
+  restore.bump_revision = restore.mark_compacted ? ModelCluster::kBump : 0;
+  sim::Disk disk(1);
+  TRY(restore::Restore(store, entry, disk, restore, false, Ignore, stage));
+  const auto keep = [&](const offline::LaterRow& row) -> Result<bool> {
+    const std::string key(offline::KeyOfRecord(row.record));
+    outcome.state.erase(key);
+    if (!row.deleted && !key.empty()) outcome.state[key] = row.record;
+    return true;
+  };
+  const auto reader = TRY(server::bolt::Reader::Open(disk, "data/member/snap/db"));
+  outcome.timeline = entry.timeline;
+  outcome.revision = later->last();
+  outcome.users_changed = later->users_changed();
+  return offline::ForEachChange(*reader, keep);
+}
+
+std::vector<archive::RecoveryRange> BackupWorld::Ranges() {
+  return archive::FindRecoveryRanges(archive::ReadContents(store, kFolder).value());
+}
+
+}  // namespace quorate::backup

@@ -1,0 +1,91 @@
+// BackupWorld: the shipped Save, Archiver and Restore between a ModelCluster and a MemoryStore.
+//
+//   world.Play({[&] { world.Write(3); }, [&] { world.Backup(); }});
+//
+// The archiver runs on the test's thread, in simulated time. Whenever it waits, the world either
+// moves the clock or plays the next step.
+//
+// Thread: one.
+#pragma once
+
+#include <chrono>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "backup/archive/archiver.h"
+#include "tests/backup/engine/memory_store.h"
+#include "tests/backup/engine/model_cluster.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/disk.h"
+
+namespace quorate::backup {
+
+// Outcome: what a restore gave.
+struct Outcome {
+  std::string reason{};  // as in the report; empty: it succeeded
+  std::string message{};
+  std::string timeline{};
+  std::int64_t revision = 0;
+  KeyState state{};
+  bool users_changed = false;
+};
+
+class BackupWorld {
+ public:
+  using Step = std::function<void()>;
+  static constexpr const char* kFolder = "ns/db/u";
+
+  BackupWorld();
+
+  // Plays the steps, with `pause` before each. An archiver runs meanwhile, unless it is off.
+  void Play(const std::vector<Step>& steps);
+  // Steps that do nothing, until this much time has passed.
+  void Wait(std::chrono::seconds duration);
+
+  snapshot::ArchiveTime Now() const;
+  // Returns the last revision.
+  std::int64_t Write(int revisions);
+  // Returns the location; "": it failed. Both this and a new archiver get `announced`.
+  std::string Backup();
+  // The operator tells its next pods all timelines, and replaces the archiver.
+  void Announce();
+  void RestartArchiver() { restart_ = true; }
+  // Puts a new key under this name, and encrypts with it from now on.
+  void SetKey(const std::string& name);
+
+  // As `backup restore` does it. pool: as for ArchivedHistory.
+  Outcome Restore(const archive::RestoreTarget& target, const std::string& location = kFolder,
+                  std::unique_ptr<archive::StorePool> pool = nullptr);
+  std::vector<archive::RecoveryRange> Ranges();
+
+  sim::Clock clock;
+  sim::Disk keys_disk{1};  // has the folder "keys"
+  Bucket bucket;
+  MemoryStore store{bucket};
+  ModelCluster cluster{clock};
+  std::chrono::seconds pause{4};  // at least 2
+  bool archiver_off = false;
+  archive::ArchiveOptions options{.name_space = "ns", .cluster_name = "db", .cluster_uid = "u"};
+  std::vector<backup_contract::Timeline> announced;
+  archive::ArchiveProgress progress;  // as last reported
+  snapshot::ArchiveTime reported_at;
+  Status archiver_result;  // of the last one that ended by itself
+  std::string notes;
+
+ private:
+  void Advance();
+  void RunArchiver();
+  codec::Keys MakeKeys();
+  Status RestoreInto(const archive::RestoreTarget& target, const std::string& location,
+                     std::unique_ptr<archive::StorePool> pool, Outcome& outcome,
+                     snapshot::Stage& stage);
+
+  std::vector<Step> steps_;
+  std::size_t half_steps_ = 0;  // played of `steps_`: each is a pause and then the step
+  bool restart_ = false;
+  std::string key_name_;
+  int counter_ = 0;  // makes values and keys unique
+};
+
+}  // namespace quorate::backup

@@ -1,0 +1,331 @@
+// Random histories of a cluster with backups and an archive. Every restore gives what the cluster
+// had at that point, or is refused for a true reason. Every advertised point is restored.
+//
+// QUORATE_HISTORIES is the number of histories, QUORATE_SEED the seed of the first.
+#include <gmock/gmock.h>
+
+#include <algorithm>
+#include <cstdlib>
+#include <iostream>
+
+#include "tests/backup/engine/backup_world.h"
+#include "tests/sim/prng.h"
+
+namespace quorate::backup {
+namespace {
+
+using std::chrono::seconds;
+
+std::uint64_t NumberFromEnvironment(const char* name, std::uint64_t otherwise) {
+  const char* const text = std::getenv(name);  // NOLINT(concurrency-mt-unsafe): one thread
+  return text == nullptr ? otherwise : std::stoull(text);
+}
+
+bool IsUntimed(const archive::RecoveryRange& range, snapshot::ArchiveTime time) {
+  return std::ranges::any_of(range.untimed, [&](const archive::UntimedSpan& span) {
+    return span.from < time && time < span.until;
+  });
+}
+
+bool Covers(const archive::RecoveryRange& range, const archive::RestoreTarget& target) {
+  if (!target.timeline.empty() && target.timeline != range.timeline) return false;
+  if (!target.time) return range.first <= target.revision && target.revision <= range.last;
+  return range.from <= target.time && target.time <= range.until && !IsUntimed(range, *target.time);
+}
+
+class RandomHistory {
+ public:
+  RandomHistory(std::uint64_t seed, std::map<std::string, int>& counts)
+      : random_(seed), counts_(counts), with_operator_(random_.Chance(850)) {
+    world_.bucket.write_once = random_.Chance(150);
+    world_.options.segment_bytes = 50 + random_.Below(400);
+    if (random_.Chance(500)) world_.options.keep_for = std::chrono::hours(1);
+    if (random_.Chance(400)) world_.SetKey("k0");
+    world_.bucket.fault = [this](Request, const std::string&) -> Status {
+      if (!random_.Chance(failures_per_mille_)) return {};
+      return Error{Code::kUnavailable, "503 Slow Down"};
+    };
+  }
+
+  void Play() {
+    std::vector<BackupWorld::Step> steps(30 + random_.Below(60), [this] { Step(); });
+    steps.emplace_back([this] { Heal(); });
+    steps.insert(steps.end(), 8, [this] { ActAsOperator(); });
+    snapshot::ArchiveTime written;
+    steps.emplace_back([&] {
+      world_.Write(1);
+      written = world_.Now();
+    });
+    steps.insert(steps.end(), 2, [] {});
+    world_.Play(steps);
+    if (with_operator_) Check({.time = written}, /*advertised=*/true, /*needs_keys=*/false);
+    CheckStore();
+  }
+
+  const std::string& log() const { return log_; }
+
+ private:
+  ModelCluster& cluster() { return world_.cluster; }
+  std::int64_t Between(std::int64_t first, std::int64_t last) {
+    return first +
+           static_cast<std::int64_t>(random_.Below(static_cast<std::uint64_t>(last - first + 1)));
+  }
+  snapshot::ArchiveTime Between(snapshot::ArchiveTime from, snapshot::ArchiveTime until) {
+    return from + std::chrono::milliseconds(Between(0, (until - from).count()));
+  }
+  void Log(const std::string& what) {
+    log_ += snapshot::ToText(world_.Now()) + " " + what + " (revision " +
+            std::to_string(cluster().current().revision()) + ")\n";
+  }
+
+  void Step() {
+    world_.pause = seconds(random_.Chance(30) ? Between(3600, 100000) : Between(2, 12));
+    if (failures_per_mille_ != 0) store_changed_at_ = world_.Now();
+    if (!cluster().serving()) return random_.Chance(500) ? Branch() : Log("down");
+    const bool unannounced = world_.announced != cluster().timelines();
+    if (with_operator_ && unannounced && random_.Chance(400)) {
+      world_.Announce();
+      return Log("announce");
+    }
+    const std::uint64_t draw = random_.Below(100);
+    if (draw < 42) return Write();
+    if (draw < 54) return Log("backup " + world_.Backup());
+    if (draw < 60) return ActAsOperator();
+    if (draw < 66) return Lose();
+    if (draw < 70) return CheckSomething();
+    Disturb();
+  }
+
+  void Write() {
+    for (std::int64_t left = Between(1, 4); left > 0; --left) {
+      std::map<std::string, std::string> changes;
+      for (std::int64_t keys = Between(1, 3); keys > 0; --keys) {
+        const std::string key = "k" + std::to_string(random_.Below(12));
+        changes[key] = random_.Chance(250) ? "" : std::to_string(random_.Next());
+      }
+      cluster().Write(changes);
+    }
+    Log("write");
+  }
+
+  void Lose() {
+    if (random_.Chance(500)) Write();
+    cluster().Stop();
+    Log("stop");
+  }
+
+  void Branch() {
+    const std::size_t era = random_.Below(cluster().eras().size());
+    const std::uint64_t draw = random_.Below(4);
+    if (draw == 0) {
+      const auto& log = cluster().eras()[era].log;
+      cluster().Restore(era, std::next(log.begin(), Between(0, std::ssize(log) - 1))->first);
+    } else if (draw == 1 && cluster().eras().size() > 1) {
+      cluster().Undo(cluster().eras().size() - 2);
+    } else {
+      cluster().Recover(std::max<std::int64_t>(cluster().current().revision() - Between(0, 8), 1));
+    }
+    Log(cluster().timelines().back().cause + " " + cluster().current().timeline);
+    if (random_.Chance(300)) Write();
+  }
+
+  void Disturb() {
+    switch (random_.Below(9)) {
+      case 0:
+        cluster().cut_off = cluster().cut_off.empty() ? cluster().watched() : "";
+        return Log("cut off: " + cluster().cut_off);
+      case 1:
+        failures_per_mille_ = failures_per_mille_ != 0 ? 0 : random_.Chance(500) ? 1000 : 300;
+        store_changed_at_ = world_.Now();
+        return Log("store failures: " + std::to_string(failures_per_mille_));
+      case 2:
+        world_.archiver_off = !world_.archiver_off;
+        return Log(world_.archiver_off ? "archiver off" : "archiver on");
+      case 3:
+        world_.RestartArchiver();
+        return Log("archiver restarts");
+      case 4:
+        cluster().Compact(cluster().current().revision() - Between(0, 6));
+        return Log("compact " + std::to_string(cluster().current().compacted));
+      case 5:
+        return ChangeKey();
+      case 6:
+        return Retain();
+      case 7:
+        cluster().Elect();
+        return Log("election");
+      default:
+        failures_per_mille_ = 0;
+        world_.archiver_off = false;
+        return Log("store and archiver are back");
+    }
+  }
+
+  void ChangeKey() {
+    const std::string name = "k" + std::to_string(random_.Below(4));
+    const std::string path = "keys/" + name;
+    if (io::Exists(world_.keys_disk, path).value()) {
+      const std::string aside = "keys/old-" + std::to_string(random_.Next());
+      const bool kept = random_.Chance(500) && world_.keys_disk.Rename(path, aside).ok();
+      key_is_lost_ = key_is_lost_ || !kept;
+    }
+    world_.SetKey(name);
+    Log("key " + name + (key_is_lost_ ? ", one is lost" : ""));
+  }
+
+  void Retain() {
+    store_changed_at_ = world_.Now();
+    const auto entries = snapshot::List(world_.store, BackupWorld::kFolder);
+    if (!entries.ok()) return;
+    for (const std::string& location :
+         snapshot::Expired(*entries, {1 + random_.Below(3), std::nullopt}, world_.Now())) {
+      Log("delete " + location + (snapshot::Delete(world_.store, location).ok() ? "" : " failed"));
+    }
+  }
+
+  void ActAsOperator() {
+    if (world_.progress.needs_base_backup == true) Log("base backup " + world_.Backup());
+  }
+
+  void Heal() {
+    if (!cluster().serving()) Branch();
+    cluster().cut_off.clear();
+    failures_per_mille_ = 0;
+    world_.archiver_off = false;
+    world_.pause = seconds(15);
+    if (with_operator_ && world_.announced != cluster().timelines()) world_.Announce();
+    Log("heal");
+  }
+
+  // Whether the store has the record of every branch. Until then it is as without an operator.
+  bool IsAnnounced() {
+    return std::ranges::count_if(world_.bucket.objects, [](const auto& object) {
+             return snapshot::ParseTimelineKey(object.first).has_value();
+           }) == std::ssize(cluster().timelines());
+  }
+
+  archive::RestoreTarget RandomPoint() {
+    const Era& era = cluster().eras()[random_.Below(cluster().eras().size())];
+    const auto& [number, revision] =
+        *std::next(era.log.begin(), Between(0, std::ssize(era.log) - 1));
+    if (random_.Chance(400)) return {.revision = number};
+    return {.time = std::max(revision.made, begun_) + std::chrono::milliseconds(Between(0, 20000))};
+  }
+
+  void CheckRange(const archive::RecoveryRange& range) {
+    switch (random_.Below(5)) {
+      case 0:
+        return Check({.revision = range.last}, true, true, range.last_backup);
+      case 1:
+        return Check({Between(range.first, range.last), std::nullopt, range.timeline}, true);
+      case 2:
+        return Check({.time = random_.Chance(700) ? range.until : range.from}, true);
+      default:
+        const snapshot::ArchiveTime time = Between(range.from, range.until);
+        return Check({.time = time}, !IsUntimed(range, time));
+    }
+  }
+
+  // The archiver's ranges may be a minute behind a deletion, and need a store that answers.
+  void CheckSomething() {
+    const auto& ranges = world_.progress.ranges;
+    const bool fresh = world_.reported_at > store_changed_at_ + seconds(72) &&
+                       world_.reported_at > cluster().current().start + seconds(72);
+    if (!fresh || !ranges || ranges->empty() || world_.archiver_off)
+      return Check(RandomPoint(), false);
+    ++counts_["status ranges"];
+    CheckRange(ranges->at(random_.Below(ranges->size())));
+  }
+
+  void CheckStore() {
+    for (const archive::RecoveryRange& range : world_.Ranges()) CheckRange(range);
+    for (int i = 0; i < 6; ++i) Check(RandomPoint(), false);
+  }
+
+  // needs_keys: the point may be one that only a lost key opens.
+  void Check(const archive::RestoreTarget& target, bool advertised, bool needs_keys = true,
+             const std::string& location = BackupWorld::kFolder) {
+    const Outcome outcome = world_.Restore(target, location);
+    SCOPED_TRACE("restore " + location + " to " +
+                 (target.time ? snapshot::ToText(*target.time) : std::to_string(target.revision)) +
+                 " " + target.timeline + " at " + snapshot::ToText(world_.Now()) + ": " +
+                 outcome.reason + " " + outcome.message + outcome.timeline + " " +
+                 std::to_string(outcome.revision));
+    ++counts_[outcome.reason.empty() ? "restored" : outcome.reason];
+    if (outcome.reason.empty()) return CheckData(target, outcome);
+    if (outcome.reason == "StoreUnreachable") {
+      EXPECT_NE(failures_per_mille_, 0U);
+    } else if (outcome.reason == "KeyMissing") {
+      EXPECT_TRUE(key_is_lost_ && needs_keys);
+    } else if (IsAnnounced()) {
+      EXPECT_FALSE(advertised);
+      CheckRefusal(target, outcome);
+    } else {
+      EXPECT_NE(outcome.reason, "BackupDamaged");
+    }
+  }
+
+  void CheckRefusal(const archive::RestoreTarget& target, const Outcome& outcome) {
+    if (outcome.reason == "AmbiguousSource") {
+      const auto has_it = [&](const Era& era) { return era.log.contains(target.revision); };
+      EXPECT_GE(std::ranges::count_if(cluster().eras(), has_it), 2);
+      return;
+    }
+    // The second one is for a time at which the archiver was away.
+    EXPECT_THAT(outcome.reason, testing::AnyOf("BackupNotFound", "InvalidArguments"));
+    if (failures_per_mille_ != 0) return;
+    for (const archive::RecoveryRange& range : world_.Ranges()) EXPECT_FALSE(Covers(range, target));
+  }
+
+  void CheckData(const archive::RestoreTarget& target, const Outcome& outcome) {
+    const bool announced = IsAnnounced();
+    EXPECT_TRUE(std::ranges::any_of(cluster().eras(), [&](const Era& era) {
+      return (!announced || era.timeline == outcome.timeline) &&
+             era.log.contains(outcome.revision) && era.StateAt(outcome.revision) == outcome.state;
+    })) << "the cluster never had this state";
+    if (!target.time) {
+      EXPECT_EQ(outcome.revision, target.revision);
+      return;
+    }
+    if (!announced) return;
+    const Era& era = cluster().EraAt(*target.time);
+    ASSERT_EQ(outcome.timeline, era.timeline);
+    EXPECT_LE(outcome.revision, era.RevisionAt(*target.time));
+    // A change may be missing only if it was made in that very millisecond, or if it is recent and
+    // reached the archiver late.
+    for (auto at = era.log.upper_bound(outcome.revision); at != era.log.end(); ++at) {
+      const ModelRevision& missing = at->second;
+      if (missing.made >= target.time) break;
+      EXPECT_TRUE(missing.sent != missing.made &&
+                  *target.time - missing.made <= archive::kTimeTolerance)
+          << "revision " << at->first << " is missing";
+    }
+  }
+
+  BackupWorld world_;
+  sim::Prng random_;
+  std::map<std::string, int>& counts_;
+  const bool with_operator_;
+  const snapshot::ArchiveTime begun_ = world_.Now();
+  std::uint64_t failures_per_mille_ = 0;
+  snapshot::ArchiveTime store_changed_at_;
+  bool key_is_lost_ = false;
+  std::string log_;
+};
+
+TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForATrueReason) {
+  const std::uint64_t first = NumberFromEnvironment("QUORATE_SEED", 1);
+  const std::uint64_t histories = NumberFromEnvironment("QUORATE_HISTORIES", 200);
+  std::map<std::string, int> counts;
+  for (std::uint64_t seed = first; seed < first + histories; ++seed) {
+    RandomHistory history(seed, counts);
+    history.Play();
+    ASSERT_FALSE(HasFailure()) << history.log() << "replay: QUORATE_SEED=" << seed
+                               << " QUORATE_HISTORIES=1 ctl_backup_histories_test";
+  }
+  for (const auto& [outcome, count] : counts) std::cout << outcome << ": " << count << "\n";
+  EXPECT_GE(counts["restored"], static_cast<int>(histories)) << "too little was checked";
+}
+
+}  // namespace
+}  // namespace quorate::backup

@@ -1,0 +1,326 @@
+// A trial restore has the leases, users, roles and alarms that the cluster had. What the cluster
+// does while it is backed up is never taken for damage.
+#include <gmock/gmock.h>
+
+#include <functional>
+#include <utility>
+
+#include "backup/objectstore/directory_store.h"
+#include "backup/restore/restore.h"
+#include "backup/snapshot/inventory_collector.h"
+#include "backup/snapshot/save.h"
+#include "foundation/base/bytes.h"
+#include "foundation/base/signature.h"
+#include "server/bolt/reader.h"
+#include "server/bolt/writer.h"
+#include "tests/backup/engine/fake_member.h"
+#include "tests/backup/engine/in_process_member.h"
+#include "tests/backup/engine/no_progress.h"
+#include "tests/sim/disk.h"
+#include "tests/support/env_number.h"
+
+namespace quorate::backup {
+namespace {
+
+using server::apply::RequestField;
+using testing::HasSubstr;
+
+constexpr std::int64_t kWithKey = 0x7a;
+constexpr std::int64_t kWithoutKey = 0x7b;
+
+// MeddlingClient: passes on what the member answers, and does things in between.
+class MeddlingClient final : public etcdclient::Client {
+ public:
+  explicit MeddlingClient(std::unique_ptr<etcdclient::Client> member)
+      : member_(std::move(member)) {}
+
+  Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite& request,
+               google::protobuf::MessageLite& response,
+               const etcdclient::CallOptions& options) override {
+    if (meanwhile) meanwhile();
+    if (method.path == refused) return Error{refusal, "etcdserver: permission denied"};
+    if (many_leases > 0 && std::string_view(method.path) == etcdclient::kLeaseLeases.path) {
+      auto& answer = dynamic_cast<etcdserverpb::LeaseLeasesResponse&>(response);
+      for (int i = 1; i <= many_leases; ++i) answer.add_leases()->set_id(i);
+      return {};
+    }
+    TRY(member_->Unary(method, request, response, options));
+    if (others_answer && std::string_view(method.path) == etcdclient::kLeaseLeases.path) {
+      auto& answer = dynamic_cast<etcdserverpb::LeaseLeasesResponse&>(response);
+      answer.mutable_header()->set_member_id(0xb);
+    }
+    return {};
+  }
+  Result<std::unique_ptr<etcdclient::Stream>> Open(
+      const etcdclient::Method& method, const etcdclient::CallOptions& options) override {
+    if (meanwhile) meanwhile();
+    if (!snapshot) return member_->Open(method, options);
+    return std::unique_ptr<etcdclient::Stream>(std::make_unique<SnapshotStream>(snapshot()));
+  }
+  std::vector<std::string> endpoints() const override { return member_->endpoints(); }
+  void SetEndpoints(std::vector<std::string>) override {}
+
+  std::function<void()> meanwhile;  // before each request
+  std::string_view refused;         // the path of a request
+  Code refusal = Code::kPermissionDenied;
+  std::function<std::string()> snapshot;  // empty: the member's own
+  int many_leases = 0;                    // that it says it has; 0: its own
+  bool others_answer = false;             // the endpoint is that of a proxy
+
+ private:
+  std::unique_ptr<etcdclient::Client> member_;
+};
+
+// The snapshot as a member would send it that has lost one row.
+std::string Without(const std::string& snapshot, const std::string& bucket,
+                    const std::string& row) {
+  sim::Disk disk(1);
+  EXPECT_TRUE(io::WriteFile(disk, "whole", AsBytes(snapshot)).ok());
+  const auto reader = server::bolt::Reader::Open(disk, "whole").value();
+  int dropped = 0;
+  const auto fill = [&](server::bolt::Writer& out) -> Status {
+    for (const server::bolt::Bucket& each : reader->buckets()) {
+      TRY(out.BeginBucket(each.name));
+      server::bolt::Cursor cursor(*reader, each);
+      while (TRY(cursor.Next())) {
+        const bool drop = each.name == bucket && cursor.key() == row;
+        dropped += drop ? 1 : 0;
+        if (!drop) TRY(out.Put(cursor.key(), cursor.value()));
+      }
+    }
+    return {};
+  };
+  EXPECT_TRUE(server::bolt::WriteFile(disk, "rest", fill).ok());
+  EXPECT_EQ(dropped, 1);
+  const std::string database = io::ReadFile(disk, "rest").value();
+  return database + Sha256::Of(database);
+}
+
+std::string LeaseRowOf(std::int64_t lease) {
+  std::string row;
+  AppendBigEndian64(row, static_cast<std::uint64_t>(lease));
+  return row;
+}
+
+class InventoryTest : public testing::Test {
+ protected:
+  InventoryTest() {
+    Grant(kWithKey);
+    Grant(kWithoutKey);
+    Put("k", kWithKey);
+    AddUser("alice");
+    AddUser("bob");
+    AddRole("reader");
+  }
+
+  void Grant(std::int64_t id) {
+    etcdserverpb::LeaseGrantRequest request;
+    request.set_id(id);
+    request.set_ttl(600);
+    member_.Apply(RequestField::kLeaseGrant, request);
+  }
+  void Revoke(std::int64_t id) {
+    etcdserverpb::LeaseRevokeRequest request;
+    request.set_id(id);
+    member_.Apply(RequestField::kLeaseRevoke, request);
+  }
+  void Put(const std::string& key, std::int64_t lease = 0) {
+    etcdserverpb::PutRequest request;
+    request.set_key(key);
+    request.set_lease(lease);
+    member_.Apply(RequestField::kPut, request);
+  }
+  void AddUser(const std::string& name) {
+    etcdserverpb::AuthUserAddRequest request;
+    request.set_name(name);
+    request.set_hashedpassword(ToBase64("x"));
+    member_.Apply(RequestField::kAuthUserAdd, request);
+  }
+  void DeleteUser(const std::string& name) {
+    etcdserverpb::AuthUserDeleteRequest request;
+    request.set_name(name);
+    member_.Apply(RequestField::kAuthUserDelete, request);
+  }
+  void AddRole(const std::string& name) {
+    etcdserverpb::AuthRoleAddRequest request;
+    request.set_name(name);
+    member_.Apply(RequestField::kAuthRoleAdd, request);
+  }
+  void RaiseCorrupt(std::uint64_t member) {
+    etcdserverpb::AlarmRequest request;
+    request.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
+    request.set_memberid(member);
+    request.set_alarm(etcdserverpb::CORRUPT);
+    member_.Apply(RequestField::kAlarm, request);
+  }
+
+  void ChangeOne(sim::Prng& random) {
+    const auto lease = static_cast<std::int64_t>(kWithKey + random.Below(3));
+    const std::string name = "u" + std::to_string(random.Below(2));
+    switch (random.Below(9)) {
+      case 0:
+        return Put("k" + std::to_string(random.Below(3)), lease);
+      case 1:
+        return AddUser(name);
+      case 2:
+        return DeleteUser(name);
+      case 3:
+        return AddRole(name);
+      default:
+        return random.Chance(500) ? Grant(lease) : Revoke(lease);
+    }
+  }
+
+  snapshot::Entry SaveOne() {
+    const auto saved = snapshot::Save(client_, store_, options_, now_, Ignore, stage_);
+    EXPECT_TRUE(saved.ok()) << saved.error().message;
+    now_ += std::chrono::seconds(1);
+    snapshot::Entry entry = snapshot::Find(store_, saved->location).value();
+    if (!options_.key) return entry;
+    const std::string text =
+        objectstore::Get(store_, entry.location + "/manifest.json", 1U << 20U).value();
+    entry.manifest = snapshot::OpenManifest(text, *options_.key).value();
+    entry.key = options_.key;
+    return entry;
+  }
+  Result<restore::VerifyResult> SaveAndVerify() {
+    return restore::Verify(store_, SaveOne(), disk_, "scratch", false, Ignore, stage_);
+  }
+  // What a trial restore says about a snapshot that lacks this row; "" when it finds nothing.
+  std::string WhyNotWithout(const std::string& bucket, const std::string& row) {
+    client_.snapshot = [&] { return Without(member_.Snapshot(), bucket, row); };
+    const auto verified = SaveAndVerify();
+    if (verified.ok()) return "";
+    return snapshot::ReasonOf(stage_, verified.error().code) + ": " + verified.error().message;
+  }
+
+  sim::Disk disk_{1};
+  objectstore::DirectoryStore store_{disk_, "store"};
+  InProcessMember member_;
+  MeddlingClient client_{member_.client()};
+  snapshot::SaveOptions options_;
+  std::chrono::system_clock::time_point now_{std::chrono::hours(490'000)};
+  snapshot::Stage stage_ = snapshot::Stage::kArguments;
+};
+
+TEST_F(InventoryTest, ATrialRestoreTellsWhatItHasCompared) {
+  for (const bool sealed : {false, true}) {
+    if (sealed) options_.key = codec::SealKey{"k", std::string(codec::kSealKeyBytes, 'k')};
+    const auto verified = SaveAndVerify();
+    ASSERT_TRUE(verified.ok()) << verified.error().message;
+    EXPECT_TRUE(verified->hash.has_value());
+    EXPECT_EQ(snapshot::ListOf(verified->same), "leases (2), users (2), roles (1) and alarms (0)");
+  }
+}
+
+TEST_F(InventoryTest, WhatIsMissingIsNamed) {
+  RaiseCorrupt(0xa);
+  etcdserverpb::AlarmMember alarm;
+  alarm.set_memberid(0xa);
+  alarm.set_alarm(etcdserverpb::CORRUPT);
+  const std::string prefix = " is damaged: restored, it is not what the cluster had: ";
+  const std::string suffix = " is missing; use another backup";
+  const auto expect = [&](const std::string& bucket, const std::string& row,
+                          const std::string& what) {
+    const std::string why = WhyNotWithout(bucket, row);
+    EXPECT_THAT(why, testing::StartsWith("BackupDamaged: backup "));
+    EXPECT_THAT(why, testing::EndsWith(prefix + what + suffix));
+  };
+  expect("lease", LeaseRowOf(kWithKey), "lease 7a");
+  expect("lease", LeaseRowOf(kWithoutKey), "lease 7b");
+  expect("authUsers", "alice", "user alice");
+  expect("authRoles", "reader", "role reader");
+  expect("alarm", alarm.SerializeAsString(), "the alarm CORRUPT of member a");
+  EXPECT_THAT(WhyNotWithout("auth", "authRevision"),
+              HasSubstr("users and roles are of auth revision 0 where the cluster was at 4"));
+}
+
+// While the cluster changes, a lease without keys may be gone for a moment. One with keys may not.
+TEST_F(InventoryTest, OnABusyClusterALeaseWithKeysIsStillMissed) {
+  client_.meanwhile = [&] { Put("busy"); };
+  EXPECT_THAT(WhyNotWithout("lease", LeaseRowOf(kWithKey)), HasSubstr(": lease 7a is missing;"));
+  EXPECT_EQ(WhyNotWithout("lease", LeaseRowOf(kWithoutKey)), "");
+}
+
+// A program that begins anew revokes its lease and grants it again with the same id.
+TEST_F(InventoryTest, WhatComesAndGoesMeanwhileIsNoDamage) {
+  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
+  const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
+  std::size_t absent = 0;  // leases that both answers had, and the snapshot not
+  for (std::uint64_t seed = first; seed < first + runs; ++seed) {
+    sim::Prng random(seed);
+    client_.meanwhile = [&] {
+      for (std::uint64_t changes = random.Below(9); changes > 0; --changes) ChangeOne(random);
+    };
+    const snapshot::Entry entry = SaveOne();
+    const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
+    ASSERT_TRUE(verified.ok()) << verified.error().message << test::ReplayHint(seed);
+    const auto& leases = entry.manifest.inventory.leases;
+    if (leases && !leases->count) absent += leases->named.size() - verified->same.front().second;
+    ASSERT_TRUE(snapshot::Delete(store_, entry.location).ok());
+  }
+  EXPECT_GT(absent, runs / 50);
+}
+
+TEST_F(InventoryTest, ARefusedQuestionLeavesOutOnlyItsAnswer) {
+  const auto same_without = [&](const etcdclient::Method& method) {
+    client_.refused = method.path;
+    const auto verified = SaveAndVerify();
+    EXPECT_TRUE(verified.ok()) << verified.error().message;
+    return snapshot::ListOf(verified->same);
+  };
+  EXPECT_EQ(same_without(etcdclient::kLeaseLeases), "users (2), roles (1) and alarms (0)");
+  EXPECT_EQ(same_without(etcdclient::kAuthStatus), "leases (2) and alarms (0)");
+  EXPECT_EQ(same_without(etcdclient::kUserList), "leases (2) and alarms (0)");
+  EXPECT_EQ(same_without(etcdclient::kAlarm), "leases (2), users (2) and roles (1)");
+}
+
+// Such a snapshot may be older than the answers.
+TEST_F(InventoryTest, BehindAProxyNothingIsKnown) {
+  client_.others_answer = true;
+  EXPECT_TRUE(SaveOne().manifest.inventory.empty());
+}
+
+// Each question would wait for its timeout.
+TEST_F(InventoryTest, AMemberThatDoesNotAnswerIsAskedOnce) {
+  int asked = 0;
+  client_.refused = etcdclient::kAlarm.path;
+  client_.refusal = Code::kDeadlineExceeded;
+  client_.meanwhile = [&] { ++asked; };
+  snapshot::InventoryCollector questions(client_, "http://a:2379");
+  questions.CollectBefore();
+  questions.CollectAfter();
+  EXPECT_EQ(asked, 1);
+  EXPECT_TRUE(questions.known().empty());
+}
+
+TEST_F(InventoryTest, AMillionLeasesAreCountedAndAHundredNamed) {
+  client_.many_leases = 1'000'000;
+  const snapshot::Entry entry = SaveOne();
+  const offline::Inventory& known = entry.manifest.inventory;
+  ASSERT_TRUE(known.leases.has_value());
+  EXPECT_EQ(known.leases->count, 1'000'000U);
+  EXPECT_EQ(known.leases->named.size(), offline::kNamedMax);
+  EXPECT_LT(snapshot::ToJson(entry.manifest).size(), 5000U);
+  const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
+  ASSERT_FALSE(verified.ok());
+  EXPECT_THAT(verified.error().message, HasSubstr(" and 90 more are missing"));
+}
+
+// The manifest of a backup that was made before there was an inventory.
+TEST_F(InventoryTest, AnOlderManifestIsVerifiedAsBefore) {
+  const snapshot::Entry entry = SaveOne();
+  snapshot::Manifest older = entry.manifest;
+  older.inventory = {};
+  const std::string text = snapshot::ToJson(older);
+  EXPECT_THAT(text, testing::Not(HasSubstr("inventory")));
+  ASSERT_TRUE(store_.Put(entry.location + "/manifest.json", text).ok());
+  const auto verified = restore::Verify(store_, snapshot::Find(store_, entry.location).value(),
+                                        disk_, "scratch", false, Ignore, stage_);
+  ASSERT_TRUE(verified.ok()) << verified.error().message;
+  EXPECT_TRUE(verified->hash.has_value());
+  EXPECT_TRUE(verified->same.empty());
+}
+
+}  // namespace
+}  // namespace quorate::backup

@@ -1,0 +1,251 @@
+// Keys of a running server get the values of a backup again.
+#include "backup/restore/key_restore.h"
+
+#include <gmock/gmock.h>
+
+#include <fstream>
+#include <iterator>
+#include <nlohmann/json.hpp>
+
+#include "foundation/io/real_disk.h"
+#include "tests/peers/etcd.h"
+#include "tests/support/root.h"
+#include "tests/support/wait.h"
+
+namespace quorate::backup {
+namespace {
+
+using nlohmann::json;
+using ::testing::HasSubstr;
+using ::testing::StartsWith;
+
+// ShakyClient: loses the answer of one transaction, after it was carried out.
+class ShakyClient final : public etcdclient::Client {
+ public:
+  explicit ShakyClient(etcdclient::Client& client) : client_(client) {}
+
+  Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite& request,
+               google::protobuf::MessageLite& response,
+               const etcdclient::CallOptions& options) override {
+    Status done = client_.Unary(method, request, response, options);
+    const bool txn = std::string_view(method.path) == etcdclient::kTxn.path;
+    if (!txn || ++transactions != lost) return done;
+    return Error{Code::kUnavailable, "connection reset"};
+  }
+  Result<std::unique_ptr<etcdclient::Stream>> Open(
+      const etcdclient::Method& method, const etcdclient::CallOptions& options) override {
+    return client_.Open(method, options);
+  }
+  std::vector<std::string> endpoints() const override { return client_.endpoints(); }
+  void SetEndpoints(std::vector<std::string> endpoints) override {
+    client_.SetEndpoints(std::move(endpoints));
+  }
+
+  int transactions = 0;
+  int lost = 0;
+
+ private:
+  etcdclient::Client& client_;
+};
+
+class KeyRestoreTest : public testing::Test {
+ protected:
+  static void SetUpTestSuite() {
+    server_ = std::make_unique<test::EtcdServer>(
+        test::Program("quorate-server"),
+        std::vector<std::string>{"--max-txn-ops=10", "--max-request-bytes=100000"});
+    ASSERT_TRUE(server_->AwaitHealthy()) << server_->Log();
+    client_ = *etcdclient::MakeClient({.endpoints = {server_->endpoint()}});
+  }
+  static void TearDownTestSuite() {
+    client_.reset();
+    server_.reset();
+  }
+
+  std::int64_t Put(const std::string& key, const std::string& value, std::int64_t lease = 0) {
+    etcdserverpb::PutRequest request;
+    request.set_key(key);
+    request.set_value(value);
+    request.set_lease(lease);
+    const auto answer = client_->Put(request);
+    EXPECT_TRUE(answer.ok()) << answer.error().message;
+    return answer.ok() ? answer->header().revision() : 0;
+  }
+  std::int64_t Delete(const std::string& key) {
+    etcdserverpb::DeleteRangeRequest request;
+    request.set_key(key);
+    return client_->DeleteRange(request)->header().revision();
+  }
+  std::string Get(const std::string& key) { return client_->Get(key).value().value_or("(none)"); }
+
+  test::CommandResult Backup(std::vector<std::string> words) {
+    words.insert(words.begin(), {test::Program("quoratectl"), "--endpoints", server_->endpoint(),
+                                 "backup", "--store=dir://" + scratch_.path() + "/store",
+                                 "--termination-log=" + scratch_.path() + "/report"});
+    return test::RunCommand(words, "", {{"TMPDIR", scratch_.path()}});
+  }
+  json Report() const {
+    std::ifstream file(scratch_.path() + "/report");
+    return json::parse(std::string(std::istreambuf_iterator<char>(file), {}));
+  }
+
+  static std::unique_ptr<test::EtcdServer> server_;
+  static std::unique_ptr<etcdclient::Client> client_;
+  test::ScratchDirectory scratch_;
+};
+
+std::unique_ptr<test::EtcdServer> KeyRestoreTest::server_;
+std::unique_ptr<etcdclient::Client> KeyRestoreTest::client_;
+
+TEST_F(KeyRestoreTest, ThePlanIsCarriedOutAndWhatChangedSinceIsLeft) {
+  Put("/a/changed", "old");
+  Put("/a/deleted", "old");
+  Put("/a/busy", "old");
+  Put("/a/same", "old");
+  Put("/b", "old");
+  ASSERT_EQ(Backup({"save"}).exit, 0);
+  Put("/a/changed", "new");
+  Delete("/a/deleted");
+  Put("/a/busy", "new");
+  Put("/a/added", "new");
+  Put("/b", "new");
+
+  const auto plan = Backup({"put-back", "latest", "/a/", "--prefix", "--dry-run"});
+  ASSERT_EQ(plan.exit, 0) << plan.err;
+  EXPECT_THAT(plan.out, StartsWith("- /a/added\n~ /a/busy\n~ /a/changed\n+ /a/deleted\n"
+                                   "1 key would be created, 2 changed, 1 deleted\n"));
+  EXPECT_EQ(Get("/a/changed"), "new");
+  const std::string revision = std::to_string(Report()["keys"]["plannedAt"].get<int>());
+  EXPECT_THAT(plan.out, HasSubstr("--planned-at=" + revision));
+
+  Put("/a/busy", "newer");
+  const std::vector<std::string> command = {"put-back", "latest", "/a/", "--prefix",
+                                            "--planned-at=" + revision};
+  const auto done = Backup(command);
+  ASSERT_EQ(done.exit, 0) << done.err;
+  EXPECT_THAT(done.out, StartsWith("! /a/busy\n"));
+  EXPECT_EQ(Get("/a/changed"), "old");
+  EXPECT_EQ(Get("/a/deleted"), "old");
+  EXPECT_EQ(Get("/a/added"), "(none)");
+  EXPECT_EQ(Get("/a/busy"), "newer");
+  EXPECT_EQ(Get("/b"), "new") << "it was not selected";
+
+  // The same command again finds what it has done.
+  json first = Report()["keys"];
+  ASSERT_EQ(Backup(command).exit, 0);
+  json again = Report()["keys"];
+  for (json* report : {&first, &again}) report->erase("revision");
+  EXPECT_EQ(first, again);
+  EXPECT_EQ(first["conflicts"], 1);
+}
+
+TEST_F(KeyRestoreTest, SingleKeysRangesAndKeysThatAreNoTextAreSelected) {
+  const std::string binary("/r/\0\xff", 5);
+  for (const std::string& key : {std::string("/r/1"), std::string("/r/2"), std::string("/r/3"),
+                                 std::string("/r/4"), binary}) {
+    Put(key, "old");
+  }
+  ASSERT_EQ(Backup({"save"}).exit, 0);
+  for (const std::string& key : {std::string("/r/1"), std::string("/r/2"), std::string("/r/3"),
+                                 std::string("/r/4"), binary}) {
+    Put(key, "new");
+  }
+  const auto values = [&] { return Get("/r/1") + Get("/r/2") + Get("/r/3") + Get("/r/4"); };
+  ASSERT_EQ(Backup({"put-back", "latest", "/r/1", "/r/3"}).exit, 0);
+  EXPECT_EQ(values(), "oldnewoldnew");
+  ASSERT_EQ(Backup({"put-back", "latest", "--range", "/r/2", "/r/4"}).exit, 0);
+  EXPECT_EQ(values(), "oldoldoldnew");
+  const auto named = Backup({"put-back", "latest", "--base64", "L3IvAP8="});
+  EXPECT_THAT(named.out, StartsWith("~ \"/r/\\x00\\xff\"\n")) << named.err;
+  EXPECT_EQ(Get(binary), "old");
+
+  EXPECT_THAT(Backup({"put-back", "latest"}).err, HasSubstr("which keys?"));
+  EXPECT_THAT(Backup({"put-back", "latest", "--range", "a"}).err, HasSubstr("pairs"));
+  EXPECT_THAT(Backup({"put-back", "latest", "a", "--planned-at=99999999"}).err,
+              HasSubstr("make a new plan"));
+}
+
+TEST_F(KeyRestoreTest, KeysWithLeasesAreLeftToTheirPrograms) {
+  const std::int64_t living = client_->LeaseGrant(std::chrono::seconds(600))->id();
+  const std::int64_t ended = client_->LeaseGrant(std::chrono::seconds(600))->id();
+  const std::int64_t later = client_->LeaseGrant(std::chrono::seconds(600))->id();
+  Put("/l/living", "old", living);
+  Put("/l/ended", "old", ended);
+  Put("/l/moved", "old", living);
+  ASSERT_EQ(Backup({"save"}).exit, 0);
+  Delete("/l/living");
+  ASSERT_TRUE(client_->LeaseRevoke(LeaseId{ended}).ok());
+  Put("/l/moved", "new", later);
+  Put("/l/registered", "new", later);
+  const auto done = Backup({"put-back", "latest", "/l/", "--prefix"});
+  ASSERT_EQ(done.exit, 0) << done.err;
+  EXPECT_THAT(done.out, HasSubstr("3 keys left to the programs of their leases"));
+  EXPECT_EQ(Get("/l/living"), "old");
+  EXPECT_EQ(client_->LeaseTimeToLive(LeaseId{living}, true)->keys_size(), 1);
+  EXPECT_EQ(Get("/l/ended"), "(none)");
+  EXPECT_EQ(Get("/l/moved"), "new");
+  EXPECT_EQ(Get("/l/registered"), "new");
+}
+
+// The server takes ten operations and 100 kB at once, and one answer is lost.
+TEST_F(KeyRestoreTest, SmallTransactionsAndLostAnswersGiveTheSameResult) {
+  const std::string large(30000, 'x');
+  for (int i = 0; i < 60; ++i) Put("/m/" + std::to_string(i), i % 10 == 0 ? large : "old");
+  ASSERT_EQ(Backup({"save"}).exit, 0);
+  for (int i = 0; i < 60; i += 2) Delete("/m/" + std::to_string(i));
+  for (int i = 1; i < 60; i += 2) Put("/m/" + std::to_string(i), "new");
+  const std::int64_t planned = Put("/m/new", "new");
+
+  const std::string location = Backup({"list"}).out;
+  const std::string file =
+      scratch_.path() + "/store/" + location.substr(0, location.find(',')) + "/snapshot.db";
+  ASSERT_EQ(test::RunCommand({"/usr/bin/zstd", "-qd", file + ".zst"}).exit, 0);
+  io::RealDisk disk;
+  const std::vector<offline::KeySpan> keys = {{"/m/", "/m0"}};
+  const auto past = offline::PastKeys::Read(disk, file, keys, nullptr);
+  ASSERT_TRUE(past.ok()) << past.error().message;
+  ASSERT_EQ(past->keys().size(), 60U);
+
+  ShakyClient shaky(*client_);
+  shaky.lost = 9;  // after a few that were refused for their size
+  restore::KeyRestoreOptions options{.keys = keys, .planned_at = planned};
+  int looks = 0;
+  options.interrupted = [&](std::chrono::milliseconds) { return ++looks > 12; };
+  EXPECT_EQ(restore::RestoreKeys(shaky, *past, options).error().code, Code::kCancelled);
+  EXPECT_EQ(Get("/m/new"), "new") << "deletions come last";
+  options.interrupted = {};
+  const auto result = restore::RestoreKeys(shaky, *past, options);
+  ASSERT_TRUE(result.ok()) << result.error().message;
+  EXPECT_EQ(result->created, 30);
+  EXPECT_EQ(result->changed, 30);
+  EXPECT_EQ(result->deleted, 1);
+  EXPECT_EQ(result->conflicts, 0);
+  for (int i = 0; i < 60; ++i) {
+    EXPECT_EQ(Get("/m/" + std::to_string(i)), i % 10 == 0 ? large : "old");
+  }
+}
+
+TEST_F(KeyRestoreTest, TheArchiveLeadsToAnyRevision) {
+  const std::vector<std::string> cluster = {"--cluster-name=db", "--cluster-uid=u"};
+  Put("/t", "1");
+  ASSERT_EQ(Backup({"save", cluster[0], cluster[1]}).exit, 0);
+  const std::int64_t wanted = Put("/t", "2");
+  Put("/t", "3");
+  {
+    const test::ChildProcess archiver(
+        {test::Program("quoratectl"), "--endpoints", server_->endpoint(), "backup", "archive",
+         "--store=dir://" + scratch_.path() + "/store", cluster[0], cluster[1], "--interval=100ms"},
+        scratch_.path() + "/archiver");
+    ASSERT_TRUE(test::WaitFor([&] {
+      return Backup({"verify", "db/u", "--checksum-only", "--revision", std::to_string(wanted + 1)})
+                 .exit == 0;
+    }));
+  }
+  const auto done = Backup({"put-back", "db/u", "/t", "--revision", std::to_string(wanted)});
+  ASSERT_EQ(done.exit, 0) << done.err;
+  EXPECT_EQ(Get("/t"), "2");
+  EXPECT_EQ(Report()["revision"], wanted);
+}
+
+}  // namespace
+}  // namespace quorate::backup

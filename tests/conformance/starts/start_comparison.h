@@ -1,0 +1,28 @@
+// Trial: one setup given to etcd and to quorate-server, one after the other, in fresh folders.
+//
+// Both start, or both refuse; and where both start, the peer port tells the same members with the
+// same names, URLs and ids, and clients reach both at the same addresses.
+//
+// Thread: one, in a network of its own (support/network.h) that has the address 10.77.0.5.
+#pragma once
+
+#include <string>
+
+#include "tests/conformance/starts/setup.h"
+
+namespace quorate::starts {
+
+struct Outcome {
+  bool started = false;
+  int exit = -1;        // when it ended by itself
+  std::string members;  // one line each
+  std::string reached;  // addresses at which clients are answered
+  std::string log;
+};
+
+Outcome Start(const std::string& program, const Setup& setup);
+
+// Empty when the two agree, or part as is argued; else what a person should read.
+std::string Compare(const Setup& setup, const Outcome& etcd, const Outcome& ours);
+
+}  // namespace quorate::starts

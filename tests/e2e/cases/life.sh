@@ -1,0 +1,65 @@
+# The life of a cluster: random operations, one after another, while a client writes and checks every acknowledged key. It
+# never waits longer than for an election. QUORATE_E2E_SEED repeats a run; QUORATE_E2E_OPERATIONS is how many there are (200).
+# Not in the usual run: tests/e2e/run.sh life
+# shellcheck source=../s3.sh
+. "$HERE/s3.sh"
+SEED=${QUORATE_E2E_SEED:-$RANDOM}
+OPERATIONS=${QUORATE_E2E_OPERATIONS:-200}
+GAP_MS_MAX=3000  # of raft's own elections, on a machine that three stories share
+tell "seed $SEED, $OPERATIONS operations (to repeat: QUORATE_E2E_SEED=$SEED)"
+tidy_up() { K uncordon node1 node2 >/dev/null 2>&1 || true; }
+start_minio
+apply_store store
+apply_cluster c 3 '{"repair": {"gracePeriod": "10s", "maxReplacementsPerHour": 20}}'
+wait_ready c 3
+id=$(cluster_id c)
+start_writer c
+RANDOM=$SEED
+size=3
+
+any_member() { local pods; mapfile -t pods < <(member_pods c); echo "${pods[pick % ${#pods[@]}]}"; }
+patch() { kn patch etcdcluster c --type=merge -p "$1" >/dev/null; }
+task() { jq -n --arg name "task-$n" --argjson work "$1" '{apiVersion: "quorate.dev/v1alpha1", kind: "EtcdTask", metadata: {name: $name},
+  spec: ({clusterRef: {name: "c"}, ttlAfterFinished: "1m"} + $work)}' | kn apply --server-side -f - >/dev/null; }
+
+do_scale() { size=$((RANDOM % 3 + 3)); scale c $size; }
+do_edit() { patch "{\"spec\": {\"pod\": {\"labels\": {\"edit\": \"n$n\"}}}}"; }
+do_setting() { patch "{\"spec\": {\"config\": {\"snapshotCount\": $((RANDOM % 9000 + 1000))}}}"; }
+do_delete_pod() { kn delete pod "$(any_member)" --wait=false >/dev/null; }
+do_kill() { kill_container "$(any_member)"; }
+do_lose_volume() { kn delete pvc "$(any_member)-data" --wait=false >/dev/null; }
+do_drain() {
+  local node=node$((RANDOM % 2 + 1))
+  K cordon $node >/dev/null
+  K drain $node --pod-selector="quorate.dev/cluster-uid=$(status_of c .metadata.uid),app.kubernetes.io/component=member" --delete-emptydir-data --timeout=120s >/dev/null 2>&1 || true
+  K uncordon $node >/dev/null
+}
+do_backup() { apply_backup "backup-$n" c store; }
+do_restart() { task '{"restart": {}}'; }
+do_move_leader() { task "{\"moveLeader\": {\"to\": \"$(any_member)\"}}"; }
+do_compare() { task '{"checkConsistency": {}}'; }
+do_compact() { task '{"compact": {"keep": "1s"}}'; }
+do_lose_service() { kn delete service c-peer --ignore-not-found >/dev/null; }
+KINDS=(scale edit setting delete_pod kill lose_volume drain backup restart move_leader compare compact lose_service)
+
+# Two members at a time are more than a cluster of three can spare: what ends one waits until all are well, and until no task
+# is left that might end another one.
+idle() { object etcdtasks | jq -e 'all(.items[]; .status.completionTime)'; }
+for ((n = 1; n <= OPERATIONS; n++)); do
+  kind=${KINDS[RANDOM % ${#KINDS[@]}]} pick=$RANDOM  # a subshell would draw other numbers each time
+  case $kind in
+    delete_pod | kill | lose_volume | drain | move_leader)
+      wait_for "no task is left" 600 idle >/dev/null
+      wait_ready c $size 600 >/dev/null
+      ;;
+  esac
+  tell "$n: $kind"
+  "do_$kind"
+  sleep $((RANDOM % 3)).$((RANDOM % 10))
+  (($(writer_value longest_gap_ms) <= GAP_MS_MAX)) || fail "operation $n ($kind) or one before: no write was acknowledged for $(writer_value longest_gap_ms) ms"
+done
+wait_ready c $size 600
+stop_writer
+expect_equal "cluster id" "$id" "$(cluster_id c)"
+expect_equal "live members" "$size" "$(live_members c | wc -l)"
+wait_for "all members hold the same data" 60 members_agree c

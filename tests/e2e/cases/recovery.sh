@@ -1,0 +1,154 @@
+# Every way to lose a cluster, one after another: volumes of 1, 2 and 3 of 3 members and of 1 of 1, deleted or damaged, all
+# keys, the object, the namespace. Each time the commands of docs/recovery bring the same EtcdCluster back, word for word.
+# shellcheck source=../s3.sh
+. "$HERE/s3.sh"
+# shellcheck source=../disasters.sh
+. "$HERE/disasters.sh"
+NS=$STORY_NS-store  # the store survives the namespace
+tidy_up() {
+  stop_clock
+  # shellcheck disable=SC2154  # of finish in run.sh
+  [ "$status" != 0 ] || K delete namespace "$STORY_NS-store" "$STORY_NS-new" --wait=false >/dev/null 2>&1 || true  # else for the logs
+}
+make_namespace
+start_minio
+NS=$STORY_NS
+apply_credentials
+apply_store offsite
+SPEC='"repair": {"gracePeriod": "10s"}, "archive": {"storeRef": {"name": "offsite"}, "interval": "1s"}, "config": {"quotaBackend": "512Mi"}'
+apply_cluster orders 3 "{$SPEC}"
+wait_ready orders 3
+ectl orders put /config/a before >/dev/null
+for i in 1 2 3 4 5; do ectl orders put "kept/$i" "$i" >/dev/null; done
+id=$(cluster_id orders)
+keys() { ectl orders get kept/ --prefix --keys-only | grep -c kept/ || true; }
+pause() { kn patch etcdcluster orders --type=merge -p "{\"spec\": {\"paused\": $1}}" >/dev/null; }
+says() { status_of orders .status.message | grep -E -- "$1"; }
+# archive_reaches TIME: the pod itself is asked; the status has it within a minute.
+archive_reaches() { [[ $(curl -sS --max-time 3 "http://$(kn get pod orders-archive -o jsonpath='{.status.podIP}'):2381/status" | jq -r .completeUntil) > $1 ]]; }
+backup() {  # backup NAME [VERIFY]
+  jq -n --arg name "$1" --arg verify "${2:-None}" '{apiVersion: "quorate.dev/v1alpha1", kind: "EtcdBackup", metadata: {name: $name},
+    spec: {clusterRef: {name: "orders"}, storeRef: {name: "offsite"}, verify: $verify}}' | kn apply --server-side -f - >/dev/null
+}
+
+tell "--- the object is deleted: without a word, nothing begins beside the old data"
+members=$(live_members orders)
+object etcdclusters/orders | jq '{apiVersion, kind, metadata: {name: .metadata.name}, spec}' >"$LOGS/orders.yaml"
+kn delete etcdcluster orders --timeout=120s >/dev/null
+kn apply -f "$LOGS/orders.yaml" >/dev/null
+wait_for "the status asks what is meant" 180 says 'has left its data.*spec.bootstrap.adopt'
+expect_equal "member pods" "" "$(member_pods orders)"
+follow deleted -e "s|orders.yaml|$LOGS/orders.yaml|"
+expect_equal "the members" "$members" "$(live_members orders)"
+expect_equal "keys" 5 "$(keys)"
+
+tell "--- 1 of 3 is damaged, while a backup is proven by a trial restore"
+backup orders-monday Restore
+victim=$(status_of orders '[.status.members[] | select(.role == "Follower")][0].name')
+damaged=$(member_id orders "$victim")
+damage "$victim"
+replaced() { ! live_members orders | grep -q " $damaged$"; }
+wait_for "it was replaced" 180 replaced
+follow member
+verified() { [ "$(kn get etcdbackup orders-monday -o jsonpath='{.status.conditions[?(@.type=="Verified")].status}')" = True ]; }
+wait_for "the backup is verified" 180 verified
+follow damaged
+expect_equal "keys" 5 "$(keys)"
+
+tell "--- one key is overwritten: it alone returns"
+ectl orders put /config/a after >/dev/null
+ectl orders put other after >/dev/null
+follow keys
+expect_equal "the key" before "$(ectl orders get /config/a --print-value-only)"
+expect_equal "another one" after "$(ectl orders get other --print-value-only)"
+
+tell "--- all keys are deleted: the cluster returns to the second before, which no backup has"
+ectl orders put later "than the backup" >/dev/null
+sleep 1.1  # a moment is a whole second
+moment=$(date -u +%FT%TZ)
+sleep 1.1
+ectl orders del "" --from-key >/dev/null
+wait_for "the archive has that second" 180 archive_reaches "$moment"
+follow in-place -e "s/2026-12-21T09:14:00Z/$moment/"
+wait_ready orders 3 180
+[ "$(cluster_id orders)" != "$id" ] || fail "the members of before could join again"
+expect_equal "keys" 5 "$(keys)"
+expect_equal "the key after the backup" "than the backup" "$(ectl orders get later --print-value-only)"
+expect_equal "volumes of the lost state, which are kept" 3 \
+  "$(kn get pvc -o json | jq '[.items[] | select(.metadata.annotations["quorate.dev/kept-for"])] | length')"
+has_base_backup() {
+  kn get etcdbackups -l quorate.dev/base-backup=orders -o json |
+    jq -e --arg id "$(cluster_id orders)" '.items[].status | select(.phase == "Completed" and .clusterID == $id)'
+}
+wait_for "the new timeline has a base backup" 120 has_base_backup
+
+tell "--- the approved restore comes again from Git, and only the store remembers it"
+object etcdrestores/back-to-monday |
+  jq '{apiVersion, kind, metadata: {name: .metadata.name, annotations: {"quorate.dev/approve": "orders"}}, spec}' >"$LOGS/restore.json"
+kn delete etcdrestore/back-to-monday etcdbackup/back-to-monday-before >/dev/null
+kn annotate etcdcluster orders quorate.dev/started-restores- >/dev/null
+kn create -f "$LOGS/restore.json" >/dev/null
+restore_is_held() { kn get etcdrestore back-to-monday -o jsonpath='{.status.message}' | grep 'was already approved and started'; }
+wait_for "it waits for a new approval" 120 restore_is_held
+kn delete etcdrestore back-to-monday >/dev/null
+! jq '.spec.source.time |= ascii_downcase' "$LOGS/restore.json" | kn create -f - 2>/dev/null ||
+  fail "a time in lower case was admitted, although no status can be written for it"
+
+tell "--- 2 of 3 are lost, one deleted and one damaged: the operator waits, and removes nothing"
+for i in $(seq 20); do ectl orders put filler "$i" >/dev/null; done  # a log that is long enough to be damaged
+ectl orders del filler >/dev/null
+wait_for "all members hold the same data" 20 members_agree orders
+id=$(cluster_id orders) survivor=$(leader_pod orders) slots=$(kn get etcdmembers -o jsonpath='{.items[*].metadata.uid}')
+uid_of() { kn get pvc "$1-data" -o jsonpath='{.metadata.uid}'; }
+volume=$(uid_of "$survivor")
+mapfile -t others < <(member_pods orders | grep -vx "$survivor")
+pause true  # of one alone the operator would, rightly, have made a fresh member before the next went
+damage "${others[0]}"
+destroy "${others[1]}"
+kn delete pod "$survivor" >/dev/null  # it starts anew, serves nobody, and its data still counts
+pause false
+wait_for "the status offers to go on from the last one" 180 says "can go on from $survivor.*quorate.dev/recover="
+tell "it says: $(status_of orders .status.message)"
+expect_equal "QuorumLost" True "$(condition orders QuorumLost)"
+expect_equal "member slots" "$slots" "$(kn get etcdmembers -o jsonpath='{.items[*].metadata.uid}')"
+expect_match "an event says so" '^QuorumLost$' "$(kn get events -o json | jq -r '.items[].reason')"
+follow quorum
+expect_equal "cluster id" "$id" "$(cluster_id orders)"
+expect_equal "keys" 5 "$(keys)"
+expect_equal "the survivor's volume" "$volume" "$(uid_of "$survivor")"
+
+tell "--- 3 of 3 are deleted while a client writes"
+backup orders-tuesday
+follow full  # the volumes grow meanwhile
+wait_for "there is a backup" 180 backup_is orders-tuesday Completed
+start_clock orders
+wait_for "the archive goes on from it" 180 archive_reaches "$(date -u +%FT%TZ)"
+# shellcheck disable=SC2046  # one word for each pod
+destroy $(member_pods orders)
+wait_for "the status lists the backups" 180 says 'a person to choose a backup .*orders-tuesday of.*archive up to'
+tell "it says: $(status_of orders .status.message)"
+follow backup
+expect_equal "keys" 5 "$(keys)"
+tell_loss orders
+((LOST_MS <= 15000)) || fail "writes of $LOST_MS ms are lost; 15000 are allowed with an archive"
+
+tell "--- the namespace is deleted"
+K delete namespace "$NS" --wait=false >/dev/null
+NS=$STORY_NS-new  # nobody has to wait until the former one is gone
+make_namespace
+apply_credentials
+apply_store offsite
+export AWS_ACCESS_KEY_ID=$S3_USER AWS_SECRET_ACCESS_KEY=$S3_PASSWORD AWS_ENDPOINT_URL_S3=$S3_URL
+follow namespace -e "s|s3://etcd-backups/production|s3://$BUCKET/stories|; s|db/orders|$STORY_NS/orders|; s/replicas: 3/replicas: 1/"
+expect_equal "keys" 5 "$(keys)"
+follow certificates
+
+tell "--- 1 of 1 is lost without a backup, but the volume of an earlier cluster is there"
+kept=$(member_pods orders)
+kn delete etcdcluster orders --timeout=120s >/dev/null
+apply_cluster orders 1 '{"bootstrap": {"adopt": false}}'
+wait_ready orders 1
+damage "$(member_pods orders)"
+wait_for "the status says what helps" 180 says 'restore a backup into a new cluster'
+follow volumes -e "s/orders-x7k2p/$kept/"
+expect_equal "keys" 5 "$(keys)"

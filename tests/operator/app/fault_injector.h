@@ -1,0 +1,69 @@
+// FaultInjector: everything that one operator asks of others, the API server and etcd.
+//
+// A test may judge each call: it goes on, it fails, its answer is lost, or it is the last one that
+// this operator makes. After that every call fails, as for a process that has ended.
+//
+// A site is a kind of call: "PATCH etcdclusters/status", "MemberAdd".
+//
+// Ownership: borrows the API server and the members.
+// Thread: one.
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+
+#include "foundation/etcdclient/client.h"
+#include "operator/kube/http.h"
+#include "tests/sim/etcd_servers.h"
+#include "tests/sim/kube_api.h"
+
+namespace quorate::op::app {
+
+struct ExternalCall {
+  std::string site;
+  bool changes = false;  // something, if it succeeds
+  bool to_etcd = false;
+};
+
+struct Failure {
+  std::string name;
+  int status = 0;                  // of the API server; 0: there is no answer
+  std::string reason;              // as in a Kubernetes Status
+  bool after = false;              // the call takes effect first
+  Code code = Code::kUnavailable;  // without an answer
+};
+
+class FaultInjector final : public kube::Http {
+ public:
+  FaultInjector(sim::KubeApi& api, sim::EtcdServers& etcd) : api_(api), etcd_(etcd) {}
+
+  // Asked before each call: why it fails; nullptr: it does not.
+  std::function<const Failure*(const ExternalCall& call)> fails;
+  // Asked after each change that was made: whether the operator ends now, without the answer.
+  std::function<bool(const ExternalCall& call)> ends;
+
+  bool ended() const { return ended_; }
+  std::size_t calls() const { return calls_; }
+
+  Result<kube::HttpResponse> Send(const kube::HttpRequest& request,
+                                  std::chrono::milliseconds quiet_max) override;
+  std::unique_ptr<kube::HttpStream> Open(const kube::HttpRequest& request,
+                                         std::chrono::milliseconds quiet_max) override;
+  std::unique_ptr<etcdclient::Client> Connect(etcdclient::Options options);
+
+ private:
+  class Members;
+
+  // The failure of a call before it is made; nullptr: it is made.
+  const Failure* Begin(const ExternalCall& call);
+  // Whether the answer arrives.
+  bool Finish(const ExternalCall& call, bool changed);
+
+  sim::KubeApi& api_;
+  sim::EtcdServers& etcd_;
+  std::size_t calls_ = 0;
+  bool ended_ = false;
+};
+
+}  // namespace quorate::op::app

@@ -1,0 +1,168 @@
+// Every story of a cluster's life, with everything that can go wrong between the operator and
+// others.
+//
+// The operator ends after each change that it makes, before it has the answer, and another one goes
+// on. That is every crash that makes a difference: between two changes an operator only reads, so a
+// crash before or after a call of that kind leaves the same world. At each change another operator
+// may also begin to work beside the first one. And each kind of call fails in each way.
+//
+// The moments of one story are tried in copies of the process (sim/copies.h), so what led to them
+// is done once. QUORATE_STORY=TEXT tells only the stories with this text in their names.
+//
+// Source: reliability.md 6.3.
+#include "tests/operator/app/scenarios.h"
+
+#include <gtest/gtest.h>
+#include <sys/mman.h>
+
+#include <array>
+#include <atomic>
+#include <cstdlib>
+#include <iostream>
+#include <string>
+#include <vector>
+
+#include "tests/sim/copies.h"
+
+namespace quorate::op::app {
+namespace {
+
+const std::array<Failure, 8> kOfApiServer = {{
+    {.name = "connection refused"},
+    {.name = "the answer was lost", .after = true},
+    {.name = "timeout", .after = true, .code = Code::kDeadlineExceeded},
+    {.name = "conflict", .status = 409, .reason = "Conflict"},
+    {.name = "forbidden", .status = 403, .reason = "Forbidden"},
+    {.name = "too many requests", .status = 429, .reason = "TooManyRequests"},
+    {.name = "internal error", .status = 500, .reason = "InternalError"},
+    {.name = "unavailable", .status = 503, .reason = "ServiceUnavailable"},
+}};
+const std::array<Failure, 4> kOfEtcd = {{
+    {.name = "connection refused"},
+    {.name = "the answer was lost", .after = true},
+    {.name = "timeout", .after = true, .code = Code::kDeadlineExceeded},
+    {.name = "too many requests", .code = Code::kResourceExhausted},
+}};
+
+// Sites that some copy has seen already. Copies share it.
+class KnownSites {
+ public:
+  KnownSites()
+      : known_(static_cast<std::atomic<bool>*>(
+            mmap(nullptr, kSize, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0))) {}
+  ~KnownSites() { munmap(known_, kSize); }
+  KnownSites(const KnownSites&) = delete;
+  KnownSites& operator=(const KnownSites&) = delete;
+
+  bool IsNew(const std::string& site) {
+    return !known_[std::hash<std::string>()(site) % kSize].exchange(true);
+  }
+
+ private:
+  static constexpr std::size_t kSize = 65536;
+  std::atomic<bool>* const known_;
+};
+
+// One story in one process, from the moment at which everything is as it begins.
+class Telling {
+ public:
+  Telling(Scene& scene, const Scenario& scenario, sim::Copies& copies, KnownSites& sites)
+      : scene_(scene), story_(scenario), copies_(copies), sites_(sites) {}
+
+  // What went wrong; "": nothing.
+  std::string Tell() {
+    const Scenario::Ended ended = story_.begin(scene_);
+    scene_.faults().ends = [this](const ExternalCall& call) { return EndsAfter(call); };
+    scene_.faults().fails = [this](const ExternalCall& call) { return FailureOf(call); };
+    const bool well = scene_.Until(ended, 3600);
+    // In a copy the mishap is over by now, and in the first process there was none.
+    scene_.faults().ends = {};
+    scene_.faults().fails = {};
+    const std::string crimes = scene_.Violations();
+    if (well && crimes.empty()) return "";
+    return (well ? "" : "it never ends well; ") + crimes + scene_.Told();
+  }
+
+ private:
+  // Events are for people only: no operator reads them.
+  bool EndsAfter(const ExternalCall& call) {
+    if (has_mishap_ || call.site.ends_with(" events")) return false;
+    const std::string moment = "after change " + std::to_string(++changes_) + ", " + call.site;
+    if (copies_.Fork("the operator ended " + moment)) return has_mishap_ = true;
+    const bool every_eighth = changes_ % 8 == 0;
+    if (every_eighth && copies_.Fork("a second operator came " + moment)) {
+      has_mishap_ = true;
+      scene_.StartSecondOperator();
+    }
+    return false;
+  }
+
+  const Failure* FailureOf(const ExternalCall& call) {
+    if (failure_ != nullptr && call.site == failing_ && left_ > 0) {
+      --left_;
+      return failure_;
+    }
+    if (has_mishap_ || !sites_.IsNew(call.site)) return nullptr;
+    const auto fail = [&](const Failure& failure) {
+      if (!copies_.Fork(call.site + " fails: " + failure.name)) return false;
+      has_mishap_ = true;
+      failing_ = call.site;
+      failure_ = &failure;
+      left_ = 1;
+      return true;
+    };
+    if (call.to_etcd) {
+      const auto failed = std::ranges::find_if(kOfEtcd, fail);
+      return failed == kOfEtcd.end() ? nullptr : &*failed;
+    }
+    const auto failed = std::ranges::find_if(kOfApiServer, fail);
+    return failed == kOfApiServer.end() ? nullptr : &*failed;
+  }
+
+  Scene& scene_;
+  const Scenario& story_;
+  sim::Copies& copies_;
+  KnownSites& sites_;
+  std::size_t changes_ = 0;
+  bool has_mishap_ = false;  // this is a copy that has one
+  std::string failing_;      // site
+  const Failure* failure_ = nullptr;
+  int left_ = 0;
+};
+
+void TellAll(const std::vector<Scenario>& scenarios) {
+  const char* only = std::getenv("QUORATE_STORY");
+  KnownSites sites;
+  sim::Copies copies;
+  std::size_t told = 0;
+  for (const int members : {0, 1, 3}) {
+    Scene scene;
+    if (members > 0) {
+      scene.Apply(members);
+      const auto count = static_cast<std::size_t>(members);
+      ASSERT_TRUE(scene.Until([&] { return scene.Settled(count); })) << scene.Told();
+    }
+    for (const Scenario& scenario : scenarios) {
+      if (scenario.members != members) continue;
+      if (only != nullptr && scenario.name.find(only) == std::string::npos) continue;
+      ++told;
+      const std::size_t before = copies.count();
+      if (copies.Fork(scenario.name)) copies.End(Telling(scene, scenario, copies, sites).Tell());
+      std::cout << "story: " << scenario.name << ", told " << copies.count() - before << " times\n"
+                << std::flush;
+    }
+  }
+  std::cout << told << " stories, told " << copies.count() << " times\n";
+  for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;
+}
+
+TEST(StoriesTest, OfClustersEndWellWhateverGoesWrong) {
+  TellAll(ClusterScenarios());
+}
+
+TEST(StoriesTest, OfErrandsEndWellWhateverGoesWrong) {
+  TellAll(BackupAndTaskScenarios());
+}
+
+}  // namespace
+}  // namespace quorate::op::app

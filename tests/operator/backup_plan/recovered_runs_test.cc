@@ -1,0 +1,90 @@
+// Retention after the cluster's history has forked.
+#include <gtest/gtest.h>
+
+#include "operator/api/cluster_identity.h"
+#include "operator/api/names.h"
+#include "operator/backup_plan/retention.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::backup_plan {
+namespace {
+
+constexpr api::Time kFirstDay{std::chrono::hours(24 * 10000)};
+
+api::EtcdBackup RunOfDay(int day, std::int64_t revision) {
+  api::EtcdBackup run;
+  run.meta.name = "day-" + std::to_string(day);
+  run.spec.deletion_policy = api::Reclaim::kDelete;
+  run.status.phase = api::BackupPhase::kCompleted;
+  run.status.cluster_uid = "u";
+  run.status.cluster_id = "cafe";
+  run.status.revision = revision;
+  run.status.completion_time = kFirstDay + std::chrono::days(day);
+  return run;
+}
+
+// Only the last recovery is on record. The backups of day 1 have the highest revisions, but a
+// recovery on day 2 gave these changes up.
+TEST(RecoveredRunsTest, TheNewestBackupStaysAfterTwoRecoveries) {
+  api::EtcdCluster cluster;
+  cluster.meta.uid = "u";
+  cluster.status.conditions = {{"Available", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
+  cluster.meta.annotations[std::string(api::kAnnotationRecovered)] =
+      api::FormatTime(kFirstDay + std::chrono::days(5));
+  api::EtcdBackupSchedule schedule;
+  schedule.spec.retention.keep_last = 1;
+  const std::vector<api::EtcdBackup> runs = {RunOfDay(1, 900), RunOfDay(3, 500), RunOfDay(4, 600)};
+  const auto surplus =
+      Surplus(schedule, cluster, runs, schedule::TimeZone::Utc(), kFirstDay + std::chrono::days(6));
+  ASSERT_EQ(surplus.size(), 2U);
+  EXPECT_EQ(surplus[0].name, "day-1");
+  EXPECT_EQ(surplus[1].name, "day-3");
+}
+
+class ForkedRetentionTest : public testing::Test {
+ protected:
+  ForkedRetentionTest() {
+    cluster_.meta.uid = "u";
+    cluster_.status.conditions = {{"Available", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
+  }
+  // What a schedule with keepLast: 1 deletes.
+  std::string Deleted(const std::vector<api::EtcdBackup>& runs) const {
+    api::EtcdBackupSchedule schedule;
+    schedule.spec.retention.keep_last = 1;
+    std::string names;
+    for (const LetGo& run :
+         Surplus(schedule, cluster_, runs, schedule::TimeZone::Utc(), kFirstDay)) {
+      names += run.name + " ";
+    }
+    return names;
+  }
+
+  api::EtcdCluster cluster_;
+};
+
+// The upload of day-4 began before the recovery and ended after the first new backup.
+TEST_F(ForkedRetentionTest, TheOnlyBackupOfTheCurrentTimelineStays) {
+  cluster_.meta.annotations[std::string(model::kAnnotationTimelines)] =
+      backup_contract::FormatTimelines(
+          {{.id = "t2",
+            .cause = backup_contract::kCauseQuorumRecovery,
+            .start = api::FormatTime(kFirstDay + std::chrono::days(2))}});
+  std::vector<api::EtcdBackup> runs = {RunOfDay(1, 800), RunOfDay(3, 500), RunOfDay(4, 900)};
+  runs[1].status.timeline = "t2";
+  runs[2].status.timeline = backup_contract::kInitialTimeline;
+  EXPECT_EQ(Deleted(runs), "day-1 day-4 ");
+}
+
+// It came back on volume snapshots that are older than its last backup.
+TEST_F(ForkedRetentionTest, AClusterWithANewUidKeepsItsOwnBackupAndExpiresTheOlderOnes) {
+  const std::string identity = api::MakeIdentityRecord(cluster_, "u");
+  cluster_.meta.uid = "new";
+  std::vector<api::EtcdBackup> runs = {RunOfDay(1, 800), RunOfDay(2, 900), RunOfDay(3, 500)};
+  runs[2].status.cluster_uid = "new";
+  EXPECT_EQ(Deleted(runs), "") << "another cluster with the same name";
+  cluster_.meta.annotations[std::string(api::kAnnotationIdentity)] = identity;
+  EXPECT_EQ(Deleted(runs), "day-1 day-2 ");
+}
+
+}  // namespace
+}  // namespace quorate::op::backup_plan

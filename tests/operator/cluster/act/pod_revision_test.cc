@@ -1,0 +1,184 @@
+// Every field of a spec that reaches a member's pod must also change the pod's revision; otherwise
+// an edit of that field is accepted and restarts no member. The test edits one field after another,
+// found by api::Fields, so it covers a new field by itself.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <type_traits>
+#include <vector>
+
+#include "operator/api/fields.h"
+#include "operator/api/names.h"
+#include "operator/cluster/act/member_pod.h"
+#include "tests/sim/clock.h"
+#include "tests/sim/kube_api.h"
+
+namespace quorate::op::act {
+namespace {
+
+// Edit: gives another value to one field that has no fields of its own, the one with this number.
+// An absent optional value, an empty list or an empty map gets one item for it.
+class Edit {
+ public:
+  explicit Edit(int number) : left_(number) {}
+
+  template <typename T>
+  void operator()(std::string_view name, T& member) {
+    const std::string outer = path_;
+    path_ += (path_.empty() ? "" : ".") + std::string(name);
+    Visit(member);
+    path_ = outer;
+  }
+
+  // The edited field, such as "image.tag"; "": there are fewer fields.
+  const std::string& field() const { return field_; }
+
+ private:
+  bool IsIt() {
+    if (left_-- != 0) return false;
+    field_ = path_;
+    return true;
+  }
+
+  void Visit(std::string& text) {
+    if (IsIt()) text += "x";
+  }
+  void Visit(bool& flag) {
+    if (IsIt()) flag = !flag;
+  }
+  void Visit(std::int32_t& number) {
+    if (IsIt()) ++number;
+  }
+  void Visit(std::int64_t& number) {
+    if (IsIt()) ++number;
+  }
+  void Visit(api::Quantity& quantity) {
+    if (IsIt()) quantity.text = quantity.text == "3Gi" ? "5Gi" : "3Gi";
+  }
+  void Visit(api::RawObject& object) {
+    if (IsIt()) object.json = R"({"runtimeClassName":"sandboxed"})";
+  }
+  void Visit(api::Duration& duration) {
+    if (IsIt()) duration += std::chrono::seconds(1);
+  }
+  void Visit(api::PreciseTime& time) {
+    if (IsIt()) time += std::chrono::seconds(1);
+  }
+  template <typename E>
+  requires std::is_enum_v<E>
+  void Visit(E& value) {
+    constexpr std::size_t kCount = api::EnumWords<E>::kWords.size();
+    if (IsIt()) value = static_cast<E>((static_cast<std::size_t>(value) + 1) % kCount);
+  }
+  template <typename T>
+  void Visit(std::optional<T>& member) {
+    T inner = member.value_or(T{});
+    if (VisitItem(inner)) member = std::move(inner);
+  }
+  template <typename T>
+  void Visit(std::vector<T>& list) {
+    T item = list.empty() ? T{} : list.front();
+    if (VisitItem(item)) list = {std::move(item)};
+  }
+  template <typename T>
+  void Visit(std::map<std::string, T>& map) {
+    const auto found = map.find("x");
+    T item = found == map.end() ? T{} : found->second;
+    if (VisitItem(item)) map["x"] = std::move(item);
+  }
+  template <typename T>
+  requires requires(Edit& edit, T& object) { Fields(edit, object); }
+  void Visit(T& object) { Fields(*this, object); }
+
+  // Whether the edited field is in this item.
+  template <typename T>
+  bool VisitItem(T& item) {
+    const bool before = field_.empty();
+    Visit(item);
+    return before && !field_.empty();
+  }
+
+  int left_;
+  std::string path_;
+  std::string field_;
+};
+
+struct Made {
+  std::string revision;
+  kube::Json pod;
+};
+
+class PodRevisionTest : public testing::Test {
+ protected:
+  Made Make(const api::ClusterSpec& spec) {
+    api::EtcdCluster cluster;
+    cluster.meta.name = "a";
+    cluster.meta.namespace_name = "db";
+    cluster.meta.uid = "u-1";
+    cluster.meta.deleted = api::Time();  // so that no edited spec is refused
+    cluster.spec = spec;
+    const auto desired = plan::MakeDesired(cluster, "quorate.dev/quorate");
+    if (!desired.ok()) {
+      ADD_FAILURE() << desired.error().message;
+      return {};
+    }
+    const Context context{client_,  cert_store_, connect_, clock_, std::chrono::seconds(1),
+                          *desired, observed_};
+    const plan::CreatePod step{"a-x1y2z", plan::Start::kExisting, "a-x1y2z=http://a", ClusterId{1},
+                               "voter"};
+    Made made{desired->revision, MakeMemberPod(context, step, std::nullopt)};
+    made.pod["metadata"]["annotations"].erase(std::string(api::kAnnotationRevision));
+    return made;
+  }
+
+  // Edits each field of `base` in turn; returns how many of the edits reach the pod.
+  int EditEach(const api::ClusterSpec& base) {
+    const Made before = Make(base);
+    int arrived = 0;
+    for (int number = 0;; ++number) {
+      api::ClusterSpec spec = base;
+      Edit edit(number);
+      Fields(edit, spec);
+      if (edit.field().empty()) return arrived;
+      const Made after = Make(spec);
+      if (after.pod == before.pod) continue;
+      ++arrived;
+      EXPECT_NE(after.revision, before.revision)
+          << "spec." << edit.field()
+          << " changes the pod, but not its revision; add it to RevisionOf in "
+             "operator/cluster/plan/desired.cc";
+    }
+  }
+
+  sim::Clock clock_;
+  sim::KubeApi api_{clock_, 1};
+  kube::Client client_{api_, clock_, {}};
+  pki::CertificateStore cert_store_{client_, clock_};
+  Connector connect_;
+  plan::Observed observed_;
+};
+
+TEST_F(PodRevisionTest, EveryEditThatReachesThePodChangesItsRevision) {
+  api::ClusterSpec spec;
+  spec.version = "0.1.0";
+  EXPECT_GT(EditEach(spec), 20) << "the edits must reach the pod, or the test shows nothing";
+}
+
+// Here every optional value is present, and every list and map has an item.
+TEST_F(PodRevisionTest, SoDoesEveryEditOfASpecThatSaysEverything) {
+  api::ClusterSpec spec;
+  spec.version = "0.1.0";
+  for (int number = 0;; ++number) {
+    Edit edit(number);
+    Fields(edit, spec);
+    if (edit.field().empty()) break;
+  }
+  EXPECT_GT(EditEach(spec), 20);
+}
+
+}  // namespace
+}  // namespace quorate::op::act

@@ -1,0 +1,205 @@
+// Model: how an explored cluster behaves: what its ModelState becomes when something happens.
+//
+// It plays everything the planner cannot see into: a kubelet that starts pods, servers that refuse
+// what the real server refuses, a leader that commits entries, volumes that keep or lose them. A
+// claim that is deleted while a scheduled pod uses it stays until that pod object is gone, and
+// takes the data along then. Volumes can be used on every node. Steps act exactly as guarded as
+// act/ does. Violations of the invariants of reliability.md 6.2 are collected as sentences.
+//
+// Ownership: borrows the SymbolTable.
+// Thread: one.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "operator/cluster/plan/observed.h"
+#include "operator/cluster/plan/plan.h"
+#include "tests/operator/cluster/plan/model_state.h"
+#include "tests/operator/cluster/plan/symbol_table.h"
+
+namespace quorate::op::plan {
+
+// The clock of a canonical model stands still here.
+inline constexpr ModelTime kModelNow = 100'000'000;
+
+class Model {
+ public:
+  explicit Model(SymbolTable& symbols) : symbols_(symbols) {}
+
+  ModelState state;
+  // UIDs and names that nothing refers to any more are given again, so that the same cluster has
+  // the same bytes. Else they are given as late as possible.
+  bool canonical = false;
+  std::vector<std::string> violations;
+
+  static Time TimeOf(ModelTime moment);
+  static ModelTime ModelTimeOf(Time time);
+
+  const Variant& variant() const { return symbols_.VariantOf(state.variant); }
+  const api::ClusterSpec& spec() const { return variant().cluster.spec; }
+  // `key` names the change (SymbolTable::Edited).
+  void Edit(std::uint32_t key, const std::function<void(api::EtcdCluster&)>& change);
+
+  // ---- the operator's side
+  // Everything that can be observed; borrowed until the next call. It also writes the members'
+  // statuses, as the operator does.
+  Observed& Look();
+  const Observed& seen() const { return seen_; }
+  // Carries out a step; false when a guard refused it. `fresh`: it was planned on this very state.
+  bool Do(const Step& step, bool fresh);
+  bool Refuses(const Step& step) const;
+
+  // ---- the environment's side: one thing that happens by itself; false if it cannot
+  std::size_t moves() const { return kPodMoves + state.member_count; }
+  bool Move(std::size_t which);
+  std::string DescribeMove(std::size_t which) const;
+  // Evictions, growth, and then one pod or the replication, as `choice` picks.
+  void Breathe(std::uint64_t choice);
+  // Everything that can happen without the operator has happened.
+  void Settle();
+  // Everything becomes so much older, while the clock stands still. Ages are rounded down to three
+  // values, so that there are few: none, 7 minutes, 3 hours. These lie between the periods that the
+  // rules count.
+  void PassTime(std::chrono::seconds time);
+
+  // ---- faults; false when there was nothing to break. See World for their meaning.
+  bool DeletePod(Name name);
+  bool LoseVolume(Name name);
+  bool DeleteClaim(Name name);
+  bool CorruptData(Name name);
+  bool Silence(Name name);
+  void FillStore(bool with_keys);
+  bool RemoveByHand(Name name);
+  bool LoseRecord(Name name);
+  void WipeStatus();
+  void AgreeToRecovery();
+  // The machines of a majority are gone with their volumes, and come back; false: not now.
+  bool LoseMachines();
+  bool BringMachinesBack();
+  // The cluster shall go back to the members that it left behind; false: there are none.
+  bool UndoRecovery();
+  // An approved return; to a backup, or to the state before the last return.
+  void Order(std::optional<api::RestoreSpec> source);
+  bool TakeBack();
+  bool RemoveNode(std::size_t node);  // kubectl delete node, and its machine is off
+
+  // Objects are deleted and created again, with new UIDs and without status. Annotations and data
+  // stay. False: the cluster has no data yet, or some is about to be deleted.
+  struct Recreation {
+    bool cluster = false;
+    bool slots = false;
+    bool volumes = false;      // and with them the pods, which come back Pending
+    bool drops_owned = false;  // slots, pods and Services do not come back
+  };
+  bool Recreate(const Recreation& what);
+
+  // ---- the disruption gate (model_gate.cc)
+  // The user runs the command that the status names; false: it names none.
+  bool Approve();
+  // An EtcdTask for one member, or with name 0 for all; false: one is pending already.
+  bool StartTask(std::uint8_t task, Name name);
+  bool HasTask() const;
+  // Windows open, the fleet gives a turn, the user approves; false: nothing was closed.
+  bool OpenGate();
+
+  // Whether anybody is cut off while TLS is switched on or off.
+  void JudgeEncryption();
+
+  // ---- questions
+  const MemberState* Find(Name name) const;
+  MemberState* Find(Name name);
+  const std::string& TextOf(Name name) const { return symbols_.TextOf(name); }
+  bool IsMember(const MemberState& spot) const {
+    return spot.member != 0 && spot.member == state.formed;
+  }
+  bool IsUp(const MemberState& spot) const;
+  int Voters() const;
+  int Members() const;
+  int HealthyVoters() const;
+  bool HasQuorum() const;
+  bool HasAsManyAsAskedFor() const;
+  // Whether the cluster speaks and accepts what spec.tls asks for, in every address and pod.
+  bool IsSwitched() const;
+  bool GivesWay() const;
+  // Whether another cluster took the place of this one.
+  bool IsPast(Formation formation) const;
+  bool IsDoomed(Name name) const;
+  std::string Describe() const;
+
+ private:
+  static constexpr std::size_t kEvictMove = 0;
+  static constexpr std::size_t kGrowMove = 1;
+  static constexpr std::size_t kReplicateMove = 2;
+  static constexpr std::size_t kTaskMove = 3;
+  static constexpr std::size_t kPodMoves = 4;
+
+  // facts
+  void KeepStatus(MemberState& spot, bool list_known);
+  void FillSlot(const MemberState& spot, Slot& slot) const;
+  void FillPod(const MemberState& spot, PodFacts& facts) const;
+  void FillVolume(const MemberState& spot, VolumeFacts& facts) const;
+  void FillServer(const MemberState& spot, ServerFacts& facts) const;
+  void FillMembers(bool list_known);
+  void FillRest();
+  Name FreshName() const;
+  Formation Recorded() const;  // as model::RecordedClusterId
+
+  // spots
+  MemberState& Insert(Name name);
+  void Tidy();  // forgets spots with nothing in them
+  std::uint16_t FreshUid(const MemberState& spot, std::uint16_t taken);
+  void Violate(const char* what, Name who);
+  void Unlist(MemberState& spot);  // it is no member any more
+
+  // the environment
+  bool IsSilent(const PodState& pod) const;
+  bool MovePod(MemberState& spot);
+  bool IsMovable(const MemberState& spot) const;
+  bool Place(MemberState& spot);
+  bool EvictOne();
+  bool GrowVolumes();
+  bool Replicate();
+  const MemberState* Leader() const;
+  Addresses ListedAddresses() const;
+  // Whether the operator reaches it; it speaks as the record of the cluster says.
+  bool Answers(const MemberState& spot) const;
+  bool IsListKnown() const;  // to the operator
+  void Start(MemberState& spot);
+  void StartAlone(MemberState& spot);
+  void Form(MemberState& spot);
+  void SwitchTo(Formation formation);
+  void LeaveBehind(const MemberState& alone);
+  bool ChangePlaces(const MemberState& starting);
+  void End(MemberState& spot);  // the pod object is gone
+  void CountLoss(const MemberState& spot);
+  void JudgeStop(const MemberState& spot);
+  void JudgeInitialCluster(const MemberState& spot, Word initial_cluster);
+  bool RunTask();
+  // `approval`: the bit of GateState::approved that it needs; 0: none.
+  void JudgeDisruption(const MemberState& spot, std::uint8_t approval);
+  void JudgeUpdate(const MemberState& spot);
+  void JudgePodSpec(MemberState& spot, Word revision, bool forms);
+  MemberState* WithClaim(const std::string& uid);
+
+  template <typename T>
+  bool Act(const T& step, bool fresh);
+
+  SymbolTable& symbols_;
+  Observed seen_;
+  std::uint16_t serial_ = 0;
+};
+
+// Whether the step restarts a member with the current spec.
+bool IsUpdate(const Step& step);
+
+// The ids as servers and records tell them.
+ClusterId IdOf(Formation formation);
+MemberId IdOf(Formation formation, Name name);
+// The cluster of such an id.
+Formation FormationOf(ClusterId id);
+Formation FormationOf(MemberId id);
+
+}  // namespace quorate::op::plan

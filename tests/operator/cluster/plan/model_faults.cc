@@ -1,0 +1,215 @@
+// What fate and people do to the cluster of a Model.
+#include <algorithm>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "operator/api/names.h"
+#include "tests/operator/cluster/plan/model.h"
+
+namespace quorate::op::plan {
+namespace {
+
+// Keys of changes (SymbolTable::Edited).
+constexpr std::uint32_t kConsentEdit = 0x2001;
+constexpr std::uint32_t kUndoEdit = 0x2002;
+constexpr std::uint32_t kRecreateEdit = 0x2003;
+
+}  // namespace
+
+void Model::CountLoss(const MemberState& spot) {
+  if (spot.volume.data == 0 || !IsMember(spot) || spot.learner) return;
+  if (spot.volume.era != kPresent) return;
+  if (++state.lost > (Voters() - 1) / 2) state.majority_lost = true;
+}
+
+bool Model::DeletePod(Name name) {
+  MemberState* spot = Find(name);
+  if (spot == nullptr || spot->pod.created == 0) return false;
+  if (spot->pod.node != 0 && state.nodes[spot->pod.node - 1U].silent_since != 0) {
+    spot->pod.terminating = true;  // until its node answers or is deleted
+    return true;
+  }
+  if (spot->volume.terminating) CountLoss(*spot);
+  End(*spot);
+  Tidy();
+  return true;
+}
+
+bool Model::LoseVolume(Name name) {
+  MemberState* spot = Find(name);
+  if (spot == nullptr || spot->volume.uid == 0) return false;
+  CountLoss(*spot);
+  spot->volume = {};
+  spot->pod = {};
+  Tidy();
+  return true;
+}
+
+bool Model::DeleteClaim(Name name) {
+  MemberState* spot = Find(name);
+  if (spot == nullptr || spot->volume.uid == 0 || spot->pod.created == 0) return false;
+  if (spot->pod.node == 0 || spot->pod.terminating) return false;
+  // In the first seconds of a member, before its volume names it, nothing protects its data.
+  if (spot->volume.data != 0 && spot->volume.owner == 0) return false;
+  spot->volume.terminating = true;
+  return true;
+}
+
+bool Model::CorruptData(Name name) {
+  MemberState* spot = Find(name);
+  if (spot == nullptr || spot->volume.data == 0) return false;
+  spot->volume.corrupt = true;
+  spot->pod.running = false;
+  spot->pod.ready_since = 0;
+  return true;
+}
+
+bool Model::Silence(Name name) {
+  MemberState* spot = Find(name);
+  if (spot == nullptr || spot->pod.created == 0) return false;
+  spot->pod.silent = true;
+  return true;
+}
+
+void Model::FillStore(bool with_keys) {
+  if (canonical) state.newest_revision = ++state.revision;  // what was deleted is history now
+  state.store_full = true;
+  state.keys_fill_it = with_keys;
+  state.space_alarm = true;
+}
+
+bool Model::RemoveByHand(Name name) {
+  MemberState* spot = Find(name);
+  if (spot == nullptr || !IsMember(*spot) || !HasQuorum() || Members() < 3) return false;
+  if (HealthyVoters() - (IsUp(*spot) ? 1 : 0) < 2) return false;
+  Unlist(*spot);
+  spot->pod.running = false;
+  Tidy();
+  return true;
+}
+
+bool Model::LoseRecord(Name name) {
+  MemberState* spot = Find(name);
+  // Without record and volume it is nobody's, and left alone.
+  if (spot == nullptr || spot->volume.uid == 0 || spot->record.created == 0) return false;
+  spot->record = {};
+  return true;
+}
+
+void Model::WipeStatus() {
+  state.operation = 0;
+  state.plan_member = 0;
+  state.plan_since = state.full_since = state.compacted = state.disarmed = 0;
+  state.full_revision = 0;
+  state.told = 0;
+  for (MemberState& spot : state) {
+    spot.record.unhealthy_since = 0;
+    spot.record.volume = 0;
+    spot.record.member = 0;
+  }
+}
+
+bool Model::Recreate(const Recreation& what) {
+  // In the first seconds of a member, before its volume names it, nothing identifies its data.
+  const bool unsafe = std::ranges::any_of(state, [](const MemberState& spot) {
+    return spot.volume.terminating || (spot.volume.data != 0 && spot.volume.owner == 0);
+  });
+  if (unsafe || variant().recorded == 0) return false;
+  if (what.cluster) {
+    state.operation = state.plan_member = state.told = 0;
+    state.plan_since = 0;
+    state.recreated = true;
+    Edit(kRecreateEdit, [](api::EtcdCluster& cluster) { cluster.status = {}; });
+  }
+  for (MemberState& spot : state) {
+    RecordState& record = spot.record;
+    if (what.slots && record.created != 0) {
+      record.created = state.now;
+      record.unhealthy_since = record.volume = record.member = 0;
+    }
+    if (what.volumes && spot.volume.uid != 0) spot.volume.uid = FreshUid(spot, spot.volume.uid);
+    if (what.volumes && spot.pod.created != 0) {
+      PodState& pod = spot.pod;
+      pod.uid = FreshUid(spot, pod.uid);
+      pod.created = state.now;
+      pod.ready_since = pod.node = pod.exit = pod.restarts = 0;
+      pod.running = pod.terminating = pod.silent = false;
+    }
+    if (what.drops_owned) {
+      record = {};
+      spot.pod = {};
+    }
+  }
+  if (what.drops_owned) {
+    state.services = false;
+    state.budget = 0;
+  }
+  Tidy();
+  return true;
+}
+
+void Model::AgreeToRecovery() {
+  Edit(kConsentEdit, [](api::EtcdCluster& cluster) {
+    cluster.meta.annotations[std::string(api::kAnnotationRecover)] = cluster.meta.uid;
+  });
+}
+
+bool Model::LoseMachines() {
+  int left = Voters() / 2 + 1;
+  if (!HasAsManyAsAskedFor() || state.lost != 0 || Voters() < 3) return false;
+  for (MemberState& spot : state) {
+    if (!IsMember(spot) || left-- <= 0) continue;
+    spot.volume.away = true;
+    End(spot);
+  }
+  return true;
+}
+
+bool Model::BringMachinesBack() {
+  bool back = false;
+  for (MemberState& spot : state) back |= std::exchange(spot.volume.away, false);
+  return back;
+}
+
+bool Model::UndoRecovery() {
+  const std::string key(model::kAnnotationUndoRecovery);
+  if (variant().desired.former.voters == 0) return false;
+  if (variant().cluster.meta.annotations.contains(key)) return false;
+  Edit(kUndoEdit,
+       [&](api::EtcdCluster& cluster) { cluster.meta.annotations[key] = cluster.meta.uid; });
+  return true;
+}
+
+void Model::Order(std::optional<api::RestoreSpec> source) {
+  model::RestoreOrder order;
+  order.restore = UidOfRestore(++state.returns);
+  order.name = "back";
+  order.source = std::move(source);
+  order.revision = HasQuorum() ? static_cast<std::int64_t>(state.revision) : 0;
+  api::EtcdCluster cluster = variant().cluster;
+  for (const auto& [key, value] : model::MakeOrder(order)) cluster.meta.annotations[key] = *value;
+  state.variant = symbols_.Put(cluster);
+}
+
+bool Model::TakeBack() {
+  const auto& past = variant().desired.incarnation.past;
+  if (past.empty()) return false;
+  const auto last = static_cast<Formation>(ParseHex(past.back()).value_or(0));
+  const bool possible = std::ranges::any_of(state, [&](const MemberState& spot) {
+    return spot.volume.kept_for != 0 && spot.volume.owner == last;
+  });
+  if (possible) Order(std::nullopt);
+  return possible;
+}
+
+bool Model::RemoveNode(std::size_t node) {
+  if (state.nodes[node].silent_since == 0) return false;
+  for (MemberState& spot : state) {
+    if (spot.pod.created != 0 && spot.pod.node == node + 1) End(spot);
+  }
+  state.nodes[node] = {};  // another machine takes its place
+  Tidy();
+  return true;
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,113 @@
+// The disruption gate in the Model: approvals, tasks, and what must never pass a closed gate. The
+// invariants use the model's own record of what the user did, not the planner's gate.
+#include <algorithm>
+#include <utility>
+#include <variant>
+
+#include "operator/api/names.h"
+#include "operator/cluster/plan/update.h"
+#include "operator/cluster/plan/update_approval.h"
+#include "tests/operator/cluster/plan/model.h"
+
+namespace quorate::op::plan {
+
+bool IsUpdate(const Step& step) {
+  const auto* stop = std::get_if<DeletePod>(&step);
+  return stop && stop->successor && stop->successor->source == PodSource::kCurrent;
+}
+
+bool Model::Approve() {
+  const View view(variant().desired, seen_, TimeOf(state.now));
+  const bool asks = std::ranges::any_of(PausedDisruptions(view), [](const PausedDisruption& one) {
+    return one.hold.wait_reason == api::WaitReason::kUpdateApproval;
+  });
+  if (!asks) return false;
+  const std::string command = UpdateApprovalCommand(view);
+  const std::string id = command.substr(command.rfind('=') + 1);
+  constexpr std::uint32_t kApproveEdit =
+      0x100000;  // key of a change (SymbolTable::Edited), and the ID
+  Edit(kApproveEdit + symbols_.Put(id), [&](api::EtcdCluster& cluster) {
+    cluster.meta.annotations[std::string(api::kAnnotationUpdate)] = id;
+  });
+  state.gate.approved = kPodsApproved | kVolumesApproved;
+  return true;
+}
+
+bool Model::OpenGate() {
+  const bool window = std::exchange(state.gate.window_closed, false);
+  const bool fleet = std::exchange(state.gate.fleet_holds, false);
+  return (state.gate.judged && Approve()) || window || fleet;
+}
+
+bool Model::HasTask() const {
+  return std::ranges::any_of(state, [](const MemberState& spot) { return spot.record.task != 0; });
+}
+
+bool Model::StartTask(std::uint8_t task, Name name) {
+  if (HasTask()) return false;
+  for (MemberState& spot : state) {
+    const bool stays = IsMember(spot) && spot.record.created != 0 && spot.record.left == 0;
+    if (stays && (name == 0 || spot.name == name)) spot.record.task = task;
+  }
+  return HasTask();
+}
+
+// As the task controller does: only while the status admits the task and the cluster is Ready.
+bool Model::RunTask() {
+  const auto& admissions = variant().cluster.status.update.tasks;
+  if (admissions.empty() || !admissions.front().admitted) return false;
+  const bool ready = std::ranges::all_of(state, [&](const MemberState& spot) {
+    return !IsMember(spot) || (spot.pod.ready_since != 0 && spot.volume.owner != 0);
+  });
+  const bool idle = state.operation == static_cast<std::uint8_t>(api::Operation::kNone);
+  if (!ready || !idle || !HasAsManyAsAskedFor()) return false;
+  for (MemberState& spot : state) {
+    const std::uint8_t task = std::exchange(spot.record.task, std::uint8_t{0});
+    if (task == 0) continue;
+    JudgeDisruption(spot, 0);
+    if (task == kReplaceTask) spot.volume.terminating = true;
+    if (task == kRestartTask) End(spot);
+    return true;
+  }
+  return false;
+}
+
+void Model::JudgeDisruption(const MemberState& spot, std::uint8_t approval) {
+  const bool healthy = IsMember(spot) && IsUp(spot) && spot.pod.ready_since != 0;
+  if (!state.gate.judged || !healthy) return;
+  if (state.gate.window_closed) Violate("a member was disrupted outside the windows", spot.name);
+  if (state.gate.fleet_holds) Violate("a member was disrupted out of the fleet's turn", spot.name);
+  const bool manual = spec().update.policy != api::Automation::kAuto;
+  if (manual && (state.gate.approved & approval) != approval) {
+    Violate("a member was disrupted without approval", spot.name);
+  }
+}
+
+void Model::JudgeUpdate(const MemberState& spot) {
+  if (!state.gate.judged || !IsUp(spot) || spot.pod.ready_since == 0) return;
+  int updated = 0;
+  bool watched = false;
+  const auto canary = std::chrono::ceil<std::chrono::seconds>(spec().update.canary).count();
+  for (const MemberState& other : state) {
+    if (!IsMember(other) || other.pod.revision != variant().revision) continue;
+    ++updated;
+    watched =
+        watched || (other.pod.ready_since != 0 && state.now - other.pod.ready_since >= canary);
+  }
+  const bool reverted = variant().cluster.status.update.served == variant().desired.revision;
+  if (reverted && updated == Voters() - 1) return;  // the only updated member is rolled back
+  JudgeDisruption(spot, kPodsApproved);
+  if (updated > 0 && !watched) Violate("a member was updated beside a new canary", spot.name);
+}
+
+// A new member may have the spec of any other one.
+void Model::JudgePodSpec(MemberState& spot, Word revision, bool forms) {
+  if (!state.gate.judged) return;
+  const bool allowed = spot.admitted != 0
+                           ? spot.admitted == revision
+                           : std::ranges::count(state, revision, &MemberState::admitted) > 0;
+  if (!forms && !allowed) Violate("a pod got a spec that has not passed the gate", spot.name);
+  spot.admitted = revision;
+}
+
+}  // namespace quorate::op::plan

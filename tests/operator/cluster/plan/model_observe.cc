@@ -1,0 +1,251 @@
+// What the operator sees of the Model.
+#include <algorithm>
+
+#include "foundation/base/bytes.h"
+#include "operator/cluster/plan/member_spec.h"
+#include "tests/operator/cluster/plan/model.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr std::int64_t kQuotaBytes = std::int64_t{1} << 30;
+constexpr std::uint64_t kLogEntries = 1000;  // that a member with a lag of 0 has
+
+std::optional<Time> TimeIf(ModelTime moment) {
+  return moment == 0 ? std::nullopt : std::optional(Model::TimeOf(moment));
+}
+
+std::string HexOf(Formation formation) {
+  return formation == 0 ? "" : ToHex(IdOf(formation).value);
+}
+
+std::string HexOf(Formation formation, Name name) {
+  return formation == 0 ? "" : ToHex(IdOf(formation, name).value);
+}
+
+}  // namespace
+
+// What the status room keeps for the planner.
+void Model::KeepStatus(MemberState& spot, bool list_known) {
+  RecordState& record = spot.record;
+  if (record.created == 0) return;
+  const bool listed = IsMember(spot);
+  if (listed && list_known) record.member = spot.member;
+  if (spot.volume.uid != 0 && record.volume == 0 && spot.volume.owner != 0) {
+    record.volume = spot.volume.uid;
+  }
+  const bool healthy = spot.volume.uid != 0 && Answers(spot) && list_known && Leader() != nullptr;
+  if (healthy || !listed) {
+    record.unhealthy_since = 0;
+  } else if (record.unhealthy_since == 0) {
+    record.unhealthy_since = state.now;
+  }
+}
+
+void Model::FillPod(const MemberState& spot, PodFacts& facts) const {
+  const PodState& pod = spot.pod;
+  const bool silent = pod.node != 0 && state.nodes[pod.node - 1U].silent_since != 0;
+  facts.name = symbols_.TextOf(spot.name);
+  facts.uid = UidText('p', spot.name, pod.uid);
+  facts.phase = pod.node == 0 ? PodPhase::kPending : PodPhase::kRunning;
+  facts.node_cordoned = pod.node != 0 && state.nodes[pod.node - 1U].cordoned;
+  facts.node_silent_since = silent ? TimeIf(state.nodes[pod.node - 1U].silent_since) : std::nullopt;
+  facts.terminating = pod.terminating;
+  facts.ready = IsUp(spot) && pod.ready_since != 0;
+  facts.ready_changed = TimeIf(pod.ready_since);
+  facts.created = TimeOf(pod.created);
+  facts.problem = pod.node == 0 ? "0/4 nodes are available" : "";
+  facts.node = pod.node == 0 ? "" : "n" + std::to_string(pod.node);
+  facts.revision = symbols_.Text(pod.revision);
+  facts.other_image = pod.image != variant().image;
+  facts.starts_new = pod.start != static_cast<std::uint8_t>(plan::Start::kExisting);
+  facts.recovers = pod.start == static_cast<std::uint8_t>(plan::Start::kRecover);
+  facts.initial_cluster = symbols_.Text(pod.initial_cluster);
+  facts.role = pod.role == kVoter ? "voter" : pod.role == kLearner ? "learner" : "";
+  facts.restarts = pod.restarts;
+  facts.last_exit.reset();
+  if (pod.exit != 0) facts.last_exit = Exit{pod.exit, "", false};
+}
+
+void Model::FillVolume(const MemberState& spot, VolumeFacts& facts) const {
+  const VolumeState& volume = spot.volume;
+  facts.name = symbols_.VolumeOf(spot.name);
+  facts.uid = UidText('v', spot.name, volume.uid);
+  facts.member = symbols_.TextOf(spot.name);
+  facts.bound = volume.bound;
+  facts.never_bound = !volume.bound;
+  facts.cluster_id = HexOf(volume.owner);
+  facts.member_id = HexOf(volume.owner, spot.name);
+  facts.retained = volume.retained;
+  facts.kept_for = UidOfRestore(volume.kept_for);
+  facts.terminating = volume.terminating;
+  facts.node_gone = volume.away;
+  facts.encrypted = volume.era == kPresent ? spot.encrypted : (spot.then & kWasEncrypted) != 0;
+  facts.storage_class = symbols_.Text(volume.storage_class);
+  facts.asked.text = symbols_.Text(volume.asked);
+  facts.present.text = symbols_.Text(volume.present);
+  facts.can_grow = state.expandable;
+  facts.resize_pending_since = TimeIf(volume.resize_pending_since);
+}
+
+void Model::FillServer(const MemberState& spot, ServerFacts& facts) const {
+  const VolumeState& volume = spot.volume;
+  const MemberState* leader = Leader();
+  facts.id = IdOf(volume.data, spot.name);
+  facts.cluster_id = IdOf(volume.data);
+  facts.leader = leader == nullptr ? MemberId{} : IdOf(leader->member, leader->name);
+  const std::uint64_t entries =
+      volume.lag == kEmptyLog ? 0 : kLogEntries - std::uint64_t{20} * volume.lag;
+  facts.applied = LogIndex{entries};
+  facts.log_term = Term{1};
+  facts.log_index = LogIndex{entries};
+  facts.revision = static_cast<std::int64_t>(state.revision);
+  facts.store_bytes = !state.store_full ? 0 : kQuotaBytes;
+  facts.quota_bytes = kQuotaBytes;
+  facts.disk_free_bytes = kQuotaBytes;
+  facts.disk_total_bytes.reset();
+  if (state.disk_use != 0) {
+    const api::Quantity size{symbols_.Text(volume.present)};
+    facts.disk_total_bytes = size.Units().value_or(0);
+    facts.disk_free_bytes = *facts.disk_total_bytes - (std::int64_t{state.disk_use} << 20);
+  }
+  facts.serves_both = true;
+  facts.alarms.clear();
+  if (state.space_alarm) facts.alarms.emplace_back("NOSPACE");
+}
+
+void Model::FillSlot(const MemberState& spot, Slot& slot) const {
+  const RecordState& record = spot.record;
+  api::EtcdMember& object = slot.object;
+  object.meta.name = symbols_.TextOf(spot.name);
+  object.meta.created = TimeOf(record.created);
+  if (record.pod_parts == 0) {
+    object.meta.annotations.clear();
+  } else {
+    static const std::string kKey(kAnnotationPodSpec);
+    object.meta.annotations[kKey] = symbols_.Text(record.pod_parts);
+  }
+  object.spec.join_mode = static_cast<api::JoinMode>(record.join_mode);
+  object.spec.reason = static_cast<api::SlotReason>(record.reason);
+  object.spec.replaces = symbols_.TextOf(record.replaces);
+  object.spec.storage_size.text = symbols_.Text(record.size);
+  object.spec.storage_class_name.reset();
+  if (record.storage_class != 0) {
+    object.spec.storage_class_name = symbols_.Text(record.storage_class);
+  }
+  object.spec.leave.reset();
+  if (record.left != 0) {
+    const auto message = symbols_.messages.find(spot.name);
+    object.spec.leave = api::LeaveSpec{static_cast<api::SlotReason>(record.leave_reason),
+                                       message == symbols_.messages.end() ? "" : message->second,
+                                       HexOf(record.leaving, spot.name), TimeOf(record.left)};
+  }
+  object.status.member_id = HexOf(record.member, spot.name);
+  object.status.pvc_uid = record.volume == 0 ? "" : UidText('v', spot.name, record.volume);
+  object.status.unhealthy_since = TimeIf(record.unhealthy_since);
+  object.status.server_report.reset();
+  if (spot.volume.corrupt) object.status.server_report = api::ServerReport{11, ""};
+  const bool has_pod = spot.pod.created != 0;
+  const bool has_volume = spot.volume.uid != 0;
+  if (!has_pod) slot.pod.reset();
+  if (has_pod) FillPod(spot, slot.pod ? *slot.pod : slot.pod.emplace());
+  if (!has_volume) slot.volume.reset();
+  if (has_volume) FillVolume(spot, slot.volume ? *slot.volume : slot.volume.emplace());
+  const bool answers = has_pod && has_volume && Answers(spot);
+  if (!answers) slot.server.reset();
+  if (answers) FillServer(spot, slot.server ? *slot.server : slot.server.emplace());
+}
+
+void Model::FillMembers(bool list_known) {
+  if (!list_known) {
+    seen_.members.reset();
+    return;
+  }
+  if (!seen_.members) seen_.members.emplace();
+  seen_.members->resize(static_cast<std::size_t>(Members()));
+  auto listed = seen_.members->begin();
+  for (const MemberState& spot : state) {
+    if (!IsMember(spot)) continue;
+    listed->id = IdOf(spot.member, spot.name);
+    listed->name = spot.started ? symbols_.TextOf(spot.name) : "";
+    listed->peer_urls.resize(1);
+    listed->peer_urls.front() = symbols_.UrlOf(spot.name, spot.encrypted);
+    listed->learner = spot.learner;
+    ++listed;
+  }
+}
+
+void Model::FillRest() {
+  const Variant& present = variant();
+  seen_.comeback = {};
+  const auto has_claim = [](const MemberState& spot) { return spot.volume.uid != 0; };
+  if (present.recorded != 0 && std::ranges::none_of(state, has_claim)) {
+    seen_.comeback = {.backups = {{.name = "monday", .time = TimeOf(state.now), .proven = true}},
+                      .restore = "a-total-loss"};
+    if (state.came_back) seen_.comeback.phase = api::RestorePhase::kCompleted;
+  }
+  seen_.annotated_cluster_id = HexOf(present.recorded);
+  seen_.restore.problem = state.backup_missing ? "EtcdBackup monday does not exist" : "";
+  seen_.window.closed = state.gate.window_closed;
+  seen_.fleet.budget_exhausted = state.gate.fleet_holds;
+  seen_.disruptive_tasks.assign(HasTask() ? 1 : 0, "task");
+  seen_.identity.state =
+      state.recreated ? api::IdentityState::kRecreated : api::IdentityState::kCurrent;
+  seen_.has_finalizer = state.finalizer;
+  seen_.peer_service = seen_.client_service = state.services;
+  seen_.certificates.due =
+      state.certified || !present.needs_certificates ? "" : "the cluster has no CA yet";
+  seen_.budget.reset();
+  if (state.budget != 0) seen_.budget = state.budget;
+  seen_.member_nodes = static_cast<std::int32_t>(kNodes);
+  std::array<bool, kNodes> used{};
+  for (const MemberState& spot : state) {
+    if (spot.pod.created != 0 && spot.pod.node != 0) used[spot.pod.node - 1U] = true;
+  }
+  seen_.free_nodes = 0;
+  for (std::size_t node = 0; node < kNodes; ++node) {
+    const NodeState& one = state.nodes[node];
+    if (!used[node] && !one.cordoned && one.silent_since == 0) ++seen_.free_nodes;
+  }
+  seen_.fresh_name = symbols_.TextOf(FreshName());
+  if (present.recorded != 0) state.told = present.recorded;
+}
+
+// The first name that nothing refers to.
+Name Model::FreshName() const {
+  std::uint64_t taken = symbols_.StepOf(state.late).names | variant().left_behind;
+  for (const MemberState& spot : state) {
+    taken |= std::uint64_t{1} << spot.name | std::uint64_t{1} << spot.record.replaces |
+             symbols_.AddressesIn(spot.pod.initial_cluster).names;
+  }
+  const std::uint32_t begin = canonical ? 0 : serial_;
+  for (std::uint32_t i = 0; i < SymbolTable::kFreshNames; ++i) {
+    const auto name = static_cast<Name>(1 + (begin + i) % SymbolTable::kFreshNames);
+    if ((taken >> name & 1U) == 0) return name;
+  }
+  return 0;
+}
+
+Observed& Model::Look() {
+  const bool list_known = IsListKnown();
+  for (MemberState& spot : state) KeepStatus(spot, list_known);
+  seen_.slots.resize(static_cast<std::size_t>(std::ranges::count_if(
+      state, [](const MemberState& spot) { return spot.record.created != 0; })));
+  seen_.stray_pods.clear();
+  seen_.stray_volumes.clear();
+  seen_.refusals.clear();
+  auto slot = seen_.slots.begin();
+  for (const MemberState& spot : state) {
+    if (spot.record.created != 0) {
+      FillSlot(spot, *slot++);
+      continue;
+    }
+    if (spot.pod.created != 0) FillPod(spot, seen_.stray_pods.emplace_back());
+    if (spot.volume.uid != 0) FillVolume(spot, seen_.stray_volumes.emplace_back());
+  }
+  FillMembers(list_known);
+  FillRest();
+  return seen_;
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,201 @@
+// ModelState: one explored cluster, whole, as plain bytes: the objects of Kubernetes, the volumes
+// with their data, the members of etcd, and what the operator remembers.
+//
+// Names, sizes and specs are numbers here; Lexicon says what they stand for. Two states with the
+// same bytes are the same cluster, so an exploration knows by a hash where it has been.
+//
+// Invariants: spots are sorted by their names. No byte is left undefined (see the assertions).
+// Units: Moments are seconds of the model's clock; 0 means never.
+// Thread: values.
+#pragma once
+
+#include <array>
+#include <cstdint>
+#include <cstring>
+#include <type_traits>
+
+namespace quorate::op::plan {
+
+using ModelTime = std::uint32_t;
+using Word = std::uint16_t;  // a text; 0: none
+using Name = std::uint8_t;   // of a slot, and of its pod, volume and member; 0: none
+// The id of a cluster that was formed, counted from 1; 0: none. A member's id is that of its
+// cluster and its name.
+using Formation = std::uint8_t;
+
+struct PodState {
+  ModelTime created = 0;  // 0: there is no pod
+  ModelTime ready_since = 0;
+  std::uint16_t uid = 0;
+  Word revision = 0;
+  Word image = 0;
+  Word initial_cluster = 0;  // as text; 0 also once its server has joined
+  std::uint8_t start = 0;    // plan::Start
+  std::uint8_t node = 0;     // counted from 1; 0: not placed
+  std::uint8_t role = 0;     // kNoRole, kVoter or kLearner
+  bool running = false;
+  bool terminating = false;
+  bool silent = false;        // its server does not answer
+  Formation expects = 0;      // 0: any
+  std::uint8_t forms = 0;     // the incarnation that it may form the cluster for
+  std::uint8_t exit = 0;      // code of the last one; 0: none
+  std::uint8_t restarts = 0;  // none, 1, or kManyRestarts
+  std::uint16_t unused = 0;
+};
+
+struct RecordState {              // an EtcdMember
+  ModelTime created = 0;          // 0: there is none
+  ModelTime left = 0;             // spec.leave; 0: it stays
+  ModelTime unhealthy_since = 0;  // in its status, as the next three
+  std::uint16_t volume = 0;       // UID of its claim
+  Word size = 0;                  // that its volume was recorded with
+  Word storage_class = 0;
+  Formation member = 0;   // the cluster whose member it is on record as
+  Formation leaving = 0;  // the same in spec.leave
+  Name replaces = 0;
+  std::uint8_t join_mode = 0;     // api::JoinMode
+  std::uint8_t reason = 0;        // api::SlotReason
+  std::uint8_t leave_reason = 0;  // api::SlotReason
+  Word pod_parts = 0;             // its annotation quorate.dev/pod-spec
+  std::uint8_t task = 0;          // what an EtcdTask still has to do: kRestartTask, kReplaceTask
+  std::uint8_t unused = 0;
+};
+
+// A cluster that went on from one member has two states with the same id: the present one, and the
+// one that was left behind. A person can make them change places.
+inline constexpr std::uint8_t kPresent = 0;
+inline constexpr std::uint8_t kLeftBehind = 1;
+inline constexpr std::uint8_t kForgotten = 2;  // left behind by an earlier recovery
+
+// A member's place in the member list of the state that was left behind, as bits.
+inline constexpr std::uint8_t kListed = 1;
+inline constexpr std::uint8_t kAsLearner = 2;
+inline constexpr std::uint8_t kHadStarted = 4;
+inline constexpr std::uint8_t kWasEncrypted = 8;
+
+struct VolumeState {
+  ModelTime resize_pending_since = 0;
+  std::uint16_t uid = 0;  // 0: there is no claim
+  Word storage_class = 0;
+  Word asked = 0;
+  Word present = 0;
+  Formation data = 0;    // whose member's data it holds; 0: none
+  std::uint8_t lag = 0;  // 0: it has all committed entries; a higher one has fewer; kEmptyLog: none
+  bool corrupt = false;
+  Formation owner = 0;  // its annotations name the member of this cluster
+  bool bound = false;
+  bool retained = false;
+  std::uint8_t kept_for = 0;  // number of the return; 0: none
+  bool terminating = false;
+  std::uint8_t era = kPresent;  // whose members' data it holds, of one cluster
+  bool away = false;            // the machine that has it is gone, or off
+  bool given_up = false;        // a recovery was decided meanwhile
+  std::uint8_t unused = 0;
+};
+
+// Everything with one name. A member without a record was added by somebody else, or its record was
+// lost.
+struct MemberState {
+  PodState pod;
+  RecordState record;
+  VolumeState volume;
+  Name name = 0;
+  Formation member = 0;  // of this cluster, in its member list
+  bool learner = false;
+  bool started = false;    // the member list has its name
+  bool encrypted = false;  // its address there begins with https://
+  std::uint8_t then = 0;   // its place in the member list of the state that was left behind
+  Word admitted = 0;       // the revision that its pods may have; only with GateState::judged
+};
+
+// What holds planned disruptions, as the user sees it.
+struct GateState {
+  bool judged = false;  // the invariants of the gate are checked
+  bool window_closed = false;
+  bool fleet_holds = false;   // other clusters have the turn
+  std::uint8_t approved = 0;  // kPodsApproved and kVolumesApproved, since the last edit of these
+};
+
+inline constexpr std::size_t kNodes = 4;
+inline constexpr std::size_t kMaxMembers = 40;
+inline constexpr std::uint8_t kNoRole = 0;
+inline constexpr std::uint8_t kVoter = 1;
+inline constexpr std::uint8_t kLearner = 2;
+inline constexpr std::uint8_t kRestartTask = 1;
+inline constexpr std::uint8_t kReplaceTask = 2;
+inline constexpr std::uint8_t kPodsApproved = 1;
+inline constexpr std::uint8_t kVolumesApproved = 2;
+inline constexpr std::uint8_t kManyRestarts = 6;
+inline constexpr std::uint8_t kEmptyLog = 15;
+
+struct NodeState {
+  ModelTime silent_since = 0;  // its kubelet and all its pods say nothing
+  bool cordoned = false;
+  bool drained = false;  // its pods are evicted, again and again
+  std::uint16_t unused = 0;
+};
+
+struct ModelState {
+  std::uint64_t revision = 1000;         // of the present cluster's store
+  std::uint64_t former_revision = 0;     // of the cluster before it
+  std::uint64_t newest_revision = 1000;  // that a client may have seen
+  std::uint64_t full_revision = 0;       // status.fullStore, with the next three
+  ModelTime full_since = 0;
+  ModelTime compacted = 0;
+  ModelTime disarmed = 0;
+  ModelTime now = 0;
+  std::array<NodeState, kNodes> nodes;
+  ModelTime plan_since = 0;    // status.plan, with the next three; only while the operator waits
+  std::uint32_t disk_use = 0;  // MiB on each volume; 0: the members do not tell
+  Word variant = 0;            // the EtcdCluster's spec and annotations
+  Word broken = 0;             // revision of the spec with which no server starts; 0: none
+  Word late = 0;               // a step that another operator planned and may still take
+  // Seconds since a client spoke the way that is to end (TLS or plaintext), and one more; 0: none.
+  std::uint16_t former_client = 0;
+  std::uint8_t operation = 0;  // api::Operation
+  Name plan_member = 0;
+  Formation told = 0;    // status.clusterID
+  Formation formed = 0;  // the cluster that runs
+  std::uint8_t formations = 0;
+  Name leader = 0;
+  std::uint8_t returns = 0;  // approved so far
+  std::uint8_t room = 99;    // pods that the nodes can take
+  std::uint8_t budget = 0;   // minAvailable; 0: there is no budget
+  std::uint8_t lost = 0;     // voters whose data is gone, since all were whole
+  bool majority_lost = false;
+  bool finalizer = false;
+  bool services = false;
+  bool certified = false;
+  bool refuses = false;         // the API server refuses every pod of the present spec
+  bool expandable = true;       // volumes can grow
+  bool grows_offline = false;   // and their file systems only while no pod uses them
+  bool backup_missing = false;  // the backup to return to cannot be found
+  bool backup_damaged = false;  // no member can be restored from it
+  bool store_full = false;
+  bool keys_fill_it = false;  // the store stays full without its history
+  bool space_alarm = false;
+  bool came_back = false;  // after a total loss
+  GateState gate;
+  bool recreated = false;  // the EtcdCluster has a new UID, which is not on record yet
+  std::array<std::uint8_t, 3> unused{};
+  std::uint8_t member_count = 0;
+  std::array<MemberState, kMaxMembers> spots;
+
+  std::size_t bytes() const {
+    return sizeof(ModelState) - (kMaxMembers - member_count) * sizeof(MemberState);
+  }
+  MemberState* begin() { return spots.data(); }
+  MemberState* end() { return spots.data() + member_count; }
+  const MemberState* begin() const { return spots.data(); }
+  const MemberState* end() const { return spots.data() + member_count; }
+};
+
+static_assert(std::has_unique_object_representations_v<ModelState>, "there is padding");
+static_assert(std::is_trivially_copyable_v<ModelState>);
+
+// Copies only the spots that are used.
+inline void Assign(ModelState& to, const ModelState& from) {
+  std::memcpy(static_cast<void*>(&to), &from, from.bytes());
+}
+
+}  // namespace quorate::op::plan

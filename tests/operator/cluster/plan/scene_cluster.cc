@@ -1,0 +1,273 @@
+// The vocabulary of "cluster ..." lines, in three tables: what people ask for, what is on record,
+// and what is observed.
+#include "tests/operator/cluster/plan/scene_cluster.h"
+
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <map>
+#include <optional>
+#include <sstream>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "operator/api/names.h"
+#include "tests/operator/cluster/plan/words.h"
+
+namespace quorate::op::plan {
+
+using std::chrono::minutes;
+
+void SceneCluster::Word(const std::string& word, const std::string& value) {
+  if (Wish(word, value) || Record(word, value) || Observation(word, value)) return;
+  ADD_FAILURE() << "unknown word: " << word;
+}
+
+bool SceneCluster::Tell(const Meanings& meanings, const std::string& word) {
+  const auto found = meanings.find(word);
+  if (found == meanings.end()) return false;
+  found->second();
+  return true;
+}
+
+// The spec, and what people write into the metadata.
+bool SceneCluster::Wish(const std::string& word, const std::string& value) {
+  api::EtcdCluster& cluster = desired_.cluster;
+  const Meanings meanings = {
+      {"replicas", [&] { cluster.spec.replicas = Number(value); }},
+      {"deleted",
+       [&] { cluster.meta.deleted = kNow - minutes(value.empty() ? 0 : Number(value)); }},
+      {"paused", [&] { cluster.spec.paused = true; }},
+      {"consent", [&] { cluster.meta.annotations[std::string(api::kAnnotationRecover)] = value; }},
+      {"undo",
+       [&] { cluster.meta.annotations[std::string(model::kAnnotationUndoRecovery)] = value; }},
+      {"quorum-loss",
+       [&] { cluster.spec.repair.quorum_loss = *api::FromWord<api::Automation>(value); }},
+      {"policy", [&] { cluster.spec.repair.policy = api::Automation::kOff; }},
+      {"keep",
+       [&] {
+         cluster.spec.storage.reclaim = {api::Reclaim::kRetain, api::Reclaim::kRetain,
+                                         api::Reclaim::kRetain};
+       }},
+      {"drop",
+       [&] {
+         cluster.spec.storage.reclaim = {api::Reclaim::kDelete, api::Reclaim::kDelete,
+                                         api::Reclaim::kDelete};
+       }},
+      {"foreign-members",
+       [&] { cluster.spec.repair.foreign_members = *api::FromWord<api::ForeignMembers>(value); }},
+      {"tls", [&] { cluster.spec.tls.mode = *api::FromWord<api::TlsMode>(value); }},
+      {"returns", [&] { Order(value, api::RestoreSpec()); }},
+      {"takes-back", [&] { Order(value, std::nullopt); }},
+      {"rebalance",
+       [&] { cluster.spec.scheduling.rebalance = api::FromWord<api::Automation>(value); }},
+      {"first-release",  // api::Defaults::kFirst
+       [&] {
+         cluster.spec.scheduling.rebalance.reset();
+         cluster.spec.maintenance.no_space.reset();
+       }},
+      {"affinity",
+       [&] { cluster.spec.scheduling.anti_affinity = *api::FromWord<api::AntiAffinity>(value); }},
+      {"size", [&] { cluster.spec.storage.size = {value}; }},
+      {"class", [&] { cluster.spec.storage.storage_class_name = value; }},
+      {"no-space",
+       [&] { cluster.spec.maintenance.no_space = api::FromWord<api::Automation>(value); }},
+      {"no-pdb", [&] { cluster.spec.disruption.pdb = false; }},
+      {"update", [&] { cluster.spec.update.policy = *api::FromWord<api::Automation>(value); }},
+      {"agreed", [&] { cluster.meta.annotations[std::string(api::kAnnotationUpdate)] = value; }},
+      {"canary", [&] { cluster.spec.update.canary = minutes(Number(value)); }},
+      {"foreground", [&] { cluster.meta.finalizers.emplace_back("foregroundDeletion"); }},
+      {"total-loss",
+       [&] { cluster.spec.repair.total_loss = *api::FromWord<api::Automation>(value); }},
+      {"version", [&] { cluster.spec.version = value; }},
+      {"etcd", [&] { cluster.spec.server = api::ServerKind::kEtcd; }},
+      {"plaintext-clients",
+       [&] { cluster.spec.tls.plaintext_clients = *api::FromWord<api::PlaintextClients>(value); }},
+  };
+  return Tell(meanings, word);
+}
+
+// What earlier passes of the operator have left in the object.
+bool SceneCluster::Record(const std::string& word, const std::string& value) {
+  api::EtcdCluster& cluster = desired_.cluster;
+  const Meanings meanings = {
+      {"unlatched",
+       [&] {
+         observed_.annotated_cluster_id.clear();
+         cluster.status.cluster_id = ToHex(kCluster);
+       }},
+      {"deleting-for",
+       [&] {
+         cluster.status.plan.operation = api::Operation::kDelete;
+         cluster.status.plan.since = kNow - minutes(Number(value));
+       }},
+      {"backup",
+       [&] {
+         cluster.status.backup = {value, kNow - minutes(30), 4700};
+       }},
+      {"others-on-record", [&] { others_on_record_ = true; }},
+      {"left-behind", [&] { LeaveBehind(value, /*voters=*/3); }},  // names of members
+      {"returning", [&] { BringBack(value); }},
+      {"begins-anew", [&] { Begin(value, api::RestoreSpec()); }},
+      {"goes-back", [&] { Begin(value, std::nullopt); }},
+      {"was", [&] { cluster.status.plan.operation = *api::FromWord<api::Operation>(value); }},
+      {"blocked-for",
+       [&] {
+         cluster.status.plan.operation = api::Operation::kBlocked;
+         cluster.status.plan.since = kNow - minutes(Number(value));
+       }},
+      {"full-for", [&] { cluster.status.full_store.since = kNow - minutes(Number(value)); }},
+      {"compacted", [&] { cluster.status.full_store.compacted = kNow - minutes(Number(value)); }},
+      {"up-to", [&] { cluster.status.full_store.revision = Number(value); }},
+      {"gave-up",  // the member failed with a changed spec, r3
+       [&] {
+         desired_.given_up = "r3";
+         cluster.status.update = {.served = "r2",
+                                  .served_spec = "{}",
+                                  .failed = "r3",
+                                  .member = value,
+                                  .reason = "it failed"};
+       }},
+      {"phase",  // of operator/model/encryption.h
+       [&] {
+         cluster.status.cluster_id = ToHex(kCluster);
+         cluster.meta.annotations[std::string(api::kAnnotationEncryption)] = value;
+       }},
+      {"told-for",
+       [&] {
+         cluster.meta.annotations[std::string(api::kAnnotationEncryption)] +=
+             " " + api::FormatTime(kNow - minutes(Number(value)));
+       }},
+      {"ran", [&] { cluster.status.newest_version = value; }},
+  };
+  return Tell(meanings, word);
+}
+
+// What the operator sees besides the object. A few words also set the field that makes it look.
+bool SceneCluster::Observation(const std::string& word, const std::string& value) {
+  api::EtcdCluster& cluster = desired_.cluster;
+  const Meanings meanings = {
+      {"unformed", [&] { observed_.annotated_cluster_id.clear(); }},
+      {"certificates-due", [&] { observed_.certificates.due = value; }},
+      {"restore",
+       [&] {
+         cluster.spec.bootstrap.emplace().restore.emplace();
+         observed_.restore.problem = value;
+       }},
+      {"migrate",
+       [&] {
+         cluster.spec.bootstrap.emplace().migrate_from = {{"http://etcd.old.svc:2379"}, {}};
+         observed_.outside.cluster_id = ClusterId{kCluster};
+         observed_.outside.problem = value;
+       }},
+      {"remembers-others", [&] { observed_.outside.remembered = true; }},
+      {"no-backup", [&] { observed_.restore.problem = value; }},
+      {"no-finalizer", [&] { observed_.has_finalizer = false; }},
+      {"no-services", [&] { observed_.client_service = false; }},
+      {"no-budget", [&] { no_budget_ = true; }},
+      {"budget",
+       [&] {
+         no_budget_ = true;
+         observed_.budget = Number(value);
+       }},
+      {"nodes", [&] { observed_.member_nodes = Number(value); }},
+      {"free", [&] { observed_.free_nodes = Number(value); }},
+      {"service-problem", [&] { observed_.service_problem = value; }},
+      {"backup-first",  // its phase, or nothing: there is none yet
+       [&] {
+         cluster.spec.update.backup_store_ref = api::LocalRef{"s3"};
+         observed_.update_backup = {"x-update-r2", api::FromWord<api::BackupPhase>(value), ""};
+       }},
+      {"backup-problem",
+       [&] { observed_.update_backup.problem = observed_.last_backup.problem = value; }},
+      {"last-backup",  // its phase, or nothing: there is none yet
+       [&] {
+         cluster.spec.deletion.backup_store_ref = api::LocalRef{"s3"};
+         observed_.last_backup = {"x-last", api::FromWord<api::BackupPhase>(value), ""};
+       }},
+      {"comeback", [&] { Comeback(value); }},  // names of backups; one with ! is proven
+      {"comeback-is", [&] { observed_.comeback.phase = api::FromWord<api::RestorePhase>(value); }},
+      {"opens-in",
+       [&] {
+         observed_.window = {true, kNow + minutes(Number(value)), ""};
+       }},
+      {"fleet-allows",  // so many clusters, and this is not one of them
+       [&] {
+         observed_.fleet = {{.name = "f"}, true, Number(value)};
+       }},
+      {"never-opens",
+       [&] {
+         observed_.window = {true, std::nullopt, value};
+       }},
+      {"former-client",
+       [&] {
+         observed_.former_clients.from.push_back(value);
+         observed_.former_clients.last = kNow;
+       }},
+      {"silent-about-clients", [&] { observed_.former_clients.silent = value; }},
+      {"authenticated", [&] { observed_.former_clients.authenticated = true; }},
+      {"policy-due",
+       [&] {
+         observed_.network_policy = {false, value, ""};
+       }},
+  };
+  return Tell(meanings, word);
+}
+
+void SceneCluster::Comeback(const std::string& names) {
+  observed_.comeback.restore = "x-total-loss";
+  std::istringstream words(names);
+  for (std::string name; words >> name;) {
+    const bool proven = name.ends_with('!');
+    if (proven) name.pop_back();
+    const bool given_up = name.ends_with('~');
+    if (given_up) name.pop_back();
+    const bool doubted = name.ends_with('?');
+    if (doubted) name.pop_back();
+    observed_.comeback.backups.push_back({.name = name,
+                                          .time = kNow - minutes(30),
+                                          .revision = 4700,
+                                          .proven = proven,
+                                          .given_up = given_up,
+                                          .doubt = doubted ? "its store does not answer" : ""});
+  }
+}
+
+// An EtcdRestore was approved, and waits to be carried out.
+void SceneCluster::Order(const std::string& name, std::optional<api::RestoreSpec> source) {
+  desired_.order = model::RestoreOrder{"uid-of-" + name, name, std::move(source)};
+  if (!desired_.order->source) desired_.incarnation = {"r1", "r1", {}, 0, {kPast}, {"r1"}};
+}
+
+std::vector<model::FormerVolume> SceneCluster::VolumesOf(const std::string& names) {
+  std::vector<model::FormerVolume> volumes;
+  std::istringstream words(names);
+  for (std::string name; words >> name;) volumes.push_back({"pvc-" + name, name, true});
+  return volumes;
+}
+
+// The cluster went on without these members an hour ago.
+void SceneCluster::LeaveBehind(const std::string& names, std::int32_t voters) {
+  desired_.former.voters = voters;
+  desired_.former.volumes = VolumesOf(names);
+  desired_.former.since = kNow - minutes(60);
+}
+
+// These members serve again since then.
+void SceneCluster::BringBack(const std::string& names) {
+  desired_.former.undone = true;
+  desired_.former.returning = VolumesOf(names);
+}
+
+// BeginAnew was the last step.
+void SceneCluster::Begin(const std::string& name, std::optional<api::RestoreSpec> source) {
+  model::Incarnation& now = desired_.incarnation;
+  now = {"uid-of-" + name, name, std::move(source), 0, {kPast}, {"uid-of-" + name}};
+  observed_.members.reset();
+  if (!now.source) return;
+  now.past = {ToHex(kCluster)};
+  observed_.annotated_cluster_id.clear();
+  desired_.cluster.spec.bootstrap.emplace().restore = now.source;
+}
+
+}  // namespace quorate::op::plan

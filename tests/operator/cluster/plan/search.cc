@@ -1,0 +1,475 @@
+#include "tests/operator/cluster/plan/search.h"
+
+#include <algorithm>
+#include <cstring>
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "operator/api/names.h"
+#include "operator/cluster/plan/auto_grow.h"
+#include "operator/cluster/plan/full_store.h"
+#include "operator/cluster/plan/rollback.h"
+#include "operator/model/urls.h"
+
+namespace quorate::op::plan {
+namespace {
+
+// Ways. Those from kFirstEvent on are events: kNamesEach for each of them.
+constexpr std::uint16_t kStepWay = 0;
+constexpr std::uint16_t kMinutesWay = 1;
+constexpr std::uint16_t kHoursWay = 2;
+constexpr std::uint16_t kHealWay = 3;
+constexpr std::uint16_t kLateWay = 4;      // the late step is taken
+constexpr std::uint16_t kNeverWay = 5;     // it never will be
+constexpr std::uint16_t kRememberWay = 6;  // an event: another operator has planned this step
+constexpr std::uint16_t kFirstMove = 16;
+constexpr std::uint16_t kFirstEvent = 64;
+constexpr std::uint16_t kNamesEach = 16;
+
+// Keys of changes (SymbolTable::Edited).
+constexpr std::uint32_t kResumeEdit = 0x5000;
+constexpr std::uint32_t kCorrectEdit = 0x5001;
+constexpr std::uint32_t kTellEdit = 0x5002;
+constexpr std::uint32_t kForgetUndoEdit = 0x5003;
+
+std::size_t EventOf(std::uint16_t way) {
+  return static_cast<std::size_t>(way - kFirstEvent) / kNamesEach;
+}
+std::size_t SpotOf(std::uint16_t way) {
+  return static_cast<std::size_t>(way - kFirstEvent) % kNamesEach;
+}
+
+// Every byte counts, whatever the size: two states that differ only in the last member's address
+// must not be taken for the same.
+std::uint64_t HashOf(const ModelState& state) {
+  constexpr std::uint64_t kPrime = 0x9E3779B97F4A7C15ULL;
+  std::uint64_t a = 1;
+  std::uint64_t b = 2;
+  const auto mix = [&](const char* bytes, std::size_t size) {
+    std::uint64_t pair[2] = {0, 0};
+    std::memcpy(pair, bytes, size);
+    a = (a ^ pair[0]) * kPrime;
+    b = (b ^ pair[1]) * 0xC2B2AE3D27D4EB4FULL;
+    a ^= a >> 32U;
+    b ^= b >> 29U;
+  };
+  const char* at = reinterpret_cast<const char*>(&state);
+  const std::size_t size = state.bytes();
+  const std::size_t rest = size % 16;
+  for (const char* end = at + size - rest; at != end; at += 16) mix(at, 16);
+  mix(at, rest);
+  std::uint64_t hash = (a ^ (b + size)) * kPrime;
+  hash ^= hash >> 31U;
+  return hash == 0 ? 1 : hash;
+}
+
+}  // namespace
+
+void Search::Stack::Push(const ModelState& state, StateId id) {
+  const auto size = static_cast<std::uint32_t>(state.bytes());
+  const std::size_t at = bytes_.size();
+  bytes_.resize(at + size + 8);
+  std::memcpy(bytes_.data() + at, &state, size);
+  std::memcpy(bytes_.data() + at + size, &id, 4);
+  std::memcpy(bytes_.data() + at + size + 4, &size, 4);
+}
+
+Search::StateId Search::Stack::Pop(ModelState& state) {
+  std::uint32_t size = 0;
+  StateId id = 0;
+  std::memcpy(&size, bytes_.data() + bytes_.size() - 4, 4);
+  std::memcpy(&id, bytes_.data() + bytes_.size() - 8, 4);
+  std::memcpy(static_cast<void*>(&state), bytes_.data() + bytes_.size() - 8 - size, size);
+  bytes_.resize(bytes_.size() - 8 - size);
+  return id;
+}
+
+// Keeps each outcome with the same chance, whenever it came.
+void Search::Outcomes::Add(const ModelState& state, StateId from, Way by) {
+  dice_ = dice_ * 6364136223846793005ULL + 1442695040888963407ULL;
+  const std::size_t place = (dice_ >> 20U) % ++seen_;
+  if (place >= kOutcomesMax) return;
+  Outcome outcome{{reinterpret_cast<const char*>(&state), state.bytes()}, from, by};
+  if (outcomes_.size() < kOutcomesMax) {
+    outcomes_.push_back(std::move(outcome));
+    std::swap(outcomes_.back(), outcomes_[place]);
+  } else {
+    outcomes_[place] = std::move(outcome);
+  }
+}
+
+bool Search::Outcomes::Take(ModelState& state, StateId& from, Way& by) {
+  if (outcomes_.empty()) return false;
+  const Outcome& outcome = outcomes_.back();
+  std::memcpy(static_cast<void*>(&state), outcome.bytes.data(), outcome.bytes.size());
+  from = outcome.from;
+  by = outcome.by;
+  outcomes_.pop_back();
+  return true;
+}
+
+Search::Search(SymbolTable& symbols, std::vector<Event> events, SearchOptions options)
+    : symbols_(symbols), events_(std::move(events)), options_(options), model_(symbols) {
+  model_.canonical = true;
+}
+
+SearchResult Search::Run(const ModelState& start) {
+  start_ = start;
+  hashes_.assign(1 << 16, 0);
+  ids_.assign(1 << 16, 0);
+  Find(start, kNobody, 0, 0);
+  VisitAll();
+  result_.complete = true;
+  for (int events = 1; events <= options_.events_max; ++events) {
+    Outcomes outcomes = std::exchange(outcomes_, {});
+    result_.complete = result_.complete && outcomes.complete();
+    // Each number of events gets its share of what is left.
+    const std::size_t left = options_.states_max - std::min(options_.states_max, known_.size());
+    const int rounds = options_.events_max - events + 1;
+    const std::size_t enough = known_.size() + left / static_cast<std::size_t>(rounds);
+    StateId from = 0;
+    Way by = 0;
+    while (result_.trouble.empty() && outcomes.Take(model_.state, from, by)) {
+      if (known_.size() >= enough) {
+        result_.complete = false;
+        break;
+      }
+      Find(model_.state, from, by, static_cast<std::uint8_t>(events));
+      VisitAll();
+    }
+  }
+  result_.states = known_.size();
+  result_.ways = ways_.size() / 2;
+  if (result_.trouble.empty()) ShowConvergence();
+  return result_;
+}
+
+void Search::VisitAll() {
+  while (!waiting_.empty() && result_.trouble.empty()) {
+    const StateId id = waiting_.Pop(model_.state);
+    if (std::exchange(known_[id].visited, true)) continue;
+    Visit(id);
+  }
+}
+
+// ---- the operator
+
+void Search::MakePass() {
+  ModelState& state = model_.state;
+  Observed& seen = model_.Look();
+  Desired& desired = symbols_.VariantOf(state.variant).desired;
+  api::ClusterStatus& status = desired.cluster.status;
+  const auto time = [](ModelTime moment) {
+    return moment == 0 ? std::nullopt : std::optional(Model::TimeOf(moment));
+  };
+  status.cluster_id = state.told == 0 ? "" : ToHex(IdOf(state.told).value);
+  status.plan.operation = static_cast<api::Operation>(state.operation);
+  status.plan.member = symbols_.TextOf(state.plan_member);
+  status.plan.since = time(state.plan_since);
+  status.full_store.since = time(state.full_since);
+  status.full_store.compacted = time(state.compacted);
+  status.full_store.disarmed = time(state.disarmed);
+  status.full_store.revision = static_cast<std::int64_t>(state.full_revision);
+  status.encryption.reset();
+  if (state.former_client != 0) {
+    status.encryption = {.phase = model_.variant().phase,
+                         .last_client = Model::TimeOf(state.now - (state.former_client - 1U))};
+  }
+  plan_ = MakePlan(desired, seen, Model::TimeOf(state.now));
+  while (plan_.next && model_.Refuses(*plan_.next)) {
+    const std::string refused = plan::Describe(*plan_.next);
+    seen.refusals.push_back({NameOf(*plan_.next), SubjectOf(*plan_.next), "it is forbidden"});
+    plan_ = MakePlan(desired, seen, Model::TimeOf(state.now));
+    if (plan_.next && plan::Describe(*plan_.next) == refused) break;
+  }
+  RememberPass();
+  if (model_.variant().is_told) return;
+  model_.Edit(kTellEdit, [](api::EtcdCluster& cluster) {
+    cluster.status.endpoints.client = model::ServiceUrl(cluster);
+  });
+}
+
+// What the next pass finds in the status.
+void Search::RememberPass() {
+  ModelState& state = model_.state;
+  state.operation = static_cast<std::uint8_t>(plan_.operation);
+  state.plan_member = plan_.next ? Name{0} : symbols_.FindName(plan_.member);
+  state.plan_since = plan_.next ? 0 : Model::ModelTimeOf(plan_.since);
+  const Variant& variant = model_.variant();
+  const View view(variant.desired, model_.seen(), Model::TimeOf(state.now));
+  const api::UpdateStatus update = NextUpdate(view);
+  const api::GrowthStatus growth = NextGrowth(view);
+  if (state.space_alarm || state.full_since != 0) RememberFullStore(view);
+  if (update == variant.cluster.status.update && growth == variant.cluster.status.growth) return;
+  api::EtcdCluster cluster = variant.cluster;
+  cluster.status.update = update;
+  cluster.status.growth = growth;
+  state.variant = symbols_.Put(cluster);
+}
+
+void Search::RememberFullStore(const View& view) {
+  ModelState& state = model_.state;
+  const api::FullStoreStatus record = NextFullStore(view, plan_, /*done=*/false);
+  const auto moment = [](const std::optional<Time>& time) {
+    return time ? Model::ModelTimeOf(*time) : 0;
+  };
+  state.full_since = moment(record.since);
+  state.compacted = moment(record.compacted);
+  state.disarmed = moment(record.disarmed);
+  state.full_revision = static_cast<std::uint64_t>(record.revision);
+}
+
+bool Search::IsConverged() const {
+  if (plan_.next) return false;
+  const ModelState& state = model_.state;
+  const bool runs =
+      std::ranges::any_of(state, [](const MemberState& spot) { return spot.pod.created; });
+  if (model_.variant().cluster.meta.deleted) return !state.finalizer && !runs;
+  if (model_.spec().replicas == 0) return plan_.operation == api::Operation::kHibernate && !runs;
+  return plan_.waiting_for.empty() && model_.HasAsManyAsAskedFor() && model_.IsSwitched() &&
+         !model_.HasTask();
+}
+
+// ---- ways
+
+bool Search::Heal() {
+  ModelState& state = model_.state;
+  bool ill = state.refuses || state.backup_damaged || state.backup_missing || state.broken != 0;
+  state.refuses = state.backup_damaged = state.backup_missing = false;
+  state.broken = 0;
+  if (!model_.variant().desired.given_up.empty()) {
+    ill = true;
+    // To a spec that was not given up: the corrected one may have failed too.
+    model_.Edit(kCorrectEdit, [](api::EtcdCluster& one) {
+      std::int64_t& count = one.spec.config.snapshot_count;
+      count = count == 800 ? 900 : 800;
+    });
+  }
+  for (NodeState& node : state.nodes) {
+    ill = ill || node.silent_since != 0 || node.cordoned || node.drained;
+    node = {};
+  }
+  for (MemberState& spot : state) {
+    ill = ill || spot.pod.silent;
+    spot.pod.silent = false;
+  }
+  ill |= model_.BringMachinesBack();
+  ill |= model_.OpenGate();
+  const std::string undo(model::kAnnotationUndoRecovery);
+  if (model_.variant().cluster.meta.annotations.contains(undo)) {
+    ill = true;
+    model_.Edit(kForgetUndoEdit, [&](api::EtcdCluster& one) { one.meta.annotations.erase(undo); });
+  }
+  if (model_.spec().paused) {
+    ill = true;
+    model_.Edit(kResumeEdit, [](api::EtcdCluster& cluster) { cluster.spec.paused = false; });
+  }
+  return ill;
+}
+
+// act/ compares what the cluster is with what the step was planned for.
+bool Search::IsOutOfDate(const LateStep& late) const {
+  if (std::holds_alternative<SetEncryption>(late.step)) return late.variant != model_.state.variant;
+  return std::holds_alternative<LatchClusterId>(late.step) &&
+         symbols_.VariantOf(late.variant).incarnation != model_.variant().incarnation;
+}
+
+bool Search::Take(Way way) {
+  ModelState& state = model_.state;
+  switch (way) {
+    case kStepWay:
+      return plan_.next && model_.Do(*plan_.next, /*fresh=*/true);
+    case kMinutesWay:
+      model_.PassTime(std::chrono::minutes(7));
+      return true;
+    case kHoursWay:
+      model_.PassTime(std::chrono::hours(3));
+      return true;
+    case kHealWay:
+      return Heal();
+    case kLateWay: {
+      const LateStep late = symbols_.StepOf(state.late);
+      const bool done = !IsOutOfDate(late) && model_.Do(late.step, /*fresh=*/false);
+      state.late = 0;
+      return done;
+    }
+    case kNeverWay:
+      state.late = 0;
+      return true;
+    case kRememberWay:
+      if (!plan_.next || state.late != 0) return false;
+      state.late = symbols_.Put(*plan_.next, state.variant);
+      return true;
+    default:
+      break;
+  }
+  if (way < kFirstEvent) return model_.Move(static_cast<std::size_t>(way - kFirstMove));
+  const Event& event = events_[EventOf(way)];
+  return event.happen(model_, event.each ? state.spots[SpotOf(way)].name : Name{0});
+}
+
+std::string Search::DescribeWay(Way way) const {
+  switch (way) {
+    case kStepWay:
+      return "the operator: " + (plan_.next ? plan::Describe(*plan_.next) : std::string("waits"));
+    case kMinutesWay:
+      return "minutes pass";
+    case kHoursWay:
+      return "hours pass";
+    case kHealWay:
+      return "what was broken works again";
+    case kLateWay:
+      return "a late operator: " + plan::Describe(symbols_.StepOf(model_.state.late).step);
+    case kNeverWay:
+      return "the late operator gives up";
+    case kRememberWay:
+      return "EVENT: another operator plans the same step";
+    default:
+      break;
+  }
+  if (way < kFirstEvent) {
+    return model_.DescribeMove(static_cast<std::size_t>(way - kFirstMove));
+  }
+  const Event& event = events_[EventOf(way)];
+  return "EVENT: " + event.name +
+         (event.each ? ": " + symbols_.TextOf(model_.state.spots[SpotOf(way)].name) : "");
+}
+
+// ---- states
+
+void Search::Visit(StateId id) {
+  model_.JudgeEncryption();
+  if (!model_.violations.empty() && known_[id].from != kNobody) {
+    result_.trouble = DescribePath(known_[id].from, known_[id].by, model_.violations.front());
+    return;
+  }
+  MakePass();
+  Assign(base_, model_.state);
+  known_[id].converges = IsConverged();
+  if (known_[id].converges) ++result_.converged;
+  const std::size_t before = ways_.size();
+  if (plan_.next) Follow(id, kStepWay, false);
+  const std::size_t moves = model_.moves();
+  for (std::size_t i = 0; i < moves; ++i) {
+    Follow(id, static_cast<Way>(kFirstMove + i), false);
+  }
+  // Time passes while nothing else can happen; as an event, also sooner.
+  if (ways_.size() == before && !known_[id].converges) {
+    Follow(id, kMinutesWay, false);
+    Follow(id, kHoursWay, false);
+  }
+  Follow(id, kHealWay, false);
+  if (base_.late != 0) {
+    Follow(id, kLateWay, false);
+    Follow(id, kNeverWay, false);
+  }
+  if (known_[id].events >= options_.events_max) return;
+  if (options_.late_steps) Follow(id, kRememberWay, true);
+  for (std::size_t i = 0; i < events_.size(); ++i) {
+    const std::size_t count =
+        events_[i].each ? std::min<std::size_t>(base_.member_count, kNamesEach) : 1;
+    for (std::size_t spot = 0; spot < count; ++spot) {
+      Follow(id, static_cast<Way>(kFirstEvent + i * kNamesEach + spot), true);
+    }
+  }
+}
+
+void Search::Follow(StateId from, Way way, bool is_event) {
+  if (!result_.trouble.empty()) return;
+  Assign(model_.state, base_);
+  if (!Take(way)) return;
+  if (!model_.violations.empty()) {
+    result_.trouble = DescribePath(from, way, model_.violations.front());
+    return;
+  }
+  if (is_event) {
+    outcomes_.Add(model_.state, from, way);
+    return;
+  }
+  const StateId to = Find(model_.state, from, way, known_[from].events);
+  if (to == from) return;
+  ways_.push_back(from);
+  ways_.push_back(to);
+}
+
+// The place of this hash in the table, or where it belongs.
+Search::StateId& Search::EntryOf(std::uint64_t hash) {
+  std::size_t at = hash & (hashes_.size() - 1);
+  while (hashes_[at] != 0 && hashes_[at] != hash) at = (at + 1) & (hashes_.size() - 1);
+  if (hashes_[at] == 0) {
+    hashes_[at] = hash;
+    ids_[at] = kNobody;
+  }
+  return ids_[at];
+}
+
+void Search::Grow() {
+  std::vector<std::uint64_t> hashes(hashes_.size() * 2, 0);
+  std::vector<StateId> ids(hashes.size());
+  hashes.swap(hashes_);
+  ids.swap(ids_);
+  for (std::size_t i = 0; i < hashes.size(); ++i) {
+    if (hashes[i] != 0) EntryOf(hashes[i]) = ids[i];
+  }
+}
+
+Search::StateId Search::Find(const ModelState& state, StateId from, Way way, std::uint8_t events) {
+  StateId& entry = EntryOf(HashOf(state));
+  if (entry == kNobody) {
+    entry = static_cast<StateId>(known_.size());
+    const StateId id = entry;
+    known_.push_back({from, way, events});
+    waiting_.Push(state, id);
+    if (known_.size() * 2 > hashes_.size()) Grow();
+    return id;
+  }
+  return entry;
+}
+
+void Search::ShowConvergence() {
+  // Most ways lead to states that were found later, so few rounds are needed.
+  for (bool changed = true; changed;) {
+    changed = false;
+    for (std::size_t i = ways_.size(); i > 0; i -= 2) {
+      if (!known_[ways_[i - 1]].converges || known_[ways_[i - 2]].converges) continue;
+      known_[ways_[i - 2]].converges = true;
+      changed = true;
+    }
+  }
+  std::size_t stuck = 0;
+  StateId first = kNobody;
+  for (StateId id = 0; id < known_.size(); ++id) {
+    if (known_[id].converges) continue;
+    ++stuck;
+    if (first == kNobody || known_[id].events < known_[first].events) first = id;
+  }
+  if (stuck == 0) return;
+  result_.trouble = DescribePath(
+      first, kStepWay,
+      "from here the cluster never converges, as from " + std::to_string(stuck) + " states");
+}
+
+std::string Search::DescribePath(StateId id, Way last, const std::string& end) {
+  std::vector<Way> ways = {last};
+  for (StateId at = id; known_[at].from != kNobody; at = known_[at].from) {
+    ways.push_back(known_[at].by);
+  }
+  std::ranges::reverse(ways);
+  const Plan plan = plan_;
+  std::string text;
+  Assign(model_.state, start_);
+  model_.violations.clear();
+  for (std::size_t i = 0; i < ways.size(); ++i) {
+    MakePass();
+    text += DescribeWay(ways[i]) + "\n";
+    if (i + 1 == ways.size()) text += plan::Describe(plan_);
+    Take(ways[i]);
+  }
+  text += model_.Describe() + end + "\n";
+  model_.violations.clear();
+  plan_ = plan;
+  return text;
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,138 @@
+// Search: visits the states that an explored cluster can get into, each of them once, and asks the
+// planner in each.
+//
+// From every state the search takes the operator's step, everything that can happen by itself, and
+// everything that may go wrong (events). It first visits all states that are reached without an
+// event, then those after one, and so on. What goes wrong is healed at any later moment. Where
+// there are more states than asked for, the search follows events from all parts of the life so
+// far, in a fixed random order; each state that it has reached is followed to the end in any case.
+//
+// It checks the invariants on every way (Model), and afterwards that the cluster converges from
+// every state: that some way without further events leads from it to a state in which nothing is
+// left to do. As this holds for each state on the way, too, the cluster gets there sooner or later,
+// in whatever order things happen.
+//
+// A state is known by a hash of 64 bits. Two of 20 million states share one with a chance of 1 in
+// 100,000.
+//
+// Ownership: borrows the SymbolTable.
+// Thread: one.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "operator/cluster/plan/view.h"
+#include "tests/operator/cluster/plan/model.h"
+
+namespace quorate::op::plan {
+
+struct Event {
+  std::string name;
+  // Makes it happen; false if it cannot. For an event of `each` name, once for every name.
+  std::function<bool(Model& model, Name name)> happen;
+  bool each = false;
+};
+
+struct SearchOptions {
+  std::size_t states_max = 200'000;  // then no more events happen
+  int events_max = 2;                // on one way
+  bool late_steps = true;            // a second operator may take any step later
+};
+
+struct SearchResult {
+  std::size_t states = 0;
+  std::size_t ways = 0;  // from one state to another
+  std::size_t converged = 0;
+  bool complete = false;  // all events were followed from all states
+  std::string trouble;    // the way to a violation, or to a state that does not converge; "": none
+};
+
+class Search {
+ public:
+  Search(SymbolTable& symbols, std::vector<Event> events, SearchOptions options);
+
+  SearchResult Run(const ModelState& start);
+
+ private:
+  using Way = std::uint16_t;  // what leads from one state to the next
+  using StateId = std::uint32_t;
+  static constexpr StateId kNobody = 0xffffffff;
+
+  // The states that wait to be visited, the last one first.
+  class Stack {
+   public:
+    bool empty() const { return bytes_.empty(); }
+    void Push(const ModelState& state, StateId id);
+    StateId Pop(ModelState& state);
+
+   private:
+    std::vector<char> bytes_;
+  };
+  // What came out of events: a sample of at most kOutcomesMax, in random order.
+  class Outcomes {
+   public:
+    static constexpr std::size_t kOutcomesMax = 200'000;
+
+    void Add(const ModelState& state, StateId from, Way by);
+    bool Take(ModelState& state, StateId& from, Way& by);
+    bool complete() const { return seen_ <= kOutcomesMax; }
+
+   private:
+    struct Outcome {
+      std::string bytes;
+      StateId from = 0;
+      Way by = 0;
+    };
+    std::vector<Outcome> outcomes_;
+    std::size_t seen_ = 0;
+    std::uint64_t dice_ = 1;
+  };
+  struct Known {
+    StateId from = kNobody;
+    Way by = 0;
+    std::uint8_t events = 0;  // on the way here
+    bool visited = false;
+    bool converges = false;
+  };
+
+  // One pass of the operator over the present state: the plan, and what it remembers.
+  void MakePass();
+  void RememberPass();
+  void RememberFullStore(const View& view);
+  bool IsConverged() const;
+  // Takes a way from the present state, after MakePass(); false if it leads nowhere.
+  bool Take(Way way);
+  bool Heal();
+  bool IsOutOfDate(const LateStep& late) const;
+  std::string DescribeWay(Way way) const;
+
+  void VisitAll();  // that wait
+  void Visit(StateId id);
+  void Follow(StateId from, Way way, bool is_event);
+  StateId Find(const ModelState& state, StateId from, Way way, std::uint8_t events);
+  StateId& EntryOf(std::uint64_t hash);
+  void Grow();
+  void ShowConvergence();
+  std::string DescribePath(StateId id, Way last, const std::string& end);
+
+  SymbolTable& symbols_;
+  const std::vector<Event> events_;
+  const SearchOptions options_;
+  Model model_;
+  Plan plan_;
+  ModelState base_;  // the visited state, after the pass
+  std::vector<std::uint64_t> hashes_;
+  std::vector<StateId> ids_;
+  std::vector<Known> known_;
+  std::vector<StateId> ways_;  // without events: from, to, from, to, ...
+  Stack waiting_;
+  Outcomes outcomes_;  // of events in the states that are visited now
+  ModelState start_;
+  SearchResult result_;
+};
+
+}  // namespace quorate::op::plan

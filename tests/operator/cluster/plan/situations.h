@@ -1,0 +1,41 @@
+// Operate, Crowd, Recover: they bring an explored cluster into a situation that several tests need.
+//
+// Thread: one.
+#pragma once
+
+#include <gtest/gtest.h>
+
+#include "tests/operator/cluster/plan/passes.h"
+#include "tests/operator/cluster/plan/world.h"
+
+namespace quorate::op::plan {
+
+// The operator plans and acts `passes` times. After each pass, the world settles.
+inline void Operate(World& world, int passes) {
+  for (int i = 0; i < passes; ++i) {
+    const Plan plan = PlanFor(world);
+    if (plan.next) world.Do(*plan.next);
+    world.Settle();
+  }
+}
+
+// Two of three members come to run on one node, because the other nodes are cordoned for a while.
+inline void Crowd(World& world) {
+  for (const auto& [node, state] : world.nodes) {
+    if (node != world.NodeOf(world.names[0])) world.Cordon(node);
+  }
+  world.DeletePod(world.names[1]);
+  Operate(world, 5);
+  EXPECT_EQ(world.NodeOf(world.names[0]), world.NodeOf(world.names[1]));
+  world.Uncordon();
+}
+
+// The machines of a majority are gone for good, and the cluster goes on from the member that is
+// left.
+inline void Recover(World& world) {
+  EXPECT_TRUE(world.LoseMachines());
+  world.AgreeToRecovery();
+  EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+}
+
+}  // namespace quorate::op::plan

@@ -1,0 +1,223 @@
+// The planner in single situations of the explored World: what a user sees while the cluster is in
+// them, and how they end. Walks through all stories are in explore_test.cc.
+#include "tests/operator/cluster/plan/situations.h"
+
+#include <gtest/gtest.h>
+
+#include <algorithm>
+#include <chrono>
+#include <string>
+#include <variant>
+#include <vector>
+
+#include "operator/api/names.h"
+#include "tests/operator/cluster/plan/passes.h"
+#include "tests/operator/cluster/plan/world.h"
+
+namespace quorate::op::plan {
+namespace {
+
+using std::chrono::minutes;
+using std::chrono::seconds;
+
+// A step of a return is never repeated, whoever writes its order once more.
+TEST(ExploreTest, AReturnIsCarriedOutOnceAndOnlyIfItWasApproved) {
+  World world(3);
+  ASSERT_TRUE(Converge(world));
+  const std::vector<std::string> before = world.names;
+  world.Return();
+  const std::string key(api::kAnnotationRestore);
+  const std::string order = world.cluster.meta.annotations.at(key);
+  world.Withdraw();
+  ASSERT_TRUE(Converge(world));
+  EXPECT_EQ(world.names, before) << "nothing was approved any more";
+  world.cluster.meta.annotations[key] = order;
+  ASSERT_TRUE(Converge(world)) << Describe(PlanFor(world));
+  const std::vector<std::string> after = world.names;
+  EXPECT_NE(after, before);
+  world.cluster.meta.annotations[key] = order;
+  ASSERT_TRUE(Converge(world)) << Describe(PlanFor(world));
+  EXPECT_EQ(world.names, after);
+  EXPECT_EQ(Violations(world), "");
+}
+
+// Nothing is stopped for a backup that is not there.
+TEST(ExploreTest, AReturnWithoutItsBackupWaitsAndTheClusterServes) {
+  World world(3);
+  ASSERT_TRUE(Converge(world));
+  world.backup_problem = "EtcdBackup monday does not exist";
+  world.Return();
+  for (int i = 0; i < 20; ++i) {
+    Operate(world, 1);
+    ASSERT_EQ(world.HealthyVoters(), 3);
+  }
+  EXPECT_NE(PlanFor(world).waiting_for.find("monday does not exist"), std::string::npos);
+  world.backup_problem.clear();
+  EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+}
+
+// A drain of a single member's node used to stop its clients until the pod had started again, and a
+// drain of a node of two never ended.
+TEST(ExploreTest, ADrainEndsAndTheQuorumServesAllTheTime) {
+  for (const std::int32_t replicas : {1, 2, 3, 5}) {
+    World world(replicas);
+    ASSERT_TRUE(Converge(world));
+    const std::string node = world.NodeOf(world.names[0]);
+    world.Drain(node);
+    for (int i = 0; i < 100; ++i) {
+      const Plan plan = PlanFor(world);
+      if (plan.next) world.Do(*plan.next);
+      world.Breathe(static_cast<std::uint64_t>(i) * 7919);
+      world.Breathe(static_cast<std::uint64_t>(i) * 104729);
+      world.Pass(seconds(5));
+      ASSERT_TRUE(world.HasQuorum()) << replicas << ", pass " << i << "\n" << world.Describe();
+    }
+    for (const std::string& name : world.names) EXPECT_NE(world.NodeOf(name), node);
+    EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+    EXPECT_EQ(Violations(world), "");
+  }
+}
+
+TEST(ExploreTest, AMemberMovesSoonAfterANodeIsFreeAndOnlyIfItMay) {
+  for (const api::Automation rebalance : {api::Automation::kAuto, api::Automation::kOff}) {
+    World world(3);
+    ASSERT_TRUE(Converge(world));
+    world.cluster.spec.scheduling.rebalance = rebalance;
+    Crowd(world);
+    const std::vector<std::string> members = world.names;
+    for (int i = 0; i < 5; ++i) {
+      Operate(world, 1);
+      world.Pass(seconds(5));
+    }
+    EXPECT_EQ(world.names, members) << world.Describe();
+    world.Pass(seconds(5));
+    Operate(world, 1);
+    EXPECT_EQ(world.names.size(), rebalance == api::Automation::kAuto ? 4u : 3u);
+  }
+}
+
+TEST(ExploreTest, VolumesBecomeAsAskedWhileTheQuorumServes) {
+  for (const std::int32_t replicas : {1, 2, 3}) {
+    for (const bool expandable : {true, false}) {
+      World world(replicas);
+      world.expandable = expandable;
+      world.cluster.spec.config.quota_backend =
+          world.cluster.spec.storage.size;  // so nothing rolls
+      ASSERT_TRUE(Converge(world));
+      const std::vector<std::string> before = world.names;
+      world.cluster.spec.storage.size = {"16Gi"};
+      for (int i = 0; i < 300; ++i) {
+        const Plan plan = PlanFor(world);
+        if (plan.next) world.Do(*plan.next);
+        world.Breathe(static_cast<std::uint64_t>(i) * 7919);
+        world.Breathe(static_cast<std::uint64_t>(i) * 104729);
+        world.Pass(seconds(5));
+        ASSERT_TRUE(world.HasQuorum()) << replicas << "\n" << world.Describe();
+      }
+      ASSERT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+      EXPECT_EQ(world.names == before, expandable);
+      for (const Slot& slot : world.Look().slots) EXPECT_EQ(slot.volume->present.text, "16Gi");
+      EXPECT_EQ(Violations(world), "");
+    }
+  }
+}
+
+TEST(ExploreTest, AStoreWhoseKeysNeedTheRoomWaitsForAPersonAndGoesOnWhenKeysAreDeleted) {
+  World world(3);
+  ASSERT_TRUE(Converge(world));
+  world.FillStore(World::kQuota);
+  for (int i = 0; i < 60; ++i) {
+    Operate(world, 1);
+    world.Pass(seconds(5));
+  }
+  const Plan plan = PlanFor(world);
+  EXPECT_TRUE(plan.hopeless);
+  EXPECT_NE(plan.waiting_for.find("keys to be deleted"), std::string::npos) << plan.waiting_for;
+  world.FillStore(World::kQuota / 2);  // they are history now
+  EXPECT_TRUE(Converge(world)) << Describe(PlanFor(world));
+  EXPECT_EQ(Violations(world), "");
+}
+
+TEST(ExploreTest, AnEditThatKubernetesRefusesStopsNobodyAndItsCorrectionArrives) {
+  for (const std::int32_t replicas : {1, 3}) {
+    World world(replicas);
+    ASSERT_TRUE(Converge(world));
+    world.refuses = true;
+    world.cluster.spec.config.snapshot_count = 500;
+    for (int i = 0; i < 40; ++i) {
+      const Plan plan = PlanFor(world);
+      if (plan.next) world.Do(*plan.next);
+      world.Settle();
+      world.Pass(seconds(5));
+      ASSERT_EQ(world.HealthyVoters(), replicas);
+    }
+    const Plan plan = PlanFor(world);
+    EXPECT_TRUE(plan.refused);
+    EXPECT_NE(plan.waiting_for.find("it is forbidden"), std::string::npos) << plan.waiting_for;
+    world.refuses = false;
+    EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+    EXPECT_EQ(Violations(world), "");
+  }
+}
+
+// A recovery used to be final, although all volumes were kept.
+TEST(ExploreTest, ARecoveryIsTakenBackAndTheFormerMembersServeAgain) {
+  World world(3);
+  ASSERT_TRUE(Converge(world));
+  const std::vector<std::string> before = world.names;
+  Recover(world);
+  const std::vector<std::string> between = world.names;
+  const auto is_among = [](const std::vector<std::string>& names) {
+    return
+        [&names](const std::string& name) { return std::ranges::find(names, name) != names.end(); };
+  };
+  ASSERT_EQ(std::ranges::count_if(before, is_among(between)), 1);
+  world.BringMachinesBack();
+  ASSERT_TRUE(world.UndoRecovery());
+  ASSERT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+  EXPECT_EQ(std::ranges::count_if(before, is_among(world.names)), 2);
+  EXPECT_EQ(std::ranges::count_if(between, is_among(world.names)), 0);
+  int kept = 0;
+  for (const VolumeFacts& volume : world.Look().stray_volumes) kept += volume.retained ? 1 : 0;
+  EXPECT_EQ(kept, 3) << "those of the members in between";
+  EXPECT_EQ(Violations(world), "");
+}
+
+TEST(ExploreTest, LosingTwoOfThreeVolumesDeletesNothingAndSaysSo) {
+  World world(3);
+  ASSERT_TRUE(Converge(world));
+  world.LoseVolume(world.names[0]);
+  world.LoseVolume(world.names[1]);
+  for (int i = 0; i < 50; ++i) {
+    const Plan plan = PlanFor(world);
+    EXPECT_FALSE(plan.next && (std::holds_alternative<MemberRemove>(*plan.next) ||
+                               std::holds_alternative<DeleteVolume>(*plan.next) ||
+                               std::holds_alternative<MarkLeaving>(*plan.next)));
+    if (plan.next) world.Do(*plan.next);
+    world.Settle();
+    world.Pass(minutes(1));
+  }
+  const Plan plan = PlanFor(world);
+  EXPECT_EQ(plan.rule, "11 quorum lost");
+  EXPECT_NE(plan.reason.find("1 of 3 voters run"), std::string::npos) << plan.reason;
+  EXPECT_NE(plan.waiting_for.find("quorate.dev/recover="), std::string::npos) << plan.waiting_for;
+}
+
+TEST(ExploreTest, ADeletedClusterStopsItsPodsAndKeepsItsVolumes) {
+  World world(3);
+  ASSERT_TRUE(Converge(world));
+  world.cluster.meta.deleted = world.now;
+  bool removed = false;
+  for (int i = 0; i < 60 && !removed; ++i) {
+    const Plan plan = PlanFor(world);
+    if (plan.next) world.Do(*plan.next);
+    removed = plan.next && std::holds_alternative<RemoveFinalizer>(*plan.next);
+    world.Settle();
+  }
+  EXPECT_TRUE(removed);
+  EXPECT_EQ(world.Look().stray_volumes.size(), 3u);
+  EXPECT_EQ(Violations(world), "");
+}
+
+}  // namespace
+}  // namespace quorate::op::plan

@@ -1,0 +1,160 @@
+// The planner that ships, in every state that clusters get into while pods, claims, nodes and specs
+// change at any moment (search.h).
+//
+// The usual run visits two million states, QUORATE_STATES=20000000 ten times as many.
+// QUORATE_EVENTS=N lets N events happen on one way. A failure tells the whole way from a new
+// cluster.
+//
+// Source: reliability.md 6.2 to 6.4.
+#include <gtest/gtest.h>
+
+#include <chrono>
+#include <cstdlib>
+#include <iostream>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "tests/operator/cluster/plan/events.h"
+#include "tests/operator/cluster/plan/search.h"
+
+namespace quorate::op::plan {
+namespace {
+
+struct Task {
+  std::string name;
+  std::int32_t replicas = 3;
+  std::vector<Event> events;
+  int events_max = 2;
+  api::TlsMode tls = api::TlsMode::kSelfSigned;  // at first
+  std::optional<api::UpdateSpec> update{};       // set: the invariants of the gate are checked
+};
+
+const std::vector<Task>& Tasks() {
+  static const std::vector<Task> tasks = {
+      {"pods and data", 3, PodEvents() + DataEvents()},
+      {"records", 3, RecordEvents() + PodEvents()},
+      {"nodes", 3, NodeEvents()},
+      {"one member and nodes", 1, NodeEvents() + PodEvents()},
+      {"size", 1, SizeEvents() + PodEvents()},
+      {"spec", 3, SpecEvents() + DataEvents()},
+      {"full store", 3, StoreEvents() + PodEvents() + SizeEvents()},
+      {"lost quorum", 3, QuorumLoss() + PodEvents()},
+      {"undone recovery", 3, UndoEvents() + PodEvents(), 3},
+      {"return", 1, RestoreEvents() + PodEvents()},
+      {"deletion", 3, DeletionEvents() + SizeEvents()},
+      {"care", 3, SelfHealingEvents() + PodEvents()},
+      {"TLS", 3, EncryptionEvents() + PodEvents() + SizeEvents(), 3, api::TlsMode::kNone},
+      {"TLS of one member", 1, EncryptionEvents() + PodEvents(), 2, api::TlsMode::kNone},
+      {"windows and fleets", 3, GateEvents() + PodEvents(), 3, api::TlsMode::kSelfSigned,
+       api::UpdateSpec()},
+      {"approvals", 3, GateEvents() + PodEvents() + DataEvents(), 4, api::TlsMode::kSelfSigned,
+       api::UpdateSpec{.policy = api::Automation::kManual, .canary = std::chrono::hours(1)}},
+      {"re-created objects", 3, RecreationEvents() + PodEvents() + SizeEvents()},
+  };
+  return tasks;
+}
+
+std::uint64_t Number(const char* variable, std::uint64_t usual) {
+  const char* text = std::getenv(variable);
+  return text ? std::strtoull(text, nullptr, 10) : usual;
+}
+
+ModelState NewCluster(SymbolTable& symbols, std::int32_t replicas,
+                      api::TlsMode tls = api::TlsMode::kSelfSigned,
+                      const std::optional<api::UpdateSpec>& update = {}) {
+  api::EtcdCluster cluster;
+  cluster.meta.name = "a";
+  cluster.meta.namespace_name = "db";
+  cluster.meta.uid = "uid-of-a";
+  cluster.spec.version = "0.1.0";
+  cluster.spec.replicas = replicas;
+  cluster.spec.repair.max_replacements_per_hour = 20;
+  cluster.spec.tls.mode = tls;
+  cluster.spec.tls.ca_overlap = std::chrono::minutes(5);  // for clients to change over
+  cluster.spec.update = update.value_or(api::UpdateSpec());
+  ModelState state;
+  state.gate.judged = update.has_value();
+  state.variant = symbols.Put(cluster);
+  state.now = kModelNow;
+  return state;
+}
+
+class StatesTest : public testing::TestWithParam<std::size_t> {};
+
+TEST_P(StatesTest, KeepTheInvariantsAndConverge) {
+  const Task& task = Tasks()[GetParam()];
+  SymbolTable symbols;
+  SearchOptions options;
+  options.states_max = Number("QUORATE_STATES", 2'000'000) / Tasks().size();
+  options.events_max =
+      static_cast<int>(Number("QUORATE_EVENTS", static_cast<std::uint64_t>(task.events_max)));
+  const auto begin = std::chrono::steady_clock::now();
+  const SearchResult result = Search(symbols, task.events, options)
+                                  .Run(NewCluster(symbols, task.replicas, task.tls, task.update));
+  const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
+  std::cout << "states: " << task.name << ": " << result.states << " states, " << result.converged
+            << " with nothing left to do, " << result.ways << " ways"
+            << (result.complete ? ", all there are, " : ", ")
+            << static_cast<std::uint64_t>(static_cast<double>(result.states) / took.count())
+            << " states/s\n";
+  EXPECT_EQ(result.trouble, "") << task.name;
+}
+
+SearchResult SearchWith(Event event) {
+  SymbolTable symbols;
+  return Search(symbols, {std::move(event)}, {.states_max = 30'000, .events_max = 1})
+      .Run(NewCluster(symbols, 3));
+}
+
+// Nobody agrees to go on from the member that is left.
+TEST(SearchTest, TellsTheWayToAStateThatNeverConverges) {
+  const SearchResult result =
+      SearchWith({"two volumes lost", [](Model& model, Name) {
+                    if (!model.HasAsManyAsAskedFor()) return false;
+                    const Name first = model.state.spots[0].name;
+                    const Name second = model.state.spots[1].name;
+                    return model.LoseVolume(first) && model.LoseVolume(second);
+                  }});
+  EXPECT_NE(result.trouble.find("EVENT: two volumes lost"), std::string::npos) << result.trouble;
+  EXPECT_NE(result.trouble.find("never converges"), std::string::npos) << result.trouble;
+}
+
+// As if the planner had restarted two members at once.
+TEST(SearchTest, TellsTheWayToABrokenInvariant) {
+  const SearchResult result =
+      SearchWith({"two restarts at once", [](Model& model, Name) {
+                    if (!model.HasAsManyAsAskedFor() || model.spec().replicas != 3) return false;
+                    for (const std::size_t spot : {0U, 1U}) {
+                      const MemberState& one = model.state.spots[spot];
+                      const std::string uid = UidText('p', one.name, one.pod.uid);
+                      model.Do(DeletePod{model.TextOf(one.name), uid}, /*fresh=*/true);
+                    }
+                    return true;
+                  }});
+  EXPECT_NE(result.trouble.find("restarted while another one was missing"), std::string::npos)
+      << result.trouble;
+}
+
+// As if a rule had not asked the gate.
+TEST(SearchTest, TellsTheWayPastAClosedGate) {
+  const auto restart = [](Model& model, Name) {
+    if (!model.HasAsManyAsAskedFor()) return false;
+    model.state.gate.window_closed = true;
+    const MemberState& one = model.state.spots[0];
+    return model.Do(DeletePod{model.TextOf(one.name), UidText('p', one.name, one.pod.uid)},
+                    /*fresh=*/true);
+  };
+  SymbolTable symbols;
+  const SearchResult result =
+      Search(symbols, {{"a restart outside the windows", restart}},
+             {.states_max = 30'000, .events_max = 1})
+          .Run(NewCluster(symbols, 1, api::TlsMode::kSelfSigned, api::UpdateSpec()));
+  EXPECT_NE(result.trouble.find("disrupted outside the windows"), std::string::npos)
+      << result.trouble;
+}
+
+INSTANTIATE_TEST_SUITE_P(Search, StatesTest, testing::Range<std::size_t>(0, Tasks().size()));
+
+}  // namespace
+}  // namespace quorate::op::plan

@@ -1,0 +1,148 @@
+// SymbolTable: what the numbers of ModelStates stand for: names, texts, specs, steps.
+//
+// A number is given to a text when it is first asked for, and never changes. Variants are the specs
+// and annotations that an EtcdCluster has had; what follows from one is worked out once.
+//
+// Ownership: shared by all states that are compared with each other.
+// Thread: one.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <map>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <unordered_map>
+#include <vector>
+
+#include "operator/cluster/plan/desired.h"
+#include "operator/cluster/plan/step.h"
+#include "operator/model/restore_record.h"
+#include "tests/operator/cluster/plan/model_state.h"
+
+namespace quorate::op::plan {
+
+// Which members a text or a member list names, and how it reaches them: a bit for each name.
+struct Addresses {
+  std::uint64_t names = 0;      // bit 0: something else is there, too
+  std::uint64_t encrypted = 0;  // those at https://
+
+  bool operator==(const Addresses&) const = default;
+};
+
+// An EtcdCluster. Of its status only the parts are kept that MakeDesired() goes by.
+struct Variant {
+  api::EtcdCluster cluster;
+  Desired desired;         // borrowed by each pass, which writes the status into it
+  Formation recorded = 0;  // the cluster id in its annotation
+  std::uint64_t past = 0;  // a bit for each cluster that gave way
+  std::uint8_t incarnation = 0;
+  bool returns = false;  // a return waits to be carried out
+  api::Encryption phase = api::Encryption::kTls;
+  bool speaks_tls = false;
+  bool needs_certificates = false;
+  bool is_switched = false;  // the phase is the last one on the way to what the spec asks for
+  bool is_told = false;      // the status has the address for clients
+  ModelTime preferred_since = 0;
+  bool may_recover = false;       // somebody has agreed that it goes on without its quorum
+  bool changes_places = false;    // with the members that it had left behind
+  std::uint64_t left_behind = 0;  // a bit for each name in the record of these
+  Word revision = 0;
+  Word image = 0;
+};
+
+// What a pod is made from.
+struct PodRecipe {
+  Word parts = 0;  // operator/model/served_spec.h
+  Word revision = 0;
+  Word image = 0;
+};
+
+// A step that is taken later than it was planned.
+struct LateStep {
+  Step step;
+  std::uint64_t names = 0;  // that it speaks of
+  std::uint16_t uid = 0;    // of the pod or claim
+  Word variant = 0;         // that it was planned for
+};
+
+class SymbolTable {
+ public:
+  static constexpr std::size_t kNames = 64;
+  static constexpr Name kFreshNames = 48;  // names 1 to 48 are those of fresh slots; then seeds'
+
+  SymbolTable();
+
+  Word Put(std::string_view text);
+  const std::string& Text(Word word) const { return texts_[word]; }
+
+  Name NameOf(std::string_view text);
+  Name FindName(std::string_view text) const;  // 0: it has no number
+  const std::string& TextOf(Name name) const { return names_[name].text; }
+  const std::string& VolumeOf(Name name) const { return names_[name].volume; }
+  const std::string& UrlOf(Name name, bool encrypted) const {
+    return names_[name].urls[encrypted ? 1 : 0];
+  }
+  bool IsBefore(Name a, Name b) const { return names_[a].text < names_[b].text; }
+
+  // "a=http://...,b=https://..."
+  Word PutInitialCluster(const std::string& text);
+  const Addresses& AddressesIn(Word initial_cluster) const { return addresses_[initial_cluster]; }
+
+  Word Put(const api::EtcdCluster& cluster);
+  Variant& VariantOf(Word number) { return *variants_[number]; }
+  const Variant& VariantOf(Word number) const { return *variants_[number]; }
+  // Whether a pod of this revision accepts connections with TLS, or those without.
+  bool Accepts(Word revision, bool tls) const { return (accepted_[revision] >> int{tls} & 1) != 0; }
+  // The variant after a change. `key` names the change, so that it is worked out once.
+  Word Edited(Word variant, std::uint32_t key,
+              const std::function<void(api::EtcdCluster&)>& change);
+  // For a pod of this variant with these pod parts; "": the variant's own.
+  PodRecipe RecipeOf(Word variant, const std::string& parts);
+  const model::Incarnation& IncarnationOf(std::uint8_t number) const {
+    return incarnations_[number];
+  }
+
+  Word Put(const Step& step, Word variant);
+  const LateStep& StepOf(Word number) const { return steps_[number]; }
+
+  // What a member's record says of why it leaves. It decides nothing, so it is in no state.
+  std::map<Name, std::string> messages;
+
+ private:
+  struct NameEntry {
+    std::string text;
+    std::string volume;
+    std::array<std::string, 2> urls;  // plain, encrypted
+  };
+
+  void SetName(Name name, const std::string& text);
+  std::uint8_t Put(const model::Incarnation& incarnation);
+  void NoteAccepted(Word revision, api::Encryption phase);
+
+  std::vector<std::string> texts_{""};
+  std::unordered_map<std::string, Word> words_{{"", 0}};
+  std::vector<Addresses> addresses_{1};  // of the texts that are initial clusters
+  // Of the texts that are revisions; bit 0: plaintext, bit 1: TLS.
+  std::vector<std::uint8_t> accepted_{0};
+  std::array<NameEntry, kNames> names_;
+  std::unordered_map<std::string, Name> numbers_;
+  Name next_seed_ = kFreshNames + 1;
+  std::vector<std::unique_ptr<Variant>> variants_{1};
+  std::unordered_map<std::uint64_t, Word> edits_;
+  std::unordered_map<std::uint32_t, PodRecipe> recipes_;
+  std::vector<model::Incarnation> incarnations_;
+  std::vector<LateStep> steps_{1};
+  std::unordered_map<std::string, Word> known_steps_;
+};
+
+// "uid-of-restore-3" and back; 0: none.
+std::string UidOfRestore(std::uint8_t number);
+std::uint8_t NumberOfRestore(std::string_view uid);
+
+// UIDs of pods and claims: "p7.2": the second one with name 7.
+std::string UidText(char kind, Name name, std::uint16_t uid);
+std::uint16_t UidOf(std::string_view text);
+
+}  // namespace quorate::op::plan

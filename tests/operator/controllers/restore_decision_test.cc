@@ -1,0 +1,481 @@
+// DecideRestore: the life of an EtcdRestore, decision by decision, and the trial that comes first.
+#include "operator/controllers/restore/restore_decision.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "operator/api/names.h"
+#include "operator/controllers/restore/restore_approval.h"
+#include "operator/model/restore_record.h"
+#include "operator/model/timeline.h"
+
+namespace quorate::op::controllers {
+namespace {
+
+using api::RestorePhase;
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+void Write(api::EtcdCluster& cluster, const model::AnnotationChanges& changes) {
+  for (const auto& [key, value] : changes) {
+    if (value) cluster.meta.annotations[key] = *value;
+    if (!value) cluster.meta.annotations.erase(key);
+  }
+}
+
+void IssueOrder(restore::RestoreInput& input, const std::string& uid) {
+  Write(*input.cluster,
+        model::MakeOrder({uid, "of-" + uid, input.restore.spec.source, /*revision=*/90}));
+}
+
+void CarryOut(restore::RestoreInput& input, const std::string& uid) {
+  IssueOrder(input, uid);
+  const auto changes = model::BeginIncarnation(*input.cluster, uid);
+  ASSERT_TRUE(changes.ok());
+  Write(*input.cluster, *changes);
+}
+
+void Serve(api::EtcdCluster& cluster, const std::string& id) {
+  cluster.meta.annotations[std::string(api::kAnnotationClusterId)] = id;
+  cluster.status.cluster_id = id;
+  cluster.status.conditions = {{"Available", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
+}
+
+void Approve(restore::RestoreInput& input) {
+  input.restore.meta.annotations[std::string(api::kAnnotationApprove)] = "a";
+}
+
+void BackUp(restore::RestoreInput& input, api::BackupPhase phase) {
+  input.restore.status.phase = RestorePhase::kSafetyBackup;
+  Approve(input);
+  input.safety.emplace().status.phase = phase;
+  input.safety->status.revision = 88;
+}
+
+// A cluster that serves, and an EtcdRestore whose test restore has just passed.
+restore::RestoreInput Begin() {
+  restore::RestoreInput input;
+  input.restore.meta.name = "back";
+  input.restore.meta.uid = "r1";
+  input.restore.spec.cluster_ref.name = "a";
+  input.restore.spec.source.emplace().backup_ref = api::LocalRef{"monday"};
+  input.cluster.emplace().meta.name = "a";
+  Serve(*input.cluster, "cafe");
+  input.source = {"", "EtcdBackup monday", "s", 40, {}, false};
+  input.source.path = "a/monday";
+  input.source.content_hash = "815";
+  input.restore.status.test_restore = {"a/monday", "", input.now, "a"};
+  return input;
+}
+
+struct Row {
+  const char* story;
+  std::function<void(restore::RestoreInput&)> change;
+  RestorePhase phase;
+  restore::RestoreAction action;
+  const char* message;
+};
+
+TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
+  using enum RestorePhase;
+  const std::vector<Row> rows = {
+      {"new", [](restore::RestoreInput&) {}, kAwaitingApproval, restore::RestoreAction::kNone,
+       "approve=plan-"},
+      {"another cluster's name approves nothing",
+       [](restore::RestoreInput& i) {
+         i.restore.meta.annotations[std::string(api::kAnnotationApprove)] = "b";
+       },
+       kAwaitingApproval, restore::RestoreAction::kNone,
+       "quorate.dev/approve=b does not approve this plan"},
+      {"no such backup",
+       [](restore::RestoreInput& i) { i.source.problem = "backup monday is gone"; }, kPending,
+       restore::RestoreAction::kNone, "monday is gone"},
+      {"no such cluster", [](restore::RestoreInput& i) { i.cluster.reset(); }, kPending,
+       restore::RestoreAction::kNone, "does not exist"},
+      {"approved", Approve, kSafetyBackup, restore::RestoreAction::kCreateSafetyBackup,
+       "back-before"},
+      {"approved, without a backup",
+       [](restore::RestoreInput& i) {
+         Approve(i);
+         i.restore.spec.safety_backup.policy = api::SafetyBackup::kSkip;
+       },
+       kRestoring, restore::RestoreAction::kIssueOrder, "stops its members"},
+      {"another one has begun",
+       [](restore::RestoreInput& i) {
+         Approve(i);
+         i.blocked_by = "first";
+       },
+       kAwaitingApproval, restore::RestoreAction::kNone,
+       "EtcdRestore first was carried out; if that one"},
+      {"the backup runs", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kRunning); },
+       kSafetyBackup, restore::RestoreAction::kNone, "has to be complete"},
+      {"the backup waits for a cluster without a quorum",
+       [](restore::RestoreInput& i) {
+         BackUp(i, api::BackupPhase::kPending);
+         i.cluster->status.conditions.clear();
+       },
+       kSafetyBackup, restore::RestoreAction::kNone,
+       "delete this EtcdRestore and make another one"},
+      {"the backup failed", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kFailed); },
+       kFailed, restore::RestoreAction::kNone, "nothing was changed"},
+      {"the backup is complete",
+       [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kCompleted); }, kRestoring,
+       restore::RestoreAction::kIssueOrder, "stops its members"},
+      {"the cluster has the order of another one",
+       [](restore::RestoreInput& i) {
+         BackUp(i, api::BackupPhase::kCompleted);
+         IssueOrder(i, "r2");
+       },
+       kSafetyBackup, restore::RestoreAction::kNone, "of-r2"},
+      {"handed over, but the status was lost",
+       [](restore::RestoreInput& i) { IssueOrder(i, "r1"); }, kRestoring,
+       restore::RestoreAction::kNone, "stops its members"},
+      {"withdrawn", [](restore::RestoreInput& i) { i.restore.status.phase = kRestoring; }, kFailed,
+       restore::RestoreAction::kNone, "goes on as it was"},
+      {"the approval is removed during the safety backup",
+       [](restore::RestoreInput& i) {
+         BackUp(i, api::BackupPhase::kCompleted);
+         i.restore.meta.annotations.clear();
+       },
+       kAwaitingApproval, restore::RestoreAction::kNone, "approve=plan-"},
+      {"carried out", [](restore::RestoreInput& i) { CarryOut(i, "r1"); }, kRestoring,
+       restore::RestoreAction::kNone, "is being restored"},
+      {"it serves",
+       [](restore::RestoreInput& i) {
+         CarryOut(i, "r1");
+         Serve(*i.cluster, "beef");
+       },
+       kCompleted, restore::RestoreAction::kNone, "serves the earlier state"},
+      {"another one followed",
+       [](restore::RestoreInput& i) {
+         CarryOut(i, "r1");
+         CarryOut(i, "r2");
+       },
+       kFailed, restore::RestoreAction::kNone, "of-r2"},
+      {"nothing to take back",
+       [](restore::RestoreInput& i) {
+         i.restore.spec.source.reset();
+         i.restore.spec.undo = true;
+       },
+       kFailed, restore::RestoreAction::kNone, "never returned"},
+      {"taken back before the new cluster was formed",
+       [](restore::RestoreInput& i) {
+         CarryOut(i, "r0");
+         i.restore.spec.source.reset();
+         i.restore.spec.undo = true;
+         Approve(i);
+       },
+       kRestoring, restore::RestoreAction::kIssueOrder, "stops its members"},
+  };
+  for (const Row& row : rows) {
+    SCOPED_TRACE(row.story);
+    restore::RestoreInput input = Begin();
+    row.change(input);
+    const restore::RestoreDecision decision = restore::DecideRestore(input);
+    EXPECT_EQ(api::Word(decision.status.phase), api::Word(row.phase));
+    EXPECT_EQ(decision.action, row.action);
+    EXPECT_THAT(decision.status.message, HasSubstr(row.message));
+  }
+}
+
+TEST(ReturnDecisionTest, OnlyARestoreThatIsStuckSaysHowToUndoIt) {
+  restore::RestoreInput input = Begin();
+  CarryOut(input, "r1");
+  EXPECT_THAT(restore::DecideRestore(input).status.message, Not(HasSubstr("undo")));
+  input.cluster->status.conditions = {{"Stalled", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
+  EXPECT_THAT(restore::DecideRestore(input).status.message, HasSubstr("undo: true"));
+  input.restore.spec.source.reset();
+  input.restore.spec.undo = true;
+  EXPECT_THAT(restore::DecideRestore(input).status.message, Not(HasSubstr("undo")));
+}
+
+constexpr const char* kPassed = R"({"location":"a/monday","revision":57,"contentHash":"4711"})";
+constexpr const char* kNotReached = R"({"reason":"BackupNotFound","message":"not reached"})";
+constexpr const char* kNoDisk = R"({"reason":"DiskFull","message":"exceeded quota"})";
+
+// An EtcdRestore that was approved in advance, and whose test restore has not run yet.
+class ReturnTrialTest : public testing::Test {
+ protected:
+  ReturnTrialTest() : input_(Begin()) {
+    input_.restore.status = {};
+    input_.now = api::Time(std::chrono::hours(400000));
+    input_.restore.meta.created = input_.now;
+    input_.restore.spec.source->time = input_.now - std::chrono::hours(1);
+    input_.restore.spec.safety_backup.policy = api::SafetyBackup::kSkip;
+    Approve(input_);
+  }
+  // One step of the controller: the pod comes and goes as decided.
+  restore::RestoreAction Step() {
+    const restore::RestoreDecision decision = restore::DecideRestore(input_);
+    input_.restore.status = decision.status;
+    if (decision.action == restore::RestoreAction::kDeletePod) input_.pod.reset();
+    if (decision.action == restore::RestoreAction::kCreatePod) {
+      input_.pod = backup_plan::RunPod{.name = "back-trial", .created = input_.now};
+      input_.pod_approval = restore::ApprovalOf(input_.restore);
+    }
+    return decision.action;
+  }
+  void EndPod(const std::string& report) {
+    ASSERT_TRUE(input_.pod);
+    const bool good = report.find("reason") == std::string::npos;
+    input_.pod->phase =
+        good ? backup_plan::RunPodPhase::kSucceeded : backup_plan::RunPodPhase::kFailed;
+    input_.pod->finished = input_.now;
+    input_.pod->report = report;
+  }
+  void RunTest(const std::string& report) {
+    ASSERT_EQ(Step(), restore::RestoreAction::kCreatePod) << message();
+    EndPod(report);
+    Step();
+    if (report.find("location") == std::string::npos) return;
+    EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  }
+  void SetApproval(const std::string& value) {
+    input_.restore.meta.annotations[std::string(api::kAnnotationApprove)] = value;
+  }
+  // Nothing is stopped, however often the controller looks.
+  void ExpectToWait() {
+    for (int i = 0; i < 3; ++i) EXPECT_NE(Step(), restore::RestoreAction::kIssueOrder);
+  }
+  RestorePhase phase() const { return input_.restore.status.phase; }
+  const std::string& message() const { return input_.restore.status.message; }
+
+  restore::RestoreInput input_;
+};
+
+TEST_F(ReturnTrialTest, ComesBeforeTheClusterStopsAndFindsTheRevision) {
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+  EXPECT_EQ(Step(), restore::RestoreAction::kNone);
+  EXPECT_EQ(phase(), RestorePhase::kPending);
+  EndPod(R"({"ok":true,"location":"x","revision":57,"contentHash":"4711"})");
+  EXPECT_EQ(Step(), restore::RestoreAction::kNone)
+      << "the result is recorded before its pod is deleted";
+  EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+  EXPECT_EQ(input_.restore.status.content_hash, "4711");
+  EXPECT_EQ(input_.restore.status.to_revision, 57);
+  EXPECT_THAT(input_.restore.status.plan, HasSubstr("(revision 57)"));
+  EXPECT_THAT(input_.restore.status.plan, HasSubstr("A test restore of x passed."));
+}
+
+// The key of a backup may have been removed since it was verified.
+TEST_F(ReturnTrialTest, AVerifiedBackupIsTestedAgain) {
+  input_.restore.spec.source->time.reset();
+  RunTest(R"({"reason":"KeyMissing","message":"key k1 is missing"})");
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("key k1 is missing"));
+}
+
+TEST_F(ReturnTrialTest, ALateApprovalRenewsTheResult) {
+  SetApproval("");
+  RunTest(kPassed);
+  ExpectToWait();
+  ASSERT_EQ(phase(), RestorePhase::kAwaitingApproval);
+  SetApproval(input_.restore.status.plan_id);
+  EXPECT_EQ(Step(), restore::RestoreAction::kNone);
+  const restore::RestoreInput approved = input_;
+  RunTest(R"({"reason":"KeyMissing","message":"key k1 is missing"})");
+  ExpectToWait();
+  input_ = approved;
+  RunTest(kPassed);
+  EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+}
+
+TEST_F(ReturnTrialTest, ASlowSafetyBackupRenewsTheResult) {
+  input_.restore.spec.safety_backup.policy = api::SafetyBackup::kRequired;
+  RunTest(kPassed);
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreateSafetyBackup);
+  input_.now += std::chrono::minutes(6);
+  BackUp(input_, api::BackupPhase::kCompleted);
+  EXPECT_EQ(Step(), restore::RestoreAction::kNone);
+  RunTest(kPassed);
+  EXPECT_EQ(phase(), RestorePhase::kSafetyBackup) << "it keeps its turn";
+  EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+}
+
+TEST_F(ReturnTrialTest, APlanIdDoesNotApproveAnotherResultOrAnotherObject) {
+  SetApproval("");
+  RunTest(kPassed);
+  Step();
+  SetApproval(input_.restore.status.plan_id);
+  const restore::RestoreInput approved = input_;
+  Step();
+  RunTest(R"({"location":"a/monday","revision":57,"contentHash":"1"})");
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("neither the current status.planID nor"));
+  input_ = approved;
+  input_.restore.meta.uid = "r2";
+  input_.restore.status = {};
+  RunTest(kPassed);
+  ExpectToWait();
+  EXPECT_EQ(phase(), RestorePhase::kAwaitingApproval);
+}
+
+TEST_F(ReturnTrialTest, AReceiptInTheStoreVoidsAnApprovalInAdvance) {
+  RunTest(R"({"location":"a/monday","revision":57,"restoredAt":"2026-01-01T00:00:00Z"})");
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("already approved and started at 2026-01-01T00:00:00Z"));
+  SetApproval(input_.restore.status.plan_id);
+  Step();
+  RunTest(R"({"location":"a/monday","revision":57,"restoredAt":"2026-01-01T00:00:00Z"})");
+  EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+}
+
+// Everything is applied from Git, and the restore ran under a release that left no receipt.
+TEST_F(ReturnTrialTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApproval) {
+  input_.cluster.emplace().spec.bootstrap.emplace().restore.emplace();
+  input_.cluster->meta.created = input_.now;
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+  Serve(*input_.cluster, "beef");
+  EndPod(kPassed);
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("created together with a cluster"));
+}
+
+TEST_F(ReturnTrialTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
+  RunTest(kNotReached);
+  input_.now += std::chrono::hours(1);
+  Write(*input_.cluster, model::BranchForRestore(*input_.cluster, {}, input_.now));
+  EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  RunTest(kPassed);
+  ExpectToWait();
+  EXPECT_THAT(message(), HasSubstr("the cluster was restored or recovered while"));
+}
+
+TEST_F(ReturnTrialTest, AStoreThatIsUnavailableNeverEndsTheRestore) {
+  for (int attempt = 0; attempt < 5; ++attempt) {
+    RunTest(R"({"reason":"StoreUnreachable","message":"503"})");
+    input_.now += std::chrono::minutes(1);
+    EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  }
+  RunTest(kPassed);
+  EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+}
+
+TEST_F(ReturnTrialTest, AnAmbiguousSourceEndsItAtOnce) {
+  RunTest(R"({"reason":"AmbiguousSource","message":"two timelines have this revision"})");
+  EXPECT_EQ(phase(), RestorePhase::kFailed);
+}
+
+TEST_F(ReturnTrialTest, ABackupInAnotherStoreThanTheArchiveIsNamedAsTheCause) {
+  input_.cluster->spec.archive = api::ArchiveSpec{{"other"}};
+  RunTest(kNotReached);
+  EXPECT_THAT(message(), HasSubstr("in EtcdBackupStore s, but the archive is in other"));
+}
+
+TEST_F(ReturnTrialTest, AMomentThatTheArchiveDoesNotReachStopsNothing) {
+  input_.cluster->spec.archive = api::ArchiveSpec{{"s"}};
+  for (int attempt = 0; attempt < 5; ++attempt) {
+    EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+    EndPod(R"({"ok":false,"reason":"BackupNotFound","message":"the archive does not reach it"})");
+    EXPECT_EQ(Step(), restore::RestoreAction::kNone);
+    EXPECT_THAT(message(), HasSubstr("the archive does not reach it; it is tried again"));
+    input_.now += std::chrono::minutes(1);
+    EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  }
+  EXPECT_EQ(phase(), RestorePhase::kPending);
+}
+
+TEST_F(ReturnTrialTest, ABackupThatIsDamagedTwiceEndsIt) {
+  const char* const damaged = R"({"ok":false,"reason":"BackupDamaged","message":"a byte differs"})";
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+  EndPod(damaged);
+  EXPECT_EQ(Step(), restore::RestoreAction::kNone);
+  input_.now += std::chrono::minutes(1);
+  EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+  EndPod(damaged);
+  EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  EXPECT_EQ(phase(), RestorePhase::kFailed);
+  EXPECT_THAT(message(), HasSubstr("nothing was changed"));
+  EXPECT_THAT(message(), HasSubstr("a byte differs"));
+}
+
+TEST_F(ReturnTrialTest, AnUntestedRestoreNeedsTheIdOfThePlanThatSaysSo) {
+  const std::vector<std::function<void()>> obstacles = {
+      [&] {
+        input_.pod_refused = true;
+        input_.pod_problem = "its pod was refused: exceeded quota";
+        input_.pod.reset();
+        ExpectToWait();
+        EXPECT_EQ(phase(), RestorePhase::kPending) << "the quota may have room again soon";
+        input_.now += std::chrono::minutes(6);
+      },
+      [&] { EndPod(R"({"ok":false,"reason":"DiskFull","message":"exceeded quota"})"); },
+      [&] {
+        input_.pod->problem = "Unschedulable: exceeded quota";
+        input_.now += std::chrono::minutes(6);
+      }};
+  for (const auto& happen : obstacles) {
+    const restore::RestoreInput before = input_;
+    EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
+    happen();
+    Step();
+    ExpectToWait();
+    EXPECT_THAT(message(), HasSubstr("because no test restore could run"));
+    SetApproval(input_.restore.status.plan_id);
+    EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+    EXPECT_THAT(input_.restore.status.plan, HasSubstr("NO test restore could run"));
+    EXPECT_THAT(input_.restore.status.plan, HasSubstr("exceeded quota"));
+    input_ = before;
+  }
+}
+
+TEST_F(ReturnTrialTest, AFailedTestHoldsWhileTheClusterIsDownOrNoPodCanRun) {
+  RunTest(kNotReached);
+  input_.cluster->status.conditions.clear();
+  ExpectToWait();
+  input_.now += std::chrono::minutes(1);
+  EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
+  RunTest(kNoDisk);
+  ExpectToWait();
+  EXPECT_EQ(phase(), RestorePhase::kPending);
+  EXPECT_EQ(input_.restore.status.plan_id, "") << "there is nothing to approve";
+}
+
+TEST_F(ReturnTrialTest, OnlyAClusterWithoutAnyDataIsRestoredWithoutIt) {
+  input_.cluster->meta.uid = "u";
+  input_.cluster->status.conditions.clear();
+  EXPECT_EQ(restore::DecideRestore(input_).action, restore::RestoreAction::kCreatePod);
+  input_.restore.meta.annotations[std::string(api::kAnnotationTotalLoss)] = "u";
+  EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
+}
+
+TEST(ReturnRecordTest, AnOrderCountsOnceAndRestoredDataBeginsAboveAllThatClientsKnow) {
+  restore::RestoreInput input = Begin();
+  std::int64_t floor = 0;
+  for (const char* uid : {"r1", "r2", "r3"}) {
+    CarryOut(input, uid);
+    EXPECT_FALSE(model::BeginIncarnation(*input.cluster, uid).ok());
+    IssueOrder(input, uid);
+    EXPECT_FALSE(model::OrderOf(*input.cluster)) << "it was carried out before";
+    const model::Incarnation incarnation = model::IncarnationOf(*input.cluster);
+    EXPECT_GT(incarnation.floor, 2 * floor);
+    floor = incarnation.floor;
+    EXPECT_EQ(model::RecordedClusterId(*input.cluster), "") << "the status still has the old id";
+    input.cluster->meta.annotations[std::string(api::kAnnotationClusterId)] =
+        incarnation.past.back();
+    EXPECT_EQ(model::RecordedClusterId(*input.cluster), "") << "an old manifest brought it back";
+    Serve(*input.cluster, std::string("id-of-") + uid);
+  }
+  EXPECT_EQ(model::IncarnationOf(*input.cluster).past,
+            (std::vector<std::string>{"cafe", "id-of-r1", "id-of-r2"}));
+}
+
+// No backup has been made of it, so nothing tells which revisions its clients know.
+TEST(ReturnRecordTest, AClusterThatBeganWithABackupReturnsAboveThat) {
+  restore::RestoreInput input = Begin();
+  CarryOut(input, "r1");
+  const std::int64_t first = model::IncarnationOf(*input.cluster).floor;
+  input = Begin();
+  input.cluster->spec.bootstrap.emplace().restore.emplace();
+  CarryOut(input, "r1");
+  EXPECT_GT(model::IncarnationOf(*input.cluster).floor, 2 * first);
+}
+
+}  // namespace
+}  // namespace quorate::op::controllers

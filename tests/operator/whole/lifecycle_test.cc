@@ -1,0 +1,288 @@
+// Everything from one seed: the operator, the API server, the kubelets, and in the pods real
+// members on simulated disks, while clients write, read and watch.
+//
+// Each life begins with a cluster of three that serves, in a copy of the process (sim/copies.h).
+// Then people change the cluster, pods end, nodes fall silent, a volume is lost, and the operator
+// ends at any change. At the end nothing breaks any more: the cluster must get to what was asked
+// for last, all members must hold the same data, and every answer that a client ever got must be
+// true. QUORATE_SEED=N lives one life, QUORATE_SEEDS=N as many as that, and QUORATE_TRACE=1 prints
+// what the members do.
+#include <gtest/gtest.h>
+
+#include <array>
+#include <cstdlib>
+#include <iostream>
+#include <memory>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "foundation/base/log.h"
+#include "tests/operator/app/object_events.h"
+#include "tests/operator/app/scene.h"
+#include "tests/sim/cluster/pod_servers.h"
+#include "tests/sim/copies.h"
+
+namespace quorate::op::app {
+namespace {
+
+using kube::Json;
+using sim::cluster::PodServers;
+namespace resources = kube::resources;
+
+constexpr std::uint64_t kShards = 2;
+constexpr std::uint64_t kLives = 30;  // of all shards, in the usual suite
+constexpr int kMembers = 3;
+
+const Failure kLostCall = {.name = "connection refused"};
+const Failure kLostAnswer = {.name = "the answer was lost", .after = true};
+const Failure kConflict = {.name = "conflict", .status = 409, .reason = "Conflict"};
+
+std::uint64_t Number(const char* variable, std::uint64_t usual) {
+  const char* text = std::getenv(variable);
+  return text ? std::strtoull(text, nullptr, 10) : usual;
+}
+
+class Whole {
+ public:
+  explicit Whole(std::uint64_t seed)
+      : scene(seed, [this, seed](sim::Clock& clock) {
+          auto made = std::make_unique<PodServers>(clock, seed, Number("QUORATE_TRACE", 0) != 0);
+          servers = made.get();
+          return made;
+        }) {
+    static const bool quiet = log::Configure(
+        {.level = log::Level::kError, .format = log::Format::kConsole, .outputs = {"/dev/null"}});
+    static_cast<void>(quiet);
+  }
+
+  bool Settles(int members, int seconds = 1800) {
+    const auto wanted = static_cast<std::size_t>(members);
+    return scene.Until([&] { return Failed() || scene.Settled(wanted); }, seconds) && !Failed();
+  }
+  bool Failed() const { return !servers->violations().empty(); }
+  // What is wrong at the end; "": nothing.
+  std::string End(int members) {
+    if (!Settles(members) && !(FollowAdvice() && Settles(members))) {
+      return "it does not get to " + std::to_string(members) + " members\n" + Told();
+    }
+    servers->EndWrites();
+    const bool agree = scene.Until([&] { return Failed() || servers->Agree(); }, 300);
+    if (!agree || Failed()) return "its members do not get to one state\n" + Told();
+    servers->Judge();
+    return scene.Violations();
+  }
+  // If data was damaged while the spec was changed, the operator cannot tell which of the two keeps
+  // a member from starting. It asks a person, who deletes the claim that the status names.
+  bool FollowAdvice() {
+    const std::string status = scene.Cluster().dump();
+    const std::string_view before = "volume claim ";
+    const std::size_t end = status.find(" to be deleted if its data is damaged");
+    const std::size_t begin = end == std::string::npos ? end : status.rfind(before, end);
+    if (begin == std::string::npos) return false;
+    const std::size_t name = begin + before.size();
+    scene.api.Delete(resources::kPersistentVolumeClaims,
+                     {"default", status.substr(name, end - name)});
+    return true;
+  }
+  std::string Told() const { return servers->Told() + scene.Told(); }
+
+  PodServers* servers = nullptr;
+  Scene scene;
+};
+
+class Life {
+ public:
+  Life(Whole& whole, std::uint64_t seed)
+      : whole_(whole), scene_(whole.scene), dice_(seed), objects_(scene_, dice_) {}
+
+  // What went wrong; "": nothing.
+  std::string Live() {
+    for (int i = 0; i < 5 && !whole_.Failed(); ++i) {
+      Trouble();
+      if (dice_.Below(2) == 0) Tell(whole_.servers->Disturb(dice_.Next()));
+      if (dice_.Below(4) == 0 && silent_.empty()) {
+        Tell(objects_.Happen());
+      } else {
+        Happen();
+      }
+      scene_.Pass(static_cast<int>(dice_.Below(std::array{5U, 40U, 40U, 300U}[dice_.Below(4)])));
+    }
+    Heal();
+    std::string wrong = whole_.End(static_cast<int>(objects_.WantedMembers()));
+    wrong += objects_.BrokenInvariants();
+    return wrong.empty() ? "" : told_ + wrong;
+  }
+
+ private:
+  void Tell(const std::string& what) { told_ += what + "\n"; }
+
+  // The operator ends after one of its next changes, or its calls fail for a while.
+  void Trouble() {
+    FaultInjector& faults = scene_.faults();
+    faults.ends = {};
+    faults.fails = {};
+    auto left = 1 + dice_.Below(6);
+    const Failure* const failure = std::array{&kLostCall, &kLostAnswer, &kConflict}[dice_.Below(3)];
+    switch (dice_.Below(4)) {
+      case 0:
+        Tell("the operator ends after " + std::to_string(left) + " changes");
+        faults.ends = [left](const ExternalCall&) mutable { return --left == 0; };
+        break;
+      case 1:
+        Tell("calls fail: " + failure->name);
+        faults.fails = [this, left, failure](const ExternalCall& call) mutable -> const Failure* {
+          const bool fails = left > 0 && call.changes && dice_.Below(3) == 0;
+          if (fails) --left;
+          return fails ? failure : nullptr;
+        };
+        break;
+      default:
+        break;
+    }
+  }
+
+  void Happen() {
+    const auto pods = scene_.Names(resources::kPods);
+    const std::string pod = pods.empty() ? "" : pods[dice_.Below(pods.size())];
+    const std::string node = kube::Text(scene_.Get(resources::kPods, pod), "/spec/nodeName");
+    switch (dice_.Below(10)) {
+      case 0: {
+        const int members = 1 + static_cast<int>(dice_.Below(5));
+        Tell("replicas " + std::to_string(members));
+        scene_.Apply(members);
+        break;
+      }
+      case 1:
+      case 2:
+        Tell("pod deleted: " + pod);
+        scene_.api.Delete(resources::kPods, {"default", pod});
+        break;
+      case 3:
+        Tell("new configuration");
+        scene_.ChangeSpec([&](Json& spec) {
+          spec["config"]["snapshotCount"] = 1000 + static_cast<int>(dice_.Below(3));
+        });
+        break;
+      case 4:
+        LoseVolume(pod);
+        break;
+      case 5:
+        if (node.empty()) break;
+        Tell("node silent: " + node);
+        scene_.nodes.StopNode(node);
+        silent_.push_back(node);
+        break;
+      case 6:
+        BringNodesBack();
+        break;
+      case 7:
+        if (twins_) break;
+        twins_ = true;
+        Tell("a second operator comes");
+        scene_.StartSecondOperator();
+        break;
+      case 8:
+        Tell("status wiped");
+        scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef,
+                          [](Json& cluster) { cluster.erase("status"); });
+        break;
+      default:
+        Tell("watches break");
+        scene_.api.DropWatches();
+        break;
+    }
+  }
+
+  // Only while all others are well, because a cluster bears the loss of a minority.
+  void LoseVolume(const std::string& pod) {
+    const std::size_t members = whole_.servers->members().size();
+    if (!silent_.empty() || members < 3 || !scene_.Settled(members)) return;
+    Tell("volume lost: " + pod);
+    for (const auto& volume : scene_.Get(resources::kPods, pod)["spec"]["volumes"]) {
+      const std::string claim = kube::Text(volume, "/persistentVolumeClaim/claimName");
+      if (!claim.empty()) scene_.nodes.LoseVolume({"default", claim});
+    }
+  }
+
+  void BringNodesBack() {
+    for (const std::string& node : silent_) {
+      Tell("node back: " + node);
+      scene_.nodes.StartNode(node);
+    }
+    silent_.clear();
+  }
+
+  void Heal() {
+    BringNodesBack();
+    whole_.servers->EndFaults();
+    scene_.faults().ends = {};
+    scene_.faults().fails = {};
+    scene_.Pass(1);
+  }
+
+  Whole& whole_;
+  Scene& scene_;
+  sim::Prng dice_;
+  ObjectEvents objects_;
+  bool twins_ = false;
+  std::vector<std::string> silent_;  // nodes
+  std::string told_;
+};
+
+TEST(WholeTest, ADeletedPodComesBackAndNothingIsLost) {
+  Whole whole(1);
+  whole.scene.Apply(kMembers);
+  ASSERT_TRUE(whole.Settles(kMembers)) << whole.Told();
+  const std::string pod = whole.scene.Names(resources::kPods).front();
+  const std::string uid = kube::Uid(whole.scene.Get(resources::kPods, pod));
+  whole.scene.Pass(10);
+  const PodServers::Figures before = whole.servers->figures();
+  whole.scene.api.Delete(resources::kPods, {"default", pod});
+  ASSERT_TRUE(whole.scene.Until([&] {
+    const Json now = whole.scene.Get(resources::kPods, pod);
+    return !now.is_null() && kube::Uid(now) != uid;
+  })) << whole.Told();
+  EXPECT_EQ(whole.End(kMembers), "");
+  const PodServers::Figures after = whole.servers->figures();
+  EXPECT_EQ(after.starts, before.starts + 1);
+  EXPECT_EQ(after.added, before.added);  // the member is the same one, with its data
+  EXPECT_GT(after.answered, before.answered + 20);
+}
+
+// All data is gone. A new cluster would be empty, and its clients would take that for the truth.
+TEST(WholeTest, NoEmptyClusterTakesThePlaceOfOneThatLostAllVolumes) {
+  Whole whole(2);
+  whole.scene.Apply(kMembers);
+  ASSERT_TRUE(whole.Settles(kMembers)) << whole.Told();
+  for (const std::string& claim : whole.scene.Names(resources::kPersistentVolumeClaims)) {
+    whole.scene.nodes.LoseVolume({"default", claim});
+  }
+  whole.scene.Pass(1200);
+  EXPECT_EQ(whole.scene.Violations(), "");
+  EXPECT_EQ(whole.scene.Condition("Ready"), "False") << whole.Told();
+}
+
+class WholeLivesTest : public testing::TestWithParam<std::uint64_t> {};
+
+TEST_P(WholeLivesTest, EndWellAndLoseNothing) {
+  const std::uint64_t only = Number("QUORATE_SEED", 0);
+  const std::uint64_t count = Number("QUORATE_SEEDS", kLives) / kShards;
+  Whole whole(GetParam() + 1);
+  whole.scene.Apply(kMembers);
+  ASSERT_TRUE(whole.Settles(kMembers)) << whole.Told();
+  sim::Copies copies;
+  for (std::uint64_t i = 0; i < count || only != 0; ++i) {
+    const std::uint64_t seed = 1 + GetParam() + i * kShards;
+    if (only != 0 && seed > only) break;
+    if (only != 0 && seed != only) continue;
+    if (copies.Fork("seed " + std::to_string(seed))) copies.End(Life(whole, seed).Live());
+  }
+  std::cout << "lives: " << copies.count() << "\n";
+  for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;
+}
+
+INSTANTIATE_TEST_SUITE_P(Shard, WholeLivesTest, testing::Range<std::uint64_t>(0, kShards));
+
+}  // namespace
+}  // namespace quorate::op::app
