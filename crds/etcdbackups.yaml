@@ -82,12 +82,12 @@ spec:
                 - rule: >-
                     self.clusterRef == oldSelf.clusterRef && self.storeRef == oldSelf.storeRef
                     && self.deadline == oldSelf.deadline && self.retries == oldSelf.retries
-                  message: a backup cannot be changed except for verify and deletionPolicy; make another EtcdBackup
+                  message: a backup cannot be changed except for verify and deletionPolicy; create a new EtcdBackup
                 - rule: >-
                     !has(oldSelf.copyStoreRef) || (has(self.copyStoreRef) && self.copyStoreRef == oldSelf.copyStoreRef)
-                  message: copyStoreRef can be added, but not changed; make another EtcdBackup
+                  message: copyStoreRef can be added, but not changed; create a new EtcdBackup
                 - rule: '!has(self.copyStoreRef) || self.copyStoreRef.name != self.storeRef.name'
-                  message: copyStoreRef must name another store than storeRef
+                  message: copyStoreRef must name a different store than storeRef
               properties:
                 clusterRef:
                   title: LocalRef

@@ -77,13 +77,13 @@ spec:
                 - rule: >-
                     has(self.replaces) == has(oldSelf.replaces) && (!has(self.replaces)
                     || self.replaces == oldSelf.replaces)
-                  message: replaces cannot be changed; members belong to the operator
+                  message: replaces cannot be changed; members are managed by the operator
                 - rule: >-
                     has(self.storageClassName) == has(oldSelf.storageClassName) && (!has(self.storageClassName)
                     || self.storageClassName == oldSelf.storageClassName)
-                  message: storageClassName cannot be changed; members belong to the operator
+                  message: storageClassName cannot be changed; members are managed by the operator
                 - rule: '!has(oldSelf.leave) || (has(self.leave) && self.leave == oldSelf.leave)'
-                  message: leave cannot be taken back; members belong to the operator
+                  message: leave cannot be changed once it is set; members are managed by the operator
               properties:
                 clusterName:
                   type: string
@@ -92,7 +92,7 @@ spec:
                   maxLength: 253
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: clusterName cannot be changed; members belong to the operator
+                      message: clusterName cannot be changed; members are managed by the operator
                 clusterUID:
                   type: string
                   description: UID of that EtcdCluster.
@@ -100,7 +100,7 @@ spec:
                   minLength: 1
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: clusterUID cannot be changed; members belong to the operator
+                      message: clusterUID cannot be changed; members are managed by the operator
                 joinMode:  # cpp: initial=Learner
                   title: JoinMode
                   type: string
@@ -113,7 +113,7 @@ spec:
                     - Learner
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: joinMode cannot be changed; members belong to the operator
+                      message: joinMode cannot be changed; members are managed by the operator
                 reason:  # cpp: initial=ScaleUp
                   title: SlotReason
                   type: string
@@ -132,7 +132,7 @@ spec:
                     - NewServer
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: reason cannot be changed; members belong to the operator
+                      message: reason cannot be changed; members are managed by the operator
                 replaces:
                   type: string
                   description: Name of the member that this one replaces.
@@ -144,7 +144,7 @@ spec:
                   maxLength: 32
                   x-kubernetes-validations:
                     - rule: self == oldSelf
-                      message: storageSize cannot be changed; members belong to the operator
+                      message: storageSize cannot be changed; members are managed by the operator
                 storageClassName:  # cpp: optional
                   type: string
                   description: >-

@@ -45,7 +45,7 @@ spec:
             - spec
           x-kubernetes-validations:
             - rule: self.metadata.name != 'root'
-              message: the role root exists in every cluster and may do everything; choose another name
+              message: the role root is built into every cluster and has full access; choose another name
           properties:
             apiVersion:
               type: string
@@ -63,7 +63,7 @@ spec:
                 - clusterRef
               x-kubernetes-validations:
                 - rule: self.clusterRef == oldSelf.clusterRef
-                  message: the cluster of a role cannot be changed; make another EtcdRole
+                  message: the cluster of a role cannot be changed; create a new EtcdRole
               properties:
                 clusterRef:
                   title: LocalRef
@@ -117,7 +117,7 @@ spec:
                         x-kubernetes-validations:
                           - rule: >-
                               !has(self.end) || self.end == '' || self.begin < self.end
-                            message: range.end must come after range.begin; leave it out for all keys from begin on
+                            message: range.end must sort after range.begin; omit it for a range without an upper bound
                         properties:
                           begin:
                             type: string

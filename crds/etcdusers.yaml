@@ -52,7 +52,9 @@ spec:
             - rule: >-
                 !((has(self.spec.name)
                 && self.spec.name != '' ? self.spec.name : self.metadata.name) in ['root', 'application'])
-              message: root and application are the names in the operator's own certificates; choose another name
+              message: >-
+                the user names root and application are reserved for the operator's own certificates; choose another
+                name
             - rule: size(self.metadata.name) <= 64
               message: metadata.name must be at most 64 characters; choose a shorter name
           properties:
@@ -76,11 +78,11 @@ spec:
                 - rule: >-
                     self.clusterRef == oldSelf.clusterRef
                     && (has(self.name) ? self.name : '') == (has(oldSelf.name) ? oldSelf.name : '')
-                  message: the cluster and the name of a user cannot be changed; make another EtcdUser
+                  message: the cluster and the name of a user cannot be changed; create a new EtcdUser
                 - rule: '!has(self.passwordSecretRef) || !has(self.clientCertificate)'
-                  message: passwordSecretRef and clientCertificate exclude each other; remove one
+                  message: passwordSecretRef and clientCertificate are mutually exclusive; remove one
                 - rule: '!has(self.rotateAfter) || !has(self.passwordSecretRef) && !has(self.clientCertificate)'
-                  message: rotateAfter is for generated passwords; remove it
+                  message: rotateAfter applies only to generated passwords; remove it
               properties:
                 clusterRef:
                   title: LocalRef
@@ -146,7 +148,7 @@ spec:
                         - rule: >-
                             self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('1h')
                             && duration(self) <= duration('87600h')
-                          message: clientCertificate.duration must be between 1h and 87600h; 2160h are 90 days
+                          message: clientCertificate.duration must be between 1h and 87600h; 90 days are 2160h
                 rotateAfter:
                   type: string
                   description: >-

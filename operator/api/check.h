@@ -3,6 +3,8 @@
 // Thread: one thread at a time.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
 #include <regex>
 #include <string>
 #include <string_view>
@@ -31,6 +33,29 @@ class Check {
          "must be between " + std::to_string(min) + " and " + std::to_string(max));
   }
 
+  void AtLeast(std::int64_t number, std::int64_t min, std::string_view path) {
+    That(number >= min, path, "must be at least " + std::to_string(min));
+  }
+  void AtMost(std::int64_t number, std::int64_t max, std::string_view path) {
+    That(number <= max, path, "must be at most " + std::to_string(max));
+  }
+
+  // The size of a string, and of a list or map.
+  void Length(std::size_t size, std::size_t min, std::size_t max, std::string_view path) {
+    That(
+        size >= min && size <= max, path,
+        "must have between " + std::to_string(min) + " and " + std::to_string(max) + " characters");
+  }
+  void Count(std::size_t size, std::size_t min, std::size_t max, std::string_view path) {
+    That(size >= min && size <= max, path,
+         "must have between " + std::to_string(min) + " and " + std::to_string(max) + " entries");
+  }
+
+  // The path of an item of a list: "spec.keys[2]".
+  static std::string Item(const std::string& list, std::size_t index) {
+    return list + "[" + std::to_string(index) + "]";
+  }
+
   void Required(const std::string& text, std::string_view path) {
     That(!text.empty(), path, "is required");
   }
@@ -38,13 +63,16 @@ class Check {
   // A pattern. It is compiled once, because that is slow. Empty texts pass; see Required().
   struct Shape {
     explicit Shape(const char* text) : pattern(text), regex(text) {}
+    // A very long text never matches, because std::regex would overflow the stack.
+    bool Matches(const std::string& text) const {
+      return text.size() <= 4096 && std::regex_match(text, regex);
+    }
     const char* pattern;
     std::regex regex;
   };
   void Pattern(const std::string& text, const Shape& shape, std::string_view path) {
     if (text.empty()) return;
-    That(text.size() <= 4096 && std::regex_match(text, shape.regex), path,
-         "must match " + std::string(shape.pattern));
+    That(shape.Matches(text), path, "must match " + std::string(shape.pattern));
   }
 
   void QuantityText(const Quantity& quantity, std::string_view path) {

@@ -35,8 +35,8 @@ IdentityState IdentityStateOf(const EtcdCluster& cluster);
 std::string IdentityOf(const EtcdCluster& cluster);
 // Whether `uid` is the cluster's current UID or an earlier one.
 bool HadUid(const EtcdCluster& cluster, std::string_view uid);
-// Whether the cluster was just re-created, so that its other objects may still be on their way.
-// A missing Secret or PVC must not be replaced meanwhile.
+// Whether the cluster was just re-created, so that its other objects may not have been restored
+// yet. A missing Secret or PVC must not be replaced meanwhile.
 bool AwaitsAdoption(const EtcdCluster& cluster);
 
 // The next value of kAnnotationIdentity. The first record has only `identity`, so a cluster that

@@ -1,10 +1,10 @@
 #include <algorithm>
-#include <chrono>
 #include <optional>
 
 #include "operator/api/check.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/extra_args.h"
+#include "operator/api/generated/schema_checks.h"
 #include "operator/api/pod_overrides.h"
 #include "operator/api/release.h"
 #include "operator/api/server_validate.h"
@@ -13,41 +13,10 @@
 namespace quorate::op::api {
 namespace {
 
-using std::chrono::milliseconds;
-using std::chrono::seconds;
-
-const Check::Shape& VersionShape() {
-  static const Check::Shape shape(
-      R"((0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})\.(0|[1-9][0-9]{0,5})(-[0-9A-Za-z.-]+)?)");
-  return shape;
-}
-const Check::Shape& TagShape() {
-  static const Check::Shape shape("[A-Za-z0-9_][A-Za-z0-9._-]*");
-  return shape;
-}
-const Check::Shape& DigestShape() {
-  static const Check::Shape shape("sha256:[0-9a-f]{64}");
-  return shape;
-}
-
-const Check::Shape& HostShape() {
-  static const Check::Shape shape("[A-Za-z0-9:*][-A-Za-z0-9.:_]*");
-  return shape;
-}
-
 const Check::Shape& RetentionShape(CompactionMode mode) {
   static const Check::Shape time("([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?");
   static const Check::Shape revisions("[1-9][0-9]{0,8}");
   return mode == CompactionMode::kRevision ? revisions : time;
-}
-
-constexpr std::int64_t kKi = 1024;
-constexpr std::int64_t kMi = 1024 * kKi;
-
-bool IsClusterName(const std::string& name) {
-  if (name.empty() || name.size() > 40 || name.back() == '-') return false;
-  if (name.front() < 'a' || name.front() > 'z') return false;
-  return name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") == std::string::npos;
 }
 
 // Whether none of the keys has a prefix that is reserved for the operator.
@@ -105,7 +74,7 @@ void CheckLabels(Check& check, const Labels& labels, std::string_view path, std:
   check.KubernetesWants(
       good, path,
       std::string(what) +
-          " must be labels as Kubernetes takes them: up to 63 letters, digits, dashes, dots and "
+          " must be valid Kubernetes labels: up to 63 letters, digits, dashes, dots and "
           "underscores, with a letter or digit at both ends; correct the key or the value");
 }
 
@@ -115,7 +84,7 @@ void CheckAnnotations(Check& check, const Labels& annotations, std::string_view 
                                 [](const auto& one) { return IsLabelKey(LowerCase(one.first)); });
   check.KubernetesWants(good, path,
                         std::string(what) +
-                            " must have keys as Kubernetes takes them, such as example.com/owner; "
+                            " must have valid Kubernetes keys, such as example.com/owner; "
                             "correct the key");
 }
 
@@ -129,52 +98,30 @@ bool IsPlainRepository(const std::string& repository) {
 void CheckImage(Check& check, const ImageSpec& image) {
   check.KubernetesWants(
       !image.digest.empty() || IsPlainRepository(image.repository), "spec.image.repository",
-      "image.repository must be a name without tag or digest; put those into image.tag or "
-      "image.digest");
-  check.Pattern(image.tag, TagShape(), "spec.image.tag");
-  check.Pattern(image.digest, DigestShape(), "spec.image.digest");
-  check.That(image.tag != "latest", "spec.image.tag",
-             "image.tag latest would change under running members; name a version");
-  for (const LocalRef& secret : image.pull_secrets) {
-    check.Required(secret.name, "spec.image.pullSecrets.name");
-  }
+      "image.repository must not contain a tag or digest; use image.tag or image.digest");
 }
 
 void CheckStorage(Check& check, const ClusterSpec& spec) {
   const std::int64_t size = spec.storage.size.Units().value_or(0);
-  check.That(size >= 64 * kMi, "spec.storage.size",
-             "storage.size must be at least 64Mi; ask for more");
-  check.QuantityText(spec.config.quota_backend, "spec.config.quotaBackend");
   std::int64_t size_max = size;
   if (const auto& grow = spec.storage.auto_grow) {
     size_max = grow->limit.Units().value_or(0);
-    check.That(
-        size_max > size, "spec.storage.autoGrow",
-        "storage.autoGrow.limit must be above storage.size; raise the one or lower the other");
-    check.Range(grow->threshold, 50, 95, "spec.storage.autoGrow.threshold");
+    check.That(size_max > size, "spec.storage.autoGrow",
+               "storage.autoGrow.limit must be greater than storage.size; increase the limit or "
+               "lower the size");
   }
   if (const auto quota = spec.config.quota_backend.Units()) {
     check.That(
         *quota <= size_max, "spec.config.quotaBackend",
-        "config.quotaBackend must not exceed storage.size; lower the one or raise the other");
+        "config.quotaBackend must not exceed storage.size; lower the quota or increase the size");
   }
 }
 
 void CheckConfig(Check& check, const ConfigSpec& config) {
-  check.Range(config.snapshot_count, 100, 10000000, "spec.config.snapshotCount");
-  check.That(
-      config.heartbeat_interval >= milliseconds(10) && config.heartbeat_interval <= seconds(5),
-      "spec.config.heartbeatInterval",
-      "config.heartbeatInterval must be between 10ms and 5s; 100ms suits one data centre");
-  check.That(config.election_timeout <= seconds(50), "spec.config.electionTimeout",
-             "config.electionTimeout must be at most 50s; 1s suits one data centre");
   check.That(config.election_timeout >= 5 * config.heartbeat_interval,
              "spec.config.electionTimeout",
-             "config.electionTimeout must be at least five times config.heartbeatInterval; raise "
-             "the one or lower the other");
-  const std::int64_t request = config.max_request_bytes.Units().value_or(0);
-  check.That(request >= kKi && request <= 10 * kMi, "spec.config.maxRequestBytes",
-             "config.maxRequestBytes must be between 1Ki and 10Mi; 1536Ki is the usual value");
+             "config.electionTimeout must be at least five times config.heartbeatInterval; "
+             "increase the timeout or shorten the interval");
   if (!config.auto_compaction) return;
   const std::string& retention = config.auto_compaction->retention;
   const bool never = retention == "0";
@@ -182,8 +129,8 @@ void CheckConfig(Check& check, const ConfigSpec& config) {
       never || (!retention.empty() && retention.size() <= 32 &&
                 std::regex_match(retention, RetentionShape(config.auto_compaction->mode).regex)),
       "spec.config.autoCompaction",
-      "config.autoCompaction.retention must be a time such as 1h30m or, with mode revision, "
-      "a number such as \"10000\"; \"0\" keeps all history");
+      "config.autoCompaction.retention must be a duration such as 1h30m or, with mode revision, a "
+      "number such as \"10000\"; \"0\" keeps all history");
 }
 
 void CheckResources(Check& check, const ClusterSpec& spec) {
@@ -198,18 +145,16 @@ void CheckResources(Check& check, const ClusterSpec& spec) {
   check.KubernetesWants(
       is_within_limit("cpu") && is_within_limit("memory") && is_within_limit("ephemeral-storage"),
       "spec.resources.requests",
-      "resources.requests must not exceed resources.limits; lower the one or raise the other");
+      "resources.requests must not exceed resources.limits; lower the request or increase the "
+      "limit");
 }
 
 void CheckPods(Check& check, const ClusterSpec& spec) {
-  check.Required(spec.scheduling.topology_key, "spec.scheduling.topologyKey");
   check.Add(MemberPodOverrides(spec.pod.spec).refused);
-  check.Range(spec.pod.termination_grace_period_seconds, 1, 3600,
-              "spec.pod.terminationGracePeriodSeconds");
   const auto ours = [&](const Labels& labels, std::string_view path, std::string_view what) {
     check.That(LeavesOurKeys(labels), path,
                std::string(what) +
-                   " under quorate.dev/ and app.kubernetes.io/ belong to the "
+                   " under quorate.dev/ and app.kubernetes.io/ are reserved for the "
                    "operator; choose another prefix");
   };
   ours(spec.pod.labels, "spec.pod.labels", "pod labels");
@@ -229,79 +174,41 @@ void CheckBootstrap(Check& check, const std::optional<BootstrapSpec>& bootstrap)
   const bool migrates = bootstrap && bootstrap->migrate_from;
   check.That(!migrates || (!bootstrap->restore && !bootstrap->adopt.value_or(false)),
              "spec.bootstrap",
-             "bootstrap.migrateFrom brings the data of another cluster; remove restore and adopt");
-  if (migrates) {
-    check.Range(static_cast<std::int64_t>(bootstrap->migrate_from->endpoints.size()), 1, 16,
-                "spec.bootstrap.migrateFrom.endpoints (number)");
-  }
+             "bootstrap.migrateFrom cannot be combined with restore or adopt, because the data "
+             "comes from the existing cluster; remove them");
   if (!bootstrap || !bootstrap->restore) return;
   const RestoreSpec& restore = *bootstrap->restore;
   check.That(
       restore.backup_ref.has_value() != restore.store_ref.has_value(), "spec.bootstrap.restore",
       "bootstrap.restore needs exactly one of backupRef and storeRef; remove one or add one");
   check.That(restore.store_ref.has_value() == !restore.path.empty(), "spec.bootstrap.restore",
-             "bootstrap.restore.path goes with storeRef; give both or neither");
+             "bootstrap.restore.path and storeRef require each other; set both or neither");
   check.That(!restore.time || restore.revision == 0, "spec.bootstrap.restore",
-             "bootstrap.restore.time and revision both name a moment; remove one");
+             "bootstrap.restore.time and revision are mutually exclusive; remove one");
 }
 
 void CheckCare(Check& check, const ClusterSpec& spec) {
-  for (const WindowSpec& window : spec.maintenance.windows) {
-    check.Required(window.schedule, "spec.maintenance.windows.schedule");
-    check.That(
-        window.duration >= std::chrono::minutes(10) && window.duration <= std::chrono::hours(168),
-        "spec.maintenance.windows.duration", "a maintenance window lasts between 10m and 168h");
-  }
-  check.That(!spec.archive || (spec.archive->interval >= seconds(1) &&
-                               spec.archive->interval <= std::chrono::minutes(10)),
-             "spec.archive.interval",
-             "archive.interval must be between 1s and 10m; 10s suits most clusters");
-  check.That(!spec.archive || spec.archive->keep_for >= std::chrono::hours(1),
-             "spec.archive.keepFor", "archive.keepFor must be at least 1h; a day is 24h");
   if (spec.archive && spec.archive->copy_store_ref) {
-    check.Required(spec.archive->copy_store_ref->name, "spec.archive.copyStoreRef.name");
     check.That(*spec.archive->copy_store_ref != spec.archive->store_ref, "spec.archive",
-               "archive.copyStoreRef must name another store than archive.storeRef");
+               "archive.copyStoreRef must name a different store than archive.storeRef");
   }
   for (const NetworkPeerSpec& client : spec.network_policy.clients) {
-    check.That(client.cidr.empty() || (client.pods.empty() && client.namespaces.empty()),
-               "spec.networkPolicy.clients",
-               "a client of networkPolicy has either a cidr, or labels of pods and namespaces");
+    check.That(
+        client.cidr.empty() || (client.pods.empty() && client.namespaces.empty()),
+        "spec.networkPolicy.clients",
+        "a networkPolicy client cannot combine cidr with pods or namespaces; use separate entries");
   }
-}
-
-void CheckRepair(Check& check, const RepairSpec& repair) {
-  check.That(repair.grace_period >= seconds(10), "spec.repair.gracePeriod",
-             "repair.gracePeriod must be at least 10s, in hours, minutes and seconds (a day is "
-             "24h); 5m suits most clusters");
-  check.That(repair.node_loss_after == Duration(0) || repair.node_loss_after >= seconds(10),
-             "spec.repair.nodeLossAfter",
-             "repair.nodeLossAfter must be 0s or at least 10s, in hours, minutes and seconds (a "
-             "day is 24h); 15m suits most clusters");
-  check.Range(repair.max_replacements_per_hour, 1, 20, "spec.repair.maxReplacementsPerHour");
 }
 
 void CheckTls(Check& check, const TlsSpec& tls) {
-  check.That(tls.cert_duration >= std::chrono::hours(1), "spec.tls.certDuration",
-             "tls.certDuration must be at least 1h; 2160h is the usual value");
   check.That(tls.ca_duration >= 2 * tls.cert_duration, "spec.tls.caDuration",
-             "tls.caDuration must be at least twice tls.certDuration; raise the one or lower the "
-             "other");
-  check.Range(tls.ca_generation, 1, 1000000, "spec.tls.caGeneration");
+             "tls.caDuration must be at least twice tls.certDuration; increase caDuration or lower "
+             "certDuration");
   check.That((tls.mode == TlsMode::kSecrets) == tls.secrets.has_value(), "spec.tls.secrets",
-             "tls.secrets goes with tls.mode Secrets; give both or neither");
+             "tls.secrets and tls.mode Secrets require each other; set both or neither");
   check.That((tls.mode == TlsMode::kCertManager) == tls.issuer_ref.has_value(),
              "spec.tls.issuerRef",
-             "tls.issuerRef goes with tls.mode CertManager; give both or neither");
-  if (tls.issuer_ref) check.Required(tls.issuer_ref->name, "spec.tls.issuerRef.name");
-  for (const std::string& name : tls.extra_sans) {
-    check.Required(name, "spec.tls.extraSANs");
-    check.Pattern(name, HostShape(), "spec.tls.extraSANs");
-  }
-  if (!tls.secrets) return;
-  check.Required(tls.secrets->server.name, "spec.tls.secrets.server.name");
-  check.Required(tls.secrets->peer.name, "spec.tls.secrets.peer.name");
-  check.Required(tls.secrets->client.name, "spec.tls.secrets.client.name");
+             "tls.issuerRef and tls.mode CertManager require each other; set both or neither");
 }
 
 bool IsAllowedStep(std::string_view before, std::string_view after) {
@@ -315,31 +222,24 @@ bool IsAllowedStep(std::string_view before, std::string_view after) {
 std::vector<Violation> Validate(const EtcdCluster& cluster) {
   Check check;
   const ClusterSpec& spec = cluster.spec;
-  check.That(IsClusterName(cluster.meta.name), "metadata.name",
-             "metadata.name must be at most 40 lower-case letters, digits and dashes, beginning "
-             "with a letter; choose another name");
-  check.Range(spec.replicas, 0, 9, "spec.replicas");
-  check.Required(spec.version, "spec.version");
-  check.Pattern(spec.version, VersionShape(), "spec.version");
+  CheckSchema(check, cluster);
   CheckServer(check, spec);
   CheckImage(check, spec.image);
   CheckStorage(check, spec);
   CheckConfig(check, spec.config);
-  check.Range(spec.config.max_txn_ops, 1, 10000, "spec.config.maxTxnOps");
   check.Add(ExtraArgsOf(spec).refused);
   CheckResources(check, spec);
   CheckPods(check, spec);
   CheckBootstrap(check, spec.bootstrap);
-  CheckRepair(check, spec.repair);
   CheckCare(check, spec);
   CheckTls(check, spec.tls);
   check.That(!spec.auth.enabled || IsEncrypted(spec), "spec.auth",
-             "auth.enabled needs encryption, because passwords would cross the network readable; "
-             "leave tls.mode out");
+             "auth.enabled requires TLS, because passwords would otherwise be sent in plaintext; "
+             "remove tls.mode None");
   check.That(!spec.auth.enabled || spec.tls.plaintext_clients != PlaintextClients::kAllow,
              "spec.auth",
-             "auth.enabled needs encryption for every client, because passwords would cross the "
-             "network readable; choose another tls.plaintextClients than Allow");
+             "auth.enabled requires TLS for every client, because passwords would otherwise be "
+             "sent in plaintext; set tls.plaintextClients to WhileUsed or Refuse");
   return check.Take();
 }
 
@@ -356,18 +256,17 @@ std::vector<Violation> ValidateChange(const EtcdCluster& before, const EtcdClust
                  IsAllowedStep(before.spec.version, after.spec.version) ||
                  (!ran.empty() && IsAllowedStep(ran, after.spec.version)),
              "spec.version",
-             "version may rise by at most one minor version at a time, and never fall below a "
-             "minor version that a member has run; go there in steps, or restore a backup into a "
-             "new cluster");
+             "version can be upgraded by only one minor version at a time, and cannot be "
+             "downgraded below a minor version that a member has run; upgrade in steps, or restore "
+             "a backup into a new cluster");
   const Quantity& grown = before.status.volume_size;
   const Quantity& least = grown.empty() ? before.spec.storage.size : grown;
-  check.That(
-      IsSameAmount(before.spec.storage.size, after.spec.storage.size) ||
-          after.spec.storage.auto_grow ||  // then it only says how large they are at least
-          after.spec.storage.size.Units() >= least.Units(),
-      "spec.storage.size",
-      "storage.size cannot fall below the size that a volume has; restore a backup into a new "
-      "cluster for smaller volumes");
+  check.That(IsSameAmount(before.spec.storage.size, after.spec.storage.size) ||
+                 after.spec.storage.auto_grow ||  // then it only says how large they are at least
+                 after.spec.storage.size.Units() >= least.Units(),
+             "spec.storage.size",
+             "storage.size cannot be less than the size of an existing volume; to get smaller "
+             "volumes, restore a backup into a new cluster");
   check.That(
       after.spec.server != ServerKind::kEtcd || IsEncrypted(before.spec) == IsEncrypted(after.spec),
       "spec.tls.mode",
@@ -391,7 +290,7 @@ std::vector<Violation> ValidateChange(const EtcdMember& before, const EtcdMember
   const MemberSpec& b = after.spec;
   const auto fixed = [&](bool same, std::string_view name) {
     check.That(same, "spec." + std::string(name),
-               std::string(name) + " cannot be changed; members belong to the operator");
+               std::string(name) + " cannot be changed; members are managed by the operator");
   };
   fixed(a.cluster_name == b.cluster_name, "clusterName");
   fixed(a.cluster_uid == b.cluster_uid, "clusterUID");
@@ -401,7 +300,7 @@ std::vector<Violation> ValidateChange(const EtcdMember& before, const EtcdMember
   fixed(a.storage_size == b.storage_size, "storageSize");
   fixed(a.storage_class_name == b.storage_class_name, "storageClassName");
   check.That(!a.leave || a.leave == b.leave, "spec.leave",
-             "leave cannot be taken back; members belong to the operator");
+             "leave cannot be changed once it is set; members are managed by the operator");
   return check.Take();
 }
 

@@ -145,8 +145,8 @@ constexpr auto kServerFlags = std::to_array<ServerFlag>({
     {"watch-progress-notify-interval", FlagType::kDuration},
 });
 
-// How many letters have to be changed, added or removed to make one word of the other.
-std::size_t Distance(std::string_view a, std::string_view b) {
+// The Levenshtein distance.
+std::size_t EditDistance(std::string_view a, std::string_view b) {
   std::vector<std::size_t> row(b.size() + 1);
   for (std::size_t j = 0; j <= b.size(); ++j) row[j] = j;
   for (std::size_t i = 1; i <= a.size(); ++i) {
@@ -160,11 +160,11 @@ std::size_t Distance(std::string_view a, std::string_view b) {
   return row[b.size()];
 }
 
-// etcd's own names for flags that were on trial have this prefix, and people write dashes in front.
+// Strips leading dashes, which users often add, and etcd's prefix for experimental flags.
 std::string_view PlainName(std::string_view name) {
   while (name.starts_with('-')) name.remove_prefix(1);
-  constexpr std::string_view kTrial = "experimental-";
-  return name.starts_with(kTrial) ? name.substr(kTrial.size()) : name;
+  constexpr std::string_view kExperimental = "experimental-";
+  return name.starts_with(kExperimental) ? name.substr(kExperimental.size()) : name;
 }
 
 const ServerFlag* FindFlag(std::string_view name) {
@@ -172,10 +172,10 @@ const ServerFlag* FindFlag(std::string_view name) {
   return found == kServerFlags.end() ? nullptr : &*found;
 }
 
-// ", perhaps corrupt-check-time"; "": no flag of the server has a name like this.
-std::string Nearest(std::string_view name) {
+// A suggestion such as ", perhaps corrupt-check-time"; "" if no server flag has a similar name.
+std::string SuggestFlag(std::string_view name) {
   const std::string_view plain = PlainName(name);
-  const auto distance = [&](const ServerFlag& flag) { return Distance(plain, flag.name); };
+  const auto distance = [&](const ServerFlag& flag) { return EditDistance(plain, flag.name); };
   const auto nearest = std::ranges::min_element(kServerFlags, {}, distance);
   if (distance(*nearest) > 1 + plain.size() / 4) return "";
   return ", perhaps " + std::string(nearest->name);
@@ -189,40 +189,41 @@ bool IsNumber(std::string_view text) {
   return read.ec == std::errc() && read.ptr == end;
 }
 
-// What the flag wants instead of this value; "": it is right.
-std::string_view WantedInstead(const ServerFlag& flag, const std::string& value) {
+// Why the value has the wrong type for the flag; "" if it is valid.
+std::string_view ValueError(const ServerFlag& flag, const std::string& value) {
   switch (flag.type) {
     case FlagType::kBool:
-      return value == "true" || value == "false" ? "" : "wants true or false; correct the value";
+      return value == "true" || value == "false" ? "" : "must be true or false";
     case FlagType::kNumber:
-      return IsNumber(value) ? "" : "wants a whole number; correct the value";
+      return IsNumber(value) ? "" : "must be an integer";
     case FlagType::kDuration:
-      return ParseDuration(value) ? "" : "wants a time such as 10m; correct the value";
+      return ParseDuration(value) ? "" : "must be a duration such as 10m";
     case FlagType::kText:
       break;
   }
   return "";
 }
 
-constexpr const char* kNotHere =
-    "config.extraArgs takes flags of the server, without dashes, that neither another field nor "
-    "the "
-    "operator sets; correct or remove the name";
+constexpr const char* kFlagNotAllowed =
+    "config.extraArgs accepts only server flags, without leading dashes, that neither the operator "
+    "nor another field sets; correct or remove the flag";
 
-// etcd itself has other flags in each version, and says at its start what is wrong with them.
-Violation Refuse(const ClusterSpec& spec, const std::string& name, const std::string& value) {
+// Returns an empty violation if the flag is accepted. Unknown flags are accepted for etcd, whose
+// flags differ between versions; it reports a wrong one when it starts.
+Violation CheckFlag(const ClusterSpec& spec, const std::string& name, const std::string& value) {
   const auto refusal = [&](const std::string& hint, std::string_view message) {
     return Violation{"spec.config.extraArgs[" + name + hint + "]", std::string(message), true};
   };
   const bool is_etcd = spec.server == ServerKind::kEtcd;
   const ServerFlag* flag = FindFlag(is_etcd ? PlainName(name) : name);
-  if (is_etcd && name.starts_with("quorate-")) return refusal(", not a flag of etcd", kNotHere);
-  if (flag == nullptr) return is_etcd ? Violation{} : refusal(Nearest(name), kNotHere);
+  if (is_etcd && name.starts_with("quorate-"))
+    return refusal(", not a flag of etcd", kFlagNotAllowed);
+  if (flag == nullptr) return is_etcd ? Violation{} : refusal(SuggestFlag(name), kFlagNotAllowed);
   if (!flag->set_by.empty()) {
-    return refusal(", set by " + std::string(flag->set_by), kNotHere);
+    return refusal(", set by " + std::string(flag->set_by), kFlagNotAllowed);
   }
-  const std::string_view wanted = WantedInstead(*flag, value);
-  return wanted.empty() ? Violation{} : refusal("", wanted);
+  const std::string_view error = ValueError(*flag, value);
+  return error.empty() ? Violation{} : refusal("", error);
 }
 
 }  // namespace
@@ -234,7 +235,7 @@ std::span<const ServerFlag> ServerFlags() {
 ExtraArgs ExtraArgsOf(const ClusterSpec& spec) {
   ExtraArgs args;
   for (const auto& [name, value] : spec.config.extra_args) {
-    Violation refusal = Refuse(spec, name, value);
+    Violation refusal = CheckFlag(spec, name, value);
     if (refusal.message.empty()) {
       args.usable[name] = value;
     } else {

@@ -1,8 +1,8 @@
-// ExtraArgs: the flags of config.extraArgs that members get, and why others are left out.
+// ExtraArgs: the flags in config.extraArgs that members get, and why the others are rejected.
 //
 // ServerFlags() lists every flag of quorate-server; a test compares it with the server's own table.
-// A flag that is refused here is not given to any member, because a server ends at once on a flag
-// that it does not know. So a mistake there holds up no repair.
+// A rejected flag is not passed to any member, because a server exits on an unknown flag. A mistake
+// in extraArgs therefore never blocks a repair.
 //
 // Thread: pure functions.
 #pragma once

@@ -9,13 +9,7 @@
 #include <utility>
 
 #include "foundation/base/json_text.h"
-#include "operator/api/access_fields.h"
-#include "operator/api/backup_fields.h"
 #include "operator/api/fields.h"
-#include "operator/api/fleet_fields.h"
-#include "operator/api/restore_fields.h"
-#include "operator/api/store_fields.h"
-#include "operator/api/task_fields.h"
 #include "operator/api/written_fields.h"
 
 namespace quorate::op::api {

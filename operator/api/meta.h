@@ -56,6 +56,14 @@ struct ObjectMeta {
   bool operator==(const ObjectMeta&) const = default;
 };
 
+// The fields of the spec that a user wrote, as opposed to those that the API server defaulted.
+struct WrittenFields {
+  std::vector<std::string> paths;  // sorted, such as "storage.reclaim.onDelete"
+  bool complete = false;           // every other field is known to be a default
+
+  bool operator==(const WrittenFields&) const = default;
+};
+
 struct Condition {
   std::string type;
   ConditionStatus status = ConditionStatus::kUnknown;

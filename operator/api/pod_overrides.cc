@@ -15,10 +15,10 @@ namespace {
 
 using Json = nlohmann::json;
 
-constexpr std::string_view kData = "/var/lib/quorate";
-constexpr std::string_view kCertificates = "/etc/quorate";
+constexpr std::string_view kDataDirectory = "/var/lib/quorate";
+constexpr std::string_view kCertificateDirectory = "/etc/quorate";
 
-// The lists that are merged item by item, and the field that tells their items apart.
+// The lists that are merged item by item, and the merge key that identifies their items.
 const std::string* MergeKeyOf(const std::string& list) {
   static const std::map<std::string, std::string> kKeys = {
       {"containers", "name"},
@@ -37,7 +37,7 @@ const std::string* MergeKeyOf(const std::string& list) {
   return found == kKeys.end() ? nullptr : &found->second;
 }
 
-std::string TextOf(const Json& object, const char* field) {
+std::string StringField(const Json& object, const char* field) {
   const auto found = object.find(field);
   return found != object.end() && found->is_string() ? found->get<std::string>() : "";
 }
@@ -51,29 +51,29 @@ void MergeItems(Json& base, const Json& more, const std::string& list, const std
     if (same == base.end()) {
       base.push_back(item);
     } else if (list == "volumes") {
-      *same = item;  // a volume has one source, and two would be refused
+      *same = item;  // merging could give a volume two sources, which is invalid
     } else {
       MergePodSpec(*same, item);
     }
   }
 }
 
-// Sieve: takes fields out of a piece, and notes why.
-class Sieve {
+// OverrideFilter: removes fields from a partial pod spec, and records why.
+class OverrideFilter {
  public:
-  Sieve(const RawObject& spec, std::string path) : path_(std::move(path)) {
+  OverrideFilter(const RawObject& spec, std::string path) : path_(std::move(path)) {
     json_ = spec.json.empty() ? Json::object() : ParseJson(spec.json);
   }
 
   Json& json() { return json_; }
 
-  void Drop(Json& object, const std::string& place, const char* field, std::string_view advice) {
-    if (object.is_object() && object.erase(field) > 0) Note(place + "." + field, advice);
+  void Drop(Json& object, const std::string& parent, const char* field, std::string_view advice) {
+    if (object.is_object() && object.erase(field) > 0) Reject(parent + "." + field, advice);
   }
 
-  // `advise` returns why an item cannot stay, or nullptr.
+  // `advise` returns the reason for removing an item, or nullptr to keep it.
   template <typename F>
-  void DropItems(Json& object, const std::string& place, const char* list, const char* key,
+  void DropItems(Json& object, const std::string& parent, const char* list, const char* key,
                  const F& advise) {
     if (!object.is_object() || !object.contains(list) || !object[list].is_array()) return;
     Json rest = Json::array();
@@ -83,9 +83,9 @@ class Sieve {
         rest.push_back(std::move(item));
       } else {
         const std::string name = item.contains(key) ? DumpJson(item[key]) : "?";
-        std::string where = place;
+        std::string where = parent;
         where.append(".").append(list).append("[").append(name).append("]");
-        Note(where, advice);
+        Reject(where, advice);
       }
     }
     object[list] = std::move(rest);
@@ -93,16 +93,16 @@ class Sieve {
   }
 
   PodOverrides Take() {
-    PodOverrides piece;
-    if (!json_.empty()) piece.usable.json = DumpJson(json_);
-    piece.refused = std::move(refused_);
-    return piece;
+    PodOverrides overrides;
+    if (!json_.empty()) overrides.usable.json = DumpJson(json_);
+    overrides.refused = std::move(refused_);
+    return overrides;
   }
 
  private:
-  // Everything else of the spec is used all the same.
-  void Note(const std::string& place, std::string_view advice) {
-    refused_.push_back({path_ + place, std::string(advice), /*left_to_kubernetes=*/true});
+  // The violation is not fatal: the rest of the spec is still used.
+  void Reject(const std::string& parent, std::string_view advice) {
+    refused_.push_back({path_ + parent, std::string(advice), /*left_to_kubernetes=*/true});
   }
 
   Json json_;
@@ -113,12 +113,12 @@ class Sieve {
 Json* OwnContainer(Json& spec, std::string_view name) {
   if (!spec.contains("containers") || !spec["containers"].is_array()) return nullptr;
   for (Json& container : spec["containers"]) {
-    if (container.is_object() && TextOf(container, "name") == name) return &container;
+    if (container.is_object() && StringField(container, "name") == name) return &container;
   }
   return nullptr;
 }
 
-// Whether one of the two folders is, or is in, the other.
+// Whether the two directories are the same, or one contains the other.
 bool Overlap(std::string_view a, std::string_view b) {
   while (a.size() > 1 && a.ends_with('/')) a.remove_suffix(1);
   const auto within = [](std::string_view inner, std::string_view outer) {
@@ -129,44 +129,44 @@ bool Overlap(std::string_view a, std::string_view b) {
 }
 
 const char* AdviceForMount(const Json& mount) {
-  const std::string path = TextOf(mount, "mountPath");
-  if (!Overlap(path, kData) && !Overlap(path, kCertificates)) return nullptr;
-  return "would hide the member's own files; mount the volume elsewhere";
+  const std::string path = StringField(mount, "mountPath");
+  if (!Overlap(path, kDataDirectory) && !Overlap(path, kCertificateDirectory)) return nullptr;
+  return "overlaps the member's data or certificates; mount the volume elsewhere";
 }
 
 const char* AdviceForVariable(const Json& variable) {
-  const std::string name = TextOf(variable, "name");
+  const std::string name = StringField(variable, "name");
   const bool is_flag = name.starts_with("ETCD_") || name.starts_with("QUORATE_");
-  return is_flag ? "would be a flag of the server; set it in spec.config" : nullptr;
+  return is_flag ? "would set a server flag; set it in spec.config" : nullptr;
 }
 
 const char* AdviceForPort(const Json& port) {
   const Json number = port.value("containerPort", Json());
   const bool own = number == kClientPort || number == kPeerPort || number == kMetricsPort;
-  return own ? "is the member's own port; choose another one" : nullptr;
+  return own ? "is already used by the member; choose another port" : nullptr;
 }
 
-void SieveServer(Sieve& sieve, Json& server) {
+void FilterServerContainer(OverrideFilter& filter, Json& server) {
   const std::string at = ".containers[server]";
-  constexpr std::string_view kFlags = "is what runs the member; set flags in spec.config.extraArgs";
-  sieve.Drop(server, at, "command", kFlags);
-  sieve.Drop(server, at, "args", kFlags);
-  sieve.Drop(server, at, "image", "follows the version; set spec.image");
-  sieve.Drop(server, at, "imagePullPolicy", "belongs to the image; set spec.image.pullPolicy");
-  sieve.Drop(server, at, "resources", "have a place of their own; set spec.resources");
-  sieve.Drop(server, at, "envFrom", "might set flags of the server; name each variable in env");
-  constexpr std::string_view kLastWords =
-      "is where the operator reads why a server ended; remove it";
-  sieve.Drop(server, at, "terminationMessagePath", kLastWords);
-  sieve.Drop(server, at, "terminationMessagePolicy", kLastWords);
-  sieve.DropItems(server, at, "env", "name", AdviceForVariable);
-  sieve.DropItems(server, at, "ports", "containerPort", AdviceForPort);
-  sieve.DropItems(server, at, "volumeMounts", "mountPath", AdviceForMount);
+  constexpr std::string_view kFlags = "is set by the operator; set flags in spec.config.extraArgs";
+  filter.Drop(server, at, "command", kFlags);
+  filter.Drop(server, at, "args", kFlags);
+  filter.Drop(server, at, "image", "follows the version; set spec.image");
+  filter.Drop(server, at, "imagePullPolicy", "has its own field; set spec.image.pullPolicy");
+  filter.Drop(server, at, "resources", "has its own field; set spec.resources");
+  filter.Drop(server, at, "envFrom", "could set server flags; list each variable in env");
+  constexpr std::string_view kTerminationMessage =
+      "is needed by the operator to read why the server exited; remove it";
+  filter.Drop(server, at, "terminationMessagePath", kTerminationMessage);
+  filter.Drop(server, at, "terminationMessagePolicy", kTerminationMessage);
+  filter.DropItems(server, at, "env", "name", AdviceForVariable);
+  filter.DropItems(server, at, "ports", "containerPort", AdviceForPort);
+  filter.DropItems(server, at, "volumeMounts", "mountPath", AdviceForMount);
   for (const char* probe : {"startupProbe", "livenessProbe", "readinessProbe"}) {
     if (!server.contains(probe)) continue;
-    for (const char* question : {"httpGet", "exec", "tcpSocket", "grpc"}) {
-      sieve.Drop(server[probe], at + "." + probe, question,
-                 "is how Kubernetes asks this server; change only periods and thresholds");
+    for (const char* handler : {"httpGet", "exec", "tcpSocket", "grpc"}) {
+      filter.Drop(server[probe], at + "." + probe, handler,
+                  "is set by the operator; change only the probe's periods and thresholds");
     }
   }
 }
@@ -175,51 +175,54 @@ void SieveServer(Sieve& sieve, Json& server) {
 
 PodOverrides MemberPodOverrides(const RawObject& spec) {
   if (spec.json.empty()) return {};
-  Sieve sieve(spec, "spec.pod.spec");
-  Json& pod = sieve.json();
-  constexpr std::string_view kName = "is the member's name for the others; remove it";
-  sieve.Drop(pod, "", "hostname", kName);
-  sieve.Drop(pod, "", "subdomain", kName);
-  sieve.Drop(pod, "", "restartPolicy", "of a member is always Always; remove it");
-  sieve.Drop(pod, "", "activeDeadlineSeconds", "would end the member; remove it");
-  sieve.Drop(pod, "", "nodeName",
-             "would put all members on one node; use nodeSelector or affinity");
-  sieve.Drop(pod, "", "terminationGracePeriodSeconds",
-             "has a place of its own; set spec.pod.terminationGracePeriodSeconds");
-  sieve.DropItems(pod, "", "volumes", "name", [](const Json& volume) -> const char* {
-    const std::string name = TextOf(volume, "name");
-    return name == "data" || name == "tls" ? "is the member's own volume; choose another name"
-                                           : nullptr;
+  OverrideFilter filter(spec, "spec.pod.spec");
+  Json& pod = filter.json();
+  constexpr std::string_view kName = "determines the member's DNS name; remove it";
+  filter.Drop(pod, "", "hostname", kName);
+  filter.Drop(pod, "", "subdomain", kName);
+  filter.Drop(pod, "", "restartPolicy", "must be Always for a member; remove it");
+  filter.Drop(pod, "", "activeDeadlineSeconds", "would terminate the member; remove it");
+  filter.Drop(pod, "", "nodeName",
+              "would put all members on one node; use nodeSelector or affinity");
+  filter.Drop(pod, "", "terminationGracePeriodSeconds",
+              "has its own field; set spec.pod.terminationGracePeriodSeconds");
+  filter.DropItems(pod, "", "volumes", "name", [](const Json& volume) -> const char* {
+    const std::string name = StringField(volume, "name");
+    return name == "data" || name == "tls"
+               ? "is reserved for a volume of the member; choose another name"
+               : nullptr;
   });
-  sieve.DropItems(pod, "", "initContainers", "name", [](const Json& container) -> const char* {
-    return TextOf(container, "name") == "restore" ? "is the operator's own; choose another name"
-                                                  : nullptr;
+  filter.DropItems(pod, "", "initContainers", "name", [](const Json& container) -> const char* {
+    return StringField(container, "name") == "restore"
+               ? "is reserved for the operator; choose another name"
+               : nullptr;
   });
-  if (Json* server = OwnContainer(pod, "server")) SieveServer(sieve, *server);
-  return sieve.Take();
+  if (Json* server = OwnContainer(pod, "server")) FilterServerContainer(filter, *server);
+  return filter.Take();
 }
 
 PodOverrides StorePodOverrides(const RawObject& spec) {
   if (spec.json.empty()) return {};
-  Sieve sieve(spec, "spec.pod.spec");
-  Json& pod = sieve.json();
-  constexpr std::string_view kEnd = "is how the operator learns that a run has ended; remove it";
-  sieve.Drop(pod, "", "restartPolicy", kEnd);
-  sieve.Drop(pod, "", "activeDeadlineSeconds", kEnd);
-  sieve.DropItems(pod, "", "containers", "name", [](const Json& container) -> const char* {
-    return TextOf(container, "name") == "quoratectl"
+  OverrideFilter filter(spec, "spec.pod.spec");
+  Json& pod = filter.json();
+  constexpr std::string_view kCompletion =
+      "is needed by the operator to detect the end of a run; remove it";
+  filter.Drop(pod, "", "restartPolicy", kCompletion);
+  filter.Drop(pod, "", "activeDeadlineSeconds", kCompletion);
+  filter.DropItems(pod, "", "containers", "name", [](const Json& container) -> const char* {
+    return StringField(container, "name") == "quoratectl"
                ? nullptr
-               : "would keep the pod from ending; put it into initContainers, with restartPolicy "
-                 "Always";
+               : "would prevent the pod from completing; move it to initContainers with "
+                 "restartPolicy Always";
   });
   if (Json* own = OwnContainer(pod, "quoratectl")) {
     const std::string at = ".containers[quoratectl]";
     for (const char* field : {"command", "args", "image"}) {
-      sieve.Drop(*own, at, field, "is what the pod is made for; remove it");
+      filter.Drop(*own, at, field, "is set by the operator; remove it");
     }
-    sieve.Drop(*own, at, "resources", "have a place of their own; set spec.resources");
+    filter.Drop(*own, at, "resources", "has its own field; set spec.resources");
   }
-  return sieve.Take();
+  return filter.Take();
 }
 
 void MergePodSpec(Json& base, const Json& more) {

@@ -1,9 +1,8 @@
-// PodOverrides: what a spec adds to the pods that the operator makes, and how it is merged into
-// them.
+// PodOverrides: the partial pod spec that a user adds to the pods that the operator creates.
 //
-// A person writes it as a piece of a pod's spec. What makes the pod work (its name, its command,
-// its data) stays the operator's: such fields are left out, and `refused` says which and what to do
-// instead. So a mistake there holds up no repair.
+// The fields that a pod needs in order to work (its name, command and data) cannot be overridden.
+// They are removed, and `refused` lists them with what to do instead. A mistake in the overrides
+// therefore never blocks a repair.
 //
 // Thread: pure functions.
 // Source: patchStrategy and patchMergeKey in k8s.io/api/core/v1/types.go.
@@ -22,15 +21,15 @@ struct PodOverrides {
   std::vector<Violation> refused;
 };
 
-// Of spec.pod.spec of an EtcdCluster. The member's own container is `server`.
+// Filters spec.pod.spec of an EtcdCluster. The member's own container is `server`.
 PodOverrides MemberPodOverrides(const RawObject& spec);
 
-// Of spec.pod.spec of an EtcdBackupStore. The pod's own container is `quoratectl`.
+// Filters spec.pod.spec of an EtcdBackupStore. The pod's own container is `quoratectl`.
 PodOverrides StorePodOverrides(const RawObject& spec);
 
-// Merges a piece of a pod's spec into another as Kubernetes' strategic merge does: maps field by
-// field, lists such as containers, volumes and env by name; any other value is replaced. null
-// removes a field.
+// Merges a partial pod spec into another like Kubernetes' strategic merge patch: maps field by
+// field, and lists such as containers, volumes and env by their merge key. Any other value is
+// replaced, and null removes a field.
 void MergePodSpec(nlohmann::json& base, const nlohmann::json& more);
 
 }  // namespace quorate::op::api

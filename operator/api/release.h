@@ -13,13 +13,13 @@ struct Release {
   int minor = 0;
   int patch = 0;
 
-  // Without the patch: 3.6.0 of 3.6.5.
+  // The version with patch 0: 3.6.0 for 3.6.5.
   Release Minor() const { return {major, minor, 0}; }
 
   auto operator<=>(const Release&) const = default;
 };
 
-// Zeros where the text has no number. What follows the third one, as in 0.2.0-rc.1, does not count.
+// Missing numbers are 0. A suffix after the third number, as in 0.2.0-rc.1, is ignored.
 Release ReleaseOf(std::string_view version);
 
 }  // namespace quorate::op::api

@@ -1,9 +1,9 @@
-// CheckServer, CheckServerChange: which versions spec.server may have, and what it can change to.
+// CheckServer, CheckServerChange: the valid versions for each spec.server, and the valid changes.
 //
-// Quorate's server counts its own versions, and joins etcd 3.5 to 3.7. It speaks as etcd 3.6, so
-// only that one and 3.7 can join its members (etcd server/etcdserver/cluster_util.go,
-// isCompatibleWithVers). While a member still runs etcd 3.5, the way back to 3.5 is open too,
-// because the cluster's version stays with the oldest member.
+// Quorate's server has its own version numbers, and can join etcd 3.5 to 3.7. It presents itself as
+// etcd 3.6, so only etcd 3.6 and 3.7 can join its members (etcd server/etcdserver/cluster_util.go,
+// isCompatibleWithVers). While a member still runs etcd 3.5, going back to 3.5 is allowed too,
+// because the cluster version is that of the oldest member.
 //
 // Thread: pure functions.
 #pragma once

@@ -15,7 +15,7 @@ std::vector<Violation> Validate(const EtcdTask& task);
 
 std::vector<Violation> ValidateChange(const EtcdTask& before, const EtcdTask& after);
 
-// The names of the fields that say what to do, such as "restart". A valid task has exactly one.
+// The JSON names of the operations that are set, such as "restart". A valid task has exactly one.
 std::vector<std::string> TaskTypeNames(const TaskSpec& spec);
 
 }  // namespace quorate::op::api

@@ -8,13 +8,14 @@
 namespace quorate::op::api {
 namespace {
 
-// The letters and digits that look like no others, 32 of them.
-constexpr std::string_view kLetters = "abcdefghijkmnpqrstuvwxyz23456789";
-constexpr std::size_t kMarkBytes = 8;
+// The 32 letters and digits that are hard to confuse with each other.
+constexpr std::string_view kHashAlphabet = "abcdefghijkmnpqrstuvwxyz23456789";
+constexpr std::size_t kHashBytes = 8;
 
-// Cuts even a short name, so that there is room for the mark.
-std::string CutAndMark(std::string_view head, std::string_view wanted, std::size_t bytes_max) {
-  head = head.substr(0, bytes_max - kMarkBytes - 1);
+// Truncates `head` far enough to leave space for the hash of `wanted`, and appends that hash.
+std::string TruncateAndAppendHash(std::string_view head, std::string_view wanted,
+                                  std::size_t bytes_max) {
+  head = head.substr(0, bytes_max - kHashBytes - 1);
   while (head.ends_with('-') || head.ends_with('.')) head.remove_suffix(1);
   return std::string(head) + "-" + ShortHash(wanted);
 }
@@ -22,9 +23,9 @@ std::string CutAndMark(std::string_view head, std::string_view wanted, std::size
 }  // namespace
 
 std::string TruncatedName(std::string_view wanted, std::size_t bytes_max) {
-  CHECK(bytes_max > kMarkBytes + 1);
+  CHECK(bytes_max > kHashBytes + 1);
   if (wanted.size() <= bytes_max) return std::string(wanted);
-  return CutAndMark(wanted, wanted, bytes_max);
+  return TruncateAndAppendHash(wanted, wanted, bytes_max);
 }
 
 std::string TruncatedRestoreName(std::string_view wanted) {
@@ -32,7 +33,7 @@ std::string TruncatedRestoreName(std::string_view wanted) {
     return TruncatedName(wanted, kRestoreNameBytesMax);
   std::string plain(wanted);
   std::ranges::replace(plain, '.', '-');
-  return CutAndMark(plain, wanted, kRestoreNameBytesMax);
+  return TruncateAndAppendHash(plain, wanted, kRestoreNameBytesMax);
 }
 
 std::uint64_t StableHash(std::string_view text) {
@@ -45,11 +46,11 @@ std::uint64_t StableHash(std::string_view text) {
 
 std::string ShortHash(std::string_view text) {
   std::uint64_t number = StableHash(text);
-  std::string mark;
-  for (std::size_t i = 0; i < kMarkBytes; ++i, number /= kLetters.size()) {
-    mark += kLetters[number % kLetters.size()];
+  std::string hash;
+  for (std::size_t i = 0; i < kHashBytes; ++i, number /= kHashAlphabet.size()) {
+    hash += kHashAlphabet[number % kHashAlphabet.size()];
   }
-  return mark;
+  return hash;
 }
 
 }  // namespace quorate::op::api

@@ -1,9 +1,9 @@
-// TruncatedName: names that the operator makes from names that users chose.
+// TruncatedName: shortens the names that the operator derives from user-chosen names.
 //
-// The name of an EtcdBackup may have 57 characters and still be part of another name that may have
-// only 40, or no dots. So a name that does not fit is cut, and ends with eight letters and digits
-// that stand for all of it: the same name always becomes the same one, and two names that differ
-// anywhere stay two. A name that fits stays as it is, and is found again by an older operator.
+// The name of an EtcdBackup can have 57 characters, yet become part of a name that may have only
+// 40, or no dots. A name that is too long is truncated and gets an eight-character hash of the full
+// name as its suffix. The result is deterministic, and different names stay different. A name that
+// fits is unchanged, so an older operator still finds the object.
 //
 // Thread: pure.
 #pragma once
@@ -23,12 +23,12 @@ inline constexpr std::size_t kObjectNameBytesMax = 253;
 
 // REQUIRES: `wanted` begins with a valid name, and `bytes_max` is at least 10.
 std::string TruncatedName(std::string_view wanted, std::size_t bytes_max);
-// As TruncatedName. An EtcdRestore is named like a cluster, without dots.
+// Like TruncatedName, but also replaces dots: an EtcdRestore must be named like a cluster.
 std::string TruncatedRestoreName(std::string_view wanted);
 
 // The first eight bytes of a SHA-256.
 std::uint64_t StableHash(std::string_view text);
-// Eight letters and digits that stand for the text.
+// A hash of the text, as eight letters and digits.
 std::string ShortHash(std::string_view text);
 
 }  // namespace quorate::op::api

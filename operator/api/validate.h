@@ -1,8 +1,9 @@
 // Validate: the checks of the CRDs, made again by the operator.
 //
 // An API server without CEL, or with an older CRD, may accept a spec that the operator would act on
-// wrongly. Every message here is also the message of a rule in crds/, and the other way round; the
-// schema test compares them.
+// wrongly. The checks of single fields are generated from crds/ (CheckSchema); only the rules
+// across fields and the rules about changes are written by hand. Each of their messages is also the
+// message of a rule in crds/, and the other way round; a test compares them.
 //
 // Thread: pure functions.
 #pragma once

@@ -3,7 +3,7 @@
 // Thread: pure.
 #pragma once
 
-#include "operator/api/cluster_status.h"
+#include "operator/api/etcd_cluster.h"
 #include "operator/cluster/plan/view.h"
 
 namespace quorate::op::status {

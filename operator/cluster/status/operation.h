@@ -11,7 +11,7 @@
 #include <optional>
 #include <string_view>
 
-#include "operator/api/cluster_status.h"
+#include "operator/api/etcd_cluster.h"
 #include "operator/api/etcd_task.h"
 #include "operator/cluster/plan/plan.h"
 #include "operator/cluster/plan/view.h"

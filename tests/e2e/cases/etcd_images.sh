@@ -53,4 +53,4 @@ wait_for "all members hold the same data" 20 members_agree c
 
 tell "--- what cannot work is refused"
 refused=$(kn patch etcdcluster c --type merge -p '{"spec":{"version":"3.4.0"}}' 2>&1) && fail "etcd 3.4 was accepted"
-expect_match "the refusal" "must be one of etcd 3.5, 3.6 or 3.7" "$refused"
+expect_match "the refusal" "must be an etcd 3.5, 3.6 or 3.7 release" "$refused"

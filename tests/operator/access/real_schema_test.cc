@@ -82,8 +82,8 @@ TEST_F(RealAccessSchemaTest, AClusterAndANameAreForever) {
     return patched.ok() ? "" : patched.error().message;
   };
   EXPECT_EQ(change({{"roles", {"root"}}, {"clientCertificate", Json::object()}}), "");
-  EXPECT_THAT(change({{"name", "other"}}), HasSubstr("make another EtcdUser"));
-  EXPECT_THAT(change({{"clusterRef", {{"name", "b"}}}}), HasSubstr("make another EtcdUser"));
+  EXPECT_THAT(change({{"name", "other"}}), HasSubstr("create a new EtcdUser"));
+  EXPECT_THAT(change({{"clusterRef", {{"name", "b"}}}}), HasSubstr("create a new EtcdUser"));
 }
 
 }  // namespace

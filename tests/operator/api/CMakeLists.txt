@@ -4,3 +4,5 @@ quorate_test(operator_api SOURCES extra_args_test.cc truncated_name_test.cc flee
   USES config operator_api operator_model LINKS vendor::json vendor::yaml LABELS unit)
 quorate_test(operator_schema SOURCES real_schema_test.cc
   USES operator_kube io base test_peers LINKS vendor::json LABELS contract TIMEOUT 180)
+add_test(NAME operator_api.crdgen COMMAND ${QUORATE_PYTHON} -B ${CMAKE_CURRENT_SOURCE_DIR}/crdgen_test.py)
+set_tests_properties(operator_api.crdgen PROPERTIES LABELS unit TIMEOUT 120)

@@ -1,4 +1,4 @@
-// Mistakes in EtcdRoles and EtcdUsers, one for every rule of their CRDs.
+// Invalid EtcdRoles and EtcdUsers, one for each validation rule.
 #pragma once
 
 #include <chrono>

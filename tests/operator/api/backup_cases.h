@@ -1,4 +1,4 @@
-// Mistakes in EtcdBackups and EtcdBackupSchedules, one for every rule of their CRDs.
+// Invalid EtcdBackups and EtcdBackupSchedules, one for each validation rule.
 #pragma once
 
 #include <chrono>
@@ -33,8 +33,8 @@ inline void AppendBackupCases(std::vector<std::vector<Violation>>& out) {
   moved.spec.store_ref.name = "other";
   EtcdBackup copied = GoodBackup();
   copied.spec.copy_store_ref = LocalRef{"far"};
-  EtcdBackup copied_at_home = GoodBackup();
-  copied_at_home.spec.copy_store_ref = copied_at_home.spec.store_ref;
+  EtcdBackup copied_to_same_store = GoodBackup();
+  copied_to_same_store.spec.copy_store_ref = copied_to_same_store.spec.store_ref;
   EtcdBackupSchedule long_schedule = GoodSchedule();
   long_schedule.meta.name = std::string(41, 'a');
   EtcdBackupSchedule ages = GoodSchedule();
@@ -45,7 +45,7 @@ inline void AppendBackupCases(std::vector<std::vector<Violation>>& out) {
   late_schedule.spec.jitter = std::chrono::hours(25);
   out.insert(out.end(),
              {Validate(late), Validate(long_name), ValidateChange(GoodBackup(), moved),
-              ValidateChange(copied, GoodBackup()), Validate(copied_at_home),
+              ValidateChange(copied, GoodBackup()), Validate(copied_to_same_store),
               Validate(long_schedule), Validate(ages), Validate(both), Validate(late_schedule)});
 }
 

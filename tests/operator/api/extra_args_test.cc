@@ -1,4 +1,4 @@
-// Holds the operator's list of flags, the server's own table and the rule of the CRD together.
+// Checks that the operator's list of flags, the server's flag table and the CRD's rule agree.
 #include "operator/api/extra_args.h"
 
 #include <gtest/gtest.h>
@@ -53,14 +53,14 @@ ExtraArgs Of(const Labels& args, ServerKind server = ServerKind::kQuorate) {
   return ExtraArgsOf(spec);
 }
 
-TEST(ExtraArgsTest, ChecksForCorruptionCanBeSet) {
+TEST(ExtraArgsTest, CorruptionChecksCanBeEnabled) {
   const Labels checks = {{"corrupt-check-time", "10m"}, {"initial-corrupt-check", "true"}};
   const ExtraArgs args = Of(checks);
   EXPECT_EQ(args.usable, checks);
   EXPECT_TRUE(args.refused.empty());
 }
 
-TEST(ExtraArgsTest, ATypingErrorIsLeftOutWithTheFlagThatWasMeant) {
+TEST(ExtraArgsTest, AMisspelledFlagIsRejectedWithASuggestion) {
   const ExtraArgs args = Of({{"corupt-check-time", "10m"}, {"pre-vote", "true"}});
   EXPECT_EQ(args.usable, (Labels{{"pre-vote", "true"}}));
   ASSERT_EQ(args.refused.size(), 1u);
@@ -78,13 +78,13 @@ TEST(ExtraArgsTest, AFlagThatTheSpecHasAFieldForNamesTheField) {
             "spec.config.extraArgs[force-new-cluster, set by the operator]");
 }
 
-TEST(ExtraArgsTest, AValueOfTheWrongTypeWouldKeepTheServerFromStarting) {
+TEST(ExtraArgsTest, AValueOfTheWrongTypeIsRejected) {
   EXPECT_EQ(Of({{"pre-vote", "maybe"}}).refused.size(), 1u);
   EXPECT_EQ(Of({{"max-wals", "five"}}).refused.size(), 1u);
   EXPECT_EQ(Of({{"corrupt-check-time", "10"}}).refused.size(), 1u);
 }
 
-TEST(ExtraArgsTest, EtcdJudgesItsOwnFlagsButTheOperatorsStayTheOperators) {
+TEST(ExtraArgsTest, EtcdGetsUnknownFlagsButNotThoseThatTheOperatorSets) {
   const Labels old = {{"experimental-corrupt-check-time", "1h"}, {"enable-v2", "false"}};
   EXPECT_EQ(Of(old, ServerKind::kEtcd).usable, old);
   EXPECT_EQ(Of({{"data-dir", "/x"}}, ServerKind::kEtcd).refused.size(), 1u);

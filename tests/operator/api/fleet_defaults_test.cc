@@ -172,7 +172,7 @@ TEST(FleetDefaultsTest, MistakesInDefaultsAreFoundBeforeAnyClusterTakesThem) {
   EXPECT_EQ(Mistakes(R"({"storage":{"size":[]}})"),
             "spec.defaults: spec.storage.size: want a quantity such as 8Gi, have a list");
   EXPECT_EQ(Mistakes(R"({"storage":{"size":"1Mi"}})"),
-            "spec.defaults.storage.size: storage.size must be at least 64Mi; ask for more");
+            "spec.defaults.storage.size: storage.size must be at least 64Mi");
 }
 
 }  // namespace

@@ -1,7 +1,7 @@
-// The API server writes the defaults of crds/ into the objects that exist as well. So a default
-// that came after the first release must not change what its objects do.
+// The API server also writes the defaults of crds/ into existing objects. A default that was added
+// after the first release must therefore not change the behaviour of that release's objects.
 //
-// tests/samples/fields-*.txt have the fields of each release's specs, each with its default.
+// tests/samples/fields-*.txt list the spec fields of each release, with their defaults.
 #include <gtest/gtest.h>
 
 #include <fstream>
@@ -16,10 +16,10 @@ namespace {
 
 using Defaults = std::map<std::string, std::string>;  // "etcdclusters.spec.replicas" -> "3"
 
-// Every other default that would appear in an object of the first release. If a new one changes
-// what such an object does, it must not be in the schema: see operator/model/defaults_record.h.
+// The later defaults that appear in an object of the first release. A new default that changes such
+// an object's behaviour must not be in the schema: see operator/model/defaults_record.h.
 const Defaults kHarmless = {
-    // What was always so: no more is done than before.
+    // These describe the behaviour of the first release.
     {"etcdbackups.spec.verify", R"("None")"},
     {"etcdbackupschedules.spec.jitter", R"("0s")"},
     {"etcdbackupschedules.spec.retention.yearly", "0"},
@@ -36,14 +36,14 @@ const Defaults kHarmless = {
     {"etcdclusters.spec.server", R"("Quorate")"},
     {"etcdclusters.spec.update.canary", R"("0s")"},
     {"etcdclusters.spec.update.policy", R"("Auto")"},
-    // Every cluster of the first release says tls.mode None, and the others need another mode.
+    // Every cluster of the first release sets tls.mode None, and these apply only to other modes.
     {"etcdclusters.spec.tls.mode", R"("SelfSigned")"},
     {"etcdclusters.spec.tls.caDuration", R"("87600h")"},
     {"etcdclusters.spec.tls.caGeneration", "1"},
     {"etcdclusters.spec.tls.caOverlap", R"("24h")"},
     {"etcdclusters.spec.tls.certDuration", R"("2160h")"},
     {"etcdclusters.spec.tls.plaintextClients", R"("WhileUsed")"},
-    // Only a member that fails with an edit of the spec goes back, and it serves nobody.
+    // Only a member that fails after a spec change is rolled back, and it serves no clients.
     {"etcdclusters.spec.update.rollback", R"("Auto")"},
 };
 

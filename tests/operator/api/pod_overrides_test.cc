@@ -25,7 +25,7 @@ TEST(MergePodSpecTest, MapsAreMergedAndOtherValuesReplaced) {
             Json::parse(R"({"a":1})"));
 }
 
-TEST(MergePodSpecTest, ListsAreMergedByTheFieldThatNamesTheirItems) {
+TEST(MergePodSpecTest, ListsAreMergedByTheirMergeKey) {
   const Json merged = Merged(
       R"({"containers":[{"name":"server","env":[{"name":"A","value":"1"}],
             "volumeMounts":[{"name":"data","mountPath":"/d"}]}],
@@ -43,16 +43,16 @@ TEST(MergePodSpecTest, ListsAreMergedByTheFieldThatNamesTheirItems) {
                             "volumes":[{"name":"tmp","hostPath":{"path":"/x"}}]})"));
 }
 
-// What `spec` loses on its way into a member's pod: "path: advice; ...".
+// The fields of `spec` that are removed for a member's pod, as "path: advice; ...".
 std::string Refused(const char* spec) {
   return Describe(MemberPodOverrides({Json::parse(spec).dump()}).refused);
 }
 
-TEST(MemberPodPieceTest, WhatMakesAMemberWorkIsLeftOutWithAnAdvice) {
+TEST(MemberPodOverridesTest, FieldsThatTheMemberNeedsAreRemovedWithAdvice) {
   EXPECT_EQ(Refused(R"({"hostname":"x"})"),
-            "spec.pod.spec.hostname: is the member's name for the others; remove it");
+            "spec.pod.spec.hostname: determines the member's DNS name; remove it");
   EXPECT_EQ(Refused(R"({"containers":[{"name":"server","args":["--name=x"]}]})"),
-            "spec.pod.spec.containers[server].args: is what runs the member; set flags in "
+            "spec.pod.spec.containers[server].args: is set by the operator; set flags in "
             "spec.config.extraArgs");
   for (const char* spec :
        {R"({"restartPolicy":"Never"})", R"({"nodeName":"n"})", R"({"volumes":[{"name":"data"}]})",
@@ -67,24 +67,24 @@ TEST(MemberPodPieceTest, WhatMakesAMemberWorkIsLeftOutWithAnAdvice) {
   }
 }
 
-TEST(MemberPodPieceTest, TheRestOfAPieceWithAMistakeIsUsed) {
-  const PodOverrides piece = MemberPodOverrides(
+TEST(MemberPodOverridesTest, ValidFieldsAreUsedDespiteInvalidOnes) {
+  const PodOverrides overrides = MemberPodOverrides(
       {R"({"hostname":"x","dnsPolicy":"Default","containers":[{"name":"server","image":"x",
           "env":[{"name":"TZ","value":"UTC"},{"name":"ETCDCTL_API","value":"3"}]}]})"});
-  EXPECT_EQ(piece.refused.size(), 2u);
-  EXPECT_EQ(Json::parse(piece.usable.json),
+  EXPECT_EQ(overrides.refused.size(), 2u);
+  EXPECT_EQ(Json::parse(overrides.usable.json),
             Json::parse(R"({"dnsPolicy":"Default","containers":[{"name":"server",
                 "env":[{"name":"TZ","value":"UTC"},{"name":"ETCDCTL_API","value":"3"}]}]})"));
 }
 
-TEST(StorePodPieceTest, AnotherContainerMustNotKeepThePodFromEnding) {
-  const PodOverrides piece = StorePodOverrides(
+TEST(StorePodOverridesTest, RejectsAContainerThatWouldPreventCompletion) {
+  const PodOverrides overrides = StorePodOverrides(
       {R"({"containers":[{"name":"proxy","image":"p"},{"name":"quoratectl","env":[]}],
            "initContainers":[{"name":"agent","restartPolicy":"Always"}]})"});
-  EXPECT_EQ(Describe(piece.refused),
-            "spec.pod.spec.containers[\"proxy\"]: would keep the pod from ending; put it into "
-            "initContainers, with restartPolicy Always");
-  const Json usable = Json::parse(piece.usable.json);
+  EXPECT_EQ(Describe(overrides.refused),
+            "spec.pod.spec.containers[\"proxy\"]: would prevent the pod from completing; move it "
+            "to initContainers with restartPolicy Always");
+  const Json usable = Json::parse(overrides.usable.json);
   EXPECT_EQ(usable["containers"].size(), 1u);
   EXPECT_EQ(usable["initContainers"].size(), 1u);
 }

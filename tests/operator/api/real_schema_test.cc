@@ -98,7 +98,7 @@ TEST_F(RealSchemaTest, AVersionThatNoMemberHasRunCanBeTakenBack) {
   EXPECT_EQ(Change(typo, {{"version", "0.2.0"}}), "");
   EXPECT_EQ(Change(typo, {{"version", "0.1.0"}}), "");
   EXPECT_THAT(Change(typo, {{"version", "0.3.0"}}),
-              AllOf(HasSubstr("spec.version"), HasSubstr("go there in steps")));
+              AllOf(HasSubstr("spec.version"), HasSubstr("upgrade in steps")));
   const std::string ran = Formed({{"version", "0.2.0"}}, {{"newestVersion", "0.2.0"}});
   EXPECT_THAT(Change(ran, {{"version", "0.1.0"}}), HasSubstr("that a member has run"));
   EXPECT_EQ(Change(ran, {{"version", "0.2.7"}}), "");
@@ -120,7 +120,7 @@ TEST_F(RealSchemaTest, OnceTheClusterWasFormedVolumesMayGrowAndNotShrink) {
   EXPECT_EQ(Change(name, {{"storage", {{"size", "8192Mi"}}}}), "");
   EXPECT_EQ(Change(name, {{"storage", {{"size", 8589934592}}}}), "");
   EXPECT_THAT(Change(name, {{"storage", {{"size", "7Gi"}}}}),
-              AllOf(HasSubstr("spec.storage.size"), HasSubstr("cannot fall below")));
+              AllOf(HasSubstr("spec.storage.size"), HasSubstr("cannot be less than")));
   EXPECT_EQ(Change(name, {{"storage", {{"size", "9Gi"}, {"storageClassName", "fast"}}}}), "");
   const std::string mistyped = Formed({{"storage", {{"size", "900Gi"}}}}, {{"volumeSize", "8Gi"}});
   EXPECT_EQ(Change(mistyped, {{"storage", {{"size", "9Gi"}}}}), "");
@@ -208,15 +208,15 @@ TEST_F(RealSchemaTest, AStoreThatNoPodCouldUseIsRefused) {
   EXPECT_THAT(with({{"pvc", {{"claimName", "c"}}}}), HasSubstr("exactly one of s3, gcs, azure"));
   EXPECT_THAT(create(Json::object()), HasSubstr("exactly one of s3, gcs, azure"));
   EXPECT_THAT(with({{"s3", {{"endpoint", "https://minio"}, {"dualStack", true}}}}),
-              HasSubstr("choose among Amazon's own endpoints"));
+              HasSubstr("cannot be combined with a custom endpoint"));
   EXPECT_THAT(with({{"s3", {{"serverSideEncryption", {{"kmsKeyID", "k"}}}}}}),
               HasSubstr("kmsKeyID needs the algorithm"));
   EXPECT_THAT(create({{"azure", {{"account", "acc"}, {"container", "etcd"}, {"clientID", "c"}}}}),
-              HasSubstr("set both or none"));
+              HasSubstr("requires both clientID and tenantID"));
   EXPECT_THAT(create({{"gcs", {{"bucket", "backups"}, {"tokenAudience", "a"}}}}),
               HasSubstr("tokenAudience needs credentialsSecretRef"));
   EXPECT_THAT(create({{"pvc", {{"claimName", "c"}}}, {"instanceMetadata", true}}),
-              HasSubstr("instanceMetadata is for s3 and gcs"));
+              HasSubstr("instanceMetadata applies only to s3 and gcs"));
 }
 
 TEST_F(RealSchemaTest, AutoCompactionTakesATimeOrANumberOfRevisions) {
@@ -225,7 +225,7 @@ TEST_F(RealSchemaTest, AutoCompactionTakesATimeOrANumberOfRevisions) {
   };
   EXPECT_EQ(answer({{"retention", "1h30m"}}), "");
   EXPECT_EQ(answer({{"mode", "revision"}, {"retention", "10000"}}), "");
-  EXPECT_THAT(answer({{"retention", "30d"}}), HasSubstr("a time such as 1h30m"));
+  EXPECT_THAT(answer({{"retention", "30d"}}), HasSubstr("a duration such as 1h30m"));
   EXPECT_THAT(answer({{"mode", "revision"}, {"retention", "1h"}}), HasSubstr("a number such as"));
 }
 
@@ -242,9 +242,9 @@ TEST_F(RealSchemaTest, ATaskDoesExactlyOneThingAndIsNotChanged) {
   EXPECT_EQ(create({{"restart", Json::object()}}), "");
   EXPECT_EQ(create({{"defragment", Json::object()}, {"dryRun", true}, {"deadline", "1h"}}), "");
   EXPECT_EQ(create({{"compact", {{"keep", "1h"}}}, {"ttlAfterFinished", "10m"}}), "");
-  EXPECT_THAT(create(Json::object()), HasSubstr("a task does exactly one thing"));
+  EXPECT_THAT(create(Json::object()), HasSubstr("a task needs exactly one operation"));
   EXPECT_THAT(create({{"restart", Json::object()}, {"recoverQuorum", Json::object()}}),
-              HasSubstr("a task does exactly one thing"));
+              HasSubstr("a task needs exactly one operation"));
   EXPECT_THAT(create({{"compact", {{"keep", "169h"}}}}), HasSubstr("between 0s and 168h"));
   const auto changed = client_->Patch(resources::kEtcdTasks, {"default", "t1"},
                                       kube::PatchType::kMerge, {{"spec", {{"dryRun", true}}}}, {});
@@ -307,7 +307,7 @@ TEST_F(RealSchemaTest, AScheduleNamesOneClusterOrSelectsMany) {
   EXPECT_THAT(answer(Json::object()), HasSubstr("set either"));
   EXPECT_THAT(answer({{"clusterRef", one}, {"jitter", "1d"}}), HasSubstr("at most 24h"));
   EXPECT_THAT(answer({{"clusterRef", one}, {"copyStoreRef", {{"name", "s"}}}}),
-              HasSubstr("another store"));
+              HasSubstr("a different store"));
 }
 
 TEST_F(RealSchemaTest, ABackupThatExistsMayBeProvenAndCopied) {
@@ -323,7 +323,8 @@ TEST_F(RealSchemaTest, ABackupThatExistsMayBeProvenAndCopied) {
   EXPECT_EQ(change({{"copyStoreRef", {{"name", "far"}}}}), "");
   EXPECT_THAT(change({{"copyStoreRef", {{"name", "elsewhere"}}}}), HasSubstr("not changed"));
   EXPECT_THAT(change({{"copyStoreRef", nullptr}}), HasSubstr("not changed"));
-  EXPECT_THAT(change({{"storeRef", {{"name", "elsewhere"}}}}), HasSubstr("make another"));
+  EXPECT_THAT(change({{"storeRef", {{"name", "elsewhere"}}}}),
+              HasSubstr("create a new EtcdBackup"));
 }
 
 TEST_F(RealSchemaTest, FlagsThatNoMemberCanHaveAreRefusedAtTheApply) {
@@ -331,8 +332,9 @@ TEST_F(RealSchemaTest, FlagsThatNoMemberCanHaveAreRefusedAtTheApply) {
     return Create({{"config", {{"extraArgs", {{flag, value}}}}}});
   };
   EXPECT_EQ(with("corrupt-check-time", "10m"), "");
-  EXPECT_THAT(with("corupt-check-time", "10m"), HasSubstr("config.extraArgs takes flags"));
-  EXPECT_THAT(with("data-dir", "/x"), HasSubstr("config.extraArgs takes flags"));
+  EXPECT_THAT(with("corupt-check-time", "10m"),
+              HasSubstr("config.extraArgs accepts only server flags"));
+  EXPECT_THAT(with("data-dir", "/x"), HasSubstr("config.extraArgs accepts only server flags"));
 }
 
 TEST_F(RealSchemaTest, PiecesOfAPodAndOfAClusterArriveAsTheyWereWritten) {

@@ -1,4 +1,4 @@
-// Mistakes in EtcdRestores, one for every rule of their CRD.
+// Invalid EtcdRestores, one for each validation rule.
 #pragma once
 
 #include <chrono>
@@ -24,17 +24,17 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   long_name.meta.name = std::string(41, 'a');
   EtcdRestore both = GoodRestore();
   both.spec.undo = true;
-  EtcdRestore looks_back = both;
-  looks_back.spec.source.reset();
-  looks_back.spec.mode = RestoreMode::kInspect;
-  EtcdRestore two_places = GoodRestore();
-  two_places.spec.source->store_ref = LocalRef{"s"};
-  two_places.spec.source->path = "a/b";
-  EtcdRestore lost_path = GoodRestore();
-  lost_path.spec.source->path = "a/b";
-  EtcdRestore two_moments = GoodRestore();
-  two_moments.spec.source->time = Time{};
-  two_moments.spec.source->revision = 7;
+  EtcdRestore undo_with_inspect = both;
+  undo_with_inspect.spec.source.reset();
+  undo_with_inspect.spec.mode = RestoreMode::kInspect;
+  EtcdRestore two_sources = GoodRestore();
+  two_sources.spec.source->store_ref = LocalRef{"s"};
+  two_sources.spec.source->path = "a/b";
+  EtcdRestore path_without_store = GoodRestore();
+  path_without_store.spec.source->path = "a/b";
+  EtcdRestore time_and_revision = GoodRestore();
+  time_and_revision.spec.source->time = Time{};
+  time_and_revision.spec.source->revision = 7;
   EtcdRestore no_keys = GoodRestore();
   no_keys.spec.mode = RestoreMode::kKeys;
   EtcdRestore twice = no_keys;
@@ -43,15 +43,16 @@ inline void AppendRestoreCases(std::vector<std::vector<Violation>>& out) {
   no_base64.spec.keys = {{.encoding = KeyEncoding::kBase64, .key = "/a"}};
   EtcdRestore backwards = no_keys;
   backwards.spec.keys = {{.range = KeyRangeSpec{"b", "a"}}};
-  EtcdRestore hasty = GoodRestore();
-  hasty.spec.approve_within = std::chrono::minutes(1);
-  EtcdRestore forgetful = GoodRestore();
-  forgetful.spec.keep_volumes_for = std::chrono::minutes(1);
-  out.insert(out.end(), {Validate(no_keys), Validate(twice), Validate(no_base64),
-                         Validate(backwards), Validate(hasty), Validate(forgetful)});
+  EtcdRestore short_approval = GoodRestore();
+  short_approval.spec.approve_within = std::chrono::minutes(1);
+  EtcdRestore short_volume_retention = GoodRestore();
+  short_volume_retention.spec.keep_volumes_for = std::chrono::minutes(1);
+  out.insert(out.end(),
+             {Validate(no_keys), Validate(twice), Validate(no_base64), Validate(backwards),
+              Validate(short_approval), Validate(short_volume_retention)});
   out.insert(out.end(), {ValidateChange(GoodRestore(), moved), Validate(long_name), Validate(both),
-                         Validate(looks_back), Validate(two_places), Validate(lost_path),
-                         Validate(two_moments)});
+                         Validate(undo_with_inspect), Validate(two_sources),
+                         Validate(path_without_store), Validate(time_and_revision)});
 }
 
 }  // namespace quorate::op::api

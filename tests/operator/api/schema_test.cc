@@ -6,14 +6,8 @@
 #include <set>
 #include <string>
 
-#include "operator/api/access_fields.h"
-#include "operator/api/backup_fields.h"
 #include "operator/api/fields.h"
-#include "operator/api/fleet_fields.h"
 #include "operator/api/json.h"
-#include "operator/api/restore_fields.h"
-#include "operator/api/store_fields.h"
-#include "operator/api/task_fields.h"
 #include "tests/operator/api/crd.h"
 
 namespace quorate::op::api {

@@ -1,4 +1,4 @@
-// Which versions spec.server can have, and how it changes.
+// The valid versions for each spec.server, and the valid changes.
 #include <gtest/gtest.h>
 
 #include "operator/api/validate.h"
@@ -23,7 +23,7 @@ bool MayBecome(const EtcdCluster& before, ServerKind server, const char* version
   return Validate(after).empty() && ValidateChange(before, after).empty();
 }
 
-TEST(ServerValidateTest, EtcdGoesUpAndDownByOneMinorVersion) {
+TEST(ServerValidateTest, EtcdUpgradesAndDowngradesByOneMinorVersion) {
   const EtcdCluster cluster = Running(ServerKind::kEtcd, "3.6.5");
   for (const char* version : {"3.5.16", "3.6.4", "3.6.6", "3.7.1"}) {
     EXPECT_TRUE(MayBecome(cluster, ServerKind::kEtcd, version)) << version;
@@ -33,8 +33,8 @@ TEST(ServerValidateTest, EtcdGoesUpAndDownByOneMinorVersion) {
   }
 }
 
-// 3.5 cannot go to 3.7 by way of an edit that names 3.6 only for a moment.
-TEST(ServerValidateTest, WhatTheMembersRunCountsAndNotWhatWasAskedFor) {
+// Briefly setting the version to 3.6 must not allow a jump from 3.5 to 3.7.
+TEST(ServerValidateTest, TheStepIsMeasuredFromTheRunningVersion) {
   EtcdCluster cluster = Running(ServerKind::kEtcd, "3.5.16");
   cluster.spec.version = "3.6.5";
   EXPECT_FALSE(MayBecome(cluster, ServerKind::kEtcd, "3.7.1"));

@@ -1,4 +1,4 @@
-// Mistakes in EtcdBackupStores, one for every rule of their CRD.
+// Invalid EtcdBackupStores, one for each validation rule.
 #pragma once
 
 #include <vector>
@@ -30,8 +30,8 @@ inline EtcdBackupStore GoodAzureStore() {
 }
 
 inline void AppendS3Cases(std::vector<std::vector<Violation>>& out) {
-  EtcdBackupStore two_places = GoodStore();
-  two_places.spec.pvc.emplace(PvcStoreSpec{"claim", ""});
+  EtcdBackupStore two_backends = GoodStore();
+  two_backends.spec.pvc.emplace(PvcStoreSpec{"claim", ""});
   EtcdBackupStore url_as_bucket = GoodStore();
   url_as_bucket.spec.s3->bucket = "s3://etcd";
   EtcdBackupStore gap = GoodStore();
@@ -44,7 +44,7 @@ inline void AppendS3Cases(std::vector<std::vector<Violation>>& out) {
   EtcdBackupStore key_without_kms = GoodStore();
   key_without_kms.spec.s3->server_side_encryption.emplace().kms_key_id = "k";
   for (const EtcdBackupStore& store :
-       {two_places, url_as_bucket, gap, no_scheme, two_endpoints, key_without_kms}) {
+       {two_backends, url_as_bucket, gap, no_scheme, two_endpoints, key_without_kms}) {
     out.push_back(Validate(store));
   }
 }
@@ -73,13 +73,13 @@ inline void AppendStoreCases(std::vector<std::vector<Violation>>& out) {
   AppendEncryptionCases(out);
   EtcdBackupStore volume_gap;
   volume_gap.spec.pvc.emplace(PvcStoreSpec{"claim", "a//b"});
-  EtcdBackupStore volume_in_cloud;
-  volume_in_cloud.spec.pvc.emplace(PvcStoreSpec{"claim", ""});
-  volume_in_cloud.spec.instance_metadata = true;
+  EtcdBackupStore pvc_with_metadata;
+  pvc_with_metadata.spec.pvc.emplace(PvcStoreSpec{"claim", ""});
+  pvc_with_metadata.spec.instance_metadata = true;
   EtcdBackupStore gcs_url = GoodGcsStore();
   gcs_url.spec.gcs->bucket = "gs://etcd";
-  EtcdBackupStore token_for_nobody = GoodGcsStore();
-  token_for_nobody.spec.gcs->token_audience = "https://iam.googleapis.com/x";
+  EtcdBackupStore audience_without_secret = GoodGcsStore();
+  audience_without_secret.spec.gcs->token_audience = "https://iam.googleapis.com/x";
   EtcdBackupStore azure_host = GoodAzureStore();
   azure_host.spec.azure->account = "my.blob";
   EtcdBackupStore azure_folder = GoodAzureStore();
@@ -88,8 +88,9 @@ inline void AppendStoreCases(std::vector<std::vector<Violation>>& out) {
   azure_endpoint.spec.azure->endpoint = "azurite:10000";
   EtcdBackupStore half_identity = GoodAzureStore();
   half_identity.spec.azure->client_id = "c";
-  for (const EtcdBackupStore& store : {volume_gap, volume_in_cloud, gcs_url, token_for_nobody,
-                                       azure_host, azure_folder, azure_endpoint, half_identity}) {
+  for (const EtcdBackupStore& store :
+       {volume_gap, pvc_with_metadata, gcs_url, audience_without_secret, azure_host, azure_folder,
+        azure_endpoint, half_identity}) {
     out.push_back(Validate(store));
   }
 }

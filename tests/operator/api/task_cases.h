@@ -1,4 +1,4 @@
-// Mistakes in EtcdTasks, one for every rule of their CRD.
+// Invalid EtcdTasks, one for each validation rule.
 #pragma once
 
 #include <chrono>

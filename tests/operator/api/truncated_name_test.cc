@@ -16,14 +16,14 @@ bool IsGoodRestoreName(const std::string& name) {
   return true;
 }
 
-TEST(TruncatedNameTest, ANameThatFitsStaysAsItIs) {
+TEST(TruncatedNameTest, ANameThatFitsIsUnchanged) {
   EXPECT_EQ(TruncatedName("orders-update-0123456789", kBackupNameBytesMax),
             "orders-update-0123456789");
   EXPECT_EQ(TruncatedRestoreName("orders-from-monday"), "orders-from-monday");
   EXPECT_EQ(TruncatedRestoreName(std::string(40, 'a')), std::string(40, 'a'));
 }
 
-TEST(TruncatedNameTest, TheNameOfARestoreKeepsItsBeginningAndStaysUnique) {
+TEST(TruncatedNameTest, TheNameOfARestoreKeepsItsPrefixAndStaysUnique) {
   const std::string first = TruncatedRestoreName("demo-from-nightly-20261224021500-k3j4h5n6");
   EXPECT_EQ(first.substr(0, 32), "demo-from-nightly-2026122402150-");
   EXPECT_EQ(first, TruncatedRestoreName("demo-from-nightly-20261224021500-k3j4h5n6"));
@@ -31,7 +31,7 @@ TEST(TruncatedNameTest, TheNameOfARestoreKeepsItsBeginningAndStaysUnique) {
   EXPECT_TRUE(IsGoodRestoreName(first));
 }
 
-TEST(TruncatedNameTest, ADotInABackupsNameIsNoDotInTheRestores) {
+TEST(TruncatedNameTest, DotsAreReplacedInTheNameOfARestore) {
   const std::string dotted = TruncatedRestoreName("demo-from-a.b");
   EXPECT_TRUE(IsGoodRestoreName(dotted)) << dotted;
   EXPECT_NE(dotted, TruncatedRestoreName("demo-from-a-b"));

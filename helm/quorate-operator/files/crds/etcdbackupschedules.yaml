@@ -75,7 +75,7 @@ spec:
                 - rule: has(self.clusterRef) != has(self.clusterSelector)
                   message: set either clusterRef or clusterSelector
                 - rule: '!has(self.copyStoreRef) || self.copyStoreRef.name != self.storeRef.name'
-                  message: copyStoreRef must name another store than storeRef
+                  message: copyStoreRef must name a different store than storeRef
               properties:
                 clusterRef:  # cpp: value
                   title: LocalRef

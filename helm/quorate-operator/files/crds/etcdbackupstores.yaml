@@ -65,7 +65,7 @@ spec:
                 - rule: '[has(self.s3), has(self.gcs), has(self.azure), has(self.pvc)].filter(x, x).size() == 1'
                   message: a backup store needs exactly one of s3, gcs, azure and pvc; remove one or add one
                 - rule: '!has(self.instanceMetadata) || !self.instanceMetadata || has(self.s3) || has(self.gcs)'
-                  message: instanceMetadata is for s3 and gcs; remove it
+                  message: instanceMetadata applies only to s3 and gcs; remove it
               properties:
                 s3:
                   title: S3Spec
@@ -77,7 +77,9 @@ spec:
                     - rule: >-
                         !has(self.endpoint) || self.endpoint == '' || ((!has(self.fips) || !self.fips)
                         && (!has(self.dualStack) || !self.dualStack))
-                      message: fips and dualStack choose among Amazon's own endpoints; remove them, or endpoint
+                      message: >-
+                        fips and dualStack select an AWS endpoint and cannot be combined with a custom endpoint; remove
+                        them or endpoint
                   properties:
                     bucket:
                       type: string
@@ -87,8 +89,8 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[a-z0-9][a-z0-9.-]*[a-z0-9]$')
                           message: >-
-                            bucket is the name alone, such as backups: lower case letters, digits, dots and hyphens; a
-                            folder inside it belongs into prefix
+                            bucket must be a bucket name such as backups, with lower-case letters, digits, dots and
+                            hyphens; put a path in prefix
                     prefix:  # cpp: check-size
                       type: string
                       description: >-
@@ -96,7 +98,7 @@ spec:
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
-                          message: prefix has two slashes in a row; write it as prod/etcd
+                          message: prefix must not contain two slashes in a row; write it as prod/etcd
                     region:
                       type: string
                       description: The region that requests are signed for.
@@ -112,7 +114,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self == '' || self.matches('^https?://[^/]+/*$')
                           message: >-
-                            endpoint is the URL of a host, with https:// or http:// and without a path, such as
+                            endpoint must be an https:// or http:// URL without a path, such as
                             https://minio.example.com:9000
                     addressing:
                       title: S3Addressing
@@ -197,7 +199,7 @@ spec:
                   x-kubernetes-validations:
                     - rule: >-
                         !has(self.tokenAudience) || self.tokenAudience == '' || has(self.credentialsSecretRef)
-                      message: tokenAudience needs credentialsSecretRef, which says where the token is exchanged
+                      message: tokenAudience needs credentialsSecretRef, which configures where the token is exchanged
                   properties:
                     bucket:
                       type: string
@@ -207,8 +209,8 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[a-z0-9][a-z0-9._-]*[a-z0-9]$')
                           message: >-
-                            bucket is the name alone, such as backups: lower case letters, digits, dots, hyphens and
-                            underscores; a folder inside it belongs into prefix
+                            bucket must be a bucket name such as backups, with lower-case letters, digits, dots, hyphens
+                            and underscores; put a path in prefix
                     prefix:  # cpp: check-size
                       type: string
                       description: >-
@@ -216,7 +218,7 @@ spec:
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
-                          message: prefix has two slashes in a row; write it as prod/etcd
+                          message: prefix must not contain two slashes in a row; write it as prod/etcd
                     endpoint:  # cpp: check-size
                       type: string
                       description: URL of the service. Defaults to Google's endpoint.
@@ -224,7 +226,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self == '' || self.matches('^https?://[^/]+/*$')
                           message: >-
-                            endpoint is the URL of a host, with https:// or http:// and without a path, such as
+                            endpoint must be an https:// or http:// URL without a path, such as
                             https://minio.example.com:9000
                     credentialsSecretRef:
                       title: SecretKeyRef
@@ -261,7 +263,7 @@ spec:
                     - container
                   x-kubernetes-validations:
                     - rule: (has(self.clientID) && self.clientID != '') == (has(self.tenantID) && self.tenantID != '')
-                      message: clientID and tenantID name a workload identity together; set both or none
+                      message: workload identity requires both clientID and tenantID; set both or neither
                   properties:
                     account:
                       type: string
@@ -270,7 +272,8 @@ spec:
                       maxLength: 24
                       x-kubernetes-validations:
                         - rule: self.matches('^[a-z0-9]+$')
-                          message: 'account is the name alone, such as mybackups: lower case letters and digits'
+                          message: >-
+                            account must be a storage account name such as mybackups, with lower-case letters and digits
                     container:
                       type: string
                       description: Name of the container, which must already exist.
@@ -279,8 +282,8 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[a-z0-9][a-z0-9-]*[a-z0-9]$')
                           message: >-
-                            container is the name alone, such as etcd-backups: lower case letters, digits and hyphens; a
-                            folder inside it belongs into prefix
+                            container must be a container name such as etcd-backups, with lower-case letters, digits and
+                            hyphens; put a path in prefix
                     prefix:  # cpp: check-size
                       type: string
                       description: >-
@@ -288,7 +291,7 @@ spec:
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
-                          message: prefix has two slashes in a row; write it as prod/etcd
+                          message: prefix must not contain two slashes in a row; write it as prod/etcd
                     endpoint:  # cpp: check-size
                       type: string
                       description: URL of the account's blob service. Defaults to https://ACCOUNT.blob.core.windows.net.
@@ -296,7 +299,7 @@ spec:
                       x-kubernetes-validations:
                         - rule: self == '' || self.matches('^https?://[^/]+(/[^/]+)*/*$')
                           message: >-
-                            endpoint is the URL of the account's blob service, such as
+                            endpoint must be the URL of the account's blob service, such as
                             https://mybackups.blob.core.chinacloudapi.cn
                     credentialsSecretRef:
                       title: LocalRef
@@ -340,7 +343,7 @@ spec:
                       maxLength: 512
                       x-kubernetes-validations:
                         - rule: self.matches('^/*([^/]+(/[^/]+)*)?/*$')
-                          message: subPath has two slashes in a row; write it as prod/etcd
+                          message: subPath must not contain two slashes in a row; write it as prod/etcd
                 serviceAccountName:
                   type: string
                   description: >-
@@ -362,12 +365,12 @@ spec:
                     - key
                   x-kubernetes-validations:
                     - rule: has(self.secretRef) != has(self.keysFrom)
-                      message: keys come from exactly one of secretRef and keysFrom; remove one or add one
+                      message: encryption needs exactly one of secretRef and keysFrom; remove one or add one
                     - rule: >-
                         !has(self.keysFrom) || self.key.matches('^[A-Za-z0-9_][A-Za-z0-9._-]*$')
                       message: >-
-                        keysFrom passes key on to a program; name it with letters, digits, dots, hyphens and
-                        underscores, such as 2027-01
+                        with keysFrom, key is passed to a command and may contain only letters, digits, dots, hyphens
+                        and underscores, such as 2027-01
                   properties:
                     secretRef:  # cpp: value
                       title: LocalRef

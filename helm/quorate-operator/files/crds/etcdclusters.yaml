@@ -108,8 +108,8 @@ spec:
                 && int(self.spec.version.split('.')[1]) <= int(from.split('.')[1]) + 1)
               fieldPath: .spec.version
               message: >-
-                version may rise by at most one minor version at a time, and never fall below a minor version that a
-                member has run; go there in steps, or restore a backup into a new cluster
+                version can be upgraded by only one minor version at a time, and cannot be downgraded below a minor
+                version that a member has run; upgrade in steps, or restore a backup into a new cluster
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || self.spec.version == oldSelf.spec.version
                 || !has(self.spec.server) || self.spec.server != 'Etcd' || !has(oldSelf.spec.server)
@@ -121,8 +121,8 @@ spec:
                 && int(self.spec.version.split('.')[1]) >= int(from.split('.')[1]) - 1)
               fieldPath: .spec.version
               message: >-
-                etcd goes up or down by one minor version at a time, from the one that all its members run; go there in
-                steps
+                etcd can be upgraded or downgraded by only one minor version at a time, from the version that all
+                members run; change the version in steps
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID)
                 || (has(self.spec.server) ? self.spec.server : 'Quorate') == (has(oldSelf.spec.server) ?
@@ -132,8 +132,8 @@ spec:
                 && oldSelf.status.members.exists(m, has(m.version) && m.version.startsWith('3.5.')))))
               fieldPath: .spec.version
               message: >-
-                another server needs a version of its own, and only etcd 3.6 and 3.7 can join members of Quorate; change
-                version, too
+                changing server also requires a new version, and only etcd 3.6 and 3.7 can join Quorate members; change
+                both fields together
             - rule: >-
                 !has(oldSelf.status) || !has(oldSelf.status.clusterID) || !has(self.spec.storage)
                 || !has(self.spec.storage.size) || !has(oldSelf.spec.storage) || !has(oldSelf.spec.storage.size)
@@ -143,8 +143,8 @@ spec:
                 oldSelf.status.volumeSize : string(oldSelf.spec.storage.size))) >= 0
               fieldPath: .spec.storage.size
               message: >-
-                storage.size cannot fall below the size that a volume has; restore a backup into a new cluster for
-                smaller volumes
+                storage.size cannot be less than the size of an existing volume; to get smaller volumes, restore a
+                backup into a new cluster
           properties:
             apiVersion:
               type: string
@@ -165,32 +165,32 @@ spec:
                     !has(self.server) || self.server != 'Etcd' || self.version.matches('^3[.][567][.]')
                   fieldPath: .version
                   message: >-
-                    with server Etcd, version must be one of etcd 3.5, 3.6 or 3.7, such as 3.6.5; correct the one or the
-                    other
+                    with server Etcd, version must be an etcd 3.5, 3.6 or 3.7 release, such as 3.6.5; correct version or
+                    server
                 - rule: >-
                     !has(self.server) || self.server != 'Etcd' || !has(self.config) || !has(self.config.readOnly)
                     || !self.config.readOnly
                   fieldPath: .config
                   message: >-
-                    config.readOnly needs server Quorate, because etcd itself takes every write; remove the one or
-                    change the other
+                    config.readOnly requires server Quorate, because etcd has no read-only mode; remove readOnly or
+                    change server
                 - rule: >-
                     !has(self.config) || !has(self.config.quotaBackend) || !has(self.storage) || !has(self.storage.size)
                     || quantity(string(self.config.quotaBackend)).compareTo(quantity(has(self.storage.autoGrow) ?
                     string(self.storage.autoGrow.limit) : string(self.storage.size))) <= 0
-                  message: config.quotaBackend must not exceed storage.size; lower the one or raise the other
+                  message: config.quotaBackend must not exceed storage.size; lower the quota or increase the size
                 - rule: >-
                     !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || !has(self.tls)
                     || !has(self.tls.mode) || self.tls.mode != 'None'
                   message: >-
-                    auth.enabled needs encryption, because passwords would cross the network readable; leave tls.mode
-                    out
+                    auth.enabled requires TLS, because passwords would otherwise be sent in plaintext; remove tls.mode
+                    None
                 - rule: >-
                     !has(self.auth) || !has(self.auth.enabled) || !self.auth.enabled || !has(self.tls)
                     || !has(self.tls.plaintextClients) || self.tls.plaintextClients != 'Allow'
                   message: >-
-                    auth.enabled needs encryption for every client, because passwords would cross the network readable;
-                    choose another tls.plaintextClients than Allow
+                    auth.enabled requires TLS for every client, because passwords would otherwise be sent in plaintext;
+                    set tls.plaintextClients to WhileUsed or Refuse
                 - rule: >-
                     (has(self.server) && self.server == 'Etcd') || !has(self.config) || !has(self.config.extraArgs)
                     || self.config.extraArgs.all(name, name in ['auth-token', 'auth-token-ttl',
@@ -213,8 +213,8 @@ spec:
                     'warning-unary-request-duration', 'watch-progress-notify-interval'])
                   fieldPath: .config.extraArgs
                   message: >-
-                    config.extraArgs takes flags of the server, without dashes, that neither another field nor the
-                    operator sets; correct or remove the name
+                    config.extraArgs accepts only server flags, without leading dashes, that neither the operator nor
+                    another field sets; correct or remove the flag
               properties:
                 replicas:
                   type: integer
@@ -253,8 +253,7 @@ spec:
                         !has(self.repository) || (has(self.digest) && self.digest != '')
                         || !self.repository.matches('(:[^/]*|@.*)$')
                       fieldPath: .repository
-                      message: >-
-                        image.repository must be a name without tag or digest; put those into image.tag or image.digest
+                      message: image.repository must not contain a tag or digest; use image.tag or image.digest
                   properties:
                     repository:
                       type: string
@@ -269,7 +268,9 @@ spec:
                       pattern: ^[A-Za-z0-9_][A-Za-z0-9._-]*$
                       x-kubernetes-validations:
                         - rule: self != 'latest'
-                          message: image.tag latest would change under running members; name a version
+                          message: >-
+                            image.tag must not be latest, because the image could change while members run; use a fixed
+                            version
                     digest:
                       type: string
                       description: Image digest, in the form sha256:HEX. It takes precedence over the tag.
@@ -313,7 +314,8 @@ spec:
                         !has(self.autoGrow) || !has(self.size)
                         || quantity(string(self.autoGrow.limit)).compareTo(quantity(string(self.size))) > 0
                       fieldPath: .autoGrow
-                      message: storage.autoGrow.limit must be above storage.size; raise the one or lower the other
+                      message: >-
+                        storage.autoGrow.limit must be greater than storage.size; increase the limit or lower the size
                   properties:
                     size:
                       x-kubernetes-int-or-string: true
@@ -330,7 +332,7 @@ spec:
                       default: 8Gi
                       x-kubernetes-validations:
                         - rule: quantity(string(self)).compareTo(quantity('64Mi')) >= 0
-                          message: storage.size must be at least 64Mi; ask for more
+                          message: storage.size must be at least 64Mi
                     storageClassName:  # cpp: optional
                       type: string
                       description: >-
@@ -415,8 +417,8 @@ spec:
                         duration(self.heartbeatInterval) + duration(self.heartbeatInterval) +
                         duration(self.heartbeatInterval) + duration(self.heartbeatInterval)
                       message: >-
-                        config.electionTimeout must be at least five times config.heartbeatInterval; raise the one or
-                        lower the other
+                        config.electionTimeout must be at least five times config.heartbeatInterval; increase the
+                        timeout or shorten the interval
                   properties:
                     quotaBackend:
                       x-kubernetes-int-or-string: true
@@ -472,7 +474,7 @@ spec:
                         - rule: >-
                             quantity(string(self)).compareTo(quantity('1Ki')) >= 0
                             && quantity(string(self)).compareTo(quantity('10Mi')) <= 0
-                          message: config.maxRequestBytes must be between 1Ki and 10Mi; 1536Ki is the usual value
+                          message: config.maxRequestBytes must be between 1Ki and 10Mi; the default is 1536Ki
                     logLevel:
                       title: LogLevel
                       type: string
@@ -498,7 +500,7 @@ spec:
                             && self.mode == 'revision' ? self.retention.matches('^[1-9][0-9]{0,8}$') :
                             self.retention.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'))
                           message: >-
-                            config.autoCompaction.retention must be a time such as 1h30m or, with mode revision, a
+                            config.autoCompaction.retention must be a duration such as 1h30m or, with mode revision, a
                             number such as "10000"; "0" keeps all history
                       properties:
                         mode:
@@ -553,7 +555,8 @@ spec:
                         || self.requests[name] == (name == 'cpu' ? '100m' : name == 'memory' ? '256Mi' : '')
                         || quantity(string(self.requests[name])).compareTo(quantity(string(self.limits[name]))) <= 0)
                       fieldPath: .requests
-                      message: resources.requests must not exceed resources.limits; lower the one or raise the other
+                      message: >-
+                        resources.requests must not exceed resources.limits; lower the request or increase the limit
                   properties:
                     requests:
                       type: object
@@ -615,9 +618,8 @@ spec:
                             key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                             && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: >-
-                            scheduling.nodeSelector must be labels as Kubernetes takes them: up to 63 letters, digits,
-                            dashes, dots and underscores, with a letter or digit at both ends; correct the key or the
-                            value
+                            scheduling.nodeSelector must be valid Kubernetes labels: up to 63 letters, digits, dashes,
+                            dots and underscores, with a letter or digit at both ends; correct the key or the value
                       additionalProperties:
                         type: string
                         maxLength: 253
@@ -687,15 +689,15 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
                           message: >-
-                            pod labels under quorate.dev/ and app.kubernetes.io/ belong to the operator; choose another
-                            prefix
+                            pod labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator; choose
+                            another prefix
                         - rule: >-
                             self.all(key,
                             key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                             && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                           message: >-
-                            pod labels must be labels as Kubernetes takes them: up to 63 letters, digits, dashes, dots
-                            and underscores, with a letter or digit at both ends; correct the key or the value
+                            pod labels must be valid Kubernetes labels: up to 63 letters, digits, dashes, dots and
+                            underscores, with a letter or digit at both ends; correct the key or the value
                       additionalProperties:
                         type: string
                         maxLength: 253
@@ -706,14 +708,13 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
                           message: >-
-                            pod annotations under quorate.dev/ and app.kubernetes.io/ belong to the operator; choose
-                            another prefix
+                            pod annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
+                            choose another prefix
                         - rule: >-
                             self.all(key,
                             key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                           message: >-
-                            pod annotations must have keys as Kubernetes takes them, such as example.com/owner; correct
-                            the key
+                            pod annotations must have valid Kubernetes keys, such as example.com/owner; correct the key
                       additionalProperties:
                         type: string
                         maxLength: 4096
@@ -769,16 +770,15 @@ spec:
                             - rule: >-
                                 self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
                               message: >-
-                                service labels under quorate.dev/ and app.kubernetes.io/ belong to the operator; choose
-                                another prefix
+                                service labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
+                                choose another prefix
                             - rule: >-
                                 self.all(key,
                                 key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
                                 && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
                               message: >-
-                                service labels must be labels as Kubernetes takes them: up to 63 letters, digits,
-                                dashes, dots and underscores, with a letter or digit at both ends; correct the key or
-                                the value
+                                service labels must be valid Kubernetes labels: up to 63 letters, digits, dashes, dots
+                                and underscores, with a letter or digit at both ends; correct the key or the value
                           additionalProperties:
                             type: string
                             maxLength: 253
@@ -790,14 +790,14 @@ spec:
                             - rule: >-
                                 self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
                               message: >-
-                                service annotations under quorate.dev/ and app.kubernetes.io/ belong to the operator;
-                                choose another prefix
+                                service annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the
+                                operator; choose another prefix
                             - rule: >-
                                 self.all(key,
                                 key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
                               message: >-
-                                service annotations must have keys as Kubernetes takes them, such as example.com/owner;
-                                correct the key
+                                service annotations must have valid Kubernetes keys, such as example.com/owner; correct
+                                the key
                           additionalProperties:
                             type: string
                             maxLength: 4096
@@ -811,17 +811,19 @@ spec:
                   x-kubernetes-validations:
                     - rule: (has(self.mode) && self.mode == 'Secrets') == has(self.secrets)
                       fieldPath: .secrets
-                      message: tls.secrets goes with tls.mode Secrets; give both or neither
+                      message: tls.secrets and tls.mode Secrets require each other; set both or neither
                     - rule: (has(self.mode) && self.mode == 'CertManager') == has(self.issuerRef)
                       fieldPath: .issuerRef
-                      message: tls.issuerRef goes with tls.mode CertManager; give both or neither
+                      message: tls.issuerRef and tls.mode CertManager require each other; set both or neither
                     - rule: >-
                         !has(self.caDuration) || !has(self.certDuration)
                         || !self.caDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
                         || !self.certDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
                         || duration(self.caDuration) >= duration(self.certDuration) + duration(self.certDuration)
                       fieldPath: .caDuration
-                      message: tls.caDuration must be at least twice tls.certDuration; raise the one or lower the other
+                      message: >-
+                        tls.caDuration must be at least twice tls.certDuration; increase caDuration or lower
+                        certDuration
                   properties:
                     mode:
                       title: TlsMode
@@ -857,7 +859,7 @@ spec:
                       default: 2160h
                       x-kubernetes-validations:
                         - rule: self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('1h')
-                          message: tls.certDuration must be at least 1h; 2160h is the usual value
+                          message: tls.certDuration must be at least 1h; the default is 2160h
                     caDuration:
                       type: string
                       description: >-
@@ -987,7 +989,9 @@ spec:
                     adopt and restore have no effect and can be removed.
                   x-kubernetes-validations:
                     - rule: '!has(self.migrateFrom) || (!has(self.restore) && (!has(self.adopt) || !self.adopt))'
-                      message: bootstrap.migrateFrom brings the data of another cluster; remove restore and adopt
+                      message: >-
+                        bootstrap.migrateFrom cannot be combined with restore or adopt, because the data comes from the
+                        existing cluster; remove them
                   properties:
                     restore:  # cpp: unchecked
                       title: RestoreSpec
@@ -999,9 +1003,9 @@ spec:
                         - rule: has(self.backupRef) != has(self.storeRef)
                           message: bootstrap.restore needs exactly one of backupRef and storeRef; remove one or add one
                         - rule: has(self.storeRef) == has(self.path)
-                          message: bootstrap.restore.path goes with storeRef; give both or neither
+                          message: bootstrap.restore.path and storeRef require each other; set both or neither
                         - rule: '!has(self.time) || !has(self.revision) || self.revision == 0'
-                          message: bootstrap.restore.time and revision both name a moment; remove one
+                          message: bootstrap.restore.time and revision are mutually exclusive; remove one
                       properties:
                         backupRef:
                           title: LocalRef
@@ -1244,7 +1248,7 @@ spec:
                               - rule: >-
                                   self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('10m')
                                   && duration(self) <= duration('168h')
-                                message: a maintenance window lasts between 10m and 168h
+                                message: the duration of a maintenance window must be between 10m and 168h
                 update:
                   title: UpdateSpec
                   type: object
@@ -1304,7 +1308,7 @@ spec:
                     - storeRef
                   x-kubernetes-validations:
                     - rule: '!has(self.copyStoreRef) || self.copyStoreRef.name != self.storeRef.name'
-                      message: archive.copyStoreRef must name another store than archive.storeRef
+                      message: archive.copyStoreRef must name a different store than archive.storeRef
                   properties:
                     storeRef:  # cpp: unchecked
                       title: LocalRef
@@ -1375,7 +1379,8 @@ spec:
                         description: Either pods, selected by labels, or an IP address range.
                         x-kubernetes-validations:
                           - rule: '!has(self.cidr) || (!has(self.pods) && !has(self.namespaces))'
-                            message: a client of networkPolicy has either a cidr, or labels of pods and namespaces
+                            message: >-
+                              a networkPolicy client cannot combine cidr with pods or namespaces; use separate entries
                         properties:
                           pods:
                             type: object

@@ -68,13 +68,13 @@ spec:
                 - clusterRef
               x-kubernetes-validations:
                 - rule: self == oldSelf
-                  message: a restore cannot be changed; make another EtcdRestore
+                  message: a restore cannot be changed; create a new EtcdRestore
                 - rule: has(self.source) != (has(self.undo) && self.undo)
                   message: a restore needs exactly one of source and undo; remove one or add one
                 - rule: self.mode == 'InPlace' || !has(self.undo) || !self.undo
-                  message: undo goes with mode InPlace; the other modes need a source
+                  message: undo requires mode InPlace; the other modes need a source
                 - rule: (self.mode == 'Keys') == (has(self.keys) && size(self.keys) > 0)
-                  message: keys go with mode Keys; give both or neither
+                  message: keys and mode Keys require each other; set both or neither
               properties:
                 clusterRef:
                   title: LocalRef
@@ -108,9 +108,9 @@ spec:
                     - rule: has(self.backupRef) != has(self.storeRef)
                       message: source needs exactly one of backupRef and storeRef; remove one or add one
                     - rule: has(self.storeRef) == has(self.path)
-                      message: source.path goes with storeRef; give both or neither
+                      message: source.path and storeRef require each other; set both or neither
                     - rule: '!has(self.time) || !has(self.revision) || self.revision == 0'
-                      message: source.time and revision both name a moment; remove one
+                      message: source.time and revision are mutually exclusive; remove one
                   properties:
                     backupRef:  # cpp: unchecked
                       title: LocalRef
@@ -181,18 +181,18 @@ spec:
                     description: A selection of keys. Set exactly one of key, prefix and range.
                     x-kubernetes-validations:
                       - rule: '(has(self.key) ? 1 : 0) + (has(self.prefix) ? 1 : 0) + (has(self.range) ? 1 : 0) == 1'
-                        message: each of the keys needs exactly one of key, prefix and range; remove one or add one
+                        message: each entry of keys needs exactly one of key, prefix and range; remove one or add one
                       - rule: >-
                           self.encoding == 'Text'
                           || [has(self.key) ? self.key : '', has(self.prefix) ? self.prefix : '', has(self.range) ?
                           self.range.begin : '', has(self.range)
                           && has(self.range.end) ? self.range.end : ''].all(text,
                           text.matches('^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$'))
-                        message: with encoding Base64, keys are written as base64; printf KEY | base64 makes it
+                        message: with encoding Base64, keys must be valid base64; encode them with printf KEY | base64
                       - rule: >-
                           self.encoding != 'Text' || !has(self.range) || !has(self.range.end) || self.range.end == ''
                           || self.range.begin < self.range.end
-                        message: range.end must come after range.begin; leave it out for all keys from begin on
+                        message: range.end must sort after range.begin; omit it for a range without an upper bound
                     properties:
                       encoding:
                         title: KeyEncoding
@@ -278,7 +278,7 @@ spec:
                     - rule: >-
                         self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && (duration(self) == duration('0s')
                         || duration(self) >= duration('1h'))
-                      message: keepVolumesFor must be 0s, which keeps them until a person deletes them, or at least 1h
+                      message: keepVolumesFor must be at least 1h, or 0s to keep the volumes until you delete them
             status:
               title: EtcdRestoreStatus
               type: object

@@ -68,13 +68,14 @@ spec:
                 - clusterRef
               x-kubernetes-validations:
                 - rule: self == oldSelf
-                  message: a task cannot be changed; make another EtcdTask
+                  message: a task cannot be changed; create a new EtcdTask
                 - rule: >-
                     [has(self.compact), has(self.defragment), has(self.moveLeader), has(self.promote),
                     has(self.disarmAlarm), has(self.checkConsistency), has(self.backup), has(self.restart),
                     has(self.replace), has(self.removeUnknownMember), has(self.recoverQuorum), has(self.undoRecovery),
                     has(self.rotateCertificates)].filter(one, one).size() == 1
-                  message: a task does exactly one thing, such as restart or backup; make an EtcdTask for each
+                  message: >-
+                    a task needs exactly one operation, such as restart or backup; create one EtcdTask per operation
               properties:
                 clusterRef:
                   title: LocalRef
