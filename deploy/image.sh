@@ -1,17 +1,18 @@
 #!/usr/bin/env bash
-# image.sh: makes the container image from the programs already built, and loads it into the local cluster.
+# image.sh: builds the container image from compiled programs and loads it into the local cluster.
 #
 # Usage: deploy/image.sh [--tag REFERENCE] [--bin DIR] [--output FILE.tar] [--load NAME | --no-load]
 #        deploy/image.sh --base
 #
-#   --tag      the image's name (default quorate.dev/quorate:VERSION, the one of CMakeLists.txt)
-#   --bin      folder of quorate-server, quoratectl and quorate-operator (default build/release/bin)
-#   --output   where the archive goes (default: beside the cached images)
-#   --load     the local cluster to load it into (default: default); --no-load only makes the archive
-#   --base     only makes the Debian base, which needs none of our programs
+#   --tag      image name (default quorate.dev/quorate:VERSION, with the version in CMakeLists.txt)
+#   --bin      directory with quorate-server, quoratectl and quorate-operator (default build/release/bin)
+#   --output   path of the image archive (default: in the image cache)
+#   --load     local cluster to load the image into (default: default); --no-load only writes the archive
+#   --base     only prepares the Debian base image, which does not need Quorate's programs
 #
-# Uses the Dockerfile (target prebuilt) with buildah; no daemon, no registry. The Debian base is pulled where a registry answers,
-# else made by debootstrap, once. Does nothing when programs and Dockerfile are those of last time. Needs root.
+# Builds the Dockerfile's target "prebuilt" with buildah, without a daemon or a registry. The Debian base image is
+# pulled once, or created with debootstrap if no registry is reachable. Does nothing if the programs and the Dockerfile
+# have not changed. Needs root.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -50,7 +51,7 @@ make_base() {
     say "base image: pulled $BASE"
     return 0
   fi
-  say "base image: no registry answers; making Debian's minimal system with debootstrap (once, about a minute)"
+  say "base image: no registry is reachable; creating a minimal Debian with debootstrap (once, about a minute)"
   local tree=$IMAGES/debian container archives
   rm -rf "$tree"
   # From the archives that this machine's apt uses, security updates included.
@@ -65,7 +66,7 @@ make_base() {
   buildah_here config --cmd bash "$container"
   logged "buildah commit" buildah_here commit --rm "$container" "$BASE"
   rm -rf "$tree"
-  say "base image: made"
+  say "base image: created"
 }
 
 # stage: the programs, stripped, in a build context of their own, so that buildah reads nothing else.
@@ -74,7 +75,7 @@ stage() {
   rm -rf "$IMAGES/context"
   mkdir -p "$IMAGES/context/bin"
   for program in "${PROGRAMS[@]}"; do
-    [ -x "$BIN/$program" ] || die "$BIN/$program is not there; build it first: cmake --preset release && ninja -C build/release"
+    [ -x "$BIN/$program" ] || die "$BIN/$program does not exist; build it first: cmake --preset release && ninja -C build/release"
     strip -o "$IMAGES/context/bin/$program" "$BIN/$program" 2>/dev/null || cp "$BIN/$program" "$IMAGES/context/bin/"
   done
   cp "$ROOT/Dockerfile" "$IMAGES/context/"
@@ -117,16 +118,16 @@ main() {
       --no-load) CLUSTER="" ;;
       --base) MAKE=make_base CLUSTER="" ;;
       -h | --help) usage; return 0 ;;
-      *) die "image.sh does not know '$1'; see $0 --help" ;;
+      *) die "unknown argument '$1'; see $0 --help" ;;
     esac
     shift
   done
-  [ "$(id -u)" = 0 ] || die "making the image needs root; with docker or podman of your own: docker build --target prebuilt -t $TAG ."
+  [ "$(id -u)" = 0 ] || die "building the image needs root; with docker or podman, run: docker build --target prebuilt -t $TAG ."
   command -v buildah debootstrap >/dev/null || die "buildah or debootstrap is missing; install the packages first: deploy/packages.sh cluster"
   mkdir -p "$IMAGES"
   : "${OUTPUT:=$IMAGES/$(basename "${TAG//:/-}").tar}"
   exec 7>"$IMAGES/.lock"
-  flock -n 7 || { say "another image build runs; waiting for it"; flock 7; }
+  flock -n 7 || { say "waiting for another image build to finish"; flock 7; }
   "$MAKE"
   [ -z "$CLUSTER" ] || load
 }

@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# olm.sh: makes a bundle for the Operator Lifecycle Manager, as OpenShift has it, from the chart.
+# olm.sh: generates a bundle for the Operator Lifecycle Manager (OLM), which OpenShift uses, from the Helm chart.
 #
-# Usage: deploy/olm.sh FOLDER [IMAGE-REPOSITORY]
+# Usage: deploy/olm.sh DIRECTORY [IMAGE-REPOSITORY]
 #
-# FOLDER gets manifests/, metadata/ and bundle.Dockerfile. Build and push that image, then: operator-sdk run bundle IMAGE
-# The bundle watches all namespaces. It leaves user ids to the platform, and has no admission policy for deletionProtection.
-# Needs helm: deploy/local/parts.sh tools.
+# Writes manifests/, metadata/ and bundle.Dockerfile into DIRECTORY. Build and push that image, then run:
+#   operator-sdk run bundle IMAGE
+# The bundle's operator watches all namespaces and lets the platform assign user IDs. The bundle has no admission
+# policy for deletionProtection. Needs helm: deploy/local/parts.sh tools.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 HELM=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts/helm

@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# packages.sh: installs the Debian packages that Quorate is built, tested and run with on one machine.
+# packages.sh: installs the Debian packages that are needed to build, test and run Quorate on one machine.
 #
-# Usage: deploy/packages.sh [--check] [GROUP ...]      groups: build cluster tests fuzz (default: the first two)
+# Usage: deploy/packages.sh [--check] [GROUP ...]      (default: build cluster)
 #
-# build    compiler, CMake, the libraries that our programs link, and what cpack needs
-# cluster  what the local Kubernetes and the image are made with: containerd, runc, CNI plugins, buildah ...
-# tests    the programs that only tests call
-# fuzz     clang with libFuzzer and the sanitizers' runtimes, and the linters: tests/fuzz/run, tests/tidy/lint.py, the lint preset
-# --check  installs nothing; says what is missing and exits 1 when something is
+# build    the compiler, CMake, the libraries that Quorate links, and what cpack needs
+# cluster  what the local Kubernetes and the image build need: containerd, runc, CNI plugins, buildah and others
+# tests    programs that only the tests call
+# lint     clang-tidy and shellcheck, for tests/tidy/lint.py
+# fuzz     the lint group, and clang with libFuzzer and sanitizer runtimes, for tests/fuzz/run and the lint preset
+# --check  installs nothing; lists the missing packages and exits 1 if there are any
 #
-# Quick when there is nothing to do. Needs root on Debian 12. A tool that the machine already has from elsewhere (Docker's
-# containerd, for one) is left alone: an entry PACKAGE=PROGRAM is satisfied by the program too.
+# Needs root on Debian 12, unless everything is installed already. A program that is installed in another way, such as
+# Docker's containerd, is left alone: an entry PACKAGE=PROGRAM is also satisfied by the program.
 set -euo pipefail
 
 PACKAGES_build=(
@@ -27,8 +28,9 @@ PACKAGES_cluster=(
   buildah=buildah debootstrap=debootstrap jq=jq curl=curl python3=python3 ca-certificates
 )
 PACKAGES_tests=(zstd bc=bc python3-pip=pip3 tzdata)
-PACKAGES_fuzz=(clang-16=clang++-16 libclang-rt-16-dev llvm-16=llvm-symbolizer-16 clang-tidy-16=clang-tidy-16
-  clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
+PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
+PACKAGES_fuzz=("${PACKAGES_lint[@]}" clang-16=clang++-16 libclang-rt-16-dev llvm-16=llvm-symbolizer-16
+  clang-tidy-16=clang-tidy-16)
 
 die() { printf 'packages: %s\n' "$*" >&2; exit 1; }
 
@@ -55,7 +57,7 @@ install_packages() {
     printf 'packages: refreshing the package lists\n'
     apt-get update >"$log" 2>&1 || { tail -5 "$log" >&2; die "apt-get update failed (above); check the network and /etc/apt/sources.list"; }
     apt-get install -y --no-install-recommends "$@" >"$log" 2>&1 ||
-      { tail -15 "$log" >&2; die "apt-get install failed (above); repair it and run this again"; }
+      { tail -15 "$log" >&2; die "apt-get install failed (above); fix the problem and run this again"; }
   fi
   rm -f "$log"
 }
@@ -66,8 +68,8 @@ main() {
     case $1 in
       --check) check=yes ;;
       -h | --help) usage; return 0 ;;
-      build | cluster | tests | fuzz) groups+=("$1") ;;
-      *) die "no group '$1'; the groups are: build cluster tests fuzz" ;;
+      build | cluster | tests | lint | fuzz) groups+=("$1") ;;
+      *) die "unknown group '$1'; the groups are: build cluster tests lint fuzz" ;;
     esac
     shift
   done
@@ -76,12 +78,12 @@ main() {
     local -n list=PACKAGES_$group
     entries+=("${list[@]}")
   done
-  command -v dpkg-query >/dev/null || die "this needs Debian 12 (bookworm); on another system install by hand: ${entries[*]%%=*}"
+  command -v dpkg-query >/dev/null || die "this needs Debian 12 (bookworm); on other systems, install these manually: ${entries[*]%%=*}"
   local wanted=()
   mapfile -t wanted < <(missing "${entries[@]}" | sort -u)
-  [ ${#wanted[@]} -gt 0 ] || { printf 'packages: all there\n'; return 0; }
+  [ ${#wanted[@]} -gt 0 ] || { printf 'packages: all installed\n'; return 0; }
   [ -z "$check" ] || die "missing: ${wanted[*]}"
-  grep -qs '^VERSION_ID="12"' /etc/os-release || die "this needs Debian 12 (bookworm); on another system install by hand: ${wanted[*]}"
+  grep -qs '^VERSION_ID="12"' /etc/os-release || die "this needs Debian 12 (bookworm); on other systems, install these manually: ${wanted[*]}"
   [ "$(id -u)" = 0 ] || die "installing needs root; run as root: apt-get install --no-install-recommends ${wanted[*]}"
   local started=$SECONDS
   install_packages "${wanted[@]}"

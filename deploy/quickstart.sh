@@ -1,19 +1,19 @@
 #!/usr/bin/env bash
-# quickstart.sh: from a fresh clone to a running, self-repairing cluster on a real Kubernetes, and a key in it.
+# quickstart.sh: builds Quorate, starts a local Kubernetes, installs the operator and creates a three-member cluster.
 #
-# Usage: deploy/quickstart.sh [--nodes N] [--name NAME]            a Kubernetes of its own on this machine (as root, Debian 12)
-#        deploy/quickstart.sh --cluster current --image REFERENCE  the cluster that your kubeconfig names
-#        deploy/quickstart.sh operator [...]                       the same as far as the operator; no cluster is made in it
-#        deploy/quickstart.sh down [--cluster current]             removes what it made
+# Usage: deploy/quickstart.sh [--nodes N] [--name NAME]            use a local Kubernetes (needs root on Debian 12)
+#        deploy/quickstart.sh --cluster current --image REFERENCE  use the current context of your kubeconfig
+#        deploy/quickstart.sh operator [...]                       install the operator, but create no EtcdCluster
+#        deploy/quickstart.sh down [--cluster current]             remove what this script created
 #
-#   --nodes N     nodes of the local Kubernetes, 1 to 3 (default 1)
-#   --name NAME   of the local Kubernetes (default: default)
-#   --skip-build  take the programs that are in build/release/bin
+#   --nodes N     number of nodes of the local Kubernetes, 1 to 3 (default 1)
+#   --name NAME   name of the local Kubernetes (default: default)
+#   --skip-build  use the programs in build/release/bin
 #   --image REF   an image that your cluster can pull: docker build -t REF . && docker push REF
 #
-# Installs packages, builds, makes the image, starts Kubernetes, installs the operator, applies deploy/examples/cluster.yaml, waits
-# until it is Ready, writes a key and reads it back. Running it again is quick and harmless. The first run compiles Kubernetes
-# and Quorate: a quarter of an hour on two cores; later ones take seconds.
+# The script applies deploy/examples/cluster.yaml, waits until the cluster is Ready, writes a key and reads it back.
+# It is safe to run again. The first run installs packages and compiles Quorate, which takes about 15 minutes on two
+# cores. Later runs take seconds.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -50,11 +50,11 @@ parse() {
       --image) IMAGE=${2:?"--image needs a value"}; shift ;;
       --image=*) IMAGE=${1#*=} ;;
       -h | --help) usage; exit 0 ;;
-      *) die "quickstart.sh does not know '$1'; see $0 --help" ;;
+      *) die "unknown argument '$1'; see $0 --help" ;;
     esac
     shift
   done
-  [[ $WHERE == local || $WHERE == current ]] || die "--cluster $WHERE: 'local' (a Kubernetes of its own, the default) or 'current' (the one of your kubeconfig)"
+  [[ $WHERE == local || $WHERE == current ]] || die "--cluster $WHERE: expected 'local' (start a local Kubernetes, the default) or 'current' (use your kubeconfig)"
 }
 
 step() { phase "$*"; printf '\n[%6ss] == %s\n' "$(elapsed)" "$*" >&2; }
@@ -69,8 +69,8 @@ note_times() {
 use_current() {
   KUBECTL=$(command -v kubectl) && HELM=$(command -v helm) || die "--cluster current needs kubectl and helm; install them and run this again"
   local context
-  context=$("$KUBECTL" config current-context 2>/dev/null) || die "your kubeconfig names no current cluster; see: kubectl config get-contexts"
-  say "using your cluster '$context'"
+  context=$("$KUBECTL" config current-context 2>/dev/null) || die "your kubeconfig has no current context; see: kubectl config get-contexts"
+  say "using the context '$context'"
 }
 
 use_local() {
@@ -80,7 +80,7 @@ use_local() {
 }
 
 prepare_local() {
-  [ "$(id -u)" = 0 ] || die "a Kubernetes of its own needs root; run this as root, or use yours: $0 --cluster current --image REFERENCE"
+  [ "$(id -u)" = 0 ] || die "the local Kubernetes needs root; run this as root, or use your own cluster: $0 --cluster current --image REFERENCE"
   need_go_and_node
   note_times
   step "packages"
@@ -107,7 +107,7 @@ install_operator() {
   step "operator"
   if [ -n "$IMAGE" ]; then
     local name=${IMAGE##*/}
-    [[ $name == *:* && $IMAGE != *@* ]] || die "--image $IMAGE: give repository and tag, such as registry.example.com/quorate:$VERSION"
+    [[ $name == *:* && $IMAGE != *@* ]] || die "--image $IMAGE: expected a repository and a tag, such as registry.example.com/quorate:$VERSION"
     set+=(--set-string "image.repository=${IMAGE%:*}" --set-string "image.tag=${IMAGE##*:}")
   fi
   if key=$(cat "$CACHE/images/quorate-$VERSION.tar.key" 2>/dev/null) && [ "$WHERE" = local ]; then
@@ -120,7 +120,7 @@ install_operator() {
     show_log "$BUILD/helm.log"
     "$KUBECTL" -n "$NAMESPACE" get pods >&2 || true
     "$KUBECTL" -n "$NAMESPACE" logs deployment/quorate-operator --tail=15 >&2 || true
-    die "the operator did not become ready; its state and log are above"
+    die "the operator did not become ready; its pods and log are above"
   }
   say "operator: ready in namespace $NAMESPACE"
 }
@@ -130,7 +130,7 @@ wait_for_cluster() {
   local cluster=$1 patience=$2 begin=$SECONDS object line last=""
   while :; do
     object=$("$KUBECTL" get etcdcluster "$cluster" -o json 2>/dev/null) || object='{}'
-    line=$(jq -r '"\(.status.ready // "0/?") ready; \(.status.message // .status.phase // "waiting for the operator to see it")"' <<<"$object")
+    line=$(jq -r '"\(.status.ready // "0/?") ready; \(.status.message // .status.phase // "waiting for the operator")"' <<<"$object")
     [ "$line" = "$last" ] || say "$cluster: $line"
     last=$line
     if jq -e '.metadata.generation == .status.observedGeneration
@@ -141,7 +141,7 @@ wait_for_cluster() {
       "$KUBECTL" describe etcdcluster "$cluster" | tail -40 >&2
       "$KUBECTL" get pods,pvc -l "quorate.dev/cluster=$cluster" >&2
       "$KUBECTL" -n "$NAMESPACE" logs deployment/quorate-operator --tail=20 >&2 || true
-      die "$cluster is not Ready after $patience s; what Kubernetes and the operator say is above"
+      die "$cluster is not Ready after $patience s; its status, its pods and the operator's log are above"
     fi
     sleep 0.5
   done
@@ -167,19 +167,19 @@ goodbye() {
 
 $("$KUBECTL" get etcdclusters,etcdmembers)
 
-It runs. Try next:
+The cluster is running. Things to try:
 $([ "$WHERE" = current ] || printf '\n  export KUBECONFIG=%s PATH=%s:$PATH\n' "$KUBECONFIG" "$CACHE/parts")
   kubectl delete pod $pod
-      a member comes back on its volume
+      the member restarts with its existing volume
   kubectl delete pvc/$pod-data pod/$pod --wait=false
-      a member that lost its data is replaced
+      the operator replaces a member that has lost its data
   kubectl scale etcdcluster demo --replicas=5
-      grows, one learner at a time
+      the cluster scales up, one learner at a time
   kubectl get etcdcluster demo -w
-      what it does, as it does it; and why: kubectl describe etcdcluster demo
+      watch the progress; kubectl describe etcdcluster demo shows conditions and events
   kubectl exec $pod -- etcdctl get --prefix ''
   kubectl explain etcdcluster.spec
-      every field; more examples are in deploy/examples
+      describes every field; deploy/examples has more manifests
 
   deploy/quickstart.sh down$([ "$WHERE" = local ] || echo " --cluster current")$([ "$NAME" = default ] || echo " --name $NAME")
       removes everything
@@ -205,7 +205,7 @@ operator() {
 
 up() {
   prepare
-  step "a cluster of three"
+  step "three-member cluster"
   "$KUBECTL" apply --server-side -f "$HERE/examples/cluster.yaml" >/dev/null
   wait_for_cluster demo 240
   write_and_read demo
@@ -221,7 +221,7 @@ down() {
   use_current
   "$KUBECTL" delete --ignore-not-found -f "$HERE/examples/cluster.yaml" --timeout=2m >&2
   "$HELM" uninstall quorate-operator --namespace "$NAMESPACE" --ignore-not-found >&2
-  say "removed the cluster 'demo' and the operator; its kinds and volumes stay: kubectl get crd,pvc"
+  say "removed the cluster 'demo' and the operator; the CRDs and PVCs are kept: kubectl get crd,pvc"
 }
 
 parse "$@"

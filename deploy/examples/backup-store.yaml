@@ -1,4 +1,4 @@
-# Where backups go: a bucket of any S3 service. Clusters of this namespace share it.
+# A backup store: a bucket in any S3-compatible service. All clusters in this namespace can use it.
 apiVersion: v1
 kind: Secret
 metadata:
@@ -16,7 +16,7 @@ spec:
     bucket: etcd-backups
     prefix: production
     region: eu-central-1
-    # A service that is not AWS:
+    # For a service other than AWS:
     # endpoint: https://minio.example.com:9000
     credentialsSecretRef:
       name: backup-credentials

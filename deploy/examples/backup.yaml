@@ -1,4 +1,4 @@
-# One backup, now.
+# An on-demand backup of the cluster "demo".
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:
@@ -8,5 +8,5 @@ spec:
     name: demo
   storeRef:
     name: offsite
-  # To prove by a trial restore that it can be restored; see docs/backup/verification.md:
+  # To verify the backup with a test restore (see docs/backup/verification.md):
   # verify: Restore

@@ -1,4 +1,5 @@
-# Three members, each with a volume of its own. Everything not said here has a default: kubectl explain etcdcluster.spec
+# A three-member cluster with one PVC per member. For the other fields and their defaults, run:
+#   kubectl explain etcdcluster.spec
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,4 +1,4 @@
-# Common settings for every cluster with the label stage: production. One cluster at a time restarts its members.
+# Shared defaults for all clusters with the label stage: production. Only one of them is updated at a time.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdFleet
 metadata:

@@ -1,4 +1,4 @@
-# A running etcd becomes an EtcdCluster while its clients read and write; see docs/operate/migration.md.
+# Migrates a running etcd cluster into an EtcdCluster without downtime; see docs/operate/migration.md.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

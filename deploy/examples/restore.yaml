@@ -1,6 +1,6 @@
-# A new cluster from a backup. The old one may still run: this one has an identity of its own. What stands under
-# bootstrap is read once, when the cluster forms; it can be removed afterwards. If it stays in Git, see docs/operate/gitops.md.
-# To restore the old cluster itself, see docs/backup/restore-in-place.md.
+# Restores a backup into a new cluster. The new cluster has its own ID, so the original can keep running.
+# spec.bootstrap is read only once, when the cluster is created, and can be removed afterwards. If you keep it in Git,
+# see docs/operate/gitops.md. To restore an existing cluster in place, see docs/backup/restore-in-place.md.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -14,7 +14,7 @@ spec:
     restore:
       backupRef:
         name: demo-before-upgrade
-      # A backup made by somebody else's cluster, or whose object is gone: name the store and the folder in it.
+      # If there is no EtcdBackup object for the backup, give the store and the backup's path in it instead:
       # storeRef:
       #   name: offsite
       # path: default/demo/6f1c.../20261121T021500Z-4711

@@ -1,4 +1,4 @@
-# A backup of the cluster "demo" every night at 02:15 in Berlin: two weeks of nights, two months of Sundays.
+# Backs up the cluster "demo" every night at 02:15 Berlin time, and keeps 14 daily and 8 weekly backups.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdBackupSchedule
 metadata:

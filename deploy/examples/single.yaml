@@ -1,4 +1,5 @@
-# One member: for a test bench. kubectl scale etcdcluster single --replicas=3 makes it a real cluster, without a pause.
+# A single-member cluster for development. To make it highly available without downtime, run:
+#   kubectl scale etcdcluster single --replicas=3
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

@@ -1,7 +1,6 @@
-# Two things done once with the cluster in cluster.yaml; the second one waits for the first. See docs/operate/tasks.md for all
-# others.
+# Two one-time tasks for the cluster in cluster.yaml. They run one after the other. See docs/operate/tasks.md.
 #
-# Do all members hold the same data?
+# Check that all members hold the same data.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdTask
 metadata:
@@ -11,7 +10,7 @@ spec:
     name: demo
   checkConsistency: {}
 ---
-# Restart the members, one at a time. The object stays, so applying this file again restarts nothing.
+# Restart the members one at a time. The finished EtcdTask is kept, so applying this file again restarts nothing.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdTask
 metadata:

@@ -1,5 +1,5 @@
-# An application that may read and write the keys below /orders/ of the cluster in cluster.yaml, and no others. This
-# counts once that cluster has spec.auth.enabled: true.
+# A role and a user for an application that may read and write only the keys under /orders/ in the cluster of
+# cluster.yaml. The permissions are enforced once that cluster has spec.auth.enabled: true.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdRole
 metadata:
@@ -21,8 +21,8 @@ spec:
   roles:
     - orders
 ---
-# The Secret orders-connection has all that a client needs. This pod reads the application's keys with etcdctl. Give it
-# the image of your operator.
+# The Secret orders-connection holds the endpoints, credentials and certificates for a client. This pod uses it to list
+# the application's keys with etcdctl. Set its image to the one that your operator runs.
 apiVersion: v1
 kind: Pod
 metadata:

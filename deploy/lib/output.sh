@@ -61,14 +61,14 @@ wait_until() {
       local dead
       if dead=$(first_dead_process); then
         show_log "$LOGS/$dead.log"
-        die "$dead ended while waiting for $what; its log is above and in $LOGS/$dead.log"
+        die "$dead exited while waiting for $what; its log is above and in $LOGS/$dead.log"
       fi
     fi
     local now
     now=$(now_ms)
     if ((now - begin > seconds * 1000)); then
       [ -z "$log" ] || show_log "$log"
-      die "$what: not there after $seconds s${log:+; the log above may say why (all of it: $log)}"
+      die "timed out after $seconds s waiting for $what${log:+; the end of $log is above}"
     fi
     if ((now - last > 5000)); then
       say "still waiting for $what ($(((now - begin) / 1000)) of at most $seconds s)"

@@ -1,24 +1,25 @@
 #!/usr/bin/env bash
-# cluster.sh: a real Kubernetes on this machine, in seconds, in a network namespace of its own.
+# cluster.sh: runs a real Kubernetes on this machine, in its own network namespace. It starts in seconds.
 #
 # Usage: deploy/local/cluster.sh COMMAND [--name NAME] [options]
 #
 #   up [--nodes N] [--storage etcd|quorate]
-#                      start it (1 to 3 nodes; default 1); quick and harmless when it runs. --storage says what carries
-#                      Kubernetes' own state: real etcd (default), or our quorate-server
-#   down [--all]       end it and remove everything it made; the host's network is as it was
-#   status             what runs, where, since when
-#   nodes              the nodes, as Kubernetes sees them
-#   kubeconfig         print the path of its kubeconfig
-#   kubectl ARGS...    kubectl against it
-#   load-image FILE [K]  load an image archive (docker or OCI format) into every node, or into node K
-#   stop-node K        node K is lost: its kubelet, containerd and containers end
-#   start-node K       and comes back. A node above N joins as a guest, with the taint quorate.dev/guest, until stop-node
-#   inside CMD...      run a command in its network namespace
-#   logs [PROGRAM]     the end of a program's log (no name: list them)
+#                        starts the cluster with 1 to 3 nodes (default 1); does nothing if it is running. --storage
+#                        selects the API server's database: etcd (default) or quorate-server
+#   down [--all]         stops the cluster, deletes its state and restores the host's network
+#   status               lists its processes
+#   nodes                runs kubectl get nodes
+#   kubeconfig           prints the path of its kubeconfig
+#   kubectl ARGS...      runs kubectl against it
+#   load-image FILE [K]  loads an image archive (Docker or OCI format) into every node, or into node K
+#   stop-node K          simulates the loss of node K: stops its kubelet, containerd and containers
+#   start-node K         starts node K. If K is above N, it joins with the taint quorate.dev/guest until stop-node
+#   inside CMD...        runs a command in its network namespace
+#   logs [PROGRAM]       prints the end of a program's log; without a name, lists the logs
 #
-# NAME (default: default) tells clusters apart; several run side by side. State: ${QUORATE_STATE:-/var/lib/quorate-local}/NAME.
-# The parts (kube-apiserver, kubelet, etcd, CoreDNS ...) are built once into a cache by parts.sh. Needs root on Linux.
+# Clusters with different names (default: default) can run at the same time. A cluster's state is in
+# ${QUORATE_STATE:-/var/lib/quorate-local}/NAME. parts.sh provides kube-apiserver, kubelet, etcd, CoreDNS and the other
+# programs. Needs root on Linux.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -41,7 +42,7 @@ usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 set_paths() {
   [[ $NAME =~ ^[a-z0-9]([a-z0-9-]{0,18}[a-z0-9])?$ ]] || die "--name $NAME: use up to 20 lower-case letters, digits and dashes"
   STATE=$STATE_ROOT/$NAME
-  ((${#STATE} <= 70)) || die "the state folder's path is too long for sockets ($STATE); set QUORATE_STATE to a shorter one"
+  ((${#STATE} <= 70)) || die "the path of the state directory is too long for sockets ($STATE); set QUORATE_STATE to a shorter one"
   RUN=$STATE/run LOGS=$STATE/logs PKI=$STATE/pki
 }
 
@@ -50,13 +51,13 @@ need_root() { [ "$(id -u)" = 0 ] || die "the local cluster needs root (network n
 exists() { [ -s "$STATE/subnet" ]; }
 need_running() {
   exists && set_addresses "$(cat "$STATE/subnet")" && NODES=$(cat "$STATE/nodes" 2>/dev/null || echo 0) && process_pid kube-apiserver >/dev/null ||
-    die "cluster '$NAME' does not run; start it: $0 up$([ "$NAME" = default ] || echo " --name $NAME")"
+    die "cluster '$NAME' is not running; start it: $0 up$([ "$NAME" = default ] || echo " --name $NAME")"
 }
 
 lock() {
   mkdir -p "$STATE_ROOT"
   exec 9>"$STATE_ROOT/.$NAME.lock"
-  flock -n 9 || { say "another command works on cluster '$NAME'; waiting for it"; flock 9; }
+  flock -n 9 || { say "waiting for another command on cluster '$NAME' to finish"; flock 9; }
 }
 
 all_processes() {  # in the order of their start
@@ -87,16 +88,16 @@ check_host() {
 settle_options() {
   local had
   if had=$(cat "$STATE/nodes" 2>/dev/null); then
-    [ -z "$NODES" ] || [ "$NODES" = "$had" ] || die "cluster '$NAME' was made with $had node(s); to have $NODES, end it first: $0 down --name $NAME"
+    [ -z "$NODES" ] || [ "$NODES" = "$had" ] || die "cluster '$NAME' was created with $had node(s); to get $NODES, delete it first: $0 down --name $NAME"
     NODES=$had
   fi
   if had=$(cat "$STATE/storage-kind" 2>/dev/null); then
-    [ -z "$STORAGE" ] || [ "$STORAGE" = "$had" ] || die "cluster '$NAME' keeps its state in $had; to change that, end it first: $0 down --name $NAME"
+    [ -z "$STORAGE" ] || [ "$STORAGE" = "$had" ] || die "cluster '$NAME' stores its state in $had; to change that, delete it first: $0 down --name $NAME"
     STORAGE=$had
   fi
   : "${NODES:=1}" "${STORAGE:=etcd}"
-  [[ $NODES =~ ^[123]$ ]] || die "--nodes $NODES: 1, 2 or 3"
-  [[ $STORAGE =~ ^(etcd|quorate)$ ]] || die "--storage $STORAGE: etcd or quorate"
+  [[ $NODES =~ ^[123]$ ]] || die "--nodes $NODES: expected 1, 2 or 3"
+  [[ $STORAGE =~ ^(etcd|quorate)$ ]] || die "--storage $STORAGE: expected etcd or quorate"
 }
 
 up() {
@@ -107,19 +108,19 @@ up() {
   chmod 755 "$STATE"
   settle_options
   if exists && set_addresses "$(cat "$STATE/subnet")" && healthy; then
-    say "cluster '$NAME' runs: $NODES node(s), $API_URL"
+    say "cluster '$NAME' is running: $NODES node(s), $API_URL"
     return 0
   fi
   local parts=(tools pause kubernetes coredns)
   [ "$STORAGE" = quorate ] || parts+=(etcd)
-  "$HERE/parts.sh" "${parts[@]}" >/dev/null || die "the parts could not be built; see above"
+  "$HERE/parts.sh" "${parts[@]}" >/dev/null || die "Kubernetes could not be downloaded or built; see above"
   phase "local cluster"
   claim_subnet
   printf '%s\n' "$NODES" >"$STATE/nodes"
   printf '%s\n' "$STORAGE" >"$STATE/storage-kind"
   rm_dead_records
   note_folders
-  say "cluster '$NAME': $NODES node(s), storage by $STORAGE, network $CLUSTER_CIDR in namespace $NETNS"
+  say "cluster '$NAME': $NODES node(s), storage $STORAGE, network $CLUSTER_CIDR in namespace $NETNS"
   network_up
   pki_up
   start_everything
@@ -183,7 +184,7 @@ down_one() {
 # then nobody waits for that, and what a cut-off one left goes with the next.
 remove_state() {
   local begin
-  mv "$STATE" "$STATE_ROOT/.removing-$$-$RANDOM" || die "$STATE could not be removed; see what holds it: grep $STATE /proc/mounts"
+  mv "$STATE" "$STATE_ROOT/.removing-$$-$RANDOM" || die "$STATE could not be removed; look for remaining mounts: grep $STATE /proc/mounts"
   rm -f "$STATE_ROOT/.$NAME.lock"
   setsid rm -rf "$STATE_ROOT"/.removing-* </dev/null >/dev/null 2>&1 8>&- 9>&- &
   begin=$(now_ms)
@@ -214,25 +215,25 @@ status() {
   exists || { printf "cluster '%s' does not exist\n" "$NAME"; return 1; }
   set_addresses "$(cat "$STATE/subnet")"
   NODES=$(cat "$STATE/nodes") STORAGE=$(cat "$STATE/storage-kind")
-  printf "cluster '%s': %s node(s), storage by %s, network %s, API %s\nkubeconfig: %s\n" \
+  printf "cluster '%s': %s node(s), storage %s, network %s, API %s\nkubeconfig: %s\n" \
     "$NAME" "$NODES" "$STORAGE" "$CLUSTER_CIDR" "$API_URL" "$STATE/kubeconfig"
   local name pid bad=0
   for name in $(all_processes); do
     if pid=$(process_pid "$name"); then
       printf '  %-26s pid %-8s %4d MB  up %s\n' "$name" "$pid" "$(($(sed -n 's/^VmRSS:[[:space:]]*\([0-9]*\).*/\1/p' "/proc/$pid/status") / 1024))" "$(ps -o etime= -p "$pid" | tr -d ' ')"
     else
-      printf '  %-26s ENDED; see %s/%s.log\n' "$name" "$LOGS" "$name"
+      printf '  %-26s EXITED; see %s/%s.log\n' "$name" "$LOGS" "$name"
       bad=1
     fi
   done
-  api_ready || { printf '  the API server does not answer\n'; bad=1; }
+  api_ready || { printf '  the API server does not respond\n'; bad=1; }
   return $bad
 }
 
 load_image() {
   local file=${1:?} first=${2:-1} last=${2:-} k jobs=() job failed=""
   need_running
-  [ -s "$file" ] || die "no image archive '$file'"
+  [ -s "$file" ] || die "the image archive '$file' does not exist"
   for ((k = first; k <= ${last:-NODES}; k++)); do
     node_ctr "$k" images import "$file" >"$LOGS/import-node$k.log" 2>&1 &
     jobs+=($!)
@@ -266,12 +267,12 @@ start_node() {
   say "node$1: ready"
 }
 
-need_node() { need_running; [[ ${1:-} =~ ^[1-3]$ ]] || die "name a node: 1 to 3"; }
+need_node() { need_running; [[ ${1:-} =~ ^[1-3]$ ]] || die "expected a node number from 1 to 3"; }
 
 logs() {
   exists || die "cluster '$NAME' does not exist"
   [ -n "${1:-}" ] || { ls "$LOGS"; return; }
-  [ -e "$LOGS/${1%.log}.log" ] || die "no log '$1'; there are: $(ls "$LOGS" | tr '\n' ' ')"
+  [ -e "$LOGS/${1%.log}.log" ] || die "unknown log '$1'; the logs are: $(ls "$LOGS" | tr '\n' ' ')"
   tail -n 50 "$LOGS/${1%.log}.log"
 }
 
@@ -300,19 +301,19 @@ main() {
   done
   set_paths
   case $command in
-    up) [ ${#rest[@]} -eq 0 ] || die "up does not know '${rest[*]}'; see $0 --help"; up ;;
+    up) [ ${#rest[@]} -eq 0 ] || die "unknown argument '${rest[*]}' for up; see $0 --help"; up ;;
     down) down "${rest[@]}" ;;
     status) status ;;
     nodes) need_running; kubectl_here get nodes -o wide ;;
     kubeconfig) exists || die "cluster '$NAME' does not exist; start it: $0 up --name $NAME"; printf '%s\n' "$STATE/kubeconfig" ;;
     kubectl) need_running; kubectl_here "${rest[@]}" ;;
-    load-image) load_image "${rest[0]:?"name the image archive"}" "${rest[1]:-}" ;;
+    load-image) load_image "${rest[0]:?"load-image needs an image archive"}" "${rest[1]:-}" ;;
     stop-node) need_node "${rest[0]:-}"; stop_node "${rest[0]}" ;;
     start-node) need_node "${rest[0]:-}"; start_node "${rest[0]}" ;;
     inside) need_running; inside "${rest[@]}" ;;
     logs) logs "${rest[0]:-}" ;;
     help | -h | --help) usage ;;
-    *) die "no command '$command'; see $0 --help" ;;
+    *) die "unknown command '$command'; see $0 --help" ;;
   esac
 }
 main "$@"

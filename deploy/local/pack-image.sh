@@ -3,8 +3,9 @@
 #
 # Usage: deploy/local/pack-image.sh REFERENCE OUTPUT.tar PROGRAM...
 #
-# The programs land in /; the first is the entry point; user 65532. One layer, docker-archive format: `ctr images import` and
-# cluster.sh load-image take it. For the sandbox image and for peers in tests (real etcd, MinIO); our own image has a Dockerfile.
+# The programs are placed in /, the first one is the entry point, and the user is 65532. The archive has one layer in
+# docker-archive format, for `ctr images import` or `cluster.sh load-image`. It is used for the pause image and for etcd
+# and MinIO in tests. Quorate's own image is built from the Dockerfile.
 set -euo pipefail
 [ $# -ge 3 ] || { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; exit 2; }
 reference=$1 output=$2

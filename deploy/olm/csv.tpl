@@ -1,5 +1,5 @@
-{{- /* The ClusterServiceVersion of the OLM bundle. deploy/olm.sh renders it as a part of the chart, so that rights and
-       deployment are those of the chart. */ -}}
+{{- /* The ClusterServiceVersion of the OLM bundle. deploy/olm.sh renders it as part of the chart, so that the RBAC
+       rules and the Deployment are the chart's. */ -}}
 {{- $name := include "quorate.fullname" . }}
 {{- $account := include "quorate.serviceAccount" . }}
 {{- $deployment := include (print $.Template.BasePath "/deployment.yaml") . | splitList "\n---" | first | fromYaml }}
@@ -18,8 +18,8 @@ metadata:
 spec:
   displayName: Quorate
   description: |
-    Runs etcd-compatible clusters that grow, repair and back themselves up. Make an EtcdCluster, and
-    `kubectl get etcdclusters` says in one sentence what the operator does or waits for.
+    Runs etcd-compatible clusters, with scaling, automatic member replacement, backups and point-in-time recovery.
+    Create an EtcdCluster, then run `kubectl get etcdclusters` to see its status.
   version: {{ .Chart.AppVersion }}
   minKubeVersion: 1.30.0
   maturity: alpha

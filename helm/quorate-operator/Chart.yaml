@@ -1,6 +1,6 @@
 apiVersion: v2
 name: quorate-operator
-description: Runs etcd-compatible clusters that grow, repair and back themselves up
+description: Kubernetes operator for etcd-compatible clusters, with scaling, self-healing, backups and restores
 type: application
 version: 0.3.0
 appVersion: "0.3.0"

@@ -1,83 +1,91 @@
-# The operator's image. The members of a cluster run the same repository, with the tag that the cluster's spec.version names,
-# unless the cluster's spec.image says otherwise.
 image:
+  # The operator's image repository. Members use it too, with their cluster's spec.version as the tag, unless
+  # server.repository or the cluster's spec.image is set.
   repository: quorate.dev/quorate
-  # Empty: the chart's appVersion.
+  # The operator's image tag. If it is empty, the chart's appVersion is used.
   tag: ""
-  # sha256:..., wins over the tag.
+  # The operator's image digest (sha256:...). It takes precedence over the tag.
   digest: ""
+  # The pull policy of the operator's image: Always, IfNotPresent or Never.
   pullPolicy: IfNotPresent
+# Secrets for pulling the operator's image, as a list of {name: SECRET}.
 imagePullSecrets: []
 
-# What a cluster's members run where the cluster says nothing. Another repository is for new pods: running members keep
-# theirs until their cluster's spec changes.
 server:
-  # Empty: image.repository.
+  # The default image repository for members. If it is empty, image.repository is used. A change applies to new pods:
+  # running members keep their image until their cluster's spec changes.
   repository: ""
 
-# fixed: the operator, the members and the backups run as user and group 65532.
-# assigned: no pod names a user, the platform gives it one. OpenShift wants this.
+# With "fixed", the operator, the members and the backup pods run as user and group 65532. With "assigned", the pods
+# specify no user and the platform assigns one, as OpenShift requires.
 userIDs: fixed
 
-# Where the operator looks for clusters, and where alone it gets rights. Empty: in every namespace.
+# The namespaces that the operator watches and gets RBAC permissions for. If the list is empty, it watches all of them.
 watchNamespaces: []
 
-# Two or more: one leads, the others stand by.
+# The number of operator pods. With two or more, one is elected leader and the others stand by.
 replicas: 1
 
 crds:
   # Install the CustomResourceDefinitions with the release.
   install: true
-  # Leave them, and with them every cluster object, when the release is uninstalled.
+  # Keep the CRDs, and therefore all clusters, when the release is uninstalled.
   keep: true
 
-# Refuse to delete an EtcdCluster whose spec.deletionProtection is true.
+# Install an admission policy that rejects the deletion of an EtcdCluster whose spec.deletionProtection is true.
 deletionProtection: true
 
 rbac:
+  # Create the operator's RBAC roles and bindings.
   create: true
-  # Let the cluster's own view, edit and admin roles include Quorate's kinds.
+  # Add Quorate's custom resources to the built-in view, edit and admin ClusterRoles.
   aggregate: true
 
 serviceAccount:
+  # Create the operator's ServiceAccount.
   create: true
-  # Empty: the release's full name.
+  # The name of the ServiceAccount. If it is empty, the release's full name is used, or "default" if create is false.
   name: ""
+  # Annotations for the ServiceAccount.
   annotations: {}
 
-# debug, info, warn or error.
+# The operator's log level: debug, info, warn or error.
 logLevel: info
 
 metrics:
-  # A Service that answers /metrics on 8080.
+  # Create a Service for the operator's /metrics endpoint on port 8080.
   service: true
-  # ServiceMonitors for the Prometheus operator: one for the operator, one for the members of all clusters that it
-  # watches. The members' job is etcd/NAMESPACE/NAME.
   monitors:
+    # Create two ServiceMonitors for the Prometheus Operator: one for the operator, and one for the members of all
+    # watched clusters. The members' job label is etcd/NAMESPACE/NAME.
     enabled: false
-    # Labels of the ServiceMonitors, by which a Prometheus selects them.
+    # Labels for the ServiceMonitors, by which your Prometheus selects them.
     labels: {}
-    # How often they are asked, such as 30s. Empty: as often as the Prometheus asks others.
+    # The scrape interval, such as 30s. If it is empty, the default of your Prometheus is used.
     interval: ""
-  # A ConfigMap with the dashboard files/dashboard.json, which Grafana's sidecar finds by the label grafana_dashboard.
   dashboard:
+    # Create a ConfigMap with the Grafana dashboard files/dashboard.json. Grafana's sidecar finds it by the label
+    # grafana_dashboard.
     enabled: false
-    # More labels and annotations, such as grafana_folder.
+    # Additional labels for the dashboard's ConfigMap.
     labels: {}
+    # Annotations for the dashboard's ConfigMap, such as grafana_folder.
     annotations: {}
-  # A PrometheusRule with alerts, for the Prometheus operator. Scrape with honorLabels: true, or the namespace in an
-  # alert is that of this release.
   rules:
+    # Create a PrometheusRule with alerts for the Prometheus Operator. Scrape the operator with honorLabels: true;
+    # otherwise the alerts carry the namespace of this release instead of the cluster's.
     enabled: false
-    # Labels of the PrometheusRule, by which a Prometheus selects it.
+    # Labels for the PrometheusRule, by which your Prometheus selects it.
     labels: {}
-    # A cluster with backups whose newest good one is older than this has an alert.
+    # Alert if the latest successful backup of a cluster with scheduled backups is older than this many hours.
     backupAgeHours: 26
-    # The same where the last trial restore is older than this. Backups of a schedule with spec.verification have them.
+    # Alert if the last test restore is older than this many hours. Test restores run for the backups of a schedule
+    # with spec.verification.
     provenAgeHours: 360
-    # The same for an archive that goes no further than so many minutes ago.
+    # Alert if the latest restore point in a cluster's archive is older than this many minutes.
     archiveLagMinutes: 15
 
+# Resource requests and limits for the operator's container.
 resources:
   requests:
     cpu: 50m
@@ -85,12 +93,20 @@ resources:
   limits:
     memory: 256Mi
 
+# Additional labels for the operator's pods.
 podLabels: {}
+# Annotations for the operator's pods.
 podAnnotations: {}
+# The node selector of the operator's pods.
 nodeSelector: {}
+# Additional tolerations for the operator's pods.
 tolerations: []
+# The affinity rules of the operator's pods.
 affinity: {}
+# The PriorityClass of the operator's pods.
 priorityClassName: ""
 
+# Replaces the chart's name in resource names and labels.
 nameOverride: ""
+# Replaces the full name of the release's resources.
 fullnameOverride: ""

@@ -1,5 +1,5 @@
-# A cluster with nightly backups, once for each environment: kubectl apply -k deploy/examples/kustomize
-# Copy references.yaml into your own overlays: without it a prefix renames the objects, but not what refers to them.
+# A cluster with nightly backups, and a name prefix for each environment: kubectl apply -k deploy/examples/kustomize
+# Copy references.yaml into your own overlays. Without it, a prefix renames the objects but not the references to them.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namePrefix: prod-

@@ -1,5 +1,5 @@
-# How Quorate's objects name each other and their Secrets, for kustomize: with this file under "configurations", prefixes,
-# suffixes and the hashes of generated Secrets reach the references too.
+# Tells kustomize which fields of Quorate's resources refer to other objects. List this file under "configurations", and
+# kustomize applies name prefixes, suffixes and the hashes of generated Secrets to those fields too.
 nameReference:
 - kind: EtcdCluster
   group: quorate.dev

@@ -105,7 +105,7 @@ cluster_objects() {
 
 apply_cluster_objects() {
   cluster_objects | kubectl_here apply -f - >"$LOGS/objects.log" 2>&1 ||
-    { show_log "$LOGS/objects.log"; die "the cluster's own objects could not be applied"; }
+    { show_log "$LOGS/objects.log"; die "the cluster's StorageClasses and system objects could not be applied"; }
 }
 
 default_account_exists() {

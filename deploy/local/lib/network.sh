@@ -83,7 +83,7 @@ claim_subnet() {
   flock 8
   if x=$(cat "$STATE/subnet" 2>/dev/null) && [ -n "$x" ]; then
     if other=$(recorded_by_others "$x") || other=$(foreign_route "$x"); then
-      die "cluster '$NAME' was made in 10.$x.0.0/16, which now belongs to: $other; remove it and begin anew: $0 down --name $NAME"
+      die "cluster '$NAME' was created in 10.$x.0.0/16, which now belongs to: $other; delete it and start again: $0 down --name $NAME"
     fi
     take_subnet "$x"
     exec 8>&-
@@ -95,7 +95,7 @@ claim_subnet() {
     exec 8>&-
     return 0
   done
-  die "no free network from 10.$FIRST_SUBNET.0.0/16 to 10.$LAST_SUBNET.0.0/16; see 'ip route' and end clusters that are not needed: $0 down --all"
+  die "no free network from 10.$FIRST_SUBNET.0.0/16 to 10.$LAST_SUBNET.0.0/16; see 'ip route' and delete the clusters that you do not need: $0 down --all"
 }
 
 # Folders that containerd, kubelet and the network plugins make on this machine, wherever they are told to work. Those that
@@ -119,7 +119,7 @@ network_up() {
   local k
   ip route show type blackhole "$CLUSTER_CIDR" | grep -q . || ip route add blackhole "$CLUSTER_CIDR" metric 4000000
   if [ ! -e "/run/netns/$NETNS" ]; then
-    ip netns add "$NETNS" || die "cannot make a network namespace; this needs root with CAP_NET_ADMIN and CAP_SYS_ADMIN"
+    ip netns add "$NETNS" || die "cannot create a network namespace; this needs root with CAP_NET_ADMIN and CAP_SYS_ADMIN"
   fi
   inside ip link set lo up
   inside ip addr replace "$CONTROL_IP/32" dev lo

@@ -70,7 +70,7 @@ end_process() {
       waited=$(($(now_ms) - begin))
       if ((waited >= patience * 1000)); then kill -9 -- "-$PID" 2>/dev/null || true; fi
       if ((waited > patience * 1000 + 2000)); then
-        say "$name (process group $PID) does not end, not even by SIGKILL"
+        say "$name (process group $PID) did not exit after SIGKILL"
         break
       fi
       sleep 0.05

@@ -1,12 +1,12 @@
 {{- /*
-`helm upgrade --reuse-values` brings the former chart's values alone. So a template that reads a value which
-tests/helm/values-3178d3e.yaml does not have says what its absence means: the default of values.yaml.
+`helm upgrade --reuse-values` passes only the values of the previous chart. A template that reads a value which is not
+in tests/helm/values-3178d3e.yaml must therefore fall back to the default of values.yaml.
 */}}
 {{- define "quorate.userIDs" -}}
 {{- default "fixed" .Values.userIDs }}
 {{- end }}
 
-{{- /* A text if there are ServiceMonitors, else nothing. */}}
+{{- /* Non-empty if the ServiceMonitors are enabled. */}}
 {{- define "quorate.monitors" -}}
 {{- with .Values.metrics.monitors }}{{ if .enabled }}yes{{ end }}{{ end }}
 {{- end }}

@@ -86,7 +86,7 @@ spec:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       tolerations:
-      # On a lost node it would stay for five minutes, and so long no cluster's status would be true.
+      # By default the pod stays on a lost node for five minutes, during which no cluster is reconciled.
       {{- range $key := list "node.kubernetes.io/not-ready" "node.kubernetes.io/unreachable" }}
       {{- if not (contains $key (toJson $.Values.tolerations)) }}
       - {key: {{ $key }}, operator: Exists, effect: NoExecute, tolerationSeconds: 30}

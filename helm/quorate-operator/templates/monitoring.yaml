@@ -1,6 +1,6 @@
 {{- if include "quorate.monitors" . }}
 {{- with .Values.metrics.monitors }}
-# The operator. Its metrics name the namespaces of clusters, which honorLabels keeps.
+# Scrapes the operator. honorLabels keeps the namespace label of its metrics, which is the cluster's namespace.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -22,7 +22,7 @@ spec:
     interval: {{ . }}
     {{- end }}
 ---
-# The members of all clusters. Their Service for peers has the port; the one for clients has not.
+# Scrapes the members of all clusters. Only the peer Service has the metrics port, so each member is scraped once.
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
@@ -50,7 +50,7 @@ spec:
     interval: {{ . }}
     {{- end }}
     relabelings:
-    # One job for each cluster, as the alerts and dashboards that etcd publishes want it.
+    # One job per cluster, as etcd's own alerts and dashboards expect.
     - sourceLabels: [__meta_kubernetes_namespace, __meta_kubernetes_service_label_quorate_dev_cluster]
       separator: /
       targetLabel: job

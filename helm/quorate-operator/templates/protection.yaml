@@ -1,5 +1,5 @@
 {{- if ne (toString .Values.deletionProtection) "false" }}
-# spec.deletionProtection of an EtcdCluster: whoever wants to delete it has to switch that off first.
+# Rejects the deletion of an EtcdCluster whose spec.deletionProtection is true.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,21 +1,21 @@
 {{- define "quorate.rules" -}}
-# What users write: read, and hold by a finalizer.
+# Resources that users create: the operator reads them and sets finalizers.
 - apiGroups: [quorate.dev]
   resources: [etcdclusters, etcdbackupstores, etcdbackupschedules, etcdrestores, etcdtasks, etcdusers, etcdroles, etcdfleets]
   verbs: [get, list, watch, update, patch]
-# A finished task with ttlAfterFinished.
+# To delete finished tasks after ttlAfterFinished.
 - apiGroups: [quorate.dev]
   resources: [etcdtasks]
   verbs: [delete]
-# An EtcdRestore of mode Inspect gets a second cluster.
+# An EtcdRestore with mode Inspect creates a second cluster.
 - apiGroups: [quorate.dev]
   resources: [etcdclusters]
   verbs: [create]
-# After a total loss, a cluster returns to a backup by an EtcdRestore.
+# After the loss of all members, the operator creates an EtcdRestore.
 - apiGroups: [quorate.dev]
   resources: [etcdrestores]
   verbs: [create]
-# What the operator writes itself as well: member slots, and the backups of a schedule.
+# Resources that the operator also creates: EtcdMembers and scheduled backups.
 - apiGroups: [quorate.dev]
   resources: [etcdmembers, etcdbackups]
   verbs: [get, list, watch, create, update, patch, delete]
@@ -46,27 +46,27 @@
   - etcdroles/finalizers
   - etcdfleets/finalizers
   verbs: [update]
-# Members: a pod and a volume each, the cluster's Services and its disruption budget.
+# A pod and a PVC for each member, and the cluster's Services and PodDisruptionBudget.
 - apiGroups: [""]
   resources: [pods, persistentvolumeclaims, services]
   verbs: [get, list, watch, create, update, patch, delete]
-# A task restarts members in a way that their disruption budget may refuse.
+# Tasks restart members by eviction, which respects the PodDisruptionBudget.
 - apiGroups: [""]
   resources: [pods/eviction]
   verbs: [create]
 - apiGroups: [policy]
   resources: [poddisruptionbudgets]
   verbs: [get, list, watch, create, update, patch, delete]
-# Who may connect to members, if spec.networkPolicy asks for it.
+# For spec.networkPolicy.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, create, update, patch, delete]
-# Certificates and users of clusters. And a backup store's credentials: is the named Secret there, with the keys it needs?
-# Changing the owner of an object needs delete on it, where that admission plugin is on.
+# To store certificates and passwords, and to check that a backup store's Secret has the required keys.
+# With that admission plugin, changing an object's owner requires the delete permission.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [get, create, update, delete]
-# Certificates that cert-manager makes, with tls.mode CertManager.
+# cert-manager's Certificates, for tls.mode CertManager.
 - apiGroups: [cert-manager.io]
   resources: [certificates]
   verbs: [get, list, create, patch, delete]
@@ -81,7 +81,7 @@ subjects:
   namespace: {{ .Release.Namespace }}
 {{- end }}
 {{- if .Values.rbac.create }}
-# What the operator does where it watches. It never lists Secrets, never runs a command in a pod.
+# Permissions in the watched namespaces. The operator cannot list Secrets or exec into pods.
 {{- if .Values.watchNamespaces }}
 {{- range .Values.watchNamespaces }}
 ---
@@ -117,15 +117,15 @@ metadata:
   labels:
     {{- include "quorate.labels" . | nindent 4 }}
 rules:
-# Is a member's node still there?
+# To check whether a member's node still exists.
 - apiGroups: [""]
   resources: [nodes]
   verbs: [get, list, watch]
-# Is a volume tied to a node that is gone?
+# To check whether a volume is bound to a deleted node.
 - apiGroups: [""]
   resources: [persistentvolumes]
   verbs: [get]
-# Does the storage class that a claim names exist?
+# To check whether a PVC's StorageClass exists.
 - apiGroups: [storage.k8s.io]
   resources: [storageclasses]
   verbs: [get]
@@ -145,7 +145,7 @@ roleRef:
   name: {{ include "quorate.fullname" . }}
 {{ include "quorate.subjects" . }}
 ---
-# The lease that says which replica leads.
+# The Lease for leader election.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -186,7 +186,7 @@ rules:
   resources: [etcdclusters, etcdmembers, etcdbackupstores, etcdbackups, etcdbackupschedules, etcdrestores, etcdtasks, etcdusers, etcdroles, etcdfleets]
   verbs: [get, list, watch]
 ---
-# Not etcdmembers: those are the operator's own.
+# EtcdMembers are omitted, because only the operator writes them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -20,23 +20,23 @@ spec:
       labels: {severity: critical}
       annotations:
         summary: 'EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} has no quorum'
-        description: Too few members answer, so nothing can be written. kubectl describe says which, and what to do.
+        description: Too few members respond to accept writes. kubectl describe shows which are down and what to do.
     - alert: QuorateClusterUnreachable
       expr: max by (namespace, name) (quorate_operator_cluster_condition{condition="QuorumLost"}) == -1
       for: 5m
       labels: {severity: critical}
       annotations:
         summary: 'the operator cannot connect to EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}}'
-        description: Its TLS handshakes fail, so the operator cannot repair the cluster. kubectl describe says why.
+        description: TLS handshakes fail, so the operator cannot repair the cluster. kubectl describe shows the cause.
     - alert: QuorateBackupFailed
       expr: max by (namespace, name) (quorate_operator_cluster_condition{condition="BackupHealthy"}) == 0
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: 'backups of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} fail, or cannot be restored'
-        description: The cluster's condition BackupHealthy says why.
+        summary: 'backups of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} are failing or cannot be restored'
+        description: The cluster's BackupHealthy condition shows the cause.
     - alert: QuorateBackupTooOld
-      # A cluster that hibernates, or whose only backup was made by hand, is left in peace.
+      # Does not fire for a hibernated cluster, or for one without scheduled backups.
       expr: >-
         time() - max by (namespace, name) (quorate_operator_backup_last_success_timestamp_seconds)
         > {{ mul (default 26 .backupAgeHours) 3600 }}
@@ -46,7 +46,7 @@ spec:
       annotations:
         summary: 'the newest backup of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is too old'
         description: >-
-          It is {{`{{ $value | humanizeDuration }}`}} old. Look at the EtcdBackupSchedule and its last EtcdBackup.
+          It is {{`{{ $value | humanizeDuration }}`}} old. Check the EtcdBackupSchedule and its latest EtcdBackup.
     - alert: QuorateBackupNotProven
       expr: >-
         time() - max by (namespace, name) (quorate_operator_backup_last_verified_timestamp_seconds)
@@ -55,9 +55,10 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
-        summary: 'no backup of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} was restored in a trial lately'
+        summary: 'no backup of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} was verified recently'
         description: >-
-          The last one was {{`{{ $value | humanizeDuration }}`}} ago. Look at spec.verification of the EtcdBackupSchedule.
+          The last test restore was {{`{{ $value | humanizeDuration }}`}} ago.
+          Check spec.verification of the EtcdBackupSchedule.
     - alert: QuorateArchiveBehind
       expr: >-
         time() - max by (namespace, name) (quorate_operator_archive_latest_recoverable_timestamp_seconds)
@@ -67,13 +68,14 @@ spec:
       annotations:
         summary: 'the archive of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is behind'
         description: >-
-          It ends {{`{{ $value | humanizeDuration }}`}} ago. What was written since would be lost with the cluster.
+          The latest restore point is {{`{{ $value | humanizeDuration }}`}} old.
+          Later writes cannot be recovered if the cluster is lost.
     - alert: QuorateCertificatesNeedAttention
       expr: max by (namespace, name) (quorate_operator_cluster_condition{condition="CertificatesNeedAttention"}) == 1
       for: 15m
       labels: {severity: warning}
       annotations:
         summary: 'certificates of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} expire soon or are missing'
-        description: The cluster's condition CertificatesNeedAttention says which, and why they were not renewed.
+        description: The cluster's CertificatesNeedAttention condition names them and says why they were not renewed.
 {{- end }}
 {{- end }}
