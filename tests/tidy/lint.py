@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-"""lint.py: lets clang-tidy read the C++ that is new, and shellcheck the scripts.
+"""lint.py: runs clang-tidy on changed C++, and shellcheck on all scripts.
 
 Usage: tests/tidy/lint.py [--since COMMIT] [--deep] [--jobs N] [FILE...]
 
-New is what changed since the commit that last changed tests/tidy/lint-base, in the work tree too; FILE names some of it.
-A finding in a line that did not change is not shown; `--since` with an older commit shows more of them. `--deep` adds
-clang's static analyzer, which takes five times as long as all other checks together and is no part of the tests.
+It compares the work tree with the commit that last changed tests/tidy/lint-base, or with --since, and follows renames.
+Changes to comments, whitespace and #include lines do not count. Only findings in changed lines are shown. FILE limits the
+check to these files. --deep adds clang's static analyzer, which takes five times as long as all other checks together and
+is not part of the tests.
 
-Needs a built release preset (its compile commands and generated headers). A file that was found clean is
-remembered in ~/.cache/quorate/lint under a digest of all that clang-tidy read of this project, and is not read again.
+Needs a built release preset, for its compile commands and the generated protobuf and API headers. A clean result is cached
+in ~/.cache/quorate/lint, under a digest of all the project's files that clang-tidy read, generated ones included.
 """
 
 import argparse
@@ -29,6 +30,8 @@ CACHE = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache" / "quorate")
 CLANG_TIDY = "clang-tidy-22"  # from this version on it passes over the headers of the system: three times as fast
 CLANG = "clang++-22"  # makes precompiled headers, which only the same version of clang-tidy can read
 LARGE_HEADERS = ("gmock/gmock.h", "gtest/gtest.h", "nlohmann/json.hpp", "proto/rpc.pb.h")
+CPP = ("*.cc", "*.h")
+CODE = re.compile(r"""(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])'|(?!//).)*""")  # a line up to its comment
 
 Lines = list[list[int]]  # first and last line of each changed part
 
@@ -51,18 +54,28 @@ def base_commit(given: str | None) -> str:
     return given
 
 
+def code_of(lines: list[str]) -> str:
+    """The lines without whitespace, #include lines and comments. A comment with NOLINT counts as code."""
+    code = (line if "NOLINT" in line else CODE.match(line)[0] for line in lines if not line.startswith("#include"))
+    return "".join("".join(code).split())
+
+
 def changed_lines(base: str) -> dict[str, Lines]:
-    """For each file that changed: its new and changed lines. A file that git does not know yet is new as a whole."""
+    """For each C++ file whose code changed: its new and changed lines. A renamed file is compared with its old version, and a
+    file that git does not know yet is new as a whole."""
     changed: dict[str, Lines] = {}
-    name = ""
-    for line in run("git", "diff", "--no-ext-diff", "--no-color", "-U0", "--diff-filter=d", base).splitlines():
-        if line.startswith("+++ b/"):
-            name = line[6:]
-        elif match := re.match(r"@@ -\S+ \+(\d+)(?:,(\d+))? @@", line):
+    diff = run("git", "diff", "--no-ext-diff", "--no-color", "-U0", "--find-renames=30%", "-l0", "--diff-filter=d", base, "--", *CPP)
+    for file in re.split(r"^diff --git ", diff, flags=re.MULTILINE)[1:]:
+        head, *hunks = re.split(r"^(?=@@ )", file, flags=re.MULTILINE)
+        for hunk in hunks:
+            name = head.rpartition("\n+++ b/")[2].strip()
+            title, *lines = hunk.split("\n")
+            match = re.match(r"@@ -\S+ \+(\d+)(?:,(\d+))? @@", title)
             first, count = int(match[1]), int(match[2] or 1)
-            if count:
+            removed, added = ([line[1:] for line in lines if line.startswith(sign)] for sign in "-+")
+            if count and code_of(removed) != code_of(added):
                 changed.setdefault(name, []).append([first, first + count - 1])
-    for name in run("git", "ls-files", "--others", "--exclude-standard").splitlines():
+    for name in run("git", "ls-files", "--others", "--exclude-standard", "--", *CPP).splitlines():
         changed[name] = [[1, 1_000_000]]
     return changed
 
@@ -94,7 +107,7 @@ def clang_commands() -> dict[str, dict[str, object]]:
                 continue
             own = [source if word == entry["file"] else word for word in words[1:]]
             commands[source] = {"directory": entry["directory"], "file": source,
-                                "arguments": ["clang++-16", f"-I{BUILD}/generated", *own]}
+                                "arguments": [CLANG, f"-I{BUILD}/generated", *own]}
     (folder / "compile_commands.json").write_text(json.dumps(list(commands.values())))
     return commands
 
@@ -226,8 +239,8 @@ def main() -> int:
 
     changed = changed_lines(base_commit(options.since))
     names = {str(Path(name).resolve().relative_to(ROOT)) for name in options.files} or set(changed)
-    if unchanged := sorted(names - set(changed)):
-        print(f"lint: unchanged, so not read: {' '.join(unchanged)}", file=sys.stderr)
+    if unchanged := sorted(name for name in names - set(changed) if name.endswith((".cc", ".h"))):
+        print(f"lint: no code changed, so not read: {' '.join(unchanged)}", file=sys.stderr)
     findings = 0
 
     scripts = shell_scripts(sorted(names) if options.files else run("git", "ls-files").splitlines())
