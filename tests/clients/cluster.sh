@@ -1,10 +1,10 @@
 # cluster.sh: three members with TLS for clients and peers, and authentication. Sourced by run and disturb.
 #
-# All of it is in the folder $CLUSTER: certificates, data, logs, and NAME.pid for each process. Clients reach member N through the
-# forwarder "way N", so that their connections can be cut while the member runs on.
+# The directory $CLUSTER holds the certificates, data, logs, and NAME.pid for each process. Clients reach member N through
+# the process "proxyN", so that their connections can be cut while the member keeps running.
 # REQUIRES: HERE, CLUSTER, BIN, and deploy/lib/output.sh.
 
-# free_ports COUNT: all held until all are chosen, so that no two are the same.
+# free_ports COUNT: keeps each port open until all are chosen, so that they differ.
 free_ports() {
   python3 -c '
 import socket, sys
@@ -13,7 +13,7 @@ for s in sockets: s.bind(("127.0.0.1", 0))
 print(*(s.getsockname()[1] for s in sockets))' "$1"
 }
 
-port() { cat "$CLUSTER/$1.port"; }  # port client1|peer1|way1: and so on
+port() { cat "$CLUSTER/$1.port"; }  # port client1|peer1|proxy1: and so on
 
 make_certificate() {  # make_certificate FILE KEY-FILE NAME OPTION...
   local certificate=$1 key=$2 name=$3
@@ -23,7 +23,7 @@ make_certificate() {  # make_certificate FILE KEY-FILE NAME OPTION...
     { show_log "$CLUSTER/openssl.log"; die "openssl made no certificate; see above"; }
 }
 
-# issue FILE NAME: a certificate of the cluster's CA for that common name. It replaces an older one only when it is whole.
+# issue FILE NAME: a certificate of the cluster's CA for that common name. It replaces the old file atomically.
 issue() {
   make_certificate "$1.crt.new" "$1.key.new" "$2" -CA "$CLUSTER/ca.crt" -CAkey "$CLUSTER/ca.key" -extensions usr_cert \
     -addext subjectAltName=DNS:localhost,IP:127.0.0.1
@@ -31,7 +31,7 @@ issue() {
   mv "$CLUSTER/$1.crt.new" "$CLUSTER/$1.crt"
 }
 
-# launch NAME COMMAND...: in the background, with nothing of the caller's open, because a caller may wait for the end of its output.
+# launch NAME COMMAND...: runs it in the background, with the caller's descriptors closed, because the caller may wait for EOF.
 launch() {
   local name=$1
   shift
@@ -40,8 +40,8 @@ launch() {
   disown  # or this shell reports each process that is killed
 }
 
-# finish NAME: ends that process at once, and forgets its id. A busy machine may need a while for that, and until then its port
-# accepts connections.
+# finish NAME: kills the process and waits until it has exited. On a busy machine that takes a while, during which its
+# port still accepts connections.
 finish() {
   local pid
   pid=$(cat "$CLUSTER/$1.pid")
@@ -52,9 +52,9 @@ finish() {
 
 accepts() { : <"/dev/tcp/127.0.0.1/$(port "$1")"; }
 
-start_way() {
-  launch "way$1" python3 "$HERE/forward.py" "$(port "way$1")" "$(port "client$1")"
-  wait_until "an open port of way$1" 20 "$CLUSTER/way$1.log" accepts "way$1"
+start_proxy() {
+  launch "proxy$1" python3 "$HERE/forward.py" "$(port "proxy$1")" "$(port "client$1")"
+  wait_until "an open port of proxy$1" 20 "$CLUSTER/proxy$1.log" accepts "proxy$1"
 }
 
 start_member() {
@@ -64,24 +64,24 @@ start_member() {
     --cert-file "$CLUSTER/m$i.crt" --key-file "$CLUSTER/m$i.key" --trusted-ca-file "$CLUSTER/ca.crt" --client-cert-auth \
     --peer-cert-file "$CLUSTER/m$i.crt" --peer-key-file "$CLUSTER/m$i.key" --peer-trusted-ca-file "$CLUSTER/ca.crt" \
     --peer-client-cert-auth \
-    --listen-client-urls "https://127.0.0.1:$(port "client$i")" --advertise-client-urls "https://127.0.0.1:$(port "way$i")" \
+    --listen-client-urls "https://127.0.0.1:$(port "client$i")" --advertise-client-urls "https://127.0.0.1:$(port "proxy$i")" \
     --listen-peer-urls "https://127.0.0.1:$(port "peer$i")" --initial-advertise-peer-urls "https://127.0.0.1:$(port "peer$i")"
 }
 
 # endpoints: where clients reach the members.
-endpoints() { printf 'https://127.0.0.1:%s,https://127.0.0.1:%s,https://127.0.0.1:%s' "$(port way1)" "$(port way2)" "$(port way3)"; }
+endpoints() { printf 'https://127.0.0.1:%s,https://127.0.0.1:%s,https://127.0.0.1:%s' "$(port proxy1)" "$(port proxy2)" "$(port proxy3)"; }
 
-# ctl COMMAND...: quoratectl as root, whom the members know by the certificate's common name.
+# ctl COMMAND...: runs quoratectl as root, authenticated by the certificate's common name.
 ctl() {
   "$BIN/quoratectl" --endpoints "$(endpoints)" \
     --cacert "$CLUSTER/ca.crt" --cert "$CLUSTER/root.crt" --key "$CLUSTER/root.key" "$@"
 }
 
-# start_missing: starts every member and every way that does not run, and waits until all members are healthy.
+# start_missing: starts every member and proxy that is not running, and waits until all members are healthy.
 start_missing() {
   local i
   for i in 1 2 3; do [ -f "$CLUSTER/m$i.pid" ] || start_member "$i"; done
-  for i in 1 2 3; do [ -f "$CLUSTER/way$i.pid" ] || start_way "$i"; done
+  for i in 1 2 3; do [ -f "$CLUSTER/proxy$i.pid" ] || start_proxy "$i"; done
   for i in 1 2 3; do wait_until "an open port of m$i" 30 "$CLUSTER/m$i.log" accepts "client$i"; done
   wait_until "three healthy members" 30 "$CLUSTER/m1.log" ctl endpoint health
 }
@@ -91,7 +91,7 @@ start_missing() {
 form_cluster() {
   local ports name i=0
   read -r -a ports < <(free_ports 9)
-  for name in client1 client2 client3 peer1 peer2 peer3 way1 way2 way3; do
+  for name in client1 client2 client3 peer1 peer2 peer3 proxy1 proxy2 proxy3; do
     echo "${ports[i++]}" >"$CLUSTER/$name.port"
   done
   make_certificate ca.crt ca.key ca

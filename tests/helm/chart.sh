@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The chart without a cluster: it lints, packs, is part of another chart, and its notes name every way out.
+# Checks the chart without a cluster: lint, packaging, use as a subchart, user IDs, alerts, and the cleanup notes.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 HELM=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts/helm
@@ -14,7 +14,7 @@ render() { "$HELM" template x "$CHART" --set crds.install=false "$@"; }
 "$HELM" lint "$CHART" --strict >"$WORK/lint" || { cat "$WORK/lint" >&2; fail "lint"; }
 "$HELM" package "$CHART" --destination "$WORK" >/dev/null
 
-# "enabled" of an umbrella chart's condition reaches the chart as a value, and its schema refused it.
+# "enabled" of an umbrella chart's condition reaches the chart as a value, so its schema must accept it.
 mkdir -p "$WORK/umbrella/charts"
 cp -r "$CHART" "$WORK/umbrella/charts/"
 cat >"$WORK/umbrella/Chart.yaml" <<YAML
@@ -34,20 +34,20 @@ grep -q 'runAsUser: 65532' "$WORK/fixed" || fail "the operator's user is not fix
 [ "$(grep -c 'tolerationSeconds: 30' "$WORK/fixed")" = 2 ] || fail "the operator stays on a lost node for longer than 30 s"
 # OpenShift lets the operator block the deletion of an owner only if it may update that owner's finalizers.
 for crd in "$ROOT"/crds/etcd*.yaml; do
-  grep -qF -- "- $(basename "$crd" .yaml)/finalizers" "$WORK/fixed" || fail "no right to the finalizers of $(basename "$crd" .yaml)"
+  grep -qF -- "- $(basename "$crd" .yaml)/finalizers" "$WORK/fixed" || fail "no permission for the finalizers of $(basename "$crd" .yaml)"
 done
 render --set userIDs=assigned >"$WORK/assigned"
 if grep -qE 'runAs(User|Group):' "$WORK/assigned"; then fail "userIDs=assigned names a user"; fi
 grep -q -- '--member-user-ids=assigned' "$WORK/assigned" || fail "userIDs=assigned does not reach the members"
 
-if grep -q 'PrometheusRule' "$WORK/fixed"; then fail "alerts are there although nobody asked"; fi
+if grep -q 'PrometheusRule' "$WORK/fixed"; then fail "alerts are rendered by default"; fi
 render --set metrics.rules.enabled=true --set metrics.rules.labels.release=prometheus --set metrics.rules.backupAgeHours=50 >"$WORK/rules"
-[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 7 ] || fail "metrics.rules renders no seven alerts"
+[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 7 ] || fail "metrics.rules does not render seven alerts"
 grep -q '    release: prometheus' "$WORK/rules" || fail "metrics.rules.labels do not reach the PrometheusRule"
 grep -q '> 180000$' "$WORK/rules" || fail "backupAgeHours does not reach its alert"
 grep -qF "'the archive of EtcdCluster {{ \$labels.namespace }}/{{ \$labels.name }} is behind'" "$WORK/rules" || fail "an alert names no cluster"
 for metric in $(grep -o 'quorate_operator_[a-z_]*' "$WORK/rules" | sort -u); do
-  grep -q "\"$metric\"" "$ROOT/operator/runtime/metrics.cc" || fail "an alert asks for $metric, which nobody exports"
+  grep -q "\"$metric\"" "$ROOT/operator/runtime/metrics.cc" || fail "an alert asks for $metric, which is not exported"
 done
 
 "$HELM" install x "$CHART" --dry-run=client --set crds.install=true >"$WORK/notes" 2>&1 || { cat "$WORK/notes" >&2; fail "install --dry-run"; }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# kustomize renames references together with what they name: a prefix used to leave them pointing to nothing.
+# Checks that kustomize, given references.yaml, renames each reference together with the object that it refers to.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 KUBECTL=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts/kubectl
@@ -12,7 +12,7 @@ fail() { printf 'kustomize: %s\n' "$*" >&2; exit 1; }
 "$KUBECTL" kustomize "$ROOT/deploy/examples/kustomize" >"$WORK/example" || fail "the example does not build"
 grep -q 'name: prod-demo$' "$WORK/example" || fail "the example has no prefix"
 
-# Every reference there is, in an overlay of its own.
+# An overlay that uses every kind of reference.
 cp "$ROOT/deploy/examples/kustomize/references.yaml" "$WORK/"
 cat >"$WORK/kustomization.yaml" <<YAML
 namePrefix: new-

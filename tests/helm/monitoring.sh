@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The chart's ServiceMonitors and dashboard: they ask for ports and metrics that there are.
+# Checks that the chart's ServiceMonitors and dashboard use only ports and metrics that exist.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 HELM=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts/helm
@@ -14,31 +14,31 @@ has() { grep -qE -- "$1" "$WORK/rendered" || fail "$2"; }
 
 [ -x "$HELM" ] || fail "helm is missing; fetch it with: deploy/local/parts.sh tools"
 render >"$WORK/rendered"
-if grep -qE 'ServiceMonitor|grafana_dashboard' "$WORK/rendered"; then fail "they are there although nobody asked"; fi
+if grep -qE 'ServiceMonitor|grafana_dashboard' "$WORK/rendered"; then fail "monitors or the dashboard are rendered by default"; fi
 
 # The Service that the operator's monitor needs comes with it.
 render --set metrics.monitors.enabled=true --set metrics.monitors.labels.release=prometheus \
   --set metrics.monitors.interval=15s --set metrics.service=false >"$WORK/rendered"
-[ "$(grep -c '^kind: ServiceMonitor' "$WORK/rendered")" = 2 ] || fail "there are no two ServiceMonitors"
+[ "$(grep -c '^kind: ServiceMonitor' "$WORK/rendered")" = 2 ] || fail "expected two ServiceMonitors"
 [ "$(grep -c '^    release: prometheus' "$WORK/rendered")" = 2 ] || fail "metrics.monitors.labels do not reach both"
 [ "$(grep -c '^    interval: 15s' "$WORK/rendered")" = 2 ] || fail "metrics.monitors.interval does not reach both"
 has '^  name: x-quorate-operator-metrics' "the operator has no Service for its metrics"
 has '^    any: true' "members of other namespaces are left out"
 grep -q 'Port("metrics", api::kMetricsPort)' "$ROOT/operator/cluster/act/services.cc" || fail "the members' Service has no such port"
 render --set metrics.monitors.enabled=true --set 'watchNamespaces={a,b}' >"$WORK/rendered"
-has '^    matchNames:' "namespaces that the operator does not watch are asked, too"
+has '^    matchNames:' "namespaces that the operator does not watch are scraped too"
 
 render --set metrics.dashboard.enabled=true --set metrics.dashboard.annotations.grafana_folder=Databases >"$WORK/rendered"
 has '^    grafana_dashboard: "1"' "Grafana's sidecar does not find the dashboard"
 has '^    grafana_folder: Databases' "metrics.dashboard.annotations do not reach it"
-sed -n '/^  quorate.json: |/,/^---/{/^    /s/^    //p}' "$WORK/rendered" | jq -S . >"$WORK/mounted" || fail "the dashboard is no JSON"
+sed -n '/^  quorate.json: |/,/^---/{/^    /s/^    //p}' "$WORK/rendered" | jq -S . >"$WORK/mounted" || fail "the dashboard is not valid JSON"
 diff <(jq -S . "$DASHBOARD") "$WORK/mounted" >&2 || fail "the ConfigMap has another dashboard than the file (above)"
 
-# Metrics in the expressions of all panels; histograms are named with what Prometheus adds.
+# Metrics in the expressions of all panels; histograms appear with the suffix _bucket.
 jq -r '.. | .expr? // empty' "$DASHBOARD" | grep -oE '\b(etcd|quorate|grpc_server|process)_[a-z_]+' | sed 's/_bucket$//' |
   sort -u >"$WORK/metrics"
-[ "$(wc -l <"$WORK/metrics")" -ge 20 ] || fail "the panels ask for hardly anything"
+[ "$(wc -l <"$WORK/metrics")" -ge 20 ] || fail "the panels use fewer than 20 metrics"
 while read -r metric; do
   grep -rqF --include='*.cc' --include='*.h' "\"$metric\"" "$ROOT/server" "$ROOT/operator/runtime" ||
-    fail "the dashboard asks for $metric, which nobody exports"
+    fail "the dashboard asks for $metric, which is not exported"
 done <"$WORK/metrics"

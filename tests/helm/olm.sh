@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The OLM bundle has every kind, the chart's deployment and the chart's rights.
+# Checks that the OLM bundle has every CRD, and the chart's Deployment and RBAC rules.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 WORK=$(mktemp -d)
@@ -13,10 +13,10 @@ for crd in "$ROOT"/crds/etcd*.yaml; do
   plural=$(basename "$crd" .yaml)
   [ -e "$WORK/manifests/$plural.yaml" ] || fail "$plural.yaml is missing"
   grep -qx "    - name: $plural.quorate.dev" "$CSV" || fail "$plural is not owned"
-  grep -qF -- "- $plural/finalizers" "$CSV" || fail "no right to the finalizers of $plural"
+  grep -qF -- "- $plural/finalizers" "$CSV" || fail "no permission for the finalizers of $plural"
 done
 # One rule each for the objects of the cluster, and for the lease.
-sed -n '/clusterPermissions:/,/^      permissions:/p' "$CSV" | grep -q 'persistentvolumeclaims' || fail "no rights for volumes"
-sed -n '/^      permissions:/,$p' "$CSV" | grep -q 'leases' || fail "no right to the lease"
-grep -q 'image: registry.example.com/quorate:' "$CSV" || fail "another image"
+sed -n '/clusterPermissions:/,/^      permissions:/p' "$CSV" | grep -q 'persistentvolumeclaims' || fail "no permission for PVCs"
+sed -n '/^      permissions:/,$p' "$CSV" | grep -q 'leases' || fail "no permission for the Lease"
+grep -q 'image: registry.example.com/quorate:' "$CSV" || fail "the image is not the given one"
 grep -q 'mediatype.v1: registry+v1' "$WORK/metadata/annotations.yaml" || fail "no annotations"

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# `helm upgrade --reuse-values` takes the values of the release's former chart in place of this chart's values.yaml. The
-# operator once stopped at its start after such an upgrade, because a flag had no value. So a value that an earlier release
-# did not have means its present default where it is missing. The operator itself reads the rendered flags.
+# `helm upgrade --reuse-values` uses the values of the previous chart instead of this chart's values.yaml. A value that an
+# earlier release did not have must therefore fall back to its current default; otherwise a flag has no value and the
+# operator exits at start-up. This test also lets the operator parse the rendered flags.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 HELM=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts/helm

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# plant_test.sh: plant.cmake puts a bug in its place, or says what is wrong with it.
+# plant_test.sh: checks that plant.cmake applies a bug at the right line, and rejects an invalid one.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
