@@ -18,7 +18,7 @@ PACKAGES_build=(
   build-essential pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold git=git file=file ca-certificates
   protobuf-compiler=protoc protobuf-compiler-grpc=grpc_cpp_plugin
   libprotobuf-dev libgrpc++-dev libnghttp2-dev libboost-dev libssl-dev librocksdb-dev libcpprest-dev
-  libcctz-dev libpugixml-dev
+  libcctz-dev libpugixml-dev python3 python3-yaml
   nlohmann-json3-dev libyaml-cpp-dev libcurl4-openssl-dev libspdlog-dev libfmt-dev prometheus-cpp-dev
   libcli11-dev libzstd-dev zlib1g-dev libgtest-dev libgmock-dev libmimalloc-dev clang-format=clang-format
 )

@@ -1,14 +1,15 @@
-# The stories of a whole cluster on a real Kubernetes. One story = one script = one ctest test; they share one local
-# cluster, which the first brings up and the last takes down, and each has a namespace of its own.
-#   ctest --preset release -L e2e            all of them
-#   tests/e2e/run.sh NAME                  one by hand, on a cluster that stays up
+# End-to-end tests on a real Kubernetes. Each script in cases/ is one ctest test. They share a local cluster (the "stage"), which
+# e2e.setup starts and e2e.cleanup deletes, and each has its own namespace.
+#   ctest --preset release -L e2e    runs all of them
+#   tests/e2e/run.sh NAME            runs one, after tests/e2e/run.sh setup
 quorate_program(quorate-checker SOURCES checker.cc USES base etcdclient)
 quorate_program(quorate-ask SOURCES ask.cc)
+add_dependencies(default_tier quorate-checker quorate-ask)
 
 # quorate_e2e_test(NAME TIMEOUT seconds [COST number] [OPERATOR shares|stops] [LOCKS lock...])
-# Five run at a time (tests/run.sh); the costliest begins first. Most share the operator of the first stage
-# (stage.json). Stories that stop, kill or install the operator take turns on a stage of their own.
-# The lock second_cluster is for a story that brings up a Kubernetes of its own: one at a time, for the machine's sake.
+# tests/run.sh runs five at a time, the highest COST first. Most share the operator of the first stage (resources.json). Tests that
+# stop, kill or install the operator take turns on a second stage. Tests that start their own Kubernetes take the lock
+# second_cluster, to limit the load.
 set(case_environment "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin;QUORATE_E2E_LOGS=${PROJECT_BINARY_DIR}/e2e")
 function(quorate_e2e_test name)
   cmake_parse_arguments(S "" "TIMEOUT;COST;OPERATOR" "LOCKS" ${ARGN})
@@ -32,7 +33,7 @@ endfunction()
 
 foreach(step setup cleanup)
   add_test(NAME e2e.${step} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${step})
-  set_tests_properties(e2e.${step} PROPERTIES LABELS e2e TIMEOUT 900 ENVIRONMENT "${case_environment}")
+  set_tests_properties(e2e.${step} PROPERTIES LABELS "e2e;default" TIMEOUT 900 ENVIRONMENT "${case_environment}")
 endforeach()
 set_tests_properties(e2e.setup PROPERTIES FIXTURES_SETUP local_cluster)
 set_tests_properties(e2e.cleanup PROPERTIES FIXTURES_CLEANUP "local_cluster;operators_stage")
@@ -40,9 +41,13 @@ add_test(NAME e2e.setup_operators COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh set
 set_tests_properties(e2e.setup_operators PROPERTIES LABELS e2e TIMEOUT 900 COST 300 FIXTURES_REQUIRED local_cluster
   FIXTURES_SETUP operators_stage ENVIRONMENT "${case_environment};QUORATE_E2E_STAGE=operators")
 
+quorate_e2e_test(mission TIMEOUT 900 COST 110 OPERATOR shares)
+set_property(TEST e2e.mission APPEND PROPERTY LABELS default)
+
+quorate_e2e_test(getting_started TIMEOUT 900 COST 190 OPERATOR shares)
 quorate_e2e_test(recovery TIMEOUT 1500 COST 250 OPERATOR shares)
 quorate_e2e_test(backup TIMEOUT 900 COST 200)
-quorate_e2e_test(moving_in TIMEOUT 600 COST 150 OPERATOR shares)
+quorate_e2e_test(migration TIMEOUT 600 COST 150 OPERATOR shares)
 quorate_e2e_test(etcd_images TIMEOUT 900 COST 180 OPERATOR shares)
 quorate_e2e_test(encryption TIMEOUT 900 COST 201 OPERATOR shares)
 quorate_e2e_test(encryption_live TIMEOUT 900 COST 203 OPERATOR shares)
@@ -66,10 +71,10 @@ quorate_e2e_test(own_storage TIMEOUT 900 COST 199 LOCKS second_cluster)
 quorate_e2e_test(local_cluster TIMEOUT 900 COST 198 LOCKS second_cluster)
 quorate_e2e_test(no_collisions TIMEOUT 900 COST 197)
 
-# Long ones, by hand: ctest --preset release -L slow -R e2e
-foreach(story drill life many times upgrade upgrade_0_2 nodes second_store)
-  add_test(NAME e2e.${story} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${story})
-  set_tests_properties(e2e.${story} PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
+# The long ones: tests/run.sh --slow e2e
+foreach(case large_restore random_operations many_clusters operator_timings upgrade upgrade_0_2 nodes second_store)
+  add_test(NAME e2e.${case} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${case})
+  set_tests_properties(e2e.${case} PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
     ENVIRONMENT "${case_environment}")
 endforeach()
 

@@ -2,8 +2,8 @@
 //
 //   quorate-ask SOCKET PATH
 //
-// The exit code is 0 for the status 200. Stories ask ten thousand times, and curl needs ten times
-// as long as this program only to load its libraries.
+// The exit code is 0 for the status 200. The tests call it ten thousand times, and curl needs ten
+// times as long as this program only to load its libraries.
 #include <sys/socket.h>
 #include <sys/time.h>
 #include <sys/un.h>

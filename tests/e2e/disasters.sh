@@ -1,9 +1,9 @@
-# disasters.sh: ways to lose data, and the pages of docs/recovery that bring it back. Sourced by stories.
+# disasters.sh: simulates data loss, runs the recovery runbooks, and measures what was lost. Sourced by the cases.
 # shellcheck source=../docs/blocks.sh
 . "$ROOT/tests/docs/blocks.sh"
 
-# follow PAGE [SED_OPTION...]: runs the kubectl commands of docs/recovery/PAGE.md in their order, word for word but for
-# names and places: the namespace, the registry, and what the sed options change.
+# follow PAGE [SED_OPTION...]: runs the kubectl commands of docs/PAGE.md in order. They are unchanged, except for the
+# namespace, the registry, and what the sed options replace.
 follow() {
   local page=$1 mark text begin=$SECONDS count=0
   shift
@@ -14,22 +14,22 @@ follow() {
     printf '\n# %s.md\n%s\n' "$page" "$text" | tee -a "$LOGS/commands.txt" >"$LOGS/command.txt"
     (cd "$ROOT" && PATH=$PARTS:$QUORATE_BIN:$PATH bash -eu -c "$text") >"$LOGS/answer.txt" 2>&1 </dev/null || {
       cat "$LOGS/command.txt" "$LOGS/answer.txt" >&2
-      fail "the commands of docs/recovery/$page.md"
+      fail "the commands of docs/$page.md"
     }
     cat "$LOGS/answer.txt" >>"$LOGS/commands.txt"
-  done 3< <(blocks "$ROOT/docs/recovery/$page.md")
-  ((count > 0)) || fail "docs/recovery/$page.md has no commands"
-  tell "docs/recovery/$page.md was followed ($((SECONDS - begin)) s)"
+  done 3< <(blocks "$ROOT/docs/$page.md")
+  ((count > 0)) || fail "docs/$page.md has no commands"
+  tell "docs/$page.md was followed ($((SECONDS - begin)) s)"
 }
 
-# damage POD: other bytes in its log; its program is killed, so that it reads them.
+# damage POD: corrupts the member's WAL and kills the server, so that it reads the WAL again.
 damage() {
   kn exec "$1" -- sh -ec 'dd if=/dev/zero of="$(ls /var/lib/quorate/data/member/wal/*.wal | head -1)" bs=1 seek=600 count=100 conv=notrunc' \
     2>/dev/null || fail "the log of $1 cannot be damaged"
   kill_container "$1"
 }
 
-# destroy POD...: the volumes go with their pods, all at the same moment.
+# destroy POD...: deletes these pods and their PVCs, all at once.
 destroy() {
   # shellcheck disable=SC2046  # one word for each claim
   kn delete pvc $(printf '%s-data ' "$@") --wait=false >/dev/null
@@ -38,10 +38,10 @@ destroy() {
   wait_for "$# volumes are gone" 60 no_claims_of "$@"
 }
 
-# --- a clock in the store, to tell what a disaster has cost ---
+# --- timestamped writes, to measure downtime and data loss ---
 
-# start_clock CLUSTER: puts a key with the time (ms) in its name several times a second, whatever happens. $CLOCK gets a
-# line for each one that was acknowledged: the key and its revision.
+# start_clock CLUSTER: writes a key named after the time (ms) several times a second, and ignores errors. For each
+# acknowledged write, it appends the key and its revision to $CLOCK.
 start_clock() {
   local url folder words
   url=$(service_url "$1") folder=$(certificates "$1")
@@ -60,8 +60,8 @@ start_clock() {
 }
 stop_clock() { [ -z "${CLOCK_PID:-}" ] || kill "$CLOCK_PID" 2>/dev/null || true; }
 
-# tell_loss CLUSTER: how long nothing was acknowledged, and what was acknowledged and is gone. Sets LOST_MS.
-tell_loss() {
+# report_loss CLUSTER: prints the downtime and the acknowledged writes that were lost. Sets LOST_MS.
+report_loss() {
   local seen
   seen=$(wc -l <"$CLOCK")
   wait_for "clients write again" 60 ticks $((seen + 2))

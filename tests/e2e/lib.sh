@@ -1,14 +1,14 @@
-# lib.sh: the small language in which the stories are told. Sourced by run.sh, which sets the paths.
+# lib.sh: functions for writing end-to-end tests. Sourced by run.sh, which sets the paths.
 #
-# A story runs in a namespace of its own ($NS). expect_* fail the story at once with a text that says what was seen;
+# A test runs in its own namespace ($NS). The expect_* functions fail it immediately and print the actual value;
 # wait_for polls until a command succeeds. Nothing sleeps for a guess.
 
 K() { "$PARTS/kubectl" --kubeconfig "$KUBECONFIG" "$@"; }
 kn() { K -n "$NS" "$@"; }
-jq() { "$PARTS/gojq" "$@"; }  # Debian's jq needs 40 ms to begin, and stories ask thousands of times
+jq() { "$PARTS/gojq" "$@"; }  # Debian's jq needs 40 ms to begin, and the tests call it thousands of times
 
 # ask PATH: an object of this namespace as JSON. Polling with kubectl would cost a core, and a TLS handshake for each question a
-# fifth of one; so the questions go through the story's `kubectl proxy`.
+# fifth of one; so the questions go through the test's `kubectl proxy`.
 ask() { "$QUORATE_BIN/quorate-ask" "$PROXY_SOCKET" "/${1/NAMESPACE/namespaces\/$NS}"; }
 # object KIND/NAME, KIND or KIND?labelSelector=KEY%3DVALUE; kinds as in URLs: persistentvolumeclaims
 object() {
@@ -28,8 +28,8 @@ rolled_out() {
 tell() { printf '[%6ss] %s\n' "$(elapsed)" "$*"; }
 fail() { printf '[%6ss] FAILED: %s\n' "$(elapsed)" "$*" >&2; exit 1; }
 
-# wait_for WHAT SECONDS COMMAND... SECONDS is what a machine needs at most that tells this story alone. One that tells
-# five, and compiles beside them, may take three times as long. Each try costs processor time that other stories need,
+# wait_for WHAT SECONDS COMMAND... SECONDS is the limit for a machine that runs only this test. One that runs
+# five, and compiles too, may take three times as long. Each try costs CPU time that other tests need,
 # so long waits ask less often.
 wait_for() {
   local what=$1 seconds=$(($2 * 3)) begin
@@ -129,7 +129,7 @@ start_writer() {
 writer_value() { jq ".$1" "$WRITER_REPORT.live"; }
 writer_has() { [ "$(writer_value acknowledged)" -ge "$1" ]; }
 
-# stop_writer: all that was acknowledged is read back; a loss or a failed read ends the story.
+# stop_writer: all that was acknowledged is read back; a loss or a failed read fails the test.
 stop_writer() {
   local status=0
   kill "$WRITER_PID"

@@ -1,7 +1,7 @@
 # old_release.sh: installs a released version of Quorate from the repository's history, and upgrades it to this one.
 # Sourced by the upgrade tests, after s3.sh.
 HELM=$PARTS/helm
-GAP_MS_MAX=3000  # of Raft's own elections, on a machine that others share
+GAP_MS_MAX=3000  # enough for a leader election on a busy machine
 
 # release_tree COMMIT: prints the directory that holds this commit's files.
 release_tree() {

@@ -1,9 +1,9 @@
-# releases.sh: other releases of Quorate, made from the present image. Sourced by stories that change spec.version.
+# releases.sh: derives fake releases from the current image. Sourced by the cases that change spec.version.
 
-# release N: the version that is N patches above the present one.
+# release N: prints the version that is N patch releases above the current one.
 release() { printf '%s.%s' "${VERSION%.*}" $((${VERSION##*.} + $1)); }
 
-# load_release VERSION: the stage gets the present image again, but its server says that it is of this version.
+# load_release VERSION: loads a copy of the current image whose server reports this version.
 load_release() {
   local work=$LOGS/release layer old="" new
   mkdir "$work"
@@ -21,15 +21,15 @@ load_release() {
   rm -r "$work"
 }
 
-# load_broken_release VERSION: an image without our programs, so that no member starts with it.
+# load_broken_release VERSION: loads an image without Quorate's programs, so that no member can start with it.
 load_broken_release() {
   "$ROOT/deploy/local/pack-image.sh" "quorate.dev/quorate:$1" "$LOGS/broken.tar" "$PARTS/pause"
   "$CLUSTER" load-image "$LOGS/broken.tar" --name "$STAGE" >/dev/null
   rm "$LOGS/broken.tar"
 }
 
-# obey CLUSTER: runs the command that the cluster's status names, word for word.
-obey() {
+# run_suggested_command CLUSTER: runs the kubectl command in the cluster's status, unchanged.
+run_suggested_command() {
   local command
   command=$(status_of "$1" .status.plan.waitingFor | grep -o 'kubectl .*') || fail "the status of $1 names no command"
   tell "\$ $command"

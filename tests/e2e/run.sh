@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
-# run.sh: tells one story of a whole cluster on a real Kubernetes, or prepares and ends the stage.
+# run.sh: runs one end-to-end test on a real Kubernetes, or starts and deletes the stage. The stage is the local
+# Kubernetes, with the operator installed, that the tests share.
 #
-# Usage: tests/e2e/run.sh setup | cleanup | NAME     NAME: a file of tests/e2e/cases, without .sh
+# Usage: tests/e2e/run.sh setup | cleanup | NAME     NAME is a file in tests/e2e/cases, without .sh
 #
-#   setup     the local cluster "e2e-..." (two nodes), the image, the operator by helm. QUORATE_E2E_STAGE=NAME: another
-#             one, for stories that disturb each other
-#   cleanup   removes it, and fails when anything of it is left on this machine; keeps it when QUORATE_E2E_KEEP is set
-# A story run by hand uses the stage that is up. Logs of a failure: ${QUORATE_E2E_LOGS:-build/release/e2e}/NAME.
+#   setup     starts the local cluster "e2e-..." with two nodes, loads the image and installs the operator with Helm.
+#             QUORATE_E2E_STAGE=NAME selects another stage, for tests that would disturb the others
+#   cleanup   deletes the stage and fails if anything of it is left on this machine; QUORATE_E2E_KEEP=1 keeps it
+#   NAME      runs the test on the stage. After a failure, the logs are in ${QUORATE_E2E_LOGS:-build/release/e2e}/NAME.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -30,7 +31,7 @@ WRITER_PID="" PROXY_PID=""
 export GOGC=400 GOMAXPROCS=$((($(nproc) + 1) / 2))
 E2E=${QUORATE_E2E_LOGS:-$ROOT/build/release/e2e}
 
-OWN=""  # a second cluster, of this story alone
+OWN=""  # a second cluster, for this test only
 
 # host_state: what a local cluster could leave on this machine. Lines of clusters that are not this stage's are left out
 # (OURS: its networks), so that somebody else may work here at the same time.
@@ -60,7 +61,7 @@ others_left_out() {
     {print}'
 }
 
-# The clusters of this stage that there are: its own, and those of stories that were cut off.
+# The clusters of this stage that there are: its own, and those of interrupted tests.
 stage_clusters() {
   local dir
   for dir in "$STATE_ROOT/$BASE_STAGE" "$STATE_ROOT/$BASE_STAGE"-*; do [ ! -d "$dir" ] || basename "$dir"; done
@@ -107,12 +108,12 @@ cleanup() {
   tell "the host is as it was: routes, packet rules, links, namespaces, mounts, folders, cgroups, processes"
 }
 
-# own_cluster SUFFIX [OPTIONS]: a second cluster, of this story alone; what follows speaks to it. It ends with the story.
+# own_cluster SUFFIX [OPTIONS]: starts a second cluster for this test and switches to it. It is deleted at the end.
 own_cluster() {
   OWN=$STAGE-$1
   shift
   "$CLUSTER" down --name "$OWN" 2>/dev/null
-  "$CLUSTER" up --name "$OWN" "$@" 2>"$LOGS/up.txt" || { tail -20 "$LOGS/up.txt" >&2; fail "the story's own Kubernetes does not start"; }
+  "$CLUSTER" up --name "$OWN" "$@" 2>"$LOGS/up.txt" || { tail -20 "$LOGS/up.txt" >&2; fail "the test's own Kubernetes does not start"; }
   tell "$(tail -1 "$LOGS/up.txt")"
   KUBECONFIG=$("$CLUSTER" kubeconfig --name "$OWN")
   cat "${KUBECONFIG%/*}/subnet" >>"$E2E/networks.txt"
@@ -137,7 +138,7 @@ make_namespace() {
 finish() {
   local status=$?
   [ -z "$WRITER_PID" ] || kill "$WRITER_PID" 2>/dev/null || true
-  ! declare -F tidy_up >/dev/null || tidy_up  # of a story that makes more than pods
+  ! declare -F tidy_up >/dev/null || tidy_up  # defined by tests that create more than namespaced objects
   [ "$status" = 0 ] || [ "$KUBECONFIG" = /nowhere ] || collect_logs || true
   [ -z "$PROXY_PID" ] || kill "$PROXY_PID" 2>/dev/null || true
   if [ -n "$OWN" ]; then
@@ -147,7 +148,7 @@ finish() {
   [ "$KUBECONFIG" != /nowhere ] || exit "$status"
   # Clusters first: their finalizer is the operator's business. Then all the rest with the namespace.
   kn delete etcdclusters --all --timeout=60s >/dev/null 2>&1 || true
-  K delete namespace "$STORY_NS" --wait=false >/dev/null 2>&1 || true
+  K delete namespace "$TEST_NS" --wait=false >/dev/null 2>&1 || true
   exit "$status"
 }
 
@@ -158,23 +159,25 @@ use_stage() {
 }
 
 main() {
-  local story=${1:?"name a story: $(cd "$HERE/stories" && echo *.sh)"}
-  case $story in
+  local case_name=${1:-} script
+  case $case_name in
     setup) setup; return ;;
     cleanup) cleanup; return ;;
+    -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; return ;;
   esac
-  [ -e "$HERE/cases/$run.sh" ] || fail "no story '$story'; there are: $(cd "$HERE/stories" && echo *.sh)"
+  script=$HERE/cases/$case_name.sh
+  [ -e "$script" ] || fail "unknown test '$case_name'; the tests are: $(basename -s .sh "$HERE"/cases/*.sh | paste -sd' ')"
   export KUBECONFIG=/nowhere
-  NS=${story//_/-}-$RANDOM
-  STORY_NS=$NS
-  LOGS=$E2E/$story
+  NS=${case_name//_/-}-$RANDOM
+  TEST_NS=$NS
+  LOGS=$E2E/$case_name
   rm -rf "$LOGS"
   mkdir -p "$LOGS"
   trap finish EXIT
-  # A story whose first line says so has a cluster of its own, or needs none.
-  head -1 "$HERE/cases/$run.sh" | grep -q '^# (no stage)' || use_stage
+  # A test whose first line has this mark starts its own cluster, or needs none.
+  head -1 "$script" | grep -q '^# (no stage)' || use_stage
   # shellcheck source=/dev/null
-  . "$HERE/cases/$run.sh"
-  tell "$story: the end"
+  . "$script"
+  tell "$case_name: passed"
 }
 main "$@"

@@ -1,4 +1,4 @@
-# s3.sh: MinIO in the story's namespace, and a small S3 client made of curl. Sourced by stories that need a store.
+# s3.sh: MinIO in the test's namespace, and a small S3 client made of curl. Sourced by tests that need a store.
 
 S3_USER=story S3_PASSWORD=story-secret-word BUCKET=backups
 
@@ -41,7 +41,7 @@ spec:
         args: [server, /data, --address, ":9000"]
         env: [{name: MINIO_ROOT_USER, value: $S3_USER}, {name: MINIO_ROOT_PASSWORD, value: $S3_PASSWORD}, {name: HOME, value: /data}]
         volumeMounts: [{name: data, mountPath: /data}]
-        resources: {requests: {cpu: 100m}}  # without it, the other stories leave it no processor
+        resources: {requests: {cpu: 100m}}  # without it, the other tests leave it no CPU
         # Not health/ready: that says 200 while S3's requests still get 503.
         startupProbe: {httpGet: {path: /minio/health/cluster, port: 9000}, periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 180}
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

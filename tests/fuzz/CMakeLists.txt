@@ -79,7 +79,7 @@ if(NOT QUORATE_SANITIZE MATCHES fuzzer)
 endif()
 
 # Ten seconds of fuzzing for each target; each had ten minutes before. The programs come from the fuzz preset, which fuzz.build
-# builds: five minutes on two cores the first time, half a minute with a warm ccache. tests/run.sh hides both behind the stories.
+# builds: five minutes on two cores the first time, half a minute with a warm ccache. tests/run.sh does both during the e2e tests.
 if(NOT QUORATE_SANITIZE)
   add_test(NAME fuzz.build COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --build)
   set_tests_properties(fuzz.build PROPERTIES LABELS fuzz TIMEOUT 2400 PROCESSORS 2 FIXTURES_SETUP fuzz_programs)

@@ -7,3 +7,4 @@ add_dependencies(quorate-starts quorate-server)
 
 add_test(NAME conformance.starts COMMAND quorate-starts --starts 200 --seed 1 --jobs 8)
 set_tests_properties(conformance.starts PROPERTIES LABELS conformance TIMEOUT 600 COST 500 PROCESSORS 2)
+quorate_short_test(conformance.starts quorate-starts ARGUMENTS --starts 20 --seed 1 --jobs 4 LABELS conformance)

@@ -8,6 +8,7 @@ add_dependencies(ctl_conformance_test quoratectl quorate-server)
 quorate_test(ctl_lines APART SOURCES lines_test.cc masks.cc typed_lines.cc typed_users.cc
   USES base etcdclient proto test_peers LABELS conformance TIMEOUT 600 COST 400)
 add_dependencies(ctl_lines_test quoratectl)
+quorate_short_test(ctl_lines ctl_lines_test ENVIRONMENT QUORATE_LINES=160 LABELS conformance)
 
 # Scripts start the command line for every request, so it binds few libraries, and loads libcurl only for a store.
 add_test(NAME ctl_commands.starts_light COMMAND bash -c

@@ -1,4 +1,4 @@
-# A version that does not start: the first member goes back by itself, and clients notice nothing.
+# An update to a version that does not start: the operator rolls the first member back, and clients are not affected.
 # shellcheck source=../releases.sh
 . "$HERE/releases.sh"
 apply_cluster c 3

@@ -35,7 +35,7 @@ expect_equal "the cluster answers" value "$(ectl c get key --print-value-only)"
 expect_equal "the kinds are kept" 10 "$(K get crd -o name | grep -c '\.quorate\.dev$')"
 # shellcheck source=../disasters.sh
 . "$HERE/disasters.sh"
-follow operator
+follow troubleshoot/operator-down
 scale c 3
 wait_ready c 3
 expect_match "the first member's pod is the same" "$uid" "$(kn get pods -o jsonpath='{.items[*].metadata.uid}')"

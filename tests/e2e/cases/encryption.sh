@@ -1,10 +1,9 @@
-# A cluster is encrypted without a word in its manifest. An application mounts one Secret, and goes on while the CA is
-# replaced.
+# TLS is on by default. An application mounts one Secret, and keeps working while the CA is rotated.
 apply_cluster c 3 '{"tls": {"caOverlap": "0s"}}'
 wait_ready c 3
 start_writer c
 
-tell "nobody gets in without a certificate"
+tell "clients without a certificate are rejected"
 url=$(service_url c)
 expect_match "address" '^https://' "$url"
 if curl -sk --max-time 5 "$url/version"; then fail "a client without a certificate was served"; fi
@@ -26,11 +25,11 @@ wait_for "the application has written" 120 succeeded
 expect_equal "its key" application "$(ectl c get from --print-value-only)"
 stop_writer
 
-tell "a new CA, in three passes; who has read the Secret before a pass is served after it"
-# still_served PASS: with the files of the pass before, and with new ones.
+tell "CA rotation in three passes; certificates that were read before a pass still work after it"
+# still_served PASS: the certificates of the previous pass and the new ones both work.
 still_served() {
   "$PARTS/etcdctl" --endpoints="$url" --cacert="$LOGS/before/ca.crt" --cert="$LOGS/before/tls.crt" \
-    --key="$LOGS/before/tls.key" --command-timeout=10s get from >/dev/null || fail "pass $1: the former files are refused"
+    --key="$LOGS/before/tls.key" --command-timeout=10s get from >/dev/null || fail "pass $1: the previous files are refused"
   ectl c get from >/dev/null || fail "pass $1: the new files are refused"
   keep_files
 }

@@ -1,17 +1,17 @@
-# TLS is switched on and off again while clients write. Whoever speaks the former way is served until he has changed.
+# TLS is enabled and disabled while clients write. Clients that have not switched yet keep working until they have.
 apply_cluster c 3 '{"tls": {"mode": "None", "caOverlap": "0s"}}'
 wait_ready c 3
 phase() { [ "$(status_of c .status.encryption.phase)" = "$1" ]; }
 encrypt() { kn patch etcdcluster c --type=merge -p "{\"spec\": {\"tls\": $1}}" >/dev/null; }
-speak() { printf '%s' "$1" >"$LOGS/c.scheme"; }  # the clients of this story, from now on
+use_scheme() { printf '%s' "$1" >"$LOGS/c.scheme"; }  # for this test's clients, from now on
 others_wait() { status_of c .status.encryption.waitingFor | grep -q "$1"; }
 all_at() {
   ectl c member list -w json | jq -e --arg scheme "$1://" 'all(.members[]; .peerURLs[0] | startswith($scheme))'
 }
 
-tell "on: members learn to accept both, then speak TLS with each other"
+tell "enable: members first accept both protocols, then use TLS between peers"
 start_writer c
-if kn get secret c-connection >/dev/null 2>&1; then fail "applications are told of TLS before anybody accepts it"; fi
+if kn get secret c-connection >/dev/null 2>&1; then fail "the connection Secret exists before the members accept TLS"; fi
 encrypt '{"mode": "SelfSigned"}'
 wait_for "every member accepts both" 300 phase PreferTLS
 wait_for "the members' addresses are encrypted" 60 all_at https
@@ -20,8 +20,8 @@ expect_equal "the address in the Secret" "https://c-client.$NS.svc:2379" \
   "$(kn get secret c-connection -o jsonpath='{.data.endpoints}' | base64 -d)"
 stop_writer
 
-tell "the application changes over, and plaintext ends"
-speak https
+tell "the application switches to TLS, and plaintext is turned off"
+use_scheme https
 start_writer c
 encrypt '{"plaintextClients": "Refuse"}'
 wait_for "members accept TLS alone" 60 phase TLS
@@ -29,11 +29,11 @@ wait_ready c 3
 url=$(service_url c)
 if curl -s --max-time 5 "${url/https/http}/version"; then fail "a client without TLS was served"; fi
 
-tell "off: the same way back"
+tell "disable: the same steps in reverse"
 encrypt '{"mode": "None", "plaintextClients": "WhileUsed"}'
 wait_for "every member accepts both" 300 phase PreferPlaintext
 stop_writer
-speak http
+use_scheme http
 start_writer c
 wait_for "members accept plaintext alone" 400 phase Plaintext
 wait_ready c 3

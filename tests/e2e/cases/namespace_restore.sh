@@ -1,5 +1,5 @@
 # A namespace is restored as Velero does it: the volumes stay, and every object is created again without its UID, status
-# and owners. The cluster returns with its data, CA and passwords, and nothing that has finished runs again.
+# and owners. The cluster keeps its data, CA and passwords, and no finished backup, restore or task runs again.
 KINDS=(persistentvolumeclaims secrets pods etcdbackups etcdbackupstores etcdclusters etcdmembers etcdroles etcdtasks
   etcdusers poddisruptionbudgets services)  # in Velero's order
 VOLUMES=()

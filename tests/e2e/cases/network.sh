@@ -1,12 +1,12 @@
-# Under which names a cluster is reached, and who may reach it.
+# The DNS names of a cluster, and its NetworkPolicy.
 #
-# The local Kubernetes enforces no NetworkPolicy. So the story does not try connections: it evaluates the policy that the
-# operator made for the pods that there are, as a network plugin does.
+# The local Kubernetes does not enforce NetworkPolicies. Instead of trying connections, this test therefore evaluates the
+# operator's policy against the existing pods, as a network plugin would.
 guests=$NS-guests
 tidy_up() { K delete namespace "$guests" --wait=false >/dev/null 2>&1 || true; }
 K create namespace "$guests" >/dev/null
 K label namespace "$guests" team=shop >/dev/null
-pod() {  # pod NAMESPACE NAME LABEL: one that has an address to be, but never starts
+pod() {  # pod NAMESPACE NAME LABEL: creates a pod that never starts
   jq -n --arg name "$2" --arg label "$3" '{apiVersion: "v1", kind: "Pod", metadata: {name: $name, labels: {app: $label}},
     spec: {schedulingGates: [{name: "quorate.dev/never"}], containers: [{name: "none", image: "none",
       securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: ["ALL"]}}}],
@@ -18,7 +18,7 @@ pod "$NS" stranger other
 pod "$guests" web web
 pod "$guests" stranger other
 
-# A backup whose volume never comes: its pod stays, and needs no processor.
+# The PVC of this backup never appears, so its pod stays pending and uses no CPU.
 kn apply -f - >/dev/null <<YAML
 apiVersion: v1
 kind: PersistentVolumeClaim
@@ -68,14 +68,14 @@ expect_let_in() {  # expect_let_in WHAT PORT POD...
   tell "$what: $*"
 }
 
-tell "--- the policy is for the member, and lets in what the spec names"
+tell "--- the policy selects the member and allows the clients that the spec names"
 chosen=$(ask apis/networking.k8s.io/v1/NAMESPACE/networkpolicies/c | jq -r '.spec.podSelector.matchLabels | to_entries | map("\(.key)=\(.value)") | join(",")')
 expect_equal "the pods that it guards" "$member" "$(kn get pods -l "$chosen" -o jsonpath="{range .items[*]}$NS/{.metadata.name}{end}")"
 expect_let_in "clients" 2379 "$member" "$operator" "$backup" "$NS/web"
 expect_let_in "members" 2380 "$member"
 expect_let_in "metrics" 2381 all
 
-tell "--- another team instead; and the cluster gets a name of its own in its certificate"
+tell "--- another team is allowed instead, and the certificate gets an additional DNS name"
 uid=$(look "pods/${member#*/}" .metadata.uid)
 address=$(look services/c-client .spec.clusterIP)
 folder=$(certificates c)
@@ -91,11 +91,11 @@ wait_for "the policy lets in the other team's pods, and this namespace's no more
 
 certified() { look secrets/c-tls '.data["server.crt"] | @base64d' | openssl x509 -noout -ext subjectAltName | grep etcd.example.com; }
 wait_for "the certificate has the name" 30 certified
-kn annotate pods -l quorate.dev/cluster=c story=named >/dev/null  # Kubernetes brings the new Secret at once
+kn annotate pods -l quorate.dev/cluster=c test=named >/dev/null  # makes the kubelet refresh the mounted Secret
 wait_for "a client reaches the cluster under that name, and checks it" 100 by_name
 expect_equal "the member's pod" "$uid" "$(look "pods/${member#*/}" .metadata.uid)"
 
-tell "--- no policy any more"
+tell "--- the policy is removed"
 kn patch etcdcluster c --type=merge -p '{"spec": {"networkPolicy": {"enabled": false}}}' >/dev/null
 is_gone() { ! ask apis/networking.k8s.io/v1/NAMESPACE/networkpolicies/c; }
 wait_for "it is gone" 30 is_gone

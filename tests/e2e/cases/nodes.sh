@@ -1,5 +1,5 @@
-# One node is drained, is free again, and is lost for good with a volume. It joins the stage for this story alone, so that no
-# other one is disturbed. Not in the usual run: tests/e2e/run.sh nodes
+# A node is drained, uncordoned, and then lost permanently with a volume. The node joins the shared Kubernetes only for
+# this test, so that no other test is disturbed.
 tidy_up() {
   {
     "$CLUSTER" stop-node 3 --name "$STAGE"
@@ -10,13 +10,13 @@ tidy_up() {
 "$CLUSTER" load-image "${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$VERSION.tar" 3 --name "$STAGE" 2>/dev/null
 guest='"tolerations": [{"key": "quorate.dev/guest", "operator": "Exists"}]'
 node_of() { look "pods/$1" .spec.nodeName; }
-calm_writer() {  # stop_writer, and clients never waited longer than for an election
+stop_writer_without_gap() {  # like stop_writer, and checks that no write waited longer than an election takes
   stop_writer
   tell "longest time without an acknowledged write: $(jq .longest_gap_ms "$WRITER_REPORT") ms"
   [ "$(jq '.longest_gap_ms <= 3000' "$WRITER_REPORT")" = true ] || fail "3000 ms are allowed"
 }
 
-tell "--- a node is drained: its only member moves ahead of that"
+tell "--- a node is drained: the only member of a cluster moves to another node first"
 apply_cluster one 1 "{\"scheduling\": {$guest}, \"pod\": {\"spec\": {\"affinity\": {\"nodeAffinity\":
   {\"preferredDuringSchedulingIgnoredDuringExecution\": [{\"weight\": 100, \"preference\":
     {\"matchExpressions\": [{\"key\": \"kubernetes.io/hostname\", \"operator\": \"In\", \"values\": [\"node3\"]}]}}]}}}}}"
@@ -32,9 +32,9 @@ K drain node3 --pod-selector="quorate.dev/cluster=one" --delete-emptydir-data --
 tell "the node is drained"
 wait_ready one 1 60
 [ "$(node_of "$(member_pods one)")" != node3 ] || fail "it is still there"
-calm_writer
+stop_writer_without_gap
 
-tell "--- another cluster has most of its members on one node. The drained node is free again, and gets one of them"
+tell "--- another cluster has most of its members on one node. One of them moves to the uncordoned node"
 wait_ready c 3
 shares_node() { [ "$(condition c QuorumOnOneNode)" = True ]; }
 wait_for "the status warns of that" 20 shares_node
@@ -46,7 +46,7 @@ wait_for "a fresh member starts there" 60 uses_spare_node
 wait_ready c 3 60
 expect_equal "the warning" absent "$(condition c QuorumOnOneNode)"
 
-tell "--- the node is lost for good, and the volume with it"
+tell "--- the node is lost permanently, with the volume"
 victim=$(on_spare_node)
 id=$(member_id c "$victim")
 "$CLUSTER" stop-node 3 --name "$STAGE" 2>/dev/null
@@ -55,7 +55,7 @@ wait_for "its member is removed" 90 replaced
 expect_match "the reason" "its node node3 has been silent" "$(look "etcdmembers/$victim" .spec.leave.message)"
 wait_ready c 3 60
 expect_equal "live members" 3 "$(live_members c | wc -l)"
-calm_writer
+stop_writer_without_gap
 K delete node node3 >/dev/null
 kn delete pod "$victim" --grace-period=0 --force >/dev/null 2>&1  # Kubernetes would do that after a minute
 wait_for "all members hold the same data" 20 members_agree c

@@ -1,5 +1,4 @@
-# Certificates of your own CA instead of the operator's, in three Secrets. They are renewed while clients write, and no
-# member restarts.
+# Certificates from the user's CA, in three Secrets. They are renewed while clients write, and no member restarts.
 apply_cluster c 3 '{"tls": {"mode": "Secrets",
   "secrets": {"server": {"name": "server"}, "peer": {"name": "peer"}, "client": {"name": "client"}}}}'
 is_missing() { status_of c .status.message | grep "$1 does not exist"; }
@@ -49,12 +48,12 @@ pods() { look "pods?labelSelector=$(members_of c)" '.items[] | "\(.metadata.uid)
 before=$(pods)
 issue_all
 wait_for "the Secret of the applications follows" 90 mounts client.crt tls.crt
-# Kubernetes brings a changed Secret into a pod within a minute and a half, and at once when the pod changes.
-kn annotate pods -l quorate.dev/cluster=c story=renewed >/dev/null
+# The kubelet refreshes a mounted Secret within 90 s, or immediately when the pod changes.
+kn annotate pods -l quorate.dev/cluster=c test=renewed >/dev/null
 presents() {  # presents PORT FILE: every member has this certificate on that port
   local pod
   for pod in $(member_pods c); do
-    # s_client has no certificate of its own, and fails if the member's refusal comes before it has ended.
+    # s_client has no certificate of its own, and fails if the member rejects it before it exits.
     { openssl s_client -connect "$(look "pods/$pod" .status.podIP):$1" </dev/null 2>/dev/null || true; } |
       openssl x509 | cmp - <(openssl x509 -in "$LOGS/$2") || return 1
   done

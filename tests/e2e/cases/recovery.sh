@@ -1,18 +1,18 @@
-# Every way to lose a cluster, one after another: volumes of 1, 2 and 3 of 3 members and of 1 of 1, deleted or damaged, all
-# keys, the object, the namespace. Each time the commands of docs/recovery bring the same EtcdCluster back, word for word.
+# Disaster recovery. One cluster loses, in turn: the volumes of 1, 2 and 3 of 3 members and of its only member (deleted or
+# corrupted), all keys, the EtcdCluster object, and the namespace. Each time, the runbook's commands restore it.
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 # shellcheck source=../disasters.sh
 . "$HERE/disasters.sh"
-NS=$STORY_NS-store  # the store survives the namespace
+NS=$TEST_NS-store  # the store survives the namespace
 tidy_up() {
   stop_clock
   # shellcheck disable=SC2154  # of finish in run.sh
-  [ "$status" != 0 ] || K delete namespace "$STORY_NS-store" "$STORY_NS-new" --wait=false >/dev/null 2>&1 || true  # else for the logs
+  [ "$status" != 0 ] || K delete namespace "$TEST_NS-store" "$TEST_NS-new" --wait=false >/dev/null 2>&1 || true  # else for the logs
 }
 make_namespace
 start_minio
-NS=$STORY_NS
+NS=$TEST_NS
 apply_credentials
 apply_store offsite
 SPEC='"repair": {"gracePeriod": "10s"}, "archive": {"storeRef": {"name": "offsite"}, "interval": "1s"}, "config": {"quotaBackend": "512Mi"}'
@@ -24,54 +24,54 @@ id=$(cluster_id orders)
 keys() { ectl orders get kept/ --prefix --keys-only | grep -c kept/ || true; }
 pause() { kn patch etcdcluster orders --type=merge -p "{\"spec\": {\"paused\": $1}}" >/dev/null; }
 says() { status_of orders .status.message | grep -E -- "$1"; }
-# archive_reaches TIME: the pod itself is asked; the status has it within a minute.
+# archive_reaches TIME: asks the archive pod, because the status lags by up to a minute.
 archive_reaches() { [[ $(curl -sS --max-time 3 "http://$(kn get pod orders-archive -o jsonpath='{.status.podIP}'):2381/status" | jq -r .completeUntil) > $1 ]]; }
 backup() {  # backup NAME [VERIFY]
   jq -n --arg name "$1" --arg verify "${2:-None}" '{apiVersion: "quorate.dev/v1alpha1", kind: "EtcdBackup", metadata: {name: $name},
     spec: {clusterRef: {name: "orders"}, storeRef: {name: "offsite"}, verify: $verify}}' | kn apply --server-side -f - >/dev/null
 }
 
-tell "--- the object is deleted: without a word, nothing begins beside the old data"
+tell "--- the EtcdCluster is deleted: a new one does not silently start empty next to the old PVCs"
 members=$(live_members orders)
 object etcdclusters/orders | jq '{apiVersion, kind, metadata: {name: .metadata.name}, spec}' >"$LOGS/orders.yaml"
 kn delete etcdcluster orders --timeout=120s >/dev/null
 kn apply -f "$LOGS/orders.yaml" >/dev/null
 wait_for "the status asks what is meant" 180 says 'has left its data.*spec.bootstrap.adopt'
 expect_equal "member pods" "" "$(member_pods orders)"
-follow deleted -e "s|orders.yaml|$LOGS/orders.yaml|"
+follow troubleshoot/deleted-cluster -e "s|orders.yaml|$LOGS/orders.yaml|"
 expect_equal "the members" "$members" "$(live_members orders)"
 expect_equal "keys" 5 "$(keys)"
 
-tell "--- 1 of 3 is damaged, while a backup is proven by a trial restore"
+tell "--- 1 of 3 is damaged, while a backup is verified by a test restore"
 backup orders-monday Restore
 victim=$(status_of orders '[.status.members[] | select(.role == "Follower")][0].name')
 damaged=$(member_id orders "$victim")
 damage "$victim"
 replaced() { ! live_members orders | grep -q " $damaged$"; }
 wait_for "it was replaced" 180 replaced
-follow member
+follow troubleshoot/member-failure
 verified() { [ "$(kn get etcdbackup orders-monday -o jsonpath='{.status.conditions[?(@.type=="Verified")].status}')" = True ]; }
 wait_for "the backup is verified" 180 verified
-follow damaged
+follow troubleshoot/data-corruption
 expect_equal "keys" 5 "$(keys)"
 
-tell "--- one key is overwritten: it alone returns"
+tell "--- one key is overwritten: only this key is restored"
 ectl orders put /config/a after >/dev/null
 ectl orders put other after >/dev/null
-follow keys
+follow backup/restore-keys
 expect_equal "the key" before "$(ectl orders get /config/a --print-value-only)"
 expect_equal "another one" after "$(ectl orders get other --print-value-only)"
 
-tell "--- all keys are deleted: the cluster returns to the second before, which no backup has"
+tell "--- all keys are deleted: point-in-time recovery to the second before, which no backup contains"
 ectl orders put later "than the backup" >/dev/null
-sleep 1.1  # a moment is a whole second
+sleep 1.1  # restore points have a resolution of one second
 moment=$(date -u +%FT%TZ)
 sleep 1.1
 ectl orders del "" --from-key >/dev/null
 wait_for "the archive has that second" 180 archive_reaches "$moment"
-follow in-place -e "s/2026-12-21T09:14:00Z/$moment/"
+follow backup/restore-in-place -e "s/2026-12-21T09:14:00Z/$moment/"
 wait_ready orders 3 180
-[ "$(cluster_id orders)" != "$id" ] || fail "the members of before could join again"
+[ "$(cluster_id orders)" != "$id" ] || fail "the old members could join again"
 expect_equal "keys" 5 "$(keys)"
 expect_equal "the key after the backup" "than the backup" "$(ectl orders get later --print-value-only)"
 expect_equal "volumes of the lost state, which are kept" 3 \
@@ -82,7 +82,7 @@ has_base_backup() {
 }
 wait_for "the new timeline has a base backup" 120 has_base_backup
 
-tell "--- the approved restore comes again from Git, and only the store remembers it"
+tell "--- the approved restore is applied again from Git, and only the backup store has a record of it"
 object etcdrestores/back-to-monday |
   jq '{apiVersion, kind, metadata: {name: .metadata.name, annotations: {"quorate.dev/approve": "orders"}}, spec}' >"$LOGS/restore.json"
 kn delete etcdrestore/back-to-monday etcdbackup/back-to-monday-before >/dev/null
@@ -102,24 +102,24 @@ id=$(cluster_id orders) survivor=$(leader_pod orders) slots=$(kn get etcdmembers
 uid_of() { kn get pvc "$1-data" -o jsonpath='{.metadata.uid}'; }
 volume=$(uid_of "$survivor")
 mapfile -t others < <(member_pods orders | grep -vx "$survivor")
-pause true  # of one alone the operator would, rightly, have made a fresh member before the next went
+pause true  # otherwise the operator would replace the first member before the second is lost
 damage "${others[0]}"
 destroy "${others[1]}"
-kn delete pod "$survivor" >/dev/null  # it starts anew, serves nobody, and its data still counts
+kn delete pod "$survivor" >/dev/null  # it restarts and cannot serve clients, but its data can still be recovered
 pause false
 wait_for "the status offers to go on from the last one" 180 says "can go on from $survivor.*quorate.dev/recover="
 tell "it says: $(status_of orders .status.message)"
 expect_equal "QuorumLost" True "$(condition orders QuorumLost)"
 expect_equal "member slots" "$slots" "$(kn get etcdmembers -o jsonpath='{.items[*].metadata.uid}')"
 expect_match "an event says so" '^QuorumLost$' "$(kn get events -o json | jq -r '.items[].reason')"
-follow quorum
+follow troubleshoot/quorum-loss
 expect_equal "cluster id" "$id" "$(cluster_id orders)"
 expect_equal "keys" 5 "$(keys)"
 expect_equal "the survivor's volume" "$volume" "$(uid_of "$survivor")"
 
 tell "--- 3 of 3 are deleted while a client writes"
 backup orders-tuesday
-follow full  # the volumes grow meanwhile
+follow troubleshoot/database-full  # the volumes grow meanwhile
 wait_for "there is a backup" 180 backup_is orders-tuesday Completed
 start_clock orders
 wait_for "the archive goes on from it" 180 archive_reaches "$(date -u +%FT%TZ)"
@@ -127,21 +127,21 @@ wait_for "the archive goes on from it" 180 archive_reaches "$(date -u +%FT%TZ)"
 destroy $(member_pods orders)
 wait_for "the status lists the backups" 180 says 'a person to choose a backup .*orders-tuesday of.*archive up to'
 tell "it says: $(status_of orders .status.message)"
-follow backup
+follow troubleshoot/total-data-loss
 expect_equal "keys" 5 "$(keys)"
-tell_loss orders
+report_loss orders
 ((LOST_MS <= 15000)) || fail "writes of $LOST_MS ms are lost; 15000 are allowed with an archive"
 
 tell "--- the namespace is deleted"
 K delete namespace "$NS" --wait=false >/dev/null
-NS=$STORY_NS-new  # nobody has to wait until the former one is gone
+NS=$TEST_NS-new  # avoids waiting for the deletion of the old namespace
 make_namespace
 apply_credentials
 apply_store offsite
 export AWS_ACCESS_KEY_ID=$S3_USER AWS_SECRET_ACCESS_KEY=$S3_PASSWORD AWS_ENDPOINT_URL_S3=$S3_URL
-follow namespace -e "s|s3://etcd-backups/production|s3://$BUCKET/stories|; s|db/orders|$STORY_NS/orders|; s/replicas: 3/replicas: 1/"
+follow troubleshoot/deleted-namespace -e "s|s3://etcd-backups/production|s3://$BUCKET/stories|; s|db/orders|$TEST_NS/orders|; s/replicas: 3/replicas: 1/"
 expect_equal "keys" 5 "$(keys)"
-follow certificates
+follow troubleshoot/certificate-errors
 
 tell "--- 1 of 1 is lost without a backup, but the volume of an earlier cluster is there"
 kept=$(member_pods orders)
@@ -150,5 +150,5 @@ apply_cluster orders 1 '{"bootstrap": {"adopt": false}}'
 wait_ready orders 1
 damage "$(member_pods orders)"
 wait_for "the status says what helps" 180 says 'restore a backup into a new cluster'
-follow volumes -e "s/orders-x7k2p/$kept/"
+follow troubleshoot/recover-from-volumes -e "s/orders-x7k2p/$kept/"
 expect_equal "keys" 5 "$(keys)"

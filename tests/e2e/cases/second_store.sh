@@ -1,5 +1,5 @@
-# The backups and the archive are copied to a second store. A read-only cluster shows the past beside the living one.
-# Then the first store is lost, and a cluster begins from the copy.
+# Backups and the archive are copied to a second store. A read-only cluster serves an earlier state next to the live one.
+# Then the first store is lost, and a new cluster is restored from the copy.
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 start_minio
@@ -11,7 +11,7 @@ kn get etcdbackupstore near -o json | jq --arg bucket $FAR '{apiVersion, kind, m
 apply_cluster c 1 '{"archive": {"storeRef": {"name": "near"}, "copyStoreRef": {"name": "far"}, "interval": "1s"}}'
 wait_ready c 1
 
-tell "--- a backup, its copy, and what came after"
+tell "--- a backup, its copy, and later writes"
 ectl c put data/1 "in the backup" >/dev/null
 kn apply --server-side -f - >/dev/null <<YAML
 apiVersion: quorate.dev/v1alpha1
@@ -31,7 +31,7 @@ wait_for "the second store has the change" 90 reaches
 told() { status_of c .status.backup.latestCopiedTime | grep -q T; }
 wait_for "the status says up to when" 90 told
 
-tell "--- the state before the mistake, beside the living cluster"
+tell "--- the state before the mistake, next to the live cluster"
 kn apply --server-side -f - >/dev/null <<YAML
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdRestore
@@ -41,7 +41,7 @@ YAML
 wait_ready look 1 180
 expect_equal "a key as it was" "only in the archive" "$(ectl look get data/2 --print-value-only)"
 expect_equal "the living cluster goes on" "a mistake" "$(ectl c get data/2 --print-value-only)"
-! refusal=$(ectl look put data/2 changed 2>&1) || fail "the cluster that shows the past took a write"
+! refusal=$(ectl look put data/2 changed 2>&1) || fail "the read-only cluster accepted a write"
 tell "it says: $refusal"
 kn delete etcdrestore look --wait=false >/dev/null
 nothing_left() { ! object etcdclusters/look && [ -z "$(member_pods look)" ] && ! object "persistentvolumeclaims?labelSelector=$(members_of look)" | jq -e '.items[]'; }

@@ -1,6 +1,6 @@
-# A full volume grows by itself, members move to volumes of another class, and a cluster sleeps and wakes with its data.
+# A full volume is expanded automatically, members move to another StorageClass, and a cluster hibernates and resumes.
 apply_cluster c 3
-# The volumes of this class are file systems of their own, so that they can get full.
+# The volumes of this class are separate file systems, so they can fill up.
 apply_cluster small 1 '{"storage": {"size": "512Mi", "storageClassName": "standard-sized", "autoGrow": {"limit": "640Mi", "threshold": 50}}}'
 apply_cluster sleeper 1 '{"deletion": {"backupStoreRef": {"name": "shelf"}}}'
 kn apply --server-side -f - >/dev/null <<YAML
@@ -21,7 +21,7 @@ spec: {clusterRef: {name: sleeper}, storeRef: {name: shelf}, schedule: "* * * * 
 YAML
 volumes() { look "persistentvolumeclaims?labelSelector=quorate.dev%2Fcluster%3D$1" "[.items[] | $2] | unique | join(\" \")"; }
 
-tell "--- a volume gets full"
+tell "--- a volume fills up"
 wait_ready small 1
 pod=$(member_pods small)
 uid=$(look "pods/$pod" .metadata.uid)
@@ -32,7 +32,7 @@ wait_ready c 3
 start_writer c
 kn patch etcdcluster c --type=merge -p '{"spec": {"storage": {"storageClassName": "standard-local"}}}' >/dev/null
 
-tell "--- a cluster goes to sleep meanwhile, after a last backup, and its schedule with it"
+tell "--- meanwhile, a cluster hibernates after a final backup, and its schedule pauses"
 wait_ready sleeper 1
 ectl sleeper put kept forever >/dev/null
 members=$(live_members sleeper)
@@ -61,7 +61,7 @@ tell "it says: $(status_of small .status.growth.reason)"
 expect_equal "the spec" 512Mi "$(status_of small .spec.storage.size)"
 expect_equal "the pod, which ran on" "$uid" "$(look "pods/$pod" .metadata.uid)"
 
-tell "--- it gets full to the last byte, and takes writes again once it is larger"
+tell "--- it fills up completely, and accepts writes again after it is expanded"
 kn exec "$pod" -- sh -c 'cat /dev/zero >>/var/lib/quorate/something-else' >/dev/null 2>&1 || true
 refuses() { [[ $(ectl small put a b 2>&1) == *"database space exceeded"* ]]; }
 wait_for "writes are refused" 20 refuses
@@ -69,7 +69,7 @@ kn patch etcdcluster small --type=merge -p '{"spec": {"storage": {"size": "1Gi",
 takes() { ectl small put a b; }
 wait_for "writes are taken" 30 takes
 
-tell "--- the sleeping cluster wakes with its data"
+tell "--- the hibernated cluster resumes with its data"
 late=$(look etcdbackups ".items[] | select(.metadata.creationTimestamp > \"$asleep\") | .metadata.name")
 expect_equal "backups of its sleep" "" "$late"
 kn patch etcdcluster sleeper --type=merge -p '{"spec": {"replicas": 1, "deletion": null}}' >/dev/null

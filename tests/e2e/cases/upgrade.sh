@@ -1,8 +1,8 @@
-# (no stage) The first release is upgraded to this one under clusters that serve: no member restarts, no manifest is edited.
-# Until the upgrade, the first release's own chart, image and operator do everything.
+# (no stage) Upgrades the operator from the first release to this one while clusters serve clients. No member restarts and
+# no manifest is edited. Until the upgrade, only the first release's chart, image and operator are used.
 #
-# Not in the usual run: tests/e2e/run.sh upgrade. It needs the history of the repository. QUORATE_OLD_IMAGE names a ready
-# archive of the first release's image; without it, that image is built once, and so is the image of 0.2.0.
+# It needs the repository's history. QUORATE_OLD_IMAGE names an existing archive of the first release's image; without it,
+# that image is built once. The image of 0.2.0 is built once too.
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 # shellcheck source=../old_release.sh
@@ -12,7 +12,7 @@ OLD_TREE=$(release_tree 3178d3e)
 first_image=$(release_image 3178d3e "${QUORATE_OLD_IMAGE:-}")
 second_image=$(release_image b7c855ef)
 
-tell "--- the first release, with all that it can make"
+tell "--- the first release, with every object that it supports"
 install_release upgrade "$OLD_TREE" "$first_image"
 load_image "$second_image"
 load_current_image
@@ -97,8 +97,8 @@ wait_for "the schedule has made a backup" 200 has_scheduled
 remember_objects
 expect_equal "members to watch" 4 "$(grep -c ' restarts 0 ' "$LOGS/members.txt")"
 
-# look_around: what a user sees after each change of the operator.
-look_around() {
+# expect_undisturbed: the checks after each upgrade or rollback of the operator.
+expect_undisturbed() {
   local before
   wait_for "the new operator leads" 60 operator_leads "$former"
   wait_for "clusters and store are Ready" 120 all_ready 3
@@ -114,16 +114,16 @@ look_around() {
 tell "--- helm upgrade --reuse-values"
 former=$(lease_holder)
 run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator" --reuse-values
-look_around
+expect_undisturbed
 
-tell "--- back to the first release, and helm upgrade without the former values"
+tell "--- back to the first release, and helm upgrade without the old values"
 former=$(lease_holder)
 run_helm rollback quorate-operator
 wait_for "the former operator leads again" 60 operator_leads "$former"
 nothing_changed
 former=$(lease_holder)
 run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator"
-look_around
+expect_undisturbed
 
 tell "--- backups of the first release, new backups, and the kept volume"
 restored() {  # restored NAME VERSION EXTRA_SPEC_JSON

@@ -1,8 +1,8 @@
-# (no stage) Version 0.2.0 (commit b7c855ef) is upgraded to this one under clusters with TLS, authentication and an archive. No
-# member restarts, nothing that has finished runs again, and members of the 0.2.0 image get a new CA, backups and restores.
+# (no stage) Upgrades the operator from 0.2.0 (commit b7c855ef) while clusters with TLS, authentication and an archive run.
+# No member restarts, and nothing that has finished runs again. Members of 0.2.0 then get a new CA, backups and restores.
 #
-# Not in the usual run: tests/e2e/run.sh upgrade_0_2. It needs the history of the repository, and builds the old image once.
-# QUORATE_SAMPLE_OBJECTS=FILE writes the objects of the old release there and ends before the upgrade.
+# It needs the repository's history, and builds the old image once. QUORATE_SAMPLE_OBJECTS=FILE writes the objects of the
+# old release to that file and exits before the upgrade.
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 # shellcheck source=../old_release.sh

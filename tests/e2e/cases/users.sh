@@ -1,5 +1,5 @@
-# One field switches authentication on while an application writes. Users and roles are objects; an application mounts
-# one Secret. Permissions hold, passwords change, and what somebody changes with etcdctl is put right.
+# Authentication is enabled while an application writes. Users and roles are custom resources, and an application mounts
+# one Secret. Permissions are enforced, passwords are rotated, and changes made with etcdctl are reverted.
 declare_access() {  # declare_access KIND NAME SPEC_JSON
   jq -n --arg kind "$1" --arg name "$2" --argjson spec "$3" '{apiVersion: "quorate.dev/v1alpha1", kind: $kind,
     metadata: {name: $name}, spec: ({clusterRef: {name: "demo"}} + $spec)}' | kn apply --server-side -f - >/dev/null
@@ -34,12 +34,12 @@ has_certificate() { [ -e "$(certificates writer)/tls.key" ]; }
 wait_for "the writer has a certificate with its name" 30 has_certificate
 start_writer demo writer
 
-tell "--- one field, and a client needs a user"
+tell "--- authentication is enabled, and clients need a user"
 kn patch etcdcluster demo --type=merge -p '{"spec": {"auth": {"enabled": true}}}' >/dev/null
 is_closed() { ! ectl demo get x; }
 wait_for "a client without a user is refused" 30 is_closed
 is_refused "a certificate without a user" 'user name is empty|permission denied' ectl demo get x
-as_root user list >/dev/null || fail "the password in the Secret demo-root does not open the cluster"
+as_root user list >/dev/null || fail "the password in the Secret demo-root is rejected"
 
 tell "--- a pod mounts the Secret of its user, as in deploy/examples/user.yaml"
 kn apply -f "$ROOT/deploy/examples/user.yaml" >/dev/null
@@ -51,7 +51,7 @@ is_refused "a key of others" 'permission denied' as orders put /other x
 is_refused "reading all keys" 'permission denied' as orders get --prefix ''
 is_refused "the list of users" 'permission denied' as orders user list
 
-tell "--- somebody takes the role's permission away with etcdctl, and gives it another one"
+tell "--- the role's permission is replaced with etcdctl"
 as_root role revoke-permission orders /orders/ --prefix >/dev/null
 as_root role grant-permission orders readwrite /other >/dev/null
 is_refused "a key of the application" 'permission denied' as orders put /orders/2 new
@@ -71,11 +71,11 @@ is_refused "the guest's former password" 'authentication failed' at guest guest:
 wait_for "the role permits again what its object says" 60 as orders put /orders/2 new
 is_refused "what somebody else had permitted" 'permission denied' as orders put /other x
 
-tell "--- a deleted user is out at once"
+tell "--- a deleted user loses access immediately"
 kn delete etcduser guest --timeout=30s >/dev/null || fail "the user is not deleted"
 is_refused "the deleted user" 'authentication failed' at guest guest:second get /orders/1
 
-tell "--- off again, by the same field"
+tell "--- authentication is disabled again"
 kn patch etcdcluster demo --type=merge -p '{"spec": {"auth": {"enabled": false}}}' >/dev/null
 wait_for "a client needs no user any more" 30 ectl demo get /orders/1
 stop_writer

@@ -1,5 +1,5 @@
-# Another version, with the care that a spec can ask for: a maintenance window, consent, a backup, and a watched first
-# member. Then the upgrade is taken back. Clients notice nothing.
+# A version upgrade with every safeguard of spec.update: a maintenance window, approval, a backup and a canary. Then the
+# upgrade is rolled back. Clients are not affected.
 # shellcheck source=../releases.sh
 . "$HERE/releases.sh"
 apply_cluster c 3 '{"update": {"policy": "Manual", "canary": "1h", "backupStoreRef": {"name": "shelf"}}}'
@@ -22,7 +22,7 @@ says() { [[ $(status_of "$1" .status.plan.waitingFor) == *"$2"* ]]; }
 versions() { status_of "$1" '[.status.members[].version] | sort | join(" ")'; }
 run() { [ "$(versions "$1")" = "$2" ]; }
 
-tell "--- a maintenance window holds an update back"
+tell "--- a maintenance window delays an update"
 wait_ready night 1
 opens=$(((EPOCHSECONDS + 69) / 60 * 60))  # the first full minute that is at least ten seconds away
 running=$(uids night)
@@ -31,7 +31,7 @@ kn patch etcdcluster night --type=merge -p "{\"spec\": {\"version\": \"$next\", 
 wait_for "it waits for the window" 20 says night "opens at $(date -u -d "@$opens" +%FT%TZ)"
 expect_equal "the member" "$running" "$(uids night)"
 
-tell "--- nothing happens before somebody agrees"
+tell "--- the update waits for approval"
 wait_ready c 3
 start_writer c
 running=$(uids c)
@@ -39,9 +39,9 @@ kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$next\"}}" >/
 wait_for "it waits for approval" 20 says c "approval: kubectl"
 expect_equal "Ready" True "$(condition c Ready)"
 expect_equal "members" "$running" "$(uids c)"
-obey c
+run_suggested_command c
 
-tell "--- a backup, and then the first member, which is watched"
+tell "--- a backup is taken, and then the canary is updated"
 wait_for "the others wait for the first one" 90 says c "the canary to stay ready"
 expect_equal "versions" "$VERSION $VERSION $next" "$(versions c)"
 expect_equal "the operation" "Update 1 3" "$(status_of c '.status.operation | "\(.type) \(.done) \(.total)"')"
@@ -49,7 +49,7 @@ saved=$(look etcdbackups '.items[] | select(.status.phase == "Completed") | .sta
 first=$(look "pods?labelSelector=$(members_of c)" '[.items[].metadata.creationTimestamp] | max')
 [[ -n $saved && ! $saved > $first ]] || fail "the backup was complete at '$saved', and the first member restarted at $first"
 
-tell "--- the upgrade is taken back"
+tell "--- the upgrade is rolled back"
 kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$VERSION\", \"update\": null}}" >/dev/null
 wait_for "the first member has the former version" 60 run c "$VERSION $VERSION $VERSION"
 wait_ready c 3 60
@@ -60,7 +60,7 @@ tell "longest time without an acknowledged write: $gap ms"
 ((gap <= 3000)) || fail "no write was acknowledged for $gap ms; 3000 are allowed"
 wait_for "all members hold the same data" 20 members_agree c
 
-tell "--- the window has opened by itself"
+tell "--- the maintenance window has opened"
 wait_for "the other cluster runs $next" 90 run night "$next"
 began=$(look "pods?labelSelector=$(members_of night)" '.items[0].metadata.creationTimestamp | fromdateiso8601')
 ((began >= opens)) || fail "the member was restarted $((opens - began)) s before the window"

@@ -1,10 +1,10 @@
-# What an edit or a deletion must never cost: claims deleted while members run, specs that no pod can have, volumes that
-# were to go with their cluster.
+# Edits and deletions that must not lose data or availability: PVCs deleted under running members, and specs that give an
+# invalid pod. Also checks that PVCs are deleted with their cluster when the spec asks for that.
 apply_cluster c 3
 wait_ready c 3
 ectl c put kept forever >/dev/null
 
-tell "--- all volume claims are deleted while the members run, then an ordinary edit"
+tell "--- all PVCs are deleted while the members run, and then the spec is edited"
 start_writer c
 before=$(member_pods c)
 kn delete pvc -l quorate.dev/cluster=c --wait=false >/dev/null
@@ -23,7 +23,7 @@ gap=$(jq .longest_gap_ms "$WRITER_REPORT")
 tell "longest time without an acknowledged write: $gap ms"
 ((gap <= 3000)) || fail "no write was acknowledged for $gap ms; 3000 are allowed"
 
-tell "--- an edit that Kubernetes refuses for pods stops nobody"
+tell "--- an edit that gives an invalid pod stops no member"
 apply_cluster one 1
 wait_ready one 1
 uid() { kn get pod "$(member_pods one)" -o jsonpath='{.metadata.uid}'; }
@@ -39,10 +39,10 @@ kn patch etcdcluster one --type=merge -p '{"spec": {"scheduling": {"priorityClas
 wait_ready one 1
 expect_equal "the only member" "$running" "$(uid)"
 
-tell "--- the budget of a cluster of one holds a drain until the member has moved to the other node"
+tell "--- the PodDisruptionBudget of a single member blocks a drain until the member has moved to the other node"
 expect_equal "pods that must stay" 1 "$(kn get pdb -l quorate.dev/cluster=one -o jsonpath='{.items[0].spec.minAvailable}')"
 
-tell "--- foreground deletion takes the volumes along, as storage.reclaim.onDelete says"
+tell "--- foreground deletion also deletes the PVCs, as storage.reclaim.onDelete says"
 apply_cluster gone 1 '{"storage": {"size": "1Gi", "reclaim": {"onDelete": "Delete"}}}'
 wait_ready gone 1
 kn delete etcdcluster gone --cascade=foreground --timeout=120s >/dev/null

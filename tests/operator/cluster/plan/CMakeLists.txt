@@ -7,8 +7,11 @@ quorate_test(operator_plan SOURCES self_healing_test.cc desired_test.cc encrypti
   scene_cluster.cc situations_test.cc transcript_test.cc
   USES explored operator_plan LINKS vendor::mimalloc LABELS unit)
 
-quorate_test(operator_states APART SOURCES states_test.cc USES explored operator_plan LINKS vendor::mimalloc LABELS sim TIMEOUT 180 COST 60)
-# More than 2x10^7 states, by hand: ctest -L slow -R operator_states.
+quorate_test(operator_states APART SOURCES states_test.cc USES explored operator_plan LINKS vendor::mimalloc LABELS sim TIMEOUT 180 COST 60
+  EXTENDED "Search/*")
+quorate_short_test(operator_states operator_states_test ARGUMENTS --gtest_filter=Search/* ENVIRONMENT QUORATE_STATES=200000
+  LABELS sim)
+# More than 2x10^7 states.
 add_test(NAME operator_states.twenty_million_states COMMAND operator_states_test)
 set_tests_properties(operator_states.twenty_million_states PROPERTIES LABELS slow TIMEOUT 7200
   ENVIRONMENT QUORATE_STATES=20000000)

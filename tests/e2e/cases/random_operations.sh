@@ -1,11 +1,10 @@
-# The life of a cluster: random operations, one after another, while a client writes and checks every acknowledged key. It
-# never waits longer than for an election. QUORATE_E2E_SEED repeats a run; QUORATE_E2E_OPERATIONS is how many there are (200).
-# Not in the usual run: tests/e2e/run.sh life
+# Random operations, one at a time, while a client writes and verifies every acknowledged key. The client never waits
+# longer than an election takes. QUORATE_E2E_SEED repeats a run; QUORATE_E2E_OPERATIONS sets their number (default 200).
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 SEED=${QUORATE_E2E_SEED:-$RANDOM}
 OPERATIONS=${QUORATE_E2E_OPERATIONS:-200}
-GAP_MS_MAX=3000  # of raft's own elections, on a machine that three stories share
+GAP_MS_MAX=3000  # enough for a leader election on a busy machine
 tell "seed $SEED, $OPERATIONS operations (to repeat: QUORATE_E2E_SEED=$SEED)"
 tidy_up() { K uncordon node1 node2 >/dev/null 2>&1 || true; }
 start_minio
@@ -42,8 +41,8 @@ do_compact() { task '{"compact": {"keep": "1s"}}'; }
 do_lose_service() { kn delete service c-peer --ignore-not-found >/dev/null; }
 KINDS=(scale edit setting delete_pod kill lose_volume drain backup restart move_leader compare compact lose_service)
 
-# Two members at a time are more than a cluster of three can spare: what ends one waits until all are well, and until no task
-# is left that might end another one.
+# A three-member cluster cannot lose two members, so a disruptive operation waits until all members are ready
+# and no task that might stop a member is running.
 idle() { object etcdtasks | jq -e 'all(.items[]; .status.completionTime)'; }
 for ((n = 1; n <= OPERATIONS; n++)); do
   kind=${KINDS[RANDOM % ${#KINDS[@]}]} pick=$RANDOM  # a subshell would draw other numbers each time

@@ -1,4 +1,4 @@
-# A StatefulSet of real etcd moves into an EtcdCluster, while a client writes. Then its members leave.
+# A StatefulSet of real etcd is migrated into an EtcdCluster while a client writes. Then the old members are removed.
 [ -s "$PARTS/etcd.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-etcd:1 "$PARTS/etcd.tar" "$PARTS/etcd"
 "$CLUSTER" load-image "$PARTS/etcd.tar" --name "$STAGE" >/dev/null
 kn apply -f - >/dev/null <<YAML
@@ -33,7 +33,7 @@ spec:
         - --listen-peer-urls=http://0.0.0.0:2380
         - --initial-advertise-peer-urls=http://\$(POD).old.$NS.svc:2380
         - --initial-cluster=old-0=http://old-0.old.$NS.svc:2380,old-1=http://old-1.old.$NS.svc:2380,old-2=http://old-2.old.$NS.svc:2380
-        resources: {requests: {cpu: 100m}}  # without it, the other stories leave them no processor
+        resources: {requests: {cpu: 100m}}  # without it, the other tests leave them no CPU
         readinessProbe: {httpGet: {path: /health, port: 2379}, periodSeconds: 1}
         volumeMounts: [{name: data, mountPath: /data}]
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
@@ -52,7 +52,7 @@ wait_for "they serve beside the old ones" 180 beside
 tell "it says: $(status_of c .status.message)"
 expect_equal "members" 6 "$(old member list | wc -l)"
 
-tell "--- the old members leave under a writer"
+tell "--- the old members are removed while a client writes"
 start_writer c
 kn patch etcdcluster c --type merge -p '{"spec":{"repair":{"foreignMembers":"Remove"}}}' >/dev/null
 alone() { [ "$(live_members c | wc -l)" = 3 ]; }

@@ -1,6 +1,5 @@
-# Many single-member clusters beside each other: what each of them costs the operator while nothing happens. The figures belong
-# into docs/internals/benchmarks.md. QUORATE_E2E_CLUSTERS is how many there are (30), QUORATE_E2E_MINUTES for how long they are watched (10).
-# Not in the usual run: tests/e2e/run.sh many
+# Measures what an idle single-member cluster costs the operator, for the benchmarks page. QUORATE_E2E_CLUSTERS is the
+# number of clusters (default 30), and QUORATE_E2E_MINUTES the duration of the measurement (default 10).
 CLUSTERS=${QUORATE_E2E_CLUSTERS:-30}
 MINUTES=${QUORATE_E2E_MINUTES:-10}
 
@@ -14,9 +13,9 @@ all_ready() { [ "$(ready_clusters)" = "$CLUSTERS" ]; }
 small='{"storage": {"size": "256Mi"}, "resources": {"requests": {"cpu": "10m", "memory": "32Mi"}}}'
 for i in $(seq 1 "$CLUSTERS"); do apply_cluster "c$i" 1 "$small"; done
 wait_for "$CLUSTERS clusters are Ready" 900 all_ready
-sleep 30  # certificates and budgets come last
+sleep 30  # certificates and PodDisruptionBudgets are created last
 
-tell "--- nothing happens for $MINUTES minutes"
+tell "--- the clusters are idle for $MINUTES minutes"
 before=$(versions)
 busy=$(metric process_cpu_seconds_total)
 calls=$(metric rest_client_requests_total)
@@ -29,6 +28,6 @@ writes=$(bc <<<"$(metric rest_client_requests_total 'method="(POST|PUT|PATCH|DEL
 memory=$(metric process_resident_memory_bytes)
 
 per_hour() { bc <<<"scale=2; $1 * 60 / $MINUTES / $CLUSTERS"; }
-tell "each of $CLUSTERS clusters costs in an hour: $(per_hour "$busy") s of processor time, $(per_hour "$calls") API calls, of which"
+tell "each of $CLUSTERS clusters costs in an hour: $(per_hour "$busy") s of CPU time, $(per_hour "$calls") API calls, of which"
 tell "$(per_hour "$writes") write"
 tell "memory of the operator: $(bc <<<"$memory / 1048576") MiB"

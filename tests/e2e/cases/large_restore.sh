@@ -1,6 +1,5 @@
-# The drill: a cluster with a large store loses all members and volumes while clients write, and comes back as
-# docs/troubleshoot/total-data-loss.md says. How long did it not serve, and which writes are lost?
-# QUORATE_E2E_MIB is the size of the store (1024). Not in the usual run: tests/e2e/run.sh drill
+# A cluster with a large database loses all members and volumes while clients write, and is restored by the runbook.
+# The test measures the downtime and the lost writes. QUORATE_E2E_MIB is the size of the database (default 1024).
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 # shellcheck source=../disasters.sh
@@ -16,12 +15,12 @@ wait_ready orders 3
 URL=$(service_url orders) FOLDER=$(certificates orders)
 put() { "$PARTS/etcdctl" --endpoints="$URL" --cacert="$FOLDER/ca.crt" --cert="$FOLDER/tls.crt" --key="$FOLDER/tls.key" \
   --command-timeout=60s put "$1" >/dev/null; }
-# Random bytes, which no compression makes smaller; four clients write them.
+# Four clients write random bytes, which do not compress.
 fill() { local n; for ((n = $1; n < MIB; n += 4)); do head -c 1048576 /dev/urandom | put "big/$n" || return 1; done; }
 begin=$SECONDS
 fillers=()
 for first in 0 1 2 3; do fill $first & fillers+=($!); done
-for filler in "${fillers[@]}"; do wait "$filler" || fail "the store cannot be filled"; done
+for filler in "${fillers[@]}"; do wait "$filler" || fail "the database cannot be filled"; done
 tell "$MIB MiB were written in $((SECONDS - begin)) s"
 begin=$SECONDS
 apply_backup full orders offsite 30m
@@ -39,8 +38,8 @@ kill $LOAD
 LOAD=""
 chosen() { status_of orders .status.message | grep 'a person to choose a backup .*full of.*archive up to'; }
 wait_for "the status lists the backup" 180 chosen
-follow backup
-tell_loss orders
+follow troubleshoot/total-data-loss
+report_loss orders
 ((LOST_MS <= 15000)) || fail "writes of $LOST_MS ms are lost; 15000 are allowed with an archive"
 (($(ectl orders get "" --from-key --count-only -w fields | sed -n 's/^"Count" : //p') >= keys)) || fail "of $keys keys some are missing"
 wait_for "all members hold the same data" 60 members_agree orders

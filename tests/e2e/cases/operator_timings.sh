@@ -1,12 +1,12 @@
-# How long the operator takes for what people wait for. Prints the table of docs/internals/benchmarks.md, "The operator's times".
-# Not in the usual run: tests/e2e/run.sh times. QUORATE_E2E_ROUNDS is how often each is measured (5).
+# Measures how long common operations take, and prints the table for the benchmarks page. QUORATE_E2E_ROUNDS is the number
+# of measurements of each (default 5).
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
 ROUNDS=${QUORATE_E2E_ROUNDS:-5}
 start_minio
 apply_store store
 
-# took WHAT COMMAND...: notes how long it is from BEGIN until the command succeeds.
+# took WHAT COMMAND...: records the time from BEGIN until the command succeeds.
 took() {
   local what=$1
   shift
@@ -18,7 +18,7 @@ took() {
 }
 patch() { kn patch etcdcluster c --type=merge -p "$1" >/dev/null; }
 follower() { status_of c '[.status.members[] | select(.role == "Follower")][0].name'; }
-# Whether three members are ready by their pods' own word, because the status may be that of a moment ago.
+# Checks the readiness of the three pods, because the cluster's status may be out of date.
 three_serve() {
   object "pods?labelSelector=$(members_of c)" | jq -e '[.items[] | select(.metadata.deletionTimestamp == null and
     any(.status.conditions[]?; .type == "Ready" and .status == "True"))] | length == 3' && is_ready c 3

@@ -1,0 +1,65 @@
+# What Quorate is for, in one test: create a cluster, scale it, replace a member that has lost its volume, back it up
+# on a schedule, and restore that backup into a new cluster. The other cases test each of these in depth.
+# shellcheck source=../s3.sh
+. "$HERE/s3.sh"
+
+tell "--- create"
+apply_cluster c 1
+start_minio
+apply_store store
+wait_ready c 1 60
+id=$(cluster_id c)
+ectl c put greeting "before the backup" >/dev/null
+
+# The schedule is created first, so that the wait for its first run overlaps with the next steps.
+kn apply --server-side -f - >/dev/null <<YAML
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdBackupSchedule
+metadata: {name: every-minute}
+spec:
+  clusterRef: {name: c}
+  storeRef: {name: store}
+  schedule: "* * * * *"
+YAML
+
+tell "--- scale"
+start_writer c
+scale c 3
+wait_ready c 3 120
+expect_equal "members" 3 "$(live_members c | wc -l)"
+
+tell "--- replace"
+victim=$(status_of c '[.status.members[] | select(.role == "Follower")][0].name')
+old_member=$(member_id c "$victim")
+kn delete "pvc/$victim-data" "pod/$victim" --wait=false >/dev/null
+is_replaced() {
+  local members
+  members=$(live_members c) && [ "$(wc -l <<<"$members")" = 3 ] && ! grep -q " $old_member$" <<<"$members"
+}
+wait_for "a new member has replaced $victim" 120 is_replaced
+wait_ready c 3 120
+stop_writer
+expect_equal "cluster ID" "$id" "$(cluster_id c)"
+wait_for "all members hold the same data" 20 members_agree c
+
+tell "--- scheduled backup"
+completed_backup() {
+  object 'etcdbackups?labelSelector=quorate.dev%2Fschedule%3Devery-minute' |
+    jq -er '[.items[] | select(.status.phase == "Completed")][-1].metadata.name'
+}
+wait_for "a scheduled backup is complete" 110 completed_backup
+kn patch etcdbackupschedule every-minute --type=merge -p '{"spec": {"suspend": true}}' >/dev/null
+backup=$(completed_backup)
+revision=$(look "etcdbackups/$backup" .status.revision)
+expect_match "objects in the bucket" '/manifest.json$' "$(s3_keys)"
+ectl c put greeting "after the backup" >/dev/null
+
+tell "--- restore into a new cluster"
+apply_cluster restored 3 "{\"bootstrap\": {\"restore\": {\"backupRef\": {\"name\": \"$backup\"}}}}"
+wait_ready restored 3 180
+[ "$(cluster_id restored)" != "$id" ] || fail "the restored cluster has the ID of the original"
+expect_equal "restored value" "before the backup" "$(ectl restored get greeting --print-value-only)"
+digest_of_keys() { ectl "$1" get "" --from-key --rev "$2" -w json | jq -e .kvs | sha256sum; }
+original=$(digest_of_keys c "$revision") || fail "c has no keys at revision $revision"
+expect_equal "keys at revision $revision" "$original" "$(digest_of_keys restored 0)"
+wait_for "all restored members hold the same data" 20 members_agree restored

@@ -1,0 +1,50 @@
+add_test(NAME tiers.every_test_is_in_one COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${PROJECT_BINARY_DIR})
+set_tests_properties(tiers.every_test_is_in_one PROPERTIES LABELS unit TIMEOUT 120)
+
+# The slow tests that run a script or a test program with larger settings. Each has a row in slow.txt, as do the slow
+# tests that other directories define.
+
+# quorate_slow_test(<name> [VARIABLE=value...] <command>...): the command runs in the root of the repository.
+function(quorate_slow_test name)
+  add_test(NAME ${name} COMMAND env ${ARGN} WORKING_DIRECTORY ${PROJECT_SOURCE_DIR})
+  set_tests_properties(${name} PROPERTIES LABELS slow TIMEOUT 10800 RUN_SERIAL TRUE
+    FAIL_REGULAR_EXPRESSION "${QUORATE_NO_TEST_RAN}" ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
+endfunction()
+
+quorate_slow_test(conformance.etcd_suite_mixed tests/conformance/suite/run --build ${PROJECT_BINARY_DIR} --mixed)
+quorate_slow_test(conformance.etcd_versions tests/peers/etcd-versions)
+
+quorate_slow_test(sanitizers.thread tests/sanitizers/run thread --chaos 2)
+quorate_slow_test(sanitizers.address tests/sanitizers/run address --chaos 2)
+
+quorate_slow_test(tidy.lint_all tests/tidy/lint.py --since f95134ee)
+quorate_slow_test(tidy.thread_safety tests/tidy/thread-safety.sh)
+
+quorate_slow_test(seeds.cluster_sim $<TARGET_FILE:quorate-sim> --hours 0.17)
+quorate_slow_test(seeds.raft QUORATE_RAFT_SEEDS=30000 $<TARGET_FILE:raft_test>)
+quorate_slow_test(seeds.node QUORATE_NODE_SEEDS=3000 $<TARGET_FILE:node_test>)
+quorate_slow_test(seeds.planner QUORATE_WALKS=3000 $<TARGET_FILE:operator_plan_test>)
+quorate_slow_test(seeds.operator QUORATE_SEEDS=10000 $<TARGET_FILE:operator_story_test> --gtest_filter=*Seeds*)
+quorate_slow_test(seeds.operator_with_servers QUORATE_SEEDS=1000 $<TARGET_FILE:operator_whole_test>)
+quorate_slow_test(seeds.backup_histories QUORATE_HISTORIES=10000 $<TARGET_FILE:ctl_backup_histories_test>)
+quorate_slow_test(seeds.backup_databases QUORATE_RUNS=1000 $<TARGET_FILE:ctl_backup_stores_test>)
+quorate_slow_test(seeds.backup_faults QUORATE_RUNS=5000 $<TARGET_FILE:ctl_backup_faults_test>)
+quorate_slow_test(seeds.backup_killed QUORATE_RUNS=80 $<TARGET_FILE:ctl_backup_killed_test>)
+quorate_slow_test(seeds.state_machine QUORATE_SEEDS=50 $<TARGET_FILE:conformance_test>)
+quorate_slow_test(seeds.requests QUORATE_REQUESTS=50000 $<TARGET_FILE:requests_test> --gtest_filter=RequestsTest.*)
+quorate_slow_test(seeds.command_lines QUORATE_LINES=20000 $<TARGET_FILE:ctl_lines_test>)
+quorate_slow_test(seeds.starts $<TARGET_FILE:quorate-starts> --starts 2000 --jobs 8)
+
+quorate_slow_test(chaos.long tests/chaos/run --minutes 20 --members 0 --seed commit)
+quorate_slow_test(chaos.delays tests/chaos/run --delays --minutes 20 --pause-ms 50 --seed commit)
+quorate_slow_test(chaos.kill_all tests/chaos/run --kill-all 200)
+
+quorate_slow_test(fuzz.long tests/fuzz/run --seconds 60)
+
+quorate_slow_test(bench.operator_memory QUORATE_CLUSTERS=1000 $<TARGET_FILE:operator_many_test>)
+quorate_slow_test(bench.large_backup tests/bench/large-backup --gib 2)
+quorate_slow_test(bench.many_clients tests/bench/many_clients)
+quorate_slow_test(bench.compare_all tests/bench/compare --pairs 1)
+quorate_slow_test(bench.apply $<TARGET_FILE:apply_bench>)
+quorate_slow_test(bench.rpc_echo $<TARGET_FILE:rpc_echo_bench>)
+quorate_slow_test(bench.sync_beside tests/bench/sync_beside)
