@@ -36,8 +36,6 @@ TEST(TidyTest, LinesFitThePage) {
 
 TEST(TidyTest, FilesCanBeReadInASitting) {
   for (const File& file : Files()) {
-    // One table: every field of the five kinds, once.
-    if (file.path == "operator/api/fields.h") continue;
     EXPECT_LE(file.lines.size(), file.IsHeader() ? kHeaderLinesMax : kFileLinesMax) << file.path;
   }
   for (const File& file : TestFiles()) EXPECT_LE(file.lines.size(), kFileLinesMax) << file.path;
