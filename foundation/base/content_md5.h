@@ -1,7 +1,7 @@
 // ContentMd5: the value of HTTP's Content-MD5 header: an MD5 hash in base64.
 //
-// Some stores demand it (S3 buckets with Object Lock). MD5 protects against accidental damage, not
-// against attackers. The text is empty where OpenSSL refuses MD5 (FIPS).
+// Some object stores require it (S3 buckets with Object Lock). MD5 protects against accidental
+// damage, not against attackers. The result is empty where OpenSSL refuses MD5 (FIPS).
 //
 // Thread: any.
 // Source: RFC 1864.

@@ -43,7 +43,8 @@ std::uint64_t TakeUnit(std::string_view& text) {
   return 0;
 }
 
-// "12" and "5" with the unit 1000 are 12500; nullopt: more than kLongest.
+// Combines integer and fraction: "12" and "5" with the unit 1000 give 12500. Returns nullopt above
+// kLongest.
 std::optional<std::uint64_t> Multiply(std::string_view whole, std::string_view fraction,
                                       std::uint64_t unit) {
   std::uint64_t number = 0;
@@ -52,8 +53,8 @@ std::optional<std::uint64_t> Multiply(std::string_view whole, std::string_view f
     if (number > (kLongest / unit - digit) / 10) return std::nullopt;
     number = number * 10 + digit;
   }
-  // From the last digit to the first, so that each division by ten cuts off only what is below one
-  // nanosecond. The part stays below one unit.
+  // Goes from the last digit to the first, so that each division by ten truncates only fractions of
+  // a nanosecond. The fraction stays below one unit.
   std::uint64_t part = 0;
   for (auto digit = fraction.rbegin(); digit != fraction.rend(); ++digit) {
     part = (part + static_cast<std::uint64_t>(*digit - '0') * unit) / 10;
@@ -113,7 +114,7 @@ Result<std::chrono::nanoseconds> ParseDuration(std::string_view text) {
 
 std::string FormatDuration(std::chrono::nanoseconds duration) {
   const auto count = static_cast<std::uint64_t>(duration.count());
-  // Without a sign first: the shortest duration has no positive counterpart in 64 bits.
+  // Convert to unsigned first: the most negative duration has no positive counterpart in 64 bits.
   return duration.count() < 0 ? "-" + FormatMagnitude(0 - count) : FormatMagnitude(count);
 }
 

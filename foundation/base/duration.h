@@ -1,6 +1,6 @@
 // Duration: reads and prints durations as Go's time package does, such as "1m30s".
 //
-// Flags of etcd, fields of Kubernetes and the output of etcdctl have this form. A number may have a
+// etcd's flags, Kubernetes fields and etcdctl's output use this format. A number may have a
 // fraction, and any order and repetition of units is allowed: "1.5h", "300ms", "5µs", "1m1m".
 //
 // Source: Go's time.ParseDuration and time.Duration.String.
@@ -14,8 +14,8 @@
 
 namespace quorate {
 
-// Units are ns, us or µs, ms, s, m and h; only "0" needs none. A part below one nanosecond is cut
-// off. There is no sign here: a caller that allows negative durations removes it first.
+// Units are ns, us or µs, ms, s, m and h; only "0" needs none. Fractions of a nanosecond are
+// truncated. No sign is accepted: a caller that allows negative durations strips it first.
 // Errors: kInvalidArgument, also for more than 292 years.
 Result<std::chrono::nanoseconds> ParseDuration(std::string_view text);
 

@@ -1,7 +1,7 @@
 // EtcdErrors: the errors of etcd, one for each row of etcd_errors.def.
 //
-// errors::NoLeader() is the Error with code and text, to return; errors::kNoLeader is the text
-// alone, to compare with what a server answered.
+// errors::NoLeader() returns the Error with its code and message. errors::kNoLeader is only the
+// message, for comparison with a server's response.
 //
 // Source: etcd api/v3rpc/rpctypes/error.go (texts), server/etcdserver/api/v3rpc/util.go (codes).
 #pragma once

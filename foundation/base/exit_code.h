@@ -1,8 +1,8 @@
-// ExitCode: why quorate-server ended, as a number that the operator reads from the pod.
+// ExitCode: why quorate-server exited. The operator reads it from the pod's status.
 //
-// server/README.md explains the codes. Their numbers stand in the status of pods and in members'
-// data directories, so they never change, and a code that is no longer used is not given to another
-// reason. A process can also end with numbers that are not here, such as 137 after a kill.
+// docs/reference/exit-codes.md explains the codes. The numbers are stored in pod statuses and data
+// directories, so they never change and are never reused. A process can also exit with codes that
+// are not listed here, such as 137 after SIGKILL.
 #pragma once
 
 #include <cstdint>

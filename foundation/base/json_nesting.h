@@ -1,6 +1,6 @@
-// CheckNesting: refuses JSON from other programs that is nested too deeply.
+// CheckNesting: rejects untrusted JSON that is nested too deeply.
 //
-// Copying and printing JSON recurses, so some megabytes of brackets would exhaust the stack. Call
+// Copying and printing JSON recurses, so a few megabytes of brackets would overflow the stack. Call
 // this before the text is parsed.
 //
 // Thread: any; a pure function.
@@ -12,8 +12,7 @@
 
 namespace quorate {
 
-// Errors: InvalidArgument for text with more than 32 levels, which no message has that a member
-// reads.
+// Errors: InvalidArgument above 32 levels. No valid message to a member is that deep.
 Status CheckNesting(std::string_view json);
 
 }  // namespace quorate

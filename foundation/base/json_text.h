@@ -1,7 +1,7 @@
-// ParseJson, DumpJson: JSON values from and to text, without exceptions.
+// ParseJson, DumpJson: parse and serialize JSON without exceptions.
 //
-// Rooms call these instead of the library's parse() and dump(). Those throw on texts that are no
-// JSON or no UTF-8, and take seconds to compile in each file that calls them.
+// Use these instead of nlohmann's parse() and dump(), which throw on invalid JSON or UTF-8 and add
+// seconds of compile time to every file that calls them.
 //
 // Thread: any; pure functions.
 #pragma once
@@ -14,13 +14,13 @@
 
 namespace quorate {
 
-// For a text that is no JSON, the value is_discarded(): it is no object, list, text or number.
+// For invalid JSON, the result is_discarded(): it is not an object, array, string or number.
 nlohmann::json ParseJson(std::string_view text);
 
-// Keeps the order of the fields. Errors: InvalidArgument, with the place of the mistake.
+// Keeps the order of the fields. Errors: InvalidArgument, with the position of the error.
 Result<nlohmann::ordered_json> ParseOrderedJson(std::string_view text);
 
-// Bytes that are not UTF-8 become U+FFFD. Without `indent`, the text is one line without blanks.
+// Bytes that are not UTF-8 become U+FFFD. Without `indent`, the output is one line without spaces.
 std::string DumpJson(const nlohmann::json& value);
 std::string DumpJson(const nlohmann::ordered_json& value, int indent = -1);
 

@@ -1,8 +1,8 @@
-// LogRateLimiter: keeps a line that clients can cause from flooding the log.
+// LogRateLimiter: keeps a message that clients can trigger from flooding the log.
 //
 //   limit.Write(now, log::Level::kWarn, "invalid user", {{"user", name}});
 //
-// At most ten lines a minute are written, and at most 512 bytes of each text in them.
+// At most ten lines a minute are written, and at most 512 bytes of each string field.
 //
 // Thread: any.
 #pragma once
@@ -22,8 +22,8 @@ class LogRateLimiter {
  public:
   using Instant = std::chrono::steady_clock::time_point;
 
-  // Returns how many lines were left out since the last one that was written; nullopt: this one
-  // must be left out too.
+  // Returns how many lines were suppressed since the last one written, or nullopt if this one must
+  // be suppressed too.
   std::optional<std::uint64_t> Take(Instant now);
   // Writes the line if Take allows it. The field "left-out" counts the lines that were not written.
   void Write(Instant now, Level level, std::string_view message, std::vector<Field> fields);

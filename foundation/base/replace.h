@@ -1,4 +1,4 @@
-// ReplaceAll: puts another text in the place of each occurrence of a text.
+// ReplaceAll: replaces every occurrence of a substring.
 //
 //   ReplaceAll("get {key} --as={key}", "{key}", "2027")   "get 2027 --as=2027"
 #pragma once
@@ -8,7 +8,7 @@
 
 namespace quorate {
 
-// What `with` brings is not searched again. REQUIRES: `what` is not empty.
+// The inserted text is not searched again. REQUIRES: `what` is not empty.
 inline std::string ReplaceAll(std::string text, std::string_view what, std::string_view with) {
   for (std::size_t at = text.find(what); at != std::string::npos;
        at = text.find(what, at + with.size())) {

@@ -48,7 +48,7 @@ std::string HmacSha256(std::string_view key, std::string_view text) {
 Result<std::string> SignRs256(const std::string& private_key_pem, std::string_view text) {
   const KeyOwner key = ReadPrivateKey(private_key_pem);
   if (key == nullptr || EVP_PKEY_base_id(key.get()) != EVP_PKEY_RSA) {
-    return Error{Code::kInvalidArgument, "the private key is no RSA key in PEM form"};
+    return Error{Code::kInvalidArgument, "the private key is not an RSA key in PEM form"};
   }
   const DigestOwner context(EVP_MD_CTX_new());
   std::size_t size = 0;

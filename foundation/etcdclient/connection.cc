@@ -37,7 +37,8 @@ Status CheckPem(const TlsOptions& tls) {
     }
   }
   if (tls.certificate.empty() != tls.key.empty()) {
-    return Error{Code::kInvalidArgument, "a TLS client certificate and its key come together"};
+    return Error{Code::kInvalidArgument,
+                 "a TLS client certificate and its key must be set together"};
   }
   return {};
 }
@@ -102,7 +103,7 @@ std::string_view AdviceFor(std::string_view message) {
     return "; trust the CA that issued the server's certificate";
   }
   if (has("Socket closed") || has("Endpoint read failed")) {
-    return "; the server may demand https:// or another client certificate: see its log";
+    return "; the server may require https:// or another client certificate: see its log";
   }
   return "";
 }

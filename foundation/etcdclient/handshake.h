@@ -1,7 +1,7 @@
-// IsHandshakeFailure: tells a server that TLS keeps the client from, from one that is not there.
+// IsHandshakeFailure: distinguishes a failed TLS handshake from an unreachable server.
 //
-// gRPC reports both with the code Unavailable and offers no typed cause, so this adapter is the one
-// place that reads its text.
+// gRPC reports both with the code Unavailable and offers no typed cause, so this adapter is the
+// only code that inspects the message.
 //
 // Thread: pure.
 #pragma once

@@ -1,4 +1,4 @@
-// PrefixEnd: where the range of all keys with a prefix ends, in the form of etcd's requests.
+// PrefixEnd: the range_end of an etcd request for all keys with a prefix.
 //
 // Thread: any; pure functions.
 #pragma once
@@ -7,7 +7,7 @@
 
 namespace quorate::etcdclient {
 
-// As the end of a range: all keys from its begin on. As its begin: the first key.
+// As range_end, it means all keys from `key` on. As `key`, it means the first key.
 inline const std::string kZeroKey(1, '\0');
 
 // "foo" -> "fop"; kZeroKey when the range has no end.

@@ -22,8 +22,8 @@ namespace {
 
 using Deadline = std::chrono::steady_clock::time_point;
 
-constexpr std::chrono::milliseconds kLook{
-    5};  // how often the end of a silent program is looked for
+constexpr std::chrono::milliseconds kPollInterval{
+    5};  // polling interval for the exit of a silent program
 
 class Descriptor {
  public:
@@ -48,8 +48,8 @@ int MillisecondsUntil(Deadline deadline) {
   return static_cast<int>(std::max<std::int64_t>(left.count(), 0));
 }
 
-// A program that asks a person must be in the group of the terminal. Without a terminal it gets a
-// group of its own, so that the programs which it has started can be killed with it.
+// A program that prompts the user must be in the terminal's process group. Without a terminal it
+// gets its own group, so that its children can be killed with it.
 bool HasTerminal() {
   const Descriptor terminal(open("/dev/tty", O_RDWR | O_NOCTTY | O_CLOEXEC));
   return terminal.number() >= 0;
@@ -58,7 +58,7 @@ bool HasTerminal() {
 // Child: a running program. Its destructor kills it.
 class Child {
  public:
-  // Starts it with `output` as its standard output. Returns 0, or the number of the system's error.
+  // Starts it with `output` as its standard output. Returns 0, or an errno value.
   int Start(const ProgramOptions& call, int output);
   ~Child() {
     if (!running_) return;
@@ -70,7 +70,7 @@ class Child {
   Child(const Child&) = delete;
   Child& operator=(const Child&) = delete;
 
-  // How it ended, as waitpid tells it; nullopt: it still runs at the deadline.
+  // Returns the status from waitpid, or nullopt if the program is still running at the deadline.
   std::optional<int> Await(Deadline deadline) {
     int status = 0;
     while (true) {
@@ -79,7 +79,7 @@ class Child {
       if (ended == pid_) return status;
       const int left = MillisecondsUntil(deadline);
       if (left == 0) return std::nullopt;
-      poll(nullptr, 0, std::min(left, static_cast<int>(kLook.count())));
+      poll(nullptr, 0, std::min(left, static_cast<int>(kPollInterval.count())));
     }
   }
 
@@ -140,7 +140,7 @@ Error CannotStart(const std::string& program, int error) {
 
 Error TookTooLong(const ProgramOptions& call) {
   return {Code::kDeadlineExceeded,
-          call.argv[0] + " did not end within " + FormatDuration(call.timeout)};
+          call.argv[0] + " did not exit within " + FormatDuration(call.timeout)};
 }
 
 Result<std::string> ReadAll(int source, const ProgramOptions& call, Deadline deadline) {
@@ -183,8 +183,8 @@ Result<std::string> RunProgram(const ProgramOptions& call) {
   if (WIFEXITED(*status) && WEXITSTATUS(*status) == 0) return output;
   return Error{Code::kAborted,
                program + (WIFEXITED(*status)
-                              ? " ended with exit code " + std::to_string(WEXITSTATUS(*status))
-                              : " was ended by signal " + std::to_string(WTERMSIG(*status)))};
+                              ? " exited with code " + std::to_string(WEXITSTATUS(*status))
+                              : " was killed by signal " + std::to_string(WTERMSIG(*status)))};
 }
 
 }  // namespace quorate::io

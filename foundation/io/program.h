@@ -1,14 +1,13 @@
-// RunProgram: runs a program to its end, and returns what it has printed.
+// RunProgram: runs a program until it exits, and returns its standard output.
 //
-//   RunProgram({.words = {"pass", "show", "backups/2027"}});
+//   RunProgram({.argv = {"pass", "show", "backups/2027"}});
 //
-// The words reach the program as they are, because no shell reads them. The program has our
-// environment, our standard error and our terminal, where it may ask a person; its standard input
-// is empty.
+// The arguments are passed unchanged, without a shell. The program inherits our environment,
+// standard error and terminal, so it can prompt the user. Its standard input is empty.
 //
-// Errors: the text begins with the program's name, and never has its arguments or output. kNotFound
-//   and kPermissionDenied when it cannot be started; kDeadlineExceeded; kResourceExhausted when it
-//   prints too much; kAborted when it fails.
+// Errors: the message begins with the program's name, and never contains its arguments or output.
+//   kNotFound and kPermissionDenied when it cannot be started; kDeadlineExceeded;
+//   kResourceExhausted when it prints too much; kAborted when it fails.
 // Thread: any. It waits for the program.
 #pragma once
 
@@ -23,10 +22,10 @@
 namespace quorate::io {
 
 struct ProgramOptions {
-  std::vector<std::string> argv{};                 // the program, as PATH has it, and its arguments
-  std::map<std::string, std::string> variables{};  // beside those of our environment
+  std::vector<std::string> argv{};  // the program (looked up in PATH) and its arguments
+  std::map<std::string, std::string> variables{};               // added to our environment
   std::chrono::milliseconds timeout = std::chrono::minutes(1);  // then it is killed
-  std::size_t bytes_max = 4096;                                 // how much it may print
+  std::size_t bytes_max = 4096;                                 // limit on its output
 };
 
 // REQUIRES: call.words has the program.

@@ -54,7 +54,7 @@ class ResolverState {
     if (state_.res_h_errno == HOST_NOT_FOUND || state_.res_h_errno == NO_DATA) {
       return Error{Code::kNotFound, "lookup " + name + ": no such host"};
     }
-    return Error{Code::kUnavailable, "lookup " + name + ": no name server gives an answer"};
+    return Error{Code::kUnavailable, "lookup " + name + ": no name server responded"};
   }
 
  private:
@@ -103,7 +103,7 @@ SrvAnswer LookUpSrv(const std::string& name, const std::vector<NameServer>& serv
   CHECK(servers.size() <= MAXNS);
   std::promise<Result<std::vector<SrvRecord>>> promise;
   SrvAnswer answer = promise.get_future();
-  // The process takes its signals elsewhere.
+  // Signals are handled by another thread.
   sigset_t all;
   sigset_t before;
   sigfillset(&all);

@@ -1,15 +1,14 @@
-// SrvRecords: asks DNS for the SRV records of a service, which name the hosts and ports that
-// provide it.
+// SrvRecords: looks up the DNS SRV records of a service, which list its hosts and ports.
 //
 //   const auto servers = LookUpSrv("_etcd-server._tcp.example.com").get();
 //
-// The resolver of the C library asks, so /etc/resolv.conf applies with its search list, and a large
-// answer comes over TCP.
+// It uses the C library's resolver, so /etc/resolv.conf applies with its search list, and large
+// responses use TCP.
 //
 // Errors: NotFound `lookup NAME: no such host` when there is no such record; Unavailable when no
-//   name server gives an answer, which can take 10 s for each of them.
-// Thread: any. Each lookup has a thread of its own, which is not joined, because it cannot be
-//   interrupted. So a caller need not wait for the end.
+//   name server responds, which can take 10 s for each of them.
+// Thread: any. Each lookup runs on a detached thread, because it cannot be interrupted. A caller
+//   can abandon the future.
 #pragma once
 
 #include <cstdint>
@@ -36,7 +35,7 @@ struct NameServer {
 using SrvAnswer = std::future<Result<std::vector<SrvRecord>>>;
 
 // Returns the records in the order in which they should be used. If `servers` is not empty, only
-// these are asked, and only for the name as it is. REQUIRES: at most 3 servers.
+// those are queried, without the search list. REQUIRES: at most 3 servers.
 SrvAnswer LookUpSrv(const std::string& name, const std::vector<NameServer>& servers = {});
 
 }  // namespace quorate::io

@@ -100,7 +100,7 @@ Result<int> BindAny(const ListenOptions& options) {
   if (!named.ok()) return descriptor;
   Result<int> alone = BindOne(options, named->front(), false);
   if (!alone.ok()) return descriptor;
-  log::Warn("the port is taken on some addresses; listening only on those of the URL's own kind",
+  log::Warn("the port is in use on some addresses; listening only on the URL's own address family",
             {{"address", ToHostPort(endpoint)}});
   return alone;
 }

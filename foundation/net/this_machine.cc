@@ -18,7 +18,7 @@
 namespace quorate::net {
 namespace {
 
-// Gets each message of the kernel's answer.
+// Called for each message of the kernel's response.
 using OnMessage = std::function<void(const nlmsghdr& message)>;
 
 struct Socket {
@@ -148,7 +148,7 @@ Status NotifyServiceManager(const std::string& socket_path, std::string_view sta
     return {};
   }
   return Error{Code::kUnavailable,
-               "tell the service manager at " + socket_path + ": " + ErrnoText(errno)};
+               "notify the service manager at " + socket_path + ": " + ErrnoText(errno)};
 }
 
 }  // namespace quorate::net

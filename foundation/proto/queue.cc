@@ -10,7 +10,7 @@ namespace {
 using etcdserverpb::RangeRequest;
 using etcdserverpb::TxnRequest;
 
-// Finds one place: the one that was created first (ASCEND) or last (DESCEND).
+// Finds one key: the one that was created first (ASCEND) or last (DESCEND).
 RangeRequest FindOne(std::string_view name, RangeRequest::SortOrder order) {
   RangeRequest range;
   range.set_key(QueuePrefix(name));

@@ -40,8 +40,8 @@ bool IsSpace(char c) {
   return c == ' ' || c == '\t' || c == '\r' || c == '\n';
 }
 
-// A block begins a line. Only blanks and a byte-order mark may stand before it, so that a block
-// behind a '#' is left out.
+// A block starts at the beginning of a line. Only whitespace and a byte-order mark may precede it,
+// so that a block commented out with '#' is skipped.
 bool BeginsLine(std::string_view text, std::size_t at) {
   const std::string_view before = text.substr(0, at);
   const std::size_t line = before.find_last_of("\r\n") + 1;  // 0 when there is no line end
@@ -50,7 +50,7 @@ bool BeginsLine(std::string_view text, std::size_t at) {
                      [](char c) { return IsSpace(c) || static_cast<unsigned char>(c) >= 0x80; });
 }
 
-// Headers such as "Proc-Type: 4,ENCRYPTED" stand before the base64 text, each on a line.
+// Headers such as "Proc-Type: 4,ENCRYPTED" precede the base64 text, one per line.
 std::string Base64Of(std::string_view body) {
   std::string base64;
   while (!body.empty()) {
@@ -98,7 +98,7 @@ Result<std::vector<PemBlock>> BlocksOf(const PemFile& file) {
   return blocks;
 }
 
-// What a file without the wanted block holds instead.
+// Describes what a file contains instead of the expected block.
 std::string Instead(const std::vector<PemBlock>& blocks) {
   if (blocks.empty()) return "it holds no PEM block";
   return "it holds only " + blocks.front().label;
@@ -221,8 +221,8 @@ Result<KeyHandle> ParsePrivateKey(const PemFile& file) {
   }
   if (block->encrypted) {
     return BadFile(file.name,
-                   "the private key is encrypted, and no flag gives its password; decrypt it with "
-                   "`openssl pkey -in FILE -out NEWFILE`");
+                   "the private key is encrypted, and encrypted keys are not supported; decrypt it "
+                   "with `openssl pkey -in FILE -out NEWFILE`");
   }
   KeyHandle key = DecodeKey(*block);
   if (key == nullptr) {
@@ -256,7 +256,7 @@ Status MoveLeafToFront(std::vector<CertificateHandle>& chain, const KeyHandle& k
   if (own == chain.end()) {
     return BadFile(key_file, "the private key does not match the certificate in " + cert_file +
                                  " (CN \"" + CommonNameOf(chain.front().get()) +
-                                 "\"); name the key with which that certificate was requested");
+                                 "\"); use the key that the certificate was issued for");
   }
   std::rotate(chain.begin(), own, own + 1);
   return {};

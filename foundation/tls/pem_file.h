@@ -1,8 +1,9 @@
-// PemFile: reads certificates, private keys and revocation lists from files as people save them.
+// PemFile: reads certificates, private keys and revocation lists from PEM files, tolerating common
+// variations.
 //
 // The blocks of a file may have any order, and a certificate, its chain and its key may share one
 // file. Text around the blocks, Windows line ends, byte-order marks, UTF-16, indented lines, and
-// blocks joined without a line end do no harm. Only .cc files include this, because it names
+// blocks joined without a line end are all accepted. Only .cc files include this, because it names
 // OpenSSL's types.
 //
 // Thread: any.
@@ -26,7 +27,7 @@ struct PemBlock {
   bool encrypted = false;  // by a password
 };
 
-// Errors: FailedPrecondition for a block that is cut off or damaged.
+// Errors: FailedPrecondition for a block that is truncated or damaged.
 Result<std::vector<PemBlock>> ParsePem(std::string_view bytes);
 
 // The error for a file that cannot be used.

@@ -157,7 +157,7 @@ void ReloadedTls<Options>::Refresh() {
   // The reason may go without a change of the files: a certificate becomes valid.
   stamps_.TryAgainLater();
   if (fault == refused_) return;
-  log::Warn("cannot reload TLS files, the former ones stay in use",
+  log::Warn("cannot reload TLS files, the old ones stay in use",
             {{"cert-file", options_.cert_file}, {"error", fault}});
   refused_ = std::move(fault);
 }

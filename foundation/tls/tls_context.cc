@@ -15,7 +15,7 @@ struct FreeCertificates {
 };
 using CertificateStack = std::unique_ptr<STACK_OF(X509), FreeCertificates>;
 
-// The certificate that belongs to the key may stand anywhere in its file; the others are its chain.
+// The certificate that belongs to the key may be anywhere in its file; the others are its chain.
 Status LoadPair(LoadedTls& loaded, const std::string& cert_file, const std::string& key_file) {
   std::vector<CertificateHandle> chain = TRY(ReadCertificates(cert_file));
   const KeyHandle key = TRY(ReadPrivateKey(key_file));
@@ -37,8 +37,8 @@ bool IsValidNow(const X509* certificate) {
          X509_cmp_current_time(X509_get0_notAfter(certificate)) > 0;
 }
 
-// While a CA is renewed, a bundle holds two of the same name, and a certificate need not say which
-// of them signed it. OpenSSL would take the first one; as in Go, the signature decides here.
+// During a CA rotation, a bundle can hold two CAs with the same subject, and a certificate need not
+// identify its signer. OpenSSL would take the first one. As in Go, we choose by signature.
 int FindIssuer(X509** issuer, X509_STORE_CTX* verification, X509* certificate) {
   const CertificateStack named(
       X509_STORE_CTX_get1_certs(verification, X509_get_issuer_name(certificate)));
@@ -62,7 +62,7 @@ Status Trust(LoadedTls& loaded, const std::string& file) {
   for (const CertificateHandle& authority : TRY(ReadCertificates(file))) {
     if (X509_STORE_add_cert(store, authority.get()) != 1) return BadFile(file, OpenSslError());
     loaded.authorities.push_back(FingerprintOf(authority.get()));
-    // A server tells its clients these names.
+    // A server sends these names to its clients.
     if (SSL_CTX_add_client_CA(context, authority.get()) != 1) return BadFile(file, OpenSslError());
   }
   FindChainsAsGoDoes(store);
@@ -98,7 +98,7 @@ std::shared_ptr<SSL_CTX> NewContext(const SSL_METHOD* method) {
   SSL_CTX_set_mode(context.get(),
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   // Level 1 admits the keys that Go admits: RSA from 1024 bits, no signatures with SHA-1. Debian's
-  // default, level 2, would refuse certificates with which a cluster of etcd works.
+  // default, level 2, would reject certificates that work with etcd.
   SSL_CTX_set_security_level(context.get(), 1);
   // No session resumption: a resumed session would skip the checks against a CA or CRL that has
   // changed meanwhile.

@@ -1,4 +1,4 @@
-// VerifyCertificate: finds out whether a TLS handshake would accept a certificate, without one.
+// VerifyCertificate: checks offline whether a TLS handshake would accept a certificate.
 //
 // It builds chains and matches names with the same code as this library's handshakes.
 //

@@ -16,7 +16,7 @@ using etcdclient::kZeroKey;
 using etcdclient::PrefixEnd;
 using etcdserverpb::AuthUserAddRequest;
 
-// The codes of some errors differ between versions of etcd; the texts do not.
+// The codes of some errors differ between etcd versions, but the messages do not.
 bool Is(const Error& error, const Error& known) {
   return error.message == known.message;
 }
@@ -70,11 +70,11 @@ Permissions PermissionsOf(const api::RoleSpec& role) {
 Result<bool> Accounts::IsAuthEnabled() {
   const auto status = etcd_.Call<etcdserverpb::AuthStatusResponse>(
       etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest());
-  if (!status.ok()) return Annotate(status.error(), "ask whether authentication is on");
+  if (!status.ok()) return Annotate(status.error(), "get the authentication status");
   return status->enabled();
 }
 
-// etcd counts the changes of users and roles. Switching authentication on is none of them.
+// The auth revision counts changes to users and roles. Enabling authentication does not raise it.
 Result<std::string> Accounts::Version() {
   const auto status = TRY(etcd_.Call<etcdserverpb::AuthStatusResponse>(
       etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest()));
@@ -93,9 +93,9 @@ Status Accounts::SetAuthEnabled(bool on) {
 }
 
 Status Accounts::EnsureRole(const std::string& name, const Permissions& permissions) {
-  etcdserverpb::AuthRoleGetRequest question;
-  question.set_role(name);
-  const auto role = etcd_.Call<etcdserverpb::AuthRoleGetResponse>(etcdclient::kRoleGet, question);
+  etcdserverpb::AuthRoleGetRequest get;
+  get.set_role(name);
+  const auto role = etcd_.Call<etcdserverpb::AuthRoleGetResponse>(etcdclient::kRoleGet, get);
   if (role.ok())
     return SetPermissions(name, {role->perm().begin(), role->perm().end()}, permissions);
   if (!Is(role.error(), errors::RoleNotFound())) return Annotate(role.error(), "read the role");
@@ -105,7 +105,7 @@ Status Accounts::EnsureRole(const std::string& name, const Permissions& permissi
   return SetPermissions(name, {}, permissions);
 }
 
-// New permissions come first, so that nobody lacks for a moment what they keep.
+// Grants come before revocations, so that clients never briefly lose access that they should keep.
 Status Accounts::SetPermissions(const std::string& role, const Permissions& have,
                                 const Permissions& want) {
   for (const Permission& one : want) {
@@ -158,9 +158,9 @@ Status Accounts::RemoveRole(const std::string& name) {
 
 Result<std::vector<std::string>> Accounts::EnsureUser(const Account& account,
                                                       bool verify_password) {
-  etcdserverpb::AuthUserGetRequest question;
-  question.set_name(account.name);
-  const auto user = etcd_.Call<etcdserverpb::AuthUserGetResponse>(etcdclient::kUserGet, question);
+  etcdserverpb::AuthUserGetRequest get;
+  get.set_name(account.name);
+  const auto user = etcd_.Call<etcdserverpb::AuthUserGetResponse>(etcdclient::kUserGet, get);
   if (!user.ok() && !Is(user.error(), errors::UserNotFound())) {
     return Annotate(user.error(), "read the user");
   }
@@ -193,8 +193,8 @@ Result<std::vector<std::string>> Accounts::EnsureUser(const Account& account,
   return missing;
 }
 
-// While authentication is off, etcd does not tell. Then nobody needs the user either, so it can be
-// made anew.
+// While authentication is off, etcd cannot verify a password. No client needs the user then, so it
+// is recreated.
 Result<Accounts::Credential> Accounts::TryCredential(const Account& account) {
   etcdserverpb::AuthenticateRequest request;
   request.set_name(account.name);
@@ -210,7 +210,7 @@ Result<Accounts::Credential> Accounts::TryCredential(const Account& account) {
     return wants_password ? Credential::kWrong : Credential::kOtherKind;
   }
   if (Is(login.error(), errors::AuthNotEnabled())) return Credential::kOtherKind;
-  return Annotate(login.error(), "try the password");
+  return Annotate(login.error(), "verify the password");
 }
 
 Result<bool> Accounts::SetCredential(const Account& account) {
@@ -224,9 +224,9 @@ Result<bool> Accounts::SetCredential(const Account& account) {
                                                                  request));
     return false;
   }
-  // etcd cannot give a password to a user without one, nor take it away.
+  // etcd can neither add a password to a user without one nor remove one.
   const Status gone = RemoveUser(account.name);
-  // etcd deletes no root while authentication is on. The operator is root by its certificate.
+  // etcd does not delete root while authentication is on. The operator is root by its certificate.
   if (!gone.ok() && Is(gone.error(), errors::InvalidAuthManagement())) return false;
   TRY(gone);
   return true;

@@ -1,12 +1,11 @@
-// Accounts: brings the users, the roles and the authentication of one cluster to what is asked for.
+// Accounts: reconciles the users, roles and authentication setting of one cluster.
 //
-//   access::Accounts accounts(*client);  // a connection of the user root
+//   access::Accounts accounts(*client);  // authenticated as root
 //   TRY(accounts.EnsureRole("app", access::PermissionsOf(role.spec)));
-//   auto missing = TRY(accounts.EnsureUser({.name = "app", .roles = {"app"}, .password = p},
-//   true));
+//   TRY(accounts.EnsureUser({.name = "app", .roles = {"app"}, .password = p}, true));
 //
-// Each function reads first, and writes only what differs. It may be interrupted anywhere, and then
-// be called again.
+// Each function reads first, and writes only what differs. It can be interrupted at any point and
+// retried.
 //
 // Ownership: borrows the client.
 // Errors: those of etcd. None contains a password.
@@ -24,36 +23,37 @@
 
 namespace quorate::op::access {
 
-// The user, and the role that may do everything. Operator certificates name this user.
+// The name of the superuser and of its role. The operator's certificates have this common name.
 inline constexpr const char* kRoot = "root";
 
 using Permissions = std::vector<authpb::Permission>;
 
-// As etcd has them: sorted, and one for each range. Types of equal ranges are joined.
+// Returns the permissions in etcd's form: sorted, with one per range. Types of equal ranges are
+// merged.
 Permissions PermissionsOf(const api::RoleSpec& role);
 
 struct Account {
   std::string name;
   std::vector<std::string> roles;
-  std::optional<std::string> password;  // nullopt: only a certificate names this user
+  std::optional<std::string> password;  // nullopt: certificate authentication only
 };
 
 class Accounts {
  public:
   explicit Accounts(etcdclient::Client& etcd) : etcd_(etcd) {}
 
-  // Whether authentication is on.
+  //
   Result<bool> IsAuthEnabled();
-  // A text that changes with every change of users, roles and authentication, whoever makes it.
+  // A string that changes with every change to users, roles or authentication, whoever makes it.
   Result<std::string> Version();
-  // To switch it on, etcd wants the user root with the role root.
+  // To enable authentication, etcd requires a root user with the root role.
   Status SetAuthEnabled(bool on);
 
   Status EnsureRole(const std::string& name, const Permissions& permissions);
   Status RemoveRole(const std::string& name);
 
-  // Returns the roles that the cluster does not have. verify_password: also log in, and set another
-  // password if that fails. A login is an entry in the log of etcd, so it is not for every pass.
+  // Returns the requested roles that do not exist. verify_password: also log in, and reset the
+  // password if that fails. A login appends to etcd's log, so avoid it on every reconcile.
   Result<std::vector<std::string>> EnsureUser(const Account& account, bool verify_password);
   Status RemoveUser(const std::string& name);
 

@@ -18,14 +18,14 @@ namespace resources = kube::resources;
 
 constexpr int kPasswordLetters = 32;
 
-// The place in `bundle` of the CA that signed the certificate. A new CA comes before the former
-// ones (operator/pki/renewal.cc). nullopt: none of them did.
+// Returns the index in `bundle` of the CA that signed the certificate, or nullopt. A new CA comes
+// before the old ones (pki/renewal.cc).
 std::optional<std::size_t> SignerOf(const std::string& certificate, const std::string& bundle) {
   const std::vector<std::string> authorities = tls::SplitCertificates(bundle);
-  for (std::size_t place = 0; place < authorities.size(); ++place) {
+  for (std::size_t index = 0; index < authorities.size(); ++index) {
     const auto is_signer = tls::IsSignedBy({.name = "", .bytes = certificate},
-                                           {.name = "", .bytes = authorities[place]});
-    if (is_signer.ok() && *is_signer) return place;
+                                           {.name = "", .bytes = authorities[index]});
+    if (is_signer.ok() && *is_signer) return index;
   }
   return std::nullopt;
 }
@@ -94,13 +94,14 @@ std::string ReissueReason(const tls::PemPair& pair, const std::string& common_na
   const auto facts = tls::ReadCertificateFacts({.name = "", .bytes = pair.certificate});
   if (!facts.ok() || facts->empty()) return "it is damaged";
   const tls::CertificateDates& dates = facts->front().dates;
-  if (dates.common_name != common_name) return "it has another name";
+  if (dates.common_name != common_name) return "it has a different common name";
   if (now < dates.not_before) return "it is not valid yet";
   const auto issued = dates.not_before + tls::kBackdated;
-  if (now - issued >= (dates.not_after - issued) * 2 / 3) return "two thirds of its life are over";
+  if (now - issued >= (dates.not_after - issued) * 2 / 3)
+    return "two thirds of its lifetime have passed";
   const auto signer = SignerOf(pair.certificate, access.ca);
   const auto signs_now = SignerOf(access.certificate, access.ca);
-  if (!signer || (signs_now && *signer > *signs_now)) return "a new CA signs now";
+  if (!signer || (signs_now && *signer > *signs_now)) return "the CA was rotated";
   return "";
 }
 

@@ -1,9 +1,9 @@
-// Connection: the Secret that an application mounts to be one user of a cluster.
+// Connection: the Secret that an application mounts to connect to a cluster as one user.
 //
 //   endpoints          of the cluster's Service
 //   ca.crt             the CAs that sign the members' certificates
-//   tls.crt, tls.key   members let nobody in without a certificate. One with the user's name makes
-//                      the application that user; one without any name only opens the door.
+//   tls.crt, tls.key   members require a client certificate. With the user's common name it
+//                      authenticates as that user; without a name it only allows the connection.
 //   username           and password, where the user has one
 //
 // Thread: pure functions, except that keys and passwords are random.
@@ -26,9 +26,9 @@ inline constexpr const char* kAnnotationGenerated = "quorate.dev/password-genera
 struct Connection {
   std::string endpoints;
   std::string trusted;  // ca.crt
-  tls::PemPair pair;    // empty: there is nobody to sign it
+  tls::PemPair pair;    // empty: there is no CA to sign it
   std::string username;
-  std::string password;                // "": none, or it is in a Secret of the user's own
+  std::string password;                // "": none, or it is in a user-supplied Secret
   std::optional<api::Time> generated;  // when the password was generated
 
   bool operator==(const Connection& other) const;
@@ -46,8 +46,8 @@ std::string NewPassword(io::Random& random);
 // The common name of the first certificate; "": none, or the text is damaged.
 std::string CommonNameOf(const std::string& pem);
 
-// Why the certificate has to be made anew, as a sentence; "": it is good. `access` is the
-// operator's own connection: what the CA signs now is signed as its certificate is.
+// Returns why the certificate must be reissued, or "" if it is fine. `access` is the operator's own
+// TLS identity: the CA that signed its certificate is the current signer.
 std::string ReissueReason(const tls::PemPair& pair, const std::string& common_name,
                           const etcdclient::TlsOptions& access, api::Time now);
 

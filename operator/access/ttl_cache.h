@@ -1,5 +1,5 @@
-// Memory, TtlCache: what was found about objects a short while ago, so that it need not be asked
-// again.
+// FingerprintCache, TtlCache: per-object caches with a time to live, which save repeated requests
+// to etcd and Kubernetes.
 //
 // Thread: any.
 #pragma once
@@ -17,63 +17,63 @@ namespace quorate::op::access {
 
 class FingerprintCache {
  public:
-  explicit FingerprintCache(api::Duration life) : life_(life) {}
+  explicit FingerprintCache(api::Duration ttl) : ttl_(ttl) {}
 
-  // How much longer the finding counts; 0: there is none, or another one.
-  api::Duration Remaining(const std::string& object, const std::string& finding,
+  // Returns how much longer this fingerprint is valid, or 0 if none or a different one is stored.
+  api::Duration Remaining(const std::string& object, const std::string& fingerprint,
                           api::Time now) const {
     MutexLock lock(mutex_);
-    const auto found = findings_.find(object);
-    if (found == findings_.end() || found->second.first != finding) return api::Duration(0);
+    const auto found = fingerprints_.find(object);
+    if (found == fingerprints_.end() || found->second.first != fingerprint) return api::Duration(0);
     const api::Duration age = now - found->second.second;
-    return age < life_ ? life_ - age : api::Duration(0);
+    return age < ttl_ ? ttl_ - age : api::Duration(0);
   }
-  void Store(const std::string& object, std::string finding, api::Time now) {
+  void Store(const std::string& object, std::string fingerprint, api::Time now) {
     MutexLock lock(mutex_);
-    findings_[object] = {std::move(finding), now};
+    fingerprints_[object] = {std::move(fingerprint), now};
   }
   void Forget(const std::string& object) {
     MutexLock lock(mutex_);
-    findings_.erase(object);
+    fingerprints_.erase(object);
   }
 
  private:
-  const api::Duration life_;
+  const api::Duration ttl_;
   mutable Mutex mutex_;
-  std::map<std::string, std::pair<std::string, api::Time>> findings_ QUORATE_GUARDED_BY(mutex_);
+  std::map<std::string, std::pair<std::string, api::Time>> fingerprints_ QUORATE_GUARDED_BY(mutex_);
 };
 
-// Recent: texts that are asked for again when they are older than `life`.
+// TtlCache: one string per object, fetched again when it is older than `ttl`.
 class TtlCache {
  public:
-  // Answers nullopt if nobody can tell at present. Then the former text counts on.
-  using Ask = std::function<std::optional<std::string>()>;
+  // Returns nullopt if the value is unavailable. The cached value then stays in use.
+  using Fetch = std::function<std::optional<std::string>()>;
 
-  explicit TtlCache(api::Duration life) : life_(life) {}
+  explicit TtlCache(api::Duration ttl) : ttl_(ttl) {}
 
-  // "": nobody could tell yet.
-  std::string Of(const std::string& object, api::Time now, const Ask& ask) {
+  // Returns "" if no fetch has succeeded yet.
+  std::string Of(const std::string& object, api::Time now, const Fetch& fetch) {
     {
       MutexLock lock(mutex_);
-      const auto found = texts_.find(object);
-      if (found != texts_.end() && now - found->second.second < life_) return found->second.first;
+      const auto found = values_.find(object);
+      if (found != values_.end() && now - found->second.second < ttl_) return found->second.first;
     }
-    std::optional<std::string> answer = ask();
+    std::optional<std::string> answer = fetch();
     MutexLock lock(mutex_);
-    auto& [text, asked] = texts_[object];
+    auto& [text, fetched_at] = values_[object];
     if (answer) text = *std::move(answer);
-    asked = now;
+    fetched_at = now;
     return text;
   }
   void Forget(const std::string& object) {
     MutexLock lock(mutex_);
-    texts_.erase(object);
+    values_.erase(object);
   }
 
  private:
-  const api::Duration life_;
+  const api::Duration ttl_;
   Mutex mutex_;
-  std::map<std::string, std::pair<std::string, api::Time>> texts_ QUORATE_GUARDED_BY(mutex_);
+  std::map<std::string, std::pair<std::string, api::Time>> values_ QUORATE_GUARDED_BY(mutex_);
 };
 
 }  // namespace quorate::op::access

@@ -9,7 +9,7 @@
 namespace quorate::op::app {
 namespace {
 
-constexpr std::chrono::seconds kArchivePatience{2};
+constexpr std::chrono::seconds kArchiverStatusTimeout{2};
 constexpr std::size_t kArchiveAnswerBytesMax = 16UL << 10U;
 
 }  // namespace
@@ -22,7 +22,7 @@ controllers::backup::PollArchiver MakeArchiverStatusClient(http::HttpClient& cli
     endpoint.port = api::kMetricsPort;
     http::HttpRequest request;
     request.target = "/status";
-    client.Fetch(endpoint, std::move(request), kArchivePatience, kArchiveAnswerBytesMax,
+    client.Fetch(endpoint, std::move(request), kArchiverStatusTimeout, kArchiveAnswerBytesMax,
                  [promise](const Result<http::HttpResponse>& answer) {
                    const bool good = answer.ok() && answer->status == 200;
                    promise->set_value(good ? answer->body : "");

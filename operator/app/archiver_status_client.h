@@ -1,4 +1,4 @@
-// MakeArchiverStatusClient: asks the pods that archive clusters how far they are.
+// MakeArchiverStatusClient: fetches the progress of archiver pods over HTTP.
 #pragma once
 
 #include "foundation/http/http_client.h"
@@ -6,7 +6,7 @@
 
 namespace quorate::op::app {
 
-// Asks /status on the pod's port for metrics. Borrows the client.
+// Requests /status on the pod's metrics port. Borrows the client.
 controllers::backup::PollArchiver MakeArchiverStatusClient(http::HttpClient& client);
 
 }  // namespace quorate::op::app

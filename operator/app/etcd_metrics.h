@@ -1,7 +1,7 @@
-// ReadEtcdMetrics: what etcd's metrics tell of a member that does not serve clients.
+// ReadEtcdMetrics: reads the state of an etcd member that serves no clients from its metrics.
 //
-// Without a quorum, etcd does not open its port for clients after a restart, and only its metrics
-// show that the member runs. They do not say how far its log goes.
+// After a restart without quorum, etcd does not open its client port, so only its metrics show that
+// it is running. They do not include its log position.
 //
 // Thread: pure function.
 // Source: etcd server/etcdserver/metrics.go.
@@ -13,7 +13,7 @@
 
 namespace quorate::op::app {
 
-// An empty version: these are not the metrics of an etcd.
+// The version is empty if these are not etcd's metrics.
 MemberReport ReadEtcdMetrics(std::string_view text);
 
 }  // namespace quorate::op::app

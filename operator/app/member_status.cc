@@ -18,12 +18,12 @@
 namespace quorate::op::app {
 namespace {
 
-constexpr std::chrono::milliseconds kPatience{1000};
+constexpr std::chrono::milliseconds kMemberStatusTimeout{1000};
 constexpr std::size_t kAnswerBytesMax = 1 << 20;
-constexpr int kLooksToSkip = 30;
-constexpr int kLooksBetweenDisks = 6;
+constexpr int kPollsToSkip = 30;
+constexpr int kPollsBetweenDiskChecks = 6;
 
-// One entry of the status' field `tls` (docs/reference/status-endpoint.md).
+// Parses one entry of the `tls` field of /quorate/status.
 std::vector<std::string> ReadAuthorities(const nlohmann::json& use) {
   std::vector<std::string> trusted;
   const auto* authorities = kube::Find(use, "/authorities");
@@ -36,7 +36,7 @@ std::vector<std::string> ReadAuthorities(const nlohmann::json& use) {
   return trusted;
 }
 
-// The status' field `tls`. A server reads its files anew for each use, so all of them have to
+// Parses the `tls` field. A server reloads its files separately for each use, so all entries must
 // agree.
 pki::LoadedCertificates ReadCertificates(const nlohmann::json& uses) {
   pki::LoadedCertificates files;
@@ -79,7 +79,7 @@ plan::ServerFacts FactsIn(const nlohmann::json& json) {
   facts.term = Term{number("/term")};
   facts.applied = LogIndex{number("/appliedIndex")};
   facts.log_term = Term{number("/durableTerm")};
-  // An older server tells no term, and without it logs cannot be compared.
+  // An older server reports no term, and without it logs cannot be compared.
   if (facts.log_term.value != 0) facts.log_index = LogIndex{number("/durableIndex")};
   facts.learner = kube::Flag(json, "/learner");
   facts.read_only = kube::Flag(json, "/readOnly");
@@ -110,7 +110,7 @@ MemberReport AnswerIn(const Result<http::HttpResponse>& response) {
   return answer;
 }
 
-// etcd itself has no such page.
+// Upstream etcd does not have this endpoint.
 bool RunsEtcd(const plan::Slot& slot) {
   return slot.pod->server == api::ServerKind::kEtcd;
 }
@@ -123,10 +123,10 @@ void AskForMetrics(http::HttpClient& client, const net::Endpoint& endpoint,
                    const std::shared_ptr<std::promise<MemberReport>>& promise) {
   http::HttpRequest request;
   request.target = "/metrics";
-  client.Fetch(endpoint, std::move(request), kPatience, kAnswerBytesMax,
+  client.Fetch(endpoint, std::move(request), kMemberStatusTimeout, kAnswerBytesMax,
                [promise](const Result<http::HttpResponse>& answer) {
-                 const bool told = answer.ok() && answer->status == 200;
-                 promise->set_value(told ? ReadEtcdMetrics(answer->body) : MemberReport());
+                 const bool report = answer.ok() && answer->status == 200;
+                 promise->set_value(report ? ReadEtcdMetrics(answer->body) : MemberReport());
                });
 }
 
@@ -136,7 +136,7 @@ bool LacksSpace(const plan::ServerFacts& server) {
 
 }  // namespace
 
-// Members of a formed cluster without quorum whose port for clients is closed.
+// Handles members of a bootstrapped cluster without quorum whose client port is closed.
 void MemberStatusCache::FillSilent(plan::Observed& observed) const {
   if (!ask_ || observed.members || observed.annotated_cluster_id.empty()) return;
   std::vector<plan::Slot*> silent;
@@ -175,11 +175,11 @@ void MemberStatusCache::Fill(const std::string& cluster_uid, plan::Observed& obs
     const std::string container = slot.pod->uid + "/" + std::to_string(slot.pod->restarts);
     Answer& answer = now[container] = before[container];
     servers.emplace_back(&*slot.server, container);
-    const bool disk_due = disks && --answer.looks_to_disk < 0;
-    if (disk_due) answer.looks_to_disk = kLooksBetweenDisks;
-    const bool known = !answer.told.version.empty() && !disk_due && !LacksSpace(*slot.server) &&
+    const bool disk_due = disks && --answer.polls_until_disk < 0;
+    if (disk_due) answer.polls_until_disk = kPollsBetweenDiskChecks;
+    const bool known = !answer.report.version.empty() && !disk_due && !LacksSpace(*slot.server) &&
                        !KnowsNoLeader(*slot.server);
-    if (known || --answer.looks_to_skip > 0) continue;
+    if (known || --answer.polls_to_skip > 0) continue;
     asked.emplace_back(container, KnowsNoLeader(*slot.server));
     urls.push_back(slot.pod->endpoint);
   }
@@ -189,25 +189,25 @@ void MemberStatusCache::Fill(const std::string& cluster_uid, plan::Observed& obs
       const auto& [container, leaderless] = asked[i];
       Answer& answer = now[container];
       const bool silent = answers[i].version.empty();
-      answer.looks_to_skip = silent && !leaderless ? kLooksToSkip : 0;
-      answer.told.disk_free_bytes = answers[i].disk_free_bytes;
-      answer.told.disk_total_bytes = answers[i].disk_total_bytes;
-      answer.told.server = answers[i].server;
-      if (!silent) answer.told.version = answers[i].version;
+      answer.polls_to_skip = silent && !leaderless ? kPollsToSkip : 0;
+      answer.report.disk_free_bytes = answers[i].disk_free_bytes;
+      answer.report.disk_total_bytes = answers[i].disk_total_bytes;
+      answer.report.server = answers[i].server;
+      if (!silent) answer.report.version = answers[i].version;
     }
   }
   for (const auto& [server, container] : servers) {
-    const MemberReport& told = now[container].told;
-    server->version = told.version;
-    server->serves_both = told.server.serves_both;
-    server->read_only = told.server.read_only;
+    const MemberReport& report = now[container].report;
+    server->version = report.version;
+    server->serves_both = report.server.serves_both;
+    server->read_only = report.server.read_only;
     if (disks || LacksSpace(*server)) {
-      server->disk_free_bytes = told.disk_free_bytes;
-      server->disk_total_bytes = told.disk_total_bytes;
+      server->disk_free_bytes = report.disk_free_bytes;
+      server->disk_total_bytes = report.disk_total_bytes;
     }
     if (!KnowsNoLeader(*server)) continue;
-    server->log_term = told.server.log_term;
-    server->log_index = told.server.log_index;
+    server->log_term = report.server.log_term;
+    server->log_index = report.server.log_index;
   }
   MutexLock lock(mutex_);
   if (now.empty()) {
@@ -232,16 +232,16 @@ FetchMemberStatuses MakeMemberStatusClient(http::HttpClient& client) {
       endpoint->tls = false;  // probes have no certificate
       http::HttpRequest request;
       request.target = "/quorate/status";
-      client.Fetch(*endpoint, std::move(request), kPatience, kAnswerBytesMax,
+      client.Fetch(*endpoint, std::move(request), kMemberStatusTimeout, kAnswerBytesMax,
                    [promise, &client, endpoint = *endpoint](const auto& answer) {
                      const bool is_etcd = answer.ok() && answer->status == 404;
                      if (is_etcd) return AskForMetrics(client, endpoint, promise);
                      promise->set_value(AnswerIn(answer));
                    });
     }
-    std::vector<MemberReport> told;
-    for (std::future<MemberReport>& answer : answers) told.push_back(answer.get());
-    return told;
+    std::vector<MemberReport> report;
+    for (std::future<MemberReport>& answer : answers) report.push_back(answer.get());
+    return report;
   };
 }
 

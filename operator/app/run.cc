@@ -63,7 +63,7 @@ std::string HostName() {
 }
 
 int CannotWork(const Error& error) {
-  log::Error("the operator cannot work", {{"error", error.message}});
+  log::Error("the operator failed to start", {{"error", error.message}});
   return kExitCannotWork;
 }
 
@@ -131,9 +131,9 @@ int RunOperator(const config::Options& options) {
 
   auto endpoints = StartEndpoints(options, loop, wiring.health());
   if (!endpoints.ok()) return CannotWork(endpoints.error());
-  log::Info("quorate-operator starts", {{"server", connection->server},
-                                        {"inCluster", connection->in_cluster},
-                                        {"leaderElection", options.leader_elect}});
+  log::Info("starting quorate-operator", {{"server", connection->server},
+                                          {"inCluster", connection->in_cluster},
+                                          {"leaderElection", options.leader_elect}});
   std::atomic<bool> done{false};
   Status ended;
   std::thread runner([&] {
@@ -141,12 +141,12 @@ int RunOperator(const config::Options& options) {
     done = true;
   });
   if (AwaitSignal(signals, done)) {
-    log::Info("stopping: a signal came");
+    log::Info("received signal; shutting down");
     wiring.loops().Stop();
   }
   runner.join();
   if (ended.ok()) return 0;
-  log::Error("the operator ends", {{"error", ended.error().message}});
+  log::Error("the operator is exiting", {{"error", ended.error().message}});
   return kExitLostLease;
 }
 

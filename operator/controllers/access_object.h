@@ -1,4 +1,4 @@
-// Readiness, finalizer and status of EtcdUsers and EtcdRoles, which both have in the same way.
+// AccessObject: the Ready condition, finalizer and status handling shared by EtcdUser and EtcdRole.
 //
 // Thread: any.
 #pragma once
@@ -15,18 +15,18 @@
 
 namespace quorate::op::controllers {
 
-// Readiness: the condition Ready of an EtcdUser or EtcdRole.
+// Readiness: the Ready condition of an EtcdUser or EtcdRole.
 struct Readiness {
   bool holds = false;
   std::string reason;   // CamelCase
-  std::string message;  // sentence; ends with what to do, unless it holds
+  std::string message;  // says what to do if the condition is False
 };
 
 inline bool HasAccessFinalizer(const api::ObjectMeta& meta) {
   return std::ranges::find(meta.finalizers, api::kAccessFinalizer) != meta.finalizers.end();
 }
 
-// Adds the finalizer or removes it. Ok also if that is done already, or the object is gone.
+// Adds the finalizer or removes it. Succeeds if that is already done or the object is gone.
 inline Status SetAccessFinalizer(kube::Client& live, const kube::Resource& resource,
                                  const api::ObjectMeta& meta, bool wanted) {
   if (HasAccessFinalizer(meta) == wanted) return {};

@@ -38,16 +38,15 @@ std::optional<Obstacle> MemberAccess::ObstacleOf(const api::EtcdCluster& cluster
   const std::string name = "EtcdCluster " + cluster.meta.name;
   if (!model::UsesTls(cluster)) {
     return Obstacle{"NotEncrypted", name +
-                                        " speaks plaintext, so passwords would cross the network "
-                                        "readable; users need a cluster with encryption"};
+                                        " does not use TLS, so passwords would be sent in "
+                                        "plaintext; enable TLS to manage users and roles"};
   }
   if (cluster.spec.paused) {
-    return Obstacle{"Paused", name + " is paused; this goes on when spec.paused is false again"};
+    return Obstacle{"Paused", name + " is paused; set spec.paused to false to continue"};
   }
   const auto* available = status::FindCondition(cluster.status.conditions, "Available");
   if (available == nullptr || available->status != api::ConditionStatus::kTrue) {
-    return Obstacle{"ClusterNotAvailable",
-                    name + " does not answer at present; this goes on when it does"};
+    return Obstacle{"ClusterNotAvailable", name + " is not available; waiting for it to recover"};
   }
   return std::nullopt;
 }
@@ -61,7 +60,7 @@ Result<AdminConnection> MemberAccess::Connect(const api::EtcdCluster& cluster) c
   const auto tls = cert_store_.Access(cluster);
   if (!tls && model::UsesTls(cluster)) {
     admin.obstacle = {"NoCertificate", "the certificates of EtcdCluster " + cluster.meta.name +
-                                           " cannot be read at present; its status says why"};
+                                           " cannot be read; see its status for the reason"};
     return admin;
   }
   admin.tls = tls.value_or(etcdclient::TlsOptions());

@@ -1,4 +1,4 @@
-// MemberAccess: connects to the members of a cluster as the user root, for users, roles and tasks.
+// MemberAccess: connects to the members of a cluster as root, for users, roles and tasks.
 //
 // Ownership: borrows everything.
 // Thread: any.
@@ -19,8 +19,9 @@
 
 namespace quorate::op::controllers {
 
-// Users and roles are not watched in etcd, so they are looked at again after a while: when all was
-// well, and when something was in the way or was changed. For passwords see VerifiedPasswords.
+// Users and roles cannot be watched in etcd, so they are polled: at the resync interval if nothing
+// was wrong, and at the retry interval after a problem or change. For passwords, see
+// VerifiedPasswords.
 inline constexpr std::chrono::minutes kAccessResyncInterval{5};
 inline constexpr std::chrono::seconds kAccessRetryInterval{30};
 inline constexpr std::chrono::hours kPasswordVerifyInterval{6};
@@ -28,13 +29,13 @@ inline constexpr std::chrono::hours kPasswordVerifyInterval{6};
 // Why something is not possible now.
 struct Obstacle {
   std::string reason;   // CamelCase
-  std::string message;  // sentence, with what to do
+  std::string message;  // says what to do
 };
 
 // A connection, or why there is none.
 struct AdminConnection {
   std::unique_ptr<etcdclient::Client> etcd;  // nullptr: see `obstacle`
-  etcdclient::TlsOptions tls;                // that it uses; empty: there are no certificates
+  etcdclient::TlsOptions tls;                // empty: there are no certificates
   Obstacle obstacle;
 };
 
@@ -51,24 +52,23 @@ class MemberAccess {
   // nullopt: there is none, or it is being deleted.
   Result<std::optional<api::EtcdCluster>> FindCluster(const std::string& ns,
                                                       const std::string& name) const;
-  // Why the users of this cluster cannot be looked at now, as far as its object tells; nullopt:
-  // nothing is in the way.
+  // Returns why this cluster's users cannot be reconciled now, judging by the EtcdCluster alone.
   static std::optional<Obstacle> ObstacleOf(const api::EtcdCluster& cluster);
-  // Names the data that a cluster has now. It changes with each return to an earlier state, which
-  // has other users and passwords.
+  // Identifies the cluster's current data. It changes with each restore, which can bring different
+  // users and passwords.
   static std::string DataIdentityOf(const api::EtcdCluster& cluster);
-  // Also without encryption.
+  // Also connects to a cluster without TLS.
   Result<AdminConnection> Connect(const api::EtcdCluster& cluster) const;
-  // Connect(), unless ObstacleOf() names an obstacle. AdminConnection::tls is there all the same if
-  // the cluster has certificates, because those of its users are kept current in the meantime.
+  // Connects unless ObstacleOf() reports an obstacle. AdminConnection::tls is set regardless if the
+  // cluster has certificates, because user certificates are still renewed in the meantime.
   Result<AdminConnection> ConnectIfAvailable(const api::EtcdCluster& cluster) const;
-  // A text that changes with every change of users and roles in etcd, whoever makes it. etcd is
-  // asked at most twice a minute, and only while users restrict somebody (spec.auth.enabled).
+  // A string that changes with every change to users and roles in etcd, whoever makes it. etcd is
+  // queried at most twice a minute, and only if spec.auth.enabled is true.
   std::string AuthVersionOf(const api::EtcdCluster& cluster, api::Time now) const;
-  // The cluster is gone.
+  // Drops what is cached for a deleted cluster.
   void Forget(const kube::ObjectRef& cluster) const;
-  // Takes something away from a cluster. Returns why it is still there, as a sentence; "": it is
-  // gone, perhaps with the whole cluster.
+  // Removes a user or role by calling `remove`. Returns a message about why it still exists, or ""
+  // if it or the whole cluster is gone.
   Result<std::string> Remove(const std::string& ns, const std::string& cluster,
                              const std::function<Status(etcdclient::Client&)>& remove) const;
 

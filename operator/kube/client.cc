@@ -99,12 +99,12 @@ Result<ObjectPage> Client::ListPage(const Resource& resource, std::string_view n
   page.resource_version = ResourceVersion(list);
   page.continue_token = Text(list, "/metadata/continue");
   const auto items = list.find("items");
-  if (items == list.end()) return Error{Code::kInternal, what + ": the answer is no list"};
+  if (items == list.end()) return Error{Code::kInternal, what + ": the response is not a list"};
   if (items->is_null()) return page;  // the server writes some empty lists this way
-  if (!items->is_array()) return Error{Code::kInternal, what + ": the items are no list"};
+  if (!items->is_array()) return Error{Code::kInternal, what + ": the items are not a list"};
   page.items.reserve(items->size());
   for (Json& item : *items) {
-    if (!item.is_object()) return Error{Code::kInternal, what + ": an item is no object"};
+    if (!item.is_object()) return Error{Code::kInternal, what + ": an item is not an object"};
     NameKind(resource, item);
     page.items.push_back(std::move(item));
   }
@@ -247,7 +247,7 @@ Result<Json> Client::Call(HttpRequest request, std::string_view what) {
   const HttpResponse response = TRY(Exchange(request, what));
   Json body = ParseJson(response.body);
   if (!body.is_object()) {
-    return Annotate(Error{Code::kInternal, "the answer is not a JSON object"}, what);
+    return Annotate(Error{Code::kInternal, "the response is not a JSON object"}, what);
   }
   return body;
 }
@@ -269,7 +269,7 @@ Result<HttpResponse> Client::Exchange(const HttpRequest& request, std::string_vi
 Status Client::MayWrite(std::string_view what) const {
   if (!options_.may_write || options_.may_write()) return {};
   return Error{Code::kFailedPrecondition,
-               std::string(what) + ": this process does not lead (it may not write)"};
+               std::string(what) + ": this process is not the leader, so it may not write"};
 }
 
 Status Client::NotThrottled(std::string_view what) const {

@@ -1,7 +1,7 @@
-// Evict: ends a pod, unless its disruption budget refuses that.
+// Evict: evicts a pod, unless its PodDisruptionBudget forbids that.
 //
-// Errors: kResourceExhausted while the budget needs the pod, kNotFound, kAborted if the pod has
-//   another uid, kInternal if the pod has several budgets.
+// Errors: kResourceExhausted while the PodDisruptionBudget blocks the eviction, kNotFound, kAborted
+//   if the pod has another uid, kInternal if the pod has several budgets.
 // Thread: any.
 // Source: Kubernetes' documentation, "API-initiated Eviction", and
 //   pkg/registry/core/pod/storage/eviction.go.

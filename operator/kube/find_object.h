@@ -1,4 +1,4 @@
-// FindObject: reads an object that may not be there.
+// FindObject: reads an object that may not exist.
 //
 // Thread: any.
 #pragma once

@@ -55,7 +55,7 @@ void Collect(const YAML::Node& list, const char* inner, std::string_view folder,
 Status Merge(std::string_view text, std::string_view folder, Kubeconfig& into) {
   try {
     const YAML::Node root = YAML::Load(std::string(text));
-    if (!root.IsMap()) return Bad("not a kubeconfig: the document is no mapping");
+    if (!root.IsMap()) return Bad("not a kubeconfig: the document is not a mapping");
     if (into.current_context.empty()) into.current_context = Scalar(root, "current-context");
     Collect(root["clusters"], "cluster", folder, into.clusters);
     Collect(root["users"], "user", folder, into.users);
@@ -98,8 +98,8 @@ Status ReadCluster(const Entry& entry, ConnectionConfig& config) {
 Status ReadUser(const Entry& entry, ConnectionConfig& config) {
   if (entry.node["exec"]) {
     return Bad(
-        "the user runs a credential plugin (exec), which this program does not do; use a "
-        "token or a client certificate, for example 'kubectl create token'");
+        "the user runs a credential plugin (exec), which is not supported; use a token or a client "
+        "certificate, for example 'kubectl create token'");
   }
   if (entry.node["auth-provider"]) {
     return Bad(
@@ -109,7 +109,7 @@ Status ReadUser(const Entry& entry, ConnectionConfig& config) {
   config.client_certificate = TRY(MaterialOf(entry, "client-certificate"));
   config.client_key = TRY(MaterialOf(entry, "client-key"));
   if (config.client_certificate.empty() != config.client_key.empty()) {
-    return Bad("a client certificate needs its key and the reverse; name both");
+    return Bad("a client certificate and its key must be set together");
   }
   config.token.inline_text = Scalar(entry.node, "token");
   config.token.file = Absolute(entry.folder, Scalar(entry.node, "tokenFile"));
@@ -140,7 +140,7 @@ Result<ConnectionConfig> Resolve(const Kubeconfig& all, const std::string& wante
     const std::string user = Scalar(at->second.node, "user");
     const auto cluster_at = all.clusters.find(cluster);
     if (cluster_at == all.clusters.end()) {
-      return Bad("context '" + context + "' names cluster '" + cluster + "', which is not there");
+      return Bad("context '" + context + "' names cluster '" + cluster + "', which does not exist");
     }
     ConnectionConfig config;
     if (auto status = ReadCluster(cluster_at->second, config); !status.ok()) {
@@ -151,7 +151,7 @@ Result<ConnectionConfig> Resolve(const Kubeconfig& all, const std::string& wante
         return Annotate(std::move(status).error(), "user '" + user + "'");
       }
     } else if (!user.empty()) {
-      return Bad("context '" + context + "' names user '" + user + "', which is not there");
+      return Bad("context '" + context + "' names user '" + user + "', which does not exist");
     }
     const std::string ns = Scalar(at->second.node, "namespace");
     if (!ns.empty()) config.ns = ns;
@@ -209,8 +209,8 @@ Result<ConnectionConfig> LoadConfig(io::Disk& disk, const Environment& environme
   if (found) return Resolve(all, context);
   if (in_pod) return InClusterConfig(disk, environment, std::string(kServiceAccountRoot));
   return Error{Code::kNotFound,
-               "no way to an API server: no --kubeconfig, no $KUBECONFIG, no ~/.kube/config and "
-               "no service account of a pod; give --kubeconfig=FILE"};
+               "no API server is configured: no --kubeconfig, no $KUBECONFIG, no ~/.kube/config "
+               "and no service account of a pod; give --kubeconfig=FILE"};
 }
 
 Result<ConnectionConfig> ParseKubeconfig(std::string_view text, std::string_view folder,

@@ -441,7 +441,7 @@ void RestClient::Impl::RefreshIdentity() {
   }
   auto fresh = ReadIdentity(disk, config);
   if (!fresh.ok()) {
-    log::Warn("tls files unreadable, keeping what was read before",
+    log::Warn("cannot read the TLS files; keeping the old ones",
               {{"error", fresh.error().message}});
     return;
   }
@@ -464,7 +464,8 @@ std::string RestClient::Impl::Token() {
     while (!fresh->empty() && (fresh->back() == '\n' || fresh->back() == '\r')) fresh->pop_back();
     token = std::move(*fresh);
   } else {
-    log::Warn("token file unreadable, keeping the last token", {{"error", fresh.error().message}});
+    log::Warn("cannot read the token file; keeping the old token",
+              {{"error", fresh.error().message}});
   }
   token_read = now;
   return token;

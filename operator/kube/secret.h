@@ -1,6 +1,7 @@
-// SecretValue: reads what a Secret holds.
+// SecretValue: reads the values of a Secret.
 //
-// The API server stores the values in base64. To write them, put the plain texts into `stringData`.
+// The API server stores the values in base64. To write them, put the plain values into
+// `stringData`.
 //
 // Thread: pure functions.
 #pragma once

@@ -39,7 +39,7 @@ Result<WatchEvent> WatchStream::Parse(const std::string& line) const {
   const Json* object = Find(event, "/object");
   if (object == nullptr) {
     return Error{Code::kInternal,
-                 what_ + ": a line that is no watch event: " + line.substr(0, 200)};
+                 what_ + ": a line that is not a watch event: " + line.substr(0, 200)};
   }
   if (type == "ERROR") return MakeStatusError(DumpJson(*object), what_);
   WatchEvent out;

@@ -56,7 +56,7 @@ CertBundle ReadCertBundle(const Secrets& secrets) {
     certs[Leaf::kApplication] = PairIn(*secrets.connection, "tls");
     // Applications may still have certificates of a CA that no longer signs.
     if (!secrets.members) certs.trusted = kube::SecretValue(*secrets.connection, "ca.crt");
-    // Otherwise applications have to be told again.
+    // If ca.crt is outdated, leave the endpoints empty so that the connection Secret is rewritten.
     const bool current = kube::SecretValue(*secrets.connection, "ca.crt") == certs.trusted;
     if (current) certs.endpoints = kube::SecretValue(*secrets.connection, "endpoints");
   }

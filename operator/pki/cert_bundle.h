@@ -1,4 +1,4 @@
-// CertBundle: the certificates of one cluster, as its Secrets hold them.
+// CertBundle: the certificates of one cluster, as stored in its Secrets.
 //
 //   <cluster>-ca          the CA that signs: tls.crt, tls.key. Only the operator reads it. It stays
 //                         as long as the data does (secret_store.h).
@@ -6,8 +6,8 @@
 //                         client port (server), of their peer port (peer) and of the operator
 //   <cluster>-connection  for applications: ca.crt, tls.crt, tls.key, endpoints
 //
-// ca.crt can hold several CAs, so that a CA can be replaced while everybody goes on. renewal.h
-// decides when that happens.
+// ca.crt can hold several CAs, so that a CA can be rotated without downtime. renewal.h decides when
+// that happens.
 //
 // Thread: values.
 #pragma once
@@ -29,13 +29,13 @@ inline constexpr std::array kLeaves = {Leaf::kServer, Leaf::kPeer, Leaf::kOperat
                                        Leaf::kApplication};
 
 struct CertBundle {
-  tls::PemPair authority;          // empty: not made yet, or the certificates come from elsewhere
-  std::int32_t generation = 0;     // the spec's tls.caGeneration when the authority was made
+  tls::PemPair authority;          // empty: not issued yet, or the certificates are supplied
+  std::int32_t generation = 0;     // the spec's tls.caGeneration when the CA was issued
   std::string trusted;             // PEM certificates
   std::optional<api::Time> since;  // when `trusted` was last changed
   std::array<tls::PemPair, kLeaves.size()> leaves;
-  std::optional<api::Time> issued;  // when a leaf was last made
-  std::string endpoints;            // for applications, with commas between them
+  std::optional<api::Time> issued;  // when a leaf was last issued
+  std::string endpoints;            // for applications, comma separated
 
   tls::PemPair& operator[](Leaf leaf) { return leaves[static_cast<std::size_t>(leaf)]; }
   const tls::PemPair& operator[](Leaf leaf) const { return leaves[static_cast<std::size_t>(leaf)]; }
@@ -50,8 +50,8 @@ struct Secrets {
 
 // A damaged value reads as a missing one.
 CertBundle ReadCertBundle(const Secrets& secrets);
-// Complete objects. Without an authority in the wallet the first one is nullopt, and without an
-// address for applications the last one.
+// Returns complete objects. `authority` is nullopt if the bundle has no CA, and `connection` if it
+// has no endpoints.
 Secrets WriteCertBundle(const api::EtcdCluster& cluster, const CertBundle& certs);
 
 }  // namespace quorate::op::pki

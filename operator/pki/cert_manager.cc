@@ -18,11 +18,11 @@ namespace {
 using kube::Json;
 namespace resources = kube::resources;
 
-// On a Certificate: a digest of what was asked for. cert-manager and its webhooks may write the
-// fields in another way.
+// Annotation on a Certificate: a digest of the requested spec. The spec itself cannot be compared,
+// because cert-manager and its webhooks may rewrite its fields.
 constexpr const char* kAnnotationRequest = "quorate.dev/request";
 
-const char* WordOf(Leaf leaf) {
+const char* SuffixOf(Leaf leaf) {
   switch (leaf) {
     case Leaf::kServer:
       return "server";
@@ -45,9 +45,9 @@ void AddHosts(const std::vector<std::string>& hosts, Json& spec) {
   }
 }
 
-// etcd takes the common name for the name of a user, and issuers may demand one. Where that
-// matters, it is a name that nobody gives to a user by accident. Other clusters keep the names that
-// their issuer has accepted so far.
+// etcd treats the common name as a user name, and issuers may require one. With authentication, we
+// request a name that nobody would give a user by accident. Other clusters keep the names that
+// their issuer has already accepted.
 std::string RequestedCommonName(Leaf leaf, const DesiredCerts& desired) {
   if (leaf == Leaf::kOperator) return "root";
   const bool application = leaf == Leaf::kApplication;
@@ -55,7 +55,7 @@ std::string RequestedCommonName(Leaf leaf, const DesiredCerts& desired) {
   return application ? "application" : desired.cluster;
 }
 
-// A member's certificate for clients is also what etcdctl uses inside its pod.
+// etcdctl inside a member's pod also uses the server certificate, as a client.
 Json SpecOf(const api::EtcdCluster& cluster, const DesiredCerts& desired, Leaf leaf) {
   const api::IssuerRef& issuer = *cluster.spec.tls.issuer_ref;
   const bool serves = leaf == Leaf::kServer || leaf == Leaf::kPeer;
@@ -90,35 +90,35 @@ Json CertificateOf(const api::EtcdCluster& cluster, const DesiredCerts& desired,
 }  // namespace
 
 std::string IssuedName(const std::string& cluster, Leaf leaf) {
-  return cluster + "-issued-" + WordOf(leaf);
+  return cluster + "-issued-" + SuffixOf(leaf);
 }
 
 Result<Issuance> ObserveIssuance(kube::Client& kube, const api::EtcdCluster& cluster,
                                  const DesiredCerts& desired) {
-  const auto present = kube.List(resources::kCertificates, cluster.meta.namespace_name,
-                                 std::string(api::kLabelCluster) + "=" + cluster.meta.name);
-  if (!present.ok() && kube::IsNotFound(present.error())) {
+  const auto existing = kube.List(resources::kCertificates, cluster.meta.namespace_name,
+                                  std::string(api::kLabelCluster) + "=" + cluster.meta.name);
+  if (!existing.ok() && kube::IsNotFound(existing.error())) {
     return Issuance{"",
-                    "Kubernetes has no kind Certificate of cert-manager.io/v1; install "
+                    "the Certificate CRD of cert-manager.io/v1 is not installed; install "
                     "cert-manager, or choose another tls.mode"};
   }
-  if (!present.ok() && kube::ReasonOf(present.error()) == kube::Reason::kForbidden) {
+  if (!existing.ok() && kube::ReasonOf(existing.error()) == kube::Reason::kForbidden) {
     return Issuance{"",
-                    "the operator may not read certificates of cert-manager, which its chart "
-                    "allows it: " +
-                        present.error().message};
+                    "the operator lacks RBAC permission to read cert-manager Certificates (its "
+                    "chart grants it): " +
+                        existing.error().message};
   }
-  if (!present.ok()) return present.error();
+  if (!existing.ok()) return existing.error();
   for (const Leaf leaf : kLeaves) {
     const Json wanted = CertificateOf(cluster, desired, leaf);
     bool same = false;
-    for (const kube::ObjectPtr& one : *present) {
+    for (const kube::ObjectPtr& one : *existing) {
       same = same || (kube::Name(*one) == kube::Name(wanted) && !NeedsAdoption(*one, wanted) &&
                       kube::Annotation(*one, kAnnotationRequest) ==
                           kube::Annotation(wanted, kAnnotationRequest));
     }
     if (!same) {
-      return Issuance{"cert-manager has to be asked for the certificate " + kube::Name(wanted), ""};
+      return Issuance{"cert-manager needs a new or updated Certificate " + kube::Name(wanted), ""};
     }
   }
   return Issuance{};
@@ -128,11 +128,13 @@ Status RequestCertificates(kube::Client& kube, const api::EtcdCluster& cluster,
                            const DesiredCerts& desired) {
   for (const Leaf leaf : kLeaves) {
     const Json wanted = CertificateOf(cluster, desired, leaf);
-    const auto present = TRY(kube::FindObject(kube, resources::kCertificates, kube::RefOf(wanted)));
-    if (present && !IsMadeFor(*present, cluster)) {
-      return Error{Code::kFailedPrecondition, "Certificate " + kube::Name(wanted) +
-                                                  " belongs to somebody else; delete it, or give "
-                                                  "the cluster another name"};
+    const auto existing =
+        TRY(kube::FindObject(kube, resources::kCertificates, kube::RefOf(wanted)));
+    if (existing && !IsMadeFor(*existing, cluster)) {
+      return Error{
+          Code::kFailedPrecondition,
+          "Certificate " + kube::Name(wanted) +
+              " exists and does not belong to this cluster; delete it, or rename the cluster"};
     }
     TRY(kube.Apply(resources::kCertificates, wanted, {}));
   }

@@ -1,13 +1,13 @@
-// CertManager: asks cert-manager for the certificates of a cluster (tls.mode CertManager).
+// CertManager: requests a cluster's certificates from cert-manager (tls.mode CertManager).
 //
-// There is one Certificate object for each pki::Leaf. cert-manager signs and renews it, and keeps
-// it in a Secret of the same name. From there on everything is as with mode Secrets. The issuer's
-// CA must be in that Secret too (ca.crt), because members and clients have to check each other;
-// ACME issuers give none.
+// There is one Certificate object for each Leaf. cert-manager issues and renews it, and stores it
+// in a Secret with the same name. From there on it is handled as in mode Secrets. That Secret must
+// also contain the issuer's CA (ca.crt), because members and clients verify each other. ACME
+// issuers do not provide it.
 //
-// Thread: any; the functions keep nothing.
+// Thread: any; the functions are stateless.
 // Source: cert-manager pkg/apis/certmanager/v1/types_certificate.go. renewBefore is left to
-// cert-manager, whose default is a third of the life that the issuer really gives.
+//   cert-manager, whose default is a third of the lifetime that the issuer actually grants.
 #pragma once
 
 #include <string>
@@ -23,17 +23,17 @@ namespace quorate::op::pki {
 std::string IssuedName(const std::string& cluster, Leaf leaf);
 
 struct Issuance {
-  std::string due;      // sentence: what RequestCertificates would do; "": nothing
-  std::string problem;  // sentence: why it cannot; "": it can
+  std::string due;      // message: what RequestCertificates would do; "": nothing
+  std::string problem;  // message: why it cannot; "": it can
 };
 
-// Looks whether cert-manager was asked for all that the cluster needs.
+// Checks whether all Certificate objects that the cluster needs exist and are up to date.
 Result<Issuance> ObserveIssuance(kube::Client& kube, const api::EtcdCluster& cluster,
                                  const DesiredCerts& desired);
-// Creates and corrects the Certificate objects.
+// Creates or updates the Certificate objects.
 Status RequestCertificates(kube::Client& kube, const api::EtcdCluster& cluster,
                            const DesiredCerts& desired);
-// Why the certificate is not there, in cert-manager's words.
+// Returns cert-manager's reason why the certificate has not been issued.
 Result<std::string> WhyNotIssued(kube::Client& kube, const api::EtcdCluster& cluster, Leaf leaf);
 
 }  // namespace quorate::op::pki

@@ -25,12 +25,13 @@ namespace {
 using kube::Json;
 namespace resources = kube::resources;
 
-// No pod can start without its Secret, and a person may renew a certificate after it has expired.
-constexpr auto kMemory = std::chrono::minutes(1);
-constexpr std::size_t kReadsInThatTime = 100;  // clusters; each has a Service and three Secrets
-// The Secrets of a cluster that exists are read far more often.
-constexpr auto kForgotten = std::chrono::hours(1);
-constexpr auto kVerifies = std::chrono::hours(1);
+// The TTL is short because no pod can start without its Secret, and a user may renew a certificate
+// after it has expired.
+constexpr auto kCacheTtl = std::chrono::minutes(1);
+constexpr std::size_t kClustersPerTtl = 100;  // each cluster has a Service and three Secrets
+// An entry this old belongs to a deleted cluster: existing ones are reread far more often.
+constexpr auto kEvictAfter = std::chrono::hours(1);
+constexpr auto kVerifyLastPhaseFor = std::chrono::hours(1);
 
 // Clients verify the name that they dial, and names within a cluster have several lengths.
 constexpr const char* kUsualDomain = "cluster.local";
@@ -44,7 +45,7 @@ std::string DigestOf(const std::string& authorities) {
   return authorities.empty() ? "" : ToHex(Sha256::Of(authorities)).substr(0, 10);
 }
 
-// Of certificates that the wallet holds; one empty text if they cannot be read.
+// Returns the fingerprints of the certificates, or one empty string if they cannot be parsed.
 std::vector<std::string> FingerprintsOf(const std::string& pem) {
   std::vector<std::string> fingerprints;
   for (const tls::CertificateFacts& one : FactsOf(pem)) fingerprints.push_back(one.fingerprint);
@@ -52,7 +53,7 @@ std::vector<std::string> FingerprintsOf(const std::string& pem) {
   return fingerprints;
 }
 
-// The schema refuses these, but an object from before it did must keep working.
+// The schema rejects such hosts, but objects created before that rule must keep working.
 bool HasPort(const std::string& host) {
   return host.find(':') != std::string::npos && !net::IsAddress(host);
 }
@@ -61,7 +62,7 @@ std::string ExtraSansDefect(const api::TlsSpec& tls) {
   const auto found = std::ranges::find_if(tls.extra_sans, HasPort);
   if (found == tls.extra_sans.end()) return "";
   return "spec.tls.extraSANs has " + *found +
-         ", which is no host name or IP address and is left out; remove the port";
+         ", which is not a host name or IP address and is ignored; remove the port";
 }
 
 // The Service's own addresses, by which clients outside the cluster may call it.
@@ -83,7 +84,7 @@ void AddAddresses(std::vector<std::string>& hosts, const Json& service) {
   }
 }
 
-DesiredCerts WishOf(const api::EtcdCluster& cluster, const std::optional<Json>& service) {
+DesiredCerts DesiredCertsOf(const api::EtcdCluster& cluster, const std::optional<Json>& service) {
   DesiredCerts desired;
   desired.spec = cluster.spec.tls;
   desired.cluster = cluster.meta.name;
@@ -104,7 +105,7 @@ DesiredCerts WishOf(const api::EtcdCluster& cluster, const std::optional<Json>& 
   return desired;
 }
 
-// The first Secret whose owner or label is not as it should be, in a sentence; "": none.
+// Returns a message about the first Secret with an outdated owner or label, or "".
 std::string AdoptionDue(const Secrets& stored, const Secrets& wanted) {
   for (const auto secret : {&Secrets::authority, &Secrets::members, &Secrets::connection}) {
     if (stored.*secret && wanted.*secret && NeedsAdoption(*(stored.*secret), *(wanted.*secret))) {
@@ -120,13 +121,13 @@ std::string NameConflict(const api::EtcdCluster& cluster, const std::string& sec
   if (named && (named->server.name == secret || named->peer.name == secret ||
                 named->client.name == secret)) {
     return "spec.tls.secrets names Secret " + secret +
-           ", but the operator needs that name for a Secret of its own; rename yours";
+           ", but the operator needs that name for its own Secret; rename yours";
   }
   return "Secret " + secret +
-         " belongs to somebody else; rename it, or give the cluster another name";
+         " exists and does not belong to this cluster; rename the Secret or the cluster";
 }
 
-// Without duplicates, in the order that members tell them.
+// Without duplicates, in the order in which members report them.
 std::vector<std::string> AuthoritiesIn(const std::string& trusted) {
   std::vector<std::string> authorities = FingerprintsOf(trusted);
   std::ranges::sort(authorities);
@@ -136,8 +137,8 @@ std::vector<std::string> AuthoritiesIn(const std::string& trusted) {
 
 }  // namespace
 
-Result<Report> CertificateStore::Look(const api::EtcdCluster& cluster,
-                                      const std::vector<RunningMember>& members) {
+Result<Report> CertificateStore::Observe(const api::EtcdCluster& cluster,
+                                         const std::vector<RunningMember>& members) {
   Report report;
   // Before TLS is switched on, the members already get certificates.
   const bool uses_tls = api::IsEncrypted(cluster.spec) || model::AcceptsTls(cluster);
@@ -149,7 +150,7 @@ Result<Report> CertificateStore::Look(const api::EtcdCluster& cluster,
   report.dates = entry->dates;
   report.defect = entry->defect;
   if (!report.problem.empty() || !report.due.empty()) return report;
-  // A backup tool may be about to bring the missing Secret back.
+  // A backup tool may be about to restore the missing Secret.
   const Secrets& stored = entry->stored;
   const bool lacks_ca = !entry->desired.supplied_certs && !stored.authority;
   if (api::AwaitsAdoption(cluster) && (lacks_ca || !stored.members || !stored.connection)) {
@@ -172,14 +173,16 @@ Result<Report> CertificateStore::Look(const api::EtcdCluster& cluster,
   return report;
 }
 
-// The first member that does not use the present files; "": all do, or no CA is being replaced.
+// Returns the first member that has not loaded the current files, or "" if all have or no CA
+// rotation is in progress.
 std::string CertificateStore::LateMember(const Entry& entry,
                                          const std::vector<RunningMember>& members) const {
   const CertBundle& certs = entry.certs;
   const std::vector<std::string>& trusted = entry.authorities;
-  // The last pass leaves one CA, and is verified too. Later it need not be asked for any more.
-  const bool just_left = certs.since > certs.issued && Now() - *certs.since < kVerifies;
-  if (trusted.size() < 2 && !just_left) return "";
+  // The last phase leaves one CA and is verified too, but only for a limited time.
+  const bool just_rotated =
+      certs.since > certs.issued && Now() - *certs.since < kVerifyLastPhaseFor;
+  if (trusted.size() < 2 && !just_rotated) return "";
   std::vector<RunningMember> asked;
   for (const RunningMember& member : members) {
     if (member.authorities.empty()) {
@@ -222,7 +225,7 @@ Status CertificateStore::Renew(const api::EtcdCluster& cluster) {
   const CertBundle certs = TRY(pki::Renew(entry->certs, desired, Now()));
   const Secrets after = WriteCertBundle(cluster, certs);
   Forget(cluster.meta.uid);
-  // The CA first: what it has signed is of no use without it.
+  // Store the CA first: the certificates that it signed are useless without it.
   for (const auto secret : {&Secrets::authority, &Secrets::members, &Secrets::connection}) {
     if (after.*secret) TRY(StoreSecret(live_, entry->stored.*secret, *(after.*secret)));
   }
@@ -273,8 +276,8 @@ Result<std::shared_ptr<const CertificateStore::Entry>> CertificateStore::EntryOf
       const bool same = entry.desired.spec == cluster.spec.tls &&
                         entry.phase == model::EncryptionOf(cluster) &&
                         entry.desired.authenticates == cluster.spec.auth.enabled;
-      const auto memory = kMemory * (1 + entries_.size() / kReadsInThatTime);
-      if (same && entry.is_complete() && Now() - entry.read < memory) return found->second;
+      const auto ttl = kCacheTtl * (1 + entries_.size() / kClustersPerTtl);
+      if (same && entry.is_complete() && Now() - entry.read < ttl) return found->second;
     }
   }
   return Read(cluster);
@@ -289,7 +292,7 @@ Result<std::shared_ptr<const CertificateStore::Entry>> CertificateStore::Read(
   entry->phase = model::EncryptionOf(cluster);
   const auto service =
       TRY(kube::FindObject(live_, resources::kServices, {ns, api::ClientServiceName(name)}));
-  entry->desired = WishOf(cluster, service);
+  entry->desired = DesiredCertsOf(cluster, service);
   entry->defect = ExtraSansDefect(cluster.spec.tls);
   TRY(ReadOwnSecrets(cluster, *entry));
   entry->certs = ReadCertBundle(entry->stored);
@@ -303,7 +306,7 @@ Result<std::shared_ptr<const CertificateStore::Entry>> CertificateStore::Read(
   entry->authorities = AuthoritiesIn(entry->certs.trusted);
   MutexLock lock(mutex_);
   std::erase_if(entries_, [&](const auto& known) {
-    const bool gone = entry->read - known.second->read > kForgotten;
+    const bool gone = entry->read - known.second->read > kEvictAfter;
     if (gone) late_.erase(known.first);
     return gone;
   });
@@ -315,7 +318,8 @@ Status CertificateStore::ReadOwnSecrets(const api::EtcdCluster& cluster, Entry& 
   const auto read = [&](const std::string& name, bool needed, std::optional<Json>& out) -> Status {
     auto found = kube::FindObject(live_, resources::kSecrets, {cluster.meta.namespace_name, name});
     if (!found.ok() && kube::ReasonOf(found.error()) == kube::Reason::kForbidden) {
-      entry.problem = "the operator may not read Secrets: " + found.error().message;
+      entry.problem =
+          "the operator lacks RBAC permission to read Secrets: " + found.error().message;
       return {};
     }
     if (!found.ok()) return found.error();
@@ -334,7 +338,7 @@ Status CertificateStore::ReadOwnSecrets(const api::EtcdCluster& cluster, Entry& 
   return read(api::ConnectionSecretName(name), true, entry.stored.connection);
 }
 
-// Looks what cert-manager was asked for, and whether it has answered.
+// Checks the Certificate objects, and whether cert-manager has issued them.
 Status CertificateStore::ReadIssued(const api::EtcdCluster& cluster, Entry& entry) {
   const api::TlsSpec& tls = cluster.spec.tls;
   if (tls.mode != api::TlsMode::kCertManager || !tls.issuer_ref) return {};

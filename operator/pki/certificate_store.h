@@ -1,13 +1,14 @@
-// CertificateStore: keeps the certificates of every cluster in its Secrets, and opens connections
-// with them.
+// CertificateStore: maintains each cluster's certificates in its Secrets, and provides the TLS
+// options for connecting to its members.
 //
-// The Secrets are not watched, because that would need the right to list all Secrets. They are read
-// again after a minute (kMemory), after Forget(), and while something is due. With more than a
-// hundred clusters each of them waits longer, so that the API server has no more to answer.
+// The Secrets are not watched, because that would need RBAC permission to list all Secrets. They
+// are reread after a minute (kCacheTtl), after Forget(), and while work is due. With more than a
+// hundred clusters the interval grows, so that the load on the API server stays the same.
 //
 // Ownership: borrows the Client and the Clock.
-// Thread: several workers. Look and Renew are never called by two for one cluster.
-// Errors: those of Kubernetes. A refusal to read Secrets is no error, but a problem in the report.
+// Thread: several workers, but never two in Observe or Renew for the same cluster.
+// Errors: those of Kubernetes. Missing permission to read Secrets is not an error; it appears as
+//   Report::problem.
 #pragma once
 
 #include <functional>
@@ -29,43 +30,43 @@
 namespace quorate::op::pki {
 
 struct Report {
-  std::string due;          // sentence: what has to be made now; "": nothing
-  std::string waiting;      // sentence: what a change of the CA waits for; "": nothing
-  std::string problem;      // sentence: why the Secrets cannot be used; "": they can
+  std::string due;          // message: what must be issued now; "": nothing
+  std::string waiting;      // message: what the CA rotation waits for; "": nothing
+  std::string problem;      // message: why the Secrets cannot be used; "": they can
   std::string authorities;  // digest of the CAs that members should trust; "": none
   api::CertificatesStatus dates;
-  std::string defect;  // sentence: what is wrong with a supplied certificate or name; "": nothing
+  std::string defect;  // message: a defect in a supplied certificate or name; "": none
   std::optional<int> ca_phases_done;  // see RenewalPlan
 };
 
-// What a member's server has read from the Secret: fingerprints (tls::CertificateFacts).
+// The fingerprints (see CertificateFacts) of what a member has loaded from the Secret.
 struct LoadedCertificates {
   std::string server;  // "": it did not answer
   std::string peer;
-  std::vector<std::string> authorities;  // sorted; empty: not the same everywhere
+  std::vector<std::string> authorities;  // sorted; empty: its listeners disagree
 };
 
-// A client that was connected to a member lately.
+// A client that was recently connected to a member.
 struct Caller {
   std::string address;
   bool encrypted = false;
-  api::Time last;  // when it was connected last
+  api::Time last;  // when it was last connected
 };
 
 struct MemberReport {
   LoadedCertificates files;
-  std::optional<std::vector<Caller>> callers;  // nullopt: it did not tell
+  std::optional<std::vector<Caller>> callers;  // nullopt: not reported
 };
 
 struct RunningMember {
   std::string name;
   std::string client_url;
-  // Of etcd's own server, which reads its CAs once and does not tell: Report::authorities as it was
-  // then. "": it is asked.
+  // Set for upstream etcd, which loads its CAs once and does not report them: Report::authorities
+  // at the time when it started. "": query the member.
   std::string authorities = {};
 };
 
-// Asks the servers behind these client URLs and returns their answers in the same order.
+// Queries the servers at these client URLs and returns their reports in the same order.
 using FetchMemberReports =
     std::function<std::vector<MemberReport>(const std::vector<std::string>& urls)>;
 
@@ -75,22 +76,23 @@ class CertificateStore {
   CertificateStore(kube::Client& live, io::Clock& clock, FetchMemberReports ask = {})
       : live_(live), clock_(clock), ask_(std::move(ask)) {}
 
-  // Of a cluster that neither has TLS nor gets it: an empty one. While a CA is being replaced, the
-  // members are asked what they have read.
-  Result<Report> Look(const api::EtcdCluster& cluster, const std::vector<RunningMember>& members);
-  // Who connects to the members, in the same order; empty: nobody can be asked.
+  // Returns an empty report for a cluster that neither uses TLS nor is enabling it. During a CA
+  // rotation, it queries the members for the certificates that they have loaded.
+  Result<Report> Observe(const api::EtcdCluster& cluster,
+                         const std::vector<RunningMember>& members);
+  // Returns the members' reports in the same order. Empty if members cannot be queried.
   std::vector<MemberReport> Ask(const std::vector<RunningMember>& members) const;
-  // Makes everything that is due, and stores it. With mode CertManager it may only ask for it; then
-  // the next Look says what is missing.
+  // Issues and stores everything that is due. In mode CertManager it may only request certificates;
+  // the next Observe then reports what is missing.
   Status Renew(const api::EtcdCluster& cluster);
-  // The operator's certificate, for connections to the members. nullopt: they are reached without
-  // TLS at present, or there is none yet.
+  // The TLS options for connecting to the members with the operator's certificate. nullopt: they
+  // currently use plaintext, or there is no certificate yet.
   std::optional<etcdclient::TlsOptions> Access(const api::EtcdCluster& cluster);
   // For members that the operator did not add: the files of spec.bootstrap.migrateFrom.secretRef.
-  // nullopt: they are reached without TLS. Without migrateFrom the same as Access().
-  // Errors: kFailedPrecondition if the Secret lacks something; the text says what.
+  // nullopt: they use plaintext. Without migrateFrom the same as Access().
+  // Errors: kFailedPrecondition if the Secret lacks something; the message says what.
   Result<std::optional<etcdclient::TlsOptions>> ExternalClientTls(const api::EtcdCluster& cluster);
-  // The Secrets may have changed.
+  // Drops the cached Secrets, because they may have changed.
   void Forget(const std::string& cluster_uid);
 
  private:
@@ -100,15 +102,15 @@ class CertificateStore {
     DesiredCerts desired;
     std::string problem;
     std::string defect;
-    std::string request;  // sentence: what cert-manager has to be asked for; "": nothing
+    std::string request;  // message: what to request from cert-manager; "": nothing
     api::Encryption phase = api::Encryption::kTls;
     api::Time read;
-    // The wallet is judged once, when it is read: that costs milliseconds, and the operator looks
-    // at every cluster every few seconds.
-    RenewalPlan due;       // if no member is late
-    std::string adoption;  // sentence: which Secret has an outdated owner or label; "": none
+    // The certificates are evaluated once, when they are read. That takes milliseconds, and the
+    // operator reconciles every cluster every few seconds.
+    RenewalPlan due;       // assuming that no member lags
+    std::string adoption;  // message: which Secret has an outdated owner or label; "": none
     api::CertificatesStatus dates;
-    std::vector<std::string> authorities;  // that are trusted: fingerprints, sorted
+    std::vector<std::string> authorities;  // sorted fingerprints of the trusted CAs
 
     bool is_complete() const {
       return problem.empty() && request.empty() && due.work == RenewalStep::kNothing &&

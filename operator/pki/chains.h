@@ -1,6 +1,6 @@
 // Chains: which CA of a bundle has signed which certificate.
 //
-// All texts are PEM. A damaged one reads as an empty one.
+// All strings are PEM. An invalid one is treated as empty.
 //
 // Thread: pure.
 #pragma once
@@ -18,15 +18,15 @@ std::vector<tls::CertificateFacts> FactsOf(const std::string& pem);
 bool IsInBundle(const std::string& pem, const std::string& bundle);
 bool HasSigned(const std::string& authority, const std::string& certificate);
 
-// The CAs between a certificate in use and its root. ca.crt can hold others too: a new one that
-// signs nothing yet, or the many of a company.
+// The CAs between a certificate in use and its root. ca.crt can contain others too, such as a new
+// CA that has signed nothing yet, or a corporate bundle.
 std::vector<std::string> AuthoritiesInUse(const CertBundle& certs);
 // Whether one of those has signed a certificate of the chain.
 bool IsSignedByCaInUse(const CertBundle& certs, const std::string& chain);
 
 // Without a key identifier, OpenSSL takes the first valid CA with the issuer's subject and tries no
 // other. Returns the bundle without the CAs that it would take instead of the one that signed the
-// chain; the same text if there are none.
+// chain; the same string if there are none.
 std::string WithoutShadowingCas(const std::string& bundle, const std::string& chain, api::Time now);
 
 }  // namespace quorate::op::pki

@@ -16,33 +16,34 @@ using Facts = std::vector<tls::CertificateFacts>;
 using std::chrono::floor;
 using std::chrono::seconds;
 
-// Kubernetes needs up to a minute and a half to bring a changed Secret into a pod's folder.
+// The kubelet takes up to 90 seconds to update a mounted Secret.
 constexpr auto kDelivery = std::chrono::minutes(2);
 
-// A CA in use that expires within this time cannot wait for the end of a pass.
+// A CA in use that expires within this time cannot wait for the end of a phase.
 constexpr auto kCaExpiresSoon = 3 * kDelivery;
 
-// How much of the certificate's life is over, in sixths. The life begins when it was issued.
-int SixthsOver(const tls::CertificateDates& dates, std::chrono::hours backdated, api::Time now) {
+// Returns the elapsed part of the certificate's lifetime in sixths, counted from when it was
+// issued.
+int SixthsElapsed(const tls::CertificateDates& dates, std::chrono::hours backdated, api::Time now) {
   const auto issued = dates.not_before + backdated;
   const auto life = dates.not_after - issued;
-  // A certificate of the future was made while the clock was wrong.
+  // A certificate that is not valid yet was issued while the clock was wrong.
   if (life.count() <= 0 || now >= dates.not_after || now < dates.not_before) return 6;
   return static_cast<int>((now - issued) / (life / 6));
 }
 constexpr int kRenewAfter = 4;
-constexpr int kHurryAfter = 5;
+constexpr int kUrgentAfter = 5;
 
 const char* NameOf(Leaf leaf) {
   switch (leaf) {
     case Leaf::kServer:
-      return "the members' certificate for clients";
+      return "the server certificate";
     case Leaf::kPeer:
-      return "the members' certificate for each other";
+      return "the peer certificate";
     case Leaf::kOperator:
       return "the operator's certificate";
     case Leaf::kApplication:
-      return "the certificate of applications";
+      return "the client certificate for applications";
   }
   return "";
 }
@@ -55,22 +56,22 @@ std::string WithoutShadows(const CertBundle& certs, api::Time now) {
   return WithoutShadowingCas(certs.trusted, certs[Leaf::kServer].certificate, now);
 }
 
-// What is wrong with a leaf.
-struct Trouble {
-  std::string what;     // sentence; "": nothing
-  bool urgent = false;  // a new one cannot wait until everybody trusts the new CA
+// Why a leaf must be reissued.
+struct Reissue {
+  std::string what;     // message; "": no reason
+  bool urgent = false;  // cannot wait until all clients trust the new CA
 };
 
-class Judge {
+class RenewalPlanner {
  public:
-  Judge(const CertBundle& certs, const DesiredCerts& desired, api::Time now)
+  RenewalPlanner(const CertBundle& certs, const DesiredCerts& desired, api::Time now)
       : wallet_(certs),
         wish_(desired),
         now_(now),
-        present_(FactsOf(desired.supplied_certs ? desired.supplied_certs->trusted
+        current_(FactsOf(desired.supplied_certs ? desired.supplied_certs->trusted
                                                 : certs.authority.certificate)),
         trusted_(FactsOf(certs.trusted)) {
-    for (const Leaf leaf : kLeaves) troubles_[static_cast<std::size_t>(leaf)] = FindTrouble(leaf);
+    for (const Leaf leaf : kLeaves) reissues_[static_cast<std::size_t>(leaf)] = CheckLeaf(leaf);
   }
 
   RenewalPlan Next() const {
@@ -78,22 +79,22 @@ class Judge {
       return {RenewalStep::kRemoveShadowingCas,
               "a new CA has the subject of the one in use, and clients cannot tell them apart", ""};
     }
-    if (wish_.disabling_tls && wallet_.authority.key.empty()) return AboutEndpoints();
-    RenewalPlan due = AboutAuthority();
+    if (wish_.disabling_tls && wallet_.authority.key.empty()) return PlanEndpoints();
+    RenewalPlan due = PlanAuthority();
     if (due.work != RenewalStep::kNothing) {
       if (!IsFirst()) due.phases_done = 0;
       return due;
     }
-    if (IsRotating()) return AboutRotation();
-    if (due = AboutLeaves(); due.work != RenewalStep::kNothing) return due;
-    if (due = AboutEndpoints(); due.work != RenewalStep::kNothing) return due;
+    if (IsRotating()) return PlanRotation();
+    if (due = PlanLeaves(); due.work != RenewalStep::kNothing) return due;
+    if (due = PlanEndpoints(); due.work != RenewalStep::kNothing) return due;
     if (IsGenerationLowered())
       return {RenewalStep::kRecordGeneration, "tls.caGeneration was lowered", ""};
-    // The former CA has just gone: its last pass ends when every member has noticed.
+    // The old CA was just removed. The last phase ends when every member has reloaded the Secret.
     if (wallet_.since > wallet_.issued && !wish_.late.empty()) {
       return {RenewalStep::kNothing, "",
-              "the former CA is no longer trusted; the change is over when " + wish_.late +
-                  " has read the changed Secret",
+              "the old CA is no longer trusted; the rotation ends when " + wish_.late +
+                  " has reloaded the Secret",
               2};
     }
     return {};
@@ -101,14 +102,14 @@ class Judge {
 
   // The leaves that are to be issued now.
   std::vector<Leaf> DueLeaves() const {
-    std::vector<Leaf> troubled;
+    std::vector<Leaf> stale;
     std::vector<Leaf> urgent;
     for (const Leaf leaf : kLeaves) {
-      if (!TroubleOf(leaf).what.empty()) troubled.push_back(leaf);
-      if (TroubleOf(leaf).urgent) urgent.push_back(leaf);
+      if (!ReissueOf(leaf).what.empty()) stale.push_back(leaf);
+      if (ReissueOf(leaf).urgent) urgent.push_back(leaf);
     }
-    if (troubled == urgent || WaitsFor(wallet_.since).empty() || !IsRotating()) return troubled;
-    return DatesOf(wallet_).ca_expires < now_ + kCaExpiresSoon ? troubled : urgent;
+    if (stale == urgent || WaitsFor(wallet_.since).empty() || !IsRotating()) return stale;
+    return DatesOf(wallet_).ca_expires < now_ + kCaExpiresSoon ? stale : urgent;
   }
 
   const std::vector<std::string>& HostsOf(Leaf leaf) const {
@@ -123,31 +124,32 @@ class Judge {
     return std::ranges::all_of(wallet_.leaves, [](const auto& pair) { return pair.key.empty(); });
   }
 
-  const Trouble& TroubleOf(Leaf leaf) const { return troubles_[static_cast<std::size_t>(leaf)]; }
+  const Reissue& ReissueOf(Leaf leaf) const { return reissues_[static_cast<std::size_t>(leaf)]; }
 
-  Trouble FindTrouble(Leaf leaf) const {
+  Reissue CheckLeaf(Leaf leaf) const {
     if (leaf == Leaf::kApplication && !wish_.publishes_connection) return {};
     const tls::PemPair& pair = wallet_[leaf];
     const Facts facts = FactsOf(pair.certificate);
     const std::string name = NameOf(leaf);
-    if (facts.empty() || pair.key.empty()) return {name + " has to be made", true};
+    if (facts.empty() || pair.key.empty()) return {name + " has not been issued yet", true};
     const auto backdated = wish_.supplied_certs ? std::chrono::hours(0) : tls::kBackdated;
-    const int over = SixthsOver(facts.front().dates, backdated, now_);
-    const bool urgent = over >= kHurryAfter;
+    const int over = SixthsElapsed(facts.front().dates, backdated, now_);
+    const bool urgent = over >= kUrgentAfter;
     if (wish_.supplied_certs) {
       const bool same = pair.certificate == (*wish_.supplied_certs)[leaf].certificate &&
                         pair.key == (*wish_.supplied_certs)[leaf].key;
-      return same ? Trouble() : Trouble{name + " was renewed in its Secret", urgent};
+      return same ? Reissue() : Reissue{name + " was renewed in its Secret", urgent};
     }
-    if (over >= kRenewAfter) return {"two thirds of the life of " + name + " are over", urgent};
+    if (over >= kRenewAfter)
+      return {"two thirds of the lifetime of " + name + " have passed", urgent};
     if (const std::string names = WrongNames(leaf, facts.front()); !names.empty()) {
       return {name + " " + names, false};
     }
     if (HasSigned(wallet_.authority.certificate, pair.certificate)) return {};
-    return {"a new CA signs " + name, false};
+    return {"the new CA has to sign " + name, false};
   }
 
-  // Continues "the certificate ..."; "": it has the right names.
+  // Returns the end of a sentence that begins "the certificate", or "" if the names are correct.
   std::string WrongNames(Leaf leaf, const tls::CertificateFacts& facts) const {
     std::vector<std::string> others = facts.hosts;
     for (const std::string& host : HostsOf(leaf)) {
@@ -162,50 +164,51 @@ class Judge {
     return "would authenticate as the user \"" + facts.dates.common_name + "\"";
   }
 
-  RenewalPlan AboutEndpoints() const {
+  RenewalPlan PlanEndpoints() const {
     if (!wish_.publishes_connection || wallet_.endpoints == wish_.endpoints) return {};
-    return {RenewalStep::kPublishEndpoints, "applications must know the cluster's address", ""};
+    return {RenewalStep::kPublishEndpoints,
+            "the connection Secret needs the cluster's current endpoints", ""};
   }
 
-  RenewalPlan AboutAuthority() const {
+  RenewalPlan PlanAuthority() const {
     if (std::string why = WhyNewAuthority(); !why.empty()) {
       return {RenewalStep::kMakeAuthority, std::move(why), ""};
     }
-    if (TrustsPresent()) return {};
+    if (TrustsCurrentCa()) return {};
     return {RenewalStep::kTrust,
-            IsFirst() ? "the members must know the CA"
-                      : "a new CA signs from now on; both are trusted meanwhile",
+            IsFirst() ? "the members must trust the CA"
+                      : "a CA rotation starts; both the old and the new CA are trusted",
             ""};
   }
 
-  // "": the CA is good.
+  // Returns "" if the CA can stay.
   std::string WhyNewAuthority() const {
     if (wish_.supplied_certs) return "";
-    if (present_.empty() || wallet_.authority.key.empty()) return "the cluster has no CA yet";
+    if (current_.empty() || wallet_.authority.key.empty()) return "the cluster has no CA yet";
     const tls::PemPair& pair = wallet_.authority;
     if (!tls::CleanPair({.name = "", .bytes = pair.certificate}, {.name = "", .bytes = pair.key})
              .ok()) {
-      return "the CA's certificate and key do not fit together";
+      return "the CA's certificate and key do not match";
     }
-    const int over = SixthsOver(present_.front().dates, tls::kBackdated, now_);
-    // One rotation after the other, unless the new CA would not last.
-    if (TrustsPresent() && TrustsFormer() && over < kHurryAfter) return "";
+    const int over = SixthsElapsed(current_.front().dates, tls::kBackdated, now_);
+    // Finish one rotation before starting the next, unless the new CA is about to expire.
+    if (TrustsCurrentCa() && TrustsOldCa() && over < kUrgentAfter) return "";
     if (wallet_.generation < wish_.spec.ca_generation) {
       return "tls.caGeneration was raised to " + std::to_string(wish_.spec.ca_generation);
     }
-    return over >= kRenewAfter ? "two thirds of the CA's life are over" : "";
+    return over >= kRenewAfter ? "two thirds of the CA's lifetime have passed" : "";
   }
 
-  RenewalPlan AboutLeaves() const {
+  RenewalPlan PlanLeaves() const {
     const std::vector<Leaf> due = DueLeaves();
     return due.empty() ? RenewalPlan()
-                       : RenewalPlan{RenewalStep::kIssue, TroubleOf(due.front()).what, ""};
+                       : RenewalPlan{RenewalStep::kIssue, ReissueOf(due.front()).what, ""};
   }
 
   // Supplied Secrets may list the old CA beside the new one, or be renewed one after the other.
   // Then only the signer of a supplied certificate shows the rotation.
   bool IsRotating() const {
-    if (TrustsFormer()) return true;
+    if (TrustsOldCa()) return true;
     return wish_.supplied_certs && std::ranges::any_of(kLeaves, [this](Leaf leaf) {
              const std::string& current = wallet_[leaf].certificate;
              const std::string& next = (*wish_.supplied_certs)[leaf].certificate;
@@ -213,22 +216,22 @@ class Judge {
            });
   }
 
-  RenewalPlan AboutRotation() const {
+  RenewalPlan PlanRotation() const {
     if (!wallet_.since || !wallet_.issued) {
       return {RenewalStep::kRecordTimes, "the start of this phase of the CA rotation is unknown",
               "", 0};
     }
-    RenewalPlan due = AboutLeaves();
+    RenewalPlan due = PlanLeaves();
     if (due.work != RenewalStep::kNothing) return {due.work, due.why, "", 1};
     const bool signs =
-        std::ranges::all_of(kLeaves, [this](Leaf leaf) { return TroubleOf(leaf).what.empty(); });
-    due = AboutEndpoints();
+        std::ranges::all_of(kLeaves, [this](Leaf leaf) { return ReissueOf(leaf).what.empty(); });
+    due = PlanEndpoints();
     due.phases_done = signs ? 1 : 0;
     if (due.work != RenewalStep::kNothing) return due;
     const std::string waiting = WaitsFor(signs ? wallet_.issued : wallet_.since);
     if (waiting.empty())
       return {RenewalStep::kRemoveOldCas, "every certificate is signed by the new CA", "", 2};
-    due.waiting = (signs ? "the former CA is trusted until " : "the new CA begins to sign after ") +
+    due.waiting = (signs ? "the old CA is trusted until " : "the new CA starts signing after ") +
                   waiting + RotationRemarks();
     return due;
   }
@@ -248,24 +251,24 @@ class Judge {
     return !wish_.supplied_certs && wish_.spec.ca_generation < wallet_.generation;
   }
 
-  // What a pass that began at `since` still waits for; "": nothing.
+  // What a phase that began at `since` still waits for; "": nothing.
   std::string WaitsFor(const std::optional<api::Time>& since) const {
     api::Duration overlap = wish_.spec.ca_overlap;
-    // Each renewal starts the second pass again, so a pass must be shorter than their interval.
+    // Each renewal restarts the second phase, so a phase must be shorter than their interval.
     if (wish_.spec.mode != api::TlsMode::kSecrets) {
       overlap = std::min(overlap, wish_.spec.cert_duration / 2);
     }
     overlap = std::max<api::Duration>(overlap, kDelivery);
     const api::Time due = since.value_or(now_) + std::chrono::ceil<seconds>(overlap);
-    if (due > now_) return api::FormatTime(due) + ", so that everybody can read the Secret again";
-    return wish_.late.empty() ? "" : wish_.late + " has read the changed Secret";
+    if (due > now_) return api::FormatTime(due) + ", so that all clients can reload the Secret";
+    return wish_.late.empty() ? "" : wish_.late + " has reloaded the Secret";
   }
 
-  bool TrustsPresent() const {
-    return std::ranges::all_of(present_, [&](const auto& one) { return Has(trusted_, one); });
+  bool TrustsCurrentCa() const {
+    return std::ranges::all_of(current_, [&](const auto& one) { return Has(trusted_, one); });
   }
-  bool TrustsFormer() const {
-    return std::ranges::any_of(trusted_, [&](const auto& one) { return !Has(present_, one); });
+  bool TrustsOldCa() const {
+    return std::ranges::any_of(trusted_, [&](const auto& one) { return !Has(current_, one); });
   }
   static bool Has(const Facts& facts, const tls::CertificateFacts& one) {
     return std::ranges::find(facts, one.fingerprint, &tls::CertificateFacts::fingerprint) !=
@@ -275,9 +278,9 @@ class Judge {
   const CertBundle& wallet_;
   const DesiredCerts& wish_;
   const api::Time now_;
-  const Facts present_;  // the CAs that sign now
+  const Facts current_;  // the CAs that sign now
   const Facts trusted_;
-  std::array<Trouble, kLeaves.size()> troubles_;
+  std::array<Reissue, kLeaves.size()> reissues_;
 };
 
 std::chrono::hours Hours(api::Duration duration) {
@@ -298,20 +301,21 @@ Status MakeAuthority(CertBundle& certs, const DesiredCerts& desired, api::Time n
 }
 
 Status Issue(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
-  const Judge judge(certs, desired, now);
+  const RenewalPlanner planner(certs, desired, now);
   CertBundle next = certs;
-  for (const Leaf leaf : judge.DueLeaves()) {
-    next[leaf] = desired.supplied_certs ? (*desired.supplied_certs)[leaf]
-                                        : TRY(IssueLeaf(leaf, judge.HostsOf(leaf), certs.authority,
-                                                        desired.spec.cert_duration, now));
+  for (const Leaf leaf : planner.DueLeaves()) {
+    next[leaf] = desired.supplied_certs
+                     ? (*desired.supplied_certs)[leaf]
+                     : TRY(IssueLeaf(leaf, planner.HostsOf(leaf), certs.authority,
+                                     desired.spec.cert_duration, now));
   }
   next.issued = now;
   certs = std::move(next);
   return {};
 }
 
-// If the operator's new CA is among those that go, another one takes its place.
-Status Distrust(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+// If the operator's new CA is among those removed, another one is issued.
+Status RemoveShadowingCas(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
   const bool was_trusted = IsInBundle(certs.authority.certificate, certs.trusted);
   certs.trusted = WithoutShadows(certs, now);
   certs.since = now;
@@ -323,10 +327,10 @@ const std::string& AuthoritiesOf(const CertBundle& certs, const DesiredCerts& de
   return desired.supplied_certs ? desired.supplied_certs->trusted : certs.authority.certificate;
 }
 
-Status Carry(RenewalStep work, CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+Status ApplyStep(RenewalStep work, CertBundle& certs, const DesiredCerts& desired, api::Time now) {
   switch (work) {
     case RenewalStep::kRemoveShadowingCas:
-      return Distrust(certs, desired, now);
+      return RemoveShadowingCas(certs, desired, now);
     case RenewalStep::kMakeAuthority:
       return MakeAuthority(certs, desired, now);
     case RenewalStep::kTrust:
@@ -371,19 +375,19 @@ Result<tls::PemPair> IssueLeaf(Leaf leaf, const std::vector<std::string>& hosts,
 }
 
 RenewalPlan PlanRenewal(const CertBundle& certs, const DesiredCerts& desired, api::Time now) {
-  return Judge(certs, desired, now).Next();
+  return RenewalPlanner(certs, desired, now).Next();
 }
 
-// The passes of a change follow each other by their times, because Carry notes `now`.
+// ApplyStep records `now`, so each phase of a rotation waits for its own time.
 Result<CertBundle> Renew(CertBundle certs, const DesiredCerts& desired, api::Time now) {
   constexpr int kRoundsMax = 12;
   if (FactsOf(certs.trusted).empty()) certs.trusted.clear();  // damaged
   for (int round = 0; round < kRoundsMax; ++round) {
     const RenewalPlan due = PlanRenewal(certs, desired, now);
     if (due.work == RenewalStep::kNothing) return certs;
-    TRY(Carry(due.work, certs, desired, now));
+    TRY(ApplyStep(due.work, certs, desired, now));
   }
-  return Error{Code::kInvalidArgument, "the certificates cannot be made as spec.tls asks: " +
+  return Error{Code::kInvalidArgument, "cannot issue the certificates that spec.tls requests: " +
                                            PlanRenewal(certs, desired, now).why};
 }
 

@@ -1,22 +1,22 @@
-// PlanRenewal, Carry: decide what is due in a wallet, and do it.
+// PlanRenewal, Renew: decide which certificates of a CertBundle are due, and issue them.
 //
-// A certificate is made again when two thirds of its life are over, or when its names change. A CA
-// is replaced in three passes. Who reads the Secret again within a pass notices nothing:
+// A certificate is reissued after two thirds of its lifetime, or when its names change. A CA is
+// rotated in three phases. A client that reloads the Secret within each phase is not disrupted:
 //
-//   1. everybody trusts both the old CA and the new one
-//   2. the new one signs all certificates anew
-//   3. nobody trusts the old one any more
+//   1. both the old and the new CA are trusted
+//   2. all certificates are reissued by the new CA
+//   3. the old CA is no longer trusted
 //
-// Each pass takes at least tls.caOverlap, so that applications can read the Secret again. A pass
-// also waits until every member has read it, and so does the end of the last one. A certificate
-// that is missing or would expire meanwhile does not wait.
+// Each phase lasts at least tls.caOverlap, so that applications can reload the Secret. Every phase,
+// including the last, also waits until all members have reloaded it. A certificate that is missing
+// or would expire in the meantime is issued without waiting.
 //
-// Each CA has a subject of its own, and each certificate has the key identifier of its CA. Release
-// 0.2.0 had neither; a new CA of that release that hides the old one from OpenSSL is replaced.
+// Each CA has a unique subject, and each certificate has the key identifier of its CA. Release
+// 0.2.0 had neither; a new CA of that release that shadows the old one in OpenSSL is replaced.
 //
-// The state is the wallet itself: the passes follow from who signed what and who is trusted. So the
-// same rules hold for certificates that come from elsewhere (mode Secrets), and for a wallet that
-// somebody has damaged.
+// There is no state besides the CertBundle: the phase follows from which CA signed what and which
+// CAs are trusted. So the same rules apply to supplied certificates (mode Secrets) and to damaged
+// Secrets.
 //
 // Thread: pure, except that keys are random.
 #pragma once
@@ -31,24 +31,23 @@
 
 namespace quorate::op::pki {
 
-// What the wallet should hold.
+// What the CertBundle should contain.
 struct DesiredCerts {
   api::TlsSpec spec;
   std::string cluster;                    // its name
-  std::vector<std::string> server_hosts;  // under which clients reach the members
-  std::vector<std::string> peer_hosts;    // under which members reach each other
+  std::vector<std::string> server_hosts;  // names that clients dial
+  std::vector<std::string> peer_hosts;    // names that members dial
   std::string endpoints;
   // False while the client Service is missing, whose addresses are among the server's hosts.
   bool knows_all_hosts = true;
   bool authenticates = false;  // spec.auth.enabled
-  // With modes Secrets and CertManager: what the Secrets hold that the certificates come from.
+  // In modes Secrets and CertManager: the contents of the source Secrets.
   std::optional<CertBundle> supplied_certs;
-  // Whether applications use TLS, or did. Before that they get no certificate and no address.
+  // Whether applications use or have used TLS. Until then they get no certificate or endpoints.
   bool publishes_connection = true;
-  // TLS is being switched off. Certificates that came from elsewhere serve to the end as they are.
+  // TLS is being disabled. Supplied certificates stay in use unchanged until then.
   bool disabling_tls = false;
-  // The first member that still has to read the present ca.crt or its present certificate; "":
-  // none.
+  // The first member that has not loaded the current ca.crt or its current certificate; "": none.
   std::string late;
 };
 
@@ -56,19 +55,19 @@ enum class RenewalStep : std::uint8_t {
   kNothing,
   kRemoveShadowingCas,  // CAs that OpenSSL would mistake for the one in use
   kMakeAuthority,
-  kTrust,             // the present CA too
-  kIssue,             // certificates
-  kRemoveOldCas,      // former CAs
-  kPublishEndpoints,  // applications of the endpoints
-  kRecordTimes,       // of the current pass, which were lost
-  kRecordGeneration,  // that was lowered, so that the next raise rotates the CA
+  kTrust,  // add the current CA to the trusted ones
+  kIssue,  // certificates
+  kRemoveOldCas,
+  kPublishEndpoints,  // in the connection Secret
+  kRecordTimes,       // restore the lost timestamps of the current phase
+  kRecordGeneration,  // record a lowered caGeneration, so that the next raise rotates the CA
 };
 
 struct RenewalPlan {
   RenewalStep work = RenewalStep::kNothing;
-  std::string why;                   // sentence, with any work
-  std::string waiting;               // sentence: what the next pass waits for; "": nothing
-  std::optional<int> phases_done{};  // of the three passes; nullopt: no CA is being replaced
+  std::string why;                   // message; set if there is work
+  std::string waiting;               // message: what the next phase waits for; "": nothing
+  std::optional<int> phases_done{};  // of three; nullopt: no CA rotation is in progress
 };
 
 RenewalPlan PlanRenewal(const CertBundle& certs, const DesiredCerts& desired, api::Time now);
@@ -76,12 +75,12 @@ RenewalPlan PlanRenewal(const CertBundle& certs, const DesiredCerts& desired, ap
 Result<CertBundle> Renew(CertBundle certs, const DesiredCerts& desired, api::Time now);
 
 // A new key and certificate, signed by the CA. Only the operator's certificate has a common name,
-// because etcd takes that for the name of a user.
+// because etcd treats it as a user name.
 Result<tls::PemPair> IssueLeaf(Leaf leaf, const std::vector<std::string>& hosts,
                                const tls::PemPair& authority, api::Duration life, api::Time now);
 
-// When the certificates in use expire, and when the first of the CAs does that vouch for them. It
-// does not matter who made them. A CA of the operator that nobody uses any more is left out.
+// Returns when the certificates in use expire, and when the first CA in their chains does,
+// regardless of who issued them. An operator-issued CA that is no longer in use is ignored.
 api::CertificatesStatus DatesOf(const CertBundle& certs);
 
 }  // namespace quorate::op::pki

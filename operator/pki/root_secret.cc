@@ -36,7 +36,7 @@ Result<RootSecret> ReadRootSecret(kube::Reader& reader, const api::EtcdCluster& 
 
 std::string PasswordProblem(const std::string& password, const std::string& key) {
   constexpr std::size_t kBytesMax = 72;  // etcd refuses longer ones
-  if (password.empty()) return "has nothing under the key " + key + "; add it";
+  if (password.empty()) return "has no value for the key " + key + "; add it";
   if (std::ranges::any_of(password, [](char c) { return static_cast<unsigned char>(c) < ' '; })) {
     return "has a line break or another control character under the key " + key +
            "; write the password without it";

@@ -1,9 +1,9 @@
-// RootSecret: the Secret with the password of etcd's user root.
+// RootSecret: the Secret with the password of etcd's root user.
 //
 // The operator generates it, unless the user has created it first. A supplied Secret stays the
 // user's: it gets no label and no owner, and is never deleted.
 //
-// Errors: those of Kubernetes. No text contains a password.
+// Errors: those of Kubernetes. No message contains a password.
 // Thread: any.
 #pragma once
 
@@ -22,13 +22,13 @@ struct RootSecret {
   std::optional<kube::Json> stored;  // nullopt: there is none
   bool supplied = false;             // by the user
   std::string password;
-  std::string problem;  // sentence: why the password cannot be used; "": it can, or there is none
+  std::string problem;  // message: why the password cannot be used; "": it can, or there is none
 };
 
 Result<RootSecret> ReadRootSecret(kube::Reader& reader, const api::EtcdCluster& cluster);
 
-// Why a password that the user supplied under this key cannot be used, to follow "Secret NAME ";
-// "": it can. A password is used as it is, so a line break that came from a file would be part of
+// Returns why the password supplied under this key cannot be used, as a phrase to follow "Secret
+// NAME ", or "". A password is used verbatim, so a trailing newline from a file would be part of
 // it.
 std::string PasswordProblem(const std::string& password, const std::string& key);
 

@@ -1,4 +1,4 @@
-// StoreSecret: writes the operator's own fields of a Secret, and keeps everybody else's.
+// StoreSecret: writes the operator's own fields of a Secret, and preserves all others.
 //
 // Other tools put labels, annotations, keys and owners on these Secrets, for example to copy them
 // into other namespaces. The operator reads the Secret, changes its own fields, and updates it with
@@ -26,7 +26,7 @@ kube::Json MakeClusterSecret(const api::EtcdCluster& cluster, const std::string&
 kube::Json MakeRetainedSecret(const api::EtcdCluster& cluster, const std::string& name,
                               kube::Json values);
 
-// Whether the operator made this object for a cluster of this name. That cluster may have had
+// Whether the operator created this object for a cluster of this name. That cluster may have had
 // another UID: the object was restored from a backup, or kept when the cluster was deleted.
 bool IsMadeFor(const kube::Json& object, const api::EtcdCluster& cluster);
 // Whether `stored` has another cluster's label or another controller than `wanted`.

@@ -50,14 +50,14 @@ class SupplyCheck {
               api::Time now)
       : cluster_(cluster), supplied_(supplied), in_use_(in_use), now_(now) {}
 
-  // Of the supplied certificate, if the members trusted these CAs.
+  // Returns the defects of the supplied certificate if the members trusted these CAs.
   Defects DefectsOf(Leaf leaf, const std::string& trusted) const {
     Defects defects = Verify(leaf, supplied_[leaf].certificate, trusted);
     if (leaf == Leaf::kServer && IsAmbiguous()) {
       defects.push_back({DefectKind::kUntrusted, "subject",
                          "comes with a CA that has the same subject as another trusted CA, and "
                          "clients cannot tell them apart without an authority key identifier (give "
-                         "the new CA a subject of its own)"});
+                         "the new CA a different subject)"});
     }
     return defects;
   }

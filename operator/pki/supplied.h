@@ -19,12 +19,12 @@
 namespace quorate::op::pki {
 
 struct SuppliedCertificates {
-  CertBundle certs;                                 // only its leaves and trusted CAs
+  CertBundle certs;                                 // only the leaves and trusted CAs are set
   std::array<std::string, kLeaves.size()> secrets;  // the name of each leaf's Secret
 };
 
 // nullopt: the operator issues the certificates itself.
-// Errors: kFailedPrecondition if a Secret is missing or incomplete; the text says what to do.
+// Errors: kFailedPrecondition if a Secret is missing or incomplete; the message says what to do.
 Result<std::optional<SuppliedCertificates>> ReadSupplied(kube::Reader& reader,
                                                          const api::EtcdCluster& cluster);
 // The certificate and key of a Secret that also has a ca.crt. Errors: the same.
@@ -32,7 +32,7 @@ Result<tls::PemPair> ReadSuppliedPair(const kube::Json& secret);
 
 struct VerifiedCertificates {
   std::optional<CertBundle> usable;  // what the members should get; nullopt: nothing is good enough
-  std::string defect;                // sentence that names Secret and defect; "": there is none
+  std::string defect;                // message naming the Secret and defect; "": none
 };
 
 // Pure.

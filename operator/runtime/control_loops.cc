@@ -9,7 +9,7 @@
 namespace quorate::op::runtime {
 
 // Everything that belongs to one kind: its store, its reflectors (one for each namespace), and the
-// controllers that follow it.
+// controllers that watch it.
 struct ControlLoops::Source {
   kube::Resource resource;
   std::string label_selector;
@@ -111,9 +111,9 @@ std::string ControlLoops::ReadinessProblem() const {
       if (reflector->synced() || (!all_forbidden && namespaces_.IsLockedOut(reflector->ns()))) {
         continue;
       }
-      const std::string trouble = reflector->trouble();
+      const std::string failure = reflector->failure();
       problem += (problem.empty() ? "" : "; ") + std::string(source->resource.plural) + ": " +
-                 (trouble.empty() ? "not listed yet" : trouble);
+                 (failure.empty() ? "not listed yet" : failure);
     }
   }
   return problem;
@@ -131,7 +131,7 @@ Status ControlLoops::Run() {
   while (!lost && WaitForTurn(std::chrono::milliseconds(200))) {
     namespaces_.Report();
     const bool leads = Lead();
-    // A lost lease never comes back, also if it was lost before any controller began.
+    // A lost lease is never regained, even if it was lost before any controller started.
     lost = election_ != nullptr && !leads && election_->Step() == LeaderElection::State::kLost;
     if (working || !leads || !synced()) continue;
     working = true;
@@ -145,7 +145,7 @@ Status ControlLoops::Run() {
   threads.clear();  // waits for the threads
   if (lost) {
     return Error{Code::kFailedPrecondition,
-                 "another operator may act now (the leader lease was lost); this one ends"};
+                 "the leader lease was lost, so another operator may be active; exiting"};
   }
   if (election_ != nullptr) election_->Release();
   return {};
@@ -185,7 +185,7 @@ bool ControlLoops::synced() const {
   return std::ranges::all_of(sources_, [this](const auto& source) {
     return std::ranges::all_of(source->reflectors, [&](const auto& reflector) {
       if (namespaces_.IsLockedOut(reflector->ns())) return true;
-      return reflector->synced() || (!source->is_needed && !reflector->trouble().empty());
+      return reflector->synced() || (!source->is_needed && !reflector->failure().empty());
     });
   });
 }
@@ -216,9 +216,9 @@ bool ControlLoops::Lead() {
 }
 
 // Returns false if Stop() was called.
-bool ControlLoops::WaitForTurn(std::chrono::milliseconds patience) {
+bool ControlLoops::WaitForTurn(std::chrono::milliseconds timeout) {
   MutexLock lock(mutex_);
-  stopping_.wait_for(mutex_, patience, [this]() QUORATE_REQUIRES(mutex_) { return stopped_; });
+  stopping_.wait_for(mutex_, timeout, [this]() QUORATE_REQUIRES(mutex_) { return stopped_; });
   return !stopped_;
 }
 

@@ -5,7 +5,8 @@
 // to do; tests and the simulator drive the operator this way.
 //
 // Informers run on every replica, so that a standby is ready to take over. Controllers run only
-// while this process leads, and only in namespaces that can be listed (watched_namespaces.h).
+// while this process is the leader, and only in namespaces that can be listed
+// (watched_namespaces.h).
 //
 // Ownership: borrows the objects passed to it; owns reflectors and controllers.
 // Thread: Add* and Watch before Run or Pump; Stop() from any thread.
@@ -33,10 +34,10 @@ class ControlLoops {
     int workers = 4;                      // for each controller
     std::chrono::seconds drain_max{30};   // how long a stop waits for running workers
   };
-  // Names the objects that a controller must look at after a change of `object`.
+  // Returns the objects that a controller must reconcile after a change of `object`.
   using Map = std::function<std::vector<kube::ObjectRef>(const kube::Json& object)>;
 
-  // `election` is nullptr if this process always leads.
+  // `election` is nullptr if this process is always the leader.
   ControlLoops(kube::Client& client, io::Clock& clock, io::Random& random, Metrics& metrics,
                LeaderElection* election, Options options);
   ~ControlLoops();
@@ -49,8 +50,8 @@ class ControlLoops {
   void Watch(const kube::Resource& resource, const std::string& label_selector,
              Controller& controller, Map map);
 
-  // The controllers begin even if objects of this kind cannot be listed, because its definition or
-  // the right to it is missing. They follow it as soon as they can. REQUIRES: the kind is watched.
+  // Lets the controllers start even if this kind cannot be listed because its CRD or RBAC
+  // permission is missing. They watch it as soon as they can. REQUIRES: the kind is watched.
   void MarkOptional(const kube::Resource& resource);
 
   Caches& caches() { return caches_; }
@@ -63,7 +64,7 @@ class ControlLoops {
   // Does all work that is due, in this thread. Returns false if there was still more after
   // `rounds_max`.
   bool Pump(int rounds_max = 10'000);
-  // Whether all kinds are listed that the controllers need, except in forbidden namespaces.
+  // Whether the informers of all required kinds have synced, except in forbidden namespaces.
   bool synced() const;
 
  private:
@@ -74,7 +75,7 @@ class ControlLoops {
   void RunReflector(Reflector& reflector);
   void RunWorker(Controller& controller);
   bool Lead();
-  bool WaitForTurn(std::chrono::milliseconds patience);
+  bool WaitForTurn(std::chrono::milliseconds timeout);
 
   kube::Client& client_;
   io::Clock& clock_;

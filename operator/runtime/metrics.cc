@@ -120,28 +120,30 @@ struct Metrics::Impl {
   Family<Gauge>& namespaces =
       MakeGauge(registry, "quorate_operator_namespace_served",
                 "1 for each watched namespace, 0 while its objects cannot be listed");
-  Family<Counter>& steps = MakeCounter(registry, "quorate_operator_steps_total",
-                                       "Steps taken for clusters, by kind and outcome");
+  Family<Counter>& steps =
+      MakeCounter(registry, "quorate_operator_steps_total",
+                  "Number of reconcile steps taken for clusters, by kind and outcome");
   Family<Gauge>& conditions = MakeGauge(registry, "quorate_operator_cluster_condition",
                                         "Condition of a cluster: 1 true, 0 false, -1 unknown");
   Family<Gauge>& backup_scheduled =
       MakeGauge(registry, "quorate_operator_backup_scheduled",
-                "1 for each cluster that a schedule makes backups of, unless it hibernates");
-  Family<Gauge>& backup_time =
-      MakeGauge(registry, "quorate_operator_backup_last_success_timestamp_seconds",
-                "When the newest good backup of a cluster was complete, since unix epoch");
+                "1 for each cluster that has a backup schedule and is not hibernating");
+  Family<Gauge>& backup_time = MakeGauge(
+      registry, "quorate_operator_backup_last_success_timestamp_seconds",
+      "Completion time of a cluster's latest successful backup, in seconds since the Unix epoch");
   Family<Gauge>& backup_bytes =
       MakeGauge(registry, "quorate_operator_backup_last_success_size_bytes",
-                "Size of the newest good backup of a cluster, as stored");
+                "Stored size of a cluster's latest successful backup in bytes");
   Family<Gauge>& backup_verified =
       MakeGauge(registry, "quorate_operator_backup_last_verified_timestamp_seconds",
-                "When a backup of a cluster last passed a trial restore, since unix epoch");
+                "Time when a backup of a cluster last passed a test restore, in seconds since the "
+                "Unix epoch");
   Family<Gauge>& backup_failures =
       MakeGauge(registry, "quorate_operator_backup_failures",
-                "Backups of a cluster that failed since the newest good one");
+                "Number of failed backups of a cluster since its latest successful backup");
   Family<Gauge>& recoverable =
       MakeGauge(registry, "quorate_operator_archive_latest_recoverable_timestamp_seconds",
-                "The latest moment that a cluster's archive can return to, since unix epoch");
+                "Latest restore point in a cluster's archive, in seconds since the Unix epoch");
   Mutex mutex;
   std::optional<ProcessMetrics> process QUORATE_GUARDED_BY(mutex);
   std::map<std::pair<std::string, std::string>, std::map<std::string, Gauge*>> clusters
@@ -259,7 +261,8 @@ void Metrics::ForgetCluster(std::string_view ns, std::string_view name) {
 }
 
 void Metrics::AboutProgram(const std::string& version, std::function<ProcessFacts()> process) {
-  MakeGauge(impl_->registry, "quorate_operator_build_info", "1; the labels say what runs")
+  MakeGauge(impl_->registry, "quorate_operator_build_info",
+            "Always 1; the labels describe the operator's build")
       .Add({{"version", version}})
       .Set(1);
   const MutexLock lock(impl_->mutex);

@@ -134,7 +134,7 @@ void Reflector::Note(const Error& error) {
   if (kube::IsGone(error)) return;  // normal: the informer lists again
   MutexLock lock(mutex_);
   if (trouble_ == error.message) return;  // already in the log
-  log::Warn("cannot follow objects; trying again",
+  log::Warn("cannot list or watch objects; retrying",
             {{"resource", informer_.options().resource.plural}, {"error", error.message}});
 }
 

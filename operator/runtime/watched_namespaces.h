@@ -1,9 +1,9 @@
 // WatchedNamespaces: which of the namespaces in --namespaces the controllers can serve.
 //
-// A namespace that is deleted takes the operator's Role with it, so its objects cannot be listed.
-// That must not hold up the other namespaces. And when it returns, its informers recover one by
-// one, so nothing in it is reconciled until all of them have: a cluster whose pods or EtcdFleet are
-// not in the cache yet would look as if it had none.
+// Deleting a namespace also deletes the operator's Role there, so its objects cannot be listed.
+// That must not block the other namespaces. When the namespace is recreated, its informers recover
+// one by one, and nothing in it is reconciled until all of them have. Otherwise a cluster whose
+// pods or EtcdFleet are not cached yet would appear to have none.
 //
 // Ownership: borrows the reflectors and the metrics.
 // Thread: Add() and MakeOptional() before any other call; Report() from one thread; the rest from

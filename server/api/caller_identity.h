@@ -1,10 +1,11 @@
-// Asker: the user who makes a call, and the checks of calls that are no log entries.
+// CallerIdentity: identifies the user of a call, and authorizes calls that do not go through the
+// log.
 //
-// A handler asks for the user where etcd does, which is after etcd's checks of the request itself.
-// api::Gate has waited before if the call's token is so new that this member did not know it yet.
+// A handler identifies the user at the same point as etcd, which is after validating the request.
+// If the call's token is newer than this member's applied state, api::Gate has already waited.
 //
-// Errors: etcd's texts and codes. While authentication is off, nothing is refused, and no check
-//   costs more than a look at one flag.
+// Errors: etcd's texts and codes. While authentication is off, nothing is rejected, and each check
+//   only reads one flag.
 // Source: etcd server/auth/store.go (behaviour).
 #pragma once
 
@@ -19,12 +20,12 @@
 
 namespace quorate::server::api {
 
-// What the call shows about its user. The texts belong to the call.
+// The credentials of the call. The strings are borrowed from it.
 auth::Credentials CredentialsOf(const Context& context, const rpc::Call& call);
 
-// Any thread, but a signed token takes a while. A call without a user is no error yet.
+// Any thread, but verifying a JWT is slow. A call without a user is not an error at this point.
 Result<auth::Caller> Identify(const Context& context, const rpc::Call& call);
-// For a call that has waited since: what Identify would say now. Quick.
+// Repeats Identify cheaply for a call that has been waiting.
 Result<auth::Caller> Reidentify(const State& state, const rpc::Call& call,
                                 const Result<auth::Caller>& before);
 

@@ -10,12 +10,12 @@
 namespace quorate::server::api {
 namespace {
 
-// etcd's pieces are 32 KiB. Each piece costs both sides about 10 us, and every client accepts
+// etcd's chunks are 32 KiB. Each chunk costs both sides about 10 us, and every client accepts
 // messages of 4 MiB.
 constexpr std::size_t kPieceBytes = 512 * 1024;
 constexpr std::size_t kFieldsBytesMax = 64;
 constexpr std::size_t kBufferedBytesMax = 4 << 20;
-constexpr auto kLookAgain = std::chrono::milliseconds(100);
+constexpr auto kRecheckInterval = std::chrono::milliseconds(100);
 
 }  // namespace
 
@@ -34,7 +34,7 @@ void ClientSnapshotStream::End(quorate::Status status) {
   if (status.ok() && !SendPiece(digest_.Finish()) && !stalled_) return;
   if (stalled_) {
     status = Error{Code::kDeadlineExceeded,
-                   "the client has not read its snapshot for too long; ask again and read on"};
+                   "the client stopped reading the snapshot; request it again and keep reading"};
   }
   stream_->Finish(std::move(status));
 }
@@ -51,7 +51,7 @@ void ClientSnapshotStream::Cancel() {
 }
 
 bool ClientSnapshotStream::SendPiece(std::string_view piece) {
-  // Builds a SnapshotResponse field by field, so that the piece is copied only once.
+  // Builds a SnapshotResponse field by field, so that the chunk is copied only once.
   std::string message;
   message.reserve(piece.size() + kFieldsBytesMax);
   fields::AppendUnlessZero(message, 2, static_cast<std::int64_t>(remaining_));
@@ -62,20 +62,20 @@ bool ClientSnapshotStream::SendPiece(std::string_view piece) {
   return true;
 }
 
-// Waits until the stream has room for another piece. Drained() comes only when half of the buffered
-// bytes are sent, and a client that is slower than that still has `patience` for each piece.
+// Waits until the stream can buffer another chunk. Drained() is only called when half of the
+// buffered bytes are sent, so a slower client still gets the full timeout for each chunk.
 bool ClientSnapshotStream::AwaitBufferSpace() {
   const auto full = [this] { return stream_->buffered_bytes() > kBufferedBytesMax; };
   MutexLock lock(mutex_);
   std::chrono::nanoseconds waited{};
   while (!cancelled_ && full()) {
     if (enough_ != nullptr && *enough_) return false;
-    if (waited >= patience_) {
+    if (waited >= timeout_) {
       stalled_ = true;
       return false;
     }
-    const bool drained = changed_.wait_for(mutex_, kLookAgain) == std::cv_status::no_timeout;
-    waited = drained ? std::chrono::nanoseconds() : waited + kLookAgain;
+    const bool drained = changed_.wait_for(mutex_, kRecheckInterval) == std::cv_status::no_timeout;
+    waited = drained ? std::chrono::nanoseconds() : waited + kRecheckInterval;
   }
   return !cancelled_;
 }

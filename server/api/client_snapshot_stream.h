@@ -1,10 +1,10 @@
 // ClientSnapshotStream: sends a snapshot, made by a background thread, to a client's stream.
 //
-// The messages are etcd's: pieces, each with the number of bytes that remain, then the SHA-256 of
-// all.
+// The messages are etcd's: chunks, each with the number of remaining bytes, followed by the SHA-256
+// of all chunks.
 //
-// A slow client takes up a background thread and a view of the store. So a client that does not
-// take the next piece within `patience` gets DeadlineExceeded.
+// A slow client occupies a background thread and a view of the database. A client that does not
+// read the next chunk within `timeout` therefore gets DeadlineExceeded.
 //
 // Thread: Begin, Write and End: the background thread, which Write blocks while the client is
 //   behind. Drained and Cancel: the loop of the stream. gone(): any.
@@ -27,8 +27,8 @@ constexpr std::chrono::seconds kSnapshotSendTimeout{60};
 
 class ClientSnapshotStream final : public SnapshotSink {
  public:
-  ClientSnapshotStream(std::shared_ptr<rpc::Stream> stream, std::chrono::nanoseconds patience)
-      : stream_(std::move(stream)), patience_(patience) {}
+  ClientSnapshotStream(std::shared_ptr<rpc::Stream> stream, std::chrono::nanoseconds timeout)
+      : stream_(std::move(stream)), timeout_(timeout) {}
 
   void Begin(std::uint64_t bytes_total, const std::atomic<bool>& enough) override {
     remaining_ = bytes_total;
@@ -46,7 +46,7 @@ class ClientSnapshotStream final : public SnapshotSink {
   bool AwaitBufferSpace();
 
   const std::shared_ptr<rpc::Stream> stream_;
-  const std::chrono::nanoseconds patience_;
+  const std::chrono::nanoseconds timeout_;
   Sha256 digest_;
   std::uint64_t remaining_ = 0;
   const std::atomic<bool>* enough_ = nullptr;

@@ -54,7 +54,7 @@ void ProclaimWith(const Context& context, const CallPtr& call,
   });
 }
 
-// Without a lease the value gets a new one, as in etcd, so that it cannot stay for ever.
+// Without a lease the value gets a new one, as in etcd, so that it cannot stay forever.
 void Proclaim(const Context& context, const CallPtr& call,
               const v3electionpb::ProclaimRequest& request) {
   if (!request.has_leader()) return call->Fail(errors::MissingLeaderKey());

@@ -1,4 +1,5 @@
-// ElectionService: v3electionpb.Election, elections for clients that have no recipe of their own.
+// ElectionService: v3electionpb.Election, server-side elections for clients without a concurrency
+// library.
 //
 // An election is a queue (server/queue): the client at its front is the leader, and the value of
 // its key is what it proclaims. Campaign waits until the client leads; it holds no thread.

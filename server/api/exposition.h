@@ -1,6 +1,6 @@
 // Exposition: collects metrics and writes them in Prometheus' text format.
 //
-// Metrics with the same name become one family, as the format demands.
+// Metrics with the same name become one family, as the format requires.
 //
 // Thread: one at a time.
 #pragma once

@@ -84,9 +84,9 @@ void Gate::Stream(std::string_view method, Served served,
 }
 
 Error Malformed() {
-  return Error{Code::kInternal,
-               "grpc: error unmarshalling request: the bytes are not the message, or they nest "
-               "messages more than 100 deep"};
+  return Error{
+      Code::kInternal,
+      "grpc: error unmarshalling request: the message is malformed or nested more than 100 deep"};
 }
 
 void ProposeFor(const Context& context, CallPtr call, apply::RequestField field,

@@ -45,7 +45,7 @@ void CollectDurations(const rpc::MethodCounters& counters, const Names& names, E
   const bool any = std::any_of(counts.begin(), counts.end(), [](auto count) { return count > 0; });
   if (!any) return;
   out.Histogram(
-      "grpc_server_handling_seconds", "Time from a call's begin to its end.",
+      "grpc_server_handling_seconds", "Duration of gRPC calls in seconds.",
       rpc::MethodCounters::kBounds, counts,
       static_cast<double>(counters.nanoseconds.load()) * kNanosecond,
       {{"grpc_type", names.type}, {"grpc_service", names.service}, {"grpc_method", names.method}});
@@ -63,11 +63,11 @@ void CollectGrpc(const rpc::Router& router, Exposition& out) {
                    {"grpc_service", names.service},
                    {"grpc_method", names.method}});
     };
-    count("grpc_server_started_total", "Calls that began.", counters.started);
-    count("grpc_server_msg_received_total", "Messages received in calls.", counters.received);
-    count("grpc_server_msg_sent_total", "Messages sent in calls.", counters.sent);
+    count("grpc_server_started_total", "Number of gRPC calls started.", counters.started);
+    count("grpc_server_msg_received_total", "Number of gRPC messages received.", counters.received);
+    count("grpc_server_msg_sent_total", "Number of gRPC messages sent.", counters.sent);
     for (std::size_t code = 0; code < kCodeNames.size(); ++code) {
-      out.Counter("grpc_server_handled_total", "Calls that ended, by the code of their answer.",
+      out.Counter("grpc_server_handled_total", "Number of gRPC calls completed, by status code.",
                   static_cast<double>(counters.handled[code]),
                   {{"grpc_type", names.type},
                    {"grpc_service", names.service},

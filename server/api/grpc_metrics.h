@@ -1,4 +1,6 @@
-// GrpcMetrics: counts and outcomes of the clients' calls, under the names of go-grpc-prometheus.
+// GrpcMetrics: counts of client calls and their status codes, with go-grpc-prometheus' names. Every
+// method has a series for every code from the start, because rate() would miss the first error of a
+// series that appears with it.
 #pragma once
 
 #include "server/api/exposition.h"

@@ -19,7 +19,7 @@ class InnerCall final : public rpc::UnaryCall {
         answer_(std::move(answer)) {}
 
   std::string_view path() const override { return path_; }
-  // Only the outer call demands a leader.
+  // Only the outer call requires a leader.
   std::string_view metadata(std::string_view name) const override {
     return name == "hasleader" ? std::string_view() : outer_->metadata(name);
   }
@@ -33,7 +33,7 @@ class InnerCall final : public rpc::UnaryCall {
   const std::optional<tls::TlsPeer>& tls() const override { return outer_->tls(); }
   net::EventLoop& loop() const override { return outer_->loop(); }
 
-  // It goes on when the client has gone: it may be the request that cleans up.
+  // It continues after the client has disconnected, because it may be the request that cleans up.
   bool cancelled() const override { return false; }
   void OnCancel(std::function<void()> /*cancelled*/) override {}
 

@@ -1,17 +1,16 @@
-// InnerCall: a request of KV or Lease that a service makes for its client, inside the client's
-// call.
+// InnerCall: a KV or Lease request that a service makes on behalf of its client.
 //
-//   CallInternally(context, call, range, [call](const Result<etcdserverpb::RangeResponse>& answer)
-//   {
+//   CallInternally(context, call, range, [call](const Result<RangeResponse>& response) {
 //     ...
 //   });
 //
 // Lock and Election are clients of the services below them, as in etcd. The request goes to the
 // method that is registered for it, through api::Gate, with the metadata and the certificate of the
-// outer call. So its client can do the same here as by a call of its own, and no more.
+// outer call. So it has exactly the client's permissions.
 //
-// Errors: the texts of the method, all with the code Unknown: etcd's server loses the code here.
-// Thread: any. The answer comes as the method gives it: on any thread, and perhaps at once.
+// Errors: the method's messages, all with the code Unknown: etcd's server loses the code here.
+// Thread: any. The callback runs wherever the method responds: on any thread, possibly
+//   synchronously.
 #pragma once
 
 #include <functional>

@@ -1,4 +1,4 @@
-// LockService: v3lockpb.Lock, locks for clients that have no recipe of their own on KV and Lease.
+// LockService: v3lockpb.Lock, server-side locks for clients without a concurrency library.
 //
 // A lock is a queue (server/queue): the client at its front has the lock. A call of Lock waits
 // until then; it holds no thread.

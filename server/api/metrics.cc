@@ -28,39 +28,41 @@ double Number(const T& number) {
 void CollectServer(const State& state, const Counters& counters, Exposition& out) {
   const node::RaftStatus status = state.node->status();
   const MemberId self = state.identity.member;
-  out.Gauge("etcd_server_has_leader", "1 when a leader is known.",
+  out.Gauge("etcd_server_has_leader", "1 if the cluster has a leader, otherwise 0.",
             Number(status.leader != MemberId{}));
-  out.Gauge("etcd_server_is_leader", "1 when this member leads.", Number(status.leader == self));
-  out.Gauge("etcd_server_is_learner", "1 when this member is a learner.",
+  out.Gauge("etcd_server_is_leader", "1 if this member is the leader, otherwise 0.",
+            Number(status.leader == self));
+  out.Gauge("etcd_server_is_learner", "1 if this member is a learner, otherwise 0.",
             Number(status.is_learner));
-  out.Gauge("etcd_server_id", "The member's id, as a label.", 1,
+  out.Gauge("etcd_server_id", "Always 1; the label holds the member ID.", 1,
             {{"server_id", ToHex(self.value)}});
-  out.Gauge("etcd_server_version", "The etcd release served, as a label.", 1,
+  out.Gauge("etcd_server_version",
+            "Always 1; the label holds the etcd version that the server implements.", 1,
             {{"server_version", membership::kEtcdVersion.ToString()}});
-  out.Gauge("quorate_version", "Quorate's own version, as a label.", 1,
+  out.Gauge("quorate_version", "Always 1; the label holds the Quorate version.", 1,
             {{"version", kQuorateVersion}});
-  out.Counter("etcd_server_leader_changes_seen_total", "Leader changes seen.",
+  out.Counter("etcd_server_leader_changes_seen_total", "Number of leader changes seen.",
               Number(counters.leader_changes.load()));
   out.Gauge("etcd_server_proposals_committed_total", "Index of the last committed entry.",
             Number(status.committed.value));
   out.Gauge("etcd_server_proposals_applied_total", "Index of the last applied entry.",
             Number(status.applied.value));
-  out.Gauge("etcd_server_proposals_pending", "Proposals that wait to be applied.",
+  out.Gauge("etcd_server_proposals_pending", "Number of proposals waiting to be applied.",
             Number(counters.proposals_pending.load()));
-  out.Counter("etcd_server_proposals_failed_total", "Proposals that failed.",
+  out.Counter("etcd_server_proposals_failed_total", "Number of failed proposals.",
               Number(counters.proposals_failed.load()));
-  out.Gauge("etcd_server_quota_backend_bytes", "Size at which writes stop, bytes.",
+  out.Gauge("etcd_server_quota_backend_bytes", "Database quota in bytes.",
             Number(state.quota().shown_limit()));
-  out.Gauge("etcd_debugging_auth_revision", "The revision of users and roles.",
+  out.Gauge("etcd_debugging_auth_revision", "Current revision of the auth store.",
             Number(state.tokens->revision()));
   const auto roster = state.cluster->roster();
   if (roster->version) {
-    out.Gauge("etcd_cluster_version", "The version the cluster agreed on, as a label.", 1,
+    out.Gauge("etcd_cluster_version", "Always 1; the label holds the cluster version.", 1,
               {{"cluster_version", std::to_string(roster->version->major) + "." +
                                        std::to_string(roster->version->minor)}});
   }
   for (const auto& [member, kind] : state.applier->alarms().List(apply::AlarmKind::kNone)) {
-    out.Gauge("etcd_debugging_server_alarms", "1 for each raised alarm.", 1,
+    out.Gauge("etcd_debugging_server_alarms", "1 for each active alarm.", 1,
               {{"server_id", ToHex(member.value)},
                {"alarm_type", kind == apply::AlarmKind::kNoSpace ? "NOSPACE" : "CORRUPT"}});
   }
@@ -68,53 +70,60 @@ void CollectServer(const State& state, const Counters& counters, Exposition& out
 
 void CollectGuards(const Counters& counters, Exposition& out) {
   out.Counter("quorate_hello_unknown_total",
-              "Members that did not say at our start what they know of us.",
+              "Number of members that did not answer this member's rollback check at startup.",
               Number(counters.hellos_unknown.load()));
   out.Counter("quorate_state_hash_equal_total",
-              "Windows of a thousand entries whose effects are equal on every member.",
+              "Number of 1,000-entry windows whose state hash matched on all members.",
               Number(counters.state_hashes_equal.load()));
-  out.Counter("quorate_state_hash_unknown_total", "Windows of which some member could say nothing.",
+  out.Counter("quorate_state_hash_unknown_total",
+              "Number of 1,000-entry windows for which a member had no state hash.",
               Number(counters.state_hashes_unknown.load()));
-  out.Counter("quorate_hash_check_equal_total", "HashKV comparisons equal on every member.",
+  out.Counter("quorate_hash_check_equal_total",
+              "Number of HashKV checks that matched on all members.",
               Number(counters.hash_checks_equal.load()));
   out.Counter("quorate_hash_check_unknown_total",
-              "HashKV comparisons to which some member gave no comparable answer.",
+              "Number of HashKV checks in which a member returned no comparable hash.",
               Number(counters.hash_checks_unknown.load()));
-  out.Counter("quorate_divergence_total", "Differences found between members.",
+  out.Counter("quorate_divergence_total", "Number of hash mismatches found between members.",
               Number(counters.divergences.load()));
 }
 
 void CollectStore(const State& state, Exposition& out) {
   const storage::Sizes sizes = state.environment->sizes();
-  out.Gauge("etcd_mvcc_db_total_size_in_bytes", "What the store occupies, bytes.",
+  out.Gauge("etcd_mvcc_db_total_size_in_bytes", "Size of the database in bytes.",
             Number(sizes.bytes_total));
-  out.Gauge("etcd_mvcc_db_total_size_in_use_in_bytes", "Of these, bytes of live rows.",
-            Number(sizes.bytes_in_use));
-  out.Gauge("quorate_store_disk_bytes", "Bytes of the store's files on the disk.",
+  out.Gauge("etcd_mvcc_db_total_size_in_use_in_bytes",
+            "Size of the live rows in the database in bytes.", Number(sizes.bytes_in_use));
+  out.Gauge("quorate_store_disk_bytes", "Size of the database files on disk in bytes.",
             Number(sizes.bytes_on_disk));
-  out.Gauge("etcd_debugging_mvcc_current_revision", "The store's revision.",
+  out.Gauge("etcd_debugging_mvcc_current_revision", "Current revision of the key-value store.",
             Number(state.store->revision().value));
-  out.Gauge("etcd_debugging_mvcc_compact_revision", "The revision compacted last.",
+  out.Gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.",
             Number(state.store->compact_revision().value));
-  out.Gauge("etcd_debugging_mvcc_keys_total", "Keys that live.", Number(state.store->key_count()));
+  out.Gauge("etcd_debugging_mvcc_keys_total", "Number of keys.", Number(state.store->key_count()));
   const mvcc::StoreCounts& counts = state.store->counts();
-  out.Counter("etcd_mvcc_put_total", "Puts carried out.", Number(counts.puts));
-  out.Counter("etcd_mvcc_delete_total", "Deletions of ranges carried out.", Number(counts.deletes));
-  out.Counter("etcd_mvcc_range_total", "Ranges read.", Number(counts.ranges));
-  out.Counter("etcd_mvcc_txn_total", "Transactions of several operations.", Number(counts.txns));
-  out.Gauge("etcd_debugging_mvcc_total_put_size_in_bytes", "Bytes of all keys and values put.",
-            Number(counts.put_bytes));
+  out.Counter("etcd_mvcc_put_total", "Number of puts applied.", Number(counts.puts));
+  out.Counter("etcd_mvcc_delete_total", "Number of range deletions applied.",
+              Number(counts.deletes));
+  out.Counter("etcd_mvcc_range_total", "Number of range reads.", Number(counts.ranges));
+  out.Counter("etcd_mvcc_txn_total", "Number of transactions with more than one operation.",
+              Number(counts.txns));
+  out.Gauge("etcd_debugging_mvcc_total_put_size_in_bytes",
+            "Total size of all keys and values put, in bytes.", Number(counts.put_bytes));
   const lease::LeaseCounts& leases = state.lessor->counts();
-  out.Counter("etcd_debugging_lease_granted_total", "Leases granted.", Number(leases.granted));
-  out.Counter("etcd_debugging_lease_revoked_total", "Leases revoked.", Number(leases.revoked));
-  out.Counter("etcd_debugging_lease_renewed_total", "Leases renewed by this leader.",
-              Number(leases.renewed));
-  out.Gauge("etcd_debugging_mvcc_watch_stream_total", "Watch streams open.",
+  out.Counter("etcd_debugging_lease_granted_total", "Number of leases granted.",
+              Number(leases.granted));
+  out.Counter("etcd_debugging_lease_revoked_total", "Number of leases revoked.",
+              Number(leases.revoked));
+  out.Counter("etcd_debugging_lease_renewed_total",
+              "Number of lease renewals by this member as leader.", Number(leases.renewed));
+  out.Gauge("etcd_debugging_mvcc_watch_stream_total", "Number of open watch streams.",
             Number(state.hub->stream_count()));
-  out.Gauge("etcd_debugging_mvcc_watcher_total", "Watchers.", Number(state.hub->watcher_count()));
-  out.Gauge("etcd_debugging_mvcc_slow_watcher_total", "Watchers that catch up.",
+  out.Gauge("etcd_debugging_mvcc_watcher_total", "Number of watchers.",
+            Number(state.hub->watcher_count()));
+  out.Gauge("etcd_debugging_mvcc_slow_watcher_total", "Number of watchers that are catching up.",
             Number(state.hub->slow_watcher_count()));
-  out.Counter("etcd_debugging_mvcc_events_total", "Events sent to watchers.",
+  out.Counter("etcd_debugging_mvcc_events_total", "Number of events sent to watchers.",
               Number(state.hub->events_sent()));
 }
 
@@ -131,48 +140,55 @@ void AddDurations(const char* name, const char* help, const DurationHistogram& h
 }
 
 void CollectDisk(const Counters& counters, Exposition& out) {
-  AddDurations("etcd_disk_wal_fsync_duration_seconds", "Time of a log sync.", counters.wal_fsync,
-               out);
-  AddDurations("etcd_disk_backend_commit_duration_seconds", "Time of a store commit.",
-               counters.backend_commit, out);
+  AddDurations("etcd_disk_wal_fsync_duration_seconds", "Duration of WAL fsyncs in seconds.",
+               counters.wal_fsync, out);
+  AddDurations("etcd_disk_backend_commit_duration_seconds",
+               "Duration of database commits in seconds.", counters.backend_commit, out);
   out.Counter("etcd_server_slow_apply_total",
-              "Store commits of applied entries that took more than 100 ms.",
+              "Number of database commits that took more than 100 ms.",
               Number(counters.backend_commit.slow.load()));
 }
 
 // The clients' calls, and the results of health checks.
 void CollectUsage(const Context& context, const rpc::ServerCounters& clients, Exposition& out) {
-  out.Counter("etcd_network_client_grpc_sent_bytes_total", "Message bytes sent to clients.",
-              Number(clients.sent_bytes.load()));
+  out.Counter("etcd_network_client_grpc_sent_bytes_total",
+              "Bytes of gRPC messages sent to clients.", Number(clients.sent_bytes.load()));
   out.Counter("etcd_network_client_grpc_received_bytes_total",
-              "Message bytes received from clients.", Number(clients.received_bytes.load()));
+              "Bytes of gRPC messages received from clients.",
+              Number(clients.received_bytes.load()));
   const Usage& usage = context.usage;
   usage.versions.ForEach(
       [&out](const std::string& version, ClientVersions::Type type, std::uint64_t calls) {
         out.Counter("etcd_server_client_requests_total",
-                    "Client calls by the API version they name.", Number(calls),
+                    "Number of client requests, by client API version.", Number(calls),
                     {{"type", type == ClientVersions::Type::kUnary ? "unary" : "stream"},
                      {"client_api_version", version}});
       });
-  out.Counter("etcd_server_read_indexes_failed_total", "Reads that no majority confirmed.",
+  out.Counter("etcd_server_read_indexes_failed_total",
+              "Number of linearizable reads that no majority confirmed.",
               Number(usage.reads_failed.load()));
-  out.Counter("etcd_server_learner_promote_successes", "Learners made voters by this leader.",
+  out.Counter("etcd_server_learner_promote_successes",
+              "Number of learners promoted by this member as leader.",
               Number(usage.promotions.passed.load()));
-  out.Counter("etcd_server_learner_promote_failures", "Promotions that this leader refused.",
+  out.Counter("etcd_server_learner_promote_failures",
+              "Number of learner promotions rejected by this member as leader.",
               Number(usage.promotions.failed.load()));
-  out.Counter("etcd_server_health_success", "Answers of /health that said healthy.",
+  out.Counter("etcd_server_health_success", "Number of successful /health checks.",
               Number(usage.health.passed.load()));
-  out.Counter("etcd_server_health_failures", "Answers of /health that said unhealthy.",
+  out.Counter("etcd_server_health_failures", "Number of failed /health checks.",
               Number(usage.health.failed.load()));
   for (std::size_t i = 0; i < kHealthChecks.size(); ++i) {
     const auto& [type, name] = kHealthChecks[i];
     const Outcomes& outcomes = usage.checks[i];
     if (outcomes.passed + outcomes.failed == 0) continue;  // this check was never made
-    out.Gauge("etcd_server_healthcheck", "1 when the latest check was passed.",
+    out.Gauge("etcd_server_healthcheck",
+              "1 if the latest /livez or /readyz check passed, otherwise 0.",
               Number(outcomes.last.load()), {{"type", type}, {"name", name}});
-    out.Counter("etcd_server_healthchecks_total", "Checks made.", Number(outcomes.passed.load()),
+    out.Counter("etcd_server_healthchecks_total", "Number of /livez and /readyz checks, by result.",
+                Number(outcomes.passed.load()),
                 {{"type", type}, {"name", name}, {"status", "success"}});
-    out.Counter("etcd_server_healthchecks_total", "Checks made.", Number(outcomes.failed.load()),
+    out.Counter("etcd_server_healthchecks_total", "Number of /livez and /readyz checks, by result.",
+                Number(outcomes.failed.load()),
                 {{"type", type}, {"name", name}, {"status", "error"}});
   }
 }
@@ -201,34 +217,36 @@ void CollectTraffic(const Context& context, Exposition& out) {
     out.Counter("etcd_network_peer_received_bytes_total", "Bytes received from other members.",
                 Number(traffic.received_bytes), {{"From", id}});
     out.Counter("etcd_network_peer_sent_failures_total",
-                "Messages to other members that were dropped or refused.",
+                "Number of messages to other members that were dropped or rejected.",
                 Number(traffic.sent_failures), {{"To", id}});
     out.Counter("etcd_network_peer_received_failures_total",
-                "Streams from other members that ended.", Number(traffic.received_failures),
-                {{"From", id}});
-    out.Counter("etcd_network_disconnected_peers_total", "Times that a member was lost.",
-                Number(traffic.disconnects),
+                "Number of streams from other members that ended.",
+                Number(traffic.received_failures), {{"From", id}});
+    out.Counter("etcd_network_disconnected_peers_total",
+                "Number of times that another member disconnected.", Number(traffic.disconnects),
                 {{"Local", ToHex(context.identity.member.value)}, {"Remote", id}});
     out.Histogram("etcd_network_peer_round_trip_time_seconds",
-                  "Time of a request to another member and its answer.", bounds,
-                  traffic.round_trips, traffic.round_trip_seconds, {{"To", id}});
+                  "Round-trip time to other members in seconds.", bounds, traffic.round_trips,
+                  traffic.round_trip_seconds, {{"To", id}});
   }
 }
 
 void CollectProcess(const Context& context, Exposition& out) {
   const ProcessFacts process = context.environment->process();
-  out.Counter("process_cpu_seconds_total", "User and system time, seconds.", process.cpu_seconds);
-  out.Gauge("process_resident_memory_bytes", "Resident memory, bytes.",
+  out.Counter("process_cpu_seconds_total", "User and system CPU time in seconds.",
+              process.cpu_seconds);
+  out.Gauge("process_resident_memory_bytes", "Resident memory in bytes.",
             Number(process.resident_bytes));
-  out.Gauge("process_virtual_memory_bytes", "Virtual memory, bytes.",
+  out.Gauge("process_virtual_memory_bytes", "Virtual memory in bytes.",
             Number(process.virtual_bytes));
   for (const char* name : {"process_open_fds", "os_fd_used"}) {
-    out.Gauge(name, "Open file descriptors.", Number(process.open_files));
+    out.Gauge(name, "Number of open file descriptors.", Number(process.open_files));
   }
   for (const char* name : {"process_max_fds", "os_fd_limit"}) {
-    out.Gauge(name, "File descriptors allowed.", Number(process.open_files_max));
+    out.Gauge(name, "Maximum number of open file descriptors.", Number(process.open_files_max));
   }
-  out.Gauge("process_start_time_seconds", "Start, seconds since 1970.",
+  out.Gauge("process_start_time_seconds",
+            "Start time of the process in seconds since the Unix epoch.",
             Number(context.environment->facts().started_unix_seconds));
 }
 

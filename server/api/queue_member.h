@@ -1,4 +1,4 @@
-// QueueMember: this member, as the clients see it that queue for a lock or for leadership.
+// QueueMember: implements queue::Member for the Lock and Election services.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -47,8 +47,8 @@ class QueueMember final : public queue::Member {
   const OuterCall call_;
 };
 
-// Queues for the client, and answers its call with encode(front) when it is at the front. If the
-// client gives up before, its place is given up too. Call it inside the handler.
+// Enqueues the client, and responds with encode(front) when it reaches the front. If the client
+// cancels first, its key is deleted. Call it inside the handler.
 void RespondAtFront(const Context& context, const CallPtr& call, queue::EnqueueRequest enqueue,
                     std::function<std::string(const queue::Front&)> encode);
 

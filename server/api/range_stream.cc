@@ -12,11 +12,11 @@
 namespace quorate::server::api {
 namespace {
 
-// About how long the rows of one message are. Every client accepts messages of 4 MiB.
+// The approximate size of the rows in one message. Every client accepts messages of 4 MiB.
 constexpr std::size_t kPageBytes = std::size_t{1} << 20;
 // While a client has more than this to read, no further page is read for it.
 constexpr std::size_t kUnreadPagesBytesMax = std::size_t{4} << 20;
-// How many keys one turn of the loop may look at for one stream.
+// How many keys one turn of the loop may scan for one stream.
 constexpr std::size_t kPageSliceKeys = 1000;
 
 Status CheckRangeStream(const etcdserverpb::RangeRequest& request) {
@@ -33,7 +33,7 @@ Status CheckRangeStream(const etcdserverpb::RangeRequest& request) {
   return {};
 }
 
-// PageReader: reads one client's range. The request always tells what is still to be read.
+// PageReader: reads one client's range. The request is updated to describe the remaining range.
 class PageReader : public std::enable_shared_from_this<PageReader> {
  public:
   explicit PageReader(StreamPtr stream) : stream_(std::move(stream)) {}
@@ -80,7 +80,7 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
   }
 
   void Take(const State& state, mvcc::RangeAnswer page) {
-    // The caller's rights can have changed since the stream began.
+    // The caller's permissions can have changed since the stream began.
     const Status unchanged = state.auth_store().CheckUnchanged(caller_);
     if (!unchanged.ok()) return stream_->Finish(unchanged);
     if (revision_ == Revision{}) revision_ = page.revision;

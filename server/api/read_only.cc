@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::string_view kOperatorMetadata = "quorate-operator";
 
-// Methods that change no data, whatever they are asked.
+// Methods that change no data, whatever the request.
 constexpr auto kHarmless = std::to_array<std::string_view>({
     "/etcdserverpb.Auth/AuthStatus",
     "/etcdserverpb.Auth/Authenticate",
@@ -34,7 +34,7 @@ constexpr auto kHarmless = std::to_array<std::string_view>({
     "/v3electionpb.Election/Leader",
 });
 
-// Services and methods whose changes are the operator's care.
+// Services and methods that only the operator may use for changes.
 constexpr auto kCare = std::to_array<std::string_view>({
     "/etcdserverpb.Auth/",
     "/etcdserverpb.Cluster/",
@@ -76,7 +76,7 @@ Status CheckReadOnly(rpc::UnaryCall& call) {
   const auto is_care = [&](std::string_view prefix) { return call.path().starts_with(prefix); };
   if (std::ranges::any_of(kCare, is_care) && call.metadata(kOperatorMetadata) == "true") return {};
   return Error{Code::kFailedPrecondition,
-               "quorate: this cluster is read-only and takes no changes (--quorate-read-only)"};
+               "quorate: this cluster is read-only and rejects writes (--quorate-read-only)"};
 }
 
 }  // namespace quorate::server::api

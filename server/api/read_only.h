@@ -1,9 +1,9 @@
 // CheckReadOnly: what a member with --quorate-read-only refuses.
 //
-// Keys and leases stay as they are, whoever asks. Members, users, alarms and the length of the
-// history can be changed by the operator alone, whose calls have the metadata `quorate-operator`:
-// it has to replace a member whose node is drained, for example. This guards against mistakes.
-// Authentication decides as ever which user may do what.
+// No client can change keys or leases. Only the operator, whose calls carry the metadata
+// `quorate-operator`, can change members, users and alarms or compact the history: for example, it
+// has to replace a member whose node is drained. This protects against mistakes, not attackers.
+// Authentication still decides which user may do what.
 //
 // A method that this file does not know counts as a change of keys.
 //

@@ -16,17 +16,17 @@
 
 namespace quorate::server::api {
 
-// ClientVersions: counts calls by the API version that the client names (metadata
+// ClientVersions: counts calls by the API version that the client sends (metadata
 // client-api-version).
 //
-// A client can name any version. So only the first few different names have counts of their own;
-// calls with any other name are counted as "other".
+// A client can send any version string, so only the first few distinct ones get their own counters.
+// All others are counted as "other".
 class ClientVersions {
  public:
   enum class Type : std::uint8_t { kUnary, kStream };
 
   // Returns false when the name is not UTF-8; the call is then not counted. This is cheap for the
-  // versions that have counts of their own.
+  // versions that have their own counters.
   bool Count(std::string_view version, Type type);
   void ForEach(const std::function<void(const std::string& version, Type type,
                                         std::uint64_t calls)>& visit) const;
@@ -65,7 +65,7 @@ struct Usage {
   std::array<Outcomes, 5> checks;  // the checks of /livez and /readyz, as in kHealthChecks
   std::atomic<std::uint64_t> reads_failed{0};  // reads that no majority confirmed
   Outcomes promotions;  // promotions of learners, decided by this member as leader
-  // Log lines that any client can cause.
+  // Log lines that any client can trigger.
   log::LogRateLimiter bad_tokens;
   log::LogRateLimiter failed_logins;
   log::LogRateLimiter failed_health_checks;

@@ -1,6 +1,6 @@
-// Authentication: makes the tokens that --auth-token asks for.
+// Authentication: creates the token provider that --auth-token configures.
 //
-// Errors: the flag cannot be read, or a file that it names is no key of that kind.
+// Errors: the flag cannot be parsed, or a file that it names is not a key of the right type.
 // Thread: main.
 #pragma once
 

@@ -1,9 +1,10 @@
 // ClientApi: etcd's services on this member, and the objects that their handlers share.
 //
-// Making it registers the services of server/api at the ports. A new service is registered here.
+// The constructor registers the services of server/api on the listeners. Register a new service
+// here.
 //
 // Ownership: borrows its parts.
-// Thread: made and stopped on main; the handlers as api/context.h says.
+// Thread: constructed and stopped on main; the handlers as api/context.h says.
 #pragma once
 
 #include <chrono>
@@ -49,15 +50,15 @@ class ClientApi {
     const api::Counters* counters;
     listeners::MemberTls tls;
     std::optional<gateway::Options> gateway;  // nullopt: no JSON API
-    bool discovery_service;                   // whether other clusters may begin here
+    bool discovery_service;                   // --quorate-discovery-service
   };
   explicit ClientApi(const Parts& parts);
 
   const api::State& context() const { return context_; }
   api::LeaderWatch& leader_watch() { return leader_watch_; }
 
-  // Ends the snapshots to clients, and the work on passwords. REQUIRES: their calls have ended, and
-  // the node has stopped.
+  // Stops the threads for client snapshots and password hashing. REQUIRES: their calls have ended,
+  // and the node has stopped.
   void Stop();
 
  private:
@@ -70,7 +71,7 @@ class ClientApi {
   ServerEnvironment environment_;
   api::State context_;
   api::LeaderWatch leader_watch_;
-  process::FairThreadPool passwords_{"passwords", 2};  // last: ends first
+  process::FairThreadPool passwords_{"passwords", 2};  // last, so it stops first
 };
 
 }  // namespace quorate::server::app

@@ -11,7 +11,7 @@ namespace {
 
 Error Installing() {
   return {Code::kUnavailable,
-          "this member is replacing its store by a snapshot of the leader; ask again, or another"};
+          "this member is installing a snapshot from the leader; try again, or use another member"};
 }
 
 }  // namespace

@@ -38,7 +38,7 @@ Status CommitWholeLog(io::Disk& disk, const std::string& directory, wal::Content
     log = TRY(ReadEnd(disk, directory));
   }
   if (log.hard_state.commit >= log.tail.last_index) return {};
-  log::Warn("the whole log counts as committed",
+  log::Warn("marked the whole log as committed",
             {{"commit-index", log.hard_state.commit}, {"last-index", log.tail.last_index}});
   const auto writer = TRY(wal::Writer::Open(disk, directory, log));
   raft::HardState state = log.hard_state;
@@ -51,21 +51,20 @@ Outcome CheckDirectory(const config::Options& options, io::Disk& disk, const boo
                        const membership::LookUp& look_up) {
   const std::string member = options.data_dir + "/member";
   if (TRY(io::Exists(disk, member + "/store"))) {
-    return std::optional(guard::ExitReason{
-        ExitCode::kDataUnusable, options.data_dir +
-                                     " holds the data of a Quorate member, which etcd cannot read; "
-                                     "let a fresh member take its place"});
+    return std::optional(
+        guard::ExitReason{ExitCode::kDataUnusable,
+                          options.data_dir + " holds the data of a Quorate member, which etcd "
+                                             "cannot read; replace it with a new member"});
   }
   if (!TRY(wal::HasLog(disk, options.wal_dir))) {
     if (TRY(io::Exists(disk, member + "/snap/db"))) {
       return std::optional(guard::ExitReason{
           ExitCode::kDataUnusable, "there is a database in " + member + " but no log in " +
-                                       options.wal_dir +
-                                       "; bring the log back, or add a fresh member"});
+                                       options.wal_dir + "; restore the WAL, or add a new member"});
     }
     auto formed = boot::Form(options, ask, look_up);
-    if (auto* ending = std::get_if<guard::ExitReason>(&formed))
-      return std::optional(std::move(*ending));
+    if (auto* reason = std::get_if<guard::ExitReason>(&formed))
+      return std::optional(std::move(*reason));
     return std::optional<guard::ExitReason>();
   }
   wal::Contents log = TRY(ReadEnd(disk, options.wal_dir));
@@ -91,7 +90,7 @@ std::optional<guard::ExitReason> GuardEtcd(const config::Options& options) {
   if (auto* failed = std::get_if<guard::ExitReason>(&tls)) return std::move(*failed);
   net::EventLoop loop("peers");
   loop.Start();
-  std::optional<guard::ExitReason> ending;
+  std::optional<guard::ExitReason> reason;
   {
     peerclient::PeerClient peers(loop, std::get<listeners::MemberTls>(tls).to_peers);
     io::RealDisk disk;
@@ -99,7 +98,7 @@ std::optional<guard::ExitReason> GuardEtcd(const config::Options& options) {
       std::this_thread::sleep_for(std::chrono::seconds(1));
       return true;
     });
-    ending = CheckBeforeEtcd(
+    reason = CheckBeforeEtcd(
         options, disk,
         [&peers](const boot::MembersQuestion& question, const boot::TakeAnswer& take) {
           peers.AskMembers(question, take);
@@ -107,8 +106,8 @@ std::optional<guard::ExitReason> GuardEtcd(const config::Options& options) {
         look_up);
   }
   loop.Stop();
-  if (!ending) log::Info("etcd may start", {{"data-dir", options.data_dir}});
-  return ending;
+  if (!reason) log::Info("etcd may start", {{"data-dir", options.data_dir}});
+  return reason;
 }
 
 }  // namespace quorate::server::app

@@ -69,7 +69,7 @@ void TellAbout(const server::config::ParseOutcome& outcome, server::config::Opti
   for (const std::string& setting : outcome.void_settings) {
     list += (list.empty() ? "" : ", ") + setting;
   }
-  options.warnings.push_back("everything is read from " + outcome.config_file +
+  options.warnings.push_back("all settings are read from " + outcome.config_file +
                              ", so these have no effect: " + list);
 }
 

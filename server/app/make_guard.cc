@@ -10,7 +10,7 @@
 namespace quorate::server::app {
 namespace {
 
-// ProcessEnvironment: this process, as the guards see it.
+// ProcessEnvironment: implements guard::Environment for a real process.
 class ProcessEnvironment final : public guard::Environment {
  public:
   explicit ProcessEnvironment(const GuardParts& parts) : parts_(parts) {}
@@ -32,7 +32,7 @@ class ProcessEnvironment final : public guard::Environment {
   void RunInBackground(std::function<void()> task) override {
     parts_.background->Run(std::move(task));
   }
-  void End(guard::ExitReason ending) override { parts_.end(std::move(ending)); }
+  void End(guard::ExitReason reason) override { parts_.end(std::move(reason)); }
 
  private:
   const GuardParts parts_;

@@ -1,5 +1,4 @@
-// MakeGuard: makes the guards of this member, and gives them the threads and connections of its
-// process.
+// MakeGuard: constructs this member's Guard and connects it to the process's threads and network.
 #pragma once
 
 #include <functional>

@@ -10,7 +10,7 @@
 namespace quorate::server::app {
 namespace {
 
-// SourceBody: the node's snapshot as the transport wants it.
+// SourceBody: adapts the node's snapshot to the transport's interface.
 class SourceBody final : public peer::SnapshotBody {
  public:
   explicit SourceBody(std::shared_ptr<node::SnapshotSource> source) : source_(std::move(source)) {}

@@ -1,8 +1,7 @@
-// NodeNetwork: ties the node to the peer transport, in both directions.
+// NodeNetwork: connects the node and the peer transport, in both directions.
 //
-// The node sends its messages through it, as through any node::Network. What the transport receives
-// and notices goes to the node, and a caller that the transport does not know is judged by the list
-// of members.
+// It implements node::Network for outgoing messages. It forwards the transport's messages and
+// events to the node, and checks an unknown sender against the member list.
 //
 // Ownership: owns the transport; borrows its parts and the driver.
 // Thread: SetDriver and Stop on main; the rest as node::Network and peer::Events say.
@@ -30,7 +29,7 @@ class NodeNetwork final : public node::Network, private peer::Events {
     io::Disk* disk;
     peer::Background background;
     const membership::Cluster* cluster;
-    std::function<void(guard::ExitReason)> end;  // called when this process must end
+    std::function<void(guard::ExitReason)> end;  // called when this process must exit
   };
 
   NodeNetwork(peer::Options options, const Parts& parts);

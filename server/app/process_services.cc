@@ -34,10 +34,10 @@ void ProcessServices::ReadSnapshot(const raft::SnapshotMetadata& metadata,
 }
 
 void ProcessServices::ForgetSnapshot(const raft::SnapshotMetadata& metadata,
-                                     std::shared_ptr<void> former) {
+                                     std::shared_ptr<void> old_state) {
   auto forget = [disk = parts_.disk, directory = parts_.transport->options().snapshot_directory,
-                 index = metadata.index, former = std::move(former)]() mutable {
-    former.reset();
+                 index = metadata.index, old_state = std::move(old_state)]() mutable {
+    old_state.reset();
     statemachine::RemoveReceived(*disk, directory, index);
   };
   if (!parts_.background->Run(forget)) forget();

@@ -1,5 +1,5 @@
-// ProcessServices: this process, as the machine sees it: its files, its background threads, and the
-// log.
+// ProcessServices: gives the state machine access to the process's files, background threads and
+// Raft log.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -39,7 +39,7 @@ class ProcessServices final : public statemachine::MachineServices, public apply
   void ReadSnapshot(const raft::SnapshotMetadata& snapshot, storage::Backend& backend,
                     std::function<void(Result<statemachine::Incoming>)> done) override;
   void ForgetSnapshot(const raft::SnapshotMetadata& snapshot,
-                      std::shared_ptr<void> former) override;
+                      std::shared_ptr<void> old_state) override;
   void RevokeLease(LeaseId lease) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;
 

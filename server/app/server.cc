@@ -42,7 +42,7 @@ void TellServiceManager() {
   const char* manager = std::getenv("NOTIFY_SOCKET");
   const Status told = net::NotifyServiceManager(manager == nullptr ? "" : manager, "READY=1");
   if (!told.ok()) {
-    log::Warn("failed to say that the start is over", {{"error", told.error().message}});
+    log::Warn("failed to notify systemd of readiness", {{"error", told.error().message}});
   }
 }
 
@@ -365,12 +365,13 @@ void Server::Impl::EndConnections() {
 void Server::Impl::CloseData() {
   if (machine != nullptr) {
     const Status flushed = machine->Close();
-    if (!flushed.ok()) log::Warn("failed to flush the store", {{"error", flushed.error().message}});
+    if (!flushed.ok())
+      log::Warn("failed to flush the database", {{"error", flushed.error().message}});
   }
   if (incarnation_log != nullptr) {
     const Status saved = incarnation_log->SaveChanges();
     if (!saved.ok()) {
-      log::Warn("failed to save what is known of the members", {{"error", saved.error().message}});
+      log::Warn("failed to save the incarnation log", {{"error", saved.error().message}});
     }
   }
   node_loop.reset();

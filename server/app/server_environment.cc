@@ -11,7 +11,7 @@
 namespace quorate::server::app {
 namespace {
 
-// A connection counts for the strict rules of membership changes when it has been open this long.
+// A connection counts for the strict reconfiguration check when it has been open this long.
 constexpr auto kLongConnected = std::chrono::seconds(5);
 constexpr std::size_t kHashedRowsPerTurn = 2000;
 

@@ -1,4 +1,4 @@
-// ServerEnvironment: answers the questions that the api has for the process.
+// ServerEnvironment: implements api::Environment for a real process.
 //
 // Ownership: borrows its parts.
 // Thread: as api::Environment says, function by function.

@@ -1,5 +1,4 @@
-// AuthRequests: checks for which user an entry runs, and carries out the requests of etcd's Auth
-// service.
+// AuthRequests: authorizes entries, and applies the requests of etcd's Auth service.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -16,7 +15,7 @@ namespace quorate::server::apply {
 // Whether the user in the entry's header may make this request now. Ok while authentication is off.
 Status CheckCaller(const Request& request, const State& state);
 
-// Changes and shows users and roles, and gives tokens. REQUIRES: the request's field is one of the
+// Changes or reads users and roles, or issues a token. REQUIRES: the request's field is one of the
 // Auth service.
 Result<Reply> ApplyAuthRequest(const Request& request, State& state);
 

@@ -20,7 +20,7 @@ Result<Reply> ChangeAlarm(const etcdserverpb::AlarmRequest& request, State& stat
   } else if (request.action() == etcdserverpb::AlarmRequest::ACTIVATE) {
     if (known) {
       state.alarms.Raise(alarm, state.batch);
-      named.push_back(alarm);  // also one that was raised before
+      named.push_back(alarm);  // even if it was already raised
     }
   } else if (request.action() == etcdserverpb::AlarmRequest::DEACTIVATE) {
     if (known && state.alarms.Clear(alarm, state.batch)) named.push_back(alarm);

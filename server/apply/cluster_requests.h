@@ -1,7 +1,7 @@
-// ClusterRequests: carries out committed requests about the cluster itself: alarms, the members'
+// ClusterRequests: applies committed requests about the cluster itself: alarms, the members'
 // attributes, the cluster version and downgrades.
 //
-// Changes of the membership are entries of their own kind: Applier::ApplyConfChange.
+// Membership changes are a separate entry type: Applier::ApplyConfChange.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -17,7 +17,7 @@ namespace quorate::server::apply {
 // Raises, clears or lists alarms.
 Result<Reply> ChangeAlarm(const etcdserverpb::AlarmRequest& request, State& state);
 
-// Members ask for these themselves; no client reads the replies.
+// Members propose these themselves; no client reads the replies.
 Result<Reply> SetClusterVersion(const membershippb::ClusterVersionSetRequest& request,
                                 State& state);
 Result<Reply> SetMemberAttributes(const membershippb::ClusterMemberAttrSetRequest& request,

@@ -44,7 +44,7 @@ ResponseBudget BudgetOf(const Request& request, const State& state) {
   return ResponseBudget(request.awaited ? state.write_response_bytes_max : 0);
 }
 
-// The table: the function that carries out each kind of request.
+// The dispatch table: the handler for each request type.
 Result<Reply> Dispatch(const Request& request, State& state) {
   switch (request.field) {
     case RequestField::kPut:

@@ -1,8 +1,7 @@
-// ApplyRequest: carries out a committed request: the table of all requests, and the checks before
-// them.
+// ApplyRequest: checks a committed request and dispatches it to its handler.
 //
-// Every request passes here once, on every member. What refuses a request here must therefore
-// follow from the log alone, so that all members decide alike.
+// Every request passes through here once on every member. Any rejection must therefore depend only
+// on the log, so that all members decide the same way.
 //
 // Thread: the raft+apply loop.
 #pragma once

@@ -9,7 +9,7 @@
 namespace quorate::server::apply {
 
 // In all of these, every member makes the change. The quota and the response budget are this
-// member's own settings, so they may only turn the answer into an error.
+// member's own settings, so they may only turn the response into an error.
 
 Result<Reply> Put(const PutView& request, State& state) {
   const bool fits = state.quota.Admits(PutCost(request.key.size(), request.value.size()));

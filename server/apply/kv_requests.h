@@ -1,4 +1,4 @@
-// KvRequests: carries out committed requests that change keys, and compactions.
+// KvRequests: applies committed requests that change keys, and compactions.
 //
 // Thread: the raft+apply loop.
 #pragma once

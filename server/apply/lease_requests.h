@@ -1,4 +1,4 @@
-// LeaseRequests: carries out committed requests that grant, revoke and checkpoint leases.
+// LeaseRequests: applies committed requests that grant, revoke and checkpoint leases.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -13,7 +13,7 @@ namespace quorate::server::apply {
 Result<Reply> GrantLease(const etcdserverpb::LeaseGrantRequest& request, State& state);
 // Also deletes the lease's keys, all in one revision.
 Result<Reply> RevokeLease(const etcdserverpb::LeaseRevokeRequest& request, State& state);
-// Notes the remaining time of leases, so that a new leader does not begin them anew.
+// Records the remaining TTL of leases, so that a new leader does not reset them.
 Result<Reply> CheckpointLeases(const etcdserverpb::LeaseCheckpointRequest& request, State& state);
 
 }  // namespace quorate::server::apply

@@ -1,4 +1,4 @@
-// Outcome: what became of a committed entry, for the client that proposed it through this member.
+// Outcome: the result of a committed entry, for the client that proposed it through this member.
 //
 // Thread: values.
 #pragma once
@@ -21,7 +21,7 @@ struct Outcome {
 // ChangeOutcome: the same for an entry that changes the membership.
 struct ChangeOutcome {
   std::uint64_t request_id = 0;
-  Status status;            // the answer to MemberAdd, MemberRemove, ...
+  Status status;            // the result of MemberAdd, MemberRemove, ...
   raft::ConfChange change;  // to hand to raft; its member is 0 when the change was refused
   bool removed_self = false;
 };

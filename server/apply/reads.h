@@ -1,6 +1,6 @@
-// Reads: answers clients' reads from the present state.
+// Reads: serves client reads from the current state.
 //
-// A caller that needs a linearizable read has waited for it before (node::Node::Read). Answers are
+// A caller that needs a linearizable read has waited for it before (node::Node::Read). Results are
 // complete encoded response messages, header included.
 //
 // Ownership: borrows the store.
@@ -22,9 +22,9 @@ class Reads {
  public:
   Reads(mvcc::Store& store, const Identity& identity) : store_(store), identity_(identity) {}
 
-  // term: the present one, for the header.
+  // term: the current term, for the header.
   Result<std::string> Range(const etcdserverpb::RangeRequest& request, Term term) const;
-  // A long range: run the task to its end. The body of its answer is the whole response, header
+  // A long range: run the task to completion. The body of its result is the whole response, header
   // included.
   Result<std::unique_ptr<mvcc::RangeTask>> StartRange(const etcdserverpb::RangeRequest& request,
                                                       Term term) const;

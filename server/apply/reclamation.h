@@ -1,8 +1,8 @@
-// Reclamation: gives the space of compacted revisions back to the disk.
+// Reclamation: returns the space of compacted revisions to the file system.
 //
 // Compaction removes rows, which is enough for the quota to admit writes again. The files, however,
-// stay as large until RocksDB rewrites them, and RocksDB decides itself when to do that.
-// Reclamation makes it rewrite them at once: when a client asks with Defragment, and after each
+// keep their size until RocksDB rewrites them, and RocksDB decides itself when to do that.
+// Reclamation makes it rewrite them at once: when a client calls Defragment, and after each
 // compaction while the disk is nearly full.
 //
 // Ownership: borrows the parts, which must outlive it.
@@ -27,11 +27,12 @@ class Reclamation {
   Reclamation(storage::Backend& backend, const mvcc::Store& store, const Quota& quota)
       : backend_(backend), store_(store), quota_(quota) {}
 
-  // Calls `done` when the rows that are compacted by now have left the files. Errors: the
+  // Calls `done` when all rows compacted so far have been removed from the files. Errors: the
   // backend's.
   void Ask(Done done) { pending_.push_back(std::move(done)); }
 
-  // Starts the work, or looks whether it has ended. Returns true when it must be called again soon.
+  // Starts the work, or checks whether it has finished. Returns true when it must be called again
+  // soon.
   bool Step();
 
  private:
@@ -41,9 +42,9 @@ class Reclamation {
   const mvcc::Store& store_;
   const Quota& quota_;
   std::vector<Done> pending_;  // waiting for the next run
-  std::vector<Done> served_;   // waiting for the present run
+  std::vector<Done> served_;   // waiting for the current run
   bool running_ = false;
-  // The askers are answered when disk_looks() has reached this; 0: the backend is still at work.
+  // The callbacks run when disk_looks() reaches this value; 0: the backend is still working.
   std::uint64_t answer_at_ = 0;
   // The compaction after which space was last reclaimed; -2: no run yet.
   Revision reclaimed_{-2};

@@ -19,7 +19,7 @@
 namespace quorate::server::apply {
 
 struct State {
-  storage::Batch& batch;  // the turn's, shared with the store
+  storage::Batch& batch;  // the current turn's batch, shared with the store
   mvcc::Store& store;
   lease::Lessor& lessor;
   membership::Cluster& cluster;
@@ -35,8 +35,8 @@ struct State {
   Error Fail(Error error);
 };
 
-// The error for an entry that this version cannot apply as other members do. To go on would serve
-// wrong data, so it belongs into State::Fail.
+// The error for an entry that this version cannot apply as other members do. Continuing would serve
+// wrong data, so pass it to State::Fail.
 Error Unsupported(const std::string& what);
 
 }  // namespace quorate::server::apply

@@ -28,7 +28,7 @@ std::optional<std::uint64_t> MemberIn(std::string_view path) {
 Result<etcdserverpb::InternalRaftRequest> TranslateV2(std::string_view entry) {
   etcdserverpb::InternalRaftRequest request;
   etcdserverpb::Request old;
-  // The entry is the request of the store itself, or holds it in a field of today's request.
+  // The entry is either a bare v2 request, or wraps one in a field of InternalRaftRequest.
   if (ParseEntry(entry, &request)) {
     old = request.v2();
   } else if (!old.ParseFromArray(entry.data(), static_cast<int>(entry.size()))) {

@@ -1,4 +1,4 @@
-// V2Requests: reads the entries that members of etcd 3.5 write for the store of etcd 2.
+// V2Requests: reads the entries that etcd 3.5 members write for the v2 store.
 //
 // Such a member still publishes its name, its client URLs and the cluster version that way. It is
 // in the cluster during an upgrade from 3.5, or after a downgrade to it.
@@ -14,8 +14,8 @@
 
 namespace quorate::server::apply {
 
-// Translates the entry into the request that newer members write for the same. Errors: it is any
-// other request of that store, or none at all. REQUIRES: FieldOf(entry) is kV2.
+// Translates the entry into the request that newer members write for the same change. Errors: it is
+// any other request of that store, or none at all. REQUIRES: FieldOf(entry) is kV2.
 Result<etcdserverpb::InternalRaftRequest> TranslateV2(std::string_view entry);
 
 }  // namespace quorate::server::apply

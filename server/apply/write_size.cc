@@ -8,7 +8,8 @@
 namespace quorate::server::apply {
 namespace {
 
-// The tags, lengths, revisions, version and lease of a key-value pair, about at most.
+// An approximate upper bound for the tags, lengths, revisions, version and lease of a key-value
+// pair.
 constexpr std::size_t kPairOverhead = 40;
 // Every member holds the copied values several times: in the batch, and in the engine's buffers.
 constexpr std::size_t kCopiedBytesMax = std::size_t{32} << 20U;

@@ -40,7 +40,7 @@ Status AuthStore::Load(const storage::Reader& store) {
   const auto cursor = store.Scan(Family::kAuth, "", "");
   for (; cursor->Valid(); cursor->Next()) TRY(LoadRow(cursor->key(), cursor->value()));
   TRY(cursor->status());
-  // The rows do not tell which changes led to them, and each may have ended a token.
+  // The rows do not show which changes led to them, and each may have invalidated a token.
   if (revision_ != revision_before) {
     std::vector<std::string> names;
     names.reserve(users_.size());
@@ -185,7 +185,7 @@ Result<etcdserverpb::AuthRoleGetResponse> AuthStore::RoleGet(std::string_view ro
   const auto found = roles_.find(role);
   if (found == roles_.end()) return errors::RoleNotFound();
   etcdserverpb::AuthRoleGetResponse response;
-  if (role == kRoot) {  // has no rows of its own for what it allows
+  if (role == kRoot) {  // its permissions are implicit, not stored
     authpb::Permission* everything = response.add_perm();
     everything->set_permtype(authpb::Permission::READWRITE);
     everything->set_range_end(std::string(1, '\0'));

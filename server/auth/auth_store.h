@@ -1,18 +1,18 @@
-// AuthStore: the users, their roles, and whether calls need a user at all.
+// AuthStore: the users, their roles, and whether authentication is enabled.
 //
 //   Status status = book.UserAdd(request, batch);  // at the entry of that request, on every member
 //   Status allowed = book.CheckAccess(caller, Access::kWrite, KeyRange::FromEtcd(key, ""));
 //
 // The operations are those of etcd's Auth service, with its order of checks and its errors. Each
-// successful change raises the auth revision by one, and with it every request that was checked
-// before is refused; only Enable leaves the revision alone, and granting a role that the user
-// already has changes nothing. Rows have etcd's bytes, so snapshots carry them both ways.
+// successful change raises the auth revision by one, which invalidates every request that was
+// checked earlier. The exceptions are Enable, and granting a role that the user already has. Rows
+// use etcd's encoding, so snapshots are interchangeable.
 //
-// README.md beside this file says which part of the server calls what, and when.
+// README.md in this directory says which part of the server calls what, and when.
 //
 // Invariants: an operation that fails changes nothing. Members that apply the same entries have the
 //   same rows.
-// Ownership: borrows the tokens and tells them of every change.
+// Ownership: borrows the Tokens and notifies them of every change.
 // Thread: the raft+apply loop.
 // Source: etcd server/auth/store.go (behaviour).
 #pragma once
@@ -37,26 +37,26 @@
 
 namespace quorate::server::auth {
 
-inline constexpr std::string_view kRoot = "root";  // a user, and the role that may do everything
-// The name of a user or role is a key in a snapshot, and bbolt has no longer keys.
+inline constexpr std::string_view kRoot = "root";  // the superuser and its role
+// The name of a user or role is a key in a snapshot, and this is bbolt's key size limit.
 inline constexpr std::size_t kNameBytesMax = 32768;
 
-// Login: what a password is checked with, away from the loop.
+// Login: what is needed to verify a password off the loop.
 struct Login {
   std::string hash;
-  std::uint64_t revision;  // if the book has another one once the token is made, begin anew
+  std::uint64_t revision;  // retry if the revision has changed once the token is issued
 };
 
 class AuthStore {
  public:
   explicit AuthStore(Tokens& tokens) : tokens_(tokens) {}
 
-  // Replaces the content by the rows of a store. If they have another revision, all older tokens
-  // end, and clients log in again. Errors: a row is damaged.
+  // Replaces the contents with the rows of a database. If their revision differs, all older tokens
+  // are invalidated, and clients log in again. Errors: a row is damaged.
   Status Load(const storage::Reader& store);
-  // Puts the row of the revision, which a store lacks until somebody changes users or roles. An
-  // etcd member that is sent a snapshot without this row counts from 0 instead of 1, and from then
-  // on refuses other requests than the rest.
+  // Writes the revision row, which a database lacks until users or roles are first changed. An etcd
+  // member that is sent a snapshot without this row counts from 0 instead of 1, and from then on
+  // rejects different requests than the other members.
   void StoreRevision(storage::Batch& batch) const;
 
   bool enabled() const { return enabled_; }
@@ -66,13 +66,13 @@ class AuthStore {
   // asked for: pass its range_end as it came.
   Status CheckAccess(const Caller& caller, Access access, const KeyRange& keys) const;
   Status CheckRoot(const Caller& caller) const;           // the caller has the role root
-  Status CheckAuthenticated(const Caller& caller) const;  // the request names any user
+  Status CheckAuthenticated(const Caller& caller) const;  // the request has a user
   // After a read: nothing has changed since the caller was identified.
   Status CheckUnchanged(const Caller& caller) const;
   bool HasRole(std::string_view user, std::string_view role) const;
 
-  // Logging in. An unknown user gets a hash that no password matches, so that the answer takes as
-  // long as for a wrong password. Errors: authentication is off; the user has no password.
+  // Starts a login. An unknown user gets a hash that no password matches, so that the answer takes
+  // as long as for a wrong password. Errors: authentication is off; the user has no password.
   Result<Login> BeginLogin(std::string_view user) const;
   // Applies the entry that follows when the password was right. Returns the token if `awaited`: a
   // client of this member waits for it.
@@ -93,15 +93,15 @@ class AuthStore {
 
   Status RoleAdd(const etcdserverpb::AuthRoleAddRequest& request, storage::Batch& batch);
   Status RoleDelete(const etcdserverpb::AuthRoleDeleteRequest& request, storage::Batch& batch);
-  // Granting a range again replaces its type only if no other range of the role begins with the
-  // same key and was granted before. etcd adds a second permission otherwise, and members of both
-  // kinds must agree.
+  // Granting a range again changes its type only if no other range of the role begins with the same
+  // key and was granted before. etcd adds a second permission otherwise, and Quorate and etcd
+  // members must agree.
   Status RoleGrantPermission(const etcdserverpb::AuthRoleGrantPermissionRequest& request,
                              storage::Batch& batch);
   Status RoleRevokePermission(const etcdserverpb::AuthRoleRevokePermissionRequest& request,
                               storage::Batch& batch);
 
-  // The answers, still without their headers.
+  // These return responses without headers.
   etcdserverpb::AuthStatusResponse AuthStatus() const;
   Result<etcdserverpb::AuthUserGetResponse> UserGet(std::string_view user) const;
   Result<etcdserverpb::AuthRoleGetResponse> RoleGet(std::string_view role) const;
@@ -116,7 +116,7 @@ class AuthStore {
   const Permissions& PermissionsOf(const authpb::User& user) const;
   Result<std::string> HashFrom(std::string_view user, const std::string& password,
                                const std::string& hashed_password) const;
-  // Ends each change but Enable.
+  // Called at the end of every change except Enable.
   void RaiseRevision(storage::Batch& batch);
 
   Tokens& tokens_;

@@ -1,4 +1,4 @@
-// The changes of users and roles.
+// The operations of AuthStore that change users and roles.
 #include <algorithm>
 #include <cstring>
 #include <utility>
@@ -65,7 +65,7 @@ Status AuthStore::UserAdd(const etcdserverpb::AuthUserAddRequest& request, stora
   if (users_.contains(name)) return errors::UserExists();
   authpb::User user;
   user.set_name(name);
-  *user.mutable_options() = request.options();  // stored even when it says nothing, as in etcd
+  *user.mutable_options() = request.options();  // stored even when empty, as in etcd
   if (!request.options().no_password()) {
     user.set_password(TRY(HashFrom(name, request.password(), request.hashedpassword())));
   }

@@ -28,7 +28,7 @@ std::optional<std::array<std::string_view, 3>> Split(std::string_view token) {
 }
 
 // An object, or null when the part is anything else. The header is read before the signature, so
-// anybody may have written it. Never copy it: a copy needs stack for each level of lists in lists.
+// anybody may have written it. Never copy it: copying recurses for each level of nesting.
 Json Decode(std::string_view part) {
   const auto text = DecodeBase64(part, Base64::kUrl);
   if (!text) return nullptr;

@@ -1,4 +1,4 @@
-// Jwt: JSON Web Tokens as etcd makes and accepts them.
+// Jwt: JSON Web Tokens as etcd issues and accepts them.
 //
 // The claims are `username`, `revision` (the auth revision) and `exp` (seconds since 1970). A token
 // that another program has signed may also have `nbf`, and may lack `exp`.

@@ -13,11 +13,11 @@ namespace quorate::server::auth {
 namespace {
 
 constexpr std::size_t kPasswordBytesMax = 72;  // bcrypt reads no more
-constexpr std::size_t kHashSize = 60;          // "$2a$10$", 22 letters of salt, 31 of the result
+constexpr std::size_t kHashSize = 60;          // "$2a$10$", 22 characters of salt, 31 of hash
 constexpr std::size_t kResultAt = 29;
 
 // libcrypt computes "$2a$" differently for a few passwords that are not UTF-8. "$2b$" is the
-// algorithm that Go's package has for every letter.
+// algorithm that Go's package uses for every prefix.
 constexpr std::string_view kComputedAs = "$2b$";
 constexpr std::string_view kStoredAs = "$2a$";
 
@@ -56,7 +56,7 @@ Result<std::string> HashPassword(std::string_view password, int cost, const Salt
   CHECK(cost >= kBcryptCostMin && cost <= kBcryptCostMax);
   if (password.size() > kPasswordBytesMax) return errors::PasswordTooLong();
   if (HasZeroByte(password)) {
-    return Error{Code::kInvalidArgument, "the password has a zero byte; choose another one"};
+    return Error{Code::kInvalidArgument, "the password contains a zero byte; choose another one"};
   }
   std::array<char, CRYPT_GENSALT_OUTPUT_SIZE> setting{};
   const char* made =

@@ -1,12 +1,13 @@
-// Passwords: bcrypt hashes as etcd stores them, "$2a$10$" and 53 letters.
+// Passwords: bcrypt hashes as etcd stores them, "$2a$10$" and 53 characters.
 //
-// Hashing and checking take long on purpose, and each further step of the cost doubles the time.
-// Call these functions on a background thread; they need no book.
+// Hashing and checking are slow on purpose, and each further step of the cost doubles the time.
+// Call these functions on a background thread; they do not use the AuthStore.
 //
 //   Status status = HashPasswordOf(request, cost, random);  // before UserAdd is proposed
 //   bool right = PasswordMatches(request.password(), login.hash);
 //
-// libcrypt does the work. It ends a password at its first zero byte, so such passwords are refused.
+// libcrypt does the work. It truncates a password at its first zero byte, so such passwords are
+// refused.
 //
 // Thread: any.
 // Source: golang.org/x/crypto/bcrypt (behaviour).
@@ -46,8 +47,8 @@ Result<std::string> HashPassword(std::string_view password, int cost, const Salt
 bool PasswordMatches(std::string_view password, std::string_view hash);
 
 // Replaces the password in a client's request by its hash, so that the raft log never holds a
-// password. A hash that a client sent itself counts where it counts in etcd: in a change without a
-// password. REQUIRES: the cost is legal.
+// password. As in etcd, a hash that the client sent is used only in a change without a password.
+// REQUIRES: the cost is legal.
 Status HashPasswordOf(etcdserverpb::AuthUserAddRequest& request, int cost, io::Random& random);
 Status HashPasswordOf(etcdserverpb::AuthUserChangePasswordRequest& request, int cost,
                       io::Random& random);

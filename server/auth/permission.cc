@@ -26,7 +26,7 @@ void KeySet::Add(std::string begin, std::string end) {
       next = before;
     }
   }
-  // Takes in every range that begins within the new one or right behind it.
+  // Merges every range that begins within or directly after the new one.
   while (next != ranges_.end() && (end.empty() || next->first <= end)) {
     if (Reaches(next->second, end)) end = next->second;
     next = ranges_.erase(next);

@@ -28,7 +28,8 @@ class Check {
   Status Put(const PutFacts& put) const {
     const KeyRange key = KeyRange::FromEtcd(put.key, "");
     TRY(auth_store_.CheckAccess(caller_, Access::kWrite, key));
-    // With a key attached, the lease could end only together with keys that others protect.
+    // Once this key is attached, revoking the lease would also delete its other keys, so the caller
+    // needs permission for those.
     TRY(Lease(Access::kWrite, put.lease));
     if (put.prev_kv) TRY(auth_store_.CheckAccess(caller_, Access::kRead, key));
     return {};

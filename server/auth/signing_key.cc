@@ -89,8 +89,8 @@ bool Fits(const EVP_PKEY* key, const Method& method) {
 Result<tls::KeyHandle> Fitting(Result<tls::KeyHandle> key, const tls::PemFile& file,
                                const Method& method) {
   if (!key.ok() || Fits(key->get(), method)) return key;
-  return tls::BadFile(file.name, "its key does not fit sign-method=" + std::string(method.name) +
-                                     "; name the method for which the key was made");
+  return tls::BadFile(file.name, "its key does not match sign-method=" + std::string(method.name) +
+                                     "; set the method that the key was generated for");
 }
 
 bool SetPadding(EVP_PKEY_CTX* context, const Method& method, int salt_bytes) {

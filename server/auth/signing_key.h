@@ -1,11 +1,11 @@
-// SigningKey: signs texts, and checks signatures, by one method of JSON Web Tokens.
+// SigningKey: signs and verifies with one JWT signing method.
 //
 //   SigningKey key = TRY(SigningKey::Load("ES256", {"key.pem", bytes}, {}));
 //   key.Verify(text, TRY(key.Sign(text)));  // true
 //
 // The methods are etcd's: HS, RS, PS and ES, each with 256, 384 or 512 bits, and EdDSA. A key works
 // with its own method only, so a token cannot choose how it is checked. This is the only file of
-// the room that uses OpenSSL.
+// the library that uses OpenSSL.
 //
 // Thread: any.
 // Source: RFC 7518, RFC 8037; etcd server/auth/options.go (which keys belong together).

@@ -134,8 +134,8 @@ Status Tokens::CheckUser(const Caller& caller) const {
 
 std::optional<Caller> Tokens::Read(std::string_view token) {
   if (key_) return ReadJwt(*key_, token, clock_.WallNow());
-  // The revision is read first: if the token's user changes in between, the older revision lets
-  // every member refuse the request.
+  // The revision is read first: if the token's user changes in between, the older revision makes
+  // every member reject the request.
   const std::uint64_t known = revision();
   auto user = simple_.Use(token);
   if (!user) return std::nullopt;

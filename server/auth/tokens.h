@@ -1,9 +1,9 @@
-// Tokens: finds out which user a call comes from, and makes tokens for users who log in.
+// Tokens: identifies the user of a call, and issues tokens at login.
 //
 //   const Result<Caller> caller = tokens.Identify(credentials);  // at the start of every call
 //
-// There is one kind of token for each member, set by --auth-token: simple tokens, which the members
-// remember, or JSON Web Tokens, which are signed. A client certificate names a user without any
+// Each member uses one type of token, set by --auth-token: simple tokens, which the members
+// remember, or JSON Web Tokens, which are signed. A client certificate identifies a user without a
 // token.
 //
 // A simple token is not known before its log entry is applied. If EntryToAwait() is beyond the
@@ -56,14 +56,14 @@ struct TokenOptions {
 // zero or less means the default.
 Result<TokenOptions> ParseTokenOptions(std::string_view flag, std::chrono::seconds simple_ttl);
 
-// Credentials: what a call shows about its user.
+// Credentials: the token and certificate that a call presents.
 struct Credentials {
   // The metadata `token`, or else `authorization`; nullopt: the call has neither.
   std::optional<std::string_view> token;
   // Of the verified client certificate; nullopt: there is none, or --client-cert-auth is off. A
-  // certificate without a name stands for a user "", who has no rights.
+  // certificate without a name stands for the user "", who has no permissions.
   std::optional<std::string_view> common_name;
-  // The call came through the JSON gateway, where certificates name no user.
+  // The call came through the JSON gateway, where certificates identify no user.
   bool from_gateway = false;
 };
 
@@ -76,18 +76,18 @@ class Tokens {
   static Result<std::unique_ptr<Tokens>> Make(const TokenOptions& options, io::Disk& disk,
                                               const io::Clock& clock, io::Random& random);
 
-  // A caller without a user is no error here, because some requests need none. Errors: the token is
-  // not valid; the token is signed, and its user has been deleted or has got another password.
+  // A caller without a user is not an error here, because some requests need none. Errors: the
+  // token is not valid; the token is signed, and its user has been deleted or has a new password.
   Result<Caller> Identify(const Credentials& credentials);
-  // For a call that has waited since: what Identify would say now. Signatures are not checked
-  // again, so this is quick enough for the loop.
+  // Repeats Identify for a call that has been waiting. Signatures are not checked again, so this is
+  // quick enough for the loop.
   Result<Caller> Reidentify(const Credentials& credentials, Result<Caller> before);
   // Whether the caller is a user that exists. A certificate can have any name.
   Status CheckUser(const Caller& caller) const;
-  // The entry that will make a simple token which is not known yet; 0 for every other text.
+  // For a simple token that is not known yet, the index of the entry that creates it; otherwise 0.
   LogIndex EntryToAwait(std::string_view token);
 
-  // The caller for requests that the member itself proposes, such as the end of a lease.
+  // The caller for requests that the member itself proposes, such as a lease revocation.
   Caller Root() const;
 
   // What to put into an Authenticate entry as `simple_token`; "" when tokens are not simple.
@@ -100,15 +100,15 @@ class Tokens {
 
   // Without authentication no simple token stays valid.
   void SetState(bool enabled, std::uint64_t revision);
-  // A user is added, gets another password or is deleted, which ends the tokens of that name. Call
-  // these before the revision is raised, so that no old token gets the new revision.
+  // A user is added, gets a new password or is deleted, which invalidates the tokens of that name.
+  // Call these before the revision is raised, so that no old token gets the new revision.
   void AddUser(std::string_view user) { users_.Set(user, revision() + 1); }
   void ResetUser(std::string_view user);
   void RemoveUser(std::string_view user);
-  // Ends all tokens: these users were loaded, as of this revision.
+  // Invalidates all tokens: these users were loaded, as of this revision.
   void ResetAll(const std::vector<std::string>& users, std::uint64_t revision);
-  // Makes the token for a user who has logged in with the entry at `index`. When nobody here waits
-  // for it, a JSON Web Token is not made, because signing takes time, and "" is returned. Errors:
+  // Issues the token for a user who has logged in with the entry at `index`. When nobody here waits
+  // for it, a JSON Web Token is not issued, because signing is slow, and "" is returned. Errors:
   // the key cannot sign; tokens are switched off.
   Result<std::string> Assign(std::string_view user, std::string_view letters, LogIndex index,
                              bool awaited);

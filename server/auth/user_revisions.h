@@ -1,9 +1,9 @@
-// UserRevisions: the users that exist, each with the auth revision since which it has its password.
+// UserRevisions: the existing users, each with the auth revision at which its password was set.
 //
 // A signed token cannot be deleted like a simple one, but it names the revision of its login. This
-// table tells whether the user has been deleted or has got another password since then. It is not
-// stored, because the rows of users must have etcd's bytes. After a start or a received snapshot,
-// every user counts as changed at the revision that was loaded.
+// table tells whether the user has been deleted or has changed its password since then. It is not
+// stored, because the rows of users must keep etcd's encoding. After a start or a received
+// snapshot, every user counts as changed at the revision that was loaded.
 //
 // Thread: any.
 #pragma once

@@ -118,11 +118,10 @@ class Booting {
     for (const std::string& path :
          {StorePath(), SnapshotDirectory(options_) + "/db", options_.wal_dir + ".broken"}) {
       if (!TRY(io::Exists(disk_, path))) continue;
-      return Step(
-          guard::ExitReason{ExitCode::kDataUnusable,
-                            "there is " + path + " but no log in " + options_.wal_dir +
-                                "; bring the log back, or start with an empty data directory as a "
-                                "member newly added"});
+      return Step(guard::ExitReason{
+          ExitCode::kDataUnusable,
+          "there is " + path + " but no log in " + options_.wal_dir +
+              "; restore the WAL, or add a new member and start it with an empty data directory"});
     }
     return Step();
   }
@@ -158,10 +157,10 @@ class Booting {
     const auto imported =
         TRY(snapshot::TakeOverEtcd(disk_, MemberDirectory(options_), newest, *boot_.backend));
     if (imported) {
-      log::Info("took over the data of etcd",
+      log::Info("imported etcd's data",
                 {{"index", imported->position.index}, {"rows", imported->rows}});
       for (const std::string& bucket : imported->ignored) {
-        log::Warn("left out a bucket that is not known", {{"bucket", bucket}});
+        log::Warn("skipped an unknown bucket", {{"bucket", bucket}});
       }
     }
     return {};
@@ -188,8 +187,8 @@ class Booting {
       if (formation_->self != boot_.self || formation_->cluster != boot_.cluster) {
         return Step(guard::ExitReason{
             ExitCode::kWrongIdentity,
-            "the data directory was begun as member " + ToHex(boot_.self.value) + " of cluster " +
-                ToHex(boot_.cluster.value) + ", but the flags now make it " +
+            "the data directory was initialized as member " + ToHex(boot_.self.value) +
+                " of cluster " + ToHex(boot_.cluster.value) + ", but the flags now make it " +
                 ToHex(formation_->self.value) + " of " + ToHex(formation_->cluster.value) +
                 "; empty the directory, which holds no data yet, or correct the flags"});
       }
@@ -205,8 +204,7 @@ class Booting {
     ForcedLog forced =
         TRY(ForceNewCluster(boot_.self, boot_.start.conf_state, position.index,
                             boot_.start.hard_state, boot_.start.entries, position.term));
-    log::Warn("forcing a new cluster of this member alone",
-              {{"commit-index", forced.hard_state.commit}});
+    log::Warn("forcing a new one-member cluster", {{"commit-index", forced.hard_state.commit}});
     auto& entries = boot_.start.entries;
     entries.insert(entries.end(), forced.appended.begin(), forced.appended.end());
     boot_.start.hard_state = forced.hard_state;
@@ -244,7 +242,7 @@ std::string SnapshotDirectory(const config::Options& options) {
 guard::ExitReason ToExitReason(const Error& error) {
   switch (error.code) {
     case Code::kResourceExhausted:
-      return {ExitCode::kDiskFull, error.message + "; make room on the volume and start again"};
+      return {ExitCode::kDiskFull, error.message + "; free up space on the volume and start again"};
     case Code::kDataLoss:
       return {ExitCode::kDataUnusable, error.message};
     case Code::kUnimplemented:

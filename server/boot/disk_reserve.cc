@@ -35,12 +35,13 @@ Status DiskReserve::Look(bool makes_file) {
   if (reserve_bytes_ == 0) return {};
   const std::uint64_t available = TRY(Available());
   if (available < reserve_bytes_ && !scarce_.exchange(true)) {
-    log::Warn("the disk is nearly full; writes are refused until there is room again",
+    log::Warn("the disk is nearly full; writes are rejected until space is freed",
               {{"available-bytes", available}, {"reserve-bytes", reserve_bytes_}});
   }
   if (available >= 2 * reserve_bytes_ && scarce_.exchange(false)) {
-    log::Info("the disk has room again; writes are taken once the NOSPACE alarm is disarmed",
-              {{"available-bytes", available}});
+    log::Info(
+        "the disk has free space again; writes are accepted once the NOSPACE alarm is disarmed",
+        {{"available-bytes", available}});
   }
   PlanNextLook(available);
   const bool whole = TRY(Whole());
@@ -70,7 +71,7 @@ Result<std::uint64_t> DiskReserve::Available() {
 
 Status DiskReserve::Give() {
   TRY(disk_.Remove(path_));
-  log::Warn("gave back the space that was kept for a full disk", {{"path", path_}});
+  log::Warn("released the disk reserve", {{"path", path_}});
   return disk_.SyncDirectory(directory_);
 }
 

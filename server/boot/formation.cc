@@ -133,8 +133,7 @@ std::variant<Formation, guard::ExitReason> JoinCluster(const config::Options& op
         ExitCode::kDataUnusable,
         "member " + ToHex(formation.self.value) +
             " has already been started, and now its data directory " + options.data_dir +
-            " is empty: its data is lost; remove it from the cluster and add a fresh "
-            "member"};
+            " is empty: its data is lost; remove it from the cluster and add a new member"};
   }
   formation.members = remote.members;
   formation.joins = true;

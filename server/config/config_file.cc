@@ -87,8 +87,7 @@ Status SetKey(Options& options, const std::string& written, std::string value) {
   }
   const Flag* flag = FindFlag(key);
   if (flag == nullptr || key == "help" || key == "version") {
-    return Error{Code::kInvalidArgument,
-                 "unknown key \"" + written + "\"; keys are the flags' names"};
+    return Error{Code::kInvalidArgument, "unknown key \"" + written + "\"; keys are flag names"};
   }
   const bool is_number = ParseSigned(flag->default_text).ok();
   const bool is_duration = !is_number && ParseDuration(flag->default_text).ok();
@@ -108,11 +107,12 @@ Status SetNode(Options& options, const std::string& key, const YAML::Node& node)
   if (!node.IsScalar() && FindFlag(Lower(key)) == nullptr) {
     return Error{Code::kInvalidArgument,
                  "unknown section \"" + key +
-                     "\"; there are client-transport-security, peer-transport-security, "
+                     "\"; valid sections are client-transport-security, peer-transport-security, "
                      "socket-options and discovery-config"};
   }
   if (!node.IsScalar()) {
-    return Error{Code::kInvalidArgument, "key \"" + key + "\": expected a text, number or boolean"};
+    return Error{Code::kInvalidArgument,
+                 "key \"" + key + "\": expected a string, number or boolean"};
   }
   return SetKey(options, key, node.as<std::string>());
 }
@@ -228,8 +228,7 @@ Result<Options> ParseConfigFile(const std::string& bytes) {
   try {
     const YAML::Node root = YAML::Load(file.text);
     if (root.IsNull()) {
-      options.warnings.emplace_back(
-          "the configuration file holds no key; this member runs with all defaults");
+      options.warnings.emplace_back("the configuration file is empty; using the defaults");
       return options;
     }
     TRY(SetAll(options, root));
@@ -237,7 +236,7 @@ Result<Options> ParseConfigFile(const std::string& bytes) {
     return Error{Code::kInvalidArgument, "line " + std::to_string(e.mark.line + 1) +
                                              ": lists or maps are nested too deeply"};
   } catch (const YAML::Exception& e) {
-    return Error{Code::kInvalidArgument, std::string("not readable as YAML: ") + e.what()};
+    return Error{Code::kInvalidArgument, std::string("invalid YAML: ") + e.what()};
   }
   return options;
 }

@@ -8,7 +8,7 @@
 namespace quorate::server::config {
 namespace {
 
-// The feature gates of etcd 3.6. A gate for something that is not built is accepted with a warning,
+// The feature gates of etcd 3.6. A gate for an unimplemented feature is accepted with a warning,
 // which is safe because none of these gates protects anything.
 struct Gate {
   std::string_view name;
@@ -22,7 +22,8 @@ constexpr Gate kGates[] = {
     {"StopGRPCServiceOnDefrag"},       // defragmenting never stops the service here
     {"LeaseCheckpoint", nullptr, kNoCheckpoints},
     {"LeaseCheckpointPersist", nullptr, kNoCheckpoints},
-    {"SetMemberLocalAddr", nullptr, "the system chooses the address that peers are called from"},
+    {"SetMemberLocalAddr", nullptr,
+     "the operating system chooses the source address of peer connections"},
     {"AllAlpha"},
     {"AllBeta"},
 };
@@ -110,8 +111,8 @@ Status SetCors(Options& options, std::string_view value) {
   return {};
 }
 
-// As in etcd, an empty value is a list with one empty name, which no request has. Only in a file it
-// keeps the default.
+// As in etcd, an empty value is a list with one empty name, which matches no request. Only in a
+// configuration file does it keep the default.
 Status SetHostWhitelist(Options& options, std::string_view value) {
   if (value.empty() && options.from_file) return {};
   const std::vector<std::string> hosts = SplitCommas(value);

@@ -1,8 +1,8 @@
-// FlagSetters: functions that read the text of a flag into the options.
+// FlagSetters: functions that parse a flag's value into the options.
 //
-// The table kFlags in flag_table.cc names one for each flag that works. The templates serve all
-// flags of one type, such as SetBool<&Options::pre_vote>; a flag with rules of its own has a
-// function of its own.
+// The table kFlags in flag_table.cc names one for each flag that has an effect. The templates serve
+// all flags of one type, such as SetBool<&Options::pre_vote>; a flag with special rules has its own
+// function.
 //
 // Errors: kInvalidArgument, with the values that are allowed. SetFlag adds the flag and the value.
 // Thread: any.
@@ -25,7 +25,7 @@ namespace quorate::server::config {
 
 // Why the flags and feature gates for lease checkpoints have no effect.
 inline constexpr std::string_view kNoCheckpoints =
-    "no lease checkpoints are made yet: a new leader gives each lease its whole time again";
+    "lease checkpoints are not supported: a new leader resets each lease to its full TTL";
 
 template <auto Member>
 Status SetText(Options& options, std::string_view value) {

@@ -22,16 +22,18 @@ void AppendFlag(std::string& out, const Flag& flag) {
 
 std::string HelpText() {
   std::string out =
-      "Usage:\n\n"
+      "Usage:\n"
+      "\n"
       "  quorate-server [flags]\n"
       "      Start one member. Every flag may also be given as an environment variable: "
       "--data-dir\n"
-      "      is ETCD_DATA_DIR. Giving both is an error.\n"
+      "      is ETCD_DATA_DIR. Setting both is an error.\n"
       "  quorate-server --config-file FILE\n"
       "      Read the same names from a YAML or JSON file; flags and variables are then ignored.\n"
       "  quorate-server --version\n"
-      "  quorate-server --help\n\n"
-      "A single member on localhost needs no flag at all.\n";
+      "  quorate-server --help\n"
+      "\n"
+      "A single member on localhost needs no flags.\n";
   std::string_view section;
   for (const Flag& flag : Flags()) {
     if (flag.section != section) {

@@ -57,9 +57,10 @@ Status LegacyAddressFlags::Take(const std::string& name, std::string_view value)
   CHECK(Knows(name));
   const std::string where = "invalid value \"" + std::string(value) + "\" for flag -" + name + ": ";
   if (IsRefused(name)) {
-    return Error{Code::kInvalidArgument, where + "flag \"-" + name +
-                                             "\" is no longer supported; name all first members " +
-                                             "in --initial-cluster"};
+    return Error{Code::kInvalidArgument,
+                 where + "flag \"-" + name +
+                     "\" is no longer supported; list all initial members " +
+                     "in --initial-cluster"};
   }
   Result<std::string> address = ParseAddress(value);
   if (!address.ok()) return Error{Code::kInvalidArgument, where + address.error().message};
@@ -81,12 +82,12 @@ Status LegacyAddressFlags::Apply(Options& options) const {
     const TlsFlags& tls = options.*flag.tls;
     std::string url = tls.HasCertificate() || tls.auto_tls ? "https://" : "http://";
     url += own ? address : "[::]" + address.substr(address.rfind(':'));
-    std::string warning = "--" + name + " is of etcd before 2.0; use --";
+    std::string warning = "--" + name + " is a flag from before etcd 2.0; use --";
     warning.append(flag.successor).append("=").append(url);
     options.warnings.push_back(std::move(warning));
     options.*flag.urls = {std::move(url)};
   }
-  // Only --listen-client-urls demands --advertise-client-urls. As in etcd 2, -bind-addr does not.
+  // Only --listen-client-urls requires --advertise-client-urls. As in etcd 2, -bind-addr does not.
   if (given_.contains("addr")) options.set_flags.emplace_back("advertise-client-urls");
   return {};
 }

@@ -1,11 +1,11 @@
-// LegacyAddressFlags: the flags for addresses of etcd before 2.0, which old scripts still have.
+// LegacyAddressFlags: the address flags from before etcd 2.0, which old scripts still use.
 //
 //   -addr 10.0.0.7:2379         --advertise-client-urls=http://10.0.0.7:2379
 //   -bind-addr 0.0.0.0:2379     --listen-client-urls=http://0.0.0.0:2379
 //   -peer-addr 10.0.0.7:2380    --initial-advertise-peer-urls=http://10.0.0.7:2380
 //   -peer-bind-addr ...         --listen-peer-urls=...
 //
-// If only the address for others is given, the member listens at its port on every interface. A
+// If only the advertised address is given, the member listens on its port on every interface. A
 // side with a certificate gets https:// URLs. -peers and -peers-file are refused, as by etcd 2,
 // because --initial-cluster must name the member itself too.
 //
@@ -31,8 +31,8 @@ class LegacyAddressFlags {
   // REQUIRES: Knows(name).
   Status Take(const std::string& name, std::string_view value);
 
-  // Sets the URLs in `options`, which must have all other flags and variables already: an old flag
-  // beside the one that took its place is an error.
+  // Sets the URLs in `options`, which must have all other flags and variables already: using a
+  // legacy flag together with its replacement is an error.
   Status Apply(Options& options) const;
 
  private:

@@ -129,7 +129,7 @@ class Parser {
 
   bool IgnoredAsByEtcd(const std::string& name) {
     if (std::find(kOfEtcd2.begin(), kOfEtcd2.end(), name) == kOfEtcd2.end()) return false;
-    outcome_.options.warnings.push_back("--" + name + " is of etcd 2 and has no effect");
+    outcome_.options.warnings.push_back("--" + name + " is an etcd 2 flag and has no effect");
     return true;
   }
 

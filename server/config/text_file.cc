@@ -149,7 +149,7 @@ TextFile ReadText(std::string_view bytes) {
       file.fault = "line " + std::to_string(line) + ": " + fault;
     } else if (control != here.end()) {
       file.fault = "line " + std::to_string(line) + ": control character " + HexByte(*control) +
-                   " is not allowed in YAML; take it out";
+                   " is not allowed in YAML; remove it";
     }
     rest.remove_prefix(std::min(rest.size(), here.size() + 1));
     ++line;

@@ -65,7 +65,7 @@ tls::TlsClientOptions ToPeers(const Options& options) {
   tls.max_version = options.tls_max_version;
   tls.cipher_suites = options.cipher_suites;
   if (IsSelfSigned(flags)) {
-    tls.insecure_skip_verify = true;  // nobody vouches for the others' certificates either
+    tls.insecure_skip_verify = true;  // the peers' certificates are self-signed too
     return tls;
   }
   tls.trusted_ca_file = flags.trusted_ca_file;
@@ -94,7 +94,7 @@ Status KeepFor(const Options& options, const TlsFlags& flags, const Urls& urls,
                              std::chrono::hours(options.self_signed_cert_validity * kHoursOfYear));
 }
 
-// These are checked even if nothing asks for TLS.
+// These are checked even if nothing uses TLS.
 Status CheckProtocols(Options& options) {
   TRY(tls::CheckTlsVersions(options.tls_min_version, options.tls_max_version));
   if (options.tls_min_version == "TLS1.3" && !options.cipher_suites.empty()) {
@@ -121,15 +121,14 @@ Status CheckSelfSigned(Options& options, const TlsFlags& flags, const std::strin
                    std::to_string(kValidityYearsMax) + " years");
   }
   if (flags.client_cert_auth || !flags.trusted_ca_file.empty()) {
-    options.warnings.push_back(
-        "with a self-signed certificate, a " + side +
-        " needs no certificate, as in etcd; to demand one, give a certificate and its key instead "
-        "of auto TLS");
+    options.warnings.push_back("with a self-signed certificate, a " + side +
+                               " needs no certificate, as in etcd; to require one, set a "
+                               "certificate and key instead of auto TLS");
   }
   return {};
 }
 
-// `scheme` and `flag` are words of etcd's texts.
+// `scheme` and `flag` appear in etcd's messages.
 void WarnOfPlaintext(Options& options, const TlsFlags& flags, const std::string& url,
                      const std::string& scheme, const std::string& flag) {
   if (flags.HasCertificate() || flags.auto_tls) {
@@ -144,15 +143,14 @@ void WarnOfPlaintext(Options& options, const TlsFlags& flags, const std::string&
   }
 }
 
-// A side that asks for no certificates cannot refuse any, as in etcd.
+// A side that requires no certificates cannot reject any, as in etcd.
 void WarnOfLostRules(Options& options, const TlsFlags& flags, const std::string& prefix) {
   if (flags.client_cert_auth || !flags.trusted_ca_file.empty()) return;
   if (flags.crl_file.empty() && flags.allowed_cns.empty() && flags.allowed_hostnames.empty()) {
     return;
   }
   options.warnings.push_back(
-      "revoked certificates and allowed names keep nobody out, because no certificate is asked "
-      "for; "
+      "the revocation list and allowed names have no effect, because no certificate is required; "
       "set --" +
       prefix + "trusted-ca-file");
 }
@@ -229,7 +227,7 @@ Status EnsureSelfSignedCertificates(const Options& options) {
 }
 
 Status CheckTls(Options& options) {
-  // In a file, etcd takes 0 for the default.
+  // In a file, etcd treats 0 as the default.
   if (options.from_file && options.self_signed_cert_validity == 0) {
     options.self_signed_cert_validity = Options().self_signed_cert_validity;
   }

@@ -1,4 +1,4 @@
-// Tls: turns the TLS flags into net's options, after checks like etcd's.
+// Tls: validates the TLS flags as etcd does, and converts them to TLS options.
 //
 //   TRY(EnsureSelfSignedCertificates(options));  // for --auto-tls and --peer-auto-tls
 //   const TlsOptions tls = MakeTls(options);
@@ -26,8 +26,8 @@ struct TlsOptions {
 };
 TlsOptions MakeTls(const Options& options);
 
-// Makes the certificates to which MakeTls refers for --auto-tls and --peer-auto-tls, in fixtures/
-// of the data directory. Keeps those that are there and have not expired.
+// Generates the certificates to which MakeTls refers for --auto-tls and --peer-auto-tls, in
+// fixtures/ of the data directory. Keeps existing ones that have not expired.
 Status EnsureSelfSignedCertificates(const Options& options);
 
 // Checks what can be checked without reading the files, and adds warnings. Complete() calls this.

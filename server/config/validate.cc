@@ -144,8 +144,8 @@ Status CompleteAutoCompaction(Options& options) {
     // etcd accepts this and takes the number of nanoseconds for revisions, so that it never
     // compacts.
     options.warnings.push_back("--auto-compaction-retention=" + retention +
-                               " is no number of revisions: nothing is compacted; give a number, "
-                               "or --auto-compaction-mode=periodic");
+                               " is not a number of revisions, so nothing is compacted; set a "
+                               "number, or --auto-compaction-mode=periodic");
     return {};
   }
   options.auto_compaction_period = std::max(*period, std::chrono::nanoseconds(0));

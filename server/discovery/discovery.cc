@@ -30,12 +30,11 @@ Registry::Member EntryOf(const JoiningMember& joining, const std::string& token)
 Result<FoundCluster> FindCluster(const Options& options, const JoiningMember& joining,
                                  const Environment& environment) {
   if (!options.registers()) {
-    const DnsQuery question{.name = joining.name,
-                            .peer_urls = joining.peer_urls,
-                            .look_up = environment.look_up,
-                            .name_servers = environment.name_servers};
-    return FoundCluster{TRY(FindInDns(options, question, environment.pause)),
-                        joining.cluster_token};
+    const DnsQuery query{.name = joining.name,
+                         .peer_urls = joining.peer_urls,
+                         .look_up = environment.look_up,
+                         .name_servers = environment.name_servers};
+    return FoundCluster{TRY(FindInDns(options, query, environment.pause)), joining.cluster_token};
   }
   const bool by_url = !options.url.empty();
   std::unique_ptr<Registry> registry;

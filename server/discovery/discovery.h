@@ -4,11 +4,11 @@
 //   --discovery-endpoints, --discovery-token   keys of another cluster (key_registry.h)
 //   --discovery                                the discovery URL of etcd 2 (url_registry.h)
 //
-// The result takes the place of --initial-cluster, and the start then goes on as with that flag.
-// Only a member without a log looks for others. With a registry it waits until all have come, and
-// looks for them once a second: a start has no need for a watch that has to be kept alive.
+// The result replaces --initial-cluster, and startup continues as with that flag. Only a member
+// without a WAL runs discovery. With a registry, it polls once a second until all members have
+// registered, which is simpler than keeping a watch alive.
 //
-// Errors: kCancelled when the process must end; kInvalidArgument when the flags are wrong; else
+// Errors: kCancelled when the process must exit; kInvalidArgument when the flags are wrong; else
 //   why the members cannot be found, with what to do.
 // Thread: one, which is blocked; the loop must run.
 #pragma once
@@ -27,7 +27,7 @@ namespace quorate::server::discovery {
 
 struct JoiningMember {
   std::string name;
-  std::vector<std::string> peer_urls;  // that it advertises
+  std::vector<std::string> peer_urls;  // advertised
   std::string cluster_token;           // --initial-cluster-token
   bool again = false;  // an earlier start may have registered it, and was interrupted
 };
@@ -36,12 +36,12 @@ struct Environment {
   net::EventLoop& loop;
   Pause pause;
   membership::LookUp look_up;
-  std::vector<io::NameServer> name_servers = {};  // empty: those of the machine
+  std::vector<io::NameServer> name_servers = {};  // empty: the system's
 };
 
 struct FoundCluster {
   std::string initial_cluster;  // as in the flag
-  std::string cluster_token;    // from which the ids are made
+  std::string cluster_token;    // from which the IDs are derived
 };
 
 // REQUIRES: options.enabled().

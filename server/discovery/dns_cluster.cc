@@ -19,11 +19,11 @@ std::string Lowercase(std::string text) {
 
 class DnsSearch {
  public:
-  DnsSearch(const Options& options, const DnsQuery& question, const Pause& pause)
-      : options_(options), question_(question), pause_(pause) {}
+  DnsSearch(const Options& options, const DnsQuery& query, const Pause& pause)
+      : options_(options), query_(query), pause_(pause) {}
 
   Result<std::string> Run() {
-    for (const std::string& url : question_.peer_urls) {
+    for (const std::string& url : query_.peer_urls) {
       const auto endpoint = net::ParseUrl(url);
       if (endpoint.ok() && !endpoint->is_unix()) own_.push_back(*endpoint);
     }
@@ -41,7 +41,7 @@ class DnsSearch {
   Status Ask(std::string service, bool tls) {
     if (!options_.service_name.empty()) service += "-" + options_.service_name;
     const auto records = Await(
-        io::LookUpSrv("_" + service + "._tcp." + options_.domain, question_.name_servers), pause_);
+        io::LookUpSrv("_" + service + "._tcp." + options_.domain, query_.name_servers), pause_);
     if (!records.ok()) {
       if (records.error().code == Code::kCancelled) return records.error();
       Note("error querying DNS SRV records for _" + service + " " + records.error().message);
@@ -60,14 +60,14 @@ class DnsSearch {
 
   void Note(const std::string& problem) { problems_ += (problems_.empty() ? "" : "; ") + problem; }
 
-  // Finds this member's own records. The texts are compared first, because a new host may have no
+  // Finds this member's own records. The strings are compared first, because a new host may have no
   // address in DNS yet.
   void Recognise() {
     const auto is_same = [this](const net::Endpoint& found, const net::Endpoint& own) {
       return found.port == own.port && Lowercase(found.host) == Lowercase(own.host);
     };
     const auto has_same_address = [this](const net::Endpoint& found, const net::Endpoint& own) {
-      if (found.port != own.port || !question_.look_up) return false;
+      if (found.port != own.port || !query_.look_up) return false;
       const auto& theirs = AddressesOf(found.host);
       const auto& ours = AddressesOf(own.host);
       return std::find_first_of(theirs.begin(), theirs.end(), ours.begin(), ours.end()) !=
@@ -99,12 +99,12 @@ class DnsSearch {
   const std::vector<std::string>& AddressesOf(const std::string& host) {
     const auto known = addresses_.find(host);
     if (known != addresses_.end()) return known->second;
-    return addresses_[host] = question_.look_up(host);
+    return addresses_[host] = query_.look_up(host);
   }
 
   Result<std::string> Text() const {
     if (std::find(is_own_.begin(), is_own_.end(), true) == is_own_.end()) {
-      return Error{Code::kInvalidArgument, "cannot find local etcd member \"" + question_.name +
+      return Error{Code::kInvalidArgument, "cannot find local etcd member \"" + query_.name +
                                                "\" in SRV records" +
                                                (problems_.empty() ? "" : " (" + problems_ + ")") +
                                                "; one record must have the host and port of "
@@ -113,8 +113,8 @@ class DnsSearch {
     std::string text;
     int number = 0;
     for (std::size_t i = 0; i < found_.size(); ++i) {
-      if (std::to_string(number) == question_.name) ++number;
-      const std::string name = is_own_[i] ? question_.name : std::to_string(number++);
+      if (std::to_string(number) == query_.name) ++number;
+      const std::string name = is_own_[i] ? query_.name : std::to_string(number++);
       const std::string member = name + "=" + net::ToUrl(found_[i]);
       log::Info("got bootstrap from DNS for etcd-server", {{"node", member}});
       text += (text.empty() ? "" : ",") + member;
@@ -123,7 +123,7 @@ class DnsSearch {
   }
 
   const Options& options_;
-  const DnsQuery& question_;
+  const DnsQuery& query_;
   const Pause& pause_;
   std::vector<net::Endpoint> own_;
   std::vector<net::Endpoint> found_;
@@ -134,9 +134,8 @@ class DnsSearch {
 
 }  // namespace
 
-Result<std::string> FindInDns(const Options& options, const DnsQuery& question,
-                              const Pause& pause) {
-  return DnsSearch(options, question, pause).Run();
+Result<std::string> FindInDns(const Options& options, const DnsQuery& query, const Pause& pause) {
+  return DnsSearch(options, query, pause).Run();
 }
 
 }  // namespace quorate::server::discovery

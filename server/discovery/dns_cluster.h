@@ -4,12 +4,12 @@
 //   _etcd-server._tcp.example.com        members with http:// peer URLs
 //
 // The member itself is the record whose host and port are those of one of its advertised peer URLs.
-// The others are called 0, 1, 2, ... until they tell their names; ids do not depend on names.
+// The others are called 0, 1, 2, ... until they publish their names; IDs do not depend on names.
 //
-// A record whose host has no address yet counts as a member. (etcd leaves it out; members that
-// start at different moments can then disagree about the cluster.)
+// A record whose host has no address yet counts as a member. (etcd skips it; members that start at
+// different times can then disagree about the cluster.)
 //
-// Errors: etcd's texts with what to do; kCancelled when the process must end.
+// Errors: etcd's texts with what to do; kCancelled when the process must exit.
 // Source: etcd client/pkg/srv and server/embed (behaviour, texts).
 #pragma once
 
@@ -25,13 +25,13 @@
 namespace quorate::server::discovery {
 
 struct DnsQuery {
-  std::string name;                    // of the member that asks
-  std::vector<std::string> peer_urls;  // that it advertises
+  std::string name;                    // of this member
+  std::vector<std::string> peer_urls;  // advertised
   membership::LookUp look_up;          // called only if no record has the same text as a peer URL
-  std::vector<io::NameServer> name_servers;  // empty: those of the machine
+  std::vector<io::NameServer> name_servers;  // empty: the system's
 };
 
 // Returns the members in the form of --initial-cluster.
-Result<std::string> FindInDns(const Options& options, const DnsQuery& question, const Pause& pause);
+Result<std::string> FindInDns(const Options& options, const DnsQuery& query, const Pause& pause);
 
 }  // namespace quorate::server::discovery

@@ -186,7 +186,7 @@ class GrpcCall final : public net::ConnectionHandler,
                    request_.endpoint.host + " does not speak gRPC: HTTP status " + http_status_};
     }
     if (status != 0) {
-      // kCancelled would mean that this process must end.
+      // kCancelled would mean that this process must exit.
       const bool usable = status > 1 && status <= static_cast<int>(Code::kUnauthenticated);
       return Error{usable ? static_cast<Code>(status) : Code::kUnavailable, grpc_message_};
     }

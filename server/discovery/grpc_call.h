@@ -1,7 +1,7 @@
-// GrpcCall: sends one unary gRPC request on a connection of its own.
+// GrpcCall: sends one unary gRPC request on a new connection.
 //
-// A start makes only a few such requests, to a cluster that is not this member's own. So nothing
-// here keeps connections, and gRPC C++ with its threads stays out of the server.
+// Startup makes only a few such requests, to another cluster. So no connections are pooled, and the
+// server need not link gRPC C++ with its threads.
 //
 // Errors: the other server's code and text; those of net::Dial; DeadlineExceeded `context deadline
 //   exceeded`; Unavailable when the other side does not speak gRPC.
@@ -28,10 +28,11 @@ struct GrpcRequest {
   std::string message;                  // encoded
   std::string token;                    // etcd's token of a user who has logged in; "": none
   std::chrono::milliseconds dial_timeout = std::chrono::seconds(2);
-  std::chrono::milliseconds timeout = std::chrono::seconds(5);  // from the connection on
+  // Counted from when the connection opens.
+  std::chrono::milliseconds timeout = std::chrono::seconds(5);
 };
 
-// Returns the encoded answer.
+// Returns the encoded response.
 std::future<Result<std::string>> CallGrpc(net::EventLoop& loop, GrpcRequest request);
 
 }  // namespace quorate::server::discovery

@@ -15,8 +15,8 @@ namespace {
 
 using Members = std::vector<Registry::Member>;
 
-constexpr auto kBetweenLooks = std::chrono::seconds(1);
-constexpr int kLooksBetweenLogs = 60;
+constexpr auto kRegistryPollInterval = std::chrono::seconds(1);
+constexpr int kPollsBetweenLogs = 60;
 constexpr int kDoublingsMax = 5;  // of the pause between attempts: 32 s
 constexpr const char* kNewToken =
     "generate a new discovery token to bootstrap another cluster, or join the running one with "
@@ -39,18 +39,18 @@ class Joining {
 
   Result<std::string> Run(bool again) {
     TRY(LearnSize());
-    TRY(Look());  // so that a member that comes too late does not register
+    TRY(Poll());  // so that a member that comes too late does not register
     TRY(Register(again));
-    Members found = TRY(Look());
-    std::size_t told = 0;
-    for (int looks = 0; found.size() < size_; ++looks) {
-      if (found.size() != told || looks % kLooksBetweenLogs == 0) {
+    Members found = TRY(Poll());
+    std::size_t logged = 0;
+    for (int polls = 0; found.size() < size_; ++polls) {
+      if (found.size() != logged || polls % kPollsBetweenLogs == 0) {
         log::Info("waiting for peers from discovery service",
                   {{"clusterSize", size_}, {"found-peers", found.size()}});
-        told = found.size();
+        logged = found.size();
       }
-      if (!pause_(kBetweenLooks)) return Interrupted();
-      found = TRY(Look());
+      if (!pause_(kRegistryPollInterval)) return Interrupted();
+      found = TRY(Poll());
     }
     log::Info("found all needed peers from discovery service",
               {{"clusterSize", size_}, {"found-peers", found.size()}});
@@ -59,7 +59,7 @@ class Joining {
   }
 
  private:
-  // Asks until there is an answer, or an error that another attempt would not change.
+  // Retries until there is a response or a permanent error.
   template <typename Ask>
   auto Insist(const char* step, const Ask& ask) -> decltype(ask()) {
     for (int failures = 1;; ++failures) {
@@ -90,7 +90,7 @@ class Joining {
     return {};
   }
 
-  Result<Members> Look() {
+  Result<Members> Poll() {
     Members members = TRY(Insist("cluster status check", [this] { return registry_.Members(); }));
     const auto end = members.begin() +
                      static_cast<std::ptrdiff_t>(std::min<std::uint64_t>(members.size(), size_));
@@ -102,7 +102,7 @@ class Joining {
     return members;
   }
 
-  // An attempt whose answer was lost may have registered this member.
+  // An attempt whose response was lost may have registered this member.
   Status Register(bool again) {
     Status done = Insist("register member itself", [&] {
       Status registered = registry_.Register(self_);
@@ -114,8 +114,8 @@ class Joining {
     if (!done.ok() && done.error().code == Code::kAlreadyExists) {
       return Error{Code::kAlreadyExists,
                    done.error().message +
-                       "; bring the member's data directory back if it has started before, or use "
-                       "a new discovery token if the previous bootstrap failed"};
+                       "; restore the member's data directory if it has started before, or use a "
+                       "new discovery token if the previous bootstrap failed"};
     }
     return done;
   }

@@ -10,9 +10,9 @@ namespace quorate::server::discovery {
 struct Options {
   // DNS: --discovery-srv and --discovery-srv-name.
   std::string domain;
-  std::string service_name;  // behind "etcd-server-"; empty: none
+  std::string service_name;  // after "etcd-server-"; empty: none
 
-  // Keys of another cluster: --discovery-token, --discovery-endpoints and their like.
+  // Keys of another cluster: --discovery-token, --discovery-endpoints and related flags.
   std::string token;
   std::vector<std::string> endpoints;
   std::chrono::nanoseconds dial_timeout = std::chrono::seconds(2);     // > 0

@@ -1,8 +1,7 @@
-// Registry: the place where the members of a new cluster register and find each other.
+// Registry: the service where the members of a new cluster register and find each other.
 //
-// Errors of all functions: kCancelled when the process must end; kInvalidArgument,
-//   kPermissionDenied and kAlreadyExists when it makes no sense to try again; others for a registry
-//   that gives no usable answer now.
+// Errors of all functions: kCancelled when the process must exit; kInvalidArgument,
+//   kPermissionDenied and kAlreadyExists for permanent errors; other codes for transient ones.
 // Thread: one.
 #pragma once
 
@@ -18,7 +17,7 @@ class Registry {
  public:
   virtual ~Registry() = default;
 
-  // How many members the cluster shall have, as text; nullopt: nobody has said it.
+  // The expected number of members, as a string; nullopt: it has not been set.
   virtual Result<std::optional<std::string>> Size() = 0;
   // Where that number must be written, for error messages.
   virtual std::string SizeKey() const = 0;
@@ -30,7 +29,7 @@ class Registry {
   // In the order in which they registered.
   virtual Result<std::vector<Member>> Members() = 0;
 
-  // kAlreadyExists: the registry keeps each id for good, and it has this one.
+  // kAlreadyExists: the registry never forgets an ID, and already has this one.
   virtual Status Register(const Member& member) = 0;
 };
 

@@ -18,14 +18,13 @@
 namespace quorate::server::discovery {
 namespace {
 
-constexpr auto kPatience = std::chrono::seconds(5);
+constexpr auto kRequestTimeout = std::chrono::seconds(5);
 constexpr std::size_t kJsonBytesMax = std::size_t{4} << 20;
 constexpr int kRedirectsMax = 10;
 constexpr int kKeyNotFound = 100;  // etcd 2's error codes
 constexpr int kNodeExists = 105;
 constexpr const char* kHowToGetAUrl =
-    "take the URL that `curl 'http://HOST:PORT/new?size=N'` prints; a Quorate member serves it "
-    "only "
+    "use the URL that `curl 'http://HOST:PORT/new?size=N'` prints; a Quorate member serves it only "
     "with --quorate-discovery-service";
 
 struct Location {
@@ -181,7 +180,7 @@ class UrlRegistry final : public Registry {
     if (proxy_) request.target = net::ToUrl(place.endpoint) + request.target;
     const auto promise = std::make_shared<std::promise<Result<http::HttpResponse>>>();
     client_.Fetch(
-        proxy_.value_or(place.endpoint), std::move(request), kPatience, kJsonBytesMax,
+        proxy_.value_or(place.endpoint), std::move(request), kRequestTimeout, kJsonBytesMax,
         [promise](Result<http::HttpResponse> answer) { promise->set_value(std::move(answer)); });
     return Await(promise->get_future(), pause_);
   }

@@ -1,4 +1,4 @@
-// Waiting: how the thread that starts a member waits, so that a signal can still end the process.
+// Waiting: interruptible waits for the startup thread, so that a signal can still stop the process.
 #pragma once
 
 #include <chrono>
@@ -9,18 +9,18 @@
 
 namespace quorate::server::discovery {
 
-// Waits for this time. Returns false, at once, when the process must end.
+// Waits for this time. Returns false immediately if the process must exit.
 using Pause = std::function<bool(std::chrono::milliseconds)>;
 
 inline Error Interrupted() {
   return {Code::kCancelled, "interrupted"};
 }
 
-// Waits for an answer that another thread gives.
+// Waits for a result from another thread.
 template <typename T>
 Result<T> Await(std::future<Result<T>> answer, const Pause& pause) {
-  constexpr auto kBetweenLooks = std::chrono::milliseconds(20);
-  while (answer.wait_for(kBetweenLooks) != std::future_status::ready) {
+  constexpr auto kPollInterval = std::chrono::milliseconds(20);
+  while (answer.wait_for(kPollInterval) != std::future_status::ready) {
     if (!pause(std::chrono::milliseconds(0))) return Interrupted();
   }
   return answer.get();

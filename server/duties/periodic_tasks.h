@@ -1,6 +1,6 @@
-// PeriodicTasks: what a member does by itself at intervals while it runs.
+// PeriodicTasks: the timers that a running member drives.
 //
-//   every member   ends the streams that demand a leader when there is none (api/leader_watch.h)
+//   every member   ends the streams that require a leader when there is none (api/leader_watch.h)
 //   the leader     keeps the cluster version (cluster_version.h), and compacts the history if asked
 //                  to (auto_compaction.h)
 //

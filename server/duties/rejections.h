@@ -1,9 +1,8 @@
 // LogRejections: logs refused TLS handshakes as etcd does, but never floods the log.
 //
-// A client with a wrong certificate tries again and again, often many times a second. So at most
-// ten lines a minute are written. The first line after a pause tells in `left-out` how many were
-// not. A client that only connects and closes, such as a TCP health check, is logged at level
-// debug.
+// A client with a bad certificate often retries many times a second, so at most ten lines a minute
+// are written. The first line after a pause reports the number of suppressed lines in `left-out`. A
+// client that only connects and closes, such as a TCP health check, is logged at debug level.
 //
 // Thread: any.
 // Source: etcd server/embed/config_logging.go (the texts).

@@ -9,7 +9,7 @@
 namespace quorate::server::duties {
 namespace {
 
-// The file of the reserve is made only now, since many processes end soon.
+// The reserve file is created only now, because many processes exit soon after starting.
 constexpr auto kReserveFirst = std::chrono::seconds(10);
 
 class ReserveKeeper : public std::enable_shared_from_this<ReserveKeeper> {
@@ -20,13 +20,13 @@ class ReserveKeeper : public std::enable_shared_from_this<ReserveKeeper> {
         background_(background),
         quota_(quota),
         reserve_(std::move(reserve)),
-        on_scarce_(std::move(on_low_space)) {}
+        on_low_space_(std::move(on_low_space)) {}
 
-  void LookLater() {
+  void ScheduleCheck() {
     const std::chrono::milliseconds delay = reserve_->next_look();
     age_ += delay;
     process::RunAfter(loop_, delay, [self = shared_from_this()] {
-      if (!self->background_.Run([self] { self->Look(); })) self->LookLater();
+      if (!self->background_.Run([self] { self->Look(); })) self->ScheduleCheck();
     });
   }
 
@@ -34,18 +34,18 @@ class ReserveKeeper : public std::enable_shared_from_this<ReserveKeeper> {
   void Look() {
     const Status looked = reserve_->Look(age_ >= kReserveFirst);
     if (!looked.ok()) {
-      log::Warn("failed to keep a reserve on the disk", {{"error", looked.error().message}});
+      log::Warn("failed to maintain the disk reserve", {{"error", looked.error().message}});
     }
     quota_.SetDiskScarce(reserve_->scarce());
-    if (reserve_->scarce()) on_scarce_();
-    LookLater();
+    if (reserve_->scarce()) on_low_space_();
+    ScheduleCheck();
   }
 
   net::EventLoop& loop_;
   process::Background& background_;
   apply::Quota& quota_;
   const std::shared_ptr<boot::DiskReserve> reserve_;
-  const std::function<void()> on_scarce_;
+  const std::function<void()> on_low_space_;
   std::chrono::milliseconds age_{0};
 };
 
@@ -57,7 +57,7 @@ void MonitorReserve(net::EventLoop& loop, process::Background& background, apply
   quota.SetDiskScarce(reserve->scarce());
   std::make_shared<ReserveKeeper>(loop, background, quota, std::move(reserve),
                                   std::move(on_low_space))
-      ->LookLater();
+      ->ScheduleCheck();
 }
 
 }  // namespace quorate::server::duties

@@ -1,7 +1,7 @@
-// MonitorReserve: looks after the disk reserve (disk_reserve.h) as long as the loop runs.
+// MonitorReserve: maintains the disk reserve (disk_reserve.h) as long as the loop runs.
 //
-// Thread: call it from any. The reserve is checked on a background thread, as often as the free
-// space demands.
+// Thread: call it from any. The reserve is checked on a background thread, at an interval that
+//   depends on the free space.
 #pragma once
 
 #include <functional>

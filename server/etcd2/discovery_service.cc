@@ -37,15 +37,14 @@ bool IsSize(const std::string& text) {
   return parsed.ec == std::errc{} && parsed.ptr == end && size > 0;
 }
 
-// PutQuery: a key to write, as the client has asked for it.
+// PutQuery: a key to write, as the client requested it.
 struct PutQuery {
   std::string key;  // as in a KeyPath
   std::string value;
   bool create = false;  // only if there is no such key
 };
 
-// This service refuses the options of etcd 2 that it does not have, because a client would rely on
-// them.
+// Unsupported v2 options are rejected, because a client would rely on them.
 Status CheckOptions(const Form& form) {
   static constexpr std::array<const char*, 6> kMissing = {"ttl",       "dir",     "prevValue",
                                                           "prevIndex", "refresh", "stream"};
@@ -103,7 +102,7 @@ void Write(const api::Context& context, const ExchangePtr& exchange, const KeyPa
            const std::string& body) {
   if (key_path.folder) return exchange->Respond(Refuse(kNotAFile, key_path.key));
   Form form;
-  Status read = form.Add(body);  // first, because it counts more than the query
+  Status read = form.Add(body);  // first, because it overrides the query
   if (read.ok()) read = form.Add(exchange->request().query());
   if (!read.ok()) return exchange->Respond(Refuse(kBadForm, read.error().message));
   Result<PutQuery> query = QueryOf(key_path, form);
@@ -156,7 +155,7 @@ void ServeKeys(const api::Context& context, const ExchangePtr& exchange) {
                      });
 }
 
-// Makes a new token and answers with its URL, by the host that the client has used.
+// Generates a token and responds with its URL, using the request's Host header.
 void ServeNew(const api::Context& context, const ExchangePtr& exchange) {
   if (exchange->request().method != "GET") return exchange->Respond(MethodRefused("GET"));
   Form form;

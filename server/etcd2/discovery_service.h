@@ -1,13 +1,13 @@
-// DiscoveryService: this cluster as the place where the members of new clusters find each other,
-// for their flag --discovery (--quorate-discovery-service).
+// DiscoveryService: lets this cluster act as the v2 discovery service for the --discovery flag of
+// new clusters (--quorate-discovery-service).
 //
 //   curl http://10.0.0.1:2379/new?size=3     http://10.0.0.1:2379/v2/keys/discovery/TOKEN
 //   quorate-server --name=a --discovery=http://10.0.0.1:2379/v2/keys/discovery/TOKEN ...
 //
-// It is the part of etcd 2's keys that such members use (etcd2/key_path.h), and no more: other
-// keys, deletions and times to live are refused. The entries are ordinary keys of this cluster,
-// written and read through its KV service, so they are replicated, and its users and limits hold
-// for them. Entries stay until somebody deletes them, as in etcd.
+// It implements only the part of the v2 keys API that such members use (etcd2/key_path.h). Other
+// keys, deletions and TTLs are rejected. The entries are ordinary keys of this cluster, accessed
+// through its KV service, so they are replicated and subject to its permissions and limits. As in
+// etcd, they stay until they are deleted.
 //
 // Source: etcd 3.4 etcdserver/api/v2http and v2discovery; github.com/etcd-io/discoveryserver
 //   handlers/new.go (behaviour).

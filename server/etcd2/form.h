@@ -1,6 +1,6 @@
-// Form: the fields of a query, or of a form that was sent: value=a%3Dhttp%3A%2F%2Fa%3A2380&ttl=5
+// Form: the fields of a query string or form body: value=a%3Dhttp%3A%2F%2Fa%3A2380&ttl=5
 //
-// Errors: InvalidArgument, with a text for the client.
+// Errors: InvalidArgument, with a message for the client.
 // Thread: a value.
 // Source: Go's net/url (ParseQuery) and strconv (ParseBool).
 #pragma once

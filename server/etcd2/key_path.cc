@@ -32,7 +32,7 @@ std::vector<std::string_view> NamesIn(std::string_view path) {
   return names;
 }
 
-// Whether the place below a registry is a folder; nullopt: there is no such place.
+// Whether the path below a registry is a directory; nullopt: there is no such path.
 std::optional<bool> KindOf(const std::vector<std::string_view>& names) {
   if (names.empty() || names[0].starts_with('_')) return std::nullopt;
   if (names.size() == 1) return true;

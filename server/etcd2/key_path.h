@@ -1,11 +1,11 @@
-// KeyPath: a key or a folder of the discovery service.
+// KeyPath: a key or directory of the discovery service.
 //
-//   /v2/keys/discovery/TOKEN                the folder of one new cluster
-//   /v2/keys/discovery/TOKEN/_config/size   how many members it shall have
+//   /v2/keys/discovery/TOKEN                the directory of one new cluster
+//   /v2/keys/discovery/TOKEN/_config/size   its expected number of members
 //   /v2/keys/discovery/TOKEN/ID             one of them: name=url,name=url
 //
-// This cluster has them as keys of its own, with /_quorate/v2 instead of /v2/keys. Guides for etcd
-// also use the folder /v2/keys/_etcd/registry instead of /v2/keys/discovery.
+// They are stored as ordinary keys, with /_quorate/v2 instead of /v2/keys. etcd's guides also use
+// the directory /v2/keys/_etcd/registry instead of /v2/keys/discovery.
 //
 // Thread: pure.
 #pragma once
@@ -27,14 +27,14 @@ struct KeyPath {
   bool folder = false;  // has no value, but keys below it
 };
 
-// nullopt: the service has no such place.
+// Returns nullopt if the service has no such path.
 std::optional<KeyPath> ParseKeyPath(std::string_view path);
 
-// The key in this cluster, and back. REQUIRES for the second: `stored` is a key of a place.
+// Convert between a v2 key and the stored key. KeyOf REQUIRES a result of StoredKey.
 std::string StoredKey(std::string_view key);
 std::string_view KeyOf(std::string_view stored);
 
-// Finds the key itself, or all keys below a folder.
+// Finds the key itself, or all keys below a directory.
 etcdserverpb::RangeRequest RangeOf(const KeyPath& key_path);
 // Whether a stored key that this range has found is shown there. As in etcd 2, names that begin
 // with "_" are hidden.

@@ -26,7 +26,7 @@ Json NodeOf(const mvccpb::KeyValue& kv) {
           {"createdIndex", kv.create_revision()}};
 }
 
-// etcd 2 gives a folder the index of the first key that was made in it.
+// etcd 2 gives a directory the index of the first key created in it.
 Json FolderOf(const KeyPath& key_path, const etcdserverpb::RangeResponse& found) {
   Json nodes = Json::array();
   std::int64_t created = found.kvs(0).create_revision();
@@ -50,7 +50,7 @@ http::HttpResponse Refuse(const V2Error& refusal, std::string_view cause, std::i
   return Respond(refusal.status, json, index);
 }
 
-// Etcd's client tries again after status 500, for ever, and gives up after 401.
+// etcd's client retries forever after status 500, and gives up after 401.
 http::HttpResponse RefuseFor(const Error& error) {
   for (const Error& each : {errors::UserNameEmpty(), errors::InvalidAuthToken(),
                             errors::AuthOldRevision(), errors::PermissionDenied()}) {

@@ -1,4 +1,4 @@
-// KeyResponse: the answers of etcd 2's keys, as JSON.
+// KeyResponse: the JSON responses of the v2 keys API.
 //
 //   {"action":"get","node":{"key":"/discovery/t/1f","value":"a=http://a:2380",
 //     "modifiedIndex":9,"createdIndex":9}}
@@ -20,7 +20,7 @@
 
 namespace quorate::server::etcd2 {
 
-// Refusal: one of etcd 2's errors.
+// V2Error: an error of the v2 API.
 struct V2Error {
   int status;
   int code;
@@ -36,16 +36,16 @@ inline constexpr V2Error kBadForm{400, 210, "Invalid POST form"};
 inline constexpr V2Error kRaftError{500, 300, "Raft Internal Error"};
 
 http::HttpResponse Refuse(const V2Error& refusal, std::string_view cause, std::int64_t index = 0);
-// The answer when a request to KV has failed.
+// The response when a KV request has failed.
 http::HttpResponse RefuseFor(const Error& error);
 
-// The answer to a GET of the place; `found`: the rows of a range over it.
+// The response to a GET of the path. `found` holds the rows of a range over it.
 http::HttpResponse AnswerGet(const KeyPath& key_path, const etcdserverpb::RangeResponse& found);
 // Change: one write of a key.
 struct Change {
   const char* action;  // "create" or "set"
   const mvccpb::KeyValue& now;
-  const mvccpb::KeyValue* before = nullptr;  // null: there was no value, or nobody asks for it
+  const mvccpb::KeyValue* before = nullptr;  // null: there was no value, or it was not requested
 };
 http::HttpResponse AnswerChange(int status, const Change& change, std::int64_t index);
 

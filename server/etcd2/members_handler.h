@@ -1,11 +1,11 @@
-// MembersHandler: the members as etcd 2 lists them, for old scripts and for etcdctl of those days.
+// MembersHandler: the member list of the v2 API, for old scripts and old versions of etcdctl.
 //
 //   GET /v2/members          {"members":[{"id":"8e9e05c52164694d","name":"a",
 //                              "peerURLs":["http://a:2380"],"clientURLs":["http://a:2379"]}]}
-//   GET /v2/members/leader   the one that leads
+//   GET /v2/members/leader   the leader
 //
-// Changes of the members are refused: they need the v3 API. A member answers from what it has
-// itself, without a quorum.
+// Membership changes are rejected, because they need the v3 API. A member responds from its local
+// state, without a quorum.
 //
 // Source: etcd 3.4 etcdserver/api/v2http/client.go (paths, bodies).
 #pragma once

@@ -65,7 +65,7 @@ void NextChange::Watch(std::int64_t from) {
   state_.hub->Create(*watch_, request);
 }
 
-// A watch that was canceled, because its history was compacted, means as well: look again.
+// A watch canceled by compaction also triggers a new read.
 bool NextChange::Offer(watch::Response& response) {
   if (woken_ || (response.events.empty() && !response.canceled)) return true;
   woken_ = true;

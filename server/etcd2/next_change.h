@@ -1,10 +1,10 @@
-// NextChange: answers a request that waits for a key, or for the next key of a folder.
+// NextChange: serves a long poll for a key, or for the next key in a directory.
 //
 //   GET /v2/keys/discovery/TOKEN?wait=true&waitIndex=12
 //
 // It looks for the oldest key that was written at this index or later, and when there is none,
-// waits until one is written. It reads no history, so a compaction cannot make it miss a member. A
-// deletion is no change here.
+// waits until one is written. It reads no history, so a compaction cannot make it miss a member.
+// Deletions are not reported.
 //
 // Ownership: the exchange keeps it (in its OnCancel) until the answer is sent or the client has
 // gone.
@@ -30,7 +30,7 @@ class NextChange final : public watch::Sink, public std::enable_shared_from_this
   NextChange(const api::State& state, ExchangePtr exchange, KeyPath key_path, std::int64_t since);
 
   void Refresh();
-  // The client has gone.
+  // Called when the client has disconnected.
   void GiveUp();
 
   bool Offer(watch::Response& response) override;

@@ -1,7 +1,7 @@
-// V2Call: an HTTP request as the outer call of requests to KV (api/inner_call.h).
+// V2Call: adapts an HTTP request as the outer call of KV requests (api/inner_call.h).
 //
-// So its client may do here what it may do over gRPC. A certificate names its user, and the header
-// Authorization has a token of the v3 API; the passwords that etcd 2 took there are refused while
+// The client has the same permissions as over gRPC. A certificate identifies its user, or the
+// Authorization header carries a v3 token. The v2 API's basic authentication is rejected while
 // authentication is on.
 //
 // Thread: made on the loop of the exchange; then any.
@@ -41,7 +41,7 @@ class V2Call final : public rpc::Call {
   const std::optional<tls::TlsPeer>& tls() const override { return tls_; }
   net::EventLoop& loop() const override { return exchange_->loop(); }
   bool cancelled() const override { return false; }
-  void OnCancel(std::function<void()> /*cancelled*/) override {}  // nobody asks: see inner_call.h
+  void OnCancel(std::function<void()> /*cancelled*/) override {}  // unused: see inner_call.h
 
  private:
   const ExchangePtr exchange_;

@@ -1,5 +1,5 @@
-// ErrorResponse: errors as etcd's gateway tells them: {"code":3,"message":"etcdserver: key is not
-// provided"}, with the HTTP status that belongs to the code.
+// ErrorResponse: errors in the format of etcd's gateway: {"code":3,"message":"etcdserver: key is
+// not provided"}, with the HTTP status that belongs to the code.
 //
 // Thread: pure functions.
 #pragma once

@@ -19,7 +19,7 @@ namespace {
 using ExchangePtr = std::shared_ptr<http::HttpExchange>;
 
 constexpr std::string_view kPrefix = "/v3/";
-constexpr std::string_view kFormerPrefix = "/v3beta/";
+constexpr std::string_view kBetaPrefix = "/v3beta/";
 constexpr std::size_t kJsonBytesPerByte = 8;
 
 // From the header Grpc-Timeout.
@@ -66,7 +66,7 @@ class Gateway {
       return {};
     }
     std::string path(request.path());
-    if (path.starts_with(kFormerPrefix)) path.replace(0, kFormerPrefix.size(), kPrefix);
+    if (path.starts_with(kBetaPrefix)) path.replace(0, kBetaPrefix.size(), kPrefix);
     const Route* route = FindRoute(path);
     if (route == nullptr) return Error{Code::kNotFound, "Not Found"};
     if (request.method != "POST") return Error{Code::kUnimplemented, "Method Not Allowed"};
@@ -111,7 +111,7 @@ class Gateway {
 
 void Register(rpc::Router& pages, const rpc::Router& methods, const Options& options) {
   const auto gateway = std::make_shared<const Gateway>(methods, options);
-  for (const std::string_view prefix : {kPrefix, kFormerPrefix}) {
+  for (const std::string_view prefix : {kPrefix, kBetaPrefix}) {
     pages.Http(prefix, [gateway](const ExchangePtr& exchange) { gateway->Serve(exchange); });
   }
 }

@@ -3,12 +3,12 @@
 //   curl localhost:2379/v3/kv/put -d '{"key":"Zm9v","value":"YmFy"}'   # keys and values: base64
 //   curl -N localhost:2379/v3/watch -d '{"create_request":{"key":"Zm9v"}}'
 //
-// Each path stands for a gRPC method (routes.cc). The request goes to the handler that is
-// registered for that method, so all checks, limits and permissions are those of gRPC. Upgrades to
-// websockets, which etcd offers for streams, are not supported.
+// Each path maps to a gRPC method (routes.cc). The request goes to the handler that is registered
+// for that method, so all checks, limits and permissions are those of gRPC. Upgrades to websockets,
+// which etcd offers for streams, are not supported.
 //
-// The bodies are JSON whatever Content-Type says. transcoder.h has the form of the messages,
-// error_response.h that of errors, stream_call.h that of streams.
+// Bodies are JSON regardless of Content-Type. transcoder.h describes the format of messages,
+// error_response.h that of errors, and stream_call.h that of streams.
 //
 // Thread: Register before the routers are used.
 // Source: etcd server/embed/serve.go; grpc-gateway runtime (behaviour).
@@ -26,8 +26,9 @@ struct Options {
   // times as long.
   std::size_t message_bytes_max = 1572864 + 512 * 1024;
   bool time_calls = false;  // see rpc::ServerOptions
-  // Whether a certificate names the user of a gRPC call. The gateway ignores the name, and refuses
-  // such clients, who would not get the rights that they expect. Called on any thread.
+  // Whether client certificates identify the user of a gRPC call. The gateway ignores the common
+  // name, so it rejects such clients, which would not get the permissions that they expect. Called
+  // on any thread.
   std::function<bool()> certificates_name_users = [] { return false; };
 };
 

@@ -1,11 +1,11 @@
 // HttpCall: a gRPC call that came as an HTTP request; its handler sees it as any other call.
 //
 // The handler holds a handle (UnaryHandle, StreamHandle), and the exchange holds the call until the
-// answer is sent or the client has gone. Headers become metadata as in etcd's gateway:
+// response is sent or the client disconnects. Headers become metadata as in etcd's gateway:
 // Authorization keeps its name, and Grpc-Metadata-Token becomes "token".
 //
-// Invariants: exactly one answer takes effect; rpc/call.h says the rest.
-// Thread: the loop of the exchange, but for the functions that say "any".
+// Invariants: exactly one response takes effect; see rpc/call.h for the others.
+// Thread: the loop of the exchange, except for functions marked "any".
 // Source: grpc-gateway runtime/context.go (behaviour).
 #pragma once
 
@@ -33,7 +33,7 @@ struct CallStart {
   std::shared_ptr<http::HttpExchange> exchange;
   const Route* route;
   rpc::MethodCounters* counters;  // of its method
-  bool timed;                     // whether counters want to know how long it takes
+  bool timed;                     // whether to record its duration
   Deadline deadline;
 };
 
@@ -44,10 +44,10 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
   HttpCall(const HttpCall&) = delete;
   HttpCall& operator=(const HttpCall&) = delete;
 
-  // Counts the call, and waits for its deadline and for the client to go.
+  // Counts the call, and watches for its deadline and for a disconnect.
   void Begin();
 
-  // These answer the questions of rpc::Call. Any thread.
+  // These implement rpc::Call. Any thread.
   const Route& route() const { return *start_.route; }
   std::string_view metadata(std::string_view name) const;
   bool has_metadata(std::string_view name) const;
@@ -74,7 +74,7 @@ class HttpCall : public std::enable_shared_from_this<HttpCall> {
   virtual void SendError(const Error& error) = 0;
   // Must be called when the call ends. 0: with success. Later calls do nothing.
   void Ended(int code);
-  // Lets go of the handler's functions, which may hold the call.
+  // Releases the handler's callbacks, which may hold the call.
   virtual void DropCallbacks() { on_cancel_ = nullptr; }
 
  private:

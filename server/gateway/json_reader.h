@@ -1,9 +1,9 @@
 // JsonReader: reads one JSON value token by token.
 //
-// Commas and colons are skipped: JsonScanner has checked where they stand. So in an object every
+// Commas and colons are skipped: JsonScanner has already validated them. So in an object every
 // second token is a key.
 //
-// Errors: InvalidArgument, in the words and with the positions of protobuf's Go library.
+// Errors: InvalidArgument, with the messages and positions of protobuf's Go library.
 // Ownership: borrows the value; so do the tokens.
 // Thread: one.
 #pragma once
@@ -33,7 +33,7 @@ struct JsonToken {
   Kind kind = Kind::kEnd;
   std::size_t at = 0;    // where it begins in the value
   std::string_view raw;  // as it is written there
-  std::string text;      // what a kText means
+  std::string text;      // the decoded value of a kText
 };
 
 class JsonReader {
@@ -41,7 +41,7 @@ class JsonReader {
   // REQUIRES: a value that JsonScanner found complete.
   explicit JsonReader(std::string_view value) : value_(value) {}
 
-  // Errors: a text is not UTF-8.
+  // Errors: a string is not UTF-8.
   Result<JsonToken> Next();
   // The first byte of the next token; 0 at the end.
   char Peek();

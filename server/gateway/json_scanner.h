@@ -1,4 +1,4 @@
-// JsonScanner: finds the end of one JSON value, and the first byte that is wrong in it.
+// JsonScanner: finds the end of one JSON value, or its first invalid byte.
 //
 //   JsonScanner scanner;
 //   scanner.Scan(R"({"a":1} {"b":2})");  // 7: the value is complete

@@ -1,4 +1,4 @@
-// JsonText: texts in JSON, and the characters of UTF-8.
+// JsonText: JSON string escaping and UTF-8 characters.
 //
 // Thread: pure functions.
 #pragma once
@@ -10,7 +10,7 @@
 
 namespace quorate::server::gateway {
 
-// Appends the text with its quotes, as protobuf's Go library writes it. Bytes that are not UTF-8
+// Appends the string with its quotes, as protobuf's Go library writes it. Bytes that are not UTF-8
 // become U+FFFD.
 void AppendJsonText(std::string& out, std::string_view text);
 
@@ -18,7 +18,7 @@ void AppendJsonText(std::string& out, std::string_view text);
 // REQUIRES: the text is not empty.
 std::size_t CharacterLength(std::string_view text);
 
-// REQUIRES: a code point of Unicode, which is no surrogate.
+// REQUIRES: a Unicode code point that is not a surrogate.
 void AppendCharacter(std::string& out, std::uint32_t point);
 
 }  // namespace quorate::server::gateway

@@ -1,15 +1,14 @@
-// JsonValues: cuts the body of a request into single JSON values.
+// JsonValues: splits a request body into JSON values.
 //
 //   JsonValues values(1 << 20);
 //   values.Add(R"({"ID":"1"} {"I)");
 //   values.Next();  // {"ID":"1"}
 //   values.Next();  // nullopt: the next value is not complete
 //
-// The values need nothing between them, and what follows the last wanted one is never looked at, as
-// in etcd.
+// The values need no separator. As in etcd, anything after the last value that is read is ignored.
 //
 // Errors: InvalidArgument with the text of Go's JSON decoder; ResourceExhausted when a value is
-//   longer than the limit. Do not go on after an error.
+//   longer than the limit. Do not continue after an error.
 // Thread: a value.
 #pragma once
 

@@ -11,14 +11,14 @@ namespace {
 
 constexpr std::size_t kPieceBytes = std::size_t{256} << 10;
 constexpr std::size_t kWaitingBytesMax = std::size_t{1} << 20;
-constexpr auto kPatience = std::chrono::minutes(1);
+constexpr auto kReadTimeout = std::chrono::minutes(1);
 
 class LargeAnswer : public std::enable_shared_from_this<LargeAnswer> {
  public:
   LargeAnswer(std::shared_ptr<http::HttpExchange> exchange, std::string body)
       : exchange_(std::move(exchange)), body_(std::move(body)), timer_(exchange_->loop()) {}
 
-  // The exchange keeps this object until the answer is sent or the client has gone.
+  // The exchange keeps this object until the response is sent or the client disconnects.
   void Begin(int status, http::Headers headers) {
     headers.Set("Content-Length", std::to_string(body_.size()));
     exchange_->StartResponse(status, std::move(headers));
@@ -35,7 +35,7 @@ class LargeAnswer : public std::enable_shared_from_this<LargeAnswer> {
       exchange_->Send(std::move(piece));
     }
     if (sent_ < body_.size()) {
-      return timer_.Set(kPatience, [exchange = exchange_] { exchange->Abort(); });
+      return timer_.Set(kReadTimeout, [exchange = exchange_] { exchange->Abort(); });
     }
     timer_.Cancel();
     exchange_->Finish();

@@ -1,8 +1,7 @@
-// LargeAnswer: sends a long body as fast as the client reads it.
+// LargeResponse: sends a long body as fast as the client reads it.
 //
-// The body is handed to the connection in pieces. A connection closes when too many bytes wait in
-// it (http::HttpServerOptions), and such a body could be longer than that. A client that takes no
-// piece for a minute is disconnected.
+// The body is written in chunks, because a connection is closed when it buffers too many bytes
+// (HttpServerOptions). A client that reads nothing for a minute is disconnected.
 //
 // Thread: the loop of the exchange.
 #pragma once

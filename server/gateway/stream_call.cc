@@ -129,7 +129,7 @@ void HttpStream::Deliver() {
     const bool refused =
         !message.ok() && (!delivered_ || message.error().code == Code::kResourceExhausted);
     if (refused) {
-      // Later, because this may run inside the exchange's callback, which the answer's end
+      // Deferred, because this may run inside the exchange's callback, which ending the response
       // destroys.
       loop().Post([self = Self(), error = message.error()] { self->FailNow(error); });
     } else if (on_half_close) {

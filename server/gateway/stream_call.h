@@ -22,9 +22,9 @@ struct StreamLimits {
   std::size_t json_bytes_max;
   std::size_t message_bytes_max;
 };
-// For a method whose client sends a stream too: the values of the request's body. If the first of
-// them is wrong, the client gets the error; a later wrong one only ends what the client sends, as
-// in etcd.
+// For a method whose client sends a stream too: the values of the request's body. If the first is
+// invalid, the client gets the error; a later invalid one only closes the client's side of the
+// stream, as in etcd.
 void CallBidiStream(CallStart start, const rpc::StreamHandler& handler, const StreamLimits& limits);
 
 }  // namespace quorate::server::gateway

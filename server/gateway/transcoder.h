@@ -1,18 +1,18 @@
-// Transcoder: protobuf messages from JSON and back, as etcd's gateway has them.
+// Transcoder: converts protobuf messages to and from JSON as etcd's gateway does.
 //
 //   MessageFromJson(R"({"key":"Zm9v"})", request_type, 1 << 20);
 //   JsonFromMessage(bytes, response_type);
 //
 // This is proto3's JSON with the names of the .proto files: bytes are base64, 64-bit numbers are
-// texts, enumerations are names, and what has its default value is left out. A request may use
+// strings, enums are names, and fields with default values are omitted. A request may use
 // lowerCamelCase names and plain numbers too. Its unknown fields are ignored.
 //
-// protobuf's own functions for JSON are not used, since our .proto files declare etcd's texts as
+// protobuf's own functions for JSON are not used, since our .proto files declare etcd's strings as
 // bytes (proto/rpc.proto says why), and since the errors are etcd's. The messages are encoded and
 // decoded here without message objects.
 //
-// Errors: InvalidArgument, in the words of protobuf's Go library; ResourceExhausted, in those of
-// grpc-go, when the encoded message is longer than the limit.
+// Errors: InvalidArgument, with the messages of protobuf's Go library; ResourceExhausted, with
+//   those of grpc-go, when the encoded message is longer than the limit.
 // Thread: pure functions.
 // Source: protobuf's JSON mapping; google.golang.org/protobuf/encoding/protojson (behaviour).
 #pragma once
@@ -34,7 +34,7 @@ Result<std::string> MessageFromJson(std::string_view json, const google::protobu
 // REQUIRES: `message` is a valid message of that type.
 std::string JsonFromMessage(std::string_view message, const google::protobuf::Descriptor& type);
 
-// Whether etcd declares this field, whose type is bytes, as a text.
+// Whether etcd declares this field, whose type is bytes, as a string.
 bool IsText(const google::protobuf::FieldDescriptor& field);
 
 }  // namespace quorate::server::gateway

@@ -20,7 +20,8 @@ class HttpUnary final : public HttpCall {
 
   std::string& request() { return request_; }
 
-  // Any thread. The JSON is made on the loop, since the raft+apply loop has other work.
+  // Any thread. The JSON is rendered on the connection's loop, since the raft+apply loop has other
+  // work.
   void Answer(Result<std::string> answer) {
     if (!ClaimAnswer()) return;
     loop().Dispatch([self = shared_from_this(), this, answer = std::move(answer)] {

@@ -1,7 +1,7 @@
 // Context: the objects that all guards use; Environment: what only app can provide.
 //
-// The guards open no sockets, start no threads and read no clock. They reach all of these through
-// Environment.
+// The guards open no sockets, start no threads and read no clock. They use Environment for all of
+// that.
 //
 // Ownership: borrows everything but the environment; all of it must outlive the guards.
 #pragma once
@@ -40,7 +40,7 @@ class Environment {
   virtual void GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,
                        Answered done) = 0;
 
-  // Computes this member's HashKV at a revision; 0: the present one. Call on the raft+apply loop.
+  // Computes this member's HashKV at a revision; 0: the current one. Call on the raft+apply loop.
   virtual void ComputeHashKv(Revision at, std::function<void(Result<HashKv>)> done) = 0;
 
   // Runs a task on the raft+apply loop after a delay, unless the loop has ended.
@@ -49,8 +49,8 @@ class Environment {
   // Runs a task that may block on a background thread, unless too much is waiting there.
   virtual void RunInBackground(std::function<void()> task) = 0;
 
-  // This process must end.
-  virtual void End(ExitReason ending) = 0;
+  // Makes this process exit.
+  virtual void End(ExitReason reason) = 0;
 };
 
 struct Context {

@@ -96,12 +96,12 @@ void CorruptionCheck::AskOthers(const HashKv& own, Done done) {
   round->answers[context_.self] = own.hash;
   round->waiting = 1;  // this function
   round->done = std::move(done);
-  const Json question = {{"revision", own.revision.value}};
+  const Json query = {{"revision", own.revision.value}};
   const auto roster = context_.cluster->roster();
   for (const auto& [id, member] : roster->members) {
     if (id == context_.self) continue;
     ++round->waiting;
-    context_.environment->GetFrom(member.peer_urls, "/members/hashkv", DumpJson(question),
+    context_.environment->GetFrom(member.peer_urls, "/members/hashkv", DumpJson(query),
                                   [this, round, id = id, alive = std::weak_ptr<int>(alive_)](
                                       const Result<std::string>& answer) {
                                     if (alive.expired()) return;

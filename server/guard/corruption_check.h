@@ -1,14 +1,14 @@
-// CorruptionCheck: etcd's three comparisons of HashKV between members, on unless switched off.
+// CorruptionCheck: etcd's three HashKV comparisons between members, all enabled by default.
 //
-//   initial    once, soon after the start, by every member, beside serving
+//   initial    once, soon after the start, by every member, while serving
 //   periodic   by the leader, every --corrupt-check-time
 //   compacted  by the leader, every --compact-hash-check-time: the hashes that members took at
-//              their last compaction, which cover history that is gone since
+//              their last compaction, which cover history that has since been removed
 //
 // A member takes its own hash in slices, asks the others for theirs at the same revision with
 // etcd's GET /members/hashkv, and compares the hashes that were taken with the same compacted
-// revision. Another answer (compacted meanwhile, not there yet, unreachable) is unknown and
-// counted. DivergenceResponse acts on a difference.
+// revision. Any other response (already compacted, revision not reached yet, unreachable) is
+// counted as unknown. DivergenceResponse acts on a difference.
 //
 // Ownership: borrows the context and the response.
 // Thread: the peer loop, which is the raft+apply loop.
@@ -58,7 +58,7 @@ class CorruptionCheck {
   void Periodic();
   void Compacted();
   bool Leads() const;
-  // Compares at the present revision.
+  // Compares at the current revision.
   void Run(Done done);
   void AskOthers(const HashKv& own, Done done);
   void Take(Round& round, MemberId member, const Result<std::string>& answer);

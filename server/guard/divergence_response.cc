@@ -18,49 +18,48 @@ using Json = nlohmann::ordered_json;
 constexpr std::string_view kStateHashName = "stateHash";
 constexpr std::string_view kHashKvName = "hashKV";
 
-std::string TextOf(const HashQuery& question) {
-  return question.kind == HashQuery::Kind::kStateHash
+std::string TextOf(const HashQuery& query) {
+  return query.kind == HashQuery::Kind::kStateHash
              ? "the effects of the " + std::to_string(apply::StateHash::kWindow) +
-                   " entries up to index " + std::to_string(question.at)
-             : "HashKV at revision " + std::to_string(question.at);
+                   " entries up to index " + std::to_string(query.at)
+             : "HashKV at revision " + std::to_string(query.at);
 }
 
 }  // namespace
 
-void DivergenceResponse::Execute(const HashQuery& question,
+void DivergenceResponse::Execute(const HashQuery& query,
                                  const std::map<MemberId, std::uint64_t>& answers,
                                  const MajorityVote& vote) {
   if (vote.kind == MajorityVote::Kind::kEqual) return;
   context_.observer->Diverged();
   if (vote.kind == MajorityVote::Kind::kUndecided) {
-    log::Error("found hash mismatch, and no majority agrees", {{"question", TextOf(question)}});
+    log::Error("found hash mismatch, and no majority agrees", {{"question", TextOf(query)}});
     return RaiseCorrupt(MemberId{});
   }
   for (const MemberId member : vote.wrong) {
     const std::uint64_t value = answers.at(member);
-    log::Error("found hash mismatch", {{"question", TextOf(question)},
+    log::Error("found hash mismatch", {{"question", TextOf(query)},
                                        {"member", ToHex(member.value)},
                                        {"hash", ToHex(value)},
                                        {"majority", ToHex(vote.right)}});
     if (member == context_.self) {
-      ExitDiverged(question, value, vote.right);
+      ExitDiverged(query, value, vote.right);
     } else {
-      ReportDivergence(member, question, value, vote.right);
+      ReportDivergence(member, query, value, vote.right);
     }
   }
 }
 
-void DivergenceResponse::ReportDivergence(MemberId member, const HashQuery& question,
+void DivergenceResponse::ReportDivergence(MemberId member, const HashQuery& query,
                                           std::uint64_t value, std::uint64_t right) {
   const auto roster = context_.cluster->roster();
   const membership::Member* found = roster->Find(member);
   if (found == nullptr) return;
-  const Json body = {
-      {"kind",
-       std::string(question.kind == HashQuery::Kind::kStateHash ? kStateHashName : kHashKvName)},
-      {"at", question.at},
-      {"hash", ToHex(value)},
-      {"majority", ToHex(right)}};
+  const Json body = {{"kind", std::string(query.kind == HashQuery::Kind::kStateHash ? kStateHashName
+                                                                                    : kHashKvName)},
+                     {"at", query.at},
+                     {"hash", ToHex(value)},
+                     {"majority", ToHex(right)}};
   context_.environment->PostTo(
       found->peer_urls, "/quorate/verdict", DumpJson(body),
       [this, id = member, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& done) {
@@ -91,25 +90,24 @@ void DivergenceResponse::RaiseCorrupt(MemberId member) {
       });
 }
 
-void DivergenceResponse::ExitDiverged(const HashQuery& question, std::uint64_t value,
+void DivergenceResponse::ExitDiverged(const HashQuery& query, std::uint64_t value,
                                       std::uint64_t right) {
-  const ExitReason ending{
-      ExitCode::kDataUnusable,
-      "this member has diverged: " + TextOf(question) + " gives " + ToHex(value) + " here, but " +
-          ToHex(right) +
-          " on a majority; its data is kept as it is. Remove this member and add "
-          "it anew with an empty data directory"};
-  RecordVerdictOrLog(*context_.incarnation_log, ending);
-  context_.environment->End(ending);
+  const ExitReason reason{ExitCode::kDataUnusable,
+                          "this member has diverged: " + TextOf(query) + " gives " + ToHex(value) +
+                              " here, but " + ToHex(right) +
+                              " on a majority; its data is kept as it is. Remove this member and "
+                              "add it again with an empty data directory"};
+  RecordVerdictOrLog(*context_.incarnation_log, reason);
+  context_.environment->End(reason);
 }
 
-Status DivergenceResponse::Examine(const HashQuery& question, std::uint64_t own,
-                                   std::uint64_t value, std::uint64_t right) {
+Status DivergenceResponse::Examine(const HashQuery& query, std::uint64_t own, std::uint64_t value,
+                                   std::uint64_t right) {
   if (own != value || own == right) {
     return Error{Code::kFailedPrecondition, "it holds " + ToHex(own) + " here"};
   }
   context_.observer->Diverged();
-  ExitDiverged(question, own, right);
+  ExitDiverged(query, own, right);
   return {};
 }
 
@@ -118,19 +116,19 @@ void DivergenceResponse::Answer(std::string_view body, std::function<void(Status
   if (!accusation.ok()) return done(accusation.error());
   const std::uint64_t value = accusation->hash;
   const std::uint64_t right = accusation->majority;
-  HashQuery question{HashQuery::Kind::kStateHash, accusation->at};
+  HashQuery query{HashQuery::Kind::kStateHash, accusation->at};
   if (accusation->hash_kv) {
-    question.kind = HashQuery::Kind::kHashKv;
+    query.kind = HashQuery::Kind::kHashKv;
     return context_.environment->ComputeHashKv(
-        Revision{question.at},
-        [this, question, value, right, done = std::move(done)](const Result<HashKv>& hash) {
+        Revision{query.at},
+        [this, query, value, right, done = std::move(done)](const Result<HashKv>& hash) {
           if (!hash.ok()) return done(hash.error());
-          done(Examine(question, hash->hash, value, right));
+          done(Examine(query, hash->hash, value, right));
         });
   }
   for (const auto& window : context_.applier->state_hash().windows()) {
-    if (window.end.value != static_cast<std::uint64_t>(question.at)) continue;
-    return done(Examine(question, window.hash, value, right));
+    if (window.end.value != static_cast<std::uint64_t>(query.at)) continue;
+    return done(Examine(query, window.hash, value, right));
   }
   done(Error{Code::kFailedPrecondition, "that window is not known here"});
 }

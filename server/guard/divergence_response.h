@@ -1,13 +1,12 @@
-// DivergenceResponse: what follows when members do not hold the same data.
+// DivergenceResponse: acts when members' data differs.
 //
 // A member that has diverged from a majority must not vote, acknowledge or answer any more. The
-// leader tells it so (POST /quorate/verdict). The member makes sure that it really holds the wrong
-// hash, writes the verdict beside its data, and stops with exit code 11. The data stays for an
+// leader tells it so (POST /quorate/verdict). The member verifies that it really has the wrong
+// hash, persists the verdict next to its data, and stops with exit code 11. The data stays for an
 // investigation; the directory cannot be started again, and the operator replaces the member. The
-// cluster goes on.
-// A diverged member that runs etcd does not know that request: for it the leader raises etcd's
-// CORRUPT alarm, which stops all writes. The leader also raises the alarm, for member 0, when no
-// majority agrees, because then nobody can tell which members are right.
+// cluster keeps serving. A diverged member that runs etcd does not know that request: for it the
+// leader raises etcd's CORRUPT alarm, which stops all writes. The leader also raises the alarm, for
+// member 0, when no majority agrees, because then it is unknown which members are correct.
 //
 // Ownership: borrows the context.
 // Thread: the peer loop, which is the raft+apply loop.
@@ -26,7 +25,7 @@
 
 namespace quorate::server::guard {
 
-// The question that all members answered.
+// Which hash the members were asked for.
 struct HashQuery {
   enum class Kind : std::uint8_t { kStateHash, kHashKv };
   Kind kind = Kind::kStateHash;
@@ -38,19 +37,19 @@ class DivergenceResponse {
   explicit DivergenceResponse(const Context& context) : context_(context) {}
 
   // Acts on the vote. answers: the hash that each member gave.
-  void Execute(const HashQuery& question, const std::map<MemberId, std::uint64_t>& answers,
+  void Execute(const HashQuery& query, const std::map<MemberId, std::uint64_t>& answers,
                const MajorityVote& vote);
 
   // POST /quorate/verdict: the leader says that this member has diverged. `done` gets ok when that
-  // is true, and then this process ends; otherwise it gets an error that says why it is not true.
+  // is true, and then this process exits; otherwise it gets an error that says why it is not true.
   void Answer(std::string_view body, std::function<void(Status)> done);
 
  private:
-  void ReportDivergence(MemberId member, const HashQuery& question, std::uint64_t value,
+  void ReportDivergence(MemberId member, const HashQuery& query, std::uint64_t value,
                         std::uint64_t right);
   void RaiseCorrupt(MemberId member);
-  void ExitDiverged(const HashQuery& question, std::uint64_t value, std::uint64_t right);
-  Status Examine(const HashQuery& question, std::uint64_t own, std::uint64_t value,
+  void ExitDiverged(const HashQuery& query, std::uint64_t value, std::uint64_t right);
+  Status Examine(const HashQuery& query, std::uint64_t own, std::uint64_t value,
                  std::uint64_t right);
 
   const Context& context_;

@@ -1,4 +1,4 @@
-// ExitReason: an exit code and the reason in words.
+// ExitReason: an exit code and its message.
 #pragma once
 
 #include <string>

@@ -12,9 +12,9 @@ Guard::Guard(const Context& context, const CorruptionCheckOptions& options)
 
 Result<std::optional<ExitReason>> Guard::Begin(
     std::uint64_t nonce, const std::map<MemberId, std::vector<std::string>>& others,
-    std::chrono::nanoseconds patience) {
+    std::chrono::nanoseconds timeout) {
   HelloResult result = TRY(BeginIncarnation(
-      *context_.incarnation_log, nonce, context_.node->status(), others, patience,
+      *context_.incarnation_log, nonce, context_.node->status(), others, timeout,
       [this](const std::vector<std::string>& urls, std::string body,
              std::function<void(Result<std::string>)> done) {
         context_.environment->PostTo(urls, "/quorate/hello", std::move(body), std::move(done));

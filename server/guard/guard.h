@@ -1,19 +1,18 @@
-// Guard: notices a data directory that is too old, and a state that has diverged.
+// Guard: detects a rolled-back data directory and diverged state.
 //
-//   BeginIncarnation         at the start: is this directory as new as the others remember?
-//   (hello.h) StateCheck        each thousand entries: did they do the same everywhere?
-//   (state_check.h) CorruptionCheck   HashKV: is the history the same everywhere?
-//   (corruption_check.h)
+//   BeginIncarnation  at startup: is this directory as new as the others remember? (hello.h)
+//   StateCheck        every 1,000 entries: same effects on all members? (state_check.h)
+//   CorruptionCheck   HashKV: same history on all members? (corruption_check.h)
 //
 // Its paths on the peer port are Quorate's own. A member that runs etcd answers them with 404,
-// which counts as unknown, and never asks them:
+// which counts as unknown, and never sends these requests:
 //
 //   POST /quorate/hello     {"member","incarnation","nonce","last","term"} -> what is known of it
 //   POST /quorate/state     {"from","acknowledged":{id:{"index","term"}}}
 //                           -> {"applied","windows":{index:hash}}
 //   POST /quorate/verdict   {"kind","at","hash","majority"} -> 200: that is true, and it stops
 //
-// Numbers are JSON numbers, ids and hashes hexadecimal texts.
+// Numbers are JSON numbers, and IDs and hashes are hexadecimal strings.
 //
 // Ownership: as the context says.
 // Thread: Begin blocks, and is called before Start; the rest on the peer loop, which is the
@@ -42,11 +41,11 @@ class Guard {
   Guard(const Guard&) = delete;
   Guard& operator=(const Guard&) = delete;
 
-  // Begins a life and asks the other members, for at most `patience`. Returns an ending when this
-  // member must not start. An error: the disk does not take the number of the life.
+  // Begins an incarnation and queries the other members, for at most `timeout`. Returns an
+  // ExitReason if this member must not start, or an error if the incarnation cannot be persisted.
   Result<std::optional<ExitReason>> Begin(
       std::uint64_t nonce, const std::map<MemberId, std::vector<std::string>>& others,
-      std::chrono::nanoseconds patience);
+      std::chrono::nanoseconds timeout);
 
   void Start();
   void Stop();

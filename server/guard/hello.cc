@@ -20,17 +20,17 @@ struct Answers {
 };
 
 ExitReason WentBack(MemberId self, const std::string& why) {
-  return {ExitCode::kDataRolledBack,
-          "the data directory of member " + ToHex(self.value) + " went back in time: " + why +
-              "; it is an old copy or a restored volume. Remove this member "
-              "and add it anew with an empty data directory"};
+  return {ExitCode::kDataRolledBack, "the data directory of member " + ToHex(self.value) +
+                                         " went back in time: " + why +
+                                         "; it is an old copy or a restored volume. Remove this "
+                                         "member and add it again with an empty data directory"};
 }
 
 }  // namespace
 
 HelloResult SendHello(const Claim& claim,
                       const std::map<MemberId, std::vector<std::string>>& others,
-                      std::chrono::nanoseconds patience, const AskHello& ask) {
+                      std::chrono::nanoseconds timeout, const AskHello& ask) {
   auto answers = std::make_shared<Answers>();
   for (const auto& [member, urls] : others) {
     ask(urls, ToJson(claim), [answers, id = member](Result<std::string> answer) {
@@ -41,7 +41,7 @@ HelloResult SendHello(const Claim& claim,
   }
   HelloResult result;
   MutexLock lock(answers->mutex);
-  answers->changed.wait_for(answers->mutex, patience, [&]() QUORATE_REQUIRES(answers->mutex) {
+  answers->changed.wait_for(answers->mutex, timeout, [&]() QUORATE_REQUIRES(answers->mutex) {
     return answers->by_member.size() == others.size();
   });
   result.unknown = others.size() - answers->by_member.size();
@@ -62,13 +62,13 @@ HelloResult SendHello(const Claim& claim,
 Result<HelloResult> BeginIncarnation(IncarnationLog& incarnation_log, std::uint64_t nonce,
                                      const node::RaftStatus& status,
                                      const std::map<MemberId, std::vector<std::string>>& others,
-                                     std::chrono::nanoseconds patience, const AskHello& ask) {
+                                     std::chrono::nanoseconds timeout, const AskHello& ask) {
   QUORATE_CRASH_SITE("guard.before_life");
   TRY(incarnation_log.BeginIncarnation(nonce));
   QUORATE_CRASH_SITE("guard.life_begun");
   const Claim claim{status.self, incarnation_log.incarnation(), incarnation_log.nonce(),
                     status.durable, status.term};
-  HelloResult result = SendHello(claim, others, patience, ask);
+  HelloResult result = SendHello(claim, others, timeout, ask);
   if (!result.ending) return result;
   QUORATE_CRASH_SITE("guard.old_directory_seen");
   RecordVerdictOrLog(incarnation_log, *result.ending);

@@ -1,9 +1,10 @@
-// SendHello: before a member votes or acknowledges anything, it asks the others what they know.
+// SendHello: before a member votes or acknowledges anything, it checks its data directory against
+// what the other members remember.
 //
-// The member sends POST /quorate/hello with the claim of its directory; another member answers with
-// what it knows. Any contradiction proves that the directory went back in time: the start ends with
-// exit code 16, and the directory is never started again. A member that does not answer in time, or
-// that runs etcd (404), is counted as unknown, and the start goes on.
+// The member sends POST /quorate/hello with its directory's Claim, and each other member responds
+// with its MemberRecord. Any contradiction proves that the directory was rolled back: the process
+// exits with code 16, and the directory can never be started again. A member that does not respond
+// in time, or that runs etcd (404), counts as unknown, and startup continues.
 //
 // Thread: SendHello and BeginIncarnation block and are for the start only; AnswerHello from any.
 #pragma once
@@ -27,24 +28,24 @@ using AskHello = std::function<void(const std::vector<std::string>& peer_urls, s
                                     std::function<void(Result<std::string>)> done)>;
 
 struct HelloResult {
-  std::optional<ExitReason> ending;  // the directory went back in time
+  std::optional<ExitReason> ending;  // set if the directory was rolled back
   std::size_t unknown = 0;           // members that gave no answer
 };
 
 HelloResult SendHello(const Claim& claim,
                       const std::map<MemberId, std::vector<std::string>>& others,
-                      std::chrono::nanoseconds patience, const AskHello& ask);
+                      std::chrono::nanoseconds timeout, const AskHello& ask);
 
-// Begins a life of this member. Its number and `nonce` are on disk before another member is asked,
-// and a verdict is on disk before it is returned. An error: the number could not be written, and no
-// member was asked.
+// Begins an incarnation of this member. Its number and `nonce` are durable before any other member
+// is contacted, and a verdict is durable before it is returned. An error means that the number
+// could not be written, and no member was contacted.
 Result<HelloResult> BeginIncarnation(IncarnationLog& incarnation_log, std::uint64_t nonce,
                                      const node::RaftStatus& status,
                                      const std::map<MemberId, std::vector<std::string>>& others,
-                                     std::chrono::nanoseconds patience, const AskHello& ask);
+                                     std::chrono::nanoseconds timeout, const AskHello& ask);
 
-// The answer to another member's hello: what this member remembers and, while it leads, what its
-// log's progress says. A claim without a contradiction is remembered.
+// The answer to another member's hello: what this member remembers and, as leader, the sender's
+// replication progress. A claim without a contradiction is remembered.
 Result<std::string> AnswerHello(IncarnationLog& incarnation_log, const node::RaftStatus& status,
                                 const membership::Roster& roster, std::string_view claim);
 

@@ -56,7 +56,7 @@ Result<std::string_view> Unsealed(std::string_view file) {
   const std::string_view text = file.substr(0, end == std::string_view::npos ? end : end + 1);
   if (file.size() == text.size()) return text;
   if (file != Sealed(std::string(text))) {
-    return Error{Code::kDataLoss, "the checksum is another"};
+    return Error{Code::kDataLoss, "checksum mismatch"};
   }
   return text;
 }
@@ -85,7 +85,7 @@ std::string DescribeRollback(const Claim& claim, const MemberRecord& known) {
   }
   if (claim.incarnation == known.incarnation && claim.nonce != known.nonce) {
     return "its start number " + std::to_string(claim.incarnation) +
-           " was another process with another copy of the directory";
+           " was already used by another process with a copy of the directory";
   }
   return "";
 }
@@ -121,9 +121,9 @@ Result<std::unique_ptr<IncarnationLog>> IncarnationLog::Open(io::Disk& disk, std
   if (!TRY(io::Exists(disk, opened->path_))) return opened;
   const std::string text = TRY(io::ReadFile(disk, opened->path_));
   if (const Status parsed = opened->Parse(text); !parsed.ok()) {
-    return Error{Code::kDataLoss, opened->path_ + " is damaged (" + parsed.error().message +
-                                      "); remove this member and add it anew with an empty data "
-                                      "directory"};
+    return Error{Code::kDataLoss,
+                 opened->path_ + " is damaged (" + parsed.error().message +
+                     "); remove this member and add it again with an empty data directory"};
   }
   return opened;
 }
@@ -237,7 +237,7 @@ Status IncarnationLog::SaveChanges() {
 void RecordVerdictOrLog(IncarnationLog& incarnation_log, const ExitReason& verdict) {
   const Status written = incarnation_log.RecordVerdict(verdict);
   if (!written.ok()) {
-    log::Error("failed to write the verdict down", {{"error", written.error().message}});
+    log::Error("failed to persist the verdict", {{"error", written.error().message}});
   }
 }
 

@@ -1,12 +1,12 @@
-// IncarnationLog: what a member remembers from one start to the next of itself and of the others,
-// so that a data directory that went back in time (a restored volume, an old copy) is recognised.
+// IncarnationLog: what a member persists across restarts about itself and the others, in order to
+// detect a data directory that was rolled back (a restored volume, an old copy).
 //
-// Each life of a member, from start to end, has a number, the incarnation, and a random nonce; both
-// are on disk before another member hears of them. The leader tells every member how much each of
-// them has acknowledged, and all of them keep that on disk. A member that starts asks the others
-// what they know of it (hello) and compares the answers with its directory. Entries that were
-// acknowledged and committed never leave an honest disk, and an incarnation is used only once. So
-// any contradiction proves that the directory is old.
+// Each run of a member's process has an incarnation number and a random nonce; both are on disk
+// before another member hears of them. The leader tells every member how much each of them has
+// acknowledged, and all of them keep that on disk. A member that starts asks the others what they
+// know of it (hello) and compares the answers with its directory. Entries that were acknowledged
+// and committed never disappear from a working disk, and an incarnation is used only once. So any
+// contradiction proves that the directory is old.
 //
 //   <data-dir>/member/recollection.json
 //   {"incarnation":7,"nonce":"9f..","verdict":{"exit":16,"message":".."},
@@ -14,12 +14,12 @@
 //   a1b2c3d4
 //
 // The file has one line of JSON and its CRC-32C in hexadecimal, because a single changed digit
-// could stop healthy members for good.
+// could stop healthy members permanently.
 //
 // A verdict is final: a directory that was found to be old or diverged is never started again,
 // whatever the other members say later.
 //
-// Invariants: for each member, the highest values that were ever noted.
+// Invariants: for each member, the highest values that were ever recorded.
 // Ownership: borrows the Disk.
 // Thread: any.
 // Errors: kDataLoss when the file is damaged.
@@ -59,7 +59,7 @@ struct Claim {
   Term term;
 };
 
-// Why the directory behind the claim must be older than what is known; empty: no contradiction.
+// Returns why the claim's directory must be older than the record, or "" if they are consistent.
 std::string DescribeRollback(const Claim& claim, const MemberRecord& known);
 
 std::string ToJson(const MemberRecord& known);
@@ -77,7 +77,7 @@ class IncarnationLog {
   // counts.
   Status RecordVerdict(const ExitReason& verdict);
 
-  // Begins a new life, which is on disk when this returns.
+  // Begins a new incarnation, which is durable when this returns.
   Status BeginIncarnation(std::uint64_t nonce);
   std::uint64_t incarnation() const;
   std::uint64_t nonce() const;
@@ -105,8 +105,8 @@ class IncarnationLog {
   bool changed_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 
-// Condemns the directory. If the verdict cannot be written, the failure is only logged, because the
-// process ends either way.
+// Marks the directory as unusable. If the verdict cannot be written, the failure is only logged,
+// because the process exits either way.
 void RecordVerdictOrLog(IncarnationLog& incarnation_log, const ExitReason& verdict);
 
 }  // namespace quorate::server::guard

@@ -1,8 +1,8 @@
-// CountVotes: decides which members are right when they answer the same question differently.
+// CountVotes: decides which members are correct when their hashes differ.
 //
-// A value that a majority of all voters hold is right: the cluster goes on with it, and a member
-// that holds another value has diverged. A member that did not answer supports no value. Without
-// such a majority it cannot be known which value is right.
+// A value that a majority of all voters hold is correct: the cluster continues with it, and a
+// member that holds another value has diverged. A member that did not answer supports no value.
+// Without such a majority it cannot be known which value is right.
 //
 // Thread: any; pure.
 #pragma once

@@ -1,7 +1,7 @@
 // Observer: what the guards count, for metrics.
 //
 // Thread: HellosUnknown on the thread that starts the member, everything else on the raft+apply
-// loop; nothing may wait.
+//   loop; nothing may block.
 #pragma once
 
 #include <cstddef>
@@ -12,7 +12,7 @@ class Observer {
  public:
   virtual ~Observer() = default;
 
-  // Members that did not say, at the start of this one, what they know of it.
+  // Members that did not respond to this member's hello at startup.
   virtual void HellosUnknown(std::size_t members) = 0;
   // The effects of one window of entries are equal on every member.
   virtual void StateHashEqual() = 0;

@@ -86,11 +86,11 @@ Caller ClassifyCaller(const membership::Roster& roster, const node::RaftStatus& 
 
 ExitReason ForgottenMember(MemberId self, MemberId caller) {
   return {ExitCode::kDataRolledBack,
-          "member " + ToHex(caller.value) + " of this cluster calls, but the data directory of " +
-              ToHex(self.value) +
+          "member " + ToHex(caller.value) +
+              " of this cluster connected, but the data directory of " + ToHex(self.value) +
               ", its only voter, has never heard of it: the directory was emptied or restored "
-              "while the cluster ran on. Remove this member and add it anew with an empty data "
-              "directory; if you restored the whole cluster, stop the members of the old one"};
+              "while the cluster kept running. Remove this member and add it again with an empty "
+              "data directory; if you restored the whole cluster, stop the members of the old one"};
 }
 
 }  // namespace quorate::server::guard

@@ -1,8 +1,8 @@
 // Ownership: whether this process may use a data directory.
 //
 // A start is refused when another process uses the directory, and when the directory belongs to
-// another cluster or member. A running member ends when a member of its cluster contacts it that
-// the directory should know, but does not: then the directory has lost data.
+// another cluster or member. A running member exits when it is contacted by a member of its cluster
+// that its directory should know but does not, because the directory has then lost data.
 //
 // Thread: the one that starts the member.
 #pragma once
@@ -27,14 +27,15 @@ namespace quorate::server::guard {
 Result<std::unique_ptr<io::File>> LockDirectory(io::Disk& disk,
                                                 const std::string& member_directory);
 
-// An ending when the directory belongs to another cluster than --quorate-expected-cluster-id says.
+// Returns an ExitReason if the directory belongs to another cluster than
+// --quorate-expected-cluster-id says.
 std::optional<ExitReason> RefuseOtherCluster(std::optional<ClusterId> expected, ClusterId cluster,
                                              std::string_view data_dir);
 
-// An ending when another member of this cluster has our name: then the data directory belongs to a
-// different member. The store may be far behind, so the committed entries in `start` count, too. If
-// the directory does not know its own member yet, it may still list members that were removed
-// since, and nothing is refused.
+// Returns an ExitReason if another member of this cluster has our name: then the data directory
+// belongs to a different member. The store may be far behind, so the committed entries in `start`
+// count, too. If the directory does not know its own member yet, it may still list members that
+// were removed since, and nothing is refused.
 std::optional<ExitReason> RefuseForeignName(std::string_view name, const membership::Roster& roster,
                                             const raft::Start& start, MemberId self,
                                             std::string_view data_dir);
@@ -47,8 +48,8 @@ enum class Caller : std::uint8_t {
 };
 Caller ClassifyCaller(const membership::Roster& roster, const node::RaftStatus& status,
                       MemberId caller);
-// The ending for kForgotten. It is not a final verdict: after a restore of the whole cluster it may
-// be enough to stop the members of the old one.
+// The ExitReason for kForgotten. It is not a final verdict: after a restore of the whole cluster it
+// may be enough to stop the members of the old one.
 ExitReason ForgottenMember(MemberId self, MemberId caller);
 
 }  // namespace quorate::server::guard

@@ -19,7 +19,7 @@
 
 namespace quorate::server::guard {
 
-// GET /members/hashkv: the question's revision.
+// GET /members/hashkv: the requested revision.
 Result<Revision> ParseHashKvRequest(std::string_view json);
 
 struct HashKvAnswer {
@@ -40,7 +40,7 @@ Result<StateAnswer> ParseStateAnswer(std::string_view json);
 
 // POST /quorate/verdict: a member's hash differs from the majority's.
 struct DivergenceVerdict {
-  bool hash_kv = false;  // HashKV; otherwise the hash of what entries did
+  bool hash_kv = false;  // HashKV; otherwise the state hash
   std::int64_t at = 0;   // a revision for HashKV; otherwise an index
   std::uint64_t hash = 0;
   std::uint64_t majority = 0;

@@ -16,8 +16,8 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 constexpr auto kInterval = std::chrono::seconds(1);
-// The leader sends the acknowledgements, and each member saves them, once in so many ticks.
-constexpr std::uint64_t kTicksBetweenTellings = 5;
+// The leader sends the acknowledgements, and each member saves them, at this interval in ticks.
+constexpr std::uint64_t kTicksBetweenAcknowledgements = 5;
 constexpr std::uint64_t kTicksBetweenSaves = 10;
 // A member without this path runs etcd. It is asked again later, because Quorate may replace it.
 constexpr std::uint64_t kTicksOfSilence = 60;
@@ -45,7 +45,7 @@ void StateCheck::Tick() {
   } else {
     windows_.clear();
   }
-  SaveSometimes();
+  SavePeriodically();
 }
 
 void StateCheck::Lead(const node::RaftStatus& status) {
@@ -54,8 +54,8 @@ void StateCheck::Lead(const node::RaftStatus& status) {
   for (const auto& window : context_.applier->state_hash().windows()) {
     if (window.end > retired_) windows_[window.end].answers[self] = window.hash;
   }
-  const bool tell = ticks_ % kTicksBetweenTellings == 0 && status.committed > told_;
-  if (tell) told_ = status.committed;
+  const bool tell = ticks_ % kTicksBetweenAcknowledgements == 0 && status.committed > sent_commit_;
+  if (tell) sent_commit_ = status.committed;
   for (const auto& [id, member] : roster->members) {
     if (id == self || asked_[id]) continue;
     bool lacks = false;
@@ -73,7 +73,7 @@ void StateCheck::Ask(MemberId member) {
   const auto roster = context_.cluster->roster();
   asked_[member] = true;
   context_.environment->PostTo(
-      roster->Find(member)->peer_urls, "/quorate/state", MakeQuestion(),
+      roster->Find(member)->peer_urls, "/quorate/state", MakeRequest(),
       [this, member, alive = std::weak_ptr<int>(alive_)](const Result<std::string>& answer) {
         if (alive.expired()) return;
         asked_[member] = false;
@@ -83,7 +83,7 @@ void StateCheck::Ask(MemberId member) {
       });
 }
 
-std::string StateCheck::MakeQuestion() const {
+std::string StateCheck::MakeRequest() const {
   Json acknowledged = Json::object();
   const auto roster = context_.cluster->roster();
   for (const auto& [id, member] : roster->members) {
@@ -132,11 +132,11 @@ void StateCheck::Compare() {
                   [&](const auto& item) { return !roster->members.contains(item.first); });
     std::erase_if(compared.unknown, [&](MemberId id) { return !roster->members.contains(id); });
   }
-  JudgeWindows();
+  VoteOnWindows();
   Retire();
 }
 
-void StateCheck::JudgeWindows() {
+void StateCheck::VoteOnWindows() {
   std::set<MemberId> voters;
   const auto roster = context_.cluster->roster();
   for (const auto& [id, member] : roster->members) {
@@ -175,13 +175,13 @@ void StateCheck::Retire() {
   }
 }
 
-void StateCheck::SaveSometimes() {
+void StateCheck::SavePeriodically() {
   if (ticks_ < saved_at_ + kTicksBetweenSaves) return;
   saved_at_ = ticks_;
   context_.environment->RunInBackground([incarnation_log = context_.incarnation_log] {
     const Status saved = incarnation_log->SaveChanges();
     if (!saved.ok()) {
-      log::Warn("failed to save what is known of the members", {{"error", saved.error().message}});
+      log::Warn("failed to save the incarnation log", {{"error", saved.error().message}});
     }
   });
 }

@@ -1,8 +1,8 @@
-// StateCheck: the leader compares what the log entries did on each member, and tells every member
-// what each of them has acknowledged.
+// StateCheck: the leader compares the effects of the log entries on each member, and tells every
+// member what each of them has acknowledged.
 //
 // Once a second, when there is something new, the leader sends each member POST /quorate/state. The
-// question carries the acknowledgements (see IncarnationLog), and the answer has the member's
+// request carries the acknowledgements (see IncarnationLog), and the response has the member's
 // windows (apply::StateHash). A window is compared as soon as two members have answered for it. A
 // member that lags is asked again. A window stays unknown for a member that runs etcd, and for one
 // that applied the window but has no hash of it, because it restarted in between.
@@ -45,19 +45,19 @@ class StateCheck {
   void Tick();
   void Lead(const node::RaftStatus& status);
   void Ask(MemberId member);
-  std::string MakeQuestion() const;
+  std::string MakeRequest() const;
   void Take(MemberId member, const std::string& answer);
   void Compare();
-  void JudgeWindows();
+  void VoteOnWindows();
   void Retire();
-  void SaveSometimes();
+  void SavePeriodically();
 
   const Context& context_;
   DivergenceResponse& response_;
   std::map<LogIndex, Compared> windows_;
   LogIndex retired_;                // windows up to here are compared
-  std::map<MemberId, bool> asked_;  // a question is on its way
-  LogIndex told_;                   // the commit index when the acknowledgements were last sent
+  std::map<MemberId, bool> asked_;  // a request is in flight
+  LogIndex sent_commit_;            // the commit index when the acknowledgements were last sent
   std::uint64_t ticks_ = 0;
   std::uint64_t saved_at_ = 0;
   std::map<MemberId, std::uint64_t> silent_until_;  // members that run etcd: ask again at that tick

@@ -28,7 +28,7 @@ void ClientTracker::Note(const std::shared_ptr<net::Connection>& connection) {
   seen.open.push_back(connection);
   if (seen.open.size() < seen.sweep_at) return;
   Sweep(seen.open);
-  seen.sweep_at = std::max<std::size_t>(16, 2 * seen.open.size());  // so that it costs little
+  seen.sweep_at = std::max<std::size_t>(16, 2 * seen.open.size());  // amortizes the sweep
 }
 
 std::vector<ClientTracker::Client> ClientTracker::Clients() {
@@ -37,16 +37,16 @@ std::vector<ClientTracker::Client> ClientTracker::Clients() {
   {
     MutexLock lock(mutex_);
     for (auto& [key, seen] : seen_) {
-      // One that has closed since the last look was connected until a moment ago.
+      // A connection that closed since the last check counts as connected until now.
       if (!seen.open.empty()) seen.last = now;
       Sweep(seen.open);
       clients.push_back({key.second, key.first, seen.last});
     }
   }
   std::ranges::stable_sort(clients, std::greater<>(), &Client::last);
-  std::size_t told[2] = {0, 0};
-  std::erase_if(clients, [&told](const Client& client) {
-    return ++told[client.encrypted ? 1 : 0] > kReportedMax;
+  std::size_t reported[2] = {0, 0};
+  std::erase_if(clients, [&reported](const Client& client) {
+    return ++reported[client.encrypted ? 1 : 0] > kReportedMax;
   });
   return clients;
 }

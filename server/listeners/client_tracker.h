@@ -1,7 +1,7 @@
-// ClientTracker: who connects to the port for clients while it takes both TLS and plaintext.
+// ClientTracker: records who connects to a client port that accepts both TLS and plaintext.
 //
-// Before either of them is switched off, somebody has to know who still uses it. GET
-// /quorate/status shows the clients that connected last, by their addresses.
+// Before TLS or plaintext is disabled, the operator must know who still uses it. GET
+// /quorate/status lists the addresses of the most recent clients.
 //
 // Thread: any.
 #pragma once
@@ -26,18 +26,18 @@ class ClientTracker {
   struct Client {
     std::string address;  // without the port; "@": a unix socket
     bool encrypted = false;
-    Time last;  // now while it is connected
+    Time last;  // the current time while it is connected
   };
 
   explicit ClientTracker(std::function<Time()> now) : now_(std::move(now)) {}
 
   // Call on the connection's loop, before it is served.
   void Note(const std::shared_ptr<net::Connection>& connection);
-  // Of each kind those that were connected last, at most kReportedMax; the newest first.
+  // The most recent TLS and plaintext clients, at most kReportedMax of each, newest first.
   std::vector<Client> Clients();
 
   static constexpr std::size_t kReportedMax = 20;
-  static constexpr std::size_t kAddressesMax = 1000;  // then the oldest one is forgotten
+  static constexpr std::size_t kAddressesMax = 1000;  // above this, the oldest is evicted
 
  private:
   struct Seen {

@@ -13,14 +13,14 @@
 namespace quorate::server::listeners {
 
 struct MemberTls {
-  std::shared_ptr<tls::TlsServer> clients;  // null: no URL for clients asks for TLS
+  std::shared_ptr<tls::TlsServer> clients;  // null: no client URL uses TLS
   std::shared_ptr<tls::TlsServer> peers;    // the same for other members
   // For connections to other members, which may have https:// URLs even if this member has none.
   std::shared_ptr<tls::TlsClient> to_peers;
 };
 
-// Reads the files that the flags name. With --auto-tls and --peer-auto-tls it first makes the
-// certificates that are missing. REQUIRES: the options are Complete().
+// Reads the files that the flags name. With --auto-tls and --peer-auto-tls it first generates any
+// missing certificates. REQUIRES: the options are Complete().
 // Errors: an ExitReason with exit code 14 for a wrong flag, 1 for a file that cannot be used, 13
 // when the disk is full.
 std::variant<MemberTls, guard::ExitReason> MakeMemberTls(const config::Options& options);

@@ -27,7 +27,7 @@ http::HttpServer::Handler RefuseNeedlessPlaintext(http::HttpServer::Handler hand
       return handler(std::move(exchange));
     }
     exchange->Respond(
-        http::HttpResponse::Text(403, "the members of this cluster speak TLS; use https://"));
+        http::HttpResponse::Text(403, "the members of this cluster use TLS; use https://"));
   };
 }
 

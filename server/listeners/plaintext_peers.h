@@ -1,10 +1,10 @@
-// RefuseNeedlessPlaintext: guards the peer port while members may call there without TLS.
+// RefuseNeedlessPlaintext: rejects plaintext on the peer port once no member needs it.
 //
-// With --quorate-plaintext-peers the https:// URLs for members take plaintext too, so that TLS can
-// be switched on and off in a running cluster. A member may call without TLS only as long as the
-// member list has an http:// URL for a member. When the last one is gone, everybody has been told
-// to use TLS, and a caller without a certificate is refused. A member that has not heard of this
-// yet is called by the others, and learns it from them.
+// With --quorate-plaintext-peers, https:// peer URLs also accept plaintext, so that TLS can be
+// enabled and disabled in a running cluster. Plaintext is allowed only while the member list
+// contains an http:// peer URL. When the last one is gone, all members are configured for TLS, and
+// a peer without a certificate is rejected. A member that has not applied that change yet learns of
+// it when the others connect to it.
 //
 // Thread: made on main; the handler runs on the peer loop.
 #pragma once
@@ -16,8 +16,8 @@
 
 namespace quorate::server::listeners {
 
-// `first_members`: --initial-cluster, which counts until the log has told a fresh member of the
-// others. Borrows the cluster.
+// `first_members`: --initial-cluster, which applies until a new member has learned the member list
+// from the log. Borrows the cluster.
 http::HttpServer::Handler RefuseNeedlessPlaintext(http::HttpServer::Handler handler,
                                                   const membership::Cluster& cluster,
                                                   const std::string& first_members);

@@ -11,9 +11,9 @@
 namespace quorate::server::listeners {
 namespace {
 
-// For the last answers to reach their clients.
-constexpr auto kCallPatience = std::chrono::seconds(3);
-constexpr auto kHttpPatience = std::chrono::milliseconds(100);
+// Time for the last responses to reach their clients.
+constexpr auto kCallDrainTimeout = std::chrono::seconds(3);
+constexpr auto kHttpDrainTimeout = std::chrono::milliseconds(100);
 
 using Listeners = std::vector<std::unique_ptr<net::Listener>>;
 
@@ -21,7 +21,7 @@ bool TakesEveryInterface(const net::Endpoint& endpoint) {
   return !endpoint.is_unix() && (endpoint.host.empty() || net::IsUnspecifiedAddress(endpoint.host));
 }
 
-// http://0.0.0.0:2379 and http://[::]:2379 are the same: each takes every address.
+// http://0.0.0.0:2379 and http://[::]:2379 are the same: each binds all addresses.
 bool SameAddress(const net::Endpoint& a, const net::Endpoint& b) {
   if (a.unix_path != b.unix_path || a.port != b.port) return false;
   return a.host == b.host || (TakesEveryInterface(a) && TakesEveryInterface(b));
@@ -64,12 +64,12 @@ Status RefusePlaintextBesideTls(const std::vector<net::ListenOptions>& peers) {
     return Error{Code::kInvalidArgument,
                  "--listen-peer-urls has http:// and https:// for " +
                      net::ToHostPort(address.endpoint) +
-                     "; remove one of them, because members speak either with TLS or without"};
+                     "; remove one of them, because a peer port is either TLS or plaintext"};
   }
   return {};
 }
 
-void Tell(const Listeners& listeners, const char* traffic) {
+void LogServing(const Listeners& listeners, const char* traffic) {
   for (const auto& listener : listeners) {
     const std::string address = net::ToHostPort(listener->local());
     if (listener->local().tls) {
@@ -163,8 +163,8 @@ void Ports::ServeClients() {
         });
   }
   ServeHttp(client_http_listeners_, *http_server_);
-  Tell(client_listeners_, client_http_listeners_.empty() ? "grpc+http" : "grpc");
-  Tell(client_http_listeners_, "http");
+  LogServing(client_listeners_, client_http_listeners_.empty() ? "grpc+http" : "grpc");
+  LogServing(client_http_listeners_, "http");
 }
 
 void Ports::ServeHttp(const Listeners& listeners, rpc::Server& server) {
@@ -182,14 +182,14 @@ void Ports::CloseClients() {
 }
 
 void Ports::DrainClients() {
-  client_server_->Drain(kCallPatience);
-  http_server_->Drain(kHttpPatience);
-  metrics_server_->Drain(kHttpPatience);
+  client_server_->Drain(kCallDrainTimeout);
+  http_server_->Drain(kHttpDrainTimeout);
+  metrics_server_->Drain(kHttpDrainTimeout);
 }
 
 void Ports::DrainPeers() {
   Close(peer_listeners_);
-  peer_server_->Drain(kHttpPatience);
+  peer_server_->Drain(kHttpDrainTimeout);
 }
 
 void Ports::Stop() {

@@ -1,5 +1,4 @@
-// Ports: where others reach this member: its listeners, the servers that answer there, and the
-// event loops on which they run.
+// Ports: this member's listeners, the servers behind them, and their event loops.
 //
 //   flag                        loop    for
 //   --listen-peer-urls          peer    the other members, over HTTP (peer_port.h)
@@ -7,11 +6,11 @@
 //   --listen-client-http-urls   net-N   clients, over HTTP
 //   --listen-metrics-urls       net-N   metrics and health, over HTTP
 //
-// TLS handshakes with members run on the loops of clients (net-N); the connections then move to the
-// peer loop. Bind takes all addresses, so that one in use is noticed before anything else happens.
-// The Serve functions begin to accept connections there. If a list has an http:// and an https://
-// URL for one address, clients may use either there; for members this is refused, unless
-// --quorate-plaintext-peers asks for it (plaintext_peers.h).
+// TLS handshakes with members run on the client loops (net-N); the connections then move to the
+// peer loop. Bind binds all addresses first, so that an address in use is noticed before anything
+// else happens. The Serve functions start accepting connections. If a list has an http:// and an
+// https:// URL for one address, clients may use either. For peers that is an error unless
+// --quorate-plaintext-peers is set (plaintext_peers.h).
 //
 // Ownership: owns loops, listeners and servers; borrows what the handlers use.
 // Thread: ServeClients from any; the rest from main.
@@ -42,8 +41,8 @@ class Ports {
     std::vector<std::string> client_urls;
     std::vector<std::string> client_http_urls;  // not empty: client_urls serve gRPC only
     std::vector<std::string> metrics_urls;
-    // How to accept the connections of members, and those of everybody else. `tls` is for the URLs
-    // that begin with https:// or unixs://; `endpoint` is not used, because the URLs say it.
+    // Listener options for peers and for all other connections. `tls` applies to https:// and
+    // unixs:// URLs. `endpoint` is ignored, because it comes from the URLs.
     net::ListenOptions peers;
     net::ListenOptions clients;
     rpc::ServerOptions rpc;
@@ -66,7 +65,7 @@ class Ports {
   rpc::Router& http_router() { return *http_router_; }      // of --listen-client-http-urls
   rpc::Router& metrics_router() { return *metrics_router_; }
   const rpc::Server& client_server() const { return *client_server_; }
-  // Of the addresses that take both TLS and plaintext.
+  // Tracks clients on the addresses that accept both TLS and plaintext.
   const std::shared_ptr<ClientTracker>& client_tracker() const { return client_tracker_; }
 
   // Accepts connections of members; their requests wait until AnswerPeers. Only the first call
@@ -78,14 +77,14 @@ class Ports {
 
   // Closes the listeners for clients and metrics. Open connections stay.
   void CloseClients();
-  // Lets the calls of clients end, for a few seconds at most, and closes their connections.
-  // REQUIRES: CloseClients().
+  // Waits a few seconds at most for client calls to finish, and closes their connections. REQUIRES:
+  // CloseClients().
   void DrainClients();
   // Closes the listeners for members, and their connections. Stop the peer transport before,
   // because its streams do not end by themselves.
   void DrainPeers();
-  // Closes what is still open, and ends the loops. Destroy what has calls or active timers on them
-  // before.
+  // Closes what is still open and stops the loops. First destroy everything that has calls or
+  // active timers on them.
   void Stop();
 
  private:
@@ -94,7 +93,7 @@ class Ports {
   explicit Ports(const Options& options);
   static void ServeHttp(const Listeners& listeners, rpc::Server& server);
 
-  // In the order of their start: connections need their server, and servers their loops.
+  // In construction order: connections need their server, and servers their loops.
   net::EventLoop peer_loop_{"raft"};
   std::vector<std::unique_ptr<net::EventLoop>> client_loops_;
   PeerPort peer_port_;

@@ -15,10 +15,10 @@ namespace quorate::server::listeners {
 namespace {
 
 using Json = nlohmann::ordered_json;
-// Returns the page with the missing fields.
+// Returns the response with the TLS fields added.
 using Complete = std::function<std::string(const std::string& page)>;
 
-// CompletedExchange: an exchange whose answer is completed before it goes to the client.
+// CompletedExchange: an exchange whose response is extended before it is sent to the client.
 class CompletedExchange final : public http::HttpExchange {
  public:
   CompletedExchange(std::shared_ptr<http::HttpExchange> inner, Complete complete)
@@ -114,13 +114,14 @@ std::string CompleteMetrics(const MemberTls& tls, const std::string& page) {
   for (const Use& use : UsesOf(tls)) {
     if (use.files.not_after) {
       out.Gauge("quorate_tls_certificate_expiry_time_seconds",
-                "When the certificate in use expires, seconds since 1970.",
+                "Expiry time of the certificate in use, in seconds since the Unix epoch.",
                 static_cast<double>(UnixSeconds(*use.files.not_after)), {{"use", use.name}});
     }
-    out.Counter("quorate_tls_reloads_total", "Times that changed TLS files were taken into use.",
+    out.Counter("quorate_tls_reloads_total",
+                "Number of times that changed TLS files were reloaded.",
                 static_cast<double>(use.files.reloads), {{"use", use.name}});
     out.Gauge("quorate_tls_files_refused",
-              "1 while newer TLS files are refused and the former ones stay in use.",
+              "1 while changed TLS files are rejected and the old ones stay in use.",
               use.files.refused.empty() ? 0 : 1, {{"use", use.name}});
   }
   return page + out.Text();

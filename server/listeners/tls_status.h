@@ -1,11 +1,10 @@
-// TlsStatus: adds the state of this member's certificates to /metrics and /quorate/status, and who
-// connects with TLS and who without.
+// TlsStatus: adds the state of this member's certificates, and its TLS and plaintext clients, to
+// /metrics and /quorate/status.
 //
-// The api room makes these pages and knows nothing of certificates. So their answers pass through
-// here on their way to the client. docs/reference/status-endpoint.md lists the fields,
-// docs/standalone/tls.md the metrics.
+// The api library renders these endpoints but knows nothing about certificates, so its responses
+// pass through here on their way to the client. docs/reference/ lists the fields and metrics.
 //
-// Thread: Serve on main, before the router is used. The files are looked at on the loop of the
+// Thread: Serve on main, before the router is used. The files are checked on the loop of the
 //   client's connection.
 #pragma once
 
@@ -17,8 +16,8 @@
 
 namespace quorate::server::listeners {
 
-// Serves the completed /metrics and /quorate/status, and /version as it is, at `router`. REQUIRES:
-// `pages` has these three.
+// Serves the extended /metrics and /quorate/status, and the unchanged /version, on `router`.
+// REQUIRES: `pages` has these three.
 void ServeWithTls(rpc::Router& router, const std::shared_ptr<const rpc::Router>& pages,
                   const MemberTls& tls, const std::shared_ptr<ClientTracker>& client_tracker);
 

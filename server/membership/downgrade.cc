@@ -8,7 +8,7 @@
 namespace quorate::server::membership {
 namespace {
 
-// Whether Go's semver package accepts what stands behind the three numbers: "-rc.1+build".
+// Whether Go's semver package accepts the suffix after the three numbers: "-rc.1+build".
 bool IsSuffix(std::string_view text) {
   constexpr std::string_view kAllowed =
       "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz-.";
@@ -60,7 +60,7 @@ std::optional<Version> NextClusterVersion(const Roster& roster, std::optional<Ve
 bool IsDowngraded(const Roster& roster, const std::vector<MemberVersion>& others) {
   const auto& target = roster.downgrade_target;
   if (!target || roster.version != target) return false;
-  // As with etcd, a downgrade goes on until somebody cancels it if no member runs the target.
+  // As with etcd, a downgrade continues until it is canceled if no member runs the target.
   bool reached = kEtcdVersion.Minor() == *target;
   for (const MemberVersion& other : others) {
     if (other.is_quorate) continue;

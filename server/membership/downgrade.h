@@ -1,12 +1,13 @@
-// Downgrade: the way of a cluster back by one minor version, and its row in the store. PURE.
+// Downgrade: the rules for downgrading a cluster by one minor version, and its row in the database.
+// PURE.
 //
 //   etcdctl downgrade enable 3.5   every member stores the target
 //   the leader                     lowers the cluster version to it
-//   somebody                       restarts each member of etcd's own with etcd 3.5
+//   the administrator              restarts each upstream etcd member with etcd 3.5
 //   the leader                     ends the downgrade when all of them run 3.5
 //
-// A member of Quorate cannot be downgraded, and need not be: it reads its data at every cluster
-// version. So it counts as downgraded as soon as all members of etcd's own are.
+// A Quorate member cannot be downgraded and does not need to be, because it reads its data at every
+// cluster version. It counts as downgraded as soon as all upstream etcd members are.
 //
 // Source: etcd server/etcdserver/version (rules), server/storage/schema/membership.go (the row).
 #pragma once
@@ -24,7 +25,7 @@ namespace quorate::server::membership {
 // The answer of a member to GET /version.
 struct MemberVersion {
   Version server;           // the etcd release that it runs, or behaves like
-  bool is_quorate = false;  // it named a version of Quorate as well
+  bool is_quorate = false;  // it also reported a Quorate version
 };
 
 // The target that a user asks for: "3.5", or "3.5.2", whose patch is dropped. nullopt: no version.
@@ -42,8 +43,8 @@ std::optional<Version> NextClusterVersion(const Roster& roster, std::optional<Ve
 // must end it. others: what all other members answered.
 bool IsDowngraded(const Roster& roster, const std::vector<MemberVersion>& others);
 
-// The version that a member of Quorate announces to the others: its own release, or the cluster
-// version if that is higher. A leader of etcd's own lowers the cluster version only if no member
+// The version that a Quorate member announces to the others: its own release, or the cluster
+// version if that is higher. An upstream etcd leader lowers the cluster version only if no member
 // announces less than it.
 Version AnnouncedVersion(const Roster& roster);
 

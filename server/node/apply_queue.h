@@ -1,9 +1,8 @@
-// ApplyQueue: committed entries on their way through the state machine, and the results that
-// clients may not see yet.
+// ApplyQueue: committed entries waiting to be applied, and results that clients must not see yet.
 //
-// The core gives out committed entries in order. The driver takes them one by one, hands them to
-// the state machine, and ends each portion with the state machine's Commit. The results wait here
-// until then, because a client may learn of a change only when a read can see it.
+// The core emits committed entries in order. The driver takes them one by one, hands them to the
+// state machine, and ends each batch with the state machine's Commit. The results wait here until
+// then, because a client may learn of a change only when a read can see it.
 //
 // After a restart, entries that were committed before are applied again. Meanwhile the state is
 // older than what this member has shown already.

@@ -8,13 +8,13 @@ namespace {
 // A leader stops gathering at this size, because a batch that large gains little from more.
 constexpr std::size_t kGatheredBytesMax = 256 << 10;
 
-// The next proposals wait at most so long until the batch before them is committed.
+// The next proposals wait at most this long until the batch before them is committed.
 constexpr auto kGatherMax = std::chrono::milliseconds(10);
 
-// If a commit takes so many times as long as a write, the followers are far away.
+// If a commit takes this many times as long as a write, the followers are far away.
 constexpr int kFarAway = 3;
 
-// A batch that begins so soon after the one before was committed follows closely on it.
+// A batch that begins this soon after the one before was committed follows closely on it.
 constexpr auto kClosely = std::chrono::milliseconds(2);
 
 // A commit index that waits for the next append is sent on its own after this time.

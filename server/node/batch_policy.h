@@ -1,9 +1,9 @@
-// BatchPolicy: decides when a leader's proposals wait for each other, and when a commit index waits
-// for the next append.
+// BatchPolicy: decides when a leader holds back proposals to batch them, and when a new commit
+// index is piggybacked on the next append.
 //
 // Both save work under load: many proposals share one write, and a commit index that travels with
-// the next append needs no message of its own. In each turn the driver notes how far the log and
-// the commit index have come, and then asks. A leader commits its log in batches: when one batch is
+// the next append needs no separate message. In each turn the driver notes how far the log and the
+// commit index have come, and then asks. A leader commits its log in batches: when one batch is
 // committed, all entries after it are the next batch.
 //
 // Thread: the raft+apply loop.
@@ -28,8 +28,8 @@ class BatchPolicy {
   // No write runs any more; `at` is when the last one ended.
   void NoteWritten(Instant at) { write_took_ = at - write_at_; }
 
-  // Whether a leader keeps back its next proposals. `writes`: a write runs, on a disk that does not
-  // hang. `bytes`: the size of the proposals that wait already.
+  // Whether a leader holds back its next proposals. `writes`: a write runs, on a disk that is not
+  // stalled. `bytes`: the size of the proposals that wait already.
   bool Gathering(Instant now, LogIndex committed, bool writes, std::size_t bytes) const;
 
   // Once a turn, after the new proposals went into the log, which ends at `last`.
@@ -42,7 +42,8 @@ class BatchPolicy {
   std::optional<Instant> commit_notice_due() const;
 
  private:
-  // After so many close batches in a row the next one is expected; wrong guesses raise the number.
+  // After this many close batches in a row the next one is expected; wrong guesses raise the
+  // number.
   static constexpr std::uint32_t kCloseBatchesMin = 2;
   static constexpr std::uint32_t kCloseBatchesMax = 4096;
 

@@ -1,4 +1,4 @@
-// Departure: how long this member stays when it hands over leadership, stops, or was removed.
+// Departure: the timing of leadership transfer, graceful shutdown and exit after removal.
 //
 // Its three parts do not depend on each other. A transfer of leadership is answered once: when the
 // target leads, or with an error. A stopping leader waits for the next leader, which needs its
@@ -49,7 +49,7 @@ class Departure {
 
   // This member was removed. Only the first call counts.
   void NoteRemoved(Instant now);
-  // Whether a removed member must end now.
+  // Whether a removed member must exit now.
   bool RemovalDue(Instant now) const { return ends_at_ && now >= *ends_at_; }
 
  private:
@@ -64,7 +64,7 @@ class Departure {
   std::function<void()> stop_done_;  // set: stopping
   MemberId next_leader_;             // chosen by a stopping leader; 0: none
   Instant stop_deadline_;            // until then a stopping member waits for the next leader
-  std::optional<Instant> ends_at_;   // set: this member was removed, and its process ends then
+  std::optional<Instant> ends_at_;   // set: this member was removed, and its process exits then
 };
 
 }  // namespace quorate::server::node

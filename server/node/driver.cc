@@ -385,7 +385,7 @@ void Driver::LeaveLeadToQuickerDisk() {
     if (!next || member.match > next->match) next = member;
   }
   if (!next) return;
-  log::Warn("the disk hangs, so another member shall lead",
+  log::Warn("the disk is stalled; transferring leadership",
             {{"local-member-id", ToHex(self_.value)}, {"next-leader", ToHex(next->id.value)}});
   core_.TransferLeader(next->id);
 }
@@ -516,14 +516,14 @@ void Driver::FailWentBack(LogIndex acknowledged) {
            std::to_string(core_.last_index().value) +
            ", but the leader has its acknowledgement of everything up to " +
            std::to_string(acknowledged.value) +
-           "; remove this member and add it anew with an empty data directory");
+           "; remove this member and add it again with an empty data directory");
 }
 
 void Driver::Fail(const Error& error) {
   if (error.code != Code::kResourceExhausted) return Fail(Exit::kDataUnusable, error.message);
-  Fail(
-      Exit::kDiskFull,
-      error.message + "; make room on the volume and start this member again: it has lost nothing");
+  Fail(Exit::kDiskFull,
+       error.message +
+           "; free up space on the volume and start this member again: no data was lost");
 }
 
 void Driver::Fail(Exit exit, std::string text) {

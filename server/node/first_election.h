@@ -6,7 +6,7 @@
 //    a cluster first listens for a while: if other members contact it, the cluster exists already,
 //    and the founder's data directory has lost its data.
 // 2. If there is a leader, a voter that is connected to a majority hears it at the next heartbeat.
-//    If no heartbeat comes, nobody leads, as when all members start together. Then the voters
+//    If no heartbeat comes, there is no leader, as when all members start together. Then the voters
 //    campaign one after the other, two ticks apart, so that they do not split the votes.
 //
 // Thread: the raft+apply loop.

@@ -7,7 +7,7 @@
 // 1. The leader's process has ended. Then a proposal that it had received is applied before the
 //    first entry of the next term or, almost always, never. So once an entry of a later term is
 //    applied, the clients that still wait are told that the outcome is unknown.
-// 2. The connection to the leader ended, or another member leads. This member asks the present
+// 2. The connection to the leader ended, or another member leads. This member asks the current
 //    leader for a read index. When the answer comes, this member's log has every proposal that the
 //    leader had received. If a proposal still waits when that log is applied, it never arrived.
 //
@@ -40,7 +40,8 @@ class LostProposals {
 
   // The connection to the leader ended.
   void NoteDisconnected(std::uint64_t forwarded) { doubtful_ = forwarded; }
-  // This member knows who leads; 0: nobody. True: it is another member than the last known leader.
+  // Records the current leader, or 0 for none. Returns true if it differs from the last known
+  // leader.
   bool NoteLeader(MemberId leader, Instant now, std::uint64_t forwarded);
   // Returns a number when the proposals up to it may be lost; a read index must then be asked for.
   std::optional<std::uint64_t> TakeDoubtful();

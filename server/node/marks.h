@@ -1,8 +1,8 @@
 // Marks: decides when the next mark goes into the log, and which entries may be dropped after it.
 //
-// A mark says that the state machine has every entry up to an index on disk, so that a restart
-// needs only the log after it. It also holds the configuration as of that index, so the
-// configurations since the last mark are kept here.
+// A mark (a snapshot record in the WAL) says that the state machine has every entry up to an index
+// on disk, so that a restart needs only the log after it. It also holds the configuration as of
+// that index, so the configurations since the last mark are kept here.
 //
 // Thread: the raft+apply loop.
 #pragma once

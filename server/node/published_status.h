@@ -1,4 +1,4 @@
-// PublishedStatus: the state of raft as other threads see it.
+// PublishedStatus: the Raft status as other threads see it.
 //
 // The loop publishes a whole RaftStatus when a leader, a term or the members change, and at each
 // tick. The commit index and the applied index change far more often, so the loop also notes them

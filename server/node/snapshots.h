@@ -1,4 +1,4 @@
-// Snapshots: which snapshots are on their way to other members, and which one to this member.
+// Snapshots: tracks the snapshots being sent to other members, and the one being received.
 //
 // A snapshot from the leader replaces the whole state. First its mark becomes durable in the log,
 // then the state machine installs it in the background; meanwhile no entry is applied and no read

@@ -1,11 +1,11 @@
-// Writes: what the log writer has been given, and how much of it is durable.
+// Writes: tracks the writes submitted to the WAL, and which of them are durable.
 //
-// Writes of entries, votes and snapshot marks have numbers and end in order. A commit index alone
-// gets no write of its own, since losing it costs nothing: it waits here for the next write. Only a
-// configuration change must wait until the commit index that covers it is durable.
+// Writes of entries, votes and snapshot marks are numbered and complete in order. A commit index
+// alone gets no write of its own, since losing it costs nothing: it waits here for the next write.
+// Only a configuration change must wait until the commit index that covers it is durable.
 //
-// A disk can hang for seconds, while everything else in this member works. So Writes knows since
-// when no write has ended.
+// A disk can stall for seconds while the rest of the member works, so Writes also tracks how long
+// no write has completed.
 //
 // Thread: the raft+apply loop.
 #pragma once
@@ -26,7 +26,7 @@ class Writes {
  public:
   using Instant = io::Clock::Instant;
 
-  // The newest hard state waits for the next write, which must take it along.
+  // The newest hard state waits for the next write, which must include it.
   void KeepHardState(const raft::HardState& state) { hard_state_ = state; }
   std::optional<raft::HardState> TakeHardState() {
     return std::exchange(hard_state_, std::nullopt);
@@ -44,7 +44,7 @@ class Writes {
   }
   bool IsWritten(std::uint64_t number) const { return number <= written_; }
   bool running() const { return written_ < submitted_; }  // whether a write has not ended yet
-  // Whether a write runs, and none has ended for so long.
+  // Whether a write runs, and none has completed for this long.
   bool StalledFor(std::chrono::nanoseconds time, Instant now) const {
     return running() && now - stalled_since_ >= time;
   }

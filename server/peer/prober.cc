@@ -9,7 +9,7 @@ namespace quorate::server::peer {
 namespace {
 
 constexpr auto kInterval = std::chrono::seconds(10);  // shorter than idle connections are kept
-constexpr auto kProbePatience = std::chrono::seconds(5);
+constexpr auto kProbeTimeout = std::chrono::seconds(5);
 constexpr std::size_t kProbeAnswerBytesMax = 4096;
 
 }  // namespace
@@ -26,7 +26,7 @@ void Prober::Probe() {
   if (!endpoint.ok()) return;
   http::HttpRequest request;
   request.target = "/raft/probing";
-  client_.Fetch(*endpoint, std::move(request), kProbePatience, kProbeAnswerBytesMax,
+  client_.Fetch(*endpoint, std::move(request), kProbeTimeout, kProbeAnswerBytesMax,
                 [this, alive = std::weak_ptr<int>(alive_),
                  begun = net::EventLoop::Now()](const Result<http::HttpResponse>& answer) {
                   if (alive.expired()) return;

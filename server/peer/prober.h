@@ -1,5 +1,4 @@
-// Prober: measures how long a request to another member and its answer take, as etcd does: GET
-// /raft/probing.
+// Prober: measures the round-trip time to another member, as etcd does: GET /raft/probing.
 //
 // Only a request on a connection that was open before is measured: opening one costs another round
 // trip.

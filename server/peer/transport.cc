@@ -16,8 +16,8 @@ namespace quorate::server::peer {
 namespace {
 
 constexpr std::size_t kStrangersMax = 16;
-constexpr const char* kNotForUsToTell = "a voter tells more; try again";
-constexpr const char* kStranger = "not a member that this one knows; try again";
+constexpr const char* kNotForUsToTell = "only a voter reports removals; try again";
+constexpr const char* kStranger = "sender is not a known member; try again";
 
 void Respond(http::HttpExchange& exchange, const Options& options, int status,
              std::string_view text) {

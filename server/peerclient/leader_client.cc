@@ -16,9 +16,9 @@ bool IsAnswer(const Result<std::string>& result) {
 
 }  // namespace
 
-// On the loop. One timer serves all questions that wait: during an election there may be thousands.
+// On the loop. One timer serves all pending requests: during an election there may be thousands.
 struct LeaderClient::State : std::enable_shared_from_this<State> {
-  struct Question {
+  struct PendingRequest {
     std::string path;
     std::string body;
     Answered done;
@@ -27,16 +27,16 @@ struct LeaderClient::State : std::enable_shared_from_this<State> {
 
   explicit State(Parts given) : parts(std::move(given)) {}
 
-  void Ask(Question question) {
-    if (parts.stopped()) return question.done(errors::Stopped());
-    const bool late = net::EventLoop::Now() >= question.deadline;
+  void Ask(PendingRequest request) {
+    if (parts.stopped()) return request.done(errors::Stopped());
+    const bool late = net::EventLoop::Now() >= request.deadline;
     auto urls = parts.leader_urls();
     if (!urls) {
-      if (late) return question.done(errors::NoLeader());
-      return Wait(std::move(question));
+      if (late) return request.done(errors::NoLeader());
+      return Wait(std::move(request));
     }
-    if (late) return question.done(errors::TimedOut());
-    auto asked = std::make_shared<Question>(std::move(question));
+    if (late) return request.done(errors::TimedOut());
+    auto asked = std::make_shared<PendingRequest>(std::move(request));
     parts.post(std::move(*urls), asked->path, asked->body,
                [self = shared_from_this(), asked](Result<std::string> answer) {
                  if (IsAnswer(answer)) return asked->done(std::move(answer));
@@ -44,26 +44,28 @@ struct LeaderClient::State : std::enable_shared_from_this<State> {
                });
   }
 
-  void Wait(Question question) {
-    waiting.push_back(std::move(question));
+  void Wait(PendingRequest request) {
+    waiting.push_back(std::move(request));
     if (waiting.size() > 1) return;
     auto timer = std::make_shared<net::Timer>(*parts.loop);
     timer->Set(kAskAgainAfter, [timer, self = shared_from_this()] {
-      for (Question& each : std::exchange(self->waiting, {})) self->Ask(std::move(each));
+      for (PendingRequest& each : std::exchange(self->waiting, {})) self->Ask(std::move(each));
     });
   }
 
   const Parts parts;
-  std::vector<Question> waiting;
+  std::vector<PendingRequest> waiting;
 };
 
 LeaderClient::LeaderClient(Parts parts) : state_(std::make_shared<State>(std::move(parts))) {}
 
 void LeaderClient::Ask(std::string path, std::string body, Answered done) {
-  State::Question question{std::move(path), std::move(body), std::move(done),
-                           net::EventLoop::Now() + state_->parts.patience};
-  state_->parts.loop->Dispatch([state = state_, asked = std::make_shared<State::Question>(std::move(
-                                                    question))] { state->Ask(std::move(*asked)); });
+  State::PendingRequest request{std::move(path), std::move(body), std::move(done),
+                                net::EventLoop::Now() + state_->parts.patience};
+  state_->parts.loop->Dispatch(
+      [state = state_, asked = std::make_shared<State::PendingRequest>(std::move(request))] {
+        state->Ask(std::move(*asked));
+      });
 }
 
 }  // namespace quorate::server::peerclient

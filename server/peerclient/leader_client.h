@@ -1,14 +1,14 @@
-// LeaderClient: asks the leader questions that only a leader can answer, and waits until there is
-// one.
+// LeaderClient: forwards requests that only the leader can answer, waiting for a leader if
+// necessary.
 //
-// If there is no leader, or the leader does not answer or has just been deposed, the question is
-// asked again every 50 ms, for as long as a request may take. So the keep-alive stream of a lease
-// survives an election, and a client that repeats a failed request at once is slowed down. "Not
-// found" and "failed precondition" count as answers.
+// If there is no leader, or the leader does not answer or has just been deposed, the request is
+// retried every 50 ms until the request timeout. So the keep-alive stream of a lease survives an
+// election, and a client that repeats a failed request at once is slowed down. "Not found" and
+// "failed precondition" count as answers.
 //
 // Errors: `etcdserver: no leader` when there was none until the end, `etcdserver: request timed
 // out` when the leader did not answer, `etcdserver: server stopped`.
-// Ownership: borrows the loop; questions that wait keep what they need.
+// Ownership: borrows the loop; pending requests keep their state alive.
 // Thread: Ask from any; `done` on any.
 // Source: etcd server/etcdserver/v3_server.go, LeaseRenew and waitLeader.
 #pragma once

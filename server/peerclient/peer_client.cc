@@ -29,7 +29,7 @@ Result<boot::RemoteCluster> ParseMembersAnswer(const http::HttpResponse& answer)
                  "HTTP " + std::to_string(answer.status) + ": " + TextOf(answer)};
   }
   const auto id = ParseHex(answer.headers.Get("X-Etcd-Cluster-ID"));
-  if (!id) return Error{Code::kUnavailable, "the answer names no cluster id"};
+  if (!id) return Error{Code::kUnavailable, "the response has no cluster ID"};
   return boot::RemoteCluster{ClusterId{*id}, TRY(membership::ParseMembers(answer.body))};
 }
 
@@ -68,12 +68,12 @@ Result<membership::MemberVersion> ParseVersionAnswer(const http::HttpResponse& a
     return Error{Code::kUnavailable, "HTTP " + std::to_string(answer.status)};
   }
   const auto json = ParseJson(answer.body);
-  if (!json.is_object()) return Error{Code::kUnavailable, "the answer is not a version"};
+  if (!json.is_object()) return Error{Code::kUnavailable, "the response is not a version"};
   const auto field = json.find("etcdserver");
   const bool is_text = field != json.end() && field->is_string();
   const auto version =
       is_text ? membership::ParseVersion(field->get_ref<const std::string&>()) : std::nullopt;
-  if (!version) return Error{Code::kUnavailable, "the answer holds no version"};
+  if (!version) return Error{Code::kUnavailable, "the response has no version"};
   return membership::MemberVersion{.server = *version, .is_quorate = json.contains("quorate")};
 }
 

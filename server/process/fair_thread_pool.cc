@@ -30,7 +30,8 @@ bool FairThreadPool::Run(const std::string& client, std::function<void()> task) 
 
 void FairThreadPool::Stop() {
   background_.Stop();
-  std::map<std::string, Tasks> dropped;  // destroyed without the lock: a task's end may call Run
+  // Destroyed without the lock: a task's destructor may call Run.
+  std::map<std::string, Tasks> dropped;
   const MutexLock lock(mutex_);
   dropped.swap(waiting_);
 }

@@ -1,9 +1,9 @@
-// FairThreadPool: background threads on which clients take turns.
+// FairThreadPool: a thread pool that schedules clients round-robin.
 //
-// The threads take one task of each client after the other. So a client with many tasks, such as
-// somebody who guesses passwords, delays another client by one task on each thread. A client may
-// have as many tasks waiting as there are places free, so that there is always a place for others:
-// one client gets at most half of the 1,024 places, two get a third each, and so on.
+// The threads take one task from each client in turn. A client with many tasks, such as one
+// guessing passwords, therefore delays another by only one task per thread. A client may queue only
+// as many tasks as there are free slots, so there is always room for others: one client gets at
+// most half of the 1,024 slots, two get a third each, and so on.
 //
 // Thread: Run from any. Stop waits for tasks that have begun, and drops the others.
 #pragma once
@@ -24,7 +24,7 @@ class FairThreadPool {
   FairThreadPool(std::string name, std::size_t threads);
   ~FairThreadPool();
 
-  // False: too much is waiting, of this client or of all.
+  // Returns false if this client's share or the whole queue is full.
   bool Run(const std::string& client, std::function<void()> task);
   void Stop();
 

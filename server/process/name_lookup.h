@@ -1,7 +1,7 @@
-// NameLookup: the addresses of host names while a member starts.
+// NameLookup: resolves host names while a member starts.
 //
-// The name server of a cluster learns of a new pod or container only after a while, so an unknown
-// name is asked for once a second. All names of one start share the limit of 30 seconds.
+// Cluster DNS learns of a new pod or container only after a delay, so an unknown name is retried
+// once a second. All lookups of one start share a limit of 30 seconds.
 //
 // Thread: one. Copies share the names that were resolved.
 // Source: etcd pkg/netutil (30 s in all).
@@ -22,7 +22,7 @@ class NameLookup {
   // The addresses of a host, or why there are none now.
   using Resolve = std::function<Result<std::vector<std::string>>(const std::string& host)>;
 
-  // pause: waits for a second; returns false when the process must end. Called at most `pauses`
+  // pause: waits for a second; returns false when the process must exit. Called at most `pauses`
   // times.
   explicit NameLookup(std::function<bool()> pause, int pauses = 30, Resolve resolve = AskSystem);
 

@@ -1,4 +1,4 @@
-// Termination: waits for what ends this member: SIGTERM, SIGINT, or a reason why it cannot go on.
+// Termination: waits for SIGTERM, SIGINT or a fatal error.
 //
 // Both signals must be blocked in all threads, so that they arrive here.
 //
@@ -20,12 +20,12 @@ class Termination {
   Termination(const Termination&) = delete;
   Termination& operator=(const Termination&) = delete;
 
-  // Ends the member for this reason. Only the first call counts.
+  // Stops the member for this reason. Only the first call counts.
   void End(guard::ExitReason reason);
 
-  // Blocks until a signal (then the ending is kOk, and signal() says which) or End.
+  // Blocks until a signal (then the exit code is kOk, and signal() says which) or End.
   guard::ExitReason Wait();
-  // Returns true after this time, or false as soon as a signal arrives, which Wait takes.
+  // Returns true after this time, or false as soon as a signal arrives, which Wait then consumes.
   bool Pause(std::chrono::milliseconds time) const;
   int signal() const { return signal_; }  // the signal that ended Wait; 0: none
 

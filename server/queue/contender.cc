@@ -28,7 +28,7 @@ Contender::Step Contender::Answered(const etcdserverpb::LeaseGrantResponse& answ
   return Take();
 }
 
-// The transaction also counts the places in the queue, which is cheap however many there are.
+// The transaction also counts the keys in the queue, which is cheap however many there are.
 Contender::Step Contender::Take() {
   key_ = proto::WaiterKey(enqueue_.name, enqueue_.lease.value);
   etcdserverpb::TxnRequest txn =
@@ -70,8 +70,8 @@ Contender::Step Contender::Proclaim() {
   return txn;
 }
 
-// This member has applied the transaction that took the place, so it knows all places before it,
-// and no new one can get before it. Its own state is therefore enough.
+// This member has applied the transaction that created the key, so it knows all keys ahead of it,
+// and no new one can get ahead. A serializable read is therefore enough.
 Contender::Step Contender::FindPredecessor() {
   if (alone_) return AtFront();
   phase_ = Phase::kLooking;
@@ -87,7 +87,7 @@ Contender::Step Contender::Answered(const etcdserverpb::RangeResponse& answer) {
   return Deletion{answer.kvs(0).key(), Revision{answer.header().revision()} + 1};
 }
 
-// The lease may have ended while the client waited.
+// The lease may have expired while the client waited.
 Contender::Step Contender::Confirm() {
   phase_ = Phase::kConfirming;
   etcdserverpb::RangeRequest range;
@@ -97,7 +97,7 @@ Contender::Step Contender::Confirm() {
 
 Contender::Step Contender::Confirmed(const etcdserverpb::RangeResponse& answer) {
   if (answer.kvs().empty() || answer.kvs(0).create_revision() != created_.value) return Lost();
-  // In etcd the answer to Campaign has the header of the transaction that took the place.
+  // In etcd, the Campaign response has the header of the transaction that created the key.
   if (!enqueue_.election) header_ = answer.header();
   return AtFront();
 }

@@ -1,17 +1,17 @@
-// Contender: one client's way to the front of a queue, step by step. PURE.
+// Contender: the state machine that takes one client to the front of a queue. PURE.
 //
-// Locks and elections are queues: the client at the front has the lock, or is the leader. Place
-// says which request comes next, and is told the answer:
+// Locks and elections are queues: the client at the front holds the lock, or is the leader. A
+// Contender returns the next request, and is given its response:
 //
-//   Place place({.name = "jobs", .lease = LeaseId{7}});
-//   place.Begin()           TxnRequest: create the key "jobs/7"
-//   place.Answered(txn)     RangeRequest: who is directly before this key?
-//   place.Answered(range)   Deletion: wait until "jobs/5" is deleted
-//   place.FindPredecessor()            RangeRequest: who is before it now?
-//   place.Answered(range)   RangeRequest: does "jobs/7" still exist?
-//   place.Answered(range)   Front
+//   Contender c({.name = "jobs", .lease = LeaseId{7}});
+//   c.Begin()             TxnRequest: create the key "jobs/7"
+//   c.Answered(txn)       RangeRequest: who is directly ahead of this key?
+//   c.Answered(range)     Deletion: wait until "jobs/5" is deleted
+//   c.FindPredecessor()   RangeRequest: who is ahead of it now?
+//   c.Answered(range)     RangeRequest: does "jobs/7" still exist?
+//   c.Answered(range)     Front
 //
-// Each client waits only for the one directly before it, so the end of a place wakes one client. A
+// Each client waits only for the one directly before it, so deleting a key wakes only one client. A
 // client that is alone in its queue is at the front after the first answer.
 //
 // Thread: values.
@@ -32,9 +32,9 @@ namespace quorate::server::queue {
 
 struct EnqueueRequest {
   std::string name;  // of the queue
-  LeaseId lease;     // 0: a new one of a minute, which nobody renews
+  LeaseId lease;     // 0: a new one-minute lease that is never renewed
   std::string value = {};
-  // An election: if the lease has a place already, its value is replaced. A lock leaves it alone.
+  // An election: if the lease already has a key, its value is replaced. A lock leaves it unchanged.
   bool election = false;
 };
 
@@ -70,7 +70,7 @@ class Contender {
   // can no longer be watched.
   Step FindPredecessor();
 
-  // Gives up the place: returns the request for that; nullopt: there is no place.
+  // Returns the request that deletes the client's key, or nullopt if it has none.
   std::optional<etcdserverpb::TxnRequest> Leave();
 
  private:
@@ -87,7 +87,7 @@ class Contender {
   EnqueueRequest enqueue_;
   Phase phase_ = Phase::kTaking;
   std::string key_;
-  Revision created_;  // 0: the place was not taken yet, or is lost
+  Revision created_;  // 0: the key was not created yet, or is lost
   bool alone_ = false;
   bool waited_ = false;
   etcdserverpb::ResponseHeader header_;  // for the client's answer

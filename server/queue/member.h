@@ -1,8 +1,8 @@
-// Member: what a queue needs of the member that a client has asked.
+// Member: what a queue needs from the member that serves its client.
 //
-// The requests are made with the rights of that client.
+// The requests are made with the permissions of that client.
 //
-// Thread: the raft+apply loop. Answers and tasks come there too, never from inside the call.
+// Thread: the raft+apply loop. Callbacks and tasks run there too, never synchronously.
 #pragma once
 
 #include <functional>

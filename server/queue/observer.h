@@ -33,7 +33,7 @@ class Observer final : public watch::Sink, public std::enable_shared_from_this<O
       : member_(std::move(member)), name_(std::move(name)), client_(std::move(client)) {}
 
   void Start() { Refresh(); }
-  // Nothing is called any more.
+  // No callback runs after this.
   void Close();
   // `has_room` returns true again.
   void HasRoomAgain();
@@ -54,8 +54,8 @@ class Observer final : public watch::Sink, public std::enable_shared_from_this<O
   const std::string name_;
   const Client client_;
   std::optional<watch::StreamId> watch_;
-  bool empty_ = false;   // the watch is for the first place of an empty queue
-  bool moving_ = false;  // the next step is posted: this watch has nothing more to say
+  bool empty_ = false;   // the watch is for the first key of an empty queue
+  bool moving_ = false;  // the next step is posted: ignore further events of this watch
   bool closed_ = false;
 };
 

@@ -30,7 +30,7 @@ void Waiter::Take(const Deletion& deletion) {
   member_->hub().Create(*watch_, request);
 }
 
-// A watch that was canceled, because its history was compacted, means as well: look again.
+// A watch canceled by compaction also triggers a new read.
 bool Waiter::Offer(watch::Response& response) {
   if (woken_ || (response.events.empty() && !response.canceled)) return true;
   woken_ = true;
@@ -67,7 +67,7 @@ void Waiter::GiveUp() {
   Leave();
 }
 
-// If this fails, the place ends with its lease.
+// If this fails, the key expires with its lease.
 void Waiter::Leave() {
   const auto request = contender_.Leave();
   if (request.has_value()) member_->Ask(*request, [](const Result<etcdserverpb::TxnResponse>&) {});

@@ -1,7 +1,7 @@
-// Waiter: takes the steps of a Contender for one client, until the client is at the front.
+// Waiter: executes the steps of a Contender until its client is at the front.
 //
-// A client that waits costs memory and nothing else: one watch of the key before its own, which is
-// a key that nobody writes. No thread and no timer belongs to it.
+// A waiting client costs only memory: one watch on its predecessor's key, which nobody writes. It
+// has no thread or timer.
 //
 // Ownership: owns the Member. While it watches, the owner must keep it; GiveUp ends that.
 // Thread: the raft+apply loop.
@@ -25,10 +25,11 @@ class Waiter final : public watch::Sink, public std::enable_shared_from_this<Wai
   Waiter(std::unique_ptr<Member> member, EnqueueRequest enqueue, Done done)
       : member_(std::move(member)), contender_(std::move(enqueue)), done_(std::move(done)) {}
 
-  // Calls `done` once: at the front, or after an error. After an error the place has been given up.
+  // Calls `done` once: at the front, or after an error. After an error the client has left the
+  // queue.
   void Start();
-  // The client no longer waits, or could not be told that it is at the front: gives up the place,
-  // also one that a request under way is taking.
+  // The client no longer waits, or could not be told that it is at the front: deletes its key, even
+  // one that a request in flight is creating.
   void GiveUp();
 
   bool Offer(watch::Response& response) override;

@@ -1,4 +1,4 @@
-// WriteGate: what may leave this member only when a write is durable: messages, and its own vote.
+// WriteGate: holds back messages and this member's own vote until the write behind them is durable.
 //
 //   Add, AddOwnVote -> waiting -> (JoinWrite) -> in a write -> (Persisted) -> Release, TakeOwnVote
 //

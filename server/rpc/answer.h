@@ -1,4 +1,4 @@
-// Answer: what one HTTP/2 stream sends: headers, queued messages, and at last a status.
+// Answer: what one HTTP/2 stream sends: headers, queued messages, and finally a status.
 //
 // nghttp2 asks for the next DATA frame whenever the client's flow-control windows have room. If
 // nothing is queued then, nghttp2 waits, and must be told when there is more.
@@ -22,7 +22,7 @@ class Answer {
  public:
   SendQueue queue;
   AnswerBudget::Share share;  // as long as the answer waits to be read
-  // The client used an encoding that is not known here, so the refusal names the known ones.
+  // The client used an encoding that is not known here, so the error lists the supported ones.
   bool names_encodings = false;
 
   // Returns true the first time: the headers must be sent now.

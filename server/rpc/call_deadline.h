@@ -1,4 +1,4 @@
-// CallDeadline: when a call must have ended, and the call's place in its loop's list until then.
+// CallDeadline: a call's deadline, and its entry in the loop's list of deadlines.
 //
 // Invariants: the list has the stream from Set until Drop or Passed, so one of these must be called
 //   before the stream is destroyed.
@@ -25,11 +25,11 @@ class CallDeadline {
     if (key_.has_value()) context.RemoveDeadline(*key_);
     key_.reset();
   }
-  // The loop has taken the call off its list, because its time is over.
+  // The loop has taken the call off its list, because the deadline has passed.
   void Passed() { key_.reset(); }
 
  private:
-  std::optional<std::chrono::steady_clock::time_point> when_;  // nullopt: may take for ever
+  std::optional<std::chrono::steady_clock::time_point> when_;  // nullopt: no deadline
   std::optional<LoopContext::DeadlineKey> key_;
 };
 

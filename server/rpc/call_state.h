@@ -1,7 +1,7 @@
 // CallState: the part of a call that its handler may use on any thread.
 //
 // A handler may answer on one thread while the event loop closes the call on another. Here they
-// agree on whose answer counts, and a handler sees when it need not go on.
+// agree on whose answer counts, and a handler sees when it need not continue.
 //
 // Thread: any.
 #pragma once

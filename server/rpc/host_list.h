@@ -2,7 +2,7 @@
 //
 // A web page can give its own host name the address of this server, and the browser then lets the
 // page's scripts read the answers (DNS rebinding). Such a request names the page's host. Under TLS
-// there is no such attack, because the certificate does not fit the page's host.
+// there is no such attack, because the certificate does not match the page's host.
 //
 // Thread: any.
 // Source: etcd server/embed/serve.go (the status and the texts).
@@ -21,7 +21,7 @@ namespace quorate::server::rpc {
 
 class HostList {
  public:
-  // Names and addresses without a port, compared letter by letter; "*": any host.
+  // Names and addresses without a port, compared exactly; "*": any host.
   explicit HostList(std::set<std::string, std::less<>> hosts);
 
   // Returns false if the request names another host; it is answered with status 421 then.

@@ -1,8 +1,8 @@
-// Keepalive: decides when the server pings a client that says nothing, and when it gives it up.
+// Keepalive: decides when the server pings a silent client, and when it disconnects it.
 //
-// A client that vanished without closing its connection would keep its watches open for ever. So a
-// silent client gets a ping after `interval`, and must say something within `timeout`, at least the
-// answer to the ping.
+// A client that vanished without closing its connection would keep its watches open forever. So a
+// silent client gets a ping after `interval`, and must send something within `timeout`, if only the
+// ping acknowledgement.
 //
 // Thread: the loop.
 #pragma once

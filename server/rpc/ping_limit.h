@@ -1,7 +1,8 @@
 // PingLimit: notices a client that pings more often than it may.
 //
 // A ping that comes too soon after the last one is a strike, and the third strike is one too many.
-// Answers clear the strikes, because clients also ping to measure how fast data reaches them.
+// Sending a response clears the strikes, because clients also ping to measure how fast data reaches
+// them.
 //
 // Thread: the loop.
 // Source: grpc-go, handlePing in internal/transport/http2_server.go.

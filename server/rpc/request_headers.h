@@ -1,8 +1,8 @@
 // RequestHeaders: the headers of one HTTP/2 request.
 //
-// All texts stand one after the other in a single buffer, so that many headers do not need many
-// allocations. The pseudo headers (":path" and the like) and the content type say what kind of
-// request it is; they have getters of their own.
+// All strings are stored in a single buffer, so that many headers do not need many allocations. The
+// pseudo headers (":path" and the like) and the content type say what kind of request it is; they
+// have their own getters.
 //
 // Thread: filled on the loop. After that they never change, and any thread may read them.
 #pragma once

@@ -1,4 +1,4 @@
-// RequestMessages: the messages of a gRPC request, cut out of the bytes that an HTTP/2 stream gets.
+// RequestMessages: the messages of a gRPC request, parsed from the bytes of an HTTP/2 stream.
 //
 //   the stream   Add(bytes), then Deliver(...), then TakeFreed()
 //   the handler  Pause() and Resume(), also while it gets a message
@@ -6,7 +6,7 @@
 // Bytes that arrive while the handler pauses keep the stream's flow-control window closed, so a
 // client cannot send more than this window ahead.
 //
-// Errors: the call must end with the error that Deliver gives; nothing can be read behind it.
+// Errors: the call must end with the error that Deliver gives; nothing can be read after it.
 // Thread: the loop.
 #pragma once
 
@@ -54,13 +54,13 @@ class RequestMessages {
   }
 
   void Pause() { paused_ = true; }
-  // Returns whether Deliver must be called now. If it is running, it goes on by itself.
+  // Returns whether Deliver must be called now. If it is running, it continues by itself.
   bool Resume() { return std::exchange(paused_, false) && !delivering_; }
   bool paused() const { return paused_; }
 
   // How many bytes the client may send again, since the last call.
   std::size_t TakeFreed() { return paused_ ? 0 : std::exchange(unfreed_, 0); }
-  // How many more bytes are held than at the last call; wraps round when there are fewer.
+  // How many more bytes are held than at the last call; wraps around when there are fewer.
   std::size_t TakeGrowth() { return held_.size() - std::exchange(counted_, held_.size()); }
   bool empty() const { return held_.empty(); }
   void Clear();

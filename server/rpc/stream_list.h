@@ -1,7 +1,7 @@
 // StreamList: the open streams of one connection.
 //
-// It holds each stream until Remove. The links stand in the streams themselves, so opening a stream
-// allocates nothing for the list. A `Stream` has a public member `links`.
+// It holds each stream until Remove. The list is intrusive, so opening a stream allocates nothing
+// for the list. A `Stream` has a public member `links`.
 //
 // Thread: the loop.
 #pragma once

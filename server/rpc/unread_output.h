@@ -1,10 +1,9 @@
-// UnreadOutput: what waits on one connection until the client reads it, and what more may be
-// queued.
+// UnreadOutput: accounts for the output that a connection's client has not read yet, and limits it.
 //
-// Slow reading of a large answer is no reason to close a connection, because all its watches would
-// end too. Taking no byte at all for a while is one, if much is queued, or if answers to other
-// clients had to be refused meanwhile. So the connection is looked at once in each output_patience,
-// from the moment when more than a little is queued.
+// Reading a large response slowly is no reason to close a connection, because that would end all
+// its watches too. Reading nothing at all for a while is a reason, if much is queued or if
+// responses to other clients had to be rejected in the meantime. So once more than a little is
+// queued, the connection is checked every output_patience.
 //
 // Thread: the loop.
 #pragma once
@@ -24,7 +23,7 @@ class UnreadOutput {
  public:
   UnreadOutput(const ServerOptions& options, std::shared_ptr<AnswerBudget> budget);
 
-  // Bytes were queued, or sent or dropped: then `added` wraps round. Returns true when the looks
+  // Bytes were queued, or sent or dropped: then `added` wraps around. Returns true when the checks
   // must begin: Check() after one output_patience.
   bool Count(std::size_t added) {
     bytes_ += added;
@@ -38,8 +37,8 @@ class UnreadOutput {
   }
 
   enum class Client : std::uint8_t {
-    kCaughtUp,  // look no more until Count says so
-    kReads,     // look again after another output_patience
+    kCaughtUp,  // stop checking until Count returns true
+    kReads,     // check again after another output_patience
     kStuck,     // close the connection
   };
   Client Check();
@@ -60,7 +59,7 @@ class UnreadOutput {
   std::size_t bytes_ = 0;  // queued in all streams
   std::size_t gone_ = 0;   // queued once, and sent or dropped since
   bool watched_ = false;
-  std::size_t gone_before_ = 0;  // at the last look
+  std::size_t gone_before_ = 0;  // at the last check
   std::uint64_t refusals_before_ = 0;
 };
 

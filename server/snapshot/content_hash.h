@@ -1,8 +1,8 @@
 // ContentHash: the hash over all rows of a snapshot, as etcd's Maintenance/Hash computes it.
 //
-// It does not depend on how the rows lie in a file, so members with the same content have the same
-// hash, those of etcd's own included. Rows that differ between equal members are left out: the log
-// position and the storage version.
+// It does not depend on the layout of the rows in a file, so members with the same content have the
+// same hash, including upstream etcd members. Rows that differ between equal members are left out:
+// the log position and the storage version.
 //
 // Ownership: holds the view until it is destroyed.
 // Thread: one; a view may be read on any.
@@ -30,7 +30,7 @@ class ContentHash {
 
  private:
   const std::shared_ptr<const storage::Reader> view_;
-  std::size_t bucket_ = 0;                   // the place in kBuckets
+  std::size_t bucket_ = 0;                   // index into kBuckets
   std::unique_ptr<storage::Cursor> cursor_;  // null: the bucket has not begun
   std::uint32_t hash_ = 0;
 };

@@ -65,10 +65,10 @@ Result<Replayed> ReplayLog(io::Disk& disk, const std::string& wal_directory,
     if (mark.index <= applied && (best == nullptr || mark.index >= best->index)) best = &mark;
   }
   if (best == nullptr) {
-    return Error{Code::kDataLoss,
-                 "the store ends at index " + std::to_string(applied.value) +
-                     " but the log begins later; remove this member and add it anew, or restore "
-                     "a backup"};
+    return Error{
+        Code::kDataLoss,
+        "the database ends at index " + std::to_string(applied.value) +
+            " but the log begins later; remove this member and add it again, or restore a backup"};
   }
   Replayed replayed;
   replayed.mark = *best;
@@ -81,10 +81,10 @@ Result<Replayed> ReplayLog(io::Disk& disk, const std::string& wal_directory,
                    "wal: " + contents.torn->reason + ": " + contents.torn->path + " at offset " +
                        std::to_string(contents.torn->offset) + ", behind index " +
                        std::to_string(contents.tail.last_index.value) +
-                       ", but the store has applied index " + std::to_string(applied.value) +
-                       "; remove this member and add it anew, or restore a backup"};
+                       ", but the database has applied index " + std::to_string(applied.value) +
+                       "; remove this member and add it again, or restore a backup"};
     }
-    log::Warn("repairing a write that a crash cut short",
+    log::Warn("repairing a torn write at the end of the WAL",
               {{"path", contents.torn->path}, {"offset", contents.torn->offset}});
     QUORATE_CRASH_SITE("app.before_repair");
     TRY(wal::RepairTail(disk, *contents.torn));

@@ -1,7 +1,8 @@
-// RevokeWhileLeading: ends an expired lease, once it is certain that this member still leads.
+// RevokeWhileLeading: revokes an expired lease after confirming that this member is still the
+// leader.
 //
-// A leader that was held up may see leases expire that its successor has renewed. So it first asks
-// a majority whether it leads.
+// A leader that was paused may see leases expire that its successor has renewed. So it first
+// confirms its leadership with a majority.
 //
 // Thread: the raft+apply loop.
 #pragma once

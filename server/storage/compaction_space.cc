@@ -8,8 +8,9 @@
 namespace quorate::server::storage {
 namespace {
 
-constexpr std::uint64_t kLookEvery = std::uint64_t{1} << 20;  // bytes written between two checks
-constexpr int kPatienceSeconds = 60;
+constexpr std::uint64_t kCheckEveryBytes = std::uint64_t{1}
+                                           << 20;  // bytes written between two checks
+constexpr int kWaitSecondsMax = 60;
 
 // Output: a file that a compaction writes.
 class Output final : public rocksdb::FSWritableFileOwnerWrapper {
@@ -21,34 +22,34 @@ class Output final : public rocksdb::FSWritableFileOwnerWrapper {
 
   rocksdb::IOStatus Append(const rocksdb::Slice& data, const rocksdb::IOOptions& options,
                            rocksdb::IODebugContext* debug) override {
-    if (!MayTake(data.size())) return NoRoom();
+    if (!MayTake(data.size())) return NoSpaceError();
     return FSWritableFileWrapper::Append(data, options, debug);
   }
   rocksdb::IOStatus Append(const rocksdb::Slice& data, const rocksdb::IOOptions& options,
                            const rocksdb::DataVerificationInfo& verification,
                            rocksdb::IODebugContext* debug) override {
-    if (!MayTake(data.size())) return NoRoom();
+    if (!MayTake(data.size())) return NoSpaceError();
     return FSWritableFileWrapper::Append(data, options, verification, debug);
   }
 
  private:
-  static rocksdb::IOStatus NoRoom() {
+  static rocksdb::IOStatus NoSpaceError() {
     return rocksdb::IOStatus::NoSpace("a compaction would fill the disk");
   }
   bool MayTake(std::size_t bytes) {
-    since_look_ += bytes;
-    if (since_look_ < kLookEvery) return true;
-    since_look_ = 0;
+    since_check_ += bytes;
+    if (since_check_ < kCheckEveryBytes) return true;
+    since_check_ = 0;
     return compaction_space_->Enough();
   }
 
   const std::shared_ptr<CompactionSpace> compaction_space_;
-  std::uint64_t since_look_ = kLookEvery;
+  std::uint64_t since_check_ = kCheckEveryBytes;
 };
 
-class RoomyFileSystem final : public rocksdb::FileSystemWrapper {
+class SpaceCheckingFileSystem final : public rocksdb::FileSystemWrapper {
  public:
-  explicit RoomyFileSystem(std::shared_ptr<CompactionSpace> compaction_space)
+  explicit SpaceCheckingFileSystem(std::shared_ptr<CompactionSpace> compaction_space)
       : FileSystemWrapper(rocksdb::FileSystem::Default()),
         compaction_space_(std::move(compaction_space)) {}
   const char* Name() const override { return "QuorateFileSystem"; }
@@ -73,7 +74,7 @@ CompactionSpace::CompactionSpace(std::string directory, std::uint64_t kept_bytes
     : directory_(std::move(directory)), kept_bytes_(kept_bytes) {}
 
 void CompactionSpace::Await() {
-  for (int second = 0; second < kPatienceSeconds; ++second) {
+  for (int second = 0; second < kWaitSecondsMax; ++second) {
     const std::uint64_t free = Free();
     MutexLock lock(mutex_);
     found_bytes_ = free;
@@ -125,7 +126,7 @@ std::uint64_t CompactionSpace::Free() const {
 
 std::shared_ptr<rocksdb::FileSystem> MakeFileSystem(
     std::shared_ptr<CompactionSpace> compaction_space) {
-  return std::make_shared<RoomyFileSystem>(std::move(compaction_space));
+  return std::make_shared<SpaceCheckingFileSystem>(std::move(compaction_space));
 }
 
 }  // namespace quorate::server::storage

@@ -2,17 +2,17 @@
 //
 // A compaction writes its result before it deletes the files that it replaces, so it needs free
 // space first. A compaction that would leave less than `kept_bytes` free is stopped: its output is
-// deleted, its input stays, and the store is as sound as before. Flushes are not stopped, because
-// the store cannot continue without them. The next compaction waits until more space is free than
-// at the start of the stopped one, but at most for a minute. It does not wait while a Reclaimer
-// runs (Hurry).
+// deleted, its input stays, and the database stays intact. Flushes are not stopped, because the
+// store cannot continue without them. The next compaction waits until more space is free than at
+// the start of the stopped one, but at most for a minute. It does not wait while a Reclaimer runs
+// (SetUrgent).
 //
-// Only rocks_engine.h and compaction_space.cc include this, because it shows the vendor's types.
+// Only rocks_engine.h and compaction_space.cc include this, because it exposes RocksDB's types.
 //
 // Thread: any.
 // Source: RocksDB 7.8.3, BackgroundCompaction and ErrorHandler::HandleKnownErrors: a compaction
-// that fails for lack of space leaves the database as it was, and a listener may say that this is
-// no error.
+//   that fails for lack of space leaves the database as it was, and a listener may say that this is
+//   not an error.
 #pragma once
 
 #include <rocksdb/file_system.h>
@@ -42,7 +42,7 @@ class CompactionSpace {
   // Called when a compaction was stopped for lack of space.
   void Stopped();
 
-  // hurried: compactions do not wait, because a Reclaimer is running.
+  // While urgent, compactions do not wait, because a Reclaimer is running.
   void SetUrgent(bool urgent);
   // Ends all waiting, because the store is being closed.
   void Close();
@@ -61,8 +61,7 @@ class CompactionSpace {
   bool closed_ QUORATE_GUARDED_BY(mutex_) = false;
 };
 
-// The real file system, except that a compaction's writes fail when `compaction_space` has no space
-// for them.
+// The real file system, except that a compaction's writes fail when there is not enough space.
 std::shared_ptr<rocksdb::FileSystem> MakeFileSystem(
     std::shared_ptr<CompactionSpace> compaction_space);
 

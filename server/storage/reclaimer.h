@@ -1,8 +1,8 @@
 // Reclaimer: makes the engine rewrite the files in which deleted rows still take space.
 //
-// A manual compaction goes through the levels in portions (rocks_engine.cc has their size), beside
-// flushes and the engine's other compactions. A thread that the first Begin() starts waits for its
-// end.
+// A manual compaction works through the levels in chunks (sized in rocks_engine.cc), concurrently
+// with flushes and the engine's other compactions. The first Begin() starts a thread that waits for
+// it to finish.
 //
 // Only rocks_backend.cc and reclaimer.cc include this.
 //
@@ -27,7 +27,7 @@ class Reclaimer {
   Reclaimer(const Reclaimer&) = delete;
   Reclaimer& operator=(const Reclaimer&) = delete;
 
-  // As Backend says.
+  // See Backend.
   void Begin();
   std::optional<Status> ended() const;
 

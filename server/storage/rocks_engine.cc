@@ -60,7 +60,7 @@ class Listener final : public rocksdb::EventListener {
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
     if (reason == rocksdb::BackgroundErrorReason::kCompaction && status->IsNoSpace()) {
       compaction_space_->Stopped();
-      log::Warn("the disk has no room to compact the store; it is tried again when there is more");
+      log::Warn("not enough disk space to compact the database; retrying when more is free");
       *status = rocksdb::Status::OK();  // no data is lost
       return;
     }

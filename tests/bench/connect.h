@@ -1,4 +1,4 @@
-// ClientOptions: the members and certificates that a run of quorate-bench was told.
+// ClientOptions: the endpoints and certificates given to quorate-bench.
 #pragma once
 
 #include "foundation/base/result.h"

@@ -1,4 +1,4 @@
-// Say: tells at once what happens in a round.
+// Say: prints the progress of a round immediately.
 #pragma once
 
 #include <cstdio>

@@ -1,7 +1,8 @@
-// Copies: tries several continuations of one moment, each in a copy of this process.
+// Copies: explores several continuations of one state, each in a fork of this process.
 //
-// What led to the moment is done once. A copy begins where Fork() returns true; it goes on with
-// everything that this process has in memory, and ends in End(). Copies may be copied again.
+// The steps leading to that state run only once. A copy begins where Fork() returns true; it goes
+// on with everything that this process has in memory, and ends in End(). Copies may be copied
+// again.
 //
 // REQUIRES: no other threads, and nothing open that a copy must not use.
 // Thread: one.

@@ -1,7 +1,7 @@
 // EtcdUsers: users, roles and authentication of a simulated etcd cluster.
 //
-// The server's own book of users decides everything, so permissions and error texts are the real
-// ones. There are no tokens: a caller is known by its certificate.
+// The server's own AuthStore decides everything, so permissions and error texts are the real ones.
+// There are no tokens: a caller is known by its certificate.
 //
 // Thread: one at a time.
 #pragma once

@@ -7,7 +7,7 @@
 
 namespace quorate::sim {
 
-// Deletes the pod, unless a disruption budget needs it. Budgets are counted here, not by a
+// Deletes the pod, unless a PodDisruptionBudget forbids it. Budgets are counted here, not by a
 // controller; `options` are those of the deletion.
 KubeAnswer Evict(KubeStore& store, const KubeKind& pods, const op::kube::ObjectRef& ref,
                  const op::kube::Json& options);

@@ -313,7 +313,7 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
 }
 
 Status Observer::ReadCertificates(const plan::Desired& desired, plan::Observed& observed) {
-  pki::Report certificates = TRY(cert_store_.Look(desired.cluster, RunningMembers(observed)));
+  pki::Report certificates = TRY(cert_store_.Observe(desired.cluster, RunningMembers(observed)));
   observed.certificates = {.due = std::move(certificates.due),
                            .waiting = std::move(certificates.waiting),
                            .problem = std::move(certificates.problem),

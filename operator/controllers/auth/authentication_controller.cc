@@ -18,13 +18,13 @@ using kube::Json;
 using runtime::EventType;
 using runtime::Requeue;
 
-// On the Secret of root: the UID of the EtcdCluster whose spec.auth.enabled is in effect. A Secret
-// outlives its cluster, and the next one must not switch off what it never asked for.
+// Annotation on the root Secret: the UID of the EtcdCluster whose spec.auth.enabled is in effect.
+// The Secret outlives its cluster, and the next cluster must not disable what it never enabled.
 constexpr const char* kAnnotationOn = "quorate.dev/authentication";
-constexpr std::chrono::hours kEventLife{1};  // in Kubernetes
+constexpr std::chrono::hours kEventTtl{1};  // in Kubernetes
 
-// Whether authentication is on because of this cluster's spec. If not, the operator must not open
-// the cluster to everybody, only because the spec says nothing about it.
+// Whether authentication is on because of this cluster's spec. If not, the operator must not
+// disable it just because the spec does not mention it.
 bool IsEnabledBySpec(const pki::RootSecret& root, const api::EtcdCluster& cluster) {
   if (!root.stored) return false;
   const std::string mark = kube::Annotation(*root.stored, kAnnotationOn);
@@ -44,7 +44,7 @@ AuthenticationController::AuthenticationController(kube::Client& live, const Mem
       events_(events),
       settled_(kAccessResyncInterval),
       secrets_(live),
-      told_(kEventLife) {}
+      reported_(kEventTtl) {}
 
 Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) {
   const std::string key = kube::ToString(ref);
@@ -54,35 +54,36 @@ Result<Requeue> AuthenticationController::Reconcile(const kube::ObjectRef& ref) 
     settled_.Forget(key);
     secrets_.Forget(key);
     passwords_.Forget(key);
-    told_.Forget(key);
+    reported_.Forget(key);
     return Requeue{};
   }
-  // Each of them ends with a change of the cluster.
+  // No requeue is needed: each of these states ends with a change to the EtcdCluster.
   if (MemberAccess::ObstacleOf(*cluster) || api::AwaitsAdoption(*cluster)) return Requeue{};
   const bool wanted = cluster->spec.auth.enabled;
-  const std::string finding = MemberAccess::DataIdentityOf(*cluster) + (wanted ? "/on " : "/off") +
-                              members_.AuthVersionOf(*cluster, Now());
-  // Without authentication, neither the Secret of root nor a change in etcd matters.
+  const std::string fingerprint = MemberAccess::DataIdentityOf(*cluster) +
+                                  (wanted ? "/on " : "/off") +
+                                  members_.AuthVersionOf(*cluster, Now());
+  // Without authentication, neither the root Secret nor a change in etcd matters.
   const auto secrets = [&] {
     if (!wanted) return std::string();
     return secrets_.VersionOf(key, {{ref.ns, pki::RootSecretName(ref.name)}}, Now());
   };
-  const api::Duration rest =
+  const api::Duration interval =
       wanted ? api::Duration(kAccessRetryInterval) : api::Duration(kAccessResyncInterval);
-  if (const auto left = settled_.Remaining(key, finding + secrets(), Now()); left.count() > 0) {
-    return Requeue{std::min(left, rest)};
+  if (const auto left = settled_.Remaining(key, fingerprint + secrets(), Now()); left.count() > 0) {
+    return Requeue{std::min(left, interval)};
   }
   const std::string problem = TRY(Sync(*cluster));
   if (!problem.empty()) {
     // The cluster is not Ready while it lacks the authentication that it asks for.
-    if (told_.Remaining(key, problem, Now()).count() > 0) return Requeue{rest};
+    if (reported_.Remaining(key, problem, Now()).count() > 0) return Requeue{interval};
     RecordEvent(*cluster, EventType::kWarning, "AuthenticationNotSet", problem);
-    told_.Store(key, problem, Now());
+    reported_.Store(key, problem, Now());
     return Requeue{kAccessRetryInterval};
   }
   secrets_.Forget(key);  // it may be new
-  settled_.Store(key, finding + secrets(), Now());
-  return Requeue{rest};
+  settled_.Store(key, fingerprint + secrets(), Now());
+  return Requeue{interval};
 }
 
 Result<std::string> AuthenticationController::Sync(const api::EtcdCluster& cluster) {
@@ -104,22 +105,22 @@ Result<std::string> AuthenticationController::Enable(const api::EtcdCluster& clu
   pki::RootSecret root = TRY(pki::ReadRootSecret(live_, cluster));
   if (!root.problem.empty()) return root.problem;
   if (!root.stored) root.password = access::NewPassword(random_);
-  // Marked before it is switched on, and until it is off again.
+  // The annotation is set before authentication is enabled, and stays until it is disabled.
   TRY(StoreRootSecret(cluster, root, /*enabled=*/true));
   const std::string name = pki::RootSecretName(cluster.meta.name);
   if (!root.stored && is_on) {
     RecordEvent(
         cluster, EventType::kWarning, "PasswordReplaced",
-        "there was no Secret " + name +
-            " with the password of root, so there is another password in it now; the former one "
-            "is refused, and clients that log in as root have to read the Secret");
+        "Secret " + name +
+            " was missing and has been recreated with a new root password; the old password no "
+            "longer works, so clients that log in as root must reload the Secret");
   }
   Status done = EnsureRootUser(cluster, root.password, *admin.etcd);
   if (done.ok() && !is_on) done = access::Accounts(*admin.etcd).SetAuthEnabled(true);
   if (!done.ok()) return done.error().message;
   if (!is_on) {
     RecordEvent(cluster, EventType::kNormal, "AuthenticationOn",
-                "clients now need a user; the password of root is in Secret " + name);
+                "authentication is enabled; the root password is in Secret " + name);
   }
   return std::string();
 }
@@ -131,14 +132,14 @@ Result<std::string> AuthenticationController::Disable(const api::EtcdCluster& cl
   if (!IsEnabledBySpec(root, cluster)) {
     return std::string(
         "authentication is on although spec.auth.enabled is not true: it came with adopted or "
-        "restored data, or somebody used etcdctl; set spec.auth.enabled to true, or run: etcdctl "
-        "auth disable");
+        "restored data, or was enabled with etcdctl; set spec.auth.enabled to true, or run: "
+        "etcdctl auth disable");
   }
   const Status switched = access::Accounts(*admin.etcd).SetAuthEnabled(false);
   if (!switched.ok()) return "authentication is still on: " + switched.error().message;
   TRY(StoreRootSecret(cluster, root, /*enabled=*/false));
   RecordEvent(cluster, EventType::kNormal, "AuthenticationOff",
-              "every client with a certificate may do everything now");
+              "authentication is disabled; every client with a certificate has full access");
   return std::string();
 }
 

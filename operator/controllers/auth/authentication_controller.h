@@ -1,10 +1,10 @@
-// AuthenticationController: switches the authentication of a cluster on and off, as
-// spec.auth.enabled says.
+// AuthenticationController: enables and disables a cluster's authentication according to
+// spec.auth.enabled.
 //
-// Before it is switched on, the user root gets the role root and the password in the Secret
-// <cluster>-root (operator/pki/root_secret.h). The operator itself is root by its certificate. So
-// are backups, because their pods use the same certificate. If somebody switches authentication off
-// by hand, it is on again within a minute. Authentication that the spec never asked for stays on.
+// Before enabling it, the controller gives the root user the root role and the password in the
+// Secret <cluster>-root (pki/root_secret.h). The operator authenticates as root with its
+// certificate, and so do backup pods, which use the same one. If authentication is disabled by
+// hand, it is re-enabled within a minute. Authentication that the spec never enabled is left on.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one cluster.
@@ -32,9 +32,9 @@ class AuthenticationController : public runtime::Reconciler {
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
 
  private:
-  // Returns what is in the way, as a sentence; "": all is as the spec says.
+  // Returns a message about what blocks the change, or "" if etcd matches the spec.
   Result<std::string> Sync(const api::EtcdCluster& cluster);
-  // The same. is_on: clients already need a user.
+  // These return the same. is_on: authentication is currently enabled.
   Result<std::string> Enable(const api::EtcdCluster& cluster, bool is_on,
                              const AdminConnection& admin);
   Result<std::string> Disable(const api::EtcdCluster& cluster, bool is_on,
@@ -56,7 +56,7 @@ class AuthenticationController : public runtime::Reconciler {
   access::FingerprintCache settled_;
   SecretVersions secrets_;
   VerifiedPasswords passwords_;
-  access::FingerprintCache told_;  // problems that have an event
+  access::FingerprintCache reported_;  // problems that already have an event
 };
 
 }  // namespace quorate::op::controllers::auth

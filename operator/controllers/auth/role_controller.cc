@@ -38,15 +38,15 @@ Result<Requeue> RoleController::Reconcile(const kube::ObjectRef& ref) {
         *role, {false, "ClusterNotFound", "EtcdCluster " + name + " does not exist; create it"}));
     return Requeue{};
   }
-  const std::string finding = role->meta.uid + "/" + std::to_string(role->meta.generation) + "/" +
-                              MemberAccess::DataIdentityOf(*cluster) + "/" +
-                              members_.AuthVersionOf(*cluster, Now());
-  if (const auto left = settled_.Remaining(key, finding, Now()); left.count() > 0) {
+  const std::string fingerprint = role->meta.uid + "/" + std::to_string(role->meta.generation) +
+                                  "/" + MemberAccess::DataIdentityOf(*cluster) + "/" +
+                                  members_.AuthVersionOf(*cluster, Now());
+  if (const auto left = settled_.Remaining(key, fingerprint, Now()); left.count() > 0) {
     return Requeue{std::min<api::Duration>(left, kAccessRetryInterval)};
   }
   const Readiness readiness = TRY(Sync(*role, *cluster));
   TRY(WriteStatus(*role, readiness));
-  if (readiness.holds) settled_.Store(key, finding, Now());
+  if (readiness.holds) settled_.Store(key, fingerprint, Now());
   return Requeue{kAccessRetryInterval};
 }
 
@@ -60,13 +60,13 @@ Result<Readiness> RoleController::Sync(const api::EtcdRole& role, const api::Etc
   const AdminConnection admin = TRY(members_.Connect(cluster));
   if (!admin.etcd) return Readiness{false, admin.obstacle.reason, admin.obstacle.message};
   TRY(SetAccessFinalizer(live_, resources::kEtcdRoles, role.meta, true));
-  const Status kept =
+  const Status synced =
       access::Accounts(*admin.etcd).EnsureRole(role.meta.name, access::PermissionsOf(role.spec));
-  if (!kept.ok()) {
+  if (!synced.ok()) {
     return Readiness{false, "NotAccepted",
-                     "etcd did not take the role; it is tried again: " + kept.error().message};
+                     "etcd rejected the role; retrying: " + synced.error().message};
   }
-  return Readiness{true, "Kept", "etcd has the role as described"};
+  return Readiness{true, "Kept", "the role in etcd matches the spec"};
 }
 
 Result<Requeue> RoleController::Remove(const api::EtcdRole& role) {

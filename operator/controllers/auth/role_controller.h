@@ -1,6 +1,6 @@
-// RoleController: keeps the role of etcd that an EtcdRole describes.
+// RoleController: reconciles an EtcdRole with the role in etcd.
 //
-// Roles are not watched in etcd, so a change by hand is put right at the next look, after a few
+// Roles cannot be watched in etcd, so a manual change is reverted at the next resync, within a few
 // minutes.
 //
 // Ownership: borrows everything.

@@ -1,8 +1,7 @@
-// SecretVersions: notices soon that somebody has changed or deleted a Secret that matters to an
-// object.
+// SecretVersions: detects that a Secret which an object depends on was changed or deleted.
 //
-// Nothing watches Secrets, because that would need the right to read all of them. So each Secret is
-// asked for by its name, at most twice a minute, while everything else about its owner may rest.
+// Secrets are not watched, because that would need RBAC permission to read all of them. Each one is
+// polled by name, at most twice a minute, even while the rest of its owner's reconcile is skipped.
 //
 // Ownership: borrows the Client.
 // Thread: any.
@@ -23,7 +22,7 @@ class SecretVersions {
  public:
   explicit SecretVersions(kube::Client& live) : live_(live), versions_(kAccessRetryInterval) {}
 
-  // A text that changes when one of the Secrets of `owner` does.
+  // A string that changes when one of the Secrets of `owner` does.
   std::string VersionOf(const std::string& owner, const std::vector<kube::ObjectRef>& secrets,
                         api::Time now) {
     return versions_.Of(owner, now, [&]() -> std::optional<std::string> {
@@ -36,7 +35,7 @@ class SecretVersions {
       return versions;
     });
   }
-  // After a change by the operator itself, and when the owner is gone.
+  // Call after the operator itself changed a Secret, and when the owner is gone.
   void Forget(const std::string& owner) { versions_.Forget(owner); }
 
  private:

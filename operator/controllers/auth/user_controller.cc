@@ -21,13 +21,13 @@ namespace resources = kube::resources;
 
 constexpr const char* kRoleMissing = "RoleMissing";
 
-std::string Sentence(const std::vector<std::string>& roles) {
+std::string JoinRoleNames(const std::vector<std::string>& roles) {
   std::string names;
   for (const std::string& role : roles) names += (names.empty() ? "" : ", ") + role;
   return names;
 }
 
-// The Secret for the user's applications, and the one with a given password.
+// The Secret for the user's applications, and the one with a supplied password.
 std::vector<ObjectRef> SecretsOf(const api::EtcdUser& user) {
   const std::string& ns = user.meta.namespace_name;
   std::vector<ObjectRef> secrets = {{ns, access::ConnectionSecretName(user)}};
@@ -61,11 +61,11 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
   if (user->meta.deleted) return Remove(*user);
   const auto cluster = TRY(members_.FindCluster(ref.ns, user->spec.cluster_ref.name));
   Outcome outcome;
-  std::string finding;
+  std::string fingerprint;
   const auto secrets = [&] { return secrets_.VersionOf(key, SecretsOf(*user), Now()); };
   if (cluster) {
-    finding = FingerprintOf(*user, *cluster);
-    const auto left = settled_.Remaining(key, finding + secrets(), Now());
+    fingerprint = FingerprintOf(*user, *cluster);
+    const auto left = settled_.Remaining(key, fingerprint + secrets(), Now());
     if (left.count() > 0) return Requeue{std::min<api::Duration>(left, kAccessRetryInterval)};
     outcome = TRY(Sync(*user, *cluster));
   } else {
@@ -78,7 +78,7 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
   TRY(WriteReadiness(live_, events_, resources::kEtcdUsers, *user, std::move(after),
                      outcome.readiness, Now()));
   if (!cluster) return Requeue{};
-  // A missing role brings the user back when it appears.
+  // The user is requeued when the missing role appears.
   const bool waits_for_role = outcome.readiness.reason == kRoleMissing;
   if (!outcome.readiness.holds && !waits_for_role) return Requeue{kAccessRetryInterval};
   std::chrono::milliseconds wait = kAccessResyncInterval;
@@ -88,7 +88,7 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
   }
   if (wait < kAccessResyncInterval || waits_for_role) return Requeue{wait};
   secrets_.Forget(key);  // it may be new
-  settled_.Store(key, finding + secrets(), Now());
+  settled_.Store(key, fingerprint + secrets(), Now());
   return Requeue{kAccessRetryInterval};
 }
 
@@ -98,13 +98,13 @@ std::string UserController::FingerprintOf(const api::EtcdUser& user,
                      MemberAccess::DataIdentityOf(cluster) +
                      (cluster.spec.auth.enabled ? "/on " : "/off") +
                      members_.AuthVersionOf(cluster, Now());
-  // The user's Secret changes at once with each pass in which a CA is replaced.
+  // Each phase of a CA rotation must update the user's Secret immediately.
   const api::CertificatesStatus& certificates = cluster.status.certificates;
   for (const auto& end : {certificates.expires, certificates.ca_expires}) {
     text += "/" + (end ? api::FormatTime(*end) : std::string());
   }
-  const api::Condition* pass = status::FindCondition(cluster.status.conditions, "ReplacingCA");
-  if (pass != nullptr) text += "/" + pass->message;
+  const api::Condition* rotation = status::FindCondition(cluster.status.conditions, "ReplacingCA");
+  if (rotation != nullptr) text += "/" + rotation->message;
   for (const std::string& name : user.spec.roles) {
     const auto role = cached_.Get(resources::kEtcdRoles, {user.meta.namespace_name, name});
     text += "/" + (role.ok() ? kube::Uid(*role) : name);
@@ -120,9 +120,10 @@ Result<UserController::Outcome> UserController::Sync(const api::EtcdUser& user,
   if (const auto violations = api::Validate(user); !violations.empty()) {
     return stop({"InvalidSpec", api::Describe(violations)});
   }
-  if (const std::string twin = TRY(FindDuplicate(user)); !twin.empty()) {
-    return stop({"NameTaken", "EtcdUser " + twin + " is user " + api::NameInEtcd(user) +
-                                  " of this cluster already; delete one of the two"});
+  if (const std::string duplicate = TRY(FindDuplicate(user)); !duplicate.empty()) {
+    return stop({"NameTaken", "EtcdUser " + duplicate + " already manages user " +
+                                  api::NameInEtcd(user) +
+                                  " of this cluster; delete one of the two"});
   }
   const AdminConnection admin = TRY(members_.ConnectIfAvailable(cluster));
   if (admin.tls.ca.empty()) return stop(admin.obstacle);
@@ -143,13 +144,13 @@ void UserController::RecordSecretEvents(const api::EtcdUser& user, const UserSec
   if (secret.is_recreated) {
     events_.Record(
         api::ToJson(user), runtime::EventType::kWarning, "SecretMadeAgain", "Recreate",
-        name + " was gone, and is there again" +
-            (secret.is_replaced ? " with another password; the former one is refused, so "
-                                  "applications have to read the Secret again"
-                                : "; applications can go on with what they have read"));
+        name + " was missing and has been recreated" +
+            (secret.is_replaced ? " with a new password; the old password no longer works, so "
+                                  "applications must reload the Secret"
+                                : "; the credentials that applications have loaded still work"));
   } else if (secret.is_replaced) {
     events_.Record(api::ToJson(user), runtime::EventType::kNormal, "PasswordReplaced", "Rotate",
-                   "there is a new password in " + name + "; applications have to read it");
+                   "there is a new password in " + name + "; applications must reload it");
   }
 }
 
@@ -167,32 +168,31 @@ Result<Readiness> UserController::SyncToEtcd(const api::EtcdUser& user,
       !is_known);
   if (!missing.ok()) {
     return Readiness{false, "NotAccepted",
-                     "etcd did not take the user; it is tried again: " + missing.error().message};
+                     "etcd rejected the user; retrying: " + missing.error().message};
   }
   if (!is_known) passwords_.Store(key, credential, accounts, Now());
   if (!missing->empty()) {
     return Readiness{false, kRoleMissing,
-                     "the cluster has no role " + Sentence(*missing) +
-                         "; create an EtcdRole of that name, or look at its condition Ready"};
+                     "the cluster has no role " + JoinRoleNames(*missing) +
+                         "; create an EtcdRole with that name, or check its Ready condition"};
   }
-  // Adopted or restored data brings authentication along, whatever the spec says.
+  // Adopted or restored data can have authentication enabled, regardless of the spec.
   const auto is_on = access::Accounts(etcd).IsAuthEnabled();
   if (is_on.ok() ? !*is_on : !cluster.spec.auth.enabled) {
     return Readiness{
         true, "AuthenticationOff",
-        "the user exists, but every client may do everything until EtcdCluster " +
-            cluster.meta.name +
+        "the user exists, but every client has full access until EtcdCluster " + cluster.meta.name +
             (cluster.spec.auth.enabled
-                 ? " has enabled authentication; its condition Ready says why it has not"
+                 ? " has enabled authentication; see its Ready condition for the reason"
                  : " has spec.auth.enabled: true")};
   }
   if (!secret.certificate_source.empty()) {
-    return Readiness{true, "Kept",
-                     "etcd has the user as described; its applications also need a client "
-                     "certificate of " +
-                         secret.certificate_source};
+    return Readiness{
+        true, "Kept",
+        "the user in etcd matches the spec; its applications also need a client certificate from " +
+            secret.certificate_source};
   }
-  return Readiness{true, "Kept", "etcd has the user as described"};
+  return Readiness{true, "Kept", "the user in etcd matches the spec"};
 }
 
 Result<std::string> UserController::FindDuplicate(const api::EtcdUser& user) {

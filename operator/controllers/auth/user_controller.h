@@ -1,9 +1,8 @@
-// UserController: keeps the user of etcd that an EtcdUser describes, and the Secret for its
-// applications.
+// UserController: reconciles an EtcdUser with the user in etcd and with its connection Secret.
 //
-// Users and Secrets are not watched, but asked about twice a minute. So a role that somebody took
-// away in etcd, a Secret that was changed or deleted and a new password in a Secret of the user's
-// own are noticed then; another password in etcd is noticed after a few minutes.
+// Users and Secrets are not watched, but polled twice a minute. That detects a role revoked in
+// etcd, a changed or deleted Secret, and a new password in a user-supplied Secret. A password
+// changed in etcd is detected after a few minutes.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -33,18 +32,18 @@ class UserController : public runtime::Reconciler {
   struct Outcome {
     Readiness readiness;
     std::string secret_name;         // "": there is none
-    std::optional<api::Time> again;  // look then at the latest
+    std::optional<api::Time> again;  // requeue no later than this
   };
 
   Result<Outcome> Sync(const api::EtcdUser& user, const api::EtcdCluster& cluster);
-  // Events for the applications.
+  // Records events about changes to the Secret that affect applications.
   void RecordSecretEvents(const api::EtcdUser& user, const UserSecret& secret);
   Result<Readiness> SyncToEtcd(const api::EtcdUser& user, const api::EtcdCluster& cluster,
                                const UserSecret& secret, etcdclient::Client& etcd);
   Result<runtime::Requeue> Remove(const api::EtcdUser& user);
-  // Another EtcdUser for the same user of etcd, which counts instead of this one; "": none.
+  // Returns another EtcdUser for the same etcd user that takes precedence over this one, or "".
   Result<std::string> FindDuplicate(const api::EtcdUser& user);
-  // Everything that a look depends on, except what is in etcd and in Secrets.
+  // A fingerprint of all inputs of a reconcile, except the contents of etcd and of Secrets.
   std::string FingerprintOf(const api::EtcdUser& user, const api::EtcdCluster& cluster);
   api::Time Now() const;
 

@@ -26,17 +26,17 @@ Result<MaybeObstacle> ReadPassword(kube::Client& live, const api::EtcdUser& user
   const api::SecretKeyRef& ref = *user.spec.password_secret_ref;
   const auto secret =
       TRY(kube::FindObject(live, resources::kSecrets, {user.meta.namespace_name, ref.name}));
-  const auto trouble = [&](const std::string& what) {
+  const auto missing = [&](const std::string& what) {
     return MaybeObstacle({"PasswordMissing", "Secret " + ref.name + " " + what});
   };
-  if (!secret) return trouble("does not exist; create it with the key " + ref.key);
+  if (!secret) return missing("does not exist; create it with the key " + ref.key);
   password = kube::SecretValue(*secret, ref.key);
   const std::string problem = pki::PasswordProblem(password, ref.key);
-  return problem.empty() ? MaybeObstacle() : trouble(problem);
+  return problem.empty() ? MaybeObstacle() : missing(problem);
 }
 
-void KeepPassword(io::Random& random, const api::EtcdUser& user, api::Time now,
-                  Connection& connection) {
+void EnsurePassword(io::Random& random, const api::EtcdUser& user, api::Time now,
+                    Connection& connection) {
   if (user.spec.password_secret_ref || user.spec.client_certificate) {
     connection.password.clear();
     connection.generated.reset();
@@ -56,25 +56,25 @@ std::string SourceOf(const api::TlsSpec& tls) {
     case api::TlsMode::kCertManager:
       return "gets its certificates from cert-manager (spec.tls.mode: CertManager)";
     case api::TlsMode::kNone:
-      return "gives up TLS (spec.tls.mode: None)";
+      return "is disabling TLS (spec.tls.mode: None)";
     case api::TlsMode::kSelfSigned:
       break;
   }
   return "";
 }
 
-// With certificates from elsewhere the operator has no CA to sign with. A certificate of its former
-// CA serves for as long as the members trust that one.
-MaybeObstacle LeaveCertificate(const api::EtcdUser& user, const api::EtcdCluster& cluster,
-                               const etcdclient::TlsOptions& tls, Connection& connection) {
+// With supplied certificates the operator has no CA to sign with. A certificate from its old CA
+// stays valid as long as the members trust that CA.
+MaybeObstacle KeepOrDropCertificate(const api::EtcdUser& user, const api::EtcdCluster& cluster,
+                                    const etcdclient::TlsOptions& tls, Connection& connection) {
   const auto accepted = tls::IsSignedBy({.name = "", .bytes = connection.pair.certificate},
                                         {.name = "", .bytes = tls.ca});
   if (!accepted.ok() || !*accepted) connection.pair = {};
   if (!user.spec.client_certificate) return std::nullopt;
   return Obstacle{"NoAuthority",
                   "EtcdCluster " + cluster.meta.name + " " + SourceOf(cluster.spec.tls) +
-                      ", so the operator has no CA to sign the certificate of a user "
-                      "with; remove clientCertificate, and the user gets a password"};
+                      ", so the operator has no CA to sign a user certificate; remove "
+                      "clientCertificate to give the user a password instead"};
 }
 
 struct Wanted {
@@ -84,17 +84,19 @@ struct Wanted {
 };
 
 Wanted WantedOf(const api::EtcdUser& user, const api::EtcdCluster& cluster,
-                const Connection& connection, bool etcd_hears, api::Time now) {
+                const Connection& connection, bool can_update_etcd, api::Time now) {
   const auto& named = user.spec.client_certificate;
-  // A user that is to get a password instead has none in etcd yet, and goes on by its name.
-  const bool keeps_name = !etcd_hears && !access::CommonNameOf(connection.pair.certificate).empty();
+  // A user that is switching to a password has none in etcd yet, so its certificate keeps its
+  // common name.
+  const bool keeps_name =
+      !can_update_etcd && !access::CommonNameOf(connection.pair.certificate).empty();
   return {.name = named || keeps_name ? api::NameInEtcd(user) : "",
           .life = named ? named->duration : cluster.spec.tls.cert_duration,
           .now = now};
 }
 
-// Whether the present certificate serves until a new CA signs for the members too. Before that,
-// some of them may not have read the new CA, and would refuse what it signs.
+// Whether the current certificate can stay until the new CA also signs the members' certificates.
+// Before that, some members may not have loaded the new CA and would reject what it signs.
 bool CanWait(const tls::PemPair& pair, const Wanted& wanted, const etcdclient::TlsOptions& tls) {
   const auto facts = tls::ReadCertificateFacts({.name = "", .bytes = pair.certificate});
   if (!facts.ok() || facts->empty() || pair.key.empty()) return false;
@@ -106,9 +108,9 @@ bool CanWait(const tls::PemPair& pair, const Wanted& wanted, const etcdclient::T
   return accepted.ok() && *accepted;
 }
 
-Result<MaybeObstacle> KeepCertificate(kube::Client& live, const api::EtcdCluster& cluster,
-                                      const Wanted& wanted, const etcdclient::TlsOptions& tls,
-                                      Connection& connection) {
+Result<MaybeObstacle> EnsureCertificate(kube::Client& live, const api::EtcdCluster& cluster,
+                                        const Wanted& wanted, const etcdclient::TlsOptions& tls,
+                                        Connection& connection) {
   if (access::ReissueReason(connection.pair, wanted.name, tls, wanted.now).empty()) {
     return MaybeObstacle();
   }
@@ -116,9 +118,10 @@ Result<MaybeObstacle> KeepCertificate(kube::Client& live, const api::EtcdCluster
   const auto secret =
       TRY(kube::FindObject(live, resources::kSecrets, {cluster.meta.namespace_name, secret_name}));
   if (!secret || !pki::IsMadeFor(*secret, cluster)) {
-    return MaybeObstacle({"NoAuthority", "Secret " + secret_name +
-                                             " with the cluster's CA is missing; the operator "
-                                             "makes it again in a moment"});
+    return MaybeObstacle(
+        {"NoAuthority",
+         "Secret " + secret_name +
+             " with the cluster's CA is missing; the operator will recreate it shortly"});
   }
   const tls::PemPair authority = {.certificate = kube::SecretValue(*secret, "tls.crt"),
                                   .key = kube::SecretValue(*secret, "tls.key")};
@@ -142,7 +145,7 @@ MaybeObstacle Both(const MaybeObstacle& first, const MaybeObstacle& second) {
   return Obstacle{first->reason, first->message + ". " + second->message};
 }
 
-// An application that finds no Secret waits for it. One that finds a part of it fails.
+// An application waits for a missing Secret, but fails on an incomplete one.
 bool HasCredential(const api::EtcdUser& user, const Connection& connection) {
   return user.spec.password_secret_ref || user.spec.client_certificate ||
          !connection.password.empty();
@@ -177,8 +180,8 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
       TRY(kube::FindObject(live, resources::kSecrets, {user.meta.namespace_name, name}));
   if (!IsForUser(before, user, cluster)) {
     out.obstacle = {"SecretTaken", "Secret " + name +
-                                       " belongs to somebody else; give the EtcdUser another name, "
-                                       "and this one in spec.name"};
+                                       " exists and does not belong to this EtcdUser; rename the "
+                                       "EtcdUser, and put the etcd user name in spec.name"};
     return out;
   }
   if (!before && !admin.etcd && user.status.secret_name.empty()) return out;
@@ -186,34 +189,37 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
   connection.endpoints = model::ServiceUrl(cluster);
   connection.trusted = admin.tls.ca;
   connection.username = api::NameInEtcd(user);
-  const std::string former = connection.password;
-  std::string given;
+  const std::string old_password = connection.password;
+  std::string supplied;
   MaybeObstacle no_password;
   if (admin.etcd && user.spec.password_secret_ref)
-    no_password = TRY(ReadPassword(live, user, given));
-  const bool etcd_hears = admin.etcd && !no_password;
+    no_password = TRY(ReadPassword(live, user, supplied));
+  const bool can_update_etcd = admin.etcd && !no_password;
   const MaybeObstacle no_certificate =
       cluster.spec.tls.mode == api::TlsMode::kSelfSigned
-          ? TRY(KeepCertificate(live, cluster, WantedOf(user, cluster, connection, etcd_hears, now),
-                                admin.tls, connection))
-          : LeaveCertificate(user, cluster, admin.tls, connection);
+          ? TRY(EnsureCertificate(live, cluster,
+                                  WantedOf(user, cluster, connection, can_update_etcd, now),
+                                  admin.tls, connection))
+          : KeepOrDropCertificate(user, cluster, admin.tls, connection);
   out.obstacle = Both(no_password, no_certificate);
-  // Otherwise etcd is not told, and the password stays as etcd knows it.
-  if (etcd_hears && !no_certificate) KeepPassword(random, user, now, connection);
-  const bool was_there = !user.status.secret_name.empty();
+  // Otherwise etcd is not updated, so the password must not change.
+  if (can_update_etcd && !no_certificate) EnsurePassword(random, user, now, connection);
+  const bool existed = !user.status.secret_name.empty();
   if (before || (!no_certificate && HasCredential(user, connection))) {
     TRY(StoreConnection(live, user, before, connection));
-    out.is_recreated = !before && was_there;
+    out.is_recreated = !before && existed;
   } else if (!out.obstacle) {
-    out.obstacle = {admin.obstacle.reason, "Secret " + name +
-                                               " is gone, and returns with another password when "
-                                               "etcd can be told: " +
-                                               admin.obstacle.message};
+    out.obstacle = {
+        admin.obstacle.reason,
+        "Secret " + name +
+            " is missing and will be recreated with a new password when etcd can be updated: " +
+            admin.obstacle.message};
   }
-  out.is_replaced = !connection.password.empty() && former != connection.password &&
-                    (was_there || !former.empty());
+  out.is_replaced = !connection.password.empty() && old_password != connection.password &&
+                    (existed || !old_password.empty());
   if (out.obstacle) return out;
-  if (!user.spec.client_certificate) out.password = given.empty() ? connection.password : given;
+  if (!user.spec.client_certificate)
+    out.password = supplied.empty() ? connection.password : supplied;
   if (connection.generated && user.spec.rotate_after) {
     out.rotate =
         *connection.generated + std::chrono::ceil<std::chrono::seconds>(*user.spec.rotate_after);
@@ -221,7 +227,7 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
   if (cluster.spec.tls.mode == api::TlsMode::kSecrets) {
     out.certificate_source = "the CA that you use";
   } else if (cluster.spec.tls.mode == api::TlsMode::kCertManager) {
-    out.certificate_source = "the issuer that spec.tls.issuerRef of the EtcdCluster names";
+    out.certificate_source = "the issuer in the EtcdCluster's spec.tls.issuerRef";
   }
   return out;
 }

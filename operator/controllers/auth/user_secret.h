@@ -1,11 +1,11 @@
-// SyncUserSecret: brings the Secret that an application mounts to what an EtcdUser asks for.
+// SyncUserSecret: reconciles the connection Secret of an EtcdUser.
 //
-// A new password is in the Secret before etcd learns it, so an operator that stops in between finds
-// it there. The Secret is written only when it changes.
+// A new password is written to the Secret before it is set in etcd, so it survives an operator
+// restart in between. The Secret is written only when it changes.
 //
-// While etcd cannot be told anything (a paused cluster, or one that does not answer), the Secret
-// keeps the credentials that etcd knows. Only certificates, CAs and the address stay current. A
-// Secret that lost a password then returns later.
+// While etcd cannot be updated (the cluster is paused or unavailable), the Secret keeps the
+// credentials that etcd has. Only certificates, CAs and endpoints are kept current. A deleted
+// Secret that needs a generated password is recreated later.
 //
 // Thread: any.
 // Errors: those of Kubernetes. None contains a value of a Secret.
@@ -23,19 +23,19 @@
 namespace quorate::op::controllers::auth {
 
 struct UserSecret {
-  // Why etcd cannot be told of the user; the rest is empty then. What the obstacle does not concern
-  // is kept current in the Secret all the same.
+  // Why the user cannot be written to etcd; the other fields are then empty. The parts of the
+  // Secret that the obstacle does not affect are still updated.
   std::optional<Obstacle> obstacle;
-  std::optional<std::string> password;  // for etcd; nullopt: only a certificate names the user
-  std::optional<api::Time> rotate;      // when the password is replaced next
-  bool is_replaced = false;             // applications have to read a new password now
-  bool is_recreated = false;            // somebody had deleted the Secret
-  // Who else has to sign the certificate of its applications; "": the operator does.
+  std::optional<std::string> password;  // for etcd; nullopt: certificate authentication
+  std::optional<api::Time> rotate;      // time of the next password rotation
+  bool is_replaced = false;             // applications must reload the password
+  bool is_recreated = false;            // the Secret had been deleted
+  // Who must issue the applications' client certificate; "": the operator does.
   std::string certificate_source;
 };
 
-// `admin`: the operator's own connection to this cluster, with AdminConnection::tls. Without
-// AdminConnection::etcd, a user that never had a Secret gets none.
+// `admin` is the operator's connection to the cluster, with `tls` set. If its `etcd` is null, no
+// Secret is created for a user that never had one.
 Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const api::EtcdUser& user,
                                   const api::EtcdCluster& cluster, const AdminConnection& admin,
                                   api::Time now);

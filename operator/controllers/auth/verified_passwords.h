@@ -1,10 +1,10 @@
-// VerifiedPasswords: which passwords etcd is known to have.
+// VerifiedPasswords: which passwords are known to be set in etcd.
 //
-// Nobody can read a password in etcd, only log in with it. That costs a member much, and is an
-// entry in etcd's log. So a password is tried again after some hours, or a few minutes after users
-// or roles were changed, perhaps by somebody who gave this user another password.
+// A password cannot be read from etcd, only verified by logging in. That is expensive for a member
+// and appends to etcd's log. So a password is verified again after some hours, or a few minutes
+// after any change to users or roles, which may have been a password change.
 //
-// Thread: any. Keeps digests, no password.
+// Thread: any. Stores digests, never passwords.
 #pragma once
 
 #include <string>
@@ -22,7 +22,7 @@ class VerifiedPasswords {
     return unchanged_.Remaining(owner, credential + accounts, now).count() > 0 ||
            lately_.Remaining(owner, credential, now).count() > 0;
   }
-  // Only after a login or a change of the password: it says when that was.
+  // Records the time of a login or password change. Call it only after one of those.
   void Store(const std::string& owner, const std::string& credential, const std::string& accounts,
              api::Time now) {
     unchanged_.Store(owner, credential + accounts, now);

@@ -1,4 +1,4 @@
-// Users go with a snapshot from a real etcd to ours, and back.
+// Users survive a snapshot from real etcd to Quorate, and back.
 
 #include <gtest/gtest.h>
 

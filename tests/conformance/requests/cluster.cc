@@ -55,8 +55,8 @@ const Papers& ThePapers() {
   return papers;
 }
 
-// A long run starts thousands of members, and a port stays this program's to its end. So members
-// take over the ports of those that are gone.
+// A long run starts thousands of members, and a port stays reserved until this program exits. So
+// new members reuse the ports of stopped ones.
 class UsedPorts {
  public:
   EtcdServer::Ports Take() {

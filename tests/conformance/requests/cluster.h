@@ -1,4 +1,4 @@
-// Cluster: running members, of one kind or of both, and the ways to call them.
+// Cluster: running members (etcd, Quorate or both), and how to connect to them.
 //
 //   Cluster cluster({Part("etcd"), Program("quorate-server")}, shape);
 //   PlainClient client(cluster.Access(1, "u1"));

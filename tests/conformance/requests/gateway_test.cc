@@ -58,7 +58,7 @@ constexpr Post kPosts[] = {
     {"/v3/auth/user/get", R"({"name":"root"})"},
     {"/v3/lock/unlock", R"({"key":"bm9uZQ=="})"},
     {"/v3/election/leader", R"({"name":"bm9uZQ=="})"},
-    // Whatever people get wrong.
+    // Common mistakes.
     {"/v3/kv/put", ""},
     {"/v3/kv/put", "key=foo"},
     {"/v3/kv/put", "{\"key\":\"Zm9v\""},
@@ -149,7 +149,7 @@ TEST_F(JsonGatewayTest, AnswersAreThoseOfEtcd) {
 }
 
 // The lines of a watch until there are two: that it was created, and an event.
-TEST_F(JsonGatewayTest, AWatchHearsTheSame) {
+TEST_F(JsonGatewayTest, AWatchGetsTheSameEvents) {
   ASSERT_NO_FATAL_FAILURE(StartBoth());
   const auto listen = [this](const EtcdServer& server) {
     const net::Endpoint endpoint = net::ParseHostPort(server.endpoint()).value();

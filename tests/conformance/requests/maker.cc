@@ -34,7 +34,7 @@ void ReadWhatIsThere(etcdserverpb::TxnRequest& txn, const ObservedState& known) 
 }
 
 // A transaction that deletes all keys from one on, and then puts one of them with ignore_value,
-// ends etcd at this and at every later start.
+// crashes etcd now and at every later start.
 void SpareKeys(etcdserverpb::TxnRequest& txn) {
   for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
     for (etcdserverpb::RequestOp& operation : *operations) {
@@ -47,8 +47,8 @@ void SpareKeys(etcdserverpb::TxnRequest& txn) {
 }
 
 // A member of etcd that was not asked leaves the ranges out of a transaction before it checks the
-// user. So it carries out what the member that was asked refuses, and their data differ from then
-// on.
+// user. So it applies what the member that received the request rejects, and their data differ from
+// then on.
 void WriteWithoutReading(etcdserverpb::TxnRequest& txn) {
   for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
     const auto kept = std::remove_if(operations->begin(), operations->end(),
@@ -57,7 +57,7 @@ void WriteWithoutReading(etcdserverpb::TxnRequest& txn) {
   }
 }
 
-// What would end the cluster, or differ by chance, is asked in another way.
+// Rewrites requests that would crash the cluster or give nondeterministic results.
 void Tame(Message& message, const ObservedState& known) {
   if (auto* grant = dynamic_cast<etcdserverpb::LeaseGrantRequest*>(&message)) {
     if (grant->id() == 0) grant->set_id(100);  // the server would draw one
@@ -68,14 +68,14 @@ void Tame(Message& message, const ObservedState& known) {
     const auto first = static_cast<std::uint64_t>(known.shape.members);
     if (known.shape.members > 1 && remove->id() <= first) remove->set_id(first + 1);
   } else if (auto* update = dynamic_cast<etcdserverpb::MemberUpdateRequest*>(&message)) {
-    // etcd takes what is no URL, and then ends when it dials it; ours refuses it.
+    // etcd accepts an invalid URL and then crashes when it dials it; Quorate rejects it.
     const auto& urls = update->peerurls();
     const bool good = !urls.empty() && std::all_of(urls.begin(), urls.end(), [](const auto& url) {
       return url == kUrls[0] || url == kUrls[1];
     });
     if (known.shape.members > 1 || !good) update->set_id(99);
   } else if (auto* alarm = dynamic_cast<etcdserverpb::AlarmRequest*>(&message)) {
-    // etcd ends when it is asked for an action or for a kind that it does not know.
+    // etcd crashes when it is asked for an action or for a kind that it does not know.
     if (!etcdserverpb::AlarmType_IsValid(alarm->alarm())) alarm->clear_alarm();
     if (!etcdserverpb::AlarmRequest::AlarmAction_IsValid(alarm->action())) alarm->clear_action();
   } else if (auto* compact = dynamic_cast<etcdserverpb::CompactionRequest*>(&message)) {
@@ -335,7 +335,7 @@ void RequestMaker::Spoil(Message& message) {
       }
       return;
     case FieldDescriptor::CPPTYPE_STRING: {
-      // No new keys: etcd sorts more than twelve rows in no order of its own.
+      // No new keys: etcd sorts more than twelve rows in an unspecified order.
       static const std::array<std::string, 5> kTexts = {"", "a0", "k/1", std::string(1, '\0'),
                                                         "\xff"};
       const bool key = field.name() == "key";

@@ -1,4 +1,4 @@
-// ObservedState: what the answers so far have told, on which the next requests are built.
+// ObservedState: what the responses so far have revealed. The next requests are built from it.
 #pragma once
 
 #include <cstdint>

@@ -14,9 +14,9 @@ using google::protobuf::Message;
 using std::chrono::milliseconds;
 
 constexpr int kStreams = 3;
-constexpr int kObserver = kStreams;  // the stream that hears everything
+constexpr int kObserver = kStreams;  // the stream that watches all keys
 constexpr auto kPatience = std::chrono::seconds(10);
-// etcd looks after watchers that catch up each 100 ms.
+// etcd syncs lagging watchers every 100 ms.
 constexpr auto kCaughtUpAfter = std::chrono::seconds(2);
 
 // What a member answers from its own state.
@@ -107,7 +107,7 @@ std::string Pair::Do(const Step& given) {
     if (std::string why = Lead(known_.leader); !why.empty()) return why;
   }
   if (given.path != etcdclient::kCompact.path) return DoCall(given);
-  // Who still reads the past would be told that it is gone, or not, by chance.
+  // A watcher that is still catching up would see the compaction or not, depending on timing.
   if (std::string difference = Settle(); !difference.empty()) return difference;
   // A compaction that overtakes another keeps no hash, and whether it does is chance too.
   if (known_.compacted > 0) {
@@ -140,7 +140,8 @@ std::string Pair::DoCall(const Step& step) {
     answers.first = etcd_.Finish();
   }
   const auto same = [&] { return answers.first.text == answers.second.text; };
-  // A compaction goes on after its answer. Once it is through, both have the hash that it took.
+  // A compaction continues after its response. Once it has finished, both have the hash that it
+  // took.
   const auto* hash = dynamic_cast<const etcdserverpb::HashKVRequest*>(step.request.get());
   if (hash != nullptr && hash->revision() > 0 && hash->revision() == known_.compacted && !same()) {
     WaitFor(
@@ -191,7 +192,7 @@ std::string Pair::Lead(int member) {
   return {};
 }
 
-// A short lease would end in the midst of other requests, here sooner and there later.
+// A short lease would expire in the middle of other requests, at different times on the two sides.
 std::string Pair::Revoke(const Step& grant, std::int64_t lease) {
   Step step = grant;
   step.path = "/etcdserverpb.Lease/LeaseRevoke";

@@ -1,13 +1,14 @@
-// Pair: a cluster of real etcd and one of ours that are asked the same, and what differs.
+// Pair: sends the same requests to a real etcd cluster and a Quorate cluster, and reports
+// differences.
 //
 //   Pair pair({.members = 3});
 //   ASSERT_EQ(pair.Begin(), "");
 //   EXPECT_EQ(pair.Do(step), "");  // otherwise: the request and both answers
 //   EXPECT_EQ(pair.Look(), "");  // what the watchers have heard, and what the members hold
 //
-// Watchers hear in their own time. So that both must have heard the same, a watcher of everything
-// tells what has happened, and Look waits until each watcher has heard what it asked for of that.
-// Revisions in the headers of events are left out: a watcher that catches up gets the store's.
+// Events arrive asynchronously. To compare them, a watcher on all keys records what happened, and
+// Look waits until every other watcher has received its part of that. Revisions in event headers
+// are ignored, because a watcher that is catching up gets the store's current revision.
 //
 // Thread: one.
 #pragma once
@@ -78,7 +79,7 @@ class Pair {
   Side ours_;
   ObservedState known_;
   StricterChecks stricter_;
-  std::vector<bool> newest_;  // by member: whether it has certainly carried out every change
+  std::vector<bool> newest_;  // by member: whether it has certainly applied every change
   bool inconclusive_ = false;
   bool had_users_ = false;  // authentication has been on
   std::vector<mvccpb::Event> history_;
@@ -86,7 +87,7 @@ class Pair {
   std::map<std::pair<int, std::int64_t>, Watcher> watchers_;  // by stream and id
   // Those that ended because their history was compacted. etcd still counts them as watchers of
   // their stream: their ids stay taken, a cancel is answered once more, and no request for progress
-  // is answered. Ours forgets them, so that nobody is asked about such a stream's.
+  // is answered. Quorate forgets them, so such streams are not compared.
   std::set<std::pair<int, std::int64_t>> compacted_;
 };
 

@@ -1,8 +1,8 @@
 // QueueRequests: requests of Lock and Election, in short runs of a few requests each.
 //
 // A run has a queue and a lease of its own, so no request waits for another client. The run ends by
-// revoking the lease, which deletes its key: etcd sorts more than twelve rows in no order of its
-// own, and the other requests use twelve keys.
+// revoking the lease, which deletes its key: etcd sorts more than twelve rows in an unspecified
+// order, and the other requests use twelve keys.
 #pragma once
 
 #include <google/protobuf/message.h>

@@ -1,5 +1,5 @@
-// A stream of random requests to a real etcd and to ours: every answer, error, event and hash is
-// the same.
+// A stream of random requests to real etcd and to Quorate: every response, error, event and hash
+// must match.
 //
 //   QUORATE_SEED=7 QUORATE_REQUESTS=200000 build/release/tests/requests_test --gtest_filter=Req*
 //
@@ -148,7 +148,7 @@ class Search {
   std::optional<Run> found_;
 };
 
-// Ours syncs its log for every write, which would be most of the time here. Nothing of this
+// Quorate syncs its WAL for every write, which would be most of the time here. Nothing of this
 // outlives the test, so that memory is as good as a disk.
 void KeepFilesInMemory() {
   constexpr std::uintmax_t kEnough = std::uintmax_t{4} << 30;
@@ -187,8 +187,8 @@ TEST(RequestsTest, UsersWithFewRightsAreAnsweredAsByEtcd) {
       10'000);
 }
 
-// One real etcd and two members of ours answer as three of etcd, whoever is asked and whoever
-// leads, and hold the same.
+// One etcd member and two Quorate members respond like three etcd members and hold the same data,
+// whichever is asked and whichever leads.
 TEST(RequestsTest, AClusterOfBothKindsAnswersAsEtcd) {
   FollowAll(
       [](unsigned seed) {

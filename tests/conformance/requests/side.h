@@ -1,4 +1,4 @@
-// Side: one cluster of the comparison, of real etcd or of ours, asked step by step.
+// Side: one cluster of the comparison, real etcd or Quorate, driven step by step.
 //
 //   side.Start(step);                    // both sides work at the same time
 //   const Answer answer = side.Finish();  // in a form that can be compared (normal_form.h)
@@ -54,7 +54,7 @@ class Side {
   // Makes the member the leader, and waits until all know that. An explanation when that fails.
   std::string Lead(int member);
   // What each member holds: the keys' hash at this revision, users and roles. root's password is
-  // his name.
+  // "root".
   std::vector<std::string> Contents(std::int64_t revision);
   // Waits until every member answers HashKV at this revision with the hash that its compaction
   // took.

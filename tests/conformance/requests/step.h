@@ -1,4 +1,4 @@
-// Step: one request of the stream, asked of real etcd and of ours alike.
+// Step: one request of the stream, sent to both real etcd and Quorate.
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -22,7 +22,7 @@ struct Step {
   std::string holder;  // of the connection's certificate, where there is TLS
   int login = 0;       // Authenticate: the number of its token, from 1 on
   int stream = 0;      // watch requests: on which stream
-  // A watch stream is opened anew, for this user; without a request.
+  // A watch stream is reopened, for this user; without a request.
   bool opens = false;
 
   bool watches() const { return path == "/etcdserverpb.Watch/Watch"; }

@@ -1,4 +1,4 @@
-// StricterChecks: the calls that Quorate refuses on purpose although etcd may carry them out.
+// StricterChecks: the calls that Quorate refuses on purpose although etcd may accept them.
 //
 // They are those of docs/reference/differences.md: any call with a signed token from before its
 // user's password changed, and calls that need no permission from a caller who is no user. If

@@ -61,7 +61,7 @@ TEST_F(TransportTest, HttpAnswersAreThoseOfEtcd) {
   }
 }
 
-TEST_F(TransportTest, AFullMemberIsUnhealthyInTheSameWords) {
+TEST_F(TransportTest, AFullMemberIsUnhealthyWithTheSameMessage) {
   for (EtcdServer* server : {etcd_.get(), ours_.get()}) {
     auto client = etcdclient::MakeClient({.endpoints = {server->endpoint()}}).value();
     etcdserverpb::AlarmRequest alarm;
@@ -76,7 +76,7 @@ TEST_F(TransportTest, AFullMemberIsUnhealthyInTheSameWords) {
 
 // grpcurl and Python's stub.Watch(iter([request])) send their request and close their side: the
 // watch ended at once, without an event.
-TEST_F(TransportTest, AWatchGoesOnWhenItsClientSendsNoMore) {
+TEST_F(TransportTest, AWatchContinuesAfterItsClientHalfCloses) {
   for (EtcdServer* server : {etcd_.get(), ours_.get()}) {
     auto client = etcdclient::MakeClient({.endpoints = {server->endpoint()}}).value();
     auto stream = client->Open(etcdclient::kWatch, {}).value();

@@ -19,8 +19,9 @@ const std::array<std::string, 4> kRoles = {kRootName, "r1", "r2", "r3"};
 const std::string kZero(1, '\0');  // as an end: everything from the key on
 
 using Keys = std::pair<std::string, std::string>;
-// etcd sorts more than twelve permissions of a role in no order of its own. Of ranges with the same
-// key it keeps one twice when it is granted twice; so the last two are granted three times at most.
+// etcd sorts more than twelve permissions of a role in an unspecified order. Of ranges with the
+// same key it keeps one twice when it is granted twice; so the last two are granted three times at
+// most.
 const std::array<Keys, 11> kRanges = {Keys("a0", ""),    Keys("a1", "a3"),    Keys("a3", "b"),
                                       Keys("b", "c"),    Keys("k/", kZero),   Keys("k/0", "k/2"),
                                       Keys("k/2", "k0"), Keys("k/3", "\xff"), Keys(kZero, kZero),
@@ -33,7 +34,7 @@ const auto& Pick(RandomRequests& random, const List& list) {
   return list[static_cast<std::size_t>(random.Draw(std::ssize(list)))];
 }
 
-// A zero byte is refused by ours alone.
+// A zero byte is rejected only by Quorate.
 void TamePassword(const std::string& user, std::string* password) {
   if (user == kRootName) *password = user;
   password->erase(std::remove(password->begin(), password->end(), '\0'), password->end());

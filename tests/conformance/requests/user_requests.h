@@ -1,7 +1,7 @@
 // UserRequests: requests about users and roles, and the users in whose name all requests are made.
 //
-// Each user's password is his name, until it is changed. root keeps his, and so somebody can always
-// end authentication.
+// Each user's password equals the user name until it is changed. root's never changes, so
+// authentication can always be disabled.
 #pragma once
 
 #include <google/protobuf/message.h>

@@ -1,7 +1,7 @@
 // Setup: one way in which a person might start a member, drawn from a seed.
 //
-// What can be drawn stands in settings.cc. The same seed gives the same setup; etcd and
-// quorate-server get it word for word.
+// settings.cc lists what can be drawn. The same seed gives the same setup; etcd and quorate-server
+// get it word for word.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@
 
 namespace quorate::starts {
 
-// Where the two are known to part; each is argued in docs/reference/differences.md.
+// Known, documented differences between the two servers.
 enum class Parting {
   kNone,
   kEtcdRefuses  // we start

@@ -1,6 +1,6 @@
-// Trial: one setup given to etcd and to quorate-server, one after the other, in fresh folders.
+// StartComparison: starts etcd and then quorate-server with one setup, each in a new directory.
 //
-// Both start, or both refuse; and where both start, the peer port tells the same members with the
+// Both start, or both refuse; and where both start, the peer port reports the same members with the
 // same names, URLs and ids, and clients reach both at the same addresses.
 //
 // Thread: one, in a network of its own (support/network.h) that has the address 10.77.0.5.
@@ -22,7 +22,7 @@ struct Outcome {
 
 Outcome Start(const std::string& program, const Setup& setup);
 
-// Empty when the two agree, or part as is argued; else what a person should read.
+// Returns "" if the two agree or differ as documented; otherwise a report.
 std::string Compare(const Setup& setup, const Outcome& etcd, const Outcome& ours);
 
 }  // namespace quorate::starts

@@ -24,7 +24,7 @@ TEST(JsonTextTest, OrderedJsonKeepsTheOrderOfItsFields) {
   EXPECT_EQ(DumpJson(*ParseOrderedJson(R"({"b":1})"), 2), "{\n  \"b\": 1\n}");
 }
 
-TEST(JsonTextTest, TheErrorNamesThePlaceOfAMistake) {
+TEST(JsonTextTest, TheErrorReportsThePosition) {
   const auto parsed = ParseOrderedJson("{\n\"a\" 1}");
   ASSERT_FALSE(parsed.ok());
   EXPECT_THAT(parsed.error().message, testing::HasSubstr("line 2, column 5"));

@@ -8,7 +8,7 @@ namespace {
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-TEST(LogRateLimiterTest, AFloodBecomesTenLinesAMinuteThatTellHowManyWereLeftOut) {
+TEST(LogRateLimiterTest, WritesTenLinesAMinuteAndCountsTheSuppressedOnes) {
   LogRateLimiter limit;
   const LogRateLimiter::Instant start{minutes(5)};
   int written = 0;

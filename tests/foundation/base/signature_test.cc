@@ -26,7 +26,7 @@ TEST(SignatureTest, Base64HasTwoAlphabets) {
 TEST(SignatureTest, ATextThatIsNoKeyIsRefusedWithoutBeingShown) {
   const auto refused = SignRs256("my secret", "text");
   ASSERT_FALSE(refused.ok());
-  EXPECT_EQ(refused.error().message, "the private key is no RSA key in PEM form");
+  EXPECT_EQ(refused.error().message, "the private key is not an RSA key in PEM form");
 }
 
 }  // namespace

@@ -1,4 +1,5 @@
-// gRPC's real errors for failed TLS handshakes are told from those for a server that is not there.
+// gRPC's real errors for failed TLS handshakes are distinguished from those for an unreachable
+// server.
 #include "foundation/etcdclient/handshake.h"
 
 #include <gtest/gtest.h>

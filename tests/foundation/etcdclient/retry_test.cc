@@ -98,7 +98,7 @@ TEST(ToErrorTest, AConnectionThatTlsPreventsComesWithAdvice) {
   EXPECT_EQ(told("SSL routines::certificate verify failed"),
             "; trust the CA that issued the server's certificate");
   EXPECT_EQ(told("Socket closed"),
-            "; the server may demand https:// or another client certificate: see its log");
+            "; the server may require https:// or another client certificate: see its log");
   EXPECT_EQ(told("connect: connection refused"), "");
   // A connection that worked ends with the same words.
   EXPECT_EQ(ToError(grpc::Status(grpc::StatusCode::UNAVAILABLE, "Socket closed")).message,

@@ -19,7 +19,7 @@ TEST(ProgramTest, ItsOutputComesBackByteForByte) {
   EXPECT_EQ(RunProgram({.argv = {"true"}}).value(), "");
 }
 
-TEST(ProgramTest, NoShellReadsItsWords) {
+TEST(ProgramTest, PassesArgumentsWithoutAShell) {
   EXPECT_EQ(RunProgram({.argv = {"printf", "%s|", "$HOME;  id", "*"}}).value(), "$HOME;  id|*|");
 }
 
@@ -31,8 +31,8 @@ TEST(ProgramTest, ItHasOurVariablesAndItsOwnButNoInput) {
 }
 
 TEST(ProgramTest, AFailureNamesTheProgramAndNotItsArguments) {
-  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "echo secret; exit 3"}}), "sh ended with exit code 3");
-  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "kill -9 $$"}}), "sh was ended by signal 9");
+  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "echo secret; exit 3"}}), "sh exited with code 3");
+  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "kill -9 $$"}}), "sh was killed by signal 9");
   EXPECT_EQ(MistakeOf({.argv = {"no-such-program", "secret"}}),
             "no-such-program cannot be started: No such file or directory");
   EXPECT_EQ(MistakeOf({.argv = {"cat", "/dev/zero"}, .bytes_max = 10}),
@@ -42,10 +42,10 @@ TEST(ProgramTest, AFailureNamesTheProgramAndNotItsArguments) {
 TEST(ProgramTest, ItIsKilledWhenItTakesTooLong) {
   const auto begin = std::chrono::steady_clock::now();
   EXPECT_EQ(MistakeOf({.argv = {"sleep", "60"}, .timeout = milliseconds(50)}),
-            "sleep did not end within 50ms");
+            "sleep did not exit within 50ms");
   EXPECT_THAT(
       MistakeOf({.argv = {"sh", "-c", "exec >&-; exec sleep 60"}, .timeout = milliseconds(50)}),
-      HasSubstr("did not end"))
+      HasSubstr("did not exit"))
       << "it prints nothing any more, but runs on";
   EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(30));
 }

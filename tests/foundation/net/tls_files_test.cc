@@ -1,4 +1,4 @@
-// How the files of TLS are read: as people save them, and again when they change.
+// How TLS files are loaded in their common variations, and reloaded when they change.
 
 #include <gmock/gmock.h>
 #include <openssl/pem.h>
@@ -229,7 +229,7 @@ TEST(TlsFilesTest, AnErrorNamesTheFileTheReasonAndTheCure) {
               StartsWith(bad + "expected a CERTIFICATE"));
 }
 
-TEST(TlsFilesTest, AnOptionThatIsMissingOrTooMuchIsToldAsInEtcd) {
+TEST(TlsFilesTest, MissingOrConflictingOptionsGiveEtcdsErrors) {
   const Certificates files;
   tls::TlsServerOptions options = files.MutualServer();
   options.allowed_cns = {"a", "b"};
@@ -305,7 +305,7 @@ TEST(TlsFilesTest, ASecretThatIsReplacedByItsLinkIsServed) {
   EXPECT_EQ(server->files().refused, "");
 }
 
-TEST(TlsFilesTest, ADamagedRenewalLeavesTheFormerFilesInUseAndIsToldOf) {
+TEST(TlsFilesTest, ADamagedRenewalIsReportedAndTheOldFilesStayInUse) {
   const Certificates files;
   const auto server = tls::TlsServer::Make(files.Server()).value();
   HttpHarness harness(Greet, {}, server, ClientWithFiles(files.Client(false)));

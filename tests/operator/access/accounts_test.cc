@@ -1,4 +1,4 @@
-// Users and roles in a simulated etcd, whose book of users is the real one.
+// Users and roles in a simulated etcd, which uses the real AuthStore.
 #include "operator/access/accounts.h"
 
 #include <gmock/gmock.h>

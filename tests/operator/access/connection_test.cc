@@ -1,4 +1,4 @@
-// What an application mounts, and when its certificate is made anew.
+// What an application mounts, and when its certificate is reissued.
 #include "operator/access/connection.h"
 
 #include <gtest/gtest.h>
@@ -26,7 +26,7 @@ tls::PemPair Sign(const tls::PemPair& ca, const std::string& name) {
       .value();
 }
 
-TEST(CertificateTest, IsMadeAnewAfterTwoThirdsOfItsLife) {
+TEST(CertificateTest, IsReissuedAfterTwoThirdsOfItsLifetime) {
   const tls::PemPair ca = MakeCa();
   const etcdclient::TlsOptions access{.ca = ca.certificate,
                                       .certificate = Sign(ca, "root").certificate};
@@ -39,7 +39,7 @@ TEST(CertificateTest, IsMadeAnewAfterTwoThirdsOfItsLife) {
   EXPECT_EQ(ReissueReason(Sign(ca, ""), "", access, kNow), "") << "one without a name";
 }
 
-// As renewal.h changes a CA: both are trusted, the new one signs, the former one is forgotten.
+// The phases of a CA rotation: both are trusted, the new one signs, the old one is removed.
 TEST(CertificateTest, FollowsANewCaWhenThatSigns) {
   const tls::PemPair former = MakeCa();
   const tls::PemPair present = MakeCa();

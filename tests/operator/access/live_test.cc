@@ -76,7 +76,7 @@ TEST_F(LiveAccessTest, EachCredentialOpensWhatItsRolePermits) {
   EXPECT_NE(test::Put(*Connect("door", "app", "wrong"), "/app/k", "v"), "");
 }
 
-TEST_F(LiveAccessTest, TheOperatorAndBackupsGoOnWhileAuthenticationIsSwitched) {
+TEST_F(LiveAccessTest, TheOperatorAndBackupsKeepAccessWhenAuthIsToggled) {
   const auto client = Connect("root");
   const auto work = [&] {
     EXPECT_TRUE(client->MemberList(true).ok());

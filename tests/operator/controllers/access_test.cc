@@ -30,7 +30,7 @@ TEST_F(AccessTest, AuthenticationFollowsItsField) {
   EXPECT_THAT(errors_, IsEmpty());
 }
 
-TEST_F(AccessTest, WhatAPersonSwitchedOnStaysOn) {
+TEST_F(AccessTest, ManuallyEnabledAuthenticationStaysOn) {
   SetAuthentication(true);
   Pass();
   SetAuthentication(false);
@@ -143,8 +143,8 @@ TEST_F(AccessTest, NothingIsWrittenWhenAllIsAsDescribed) {
   EXPECT_EQ(etcd_.auth_revision(), revision);
 }
 
-// It once took five minutes, in which the application was refused or somebody else let in.
-TEST_F(AccessTest, WhatSomebodyChangedInEtcdIsPutRight) {
+// Until the change is noticed, the application is rejected or somebody else has access.
+TEST_F(AccessTest, ManualChangesInEtcdAreReverted) {
   SetAuthentication(true);
   PutRole("reader");
   PutUser("app", {{"roles", {"reader"}}});
@@ -163,7 +163,7 @@ TEST_F(AccessTest, WhatSomebodyChangedInEtcdIsPutRight) {
   EXPECT_EQ(role.perm(0).range_end(), "/app0");
 }
 
-// Each look once counted as a login, so that the next login was always hours away.
+// A reconcile without a login must not postpone the next password verification.
 TEST_F(AccessTest, AnotherPasswordInEtcdIsPutRight) {
   SetAuthentication(true);
   PutUser("app");
@@ -215,8 +215,8 @@ TEST_F(AccessTest, ACertificateNamesItsUserAndIsRenewedInTime) {
   EXPECT_NE(Value("machine-connection", "tls.crt"), first);
 }
 
-// The operator goes on renewing the cluster's own certificates, and replaces its CA. Users once had
-// to wait for the end of the pause, and were refused after 30 to 90 days.
+// During a pause the operator still renews the cluster's certificates and rotates its CA, so it
+// must renew user certificates too.
 TEST_F(AccessTest, APausedClusterStillRenewsTheCertificatesOfItsUsers) {
   SetAuthentication(true);
   PutUser("app", {{"rotateAfter", "2h"}});
@@ -263,7 +263,7 @@ TEST_F(AccessTest, ANewCaSignsForUsersWhenItSignsForMembers) {
           .value());
 }
 
-TEST_F(AccessTest, ACertificateServesUntilEtcdHearsOfThePassword) {
+TEST_F(AccessTest, ACertificateWorksUntilEtcdHasThePassword) {
   SetAuthentication(true);
   PutUser("app", {{"clientCertificate", {{"duration", "30h"}}}});
   Pass();
@@ -320,7 +320,7 @@ TEST_F(AccessTest, APasswordOfYourOwnIsFollowed) {
   EXPECT_EQ(LogIn("app", "two"), "");
 }
 
-// Its certificate once ended with the Secret of the password, though etcd knows the password.
+// etcd still has the password, so losing the password's Secret must not stop certificate renewal.
 TEST_F(AccessTest, AUserWithoutItsPasswordSecretStillGetsCertificates) {
   SetAuthentication(true);
   Json secret = Make(resources::kSecrets, "mine");
@@ -342,7 +342,7 @@ TEST_F(AccessTest, AUserWithoutItsPasswordSecretStillGetsCertificates) {
   EXPECT_THAT(UserReady("app"), HasSubstr("Secret a-ca with the cluster's CA is missing"));
 }
 
-// Etcd is not told another password before the certificate is there.
+// The password in etcd is not changed before the certificate exists.
 TEST_F(AccessTest, APasswordStaysWhileTheCaIsMissing) {
   SetAuthentication(true);
   PutUser("app", {{"rotateAfter", "2h"}});
@@ -356,8 +356,8 @@ TEST_F(AccessTest, APasswordStaysWhileTheCaIsMissing) {
   EXPECT_EQ(LogIn("app", password), "");
 }
 
-// It was once missing for up to five minutes, and returned without a word with another password.
-TEST_F(AccessTest, ADeletedSecretReturnsSoonAndIsTold) {
+// A deleted Secret must come back quickly, with an event if its password changed.
+TEST_F(AccessTest, ADeletedSecretIsRecreatedSoonWithAnEvent) {
   SetAuthentication(true);
   PutUser("app");
   PutUser("machine", {{"clientCertificate", Json::object()}});
@@ -373,15 +373,15 @@ TEST_F(AccessTest, ADeletedSecretReturnsSoonAndIsTold) {
   EXPECT_EQ(LogIn("app", Value("app-connection", "password")), "");
   EXPECT_EQ(LogIn("root", Value("a-root", "password")), "");
   EXPECT_EQ(access::CommonNameOf(Value("machine-connection", "tls.crt")), "machine");
-  EXPECT_THAT(Events(), HasSubstr("SecretMadeAgain Secret app-connection was gone, and is there "
-                                  "again with another password"));
+  EXPECT_THAT(Events(), HasSubstr("SecretMadeAgain Secret app-connection was missing and has been "
+                                  "recreated with a new password"));
   EXPECT_THAT(Events(),
-              HasSubstr("SecretMadeAgain Secret machine-connection was gone, and is there "
-                        "again; applications can go on"));
-  EXPECT_THAT(Events(), HasSubstr("PasswordReplaced there was no Secret a-root"));
+              HasSubstr("SecretMadeAgain Secret machine-connection was missing and has been "
+                        "recreated; the credentials that applications have loaded still work"));
+  EXPECT_THAT(Events(), HasSubstr("PasswordReplaced Secret a-root was missing"));
 }
 
-// Etcd is told nothing during a pause, so another password would be refused.
+// etcd is not updated during a pause, so a new password would be rejected.
 TEST_F(AccessTest, ADeletedSecretWithAPasswordWaitsForTheEndOfThePause) {
   SetAuthentication(true);
   PutUser("app");
@@ -400,7 +400,7 @@ TEST_F(AccessTest, ADeletedSecretWithAPasswordWaitsForTheEndOfThePause) {
   EXPECT_EQ(LogIn("app", Value("app-connection", "password")), "");
 }
 
-// "takes its certificates from Secrets" was once said of cert-manager too.
+// The message must distinguish cert-manager from user-supplied Secrets.
 TEST_F(AccessTest, ACertificateOfAUserNeedsACaOfTheOperator) {
   PutUser("machine", {{"clientCertificate", Json::object()}});
   PutUser("app");
@@ -415,7 +415,8 @@ TEST_F(AccessTest, ACertificateOfAUserNeedsACaOfTheOperator) {
   cert_store_.Forget(cluster_uid_);
   EXPECT_THAT(told({{"mode", "CertManager"}, {"issuerRef", {{"name", "corp"}}}}),
               HasSubstr("gets its certificates from cert-manager"));
-  EXPECT_THAT(UserReady("app"), HasSubstr("certificate of the issuer that spec.tls.issuerRef"));
+  EXPECT_THAT(UserReady("app"),
+              HasSubstr("certificate from the issuer in the EtcdCluster's spec.tls.issuerRef"));
   EXPECT_EQ(Value("app-connection", "tls.crt"), own) << "members still trust the former CA";
   const Json secret = {{"name", "s"}};
   EXPECT_THAT(told({{"mode", "Secrets"},
@@ -478,28 +479,30 @@ TEST_F(AccessTest, ADeletedUserWaitsForItsClusterAndGoesWithIt) {
   EXPECT_THAT(api_.All(resources::kEtcdUsers, "default"), IsEmpty());
 }
 
-TEST_F(AccessTest, TwoObjectsForOneUserAreToldAndTheOlderCounts) {
+TEST_F(AccessTest, DuplicateEtcdUsersAreReportedAndTheOlderWins) {
   PutUser("app");
   Pass();
   clock_.Advance(std::chrono::seconds(5));
   PutUser("second", {{"name", "app"}});
   Pass();
-  EXPECT_THAT(UserReady("second"), HasSubstr("EtcdUser app is user app of this cluster already"));
+  EXPECT_THAT(UserReady("second"),
+              HasSubstr("EtcdUser app already manages user app of this cluster"));
   api_.Delete(resources::kEtcdUsers, {"default", "second"});
   Pass();
   EXPECT_THAT(RolesOf("app"), IsEmpty()) << "the first one's user stays";
 }
 
 // The Secret of a cluster's own applications has the name that an EtcdUser "a" would use.
-TEST_F(AccessTest, ASecretOfSomebodyElseIsNotTouched) {
+TEST_F(AccessTest, AForeignSecretIsNotTouched) {
   const Json before = Secret("a-connection");
   PutUser("a");
   Pass();
-  EXPECT_THAT(UserReady("a"), HasSubstr("Secret a-connection belongs to somebody else"));
+  EXPECT_THAT(UserReady("a"),
+              HasSubstr("Secret a-connection exists and does not belong to this EtcdUser"));
   EXPECT_EQ(Secret("a-connection"), before);
 }
 
-TEST_F(AccessTest, WhatIsInTheWayIsSaidWithWhatToDo) {
+TEST_F(AccessTest, ObstaclesAreReportedWithWhatToDo) {
   Json orphan = Make(resources::kEtcdUsers, "orphan");
   orphan["spec"]["clusterRef"]["name"] = "nowhere";
   api_.Put(resources::kEtcdUsers, orphan);

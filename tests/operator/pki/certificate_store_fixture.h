@@ -40,8 +40,8 @@ class CertificateStoreTest : public testing::Test {
   // As the operator does: reads the Secrets, does what is due, and reports.
   Report Reconcile() {
     cert_store_.Forget(cluster_.meta.uid);
-    if (!cert_store_.Look(cluster_, {}).value().due.empty()) Renew();
-    Report report = cert_store_.Look(cluster_, {}).value();
+    if (!cert_store_.Observe(cluster_, {}).value().due.empty()) Renew();
+    Report report = cert_store_.Observe(cluster_, {}).value();
     EXPECT_EQ(report.due, "");
     return report;
   }

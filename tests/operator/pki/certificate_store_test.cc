@@ -15,9 +15,9 @@ using ::testing::Contains;
 using ::testing::HasSubstr;
 
 TEST_F(CertificateStoreTest, MakesThreeSecretsThatBelongToTheCluster) {
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().due, HasSubstr("no CA yet"));
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().due, HasSubstr("no CA yet"));
   Renew();
-  const Report report = cert_store_.Look(cluster_, {}).value();
+  const Report report = cert_store_.Observe(cluster_, {}).value();
   EXPECT_EQ(report.due, "");
   EXPECT_GT(
       report.dates.expires.value() - std::chrono::floor<std::chrono::seconds>(clock_.WallNow()),
@@ -58,7 +58,7 @@ TEST_F(CertificateStoreTest, WritesNothingThatIsAsItShouldBe) {
   Renew();
   EXPECT_EQ(api_.writes().size(), before);
   const std::size_t reads = api_.reads();
-  for (int i = 0; i < 20; ++i) static_cast<void>(cert_store_.Look(cluster_, {}));
+  for (int i = 0; i < 20; ++i) static_cast<void>(cert_store_.Observe(cluster_, {}));
   EXPECT_LE(api_.reads(), reads + 5) << "they are remembered";
 }
 
@@ -72,7 +72,7 @@ TEST_F(CertificateStoreTest, ManyClustersAreReadNoMoreOftenThanAHundred) {
     for (int minute = 0; minute < 6; ++minute) {
       for (int i = 0; i < clusters; ++i) {
         become(i);
-        static_cast<void>(cert_store_.Look(cluster_, {}));
+        static_cast<void>(cert_store_.Observe(cluster_, {}));
       }
       clock_.Advance(std::chrono::minutes(1));
     }
@@ -88,25 +88,25 @@ TEST_F(CertificateStoreTest, ManyClustersAreReadNoMoreOftenThanAHundred) {
   EXPECT_EQ(reads_in_six_minutes(3), kReads * 3 * 6) << "those that are gone do not count";
 }
 
-// It was once missing for ten minutes, in which no pod with it could start.
+// No pod that mounts the Secret can start while it is missing, so it must come back quickly.
 TEST_F(CertificateStoreTest, ADeletedSecretIsMadeAgainWithTheSameCa) {
   Renew();
   const std::string ca = Value("a-tls", "ca.crt");
-  ASSERT_EQ(cert_store_.Look(cluster_, {}).value().due, "");
+  ASSERT_EQ(cert_store_.Observe(cluster_, {}).value().due, "");
   api_.Remove(resources::kSecrets, {"db", "a-tls"});
   clock_.Advance(std::chrono::minutes(1));
-  EXPECT_NE(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_NE(cert_store_.Observe(cluster_, {}).value().due, "");
   Renew();
   EXPECT_EQ(Value("a-tls", "ca.crt"), ca);
 }
 
 // The operator died after the first write.
-TEST_F(CertificateStoreTest, GoesOnAfterAHalfWrittenChange) {
+TEST_F(CertificateStoreTest, ResumesAHalfWrittenChange) {
   api_.StopAfterWrites(1);
   EXPECT_FALSE(cert_store_.Renew(cluster_).ok());
   api_.Resume();
   Renew();
-  EXPECT_EQ(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_EQ(cert_store_.Observe(cluster_, {}).value().due, "");
   EXPECT_EQ(Value("a-tls", "ca.crt"), Value("a-ca", "tls.crt"));
 }
 
@@ -115,36 +115,37 @@ TEST_F(CertificateStoreTest, AWrongCaOfApplicationsIsPutRight) {
   api_.Mutate(resources::kSecrets, {"db", "a-connection"},
               [](Json& secret) { secret["data"]["ca.crt"] = "b2xk"; });
   cert_store_.Forget("u-1");
-  EXPECT_NE(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_NE(cert_store_.Observe(cluster_, {}).value().due, "");
   Renew();
   EXPECT_EQ(Value("a-connection", "ca.crt"), Value("a-tls", "ca.crt"));
 }
 
-TEST_F(CertificateStoreTest, ASecretOfSomebodyElseIsNotTouched) {
+TEST_F(CertificateStoreTest, AForeignSecretIsNotTouched) {
   Json secret = kube::MakeObject(resources::kSecrets, {"db", "a-tls"});
   secret["stringData"] = {{"password", "x"}};
   api_.Put(resources::kSecrets, secret);
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().problem,
-              HasSubstr("Secret a-tls belongs to somebody else"));
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().problem,
+              HasSubstr("Secret a-tls exists and does not belong to this cluster"));
   EXPECT_FALSE(cert_store_.Renew(cluster_).ok());
   EXPECT_EQ(Value("a-tls", "password"), "x");
 }
 
-TEST_F(CertificateStoreTest, MissingPermissionsAreToldAndHoldUpNothing) {
+TEST_F(CertificateStoreTest, MissingPermissionsAreReportedAndBlockNothing) {
   api_.Inject({.method = "GET",
                .target_part = "secrets",
                .status = 403,
                .times = 9,
                .reason = "Forbidden"});
-  const auto report = cert_store_.Look(cluster_, {});
+  const auto report = cert_store_.Observe(cluster_, {});
   ASSERT_TRUE(report.ok());
-  EXPECT_THAT(report->problem, HasSubstr("may not read Secrets"));
+  EXPECT_THAT(report->problem, HasSubstr("lacks RBAC permission to read Secrets"));
 }
 
 TEST_F(CertificateStoreTest, TakesCertificatesFromNamedSecrets) {
   cluster_.spec.tls.mode = api::TlsMode::kSecrets;
   cluster_.spec.tls.secrets = {{"s"}, {"p"}, {"c"}};
-  EXPECT_EQ(cert_store_.Look(cluster_, {}).value().problem, "Secret s does not exist; create it");
+  EXPECT_EQ(cert_store_.Observe(cluster_, {}).value().problem,
+            "Secret s does not exist; create it");
   for (const char* name : {"s", "p", "c"}) PutIssued(name, name);
   Renew();
   EXPECT_EQ(Value("a-tls", "server.key"), Value("s", "tls.key"));
@@ -154,19 +155,20 @@ TEST_F(CertificateStoreTest, TakesCertificatesFromNamedSecrets) {
 
   api_.Mutate(resources::kSecrets, {"db", "p"}, [](Json& s) { s["data"].erase("tls.key"); });
   cert_store_.Forget("u-1");
-  EXPECT_EQ(cert_store_.Look(cluster_, {}).value().problem, "Secret p has no tls.key; add it");
+  EXPECT_EQ(cert_store_.Observe(cluster_, {}).value().problem, "Secret p has no tls.key; add it");
 }
 
-// It once took ten minutes, also when the former certificate had expired.
-TEST_F(CertificateStoreTest, ACertificateThatAPersonRenewedIsTakenWithinAMinute) {
+// A renewal must be picked up quickly, because the old certificate may have expired.
+TEST_F(CertificateStoreTest, AUserRenewedCertificateIsPickedUpWithinAMinute) {
   cluster_.spec.tls.mode = api::TlsMode::kSecrets;
   cluster_.spec.tls.secrets = {{"s"}, {"s"}, {"s"}};
   PutIssued("s", "corp");
   Renew();
-  ASSERT_EQ(cert_store_.Look(cluster_, {}).value().due, "");
+  ASSERT_EQ(cert_store_.Observe(cluster_, {}).value().due, "");
   PutIssued("s", "corp");
   clock_.Advance(std::chrono::minutes(1));
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().due, HasSubstr("was renewed in its Secret"));
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().due,
+              HasSubstr("was renewed in its Secret"));
   Renew();
   EXPECT_EQ(Value("a-connection", "tls.crt"), Value("s", "tls.crt"));
 }
@@ -192,47 +194,48 @@ TEST_F(CertificateStoreTest, AChangeOfTheCaWaitsForTheLastMember) {
   cluster_.spec.tls.ca_generation = 2;
   ASSERT_TRUE(cert_store.Renew(cluster_).ok());
   clock_.Advance(std::chrono::hours(25));
-  EXPECT_THAT(cert_store.Look(cluster_, members).value().waiting, HasSubstr("a-x has read"));
+  EXPECT_THAT(cert_store.Observe(cluster_, members).value().waiting, HasSubstr("a-x has read"));
   ASSERT_TRUE(cert_store.Renew(cluster_).ok()) << "another reason does not start the next pass";
   EXPECT_EQ(fingerprints("ca.crt").size(), 2u);
   EXPECT_EQ(fingerprints("server.crt")[0], told.server);
   read();
-  EXPECT_THAT(cert_store.Look(cluster_, members).value().due, HasSubstr("a new CA signs"));
+  EXPECT_THAT(cert_store.Observe(cluster_, members).value().due,
+              HasSubstr("the new CA has to sign"));
   ASSERT_TRUE(cert_store.Renew(cluster_).ok());
   read();
   clock_.Advance(std::chrono::hours(25));
-  EXPECT_THAT(cert_store.Look(cluster_, members).value().due, HasSubstr("signed by the new CA"));
+  EXPECT_THAT(cert_store.Observe(cluster_, members).value().due, HasSubstr("signed by the new CA"));
   ASSERT_TRUE(cert_store.Renew(cluster_).ok());
-  EXPECT_THAT(cert_store.Look(cluster_, members).value().waiting, HasSubstr("no longer trusted"))
+  EXPECT_THAT(cert_store.Observe(cluster_, members).value().waiting, HasSubstr("no longer trusted"))
       << "the last pass is verified too";
   read();
-  EXPECT_EQ(cert_store.Look(cluster_, members).value().waiting, "");
+  EXPECT_EQ(cert_store.Observe(cluster_, members).value().waiting, "");
 }
 
 // The phases of operator/model/encryption.h, as the planner records them.
-TEST_F(CertificateStoreTest, ApplicationsHearOfTlsWhenAllMembersTakeIt) {
+TEST_F(CertificateStoreTest, ApplicationsGetTlsOnceAllMembersAcceptIt) {
   const auto enter = [&](api::Encryption phase) {
     cluster_.meta.annotations[std::string(api::kAnnotationEncryption)] =
         model::FormatEncryptionRecord(phase, std::nullopt);
   };
   cluster_.status.cluster_id = "cafe";
   enter(api::Encryption::kPlaintext);
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().due, HasSubstr("no CA yet"));
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().due, HasSubstr("no CA yet"));
   Renew();
-  EXPECT_EQ(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_EQ(cert_store_.Observe(cluster_, {}).value().due, "");
   EXPECT_NE(Value("a-tls", "server.key"), "") << "the members need it before they restart";
   EXPECT_EQ(Secret("a-connection"), Json());
   EXPECT_FALSE(cert_store_.Access(cluster_).has_value());
 
   enter(api::Encryption::kPreferTls);
-  EXPECT_NE(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_NE(cert_store_.Observe(cluster_, {}).value().due, "");
   Renew();
   EXPECT_EQ(Value("a-connection", "endpoints"), "https://a-client.db.svc:2379");
   EXPECT_TRUE(cert_store_.Access(cluster_).has_value());
 
   cluster_.spec.tls.mode = api::TlsMode::kNone;
   enter(api::Encryption::kPreferPlaintext);
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().due, HasSubstr("address"));
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().due, HasSubstr("current endpoints"));
   Renew();
   EXPECT_EQ(Value("a-connection", "endpoints"), "http://a-client.db.svc:2379");
   EXPECT_NE(Value("a-connection", "ca.crt"), "") << "pods that mount it still have to start";
@@ -249,7 +252,7 @@ TEST_F(CertificateStoreTest, CertificatesFromElsewhereServeUntilTlsIsOff) {
   cluster_.spec.tls = {};
   cluster_.spec.tls.mode = api::TlsMode::kNone;
   cluster_.meta.annotations[std::string(api::kAnnotationEncryption)] = "PreferTLS";
-  EXPECT_EQ(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_EQ(cert_store_.Observe(cluster_, {}).value().due, "");
   EXPECT_TRUE(cert_store_.Access(cluster_).has_value());
   EXPECT_EQ(Value("a-tls", "server.key"), key);
   EXPECT_EQ(Secret("a-ca"), Json());
@@ -267,8 +270,8 @@ class CertManagerTest : public CertificateStoreTest {
 };
 
 TEST_F(CertManagerTest, AsksForFourCertificatesAndUsesThem) {
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().due,
-              HasSubstr("cert-manager has to be asked"));
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().due,
+              HasSubstr("cert-manager needs a new or updated Certificate"));
   Renew();
   const Json server = Certificate("a-issued-server");
   EXPECT_EQ(server["spec"]["issuerRef"],
@@ -277,19 +280,19 @@ TEST_F(CertManagerTest, AsksForFourCertificatesAndUsesThem) {
   EXPECT_EQ(server["spec"]["ipAddresses"], Json({"127.0.0.1", "::1"}));
   EXPECT_EQ(Certificate("a-issued-operator")["spec"]["commonName"], "root");
   EXPECT_EQ(kube::ControllerUid(server), "u-1");
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().problem,
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().problem,
               HasSubstr("has not issued the certificate a-issued-server yet"));
   for (const char* leaf : {"server", "peer", "operator", "application"}) {
     PutIssued(std::string("a-issued-") + leaf, leaf);
   }
   Renew();
-  EXPECT_EQ(cert_store_.Look(cluster_, {}).value().problem, "");
+  EXPECT_EQ(cert_store_.Observe(cluster_, {}).value().problem, "");
   EXPECT_EQ(Value("a-tls", "peer.key"), Value("a-issued-peer", "tls.key"));
   EXPECT_EQ(Value("a-connection", "tls.key"), Value("a-issued-application", "tls.key"));
   EXPECT_EQ(Secret("a-ca"), Json()) << "cert-manager has the CA";
 
   cluster_.spec.tls.extra_sans = {"etcd.example.com"};
-  EXPECT_NE(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_NE(cert_store_.Observe(cluster_, {}).value().due, "");
   Renew();
   EXPECT_THAT(Certificate("a-issued-server").dump(), HasSubstr("etcd.example.com"));
 }
@@ -315,13 +318,13 @@ TEST_F(CertManagerTest, SaysWhatToInstall) {
                .status = 404,
                .times = 9,
                .reason = "NotFound"});
-  EXPECT_THAT(cert_store_.Look(cluster_, {}).value().problem, HasSubstr("install cert-manager"));
+  EXPECT_THAT(cert_store_.Observe(cluster_, {}).value().problem, HasSubstr("install cert-manager"));
 }
 
-// etcd reads its CAs when it starts, and does not tell them.
-TEST_F(CertificateStoreTest, AMemberOfEtcdIsLateUntilItStartsAnew) {
+// etcd reads its CAs when it starts, and does not report them.
+TEST_F(CertificateStoreTest, AnEtcdMemberLagsUntilItRestarts) {
   Renew();
-  const std::string first = cert_store_.Look(cluster_, {}).value().authorities;
+  const std::string first = cert_store_.Observe(cluster_, {}).value().authorities;
   EXPECT_NE(first, "");
   CertificateStore cert_store(client_, clock_, [](const std::vector<std::string>&) {
     ADD_FAILURE() << "it was asked";
@@ -331,17 +334,18 @@ TEST_F(CertificateStoreTest, AMemberOfEtcdIsLateUntilItStartsAnew) {
   ASSERT_TRUE(cert_store.Renew(cluster_).ok());
   clock_.Advance(std::chrono::hours(25));
   RunningMember member{"a-x", "https://10.0.0.1:2379", first};
-  const Report late = cert_store.Look(cluster_, {member}).value();
+  const Report late = cert_store.Observe(cluster_, {member}).value();
   EXPECT_THAT(late.waiting, HasSubstr("a-x has read"));
   ASSERT_NE(late.authorities, first);
   member.authorities = late.authorities;
-  EXPECT_THAT(cert_store.Look(cluster_, {member}).value().due, HasSubstr("a new CA signs"));
+  EXPECT_THAT(cert_store.Observe(cluster_, {member}).value().due,
+              HasSubstr("the new CA has to sign"));
 }
 
 TEST_F(CertificateStoreTest, AClusterWithoutTlsNeedsNothing) {
   cluster_.spec.tls.mode = api::TlsMode::kNone;
   const std::size_t reads = api_.reads();
-  EXPECT_EQ(cert_store_.Look(cluster_, {}).value().due, "");
+  EXPECT_EQ(cert_store_.Observe(cluster_, {}).value().due, "");
   EXPECT_FALSE(cert_store_.Access(cluster_).has_value());
   EXPECT_EQ(api_.reads(), reads);
 }

@@ -156,7 +156,7 @@ TEST_F(EncryptedClusterTest, IsNotReadyWithoutTheAuthenticationThatItAsksFor) {
   cluster_.ChangeSpec([](Json& spec) { spec["auth"]["enabled"] = true; });
   Run(3);
   EXPECT_THAT(Condition("Ready"), StartsWith("False AuthenticationNotEnabled"));
-  EXPECT_THAT(Condition("Ready"), HasSubstr("Secret a-root has nothing under the key password"));
+  EXPECT_THAT(Condition("Ready"), HasSubstr("Secret a-root has no value for the key password"));
   EXPECT_THAT(Condition("Available"), StartsWith("True"));
 }
 

@@ -1,4 +1,4 @@
-// When certificates are made, and how a CA is replaced while everybody goes on.
+// When certificates are issued, and how a CA is rotated without downtime.
 #include "operator/pki/renewal.h"
 
 #include <gmock/gmock.h>
@@ -52,7 +52,7 @@ TEST_F(RenewalTest, AllIsMadeAtOnceForANewCluster) {
   EXPECT_EQ(wallet_.endpoints, wish_.endpoints);
 }
 
-TEST_F(RenewalTest, ACertificateIsMadeAgainAfterTwoThirdsOfItsLife) {
+TEST_F(RenewalTest, ACertificateIsReissuedAfterTwoThirdsOfItsLifetime) {
   const CertBundle before = wallet_;
   now_ += hours(2160) * 3 / 5;
   EXPECT_EQ(Next().work, RenewalStep::kNothing);
@@ -98,7 +98,7 @@ TEST_F(RenewalTest, OnlyTheOperatorsCertificateNamesAUser) {
   }
 }
 
-TEST_F(RenewalTest, AShortLifeCountsFromTheTimeOfIssue) {
+TEST_F(RenewalTest, AShortLifetimeCountsFromTheTimeOfIssue) {
   wish_.spec.cert_duration = hours(1);
   wallet_ = {};
   Do();
@@ -142,8 +142,8 @@ TEST_F(RenewalTest, AnExpiredCaIsReplacedWithoutWaiting) {
   for (const Leaf leaf : kLeaves) EXPECT_TRUE(Accepts(wallet_.authority.certificate, leaf));
 }
 
-// Each of them once kept the operator busy for ever.
-TEST_F(RenewalTest, AWayToWriteAnAddressIsNoOtherAddress) {
+// None of these may make the operator loop forever.
+TEST_F(RenewalTest, EquivalentSpellingsOfAnAddressMatch) {
   wish_.server_hosts = {"2001:DB8:0::1", "fe80:0:0:0:0:0:0:1"};
   Do();
   EXPECT_EQ(Next().work, RenewalStep::kNothing);
@@ -153,7 +153,7 @@ TEST_F(RenewalTest, DamagedFilesAreMadeAgain) {
   Do();
   EXPECT_EQ(wallet_.trusted, wallet_.authority.certificate);
   wallet_.authority.key = wallet_[Leaf::kPeer].key;
-  EXPECT_THAT(Next().why, HasSubstr("do not fit together"));
+  EXPECT_THAT(Next().why, HasSubstr("do not match"));
   Do();
   EXPECT_EQ(Facts(wallet_.trusted).size(), 2u);
 }
@@ -165,18 +165,18 @@ TEST_F(RenewalTest, CertificatesOfTheFutureAreReplaced) {
   EXPECT_LT(Facts(wallet_[Leaf::kServer].certificate)[0].dates.not_before, now_);
 }
 
-// At each moment, whoever has read the Secret accepts whoever has not, and the reverse.
+// At all times, a client that has reloaded the Secret and one that has not accept each other.
 TEST_F(RenewalTest, ACaIsReplacedInThreePasses) {
   const CertBundle old = wallet_;
   wish_.spec.ca_generation = 2;
   Do();
   EXPECT_EQ(Facts(wallet_.trusted).size(), 2u);
   EXPECT_EQ(wallet_.leaves[0].certificate, old.leaves[0].certificate);
-  EXPECT_THAT(Next().waiting, HasSubstr("the new CA begins to sign after 2026-01-02"));
+  EXPECT_THAT(Next().waiting, HasSubstr("the new CA starts signing after 2026-01-02"));
 
   now_ += hours(25);
   wish_.late = "a-x";
-  EXPECT_THAT(Next().waiting, HasSubstr("a-x has read the changed Secret"));
+  EXPECT_THAT(Next().waiting, HasSubstr("a-x has reloaded the Secret"));
   wish_.late = "";
   const std::string both = wallet_.trusted;
   Do();
@@ -185,7 +185,7 @@ TEST_F(RenewalTest, ACaIsReplacedInThreePasses) {
     EXPECT_TRUE(Accepts(both, leaf));
   }
   EXPECT_EQ(wallet_.trusted, both);
-  EXPECT_THAT(Next().waiting, HasSubstr("the former CA is trusted until 2026-01-03"));
+  EXPECT_THAT(Next().waiting, HasSubstr("the old CA is trusted until 2026-01-03"));
 
   now_ += hours(25);
   Do();
@@ -195,7 +195,7 @@ TEST_F(RenewalTest, ACaIsReplacedInThreePasses) {
   EXPECT_EQ(Next().waiting, "");
 }
 
-// With no overlap asked for, a pass still lasts until Kubernetes has delivered the Secret.
+// With no overlap asked for, a phase still lasts until Kubernetes has delivered the Secret.
 TEST_F(RenewalTest, NoPassIsSkipped) {
   wish_.spec.ca_generation = 2;
   wish_.spec.ca_overlap = api::Duration(0);
@@ -226,7 +226,7 @@ TEST_F(RenewalTest, AMissingCertificateIsMadeAtOnce) {
   EXPECT_EQ(wallet_[Leaf::kServer].certificate, server) << "the others still wait";
 }
 
-// The status once went on with the date of the operator's own CA, which nobody used any more.
+// The status must not report the expiry of an operator-issued CA that is no longer in use.
 TEST_F(RenewalTest, TheDatesAreThoseOfTheCaInUse) {
   const auto end_of = [](const CertBundle& certs) {
     return std::chrono::floor<std::chrono::seconds>(Facts(certs.trusted)[0].dates.not_after);
@@ -248,7 +248,7 @@ TEST_F(RenewalTest, TheDatesAreThoseOfTheCaInUse) {
   EXPECT_EQ(DatesOf(wallet_).ca_generation, 0);
 }
 
-// A company's ca.crt often holds several CAs, and its certificates come with the one between.
+// A company's ca.crt often holds several CAs, and its certificates come with an intermediate CA.
 TEST_F(RenewalTest, TheFirstCaOfTheChainCountsAndOthersDoNot) {
   const auto make = [&](const char* name, int days, const tls::PemPair* issuer) {
     return tls::MakeCertificate({.common_name = name,

@@ -140,8 +140,8 @@ TEST_F(SuppliedTest, ASecretWithOneOfTheOperatorsNamesIsNeverToBeDeleted) {
   PutIssued("a-tls", "s");
   cluster_.spec.tls.secrets->server.name = "a-tls";
   EXPECT_EQ(Reconcile().problem,
-            "spec.tls.secrets names Secret a-tls, but the operator needs that name for a Secret of "
-            "its own; rename yours");
+            "spec.tls.secrets names Secret a-tls, but the operator needs that name for its own "
+            "Secret; rename yours");
   api_.Remove(resources::kSecrets, {"db", "a-tls"});
   cluster_.spec.tls.secrets->server.name = "s";
   EXPECT_EQ(Reconcile().problem, "") << "the operator needs no a-ca in this mode";

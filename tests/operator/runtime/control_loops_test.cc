@@ -70,7 +70,7 @@ TEST(ControlLoopsTest, PumpDoesEverythingAndThenNothing) {
   EXPECT_EQ(api.reads(), reads) << "a settled world costs nothing";
 }
 
-// An operator that is newer than the CustomResourceDefinitions looks after its clusters.
+// An operator that is newer than the CustomResourceDefinitions still reconciles its clusters.
 TEST(ControlLoopsTest, AKindThatIsMissingHoldsUpOnlyItsOwnController) {
   sim::Clock clock;
   sim::Prng random(1);

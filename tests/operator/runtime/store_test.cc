@@ -19,7 +19,7 @@ Json Pod(const std::string& ns, const std::string& name, const std::string& clus
 
 // The store keeps objects apart by the labels that are asked for. Whatever changes, a list has
 // exactly the objects that match.
-TEST(StoreTest, AListBySelectorIsTheSameAsLookingAtEveryObject) {
+TEST(StoreTest, AListBySelectorEqualsAFullScan) {
   std::mt19937_64 random(1);  // NOLINT: a fixed seed replays
   const auto pick = [&](std::uint64_t n) { return random() % n; };
   Store store("");

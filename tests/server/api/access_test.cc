@@ -234,7 +234,7 @@ TEST_F(AccessTest, APermissionCountsAtAnyDepthOfATransaction) {
   EXPECT_EQ(Txn("success { request_txn { success { request_put { key: 'a' } } } }", alice), kOk);
 }
 
-// In a mixed cluster every member of ours refused this transaction, and a member of etcd, which had
+// In a mixed cluster every Quorate member refused this transaction, and a member of etcd, which had
 // left out the range before it checked the user, put the key (etcd-io/etcd#18667).
 TEST_F(AccessTest, ATransactionThatMayNotReadDoesNotComeIntoTheLog) {
   const std::string alice = member_.Login("alice");
@@ -267,7 +267,7 @@ TEST_F(AccessTest, AWatchNeedsTheRightToAllItsKeys) {
   EXPECT_EQ(stream_->sent.size(), 2U);
 }
 
-TEST_F(AccessTest, AWatchWithoutAUserIsRefusedInEtcdsWords) {
+TEST_F(AccessTest, AWatchWithoutAUserIsRejectedWithEtcdsMessage) {
   EXPECT_EQ(Watch("a", "", "").cancel_reason(),
             "rpc error: code = InvalidArgument desc = etcdserver: user name is empty");
   EXPECT_EQ(Watch("a", "", "nonsense").cancel_reason(),
@@ -319,7 +319,7 @@ TEST_F(AccessTest, ATokenOfAnEntryThatIsNotAppliedYetIsAwaited) {
   loop.Stop();
 }
 
-// A client went on for hours with a token that had ended, and each call was a line in the log.
+// A client kept using an expired token for hours, and each call was a line in the log.
 TEST_F(AccessTest, ManyBadTokensAreAFewLinesInTheLog) {
   std::string path = testing::TempDir() + "access_test_XXXXXX";
   close(mkstemp(path.data()));
@@ -437,7 +437,7 @@ TEST_F(LoginTest, ManyFailuresAreAFewShortLinesInTheLog) {
 }
 
 // A watch of etcd's Go client ended for good when its login met a change of the leader.
-TEST_F(LoginTest, AsksTheNewLeaderWhenTheFormerOneIsGone) {
+TEST_F(LoginTest, AsksTheNewLeaderWhenTheOldOneIsGone) {
   member_.node.leader_changes = 3;
   EXPECT_EQ(Authenticate("alice", "alice"), kOk);
   member_.node.leader_changes = 100;
@@ -455,7 +455,7 @@ TEST_F(LoginTest, BeginsAgainWhenThePasswordIsChangedMeanwhile) {
   EXPECT_EQ(Authenticate("alice", "new"), kOk);
 }
 
-// CVE-2021-28235: passwords stood in the log.
+// CVE-2021-28235: passwords appeared in the log.
 TEST_F(LoginTest, TheLogHoldsNoPassword) {
   AuthUserAddRequest user;
   user.set_name("carol");

@@ -52,7 +52,7 @@ class ClientSnapshotStreamTest : public testing::Test {
 
 // Two clients that stopped reading kept both background threads, and a view of the store each, for
 // as long as their connections lived: nothing was installed and nothing sent to other members.
-TEST_F(ClientSnapshotStreamTest, AClientThatDoesNotReadIsToldSoAndNotWaitedForAnyLonger) {
+TEST_F(ClientSnapshotStreamTest, AClientThatDoesNotReadTimesOut) {
   ClientSnapshotStream sink(stream_, milliseconds(300));
   sink.Begin(much_.size(), enough_);
   EXPECT_FALSE(sink.Write(much_));
@@ -61,10 +61,10 @@ TEST_F(ClientSnapshotStreamTest, AClientThatDoesNotReadIsToldSoAndNotWaitedForAn
   ASSERT_FALSE(stream_->finished->ok());
   EXPECT_EQ(stream_->finished->error().code, Code::kDeadlineExceeded);
   EXPECT_EQ(stream_->finished->error().message,
-            "the client has not read its snapshot for too long; ask again and read on");
+            "the client stopped reading the snapshot; request it again and keep reading");
 }
 
-TEST_F(ClientSnapshotStreamTest, AClientThatStopsBeforeTheDigestIsToldTheSame) {
+TEST_F(ClientSnapshotStreamTest, AClientThatStopsBeforeTheDigestTimesOutToo) {
   ClientSnapshotStream sink(stream_, milliseconds(300));
   sink.Begin(5 << 20, enough_);
   EXPECT_TRUE(sink.Write(std::string_view(much_).substr(0, 4 << 20)));

@@ -121,7 +121,7 @@ TEST_F(ElectionTest, TheFirstCandidateLeadsAndTheOthersWait) {
   EXPECT_EQ(AnswerOf<LeaderResponse>(Leader()).kv().value(), "you");
 }
 
-// As in etcd, where the answer has the header of the transaction that took the place.
+// As in etcd, where the answer has the header of the transaction that created the key.
 TEST_F(ElectionTest, TheAnswerHasTheRevisionAtWhichTheCandidateCame) {
   const LeaderKey leader = LeaderOf(Campaign(10, "me"));
   const auto second = Campaign(11, "you");
@@ -169,7 +169,7 @@ TEST_F(ElectionTest, ACandidateThatGivesUpLeavesNoKey) {
   EXPECT_EQ(Keys(), "jobs/a=me");
 }
 
-TEST_F(ElectionTest, AnObserverHearsEachLeaderAndEachOfItsValues) {
+TEST_F(ElectionTest, AnObserverGetsEachLeaderAndEachOfItsValues) {
   const auto observer = Observe();
   EXPECT_TRUE(observer->heard.empty());
   const LeaderKey leader = LeaderOf(Campaign(10, "me"));
@@ -187,7 +187,7 @@ TEST_F(ElectionTest, AnObserverHearsEachLeaderAndEachOfItsValues) {
   EXPECT_EQ(node_.hub().watcher_count(), 1U) << "that of the second observer";
 }
 
-TEST_F(ElectionTest, AnObserverThatDoesNotReadHearsTheLatestLater) {
+TEST_F(ElectionTest, ASlowObserverGetsTheLatestValueLater) {
   const auto observer = Observe();
   const LeaderKey leader = LeaderOf(Campaign(10, "me"));
   observer->buffered = std::size_t{8} << 20;

@@ -14,8 +14,7 @@ namespace {
 constexpr const char* kGarbage = "\xff";
 constexpr const char* kNotForLearner = "etcdserver: rpc not supported for learner";
 constexpr const char* kMalformed =
-    "grpc: error unmarshalling request: the bytes are not the message, or they nest messages more "
-    "than 100 deep";
+    "grpc: error unmarshalling request: the message is malformed or nested more than 100 deep";
 
 void Echo(const Context& /*context*/, const CallPtr& call,
           const etcdserverpb::RangeRequest& request) {

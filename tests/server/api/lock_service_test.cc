@@ -43,7 +43,7 @@ TEST_F(LockTest, ClientsGetTheLockInTheOrderInWhichTheyAsked) {
   EXPECT_EQ(node_.hub().watcher_count(), 0U);
 }
 
-TEST_F(LockTest, AClientThatGivesUpLeavesNoKeyAndHoldsUpNobody) {
+TEST_F(LockTest, AClientThatCancelsLeavesNoKeyAndBlocksNoOne) {
   Lock("jobs", 10);
   const auto second = Lock("jobs", 11);
   const auto third = Lock("jobs", 12);
@@ -55,7 +55,7 @@ TEST_F(LockTest, AClientThatGivesUpLeavesNoKeyAndHoldsUpNobody) {
   EXPECT_EQ(End(third), "answered");
 }
 
-// The request that takes the place is on its way when the client goes.
+// The client cancels while the request that creates its key is in flight.
 TEST_F(LockTest, AClientThatGivesUpAtOnceLeavesNoKeyEither) {
   v3lockpb::LockRequest request;
   request.set_name("jobs");
@@ -66,7 +66,7 @@ TEST_F(LockTest, AClientThatGivesUpAtOnceLeavesNoKeyEither) {
   EXPECT_EQ(Keys(), "");
 }
 
-TEST_F(LockTest, TheSameLeaseHasTheSamePlace) {
+TEST_F(LockTest, TheSameLeaseGetsTheSameKey) {
   Lock("jobs", 10);
   EXPECT_EQ(AnswerOf<v3lockpb::LockResponse>(Lock("jobs", 10)).key(), "jobs/a");
   EXPECT_EQ(Keys(), "jobs/a=");

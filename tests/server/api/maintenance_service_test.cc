@@ -44,7 +44,7 @@ class DowngradeServiceTest : public testing::Test {
   WholeMember member_;
 };
 
-TEST_F(DowngradeServiceTest, IsCheckedInEtcdsOrderAndWords) {
+TEST_F(DowngradeServiceTest, IsCheckedInEtcdsOrderWithEtcdsErrors) {
   EXPECT_EQ(Ask(DowngradeRequest::VALIDATE, "old"),
             "etcdserver: wrong downgrade target version format");
   EXPECT_EQ(Ask(DowngradeRequest::VALIDATE, "3.5"),
@@ -61,7 +61,7 @@ TEST_F(DowngradeServiceTest, IsCheckedInEtcdsOrderAndWords) {
   EXPECT_EQ(Shown(), " false");
 }
 
-TEST_F(DowngradeServiceTest, GoesOnUntilItIsCancelled) {
+TEST_F(DowngradeServiceTest, ContinuesUntilItIsCancelled) {
   SetClusterVersion("3.6.0");
   EXPECT_EQ(Ask(DowngradeRequest::ENABLE, "3.5"), "cluster version 3.6");
   etcdserverpb::InternalRaftRequest proposed;
@@ -81,7 +81,7 @@ TEST_F(DowngradeServiceTest, GoesOnUntilItIsCancelled) {
   EXPECT_EQ(member_.node.log.size(), entries);
 }
 
-TEST_F(DowngradeServiceTest, AFailureToBeginOrToCancelIsTold) {
+TEST_F(DowngradeServiceTest, AFailureToBeginOrToCancelIsReported) {
   SetClusterVersion("3.6.0");
   EXPECT_EQ(Ask(DowngradeRequest::ENABLE, "3.5"), "cluster version 3.6");
   member_.node.refuses = true;

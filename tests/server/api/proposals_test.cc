@@ -1,5 +1,5 @@
 // The bytes that reach the log. Members of etcd read them too, and one that cannot read an entry
-// ends, at this and at every later start.
+// crashes, now and at every later start.
 #include <google/protobuf/text_format.h>
 
 #include "foundation/base/fields.h"

@@ -108,9 +108,9 @@ TEST_F(WatchServiceTest, BytesThatAreNoRequestEndTheStreamOnce) {
   for (int i = 0; i < 10; ++i) client_->say("\xff");
   EXPECT_EQ(node_.posted.size(), 1U);
   node_.Free();
-  EXPECT_EQ(End(),
-            "grpc: error unmarshalling request: the bytes are not the message, or they nest "
-            "messages more than 100 deep");
+  EXPECT_EQ(
+      End(),
+      "grpc: error unmarshalling request: the message is malformed or nested more than 100 deep");
 }
 
 }  // namespace

@@ -1,5 +1,4 @@
-// A downgrade of a cluster of both kinds, a real etcd 3.6 and a member of ours, with each of them
-// leading.
+// Downgrading a mixed cluster of real etcd 3.6 and Quorate, with each of them as leader.
 
 #include <gtest/gtest.h>
 
@@ -14,7 +13,7 @@ using etcdserverpb::DowngradeRequest;
 
 class DowngradeProcessTest : public testing::Test {
  protected:
-  // etcd founds the cluster, and ours joins it.
+  // etcd bootstraps the cluster, and Quorate joins it.
   void SetUp() override {
     ASSERT_NE(Part("etcd"), "") << kNoEtcd;
     const std::string url = "http://127.0.0.1:" + std::to_string(ports_.peer);
@@ -76,7 +75,7 @@ class DowngradeProcessTest : public testing::Test {
   MemberId self_;  // our member
 };
 
-TEST_F(DowngradeProcessTest, GoesTheSameWayWhoeverLeads) {
+TEST_F(DowngradeProcessTest, WorksWithEitherServerAsLeader) {
   ASSERT_TRUE(Await("none at 3.6.0")) << members_.Log("q");
   const auto enabled = ours_->Downgrade(DowngradeRequest::ENABLE, "3.5");
   ASSERT_TRUE(enabled.ok()) << enabled.error().message;

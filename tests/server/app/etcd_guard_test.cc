@@ -72,7 +72,7 @@ TEST_F(EtcdGuardTest, ANewMemberMayJoinTheExpectedCluster) {
   EXPECT_EQ(Check().code, ExitCode::kWrongIdentity);
 }
 
-TEST_F(EtcdGuardTest, AMemberThatLostItsDataDoesNotBeginAnew) {
+TEST_F(EtcdGuardTest, AMemberThatLostItsDataDoesNotStartEmpty) {
   const guard::ExitReason ending = Check({"http://127.0.0.1:3"});
   EXPECT_EQ(ending.code, ExitCode::kDataUnusable);
   EXPECT_THAT(ending.message, HasSubstr("its data is lost"));
@@ -89,7 +89,7 @@ TEST_F(EtcdGuardTest, DataMustBeEtcdsOwnAndOfTheExpectedCluster) {
 }
 
 // etcd's --force-new-cluster drops what is not known to be committed.
-TEST_F(EtcdGuardTest, AMemberThatGoesOnAloneKeepsItsWholeLog) {
+TEST_F(EtcdGuardTest, ForcingANewClusterKeepsTheWholeLog) {
   WriteLog(ClusterId{7});
   options_.force_new_cluster = true;
   EXPECT_EQ(Check().code, ExitCode::kOk);

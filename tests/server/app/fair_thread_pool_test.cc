@@ -52,7 +52,7 @@ TEST_F(FairThreadPoolTest, AClientWaitsForOneTaskOfEachOther) {
   EXPECT_THAT(Release(6), testing::ElementsAre("greedy", "a", "b", "greedy", "a", "greedy"));
 }
 
-TEST_F(FairThreadPoolTest, OneClientLeavesPlacesForTheOthers) {
+TEST_F(FairThreadPoolTest, OneClientLeavesSlotsForTheOthers) {
   const auto fill = [this](const std::string& client) {
     int taken = 0;
     while (Ask(client)) ++taken;

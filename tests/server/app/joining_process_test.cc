@@ -71,7 +71,7 @@ class GrownClusterTest : public testing::Test {
   std::string leader_, follower_;
 };
 
-// The connections to the member whose URL was changed were made anew, and what it had just sent was
+// The connections to the member whose URL was changed were reopened, and what it had just sent was
 // lost with them.
 TEST_F(GrownClusterTest, AnotherPeerUrlLosesNoRequest) {
   const auto client = members_.Connect({follower_});

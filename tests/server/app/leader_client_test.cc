@@ -58,7 +58,7 @@ TEST_F(LeaderClientTest, AQuestionWaitsForTheNextLeader) {
   EXPECT_EQ(told.get().value(), "http://2/leases7");
 }
 
-TEST_F(LeaderClientTest, OneThatHasJustBeenDeposedIsNotTheLastWord) {
+TEST_F(LeaderClientTest, RetriesWhenTheLeaderWasJustDeposed) {
   leader_ = 1;
   answer = [this](const std::string& url, const std::string&) -> Result<std::string> {
     if (url != "http://1") return url;
@@ -76,7 +76,7 @@ TEST_F(LeaderClientTest, WhatTheLeaderDeniesIsDenied) {
   }
 }
 
-TEST_F(LeaderClientTest, TheEndOfItsPatienceSaysWhatWasMissing) {
+TEST_F(LeaderClientTest, ATimeoutSaysWhatWasMissing) {
   EXPECT_EQ(Ask(milliseconds(1)).get().error().message, "etcdserver: no leader");
   leader_ = 1;
   answer = [](const std::string&, const std::string&) { return Error{Code::kUnavailable, "gone"}; };

@@ -1,4 +1,4 @@
-// Users and tokens in a cluster of a real etcd and a member of ours.
+// Users and tokens in a cluster of a real etcd and a Quorate member.
 
 #include <gtest/gtest.h>
 
@@ -57,8 +57,8 @@ void MakeUsers(etcdclient::Client& client) {
   Do<AuthEnableResponse>(client, etcdclient::kAuthEnable, AuthEnableRequest());
 }
 
-// Each kind of member carries out what the other has put into the log, and a token is the same text
-// on both.
+// Each kind of member applies what the other has put into the log, and a token is the same text on
+// both.
 TEST(MixedUsersTest, BothKnowTheSameUsersAndEachOthersTokens) {
   ASSERT_NE(Part("etcd"), "") << kNoEtcd;
   EtcdServer etcd(Part("etcd"), {"--bcrypt-cost=4"});
@@ -97,7 +97,7 @@ TEST(MixedUsersTest, BothKnowTheSameUsersAndEachOthersTokens) {
 
 // etcd's members leave the ranges out of a transaction that another member was asked for, and check
 // the user only then.
-TEST(MixedUsersTest, NoMemberCarriesOutWhatAnotherRefuses) {
+TEST(MixedUsersTest, NoMemberAppliesWhatAnotherRejects) {
   ASSERT_NE(Part("etcd"), "") << kNoEtcd;
   EtcdServer etcd(Part("etcd"), {"--bcrypt-cost=4"});
   ASSERT_TRUE(etcd.AwaitHealthy()) << etcd.Log();

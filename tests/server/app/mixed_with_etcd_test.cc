@@ -1,4 +1,4 @@
-// Members that take two kinds of connections at one port: TLS and plaintext, IPv6 and IPv4.
+// Members that accept two kinds of connection on one port: TLS and plaintext, IPv6 and IPv4.
 
 #include <gmock/gmock.h>
 
@@ -46,13 +46,13 @@ TEST_F(BothKindsTest, MembersMayCallWithoutTlsAsLongAsTheListHasSuchAnAddress) {
   Start();
   const auto client = members_.Connect({"a"});
   const MemberId self{client->MemberList(true)->members(0).id()};
-  EXPECT_THAT(AskPlain("/members"), HasSubstr("speak TLS"));
+  EXPECT_THAT(AskPlain("/members"), HasSubstr("use TLS"));
   EXPECT_THAT(HttpsGet(members_.PeerUrl("a"), "/members", certificates_.Client(true)),
               HasSubstr("peerURLs"));
   ASSERT_TRUE(client->MemberUpdate(self, {Plain(members_.PeerUrl("a"))}).ok());
   EXPECT_THAT(AskPlain("/members"), HasSubstr("peerURLs"));
   ASSERT_TRUE(client->MemberUpdate(self, {members_.PeerUrl("a")}).ok());
-  EXPECT_THAT(AskPlain("/members"), HasSubstr("speak TLS"));
+  EXPECT_THAT(AskPlain("/members"), HasSubstr("use TLS"));
 }
 
 TEST_F(BothKindsTest, EachClientLearnsTheAddressesOfItsOwnKindAndTheStatusNamesIt) {

@@ -32,7 +32,7 @@ TEST_F(NameLookupTest, ANameIsAskedForUntilItIsKnown) {
   EXPECT_EQ(questions_, 4) << "what is known is not asked for again";
 }
 
-TEST_F(NameLookupTest, AllUnknownNamesShareOnePatience) {
+TEST_F(NameLookupTest, AllUnknownNamesShareOneTimeout) {
   const process::NameLookup look_up = Make(2, 100);
   EXPECT_EQ(look_up("a"), Addresses());
   EXPECT_EQ(pauses_, 2);

@@ -50,7 +50,7 @@ class PeerPortTest : public testing::Test {
 };
 
 // Members that start together waited for each other, a second each.
-TEST_F(PeerPortTest, OneThatFormsTheClusterAsWellIsToldSoAtOnceAndTheOthersWait) {
+TEST_F(PeerPortTest, ABootstrappingPeerIsAnsweredAtOnceAndOthersWait) {
   auto joins = Ask("/members", false);
   const auto formed = Ask("/members", true).get();
   ASSERT_TRUE(formed.ok()) << formed.error().message;

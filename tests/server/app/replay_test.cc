@@ -64,7 +64,7 @@ TEST_F(ReplayTest, WhatTheStoreHasAppliedIsNoTornTailAndNothingIsCut) {
   const auto replayed = Replay(4);
   ASSERT_FALSE(replayed.ok());
   EXPECT_EQ(replayed.error().code, Code::kDataLoss);
-  EXPECT_NE(replayed.error().message.find("add it anew"), std::string::npos);
+  EXPECT_NE(replayed.error().message.find("add it again"), std::string::npos);
   EXPECT_EQ(Bytes(), before);
 }
 

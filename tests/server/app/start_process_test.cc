@@ -35,7 +35,7 @@ class StartProcessTest : public testing::Test {
 };
 
 // A systemd unit with Type=notify was ended by systemd after 90 s: nobody said that it was ready.
-TEST_F(StartProcessTest, TheServiceManagerIsToldWhenClientsAreServed) {
+TEST_F(StartProcessTest, TheServiceManagerIsNotifiedWhenClientsAreServed) {
   const DatagramSocket manager(scratch_.path() + "/notify");
   const ChildProcess server(Command(), log_, {{"NOTIFY_SOCKET", scratch_.path() + "/notify"}});
   EXPECT_EQ(manager.Receive(), "READY=1");

@@ -54,7 +54,7 @@ TEST_F(TimeTravelTest, AnOldCopyOfADirectoryIsRecognisedAndStaysCondemned) {
   BringCopyBack("c");
   EXPECT_EQ(members_.Run("c", {"a", "b", "c"}), kDataRolledBack) << members_.Log("c");
   EXPECT_THAT(members_.Log("c"), HasSubstr("went back in time"));
-  EXPECT_THAT(members_.Log("c"), HasSubstr("add it anew with an empty data directory"));
+  EXPECT_THAT(members_.Log("c"), HasSubstr("add it again with an empty data directory"));
   // Even with nobody left to ask.
   members_.Terminate("a");
   members_.Terminate("b");

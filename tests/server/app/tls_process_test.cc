@@ -57,7 +57,7 @@ TEST_F(OneTlsMemberTest, AClientNeedsACertificateOfTheCa) {
   EXPECT_EQ(list->members(0).peerurls(0), members_.PeerUrl("a"));
 }
 
-TEST_F(OneTlsMemberTest, StatusAndMetricsTellWhenTheCertificatesExpire) {
+TEST_F(OneTlsMemberTest, StatusAndMetricsReportCertificateExpiry) {
   Start();
   const std::string status = members_.Http("a", "/quorate/status");
   const std::string metrics = members_.Metrics("a");
@@ -100,7 +100,7 @@ TEST_F(OneTlsMemberTest, HttpAndHttpsMayShareAnAddress) {
 }
 
 // Everything on the peer port changes the cluster or shows its data.
-TEST_F(OneTlsMemberTest, ThePeerPortAnswersNobodyWhomTheCaDoesNotVouchFor) {
+TEST_F(OneTlsMemberTest, ThePeerPortRejectsUntrustedCertificates) {
   Start();
   const std::string peer = members_.PeerUrl("a");
   EXPECT_THAT(HttpsGet(peer, "/members", certificates_.Client(true)), HasSubstr(peer));
@@ -178,7 +178,7 @@ TEST_F(TlsClusterTest, AMemberCanBeAddedLater) {
 }
 
 // A watch of a controller lasts for weeks, and certificates do not.
-TEST_F(TlsClusterTest, AWatchGoesOnWhileTheCertificatesAreRenewed) {
+TEST_F(TlsClusterTest, AWatchSurvivesCertificateRenewal) {
   const auto watching = members_.Connect({"a"});
   const auto stream = watching->Open(etcdclient::kWatch, {}).value();
   etcdserverpb::WatchRequest request;

@@ -71,7 +71,7 @@ TEST_F(AuthRequestsTest, AnEntryFromBeforeAChangeOfRightsIsRefused) {
   EXPECT_EQ(Put("a", Now("alice")), kOk);
 }
 
-TEST_F(AuthRequestsTest, EndingALeaseNeedsTheRightToItsKeys) {
+TEST_F(AuthRequestsTest, RevokingALeaseNeedsPermissionForItsKeys) {
   etcdserverpb::LeaseGrantRequest grant;
   grant.set_id(5);
   grant.set_ttl(60);
@@ -88,7 +88,7 @@ TEST_F(AuthRequestsTest, EndingALeaseNeedsTheRightToItsKeys) {
 }
 
 // As in etcd, whose alarms stand before its checks of users.
-TEST_F(AuthRequestsTest, AFullClusterSaysSoToEverybody) {
+TEST_F(AuthRequestsTest, AFullClusterReportsNoSpaceToEveryUser) {
   etcdserverpb::AlarmRequest alarm;
   alarm.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
   alarm.set_alarm(etcdserverpb::NOSPACE);

@@ -52,8 +52,8 @@ class V2RequestsTest : public testing::Test {
   Machine machine_;
 };
 
-// After a downgrade the members of etcd's own run 3.5, which publishes itself in this way. Ours
-// took the entry for a damaged put, and stopped with exit code 11.
+// After a downgrade the etcd members run 3.5, which publishes itself in this way. Quorate once took
+// the entry for a damaged put, and stopped with exit code 11.
 TEST_F(V2RequestsTest, AMemberOfEtcd35PublishesItself) {
   // From the log of etcd 3.5.37, which writes every zero.
   const std::string entry =
@@ -75,7 +75,7 @@ TEST_F(V2RequestsTest, AMemberOfEtcd35SetsTheClusterVersion) {
   EXPECT_EQ(machine_.cluster().roster()->version, (membership::Version{3, 5, 0}));
 }
 
-TEST_F(V2RequestsTest, ItMayStandInAFieldOfTodaysRequestToo) {
+TEST_F(V2RequestsTest, ItMayBeWrappedInAV3Request) {
   etcdserverpb::InternalRaftRequest request;
   request.mutable_header()->set_id(9);
   *request.mutable_v2() = Put("/0/version", "3.5.0");

@@ -296,7 +296,7 @@ TEST_F(AuthStoreTest, GrantingARangeAgainReplacesItsType) {
   EXPECT_THAT(RangesOf("r"), ElementsAre("a-c:READ", "b-:READ"));
 }
 
-// Not what one would wish, but etcd's members do it, and all members must allow the same.
+// This is undesirable, but etcd's members do it, and all members must allow the same.
 TEST_F(AuthStoreTest, GrantingTheSecondRangeOfAKeyAgainAddsAPermissionAsInEtcd) {
   EXPECT_EQ(AddRole("r"), kOk);
   EXPECT_EQ(Grant("r", "a", "b", Permission::READWRITE), kOk);
@@ -384,8 +384,8 @@ TEST_F(AuthStoreTest, AnotherMemberFindsEverythingInTheStore) {
   EXPECT_FALSE(allowed("b"));
 }
 
-// A member that had missed a change of a password got it with a snapshot, and went on to take the
-// tokens that the change had ended everywhere else.
+// A member that had missed a change of a password got it with a snapshot, and kept accepting the
+// tokens that the change had invalidated everywhere else.
 TEST_F(AuthStoreTest, TokensEndWithAChangeThatComesInASnapshot) {
   StartWithAlice();
   const auto tokens = MakeTokens();

@@ -298,7 +298,7 @@ TEST(SigningKeyTest, ErrorsNameTheFile) {
   EXPECT_THAT(text({"/keys/a", encrypted}, {}),
               testing::StartsWith("load /keys/a: the private key is encrypted"));
   EXPECT_THAT(text({"/keys/a", keys.private_key}, {}),
-              testing::StartsWith("load /keys/a: its key does not fit sign-method=RS256"));
+              testing::StartsWith("load /keys/a: its key does not match sign-method=RS256"));
   EXPECT_THAT(text({}, {"/keys/b", keys.private_key}),
               testing::StartsWith("load /keys/b: expected a PUBLIC KEY"));
   EXPECT_THAT(text({"/keys/a", ""}, {}), testing::StartsWith("load /keys/a: expected a PRIVATE"));

@@ -42,7 +42,7 @@ TEST(PasswordTest, MatchesTheHashesOfEtcd) {
   }
 }
 
-TEST(PasswordTest, TheCostStandsInTheHash) {
+TEST(PasswordTest, TheHashRecordsTheCost) {
   EXPECT_TRUE(MustHash("secret", 5).starts_with("$2a$05$"));
 }
 

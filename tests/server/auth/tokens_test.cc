@@ -63,7 +63,7 @@ TEST_F(TokensTest, ASimpleTokenHasSixteenLettersAndTheIndexBeforeItsEntry) {
   EXPECT_EQ(*Identify(token), (Caller{"alice", 7}));
 }
 
-TEST_F(TokensTest, ASimpleTokenAlwaysHasThePresentRevision) {
+TEST_F(TokensTest, ASimpleTokenAlwaysHasTheCurrentRevision) {
   Start("simple");
   const std::string token = MustAssign("alice", 1);
   tokens_->SetState(true, 9);
@@ -92,7 +92,7 @@ TEST_F(TokensTest, TheTokensOfAChangedUserEnd) {
   EXPECT_EQ(UserOf(other), "bob");
 }
 
-TEST_F(TokensTest, WithoutAuthenticationNobodyIsNamedAndSimpleTokensEnd) {
+TEST_F(TokensTest, DisablingAuthIdentifiesNoUserAndDropsSimpleTokens) {
   Start("simple");
   const std::string token = MustAssign("alice", 1);
   tokens_->SetState(false, 8);
@@ -141,7 +141,7 @@ TEST_F(TokensTest, AfterAWaitACallerHasTheNewestRevisionIfHisTokenStillCounts) {
   EXPECT_FALSE(tokens_->Reidentify({.token = token}, before).ok());
 }
 
-TEST_F(TokensTest, TheWordBearerMayStandBeforeAToken) {
+TEST_F(TokensTest, ATokenMayHaveABearerPrefix) {
   Start("simple");
   EXPECT_EQ(UserOf("Bearer " + MustAssign("alice", 1)), "alice");
 }

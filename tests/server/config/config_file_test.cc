@@ -41,11 +41,11 @@ TEST(ConfigFileTest, RefusesWhatItDoesNotKnow) {
   EXPECT_THAT(ErrorOfFile("nmae: a"), testing::HasSubstr("unknown key \"nmae\""));
   EXPECT_THAT(ErrorOfFile("discovery-config: {tokn: x}"),
               testing::HasSubstr("unknown key \"discovery-tokn\""));
-  EXPECT_THAT(
-      ErrorOfFile("client-transport-securty: {cert-file: x}"),
-      testing::HasSubstr("unknown section \"client-transport-securty\"; there are client-"));
+  EXPECT_THAT(ErrorOfFile("client-transport-securty: {cert-file: x}"),
+              testing::HasSubstr(
+                  "unknown section \"client-transport-securty\"; valid sections are client-"));
   EXPECT_THAT(ErrorOfFile("name: {a: b}"),
-              testing::HasSubstr("expected a text, number or boolean"));
+              testing::HasSubstr("expected a string, number or boolean"));
   EXPECT_THAT(ErrorOfFile("{experimental-corrupt-check-time: 0, corrupt-check-time: 0}"),
               testing::HasSubstr("please use --corrupt-check-time only"));
   EXPECT_THAT(ErrorOfFile("peer-transport-security: {skip-client-san-verification: false}\n"
@@ -200,7 +200,7 @@ TEST(ConfigFileTest, ATextThatIsNotUtf8IsToldWithLineAndEncoding) {
 TEST(ConfigFileTest, AnEmptyFileIsWarnedOf) {
   for (const char* text : {"", "\n", "# name: a\n"}) {
     EXPECT_THAT(ParseConfigFile(text)->warnings,
-                testing::ElementsAre(testing::HasSubstr("holds no key")));
+                testing::ElementsAre(testing::HasSubstr("is empty")));
   }
 }
 

@@ -49,7 +49,7 @@ TEST(LegacyAddressFlagsTest, AnAddressForOthersAloneSaysWhereToListenToo) {
   EXPECT_THAT(options.listen_peer_urls, ElementsAre("http://[::]:7001"));
 }
 
-TEST(LegacyAddressFlagsTest, AnAddressToListenAtMayStandAlone) {
+TEST(LegacyAddressFlagsTest, AListenAddressMayBeGivenAlone) {
   const Options options = Started({"-bind-addr=127.0.0.1:4001"});
   EXPECT_THAT(options.listen_client_urls, ElementsAre("http://127.0.0.1:4001"));
   EXPECT_EQ(options.advertise_client_urls, Options().advertise_client_urls);
@@ -83,9 +83,10 @@ TEST(LegacyAddressFlagsTest, WhatCannotBeMappedIsRefusedWithAnAdvice) {
     EXPECT_THAT(error.message, testing::StartsWith("invalid value \"" + std::string(value) +
                                                    "\" for flag -addr: "));
   }
-  EXPECT_THAT(Refusal({"-peers=10.0.0.8:7001"}).message,
-              HasSubstr("flag \"-peers\" is no longer supported; name all first members in "
-                        "--initial-cluster"));
+  EXPECT_THAT(
+      Refusal({"-peers=10.0.0.8:7001"}).message,
+      HasSubstr(
+          "flag \"-peers\" is no longer supported; list all initial members in --initial-cluster"));
 }
 
 // As in etcd 3.6, because a container may have an ETCD_ADDR that its clients read.

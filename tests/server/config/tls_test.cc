@@ -147,15 +147,15 @@ TEST(TlsTest, AnHttpUrlBesideCertificatesIsWarnedOfAsInEtcd) {
 }
 
 // Such a member let everybody in, and its owner believed that revoked clients were refused.
-TEST(TlsTest, RulesForCertificatesThatNobodyMustShowAreWarnedOf) {
+TEST(TlsTest, WarnsOfCertificateRulesWithoutClientCertAuth) {
   Options options = Secured();
   options.client_tls.crl_file = "/revoked";
   options.peer_tls.allowed_cns = {"member"};
   EXPECT_THAT(
       WarningsOf(options),
-      UnorderedElementsAre(HasSubstr("keep nobody out, because no certificate is asked for; "
-                                     "set --trusted-ca-file"),
-                           HasSubstr("set --peer-trusted-ca-file")));
+      UnorderedElementsAre(
+          HasSubstr("have no effect, because no certificate is required; set --trusted-ca-file"),
+          HasSubstr("set --peer-trusted-ca-file")));
   options.client_tls.trusted_ca_file = "/ca";
   options.peer_tls.client_cert_auth = true;
   EXPECT_THAT(WarningsOf(options), IsEmpty());

@@ -52,7 +52,7 @@ TEST_F(DiscoveryServiceProcessTest, ThreeMembersFindEachOther) {
 }
 
 // Its client waits for the others in another way than ours, by waitIndex.
-TEST_F(DiscoveryServiceProcessTest, ARealEtcdFindsOneOfOurs) {
+TEST_F(DiscoveryServiceProcessTest, ARealEtcdFindsAQuorateMember) {
   const std::string etcd = Part("etcd");
   if (etcd.empty()) FAIL() << kNoEtcd;
   Flags flags = NewCluster(2);

@@ -133,7 +133,7 @@ TEST_F(UrlRegistryTest, AnAnswerThatIsNestedVeryDeeplyIsRefused) {
   EXPECT_EQ(size.error().code, Code::kInvalidArgument);
 }
 
-TEST_F(UrlRegistryTest, AnotherPageIsNoRegistry) {
+TEST_F(UrlRegistryTest, AnUnrelatedUrlIsNotARegistry) {
   const net::HttpHarness web([](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->Respond(http::HttpResponse::Text(404, "page not found"));
   });

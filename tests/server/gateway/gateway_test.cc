@@ -83,7 +83,7 @@ TEST_F(GatewayTest, OtherHeadersBecomeMetadataByTheirPrefix) {
             R"(200 {"prev_kv":{"value":"dHJ1ZQ=="}})");
 }
 
-TEST_F(GatewayTest, ErrorsAreToldAsEtcdTellsThem) {
+TEST_F(GatewayTest, ErrorsHaveEtcdsFormat) {
   router_->Unary("/etcdserverpb.KV/Range", [](const std::shared_ptr<rpc::UnaryCall>& call) {
     call->Fail({Code::kUnauthenticated, "etcdserver: invalid auth token"});
   });
@@ -185,7 +185,7 @@ TEST_F(GatewayTest, AStreamAnswersInLines) {
             "field ID: \\\"x\\\"\"}}\n");
 }
 
-TEST_F(GatewayTest, AStreamTellsItsErrorInTheLastLine) {
+TEST_F(GatewayTest, AStreamReportsItsErrorInTheLastLine) {
   router_->Streaming("/etcdserverpb.Maintenance/Snapshot",
                      [](const std::shared_ptr<rpc::Stream>& stream) {
                        stream->OnMessage([stream](const std::string&) {

@@ -42,7 +42,7 @@ TEST(JsonValuesTest, EndWhereTheyEndHoweverTheBytesArrive) {
   EXPECT_EQ(Cut(" \n ", 1), "");
 }
 
-TEST(JsonValuesTest, WrongOnesAreRefusedInTheWordsOfGo) {
+TEST(JsonValuesTest, InvalidOnesAreRejectedWithGosMessages) {
   const std::pair<const char*, const char*> cases[] = {
       {"key=value", "invalid character 'k' looking for beginning of value"},
       {"{key:1}", "invalid character 'k' looking for beginning of object key string"},

@@ -139,7 +139,7 @@ TEST(JsonRequestTest, KeepsTheMemberOfAOneofAlsoWhenItIsZero) {
             R"(create_request { key: "a" filters: NOPUT filters: NODELETE })");
 }
 
-TEST(JsonRequestTest, IsRefusedInTheWordsOfEtcd) {
+TEST(JsonRequestTest, IsRejectedWithEtcdsMessages) {
   using etcdserverpb::PutRequest;
   const std::pair<const char*, const char*> cases[] = {
       {R"(["key"])", "syntax error (line 1:1): unexpected token ["},

@@ -29,7 +29,7 @@ TEST(SayHelloTest, OneContradictionIsEnough) {
                            {"http://c", ToJson(MemberRecord{1, 0xbb, LogIndex{101}, Term{3}})}}));
   ASSERT_TRUE(result.ending);
   EXPECT_EQ(result.ending->code, ExitCode::kDataRolledBack);
-  EXPECT_THAT(result.ending->message, HasSubstr("add it anew with an empty data directory"));
+  EXPECT_THAT(result.ending->message, HasSubstr("add it again with an empty data directory"));
   EXPECT_EQ(result.unknown, 0U);
 }
 
@@ -47,7 +47,7 @@ TEST(SayHelloTest, WhoSaysNothingIsCountedAndHoldsNothingUp) {
   EXPECT_EQ(SendHello(kClaim, {}, std::chrono::seconds(5), Answering({})).unknown, 0U);
 }
 
-TEST(BeginLifeTest, NobodyHearsOfALifeThatIsNotOnDiskAndAVerdictIsWrittenDown) {
+TEST(BeginLifeTest, IncarnationAndVerdictAreDurableBeforeUse) {
   sim::Disk disk(1);
   ASSERT_TRUE(disk.MakeDirectories("/m").ok());
   const auto reopened = [&] { return IncarnationLog::Open(disk, "/m/r.json").value(); };
@@ -93,7 +93,7 @@ class AnswerHelloTest : public testing::Test {
   membership::Roster roster_;
 };
 
-TEST_F(AnswerHelloTest, ALeaderTellsWhatWasAcknowledgedAndCommitted) {
+TEST_F(AnswerHelloTest, ALeaderReportsWhatWasAcknowledgedAndCommitted) {
   status_.role = raft::Role::kLeader;
   status_.term = Term{9};
   status_.committed = LogIndex{90};
@@ -105,7 +105,7 @@ TEST_F(AnswerHelloTest, ALeaderTellsWhatWasAcknowledgedAndCommitted) {
 
 // A leader was told what the others acknowledged, but nobody what the leader had, until five
 // seconds later: a disk that had lost its last writes came back unrecognised.
-TEST_F(AnswerHelloTest, AFollowerTellsWhatItsLeaderSaidOfItsOwnDisk) {
+TEST_F(AnswerHelloTest, AFollowerReportsItsLeadersDurableIndex) {
   status_.role = raft::Role::kFollower;
   status_.term = Term{10};
   status_.committed = LogIndex{100};
@@ -115,7 +115,7 @@ TEST_F(AnswerHelloTest, AFollowerTellsWhatItsLeaderSaidOfItsOwnDisk) {
   EXPECT_EQ(Ask(kClaim).index, LogIndex{100}) << "a word alone is no proof that it was committed";
 }
 
-TEST_F(AnswerHelloTest, ALifeIsRememberedUnlessItContradicts) {
+TEST_F(AnswerHelloTest, AnIncarnationIsRecordedUnlessItConflicts) {
   EXPECT_EQ(Ask(kClaim), MemberRecord{});
   EXPECT_EQ(incarnation_log_->Of(MemberId{1}).incarnation, 2U);
   Claim copy = kClaim;

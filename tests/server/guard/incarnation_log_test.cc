@@ -13,9 +13,9 @@ constexpr const char* kPath = "/member/recollection.json";
 
 using testing::HasSubstr;
 
-class RecollectionTest : public testing::Test {
+class IncarnationLogTest : public testing::Test {
  protected:
-  RecollectionTest() { EXPECT_TRUE(disk_.MakeDirectories("/member").ok()); }
+  IncarnationLogTest() { EXPECT_TRUE(disk_.MakeDirectories("/member").ok()); }
   std::unique_ptr<IncarnationLog> Open() { return IncarnationLog::Open(disk_, kPath).value(); }
 
   sim::Disk disk_{1};
@@ -29,7 +29,8 @@ TEST(WhyWentBackTest, OnlyWhatAnHonestDiskCannotLoseIsHeldAgainstIt) {
   EXPECT_THAT(DescribeRollback(claim, {4, 1, LogIndex{101}, Term{3}}), HasSubstr("up to 101"));
   EXPECT_THAT(DescribeRollback(claim, {4, 1, LogIndex{100}, Term{4}}), HasSubstr("in term 4"));
   EXPECT_THAT(DescribeRollback(claim, {6, 1, LogIndex{1}, Term{1}}), HasSubstr("number 6"));
-  EXPECT_THAT(DescribeRollback(claim, {5, 1, LogIndex{1}, Term{1}}), HasSubstr("another copy"));
+  EXPECT_THAT(DescribeRollback(claim, {5, 1, LogIndex{1}, Term{1}}),
+              HasSubstr("already used by another process"));
 }
 
 TEST(WhyWentBackTest, ClaimsAndKnowledgeTravelAsJson) {
@@ -46,7 +47,7 @@ TEST(WhyWentBackTest, ClaimsAndKnowledgeTravelAsJson) {
   EXPECT_EQ(ParseMemberRecord(R"({"index":"x","term":-1,"nonce":3})").value(), MemberRecord{});
 }
 
-TEST_F(RecollectionTest, EveryLifeHasANumberOfItsOwnThatSurvivesACrash) {
+TEST_F(IncarnationLogTest, EveryIncarnationHasAUniqueNumberThatSurvivesACrash) {
   ASSERT_TRUE(Open()->BeginIncarnation(11).ok());
   disk_.Crash();
   const auto second = Open();
@@ -57,7 +58,7 @@ TEST_F(RecollectionTest, EveryLifeHasANumberOfItsOwnThatSurvivesACrash) {
   EXPECT_EQ(Open()->nonce(), 12U);
 }
 
-TEST_F(RecollectionTest, OfEachMemberTheHighestIsKept) {
+TEST_F(IncarnationLogTest, OfEachMemberTheHighestIsKept) {
   const auto first = Open();
   ASSERT_TRUE(first->BeginIncarnation(1).ok());
   first->Note(MemberId{8}, {3, 33, LogIndex{50}, Term{4}});
@@ -70,8 +71,9 @@ TEST_F(RecollectionTest, OfEachMemberTheHighestIsKept) {
   EXPECT_EQ(second->Of(MemberId{9}), MemberRecord{});
 }
 
-// One digit of what is remembered of another member was enough to have it condemned for ever.
-TEST_F(RecollectionTest, AFlippedBitIsRefusedWhereverItIs) {
+// Without the checksum, one flipped digit in another member's record would stop that member
+// permanently.
+TEST_F(IncarnationLogTest, AFlippedBitIsRefusedWhereverItIs) {
   const auto first = Open();
   ASSERT_TRUE(first->BeginIncarnation(1).ok());
   first->Note(MemberId{8}, {3, 33, LogIndex{50}, Term{4}});
@@ -87,14 +89,14 @@ TEST_F(RecollectionTest, AFlippedBitIsRefusedWhereverItIs) {
 }
 
 // As it was written before it had a checksum.
-TEST_F(RecollectionTest, AFileWithoutAChecksumIsRead) {
+TEST_F(IncarnationLogTest, AFileWithoutAChecksumIsRead) {
   const std::string text = R"({"incarnation":7,"nonce":"9f","members":{}})"
                            "\n";
   ASSERT_TRUE(io::WriteFile(disk_, kPath, AsBytes(text)).ok());
   EXPECT_EQ(Open()->incarnation(), 7U);
 }
 
-TEST_F(RecollectionTest, AVerdictIsFinal) {
+TEST_F(IncarnationLogTest, AVerdictIsFinal) {
   const auto first = Open();
   ASSERT_TRUE(first->BeginIncarnation(1).ok());
   EXPECT_FALSE(first->verdict());
@@ -107,12 +109,12 @@ TEST_F(RecollectionTest, AVerdictIsFinal) {
   EXPECT_EQ(verdict->message, "old");
 }
 
-TEST_F(RecollectionTest, ADamagedFileIsNotANewMember) {
+TEST_F(IncarnationLogTest, ADamagedFileIsNotANewMember) {
   ASSERT_TRUE(io::WriteFile(disk_, kPath, AsBytes("{\"incar")).ok());
   const auto opened = IncarnationLog::Open(disk_, kPath);
   ASSERT_FALSE(opened.ok());
   EXPECT_EQ(opened.error().code, Code::kDataLoss);
-  EXPECT_THAT(opened.error().message, HasSubstr("add it anew"));
+  EXPECT_THAT(opened.error().message, HasSubstr("add it again"));
 }
 
 }  // namespace

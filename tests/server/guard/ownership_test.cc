@@ -83,7 +83,7 @@ TEST(OwnershipTest, WhoDoesNotKnowItselfYetIsNotBlamedForItsPredecessor) {
   EXPECT_FALSE(RefuseForeignName("b", roster, {}, MemberId{3}, "/d"));
 }
 
-TEST(OwnershipTest, TheOnlyVoterMustKnowEverybodyWhoCalls) {
+TEST(OwnershipTest, TheOnlyVoterMustKnowEveryPeerThatConnects) {
   membership::Roster roster;
   roster.members[MemberId{1}].name = "a";
   roster.members[MemberId{2}].is_learner = true;

@@ -7,7 +7,7 @@ namespace {
 
 // Each of these ended the process: the first by running out of stack, the others by an exception
 // about a field's type that nobody caught. Any of them needed no more than reach of the peer port.
-TEST(PeerJsonTest, WhatNobodySaysIsRefusedNotFatal) {
+TEST(PeerJsonTest, MalformedMessagesAreRejectedNotFatal) {
   std::string deep = R"({"acknowledged":)";
   for (int i = 0; i < 100'000; ++i) deep += R"({"a":)";
   deep += "1" + std::string(100'001, '}');

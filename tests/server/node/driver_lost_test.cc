@@ -74,7 +74,7 @@ TEST(DriverTest, AProposalThatTheLeaderHadTakenIsNotCalledLost) {
 }
 
 // A leader that hands over takes nothing more, and says so to nobody.
-TEST(DriverTest, AProposalThatMeetsAHandoverIsAnsweredByTheNextLeadersWord) {
+TEST(DriverTest, AProposalLostInATransferIsAnsweredByTheNextLeader) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();
   const std::uint64_t next = Other(leader);

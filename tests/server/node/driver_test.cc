@@ -514,7 +514,7 @@ TEST(DriverTest, AFullDiskHasAnExitOfItsOwn) {
   members.Propose(1, "a");
   members.Settle();
   EXPECT_EQ(members.at(1).exit, server::node::Exit::kDiskFull);
-  EXPECT_NE(members.at(1).exit_text.find("make room on the volume"), std::string::npos);
+  EXPECT_NE(members.at(1).exit_text.find("free up space on the volume"), std::string::npos);
 }
 
 TEST(DriverTest, AStateMachineThatCannotBeTrustedStopsTheMember) {

@@ -54,7 +54,7 @@ TEST(FirstElectionTest, ConnectedVotersCampaignTwoTicksApart) {
   EXPECT_EQ(TicksUntilCampaign(4), 0) << "a learner";
 }
 
-TEST(FirstElectionTest, AnInterruptedConnectionStartsTheWaitAnew) {
+TEST(FirstElectionTest, AnInterruptedConnectionRestartsTheWait) {
   FirstElection election(MemberId{1}, true);
   EXPECT_FALSE(election.CampaignsEarly(kNobody, kThree, true));
   EXPECT_FALSE(election.CampaignsEarly(kNobody, kThree, false));

@@ -31,7 +31,7 @@ class ListsOfMembersTest : public testing::Test {
 };
 
 // A new member was called by the leader while it was still starting. When its own work began it
-// made all connections anew, and lost the proposal that publishes it.
+// reopened all connections, and lost the proposal that publishes it.
 TEST_F(ListsOfMembersTest, AMemberThatCalledBeforeTheLogNamedItKeepsItsConnections) {
   there_.Knows(here_);
   ASSERT_TRUE(WaitFor([&] { return Connected().has_value(); }));
@@ -124,7 +124,7 @@ class SwitchedTlsTest : public testing::Test {
   Member b_{2, 1, RunNow, nullptr, tls_};
 };
 
-// The former connections may not be used any longer, and nothing in them may be lost.
+// The old connections may not be used any longer, and nothing in them may be lost.
 TEST_F(SwitchedTlsTest, UnderTheMessagesOfTwoMembers) {
   a_.transport().UpdatePeers({{b_.id(), {Plain(b_)}}});
   b_.transport().UpdatePeers({{a_.id(), {Plain(a_)}}});

@@ -13,7 +13,7 @@ using etcdserverpb::RangeResponse;
 using etcdserverpb::TxnRequest;
 using etcdserverpb::TxnResponse;
 
-// The answer to the transaction that takes the place, with this many places in the queue.
+// The response to the transaction that creates the key, with this many keys in the queue.
 TxnResponse Taken(std::int64_t revision, std::int64_t places) {
   TxnResponse answer;
   answer.set_succeeded(true);
@@ -90,7 +90,7 @@ TEST(ContenderTest, OthersBehindItDoNotMatter) {
   EXPECT_EQ(Text(contender.Answered(Found(200))), "jobs/a of 5 is at the front @105");
 }
 
-TEST(ContenderTest, AKeyThatIsGoneOrNewIsNoLongerItsPlace) {
+TEST(ContenderTest, ADeletedOrRecreatedKeyLosesItsPosition) {
   for (const RangeResponse& own : {Found(11), Found(11, "jobs/a", 9)}) {
     Contender contender({.name = "jobs", .lease = LeaseId{10}});
     contender.Begin();
@@ -103,7 +103,7 @@ TEST(ContenderTest, AKeyThatIsGoneOrNewIsNoLongerItsPlace) {
   }
 }
 
-TEST(ContenderTest, ACandidateReplacesTheValueOfItsPlace) {
+TEST(ContenderTest, ACandidateReplacesTheValueOfItsKey) {
   Contender contender({.name = "jobs", .lease = LeaseId{10}, .value = "new", .election = true});
   contender.Begin();
   EXPECT_EQ(Text(contender.Answered(Had(5, "old", 1))), "proclaim new");

@@ -40,7 +40,7 @@ TEST(CoreTest, AStateMachineAheadOfItsLogIsDataLoss) {
 }
 
 // An address was given to another member, or a proxy mixed two connections up.
-TEST(CoreTest, WhatIsMeantForAnotherMemberCountsForNobody) {
+TEST(CoreTest, IgnoresAMessageMeantForAnotherMember) {
   Core core(MakeOptions(), MakeStart(3));
   core.Campaign();
   Drive(core);

@@ -145,7 +145,7 @@ TEST(CoreTest, ARefusedPreVoteNamesTheVotersTerm) {
   EXPECT_EQ(sent[0].term, Term{1});
 }
 
-TEST(CoreTest, AStalePreVoteIsRefusedInWordsNotInSilence) {
+TEST(CoreTest, AStalePreVoteGetsAnExplicitRejection) {
   Core core(MakeOptions(), MakeStart(3));
   core.Step(From(2, MessageType::kHeartbeat, 5));
   Drive(core);
@@ -231,7 +231,7 @@ TEST(CoreTest, NoCampaignWhileASnapshotIsBeingInstalled) {
   EXPECT_EQ(core.role(), Role::kPreCandidate);
 }
 
-TEST(CoreTest, TheElectionTimeoutIsDrawnAnewWithinItsRange) {
+TEST(CoreTest, TheElectionTimeoutIsRedrawnWithinItsRange) {
   std::uint64_t drawn = 0;
   Options options = MakeOptions();
   options.random = [&drawn] { return drawn++; };

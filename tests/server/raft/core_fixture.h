@@ -1,4 +1,5 @@
-// CoreFixture: what the tests of a single Core share: its start, messages, and a driver.
+// CoreFixture: helpers shared by the tests of a single Core: its start state, messages and a
+// driver.
 //
 // The Core under test is member 1. A test steps the messages of members 2, 3, ... into it by hand
 // and looks at the Effects, or lets Drive() act on them. The log of MakeStart() ends at index 1.

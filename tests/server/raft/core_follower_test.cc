@@ -46,7 +46,7 @@ TEST(CoreTest, ACommitIndexAloneNeedsNoSync) {
   EXPECT_NE(core.TakeEffects().write_number, 0U);
 }
 
-TEST(CoreTest, AFollowerDoesNotAnswerTheMereWordThatWhatItAcknowledgedIsCommitted) {
+TEST(CoreTest, AFollowerDoesNotAnswerABareCommitOfAcknowledgedEntries) {
   Core core(MakeOptions(), MakeStart(3));
   core.Step(Append(2, 1, 1, {2, 2}));
   ASSERT_EQ(Drive(core).size(), 1U);
@@ -60,7 +60,7 @@ TEST(CoreTest, AFollowerDoesNotAnswerTheMereWordThatWhatItAcknowledgedIsCommitte
   EXPECT_EQ(again[0].index, LogIndex{3});
 }
 
-TEST(CoreTest, AFollowerAnswersNewsOfACommitWhenThisLeaderWasNotToldWhatItHas) {
+TEST(CoreTest, AFollowerAnswersACommitIfThisLeaderLacksItsAcknowledgement) {
   Core core(MakeOptions(), MakeStart(3));
   core.Step(Append(2, 1, 1, {2, 2}));
   Drive(core);
@@ -108,7 +108,7 @@ TEST(CoreTest, AFollowerRemembersTheMostItsLeaderSaid) {
   EXPECT_EQ(follower.leader_report().leader, MemberId{2});
 }
 
-TEST(CoreTest, AStaleLeaderIsToldSoWithPreVoteOrCheckQuorum) {
+TEST(CoreTest, AStaleLeaderIsNotifiedWithPreVoteOrCheckQuorum) {
   Core core(MakeOptions(), MakeStart(3));
   core.Step(From(2, MessageType::kHeartbeat, 5));
   Drive(core);

@@ -42,7 +42,7 @@ TEST(AnswerTest, AnAnswerThatEndsLaterHasAnEmptyLastFrame) {
   EXPECT_TRUE(frame->last);
 }
 
-TEST(AnswerTest, WhoeverWaitsForMoreIsToldOnce) {
+TEST(AnswerTest, AWaitingReaderIsNotifiedOnce) {
   Answer answer;
   EXPECT_FALSE(answer.TakeWaitedFor()) << "nobody asked yet";
   EXPECT_FALSE(answer.NextFrame(16384).has_value());

@@ -80,7 +80,7 @@ std::map<std::string, std::string> HeadersFor(const std::string& encoding,
 }
 
 // grpc's compression.md: without the list a client cannot fall back by itself.
-TEST(EncodingTest, ARefusedEncodingIsToldWhichOnesAreTaken) {
+TEST(EncodingTest, ARejectedEncodingListsTheSupportedOnes) {
   const auto headers = HeadersFor("snappy", "");
   EXPECT_EQ(headers.at("grpc-status"), "12");
   EXPECT_EQ(headers.at("grpc-message"),

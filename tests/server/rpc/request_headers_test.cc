@@ -42,7 +42,7 @@ TEST(RequestHeadersTest, WhatBelongsToHttp2IsNoMetadata) {
   EXPECT_EQ(headers.path(), "/etcdserverpb.KV/Range");
 }
 
-TEST(RequestHeadersTest, TheContentTypeTellsAGrpcCall) {
+TEST(RequestHeadersTest, TheContentTypeIdentifiesAGrpcCall) {
   EXPECT_TRUE(Request("application/grpc").is_grpc());
   EXPECT_TRUE(Request("application/grpc+proto").is_grpc());
   EXPECT_FALSE(Request("application/json").is_grpc());

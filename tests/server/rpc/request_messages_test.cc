@@ -115,7 +115,7 @@ TEST(RequestMessagesTest, AHandlerMayPauseAndResumeWhileItGetsAMessage) {
   EXPECT_EQ(got, (Got{"a", "b"}));
 }
 
-TEST(RequestMessagesTest, TellsHowMuchMoreItHolds) {
+TEST(RequestMessagesTest, ReportsTheGrowthOfItsBuffer) {
   RequestMessages messages(10);
   messages.Add(Packet("abc").substr(0, 6));
   DeliverMessages(messages);

@@ -88,7 +88,7 @@ TEST(SendQueueTest, AMessageForManyStreamsIsNotCopied) {
   EXPECT_EQ(event.use_count(), 1) << "the queue lets go of what it has sent";
 }
 
-TEST(SendQueueTest, HalfTheHighestSizeIsTimeForMoreAndToldOnce) {
+TEST(SendQueueTest, ReportsDrainedOnceAtHalfItsPeak) {
   SendQueue queue;
   queue.Push(std::string(100, 'x'), nullptr, false);
   Written out;

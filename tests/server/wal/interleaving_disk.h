@@ -1,4 +1,4 @@
-// InterleavingDisk: lets a test do, once, what another thread would do at that moment.
+// InterleavingDisk: runs a test's callback once during a disk operation, as another thread might.
 #pragma once
 
 #include <functional>

@@ -56,8 +56,8 @@ std::int64_t MemberApi::unix_seconds() const {
       .count();
 }
 
-// Of the services here only the promotion of a learner asks the leader. A leader that ends before
-// it has answered leaves the client to its own patience.
+// Of the services here only the promotion of a learner asks the leader. If the leader exits before
+// it responds, the client waits for its own timeout.
 void MemberApi::AskLeader(std::string path, std::string /*body*/, Answered done) {
   constexpr std::string_view kPromote = "/members/promote/";
   CHECK(path.starts_with(kPromote));

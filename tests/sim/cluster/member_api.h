@@ -1,7 +1,7 @@
-// MemberApi: what a running member serves to clients: the services that ship, without connections.
+// MemberApi: what a running member serves to clients: the production services, without connections.
 //
-// It belongs to one life of the member; after that nothing may be asked any more. Services that
-// answer by streams are left out.
+// It belongs to one run of the member's process and must not be used afterwards. Streaming services
+// are omitted.
 //
 // Ownership: borrows the member.
 #pragma once
@@ -25,7 +25,7 @@ class MemberApi final : public server::api::Environment {
   MemberApi(Member& member, ClusterId cluster, const server::api::Limits& limits, Find find);
 
   const server::rpc::Router& router() const { return router_; }
-  // Whether the kubelet's question at /readyz would be answered with yes; told later.
+  // Reports asynchronously whether the kubelet's /readyz probe would succeed.
   void CheckReady(std::function<void(bool ready)> done);
 
   // api::Environment

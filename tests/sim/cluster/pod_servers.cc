@@ -36,11 +36,11 @@ constexpr auto kCallStep = milliseconds(1);
 constexpr auto kCallPause = milliseconds(100);  // between two rounds over the endpoints
 constexpr auto kCallPatience = seconds(5);      // as etcdclient::Options has it
 constexpr int kFailuresMax = 3;                 // of the readiness probe
-// A life has hundreds of writes. In every other one the log is cut as if they were many more, so
+// A run has hundreds of writes. In every other one the log is cut as if they were many more, so
 // that members must send snapshots.
 constexpr std::uint64_t kWritesCountAs = 100;
 
-// What a server must bear beside an operator. Left out are faults that need a machine to stay off
+// The faults injected while the operator runs. Omitted are faults that need a machine to stay off
 // for a while, which the kubelet would start again, and what an administrator does.
 constexpr std::array kFaults = {
     FaultKind::kLoss,       FaultKind::kDuplicate, FaultKind::kReorder,   FaultKind::kDelay,

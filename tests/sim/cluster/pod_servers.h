@@ -1,8 +1,8 @@
 // PodServers: real members in the pods of the simulated Kubernetes.
 //
-// A pod runs a member of this simulator (member.h) on the disk that belongs to the pod's claim. The
+// A pod runs a member of this simulator (member.h) on the disk that belongs to the pod's PVC. The
 // member reads the arguments of its container with the server's own parser, finds its cluster as
-// server/boot/formation.h does, and answers the operator through the services that ship
+// server/boot/formation.h does, and answers the operator through the production services
 // (member_api.h). Clients write, read and watch all the time (clients.h).
 //
 //   PodServers servers(clock, seed);  // in the place of sim::EtcdWorld
@@ -48,8 +48,8 @@ class PodServers final : public EtcdServers {
   std::vector<MemberInfo> members() const override;
   const std::vector<std::string>& violations() const override;
 
-  // Something happens to a member, its machine or the network between members, and ends by itself:
-  // one of the simulator's faults (plan.h), which is told. At most one member of a life loses data.
+  // Injects one of the simulator's self-healing faults (plan.h) into a member, its machine or the
+  // peer network, and returns its description. At most one member per run loses data.
   std::string Disturb(std::uint64_t seed);
   // From now on nothing happens any more.
   void EndFaults();
@@ -57,8 +57,7 @@ class PodServers final : public EtcdServers {
   void EndWrites();
   // Whether a write was accepted since EndWrites, and all members hold the same data.
   bool Agree();
-  // Holds every answer that a client got against all that was ever written; what is found is a
-  // violation.
+  // Checks every response that a client got against the write history, and records violations.
   void Judge();
 
   struct Figures {
