@@ -1,34 +1,37 @@
 #!/usr/bin/env bash
-# recovery.sh: loses clusters of real members, and brings them back with the commands of docs/recovery.
+# recovery.sh: breaks clusters of real members, and recovers them with the commands of the manual's runbooks.
 #
-# Usage: tests/docs/recovery.sh [PAGE]...    PAGE: a file of docs/recovery, without .md; all of them by default
+# Usage: tests/docs/recovery.sh [PAGE]...    PAGE: the file name of a runbook, without .md; all of them by default
 #
-# `<!-- check: m3 -->` before a block means: this is typed on the machine of m3. All machines are addresses of this one's
-# loopback network, and /var/lib/quorate is a scratch folder. `m3 fails`: the block must fail. The blocks with
-# `<!-- check: kubectl -->` are run by tests/e2e/cases/recovery.sh; there is no block without a mark.
+# A block after `<!-- check: m3 -->` runs on the machine of m3, and after `m3 fails` it must fail. The machines are
+# loopback addresses, and /var/lib/quorate is a temporary directory. The end-to-end tests run the blocks that are marked
+# `<!-- check: kubectl -->` (tests/e2e/disasters.sh). Every block of a runbook must have a mark.
 #
-# lose_PAGE makes what has happened before somebody opens the page, and back_PAGE looks whether its commands have helped.
+# For each page, break_PAGE causes the failure, and verify_PAGE checks that the page's commands have fixed it.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
-PAGES=$ROOT/docs/recovery
+declare -A RUNBOOKS  # the file of each page
+for file in "$ROOT"/docs/troubleshoot/*.md "$ROOT"/docs/backup/restore-{in-place,keys}.md; do
+  [[ $file == */index.md ]] || RUNBOOKS[$(basename "$file" .md)]=$file
+done
 # shellcheck source=blocks.sh
 . "$ROOT/tests/docs/blocks.sh"
 SCRATCH=$(mktemp -d)
 
 fail() { printf '%s: %s\n' "${PAGE:-recovery}" "$*" >&2; exit 1; }
 
-# As the reader types it, but for places.
+# Replaces the addresses, ports and directories in a page's commands with those of this test.
 here() {
   tr '\001' '\n' | sed -E "s/10\.0\.0\./$NET./g; s/:2379/:$CLIENT/g; s/:2380/:$PEER/g
     s|/var/lib/quorate|$DATA|g; s|/var/backups|$DATA/backups|g"
 }
 
-# on N: the settings of machine N, from the page that tells of them.
+# on N: exports the settings of machine N, as disaster-recovery.md gives them.
 on() {
   unset ETCD_INITIAL_CLUSTER_STATE
-  eval "$(blocks "$PAGES/README.md" | sed -n 's/^m1\t//p' | tr '\001' '\n' | sed -E "/^quorate-server/d
+  eval "$(blocks "${RUNBOOKS[disaster-recovery]}" | sed -n 's/^m1\t//p' | tr '\001' '\n' | sed -E "/^quorate-server/d
     /_CLUSTER=|ETCDCTL/!{s/\bm1\b/m$1/g; s/10\.0\.0\.1:/10.0.0.$1:/g}" | here)"
 }
 
@@ -39,48 +42,48 @@ ended() { ! kill -0 "$(cat "$DATA/m$1.pid")" 2>/dev/null; }
 await() { for _ in $(seq 200); do ! "$@" >/dev/null 2>&1 || return 0; sleep 0.1; done; fail "not within 20 s: $*"; }
 end() { kill -9 "$(cat "$DATA/m$1.pid")" && await ended "$1"; }
 key() { quoratectl --dial-timeout="${PATIENCE:-10s}" --command-timeout="${PATIENCE:-10s}" "$@"; }
-# Two of them take a write while the third is still starting, and has nothing that could be damaged.
+# Waits for all members: two can commit a write while the third is still starting and has no data to damage.
 three() { local n; for n in 1 2 3; do start $n; done; key put greeting hello; await members 3; }
 greets() { [ "$(key get greeting --print-value-only)" = hello ] || fail "the key is not there"; }
 members() { [ "$(quoratectl member list | grep -c "started.*false$")" = "$1" ]; }
 
-lose_README() { start 2; start 3; }
-back_README() { key put greeting hello; members 3; }
+break_disaster_recovery() { start 2; start 3; }
+verify_disaster_recovery() { key put greeting hello; members 3; }
 
-lose_member() { three; end 3; rm -r "$DATA/m3"; }
-back_member() { greets; members 3; }
+break_member_failure() { three; end 3; rm -r "$DATA/m3"; }
+verify_member_failure() { greets; members 3; }
 
-lose_quorum() { three; end 2; end 3; end 1; }
-back_quorum() { greets; members 1; }
+break_quorum_loss() { three; end 2; end 3; end 1; }
+verify_quorum_loss() { greets; members 1; }
 
-lose_backup() {
+break_total_data_loss() {
   three
   key backup save --store="dir://$DATA/backups/etcd" >/dev/null
   local n; for n in 1 2 3; do end $n; rm -r "$DATA/m$n"; done
 }
-back_backup() { greets; members 1; }
+verify_total_data_loss() { greets; members 1; }
 
-lose_keys() {
+break_restore_keys() {
   three
   key put /config/a before >/dev/null
   key backup save --store="dir://$DATA/backups/etcd" >/dev/null
   key put /config/a after && key put /config/new after && key put other after
 }
-back_keys() {
+verify_restore_keys() {
   [ "$(key get /config/ --prefix --print-value-only)" = before ] || fail "the keys are not as they were"
   [ "$(key get other --print-value-only)" = after ] || fail "another key has changed"
 }
 
-lose_full() {
+break_database_full() {
   export ETCD_QUOTA_BACKEND_BYTES=4000000
   three
   head -c 1000000 /dev/zero | tr '\0' x >"$DATA/value"
   while key put large <"$DATA/value" 2>"$DATA/refused"; do :; done
   grep -q 'database space exceeded' "$DATA/refused"
 }
-back_full() { greets; key put writes "go on"; }
+verify_database_full() { greets; key put writes "go on"; }
 
-lose_damaged() {
+break_data_corruption() {
   three
   end 3
   dd if=/dev/zero of="$(ls "$DATA"/m3/member/wal/*.wal | head -1)" bs=1 seek=600 count=100 conv=notrunc 2>/dev/null
@@ -88,10 +91,10 @@ lose_damaged() {
   await ended 3
   grep -q '"exit":11' "$DATA/m3.log"
 }
-back_damaged() { greets; }
+verify_data_corruption() { greets; }
 
 # One member with a certificate that has expired.
-lose_certificates() {
+break_certificate_errors() {
   cd "$DATA"
   openssl req -x509 -newkey rsa:2048 -nodes -days 10 -subj /CN=ca -keyout ca.key -out ca.crt
   openssl req -newkey rsa:2048 -nodes -subj /CN=m1 -addext "subjectAltName=IP:$NET.1" -keyout m1.key -out m1.csr
@@ -105,7 +108,7 @@ lose_certificates() {
   grep -q 'certificate verify failed' refusal.txt
 }
 over_tls() { ETCDCTL_ENDPOINTS=https://$NET.1:$CLIENT ETCDCTL_CACERT=ca.crt key "$@"; }
-back_certificates() { over_tls put greeting hello; }
+verify_certificate_errors() { over_tls put greeting hello; }
 
 # run_page PAGE: in a shell of its own.
 run_page() {
@@ -122,7 +125,7 @@ run_page() {
     else
       eval "$text"
     fi
-  done < <(blocks "$PAGES/$PAGE.md")
+  done < <(blocks "${RUNBOOKS[$PAGE]}")
 }
 
 # begin PAGE NUMBER: each page has a network and a folder of its own.
@@ -132,14 +135,14 @@ begin() {
   PATH=$BIN:$PATH
   export ETCD_LOG_LEVEL=info ETCD_STRICT_RECONFIG_CHECK=false  # without it, members wait for five seconds of calm
   trap 'kill -9 $(cat "$DATA"/*.pid 2>/dev/null) 2>/dev/null || true' EXIT
-  "lose_$1"
-  printf 'after %s s: it is lost\n' $SECONDS
+  "break_${1//-/_}"
+  printf 'after %s s: the cluster is broken\n' $SECONDS
   run_page "$1"
-  "back_$1"
-  printf 'after %s s: it is back\n' $SECONDS
+  "verify_${1//-/_}"
+  printf 'after %s s: the cluster has recovered\n' $SECONDS
 }
 
-free_ports() {  # two that nobody has on any address of this machine
+free_ports() {  # two adjacent ports that are free on every address
   python3 - <<'PY'
 import random, socket
 for port in random.sample(range(10000, 12000, 2), 1000):
@@ -157,11 +160,10 @@ main() {
   local page pages=() mark unmarked number=0 bad=0
   declare -A jobs
   trap 'rm -rf "$SCRATCH"' EXIT
-  for page in "$PAGES"/*.md; do
-    page=$(basename "$page" .md)
-    unmarked=$(blocks "$PAGES/$page.md" | grep -cvE $'^(kubectl|m[123]( fails| certificates)?)\t' || true)
-    [ "$unmarked" = 0 ] || { printf 'docs/recovery/%s.md: %s blocks of commands that no test runs\n' "$page" "$unmarked" >&2; bad=1; }
-    ! blocks "$PAGES/$page.md" | grep -q '^m' || pages+=("$page")
+  for page in "${!RUNBOOKS[@]}"; do
+    unmarked=$(blocks "${RUNBOOKS[$page]}" | grep -cvE $'^(kubectl|m[123]( fails| certificates)?)\t' || true)
+    [ "$unmarked" = 0 ] || { printf '%s.md: %s blocks of commands that no test runs\n' "$page" "$unmarked" >&2; bad=1; }
+    ! blocks "${RUNBOOKS[$page]}" | grep -q '^m' || pages+=("$page")
   done
   [ $# = 0 ] || pages=("$@")
   read -r CLIENT PEER < <(free_ports)
@@ -174,7 +176,7 @@ main() {
   for page in "${pages[@]}"; do
     wait "${jobs[$page]}" && continue
     bad=1
-    { printf '== docs/recovery/%s.md\n' "$page"; tail -40 "$SCRATCH/$page.txt"; tail -qn 3 "$SCRATCH/$page"/*.log | cut -c1-400; } >&2
+    { printf '== %s.md\n' "$page"; tail -40 "$SCRATCH/$page.txt"; tail -qn 3 "$SCRATCH/$page"/*.log | cut -c1-400; } >&2
   done
   [ -z "${QUORATE_TELL:-}" ] || cat "$SCRATCH"/*.txt
   return $bad
