@@ -13,9 +13,6 @@ namespace {
 
 using Json = nlohmann::json;
 
-// As etcd's documentation advises: how far restored data begins above all that clients know.
-constexpr std::int64_t kRevisionsBeyond = 1'000'000'000;
-
 std::string RecordedText(const Json& json, const char* key) {
   const auto found = json.find(key);
   return found != json.end() && found->is_string() ? found->get<std::string>() : "";
@@ -79,15 +76,22 @@ std::string Write(const Incarnation& incarnation) {
   if (!incarnation.gone.empty()) json["gone"] = incarnation.gone;
   if (!incarnation.content_hash.empty()) json["contentHash"] = incarnation.content_hash;
   if (!incarnation.difference.empty()) json["difference"] = incarnation.difference;
+  if (incarnation.source_revision != 0) json["sourceRevision"] = incarnation.source_revision;
   if (incarnation.source) json["source"] = WriteSource(*incarnation.source);
   return DumpJson(json);
 }
 
-// No client has seen a revision above this one. A backup is never newer than its cluster, so data
-// that was restored above a floor began below twice the floor.
-std::int64_t FloorAfter(const Incarnation& before, std::int64_t newest) {
-  const std::int64_t known = newest > before.floor ? newest : 2 * before.floor;
-  return std::max(before.floor, known) + kRevisionsBeyond;
+// An upper bound for the revision at which the incarnation started. `newest` is the highest
+// revision that its backups show, and `formed` says whether it has a cluster ID.
+std::int64_t StartRevisionMax(const Incarnation& incarnation, std::int64_t newest, bool formed) {
+  const bool is_undo = !incarnation.restores.empty() && !incarnation.source;
+  if (is_undo) return incarnation.floor;  // the kept volumes are below it
+  if (incarnation.source_revision != 0) {
+    // A source that was never restored may name a revision that does not exist.
+    return formed ? incarnation.source_revision + RevisionBumpOf(incarnation) : incarnation.floor;
+  }
+  // The bump was the whole floor, and a backup is never newer than its cluster.
+  return newest > incarnation.floor ? newest : 2 * incarnation.floor;
 }
 
 }  // namespace
@@ -120,6 +124,7 @@ Incarnation IncarnationOf(const api::EtcdCluster& cluster) {
   incarnation.restores = TextsOf(json, "restores");
   incarnation.content_hash = RecordedText(json, "contentHash");
   incarnation.difference = RecordedText(json, "difference");
+  incarnation.source_revision = NumberOf(json, "sourceRevision");
   return incarnation;
 }
 
@@ -130,6 +135,10 @@ bool IsPast(const Incarnation& incarnation, const std::string& cluster_id) {
 
 bool IsDone(const Incarnation& incarnation, const std::string& restore) {
   return std::ranges::find(incarnation.restores, restore) != incarnation.restores.end();
+}
+
+std::int64_t RevisionBumpOf(const Incarnation& incarnation) {
+  return std::max(incarnation.floor - incarnation.source_revision, kRevisionBumpMin);
 }
 
 std::string RecordedClusterId(const api::EtcdCluster& cluster) {
@@ -186,12 +195,16 @@ Result<AnnotationChanges> BeginIncarnation(const api::EtcdCluster& cluster,
   const bool restored =
       (bootstrap && bootstrap->restore) ||
       (!timelines.empty() && timelines[0].cause == backup_contract::kCauseRestore);
-  if (before.restores.empty() && restored) before.floor = kRevisionsBeyond;
+  if (before.restores.empty() && restored) before.floor = kRevisionBumpMin;
   Incarnation after = before;
   after.restore = order->restore;
   after.name = order->name;
   after.source = order->source;
-  after.floor = FloorAfter(before, order->revision);
+  after.source_revision = order->source_revision;
+  const std::string ended = RecordedClusterId(cluster);
+  const std::int64_t started = StartRevisionMax(before, order->revision, !ended.empty());
+  // The margin covers the writes that no backup shows.
+  after.floor = std::max(started, order->revision) + kRevisionBumpMin;
   after.restores.push_back(order->restore);
   after.content_hash = order->content_hash;
   after.difference.clear();
@@ -214,7 +227,6 @@ Result<AnnotationChanges> BeginIncarnation(const api::EtcdCluster& cluster,
         UsesTls(cluster) ? api::Encryption::kPreferTls : api::Encryption::kPreferPlaintext,
         std::nullopt);
   }
-  const std::string ended = RecordedClusterId(cluster);
   if (!ended.empty()) after.past.push_back(ended);
   return AnnotationChanges{{std::string(api::kAnnotationClusterId), present},
                            {std::string(api::kAnnotationIncarnation), Write(after)},

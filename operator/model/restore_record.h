@@ -40,12 +40,13 @@ struct Incarnation {
   std::string restore;  // UID of the EtcdRestore that began it
   std::string name;
   std::optional<api::RestoreSpec> source;  // nullopt: kept volumes serve again
-  std::int64_t floor = 0;  // restored data begins above this revision, which no client has seen
+  std::int64_t floor = 0;  // no client has seen this revision; restored data starts at or above it
   std::vector<std::string> past;      // ids (hex) of clusters that gave way; the newest last
   std::vector<std::string> gone;      // those of them whose kept volumes are deleted
   std::vector<std::string> restores;  // UIDs of all that were carried out
   std::string content_hash{};  // that the first member must have before it serves; "": not known
   std::string difference{};    // why it may not serve, as a sentence; "": nothing was found
+  std::int64_t source_revision = 0;  // of the restored data before the bump; 0: unknown
 
   bool operator==(const Incarnation&) const = default;
 };
@@ -56,6 +57,12 @@ Incarnation IncarnationOf(const api::EtcdCluster& cluster);
 bool IsPast(const Incarnation& incarnation, const std::string& cluster_id);
 // Whether this EtcdRestore was carried out.
 bool IsDone(const Incarnation& incarnation, const std::string& restore);
+
+// The least by which any restore raises the revision, as etcd's documentation advises.
+inline constexpr std::int64_t kRevisionBumpMin = 1'000'000'000;
+// The value of --bump-revision that takes the restored data to the floor. It depends only on the
+// record, so every attempt to restore starts at the same revision.
+std::int64_t RevisionBumpOf(const Incarnation& incarnation);
 
 // The id (hex) of the cluster that was formed last, by its annotation or status; "": none is.
 std::string RecordedClusterId(const api::EtcdCluster& cluster);

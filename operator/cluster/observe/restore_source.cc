@@ -1,6 +1,5 @@
 #include "operator/cluster/observe/restore_source.h"
 
-#include <algorithm>
 #include <optional>
 #include <string>
 #include <utility>
@@ -104,7 +103,7 @@ Result<plan::RestoreSource> FindRestoreSource(const plan::Desired& desired, kube
                                                               : std::nullopt;
   if (!named) return plan::RestoreSource();
   plan::RestoreSource source = TRY(FindRestoreSource(*named, desired.ns(), reader));
-  source.floor = std::max(source.floor, desired.incarnation.floor);
+  source.revision_bump = model::RevisionBumpOf(desired.incarnation);
   return source;
 }
 

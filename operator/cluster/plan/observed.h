@@ -20,6 +20,7 @@
 #include "operator/cluster/plan/gate_facts.h"
 #include "operator/cluster/plan/identity_facts.h"
 #include "operator/cluster/plan/restore_candidate_facts.h"
+#include "operator/model/restore_record.h"
 
 namespace quorate::op::plan {
 
@@ -156,7 +157,7 @@ struct RestoreSource {
   std::string path;                      // folder below the store's prefix
   std::optional<api::PreciseTime> time;  // restore to this time
   std::int64_t revision = 0;             // or to this revision; 0: all that the backup has
-  std::int64_t floor = 1'000'000'000;    // the data's revisions rise by so many
+  std::int64_t revision_bump = model::kRevisionBumpMin;  // added to the restored revision
   // An EtcdBackupStore that has a copy of the backup, for when store_name does not have it; "":
   // none.
   std::string copy_store;

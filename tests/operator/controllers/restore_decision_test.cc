@@ -466,6 +466,43 @@ TEST(ReturnRecordTest, AnOrderCountsOnceAndRestoredDataBeginsAboveAllThatClients
             (std::vector<std::string>{"cafe", "id-of-r1", "id-of-r2"}));
 }
 
+// Restores the data of `source_revision` in a cluster whose backups show `newest`. Returns the
+// revision at which the restored cluster starts.
+std::int64_t RestoreRevision(restore::RestoreInput& input, const std::string& uid,
+                             std::int64_t source_revision, std::int64_t newest) {
+  Write(*input.cluster, model::MakeOrder({uid, uid, input.restore.spec.source, newest, "",
+                                          "a/monday", source_revision}));
+  Write(*input.cluster, model::BeginIncarnation(*input.cluster, uid).value());
+  Serve(*input.cluster, "id-of-" + uid);
+  return source_revision + model::RevisionBumpOf(model::IncarnationOf(*input.cluster));
+}
+
+// Revisions used to double with each restore, so the 34th one overflowed.
+TEST(ReturnRecordTest, RevisionsGrowLinearlyWithRestoresAndUndos) {
+  for (const bool has_backups : {true, false}) {
+    restore::RestoreInput input = Begin();
+    std::int64_t newest = 90;  // that a client has seen
+    for (std::int64_t i = 1; i <= 100; ++i) {
+      const std::string uid = "r" + std::to_string(i);
+      const std::int64_t start = RestoreRevision(input, uid, newest - 5, has_backups ? newest : 0);
+      ASSERT_GT(start, newest) << uid;
+      ASSERT_LT(start, (2 * i + 1) * model::kRevisionBumpMin) << uid;
+      newest = start + 1000;
+      if (i % 2 != 0) continue;
+      Write(*input.cluster, model::MakeOrder({"undo-" + uid, "undo", std::nullopt}));
+      Write(*input.cluster, model::BeginIncarnation(*input.cluster, "undo-" + uid).value());
+    }
+  }
+}
+
+TEST(ReturnRecordTest, ABackupFromAboveTheFloorRaisesTheNextFloor) {
+  restore::RestoreInput input = Begin();
+  const std::int64_t foreign = 50 * model::kRevisionBumpMin;
+  const std::int64_t start = RestoreRevision(input, "r1", foreign, 90);
+  EXPECT_EQ(start, foreign + model::kRevisionBumpMin);
+  EXPECT_GT(RestoreRevision(input, "r2", 40, 90), start);
+}
+
 // No backup has been made of it, so nothing tells which revisions its clients know.
 TEST(ReturnRecordTest, AClusterThatBeganWithABackupReturnsAboveThat) {
   restore::RestoreInput input = Begin();

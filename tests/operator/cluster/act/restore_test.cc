@@ -131,6 +131,19 @@ TEST_F(RestoreInPlaceTest, TheClusterReturnsUnderItsNameAndBackAgain) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
+TEST_F(RestoreInPlaceTest, TheRestoredRevisionIsRaisedOnlyUpToTheFloor) {
+  Order("back", kToMonday);
+  std::string arguments;
+  for (int i = 0; i < 400 && arguments.empty(); ++i) {
+    Pass("back");
+    for (const Json& pod : cluster_.api.All(resources::kPods, "db")) {
+      if (kube::Annotation(pod, "quorate.dev/start") == "restore") arguments = pod["spec"].dump();
+    }
+  }
+  // The safety backup has revision 4711, and the source has revision 40.
+  EXPECT_THAT(arguments, HasSubstr("--bump-revision=1000004671"));
+}
+
 TEST_F(RestoreInPlaceTest, ACopyOfAFinishedRestoreWaitsForANewApproval) {
   Json restore = kube::MakeObject(resources::kEtcdRestores, {"db", "back"});
   restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
