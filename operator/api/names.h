@@ -83,7 +83,8 @@ inline constexpr std::string_view kAnnotationUpdate = "quorate.dev/update";
 inline constexpr std::string_view kAnnotationEncryption = "quorate.dev/encryption";
 
 // On the EtcdCluster: the backup that spec.bootstrap.restore took, and a newer restore point that
-// the store had for a cluster of this name. A user removes the second to acknowledge it.
+// the store had for a cluster of this name, as the JSON of an EtcdRestore's spec.source. A user
+// removes the second to acknowledge it.
 inline constexpr std::string_view kAnnotationRestoredFrom = "quorate.dev/restored-from";
 inline constexpr std::string_view kAnnotationNewerBackup = "quorate.dev/newer-backup";
 

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/json_text.h"
 #include "foundation/base/restored_hash.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/steps.h"
@@ -75,12 +76,17 @@ Result<std::string> LocationOf(const Context& context, const api::RestoreSpec& s
 model::AnnotationChanges RecordOfRestoredBackup(const Context& context) {
   model::AnnotationChanges changes;
   if (!context.desired.incarnation.restore.empty()) return changes;
+  const plan::RestoreSource& source = context.observed.restore;
+  std::string store = source.store_name;
   for (const plan::Slot& slot : context.observed.slots) {
     if (!slot.pod || slot.pod->restored_backup.empty()) continue;
+    if (!slot.pod->restored_copy.empty() && !source.copy_store.empty()) store = source.copy_store;
     changes[std::string(api::kAnnotationRestoredFrom)] = slot.pod->restored_backup;
   }
-  const std::string& newer = context.observed.identity.newer_backup;
-  if (!newer.empty()) changes[std::string(api::kAnnotationNewerBackup)] = newer;
+  if (const auto& newer = context.observed.identity.newer_backup) {
+    changes[std::string(api::kAnnotationNewerBackup)] = DumpJson(kube::Json{
+        {"storeRef", {{"name", store}}}, {"path", newer->path}, {"revision", newer->revision}});
+  }
   return changes;
 }
 

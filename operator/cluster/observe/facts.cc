@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <cstdlib>
 
 #include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
@@ -145,10 +146,9 @@ Json RestoreReportOf(const Json& pod) {
 }
 
 // "LOCATION, revision N"; "": the report has no location.
-std::string RestorePointIn(const Json& report, const std::string& location_field,
-                           const std::string& revision_field) {
-  std::string location = kube::Text(report, "/" + location_field);
-  const Json* revision = kube::Find(report, "/" + revision_field);
+std::string RestorePointIn(const Json& report) {
+  std::string location = kube::Text(report, "/location");
+  const Json* revision = kube::Find(report, "/revision");
   if (location.empty() || revision == nullptr) return location;
   return location + ", revision " +
          (revision->is_string() ? revision->get<std::string>() : DumpJson(*revision));
@@ -208,7 +208,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   if (facts.starts_new) {
     const Json report = RestoreReportOf(pod);
     facts.restored_copy = kube::Text(report, "/copy");
-    facts.restored_backup = RestorePointIn(report, "location", "revision");
+    facts.restored_backup = RestorePointIn(report);
   }
   ReadServer(pod, facts);
   if (const Json* ready = ConditionOf(pod, "Ready")) {
@@ -228,9 +228,15 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   return facts;
 }
 
-std::string NewerBackupReportedBy(const Json& pod) {
-  return RestorePointIn(RestoreReportOf(pod), backup_contract::kNewerLocationField,
-                        backup_contract::kNewerRevisionField);
+std::optional<api::RestoreSpec> NewerBackupReportedBy(const Json& pod) {
+  const Json report = RestoreReportOf(pod);
+  api::RestoreSpec newer;
+  newer.path = kube::Text(report, std::string("/") + backup_contract::kNewerLocationField);
+  if (newer.path.empty()) return std::nullopt;
+  const std::string revision =
+      kube::Text(report, std::string("/") + backup_contract::kNewerRevisionField);
+  newer.revision = std::strtoll(revision.c_str(), nullptr, 10);
+  return newer;
 }
 
 plan::VolumeFacts VolumeFactsOf(const Json& claim) {

@@ -4,6 +4,7 @@
 // Thread: values.
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -28,8 +29,9 @@ struct IdentityFacts {
   // The Secret of the cluster's own CA does not exist. Read only while the state is kRecreated.
   bool lacks_authority = false;
   std::vector<ObjectName> unowned;  // ours by label, but the EtcdCluster is not their owner
-  // A restore point of this name that is newer than the one that the seed restored; "": none.
-  std::string newer_backup;
+  // A restore point of this name that is newer than the one that the seed restored. Only its
+  // path and revision are set.
+  std::optional<api::RestoreSpec> newer_backup;
 
   bool operator==(const IdentityFacts&) const = default;
 };

@@ -241,9 +241,12 @@ void WarnOfOtherData(const View& view, Conditions& out) {
   const auto newer = annotations.find(std::string(api::kAnnotationNewerBackup));
   if (newer == annotations.end()) return out.Remove(kOtherData);
   out.Set(kOtherData, true, "NewerBackup",
-          "spec.bootstrap.restore did not take the newest data of this name, which is " +
-              newer->second + "; restore it with an EtcdRestore if you need it, then remove the " +
-              "annotation " + newer->first);
+          "the backup store has newer data for this cluster name than spec.bootstrap.restore "
+          "restored. To restore it, create an EtcdRestore with spec.source: " +
+              newer->second +
+              " (set both path and revision: without the revision, the archived writes are left "
+              "out). To dismiss this warning, remove the annotation " +
+              newer->first);
 }
 
 void OfferWayBack(const View& view, Conditions& out) {

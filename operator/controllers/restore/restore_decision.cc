@@ -41,17 +41,33 @@ std::string PlanOfUndo(const RestoreInput& input, const model::Incarnation& inca
          "that watch or cache must be restarted.";
 }
 
+// A source without a time or a revision is the backup alone, however far its archive continues.
+std::string DescribeOmittedArchive(const RestoreInput& input) {
+  const api::RestoreSpec& source = *input.restore.spec.source;
+  if (source.time || source.revision != 0) return "";
+  // The operator has chosen the end of the archive itself, if there was anything after the backup.
+  if (input.restore.meta.annotations.contains(std::string(api::kAnnotationTotalLoss))) return "";
+  const bool is_own = source.backup_ref && !input.source.foreign;
+  if (is_own && !input.cluster->spec.archive) return "";
+  return " Only the backup is restored: any writes that were archived after it are left out. To "
+         "include them, create an EtcdRestore with source.revision or source.time.";
+}
+
 std::string PlanOf(const RestoreInput& input) {
+  const api::RestoreSpec& source = *input.restore.spec.source;
   const std::int64_t found = input.restore.status.to_revision;
-  const bool by_time = input.restore.spec.source->time.has_value();
-  std::string text = DescribeCluster(input) + " returns to " + DescribeSource(input) +
-                     (by_time && found != 0 ? " (revision " + std::to_string(found) + ")" : "") +
-                     ". All later changes are lost to its clients";
-  const std::int64_t newest = NewestRevision(*input.cluster, std::nullopt);
-  if (newest != 0) text += "; it has had revision " + std::to_string(newest) + " or more";
+  const bool is_named = source.revision != 0 || (!source.time && input.source.revision != 0);
+  std::string text = DescribeCluster(input) + " will be restored from " + DescribeSource(input) +
+                     (!is_named && found != 0 ? " (revision " + std::to_string(found) + ")" : "") +
+                     ". All later writes will be lost.";
+  if (const std::int64_t newest = NewestRevision(*input.cluster, std::nullopt); newest != 0) {
+    text += " The newest revision on record is " + std::to_string(newest) +
+            "; the cluster may be further ahead.";
+  }
+  text += DescribeOmittedArchive(input);
   text += model::RecordedClusterId(*input.cluster).empty()
-              ? ". It is not serving any data now, so no safety backup is taken."
-              : ". Its volumes are kept, and undo brings them back.";
+              ? " The cluster is not serving any data, so no safety backup is taken."
+              : " The current volumes are kept, so the restore can be undone.";
   if (input.source.foreign) text += " The backup is of another cluster.";
   return text + DescribeTestResult(input.restore.status);
 }
@@ -248,8 +264,11 @@ std::string SafetyBackupName(const api::EtcdRestore& restore) {
 std::int64_t NewestRevision(const api::EtcdCluster& cluster,
                             const std::optional<api::EtcdBackup>& safety) {
   const api::LastBackupStatus& backup = cluster.status.backup;
+  // A restored cluster started at its floor, far above the backup that it was restored from.
+  const model::Incarnation incarnation = model::IncarnationOf(cluster);
+  const bool was_restored = incarnation.source && !model::RecordedClusterId(cluster).empty();
   return std::max({backup.last_successful_revision, backup.archived_revision,
-                   safety ? safety->status.revision : 0});
+                   was_restored ? incarnation.floor : 0, safety ? safety->status.revision : 0});
 }
 
 }  // namespace quorate::op::controllers::restore

@@ -327,7 +327,11 @@ TEST_F(ReattachTest, BootstrapRestoreSaysWhichBackupItTookAndThatThereIsANewerOn
   EXPECT_EQ(kube::Annotation(scene_.Cluster(), api::kAnnotationRestoredFrom),
             "default/a/u/x-7, revision 7");
   EXPECT_EQ(scene_.Condition("OtherDataExists"), "True");
-  EXPECT_THAT(scene_.Cluster()["status"].dump(), HasSubstr("default/a/u/y-9, revision 12"));
+  const std::string source = kube::Annotation(scene_.Cluster(), api::kAnnotationNewerBackup);
+  EXPECT_EQ(source, R"({"path":"default/a/u/y-9","revision":12,"storeRef":{"name":"s"}})");
+  const auto conditions = api::FromJson<api::EtcdCluster>(scene_.Cluster())->status.conditions;
+  EXPECT_THAT(std::ranges::find(conditions, "OtherDataExists", &api::Condition::type)->message,
+              HasSubstr("spec.source: " + source + " (set both path and revision"));
   scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef, [](Json& cluster) {
     cluster["metadata"]["annotations"].erase(std::string(api::kAnnotationNewerBackup));
   });

@@ -193,6 +193,36 @@ TEST(ReturnDecisionTest, OnlyARestoreThatIsStuckSaysHowToUndoIt) {
   EXPECT_THAT(restore::DecideRestore(input).status.message, Not(HasSubstr("undo")));
 }
 
+TEST(ReturnDecisionTest, ThePlanOfABackupAloneNamesItsRevisionAndTheOmittedArchive) {
+  restore::RestoreInput input = Begin();
+  EXPECT_THAT(restore::DecideRestore(input).status.plan, Not(HasSubstr("archived")));
+  input.cluster->spec.archive = api::ArchiveSpec{{"s"}};
+  EXPECT_THAT(restore::DecideRestore(input).status.plan,
+              HasSubstr("archived after it are left out"));
+
+  input = Begin();
+  api::RestoreSpec& source = input.restore.spec.source.emplace();
+  source.store_ref = api::LocalRef{"s"};
+  source.path = "a/monday";
+  input.source.revision = 0;
+  input.restore.status.to_revision = 9;  // as the test restore has found
+  EXPECT_THAT(restore::DecideRestore(input).status.plan, HasSubstr("(revision 9)"));
+  EXPECT_THAT(restore::DecideRestore(input).status.plan,
+              HasSubstr("archived after it are left out"));
+  source.revision = 12;
+  EXPECT_THAT(restore::DecideRestore(input).status.plan, HasSubstr("revision 12"));
+  EXPECT_THAT(restore::DecideRestore(input).status.plan, Not(HasSubstr("left out")));
+}
+
+TEST(ReturnDecisionTest, ThePlanKnowsThatARestoredClusterIsAboveItsLastBackup) {
+  restore::RestoreInput input = Begin();
+  input.cluster->status.backup.last_successful_revision = 40;
+  CarryOut(input, "r0");
+  Serve(*input.cluster, "beef");
+  EXPECT_THAT(restore::DecideRestore(input).status.plan,
+              HasSubstr("on record is 1000000090; the cluster may be further ahead"));
+}
+
 constexpr const char* kPassed = R"({"location":"a/monday","revision":57,"contentHash":"4711"})";
 constexpr const char* kNotReached = R"({"reason":"BackupNotFound","message":"not reached"})";
 constexpr const char* kNoDisk = R"({"reason":"DiskFull","message":"exceeded quota"})";
