@@ -209,6 +209,9 @@ Result<RestoreInput> RestoreController::Observe(const api::EtcdRestore& restore)
     }
   }
   if (input.cluster) input.blocked_by = TRY(FindBlocker(restore, *input.cluster));
+  if (input.cluster && restore.spec.mode == api::RestoreMode::kInPlace) {
+    input.without_volumes = TRY(FindIdsWithoutVolumes(live_, cached_, *input.cluster));
+  }
   input.safety = TRY(FindOurs<api::EtcdBackup>(live_, resources::kEtcdBackups,
                                                SafetyBackupName(restore), restore));
   return input;

@@ -25,11 +25,29 @@ using api::RestorePhase;
 // How long a restore may take before its message says how to undo it.
 constexpr std::chrono::minutes kUndoHintAfter{10};
 
+// Why the cluster's last restore cannot be undone; "": it can.
+std::string ObstacleToUndo(const RestoreInput& input, const model::Incarnation& incarnation) {
+  if (incarnation.past.empty())
+    return DescribeCluster(input) + " has no earlier state to go back to";
+  const std::string& previous = incarnation.past.back();
+  if (std::ranges::find(incarnation.gone, previous) != incarnation.gone.end()) {
+    return "the volumes from before EtcdRestore " + incarnation.name +
+           " were deleted after its keepVolumesFor; restore from a backup instead";
+  }
+  if (!input.without_volumes.contains(previous)) return "";
+  return "no usable volume is left from before EtcdRestore " + incarnation.name +
+         "; restore from a backup instead";
+}
+
+bool CanUndo(const RestoreInput& input) {
+  return ObstacleToUndo(input, model::IncarnationOf(*input.cluster)).empty();
+}
+
 std::string UndoHint(const RestoreInput& input) {
   const auto began = model::BranchTimeOf(*input.cluster);
   const bool stuck = status::IsTrue(input.cluster->status.conditions, "Stalled") ||
                      (began && input.now - *began > kUndoHintAfter);
-  if (!stuck || input.restore.spec.undo) return "";
+  if (!stuck || input.restore.spec.undo || !CanUndo(input)) return "";
   return "; if it cannot, undo the restore: create an EtcdRestore with undo: true and "
          "safetyBackup.policy: Skip";
 }
@@ -65,9 +83,14 @@ std::string PlanOf(const RestoreInput& input) {
             "; the cluster may be further ahead.";
   }
   text += DescribeOmittedArchive(input);
-  text += model::RecordedClusterId(*input.cluster).empty()
-              ? " The cluster is not serving any data, so no safety backup is taken."
-              : " The current volumes are kept, so the restore can be undone.";
+  const std::string current = model::RecordedClusterId(*input.cluster);
+  if (current.empty()) {
+    text += " The cluster is not serving any data, so no safety backup is taken.";
+  } else if (input.without_volumes.contains(current)) {
+    text += " No member has a usable volume, so the restore cannot be undone.";
+  } else {
+    text += " The current volumes are kept, so the restore can be undone.";
+  }
   if (input.source.foreign) text += " The backup is of another cluster.";
   return text + DescribeTestResult(input.restore.status);
 }
@@ -98,9 +121,14 @@ RestoreDecision Follow(const RestoreInput& input, const model::Incarnation& inca
   if (!incarnation.difference.empty()) {
     return FailRestore(input, "RestoredDiffers",
                        DescribeCluster(input) + " serves nobody, because " +
-                           incarnation.difference +
-                           ". Take the return back (an EtcdRestore with undo: true), or return to "
-                           "another backup");
+                           incarnation.difference + ". Restore from another backup" +
+                           (CanUndo(input) ? ", or create an EtcdRestore with undo: true" : ""));
+  }
+  if (IsServing(cluster) && !CanUndo(input)) {
+    return SetPhase(input, RestorePhase::kCompleted,
+                    DescribeCluster(input) +
+                        " is serving the restored data; no usable volume is left from before, so "
+                        "this cannot be undone");
   }
   if (IsServing(cluster)) {
     const bool for_ever = input.restore.spec.keep_volumes_for.count() == 0;
@@ -120,17 +148,6 @@ RestoreDecision Follow(const RestoreInput& input, const model::Incarnation& inca
 RestoreDecision BeginReturn(const RestoreInput& input) {
   auto backup = SkipsSafetyBackup(input) ? std::nullopt : DecideSafetyBackup(input);
   return backup ? *std::move(backup) : IssueOrder(input);
-}
-
-// Why the cluster's last return cannot be taken back; "": it can.
-std::string ObstacleToUndo(const RestoreInput& input, const model::Incarnation& incarnation) {
-  if (incarnation.past.empty())
-    return DescribeCluster(input) + " never returned to an earlier state";
-  if (std::ranges::find(incarnation.gone, incarnation.past.back()) == incarnation.gone.end()) {
-    return "";
-  }
-  return "the volumes that EtcdRestore " + incarnation.name +
-         " had kept were deleted after its keepVolumesFor; return to a backup instead";
 }
 
 // Every step before the order. Each pass checks all of them again, the approval too.

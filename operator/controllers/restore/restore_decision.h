@@ -15,6 +15,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 
 #include "operator/api/backup_kinds.h"
@@ -52,6 +53,8 @@ struct RestoreInput {
   bool pod_terminating = false;  // one is being deleted; its report has been used
   std::string pod_problem{};     // why that pod cannot be made, as a sentence; "": not known
   bool pod_refused = false;      // by Kubernetes
+  // The IDs of the current and the previous etcd cluster, if none of their volumes can be used.
+  std::set<std::string> without_volumes{};
   api::Time now;
 };
 

@@ -8,6 +8,8 @@
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/backup_plan/scheduled_runs.h"
+#include "operator/cluster/observe/facts.h"
+#include "operator/cluster/observe/volume_node.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/phases.h"
@@ -29,6 +31,18 @@ constexpr std::chrono::hours kVolumesSleepMost{24};
 bool IsKeptFor(const Json& claim, const api::EtcdRestore& restore) {
   return kube::Annotation(claim, api::kAnnotationKeptFor) == restore.meta.uid &&
          !kube::IsDeleting(claim);
+}
+
+// Whether the data is on the disk of a node that no longer exists. False if that cannot be read.
+bool IsOnDeletedNode(kube::Reader& cached, const Json& claim) {
+  const std::string name = kube::Text(claim, "/spec/volumeName");
+  if (name.empty()) return false;
+  const auto volume = cached.Get(resources::kPersistentVolumes, {"", name});
+  if (!volume.ok() || !observe::IsNodeLocal(*volume)) return false;
+  const auto nodes = cached.List(resources::kNodes, "", "");
+  return nodes.ok() && std::ranges::none_of(*nodes, [&](const kube::ObjectPtr& node) {
+           return observe::MayBeUsedOn(*volume, *node);
+         });
 }
 
 }  // namespace
@@ -155,6 +169,22 @@ std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdClust
   return proven ? ""
                 : "a backup that was made since then has been restored in a trial (spec.verify "
                   "Restore of an EtcdBackup)";
+}
+
+Result<std::set<std::string>> FindIdsWithoutVolumes(kube::Reader& live, kube::Reader& cached,
+                                                    const api::EtcdCluster& cluster) {
+  std::set<std::string> ids;
+  if (const std::string id = model::RecordedClusterId(cluster); !id.empty()) ids.insert(id);
+  if (const auto past = model::IncarnationOf(cluster).past; !past.empty()) ids.insert(past.back());
+  const auto claims =
+      TRY(live.List(resources::kPersistentVolumeClaims, cluster.meta.namespace_name,
+                    std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster)));
+  for (const kube::ObjectPtr& claim : claims) {
+    const plan::VolumeFacts volume = observe::VolumeFactsOf(*claim);
+    if (!ids.contains(volume.cluster_id) || volume.lost || volume.terminating) continue;
+    if (!IsOnDeletedNode(cached, *claim)) ids.erase(volume.cluster_id);
+  }
+  return ids;
 }
 
 void SetVolumesKept(const api::EtcdRestore& restore, api::EtcdRestoreStatus& status,

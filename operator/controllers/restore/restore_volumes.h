@@ -12,6 +12,7 @@
 // Thread: several workers, never two for one object.
 #pragma once
 
+#include <set>
 #include <string>
 #include <vector>
 
@@ -51,6 +52,11 @@ class KeptVolumes {
 // cluster.
 std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdCluster& cluster,
                            const std::vector<api::EtcdBackup>& backups);
+
+// Of the cluster's current and previous etcd cluster ID, those that have no PVC left from which a
+// member could start.
+Result<std::set<std::string>> FindIdsWithoutVolumes(kube::Reader& live, kube::Reader& cached,
+                                                    const api::EtcdCluster& cluster);
 
 // Sets the condition VolumesKept, if the volumes will go by themselves.
 void SetVolumesKept(const api::EtcdRestore& restore, api::EtcdRestoreStatus& status, api::Time now);

@@ -161,7 +161,8 @@ std::string DescribeTestResult(const api::EtcdRestoreStatus& status) {
   if (!HasTestResult(status)) return "";
   if (IsUntested(status)) {
     return " NO test restore could run (" + FindVerified(status)->message +
-           "): if the backup cannot be read, the cluster is down until you undo the restore.";
+           "): if the backup cannot be read, the cluster is down until you undo the restore or "
+           "restore another backup.";
   }
   const api::TestRestoreStatus& test = *status.test_restore;
   return " A test restore of " + test.path + " passed" +

@@ -161,7 +161,7 @@ TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
          i.restore.spec.source.reset();
          i.restore.spec.undo = true;
        },
-       kFailed, restore::RestoreAction::kNone, "never returned"},
+       kFailed, restore::RestoreAction::kNone, "has no earlier state"},
       {"taken back before the new cluster was formed",
        [](restore::RestoreInput& i) {
          CarryOut(i, "r0");

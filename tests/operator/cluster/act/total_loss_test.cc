@@ -137,6 +137,32 @@ TEST_F(TotalLossTest, WithPolicyAutoTheNewestProvenOneIsTakenOnce) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
+// The undo used to wait in phase Restoring for volumes that did not exist, and blocked all later
+// restores.
+TEST_F(TotalLossTest, TheRestorePromisesNoUndoAndAnUndoIsRefused) {
+  Begin("Auto");
+  LoseAll();
+  Pass(130);
+  ASSERT_TRUE(cluster_.IsReady()) << cluster_.Trouble();
+  const Json restore = cluster_.api.Peek(resources::kEtcdRestores, {"db", "a-total-loss"});
+  for (const char* field : {"/status/plan", "/status/message"}) {
+    EXPECT_THAT(kube::Text(restore, field), HasSubstr("cannot be undone"));
+    EXPECT_THAT(kube::Text(restore, field), Not(HasSubstr("kept")));
+  }
+
+  Json undo = kube::MakeObject(resources::kEtcdRestores, {"db", "undo"});
+  undo["metadata"]["annotations"]["quorate.dev/approve"] = "a";
+  undo["spec"] = {
+      {"clusterRef", {{"name", "a"}}}, {"undo", true}, {"safetyBackup", {{"policy", "Skip"}}}};
+  cluster_.api.Put(resources::kEtcdRestores, undo);
+  Pass(1);
+  undo = cluster_.api.Peek(resources::kEtcdRestores, {"db", "undo"});
+  EXPECT_EQ(kube::Text(undo, "/status/phase"), "Failed");
+  EXPECT_THAT(kube::Text(undo, "/status/message"), HasSubstr("no usable volume is left"));
+  const Json cluster = cluster_.api.Peek(resources::kEtcdClusters, kLost);
+  EXPECT_EQ(kube::Annotation(cluster, "quorate.dev/restore"), "");
+}
+
 TEST_F(TotalLossTest, TheSameBackupBringsTheClusterBackASecondTime) {
   Begin("Manual");
   for (const unsigned formed : {2U, 3U}) {
