@@ -137,6 +137,13 @@ std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, cons
          " leads into the copy of the archive; make one with the same copyStoreRef";
 }
 
+// After a restore or a recovery, the archiver needs some time to reach the new members, and the new
+// timeline to get its base backup.
+bool IsStartingTimeline(const api::EtcdCluster& cluster, api::Time now) {
+  const auto branched = model::BranchTimeOf(cluster);
+  return branched && now - *branched <= kArchiveLagMax;
+}
+
 // While no pod has answered. A cluster that sleeps or is new has no archive that could be late.
 std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
   const auto& latest = cluster.status.backup.latest_recoverable_time;
@@ -186,6 +193,7 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
   summary.problem = ArchiveProblemOf(summary, answer, has_base, now, cluster);
   const std::string wrong_copy = SummarizeCopy(cluster, *pod, answer, backups, now, summary);
   if (summary.problem.empty()) summary.problem = wrong_copy;
+  if (IsStartingTimeline(cluster, now)) summary.problem.clear();
   UseNewestRange(answer, has_base, summary);
   // There is no restore point without a base backup, or before the archive has caught up with it.
   if (!summary.first || summary.latest < summary.first) {

@@ -4,6 +4,7 @@
 #include "operator/controllers/backup/archive_summary.h"
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/base_backup_controller.h"
+#include "operator/model/timeline.h"
 #include "tests/operator/controllers/backup_fixture.h"
 
 namespace quorate::op::controllers {
@@ -262,6 +263,24 @@ TEST_F(ArchivePodTest, BackupsFromBeforeAReturnDoNotLeadIntoTheArchive) {
   api::EtcdBackup after = Full(90);
   after.status.cluster_id = "cafe";
   EXPECT_EQ(Summary({before, after}).problem, "");
+}
+
+// BackupHealthy used to be False, with a Warning event, after every restore.
+TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
+    const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
+    for (const auto& [key, value] : model::BranchForRestore({}, {}, now)) {
+      object["metadata"]["annotations"][key] = value.value();
+    }
+  });
+  Look();
+  RunPod();
+  Report({{"completeUntil", nullptr}});
+  EXPECT_EQ(Summary({Full(20)}).problem, "");
+  Report({{"needsBaseBackup", true}});
+  EXPECT_EQ(Summary({Full(20)}).problem, "");
+  Report({{"completeUntil", nullptr}});
+  EXPECT_EQ(Summary({Full(20)}).problem, "the archive has stored nothing yet");
 }
 
 TEST_F(ArchivePodTest, ASilentArchiveIsAProblemOnlyWhenItShouldRun) {
