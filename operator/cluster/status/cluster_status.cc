@@ -263,6 +263,9 @@ std::string Sentence(const View& view, const plan::Plan& plan, const api::PlanSt
   if (!found.planned) return housekeeping ? progress : SentenceOf(step);
   if (plan.operation == Operation::kMigrate) return SentenceOf(step);  // it counts both clusters
   if (step.waiting_for.empty()) return progress;
+  // What waits at the gate during a restart task is a pending update, which UpdateWaits reports.
+  const bool is_restart = found.operation->status.type == api::OperationType::kRestart;
+  if (is_restart && plan.operation == Operation::kNone && plan.wait_reason) return progress;
   // The reasons of these rules only repeat the progress.
   const bool repeats = plan.operation == Operation::kRoll || plan.operation == Operation::kGrow ||
                        (plan.operation == Operation::kMove && plan.wait_reason);

@@ -108,10 +108,18 @@ Result<TaskResult> EvictMember(const TaskContext& scene, api::TaskStep& step) {
 }
 
 Result<TaskResult> ActRestart(const TaskContext& scene, api::TaskStatus& status) {
+  const std::vector<TaskPod> pods = TRY(PodsOf(scene));
+  // While the only member restarts, there is nobody to ask.
+  for (const api::TaskStep& step : status.steps) {
+    const auto pod = std::ranges::find(pods, step.member, &TaskPod::name);
+    if (step.outcome == TaskOutcome::kRunning && (pod == pods.end() || !pod->ready)) {
+      return TaskResult::Wait(step.member + " starts again");
+    }
+  }
   const TaskMembers members = TRY(AskMembers(scene));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const RestartChoice choice = ChooseRestart(status.steps, TRY(PodsOf(scene)), members.all,
-                                             DisruptionBlocker(scene.cluster), scene.now);
+  const RestartChoice choice =
+      ChooseRestart(status.steps, pods, members.all, DisruptionBlocker(scene.cluster), scene.now);
   const bool disrupts =
       choice.move == RestartMove::kMoveLeader || choice.move == RestartMove::kEvict;
   if (disrupts && !IsAdmitted(scene.task, scene.cluster))

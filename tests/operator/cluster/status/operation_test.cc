@@ -237,6 +237,29 @@ TEST_P(OperationStatusTest, RestartTask) {
   ExpectOneOperation(OperationType::kRestart, "Restarting");
 }
 
+TEST_P(OperationStatusTest, RestartTaskShowsNeitherAPendingUpdateNorAnOutage) {
+  Start({{"update", {{"policy", "Manual"}}}});
+  Change({{"version", "0.1.1"}});
+  scene_.Pass(15);
+  Record();
+  RunTask("restart", Json::object());
+  std::string messages;
+  ASSERT_TRUE(scene_.Until(
+      [&] {
+        const Json task = scene_.Get(resources::kEtcdTasks, "t");
+        messages += kube::Text(task, "/status/conditions/0/message") + "\n";
+        return kube::Text(task, "/status/phase") == "Succeeded";
+      },
+      900))
+      << messages;
+  for (const api::ClusterStatus& status : written_) {
+    if (status.phase == "Restarting") messages += status.message + "\n";
+  }
+  EXPECT_THAT(messages, HasSubstr("Rolling restart"));
+  EXPECT_THAT(messages, testing::Not(HasSubstr("approv")));
+  EXPECT_THAT(messages, testing::Not(HasSubstr("no member")));
+}
+
 TEST_P(OperationStatusTest, ReplaceTask) {
   Start();
   RunTask("replace", {{"member", Status().leader}});
