@@ -227,6 +227,7 @@ struct Refusal {
   std::string step;     // its name
   std::string subject;  // the slot or pod it was about; "": the cluster
   std::string why;      // the API server's message
+  bool namespace_terminating = false;
 
   bool operator==(const Refusal&) const = default;
 };

@@ -8,7 +8,6 @@
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
 #include "operator/backup_plan/scheduled_runs.h"
-#include "operator/cluster/plan/rules/planned_backup.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
@@ -179,9 +178,7 @@ Status ClusterController::TakeStep(Pass& pass) {
 bool ClusterController::PlanAround(Pass& pass, const plan::Step& step, const Error& refusal) {
   const std::string name = plan::NameOf(step);
   const std::string subject = plan::SubjectOf(step);
-  pass.observed.refusals.push_back(
-      {name, subject,
-       IsNamespaceEnding(refusal) ? std::string(plan::kNamespaceDeletedReason) : refusal.message});
+  pass.observed.refusals.push_back({name, subject, refusal.message, IsNamespaceEnding(refusal)});
   plan::Plan other = plan::MakePlan(pass.desired, pass.observed, Now());
   if (!HoldBeginning(cached_, pass.desired, pass.observed, Now(), other).ok()) return false;
   const bool same =

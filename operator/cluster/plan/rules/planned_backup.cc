@@ -17,9 +17,7 @@ bool EndsInForeground(const View& view) {
 }
 
 bool EndsWithItsNamespace(const View& view) {
-  return std::ranges::any_of(view.observed().refusals, [](const Refusal& refusal) {
-    return refusal.why == kNamespaceDeletedReason;
-  });
+  return std::ranges::any_of(view.observed().refusals, &Refusal::namespace_terminating);
 }
 
 // Said of a backup that has a problem.

@@ -27,7 +27,4 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
 // complete, none is asked for, or the namespace is being deleted with everything in it.
 Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why);
 
-// What the controller gives as the reason of a refusal if the namespace is being deleted.
-inline constexpr std::string_view kNamespaceDeletedReason = "the namespace is being deleted";
-
 }  // namespace quorate::op::plan
