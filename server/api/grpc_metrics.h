@@ -1,6 +1,4 @@
-// GrpcMetrics: counts of client calls and their status codes, with go-grpc-prometheus' names. Every
-// method has a series for every code from the start, because rate() would miss the first error of a
-// series that appears with it.
+// GrpcMetrics: counts of client calls and their status codes, with go-grpc-prometheus' names.
 #pragma once
 
 #include "server/api/exposition.h"

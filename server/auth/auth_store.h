@@ -1,7 +1,7 @@
 // AuthStore: the users, their roles, and whether authentication is enabled.
 //
-//   Status status = book.UserAdd(request, batch);  // at the entry of that request, on every member
-//   Status allowed = book.CheckAccess(caller, Access::kWrite, KeyRange::FromEtcd(key, ""));
+//   Status status = store.UserAdd(request, batch);  // when its entry is applied, on every member
+//   Status allowed = store.CheckAccess(caller, Access::kWrite, KeyRange::FromEtcd(key, ""));
 //
 // The operations are those of etcd's Auth service, with its order of checks and its errors. Each
 // successful change raises the auth revision by one, which invalidates every request that was

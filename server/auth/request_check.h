@@ -1,6 +1,6 @@
 // RequestCheck: whether a caller may make a request, with everything that is inside it.
 //
-//   Status allowed = CheckEntry(book, CallerOf(request), request, lease_keys);
+//   Status allowed = CheckEntry(auth_store, CallerOf(request), request, lease_keys);
 //
 // Every member calls CheckEntry when it applies an entry, so permissions that have changed since
 // the proposal count. The other functions serve requests that do not go through the log: reads, and

@@ -28,7 +28,7 @@ void Core::StepFollower(Message& message) {
     case MessageType::kTransferLeader:
       return ForwardToLeader(message);
     case MessageType::kTimeoutNow:
-      AddNote(Note::Level::kInfo, "campaigns at the wish of " + ToHex(message.from.value));
+      AddNote(Note::Level::kInfo, "campaigns at the request of " + ToHex(message.from.value));
       return Hup(true);
     case MessageType::kReadIndexResp:
       effects_.reads.push_back({message.index, std::string(message.entries[0].data.view())});

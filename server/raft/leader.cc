@@ -194,7 +194,7 @@ void Core::HandleTransfer(MemberId target) {
   leading_->transferee = target;
   QUORATE_CRASH_SITE("raft.hands_over");
   election_elapsed_ = 0;  // a whole election timeout to finish
-  AddNote(Note::Level::kInfo, "hands leadership to " + ToHex(target.value));
+  AddNote(Note::Level::kInfo, "transfers leadership to " + ToHex(target.value));
   Progress& progress = leading_->progress.at(target);
   if (progress.match() != log_.last_index()) {
     progress.ping = true;
@@ -227,7 +227,7 @@ void Core::TickLeader() {
     }
     if (leading.transferee.value != 0) {
       AddNote(Note::Level::kWarn,
-              "gave up handing leadership to " + ToHex(leading.transferee.value));
+              "aborted the leadership transfer to " + ToHex(leading.transferee.value));
       leading.transferee = MemberId{};
     }
     if (leading.waiting.Age() != 0) AddNote(Note::Level::kInfo, kIgnoredChange);

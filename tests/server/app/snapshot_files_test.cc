@@ -33,7 +33,7 @@ TEST(SnapshotFileTest, ACopyThatWouldFillTheDiskIsNotBegun) {
   EXPECT_EQ(*size, disk.Stat("snap/tmp-2")->size);
 }
 
-// Each is as large as the store. Those that raft had ignored stayed for ever.
+// Each is as large as the store. Those that raft had ignored stayed forever.
 TEST(ReceivedSnapshotsTest, AllThatTheStoreHasPassedAreRemoved) {
   sim::Disk disk(1);
   ASSERT_TRUE(disk.MakeDirectories("snap").ok());

@@ -168,7 +168,7 @@ TEST_F(KeyRegistryTest, AServerOfAnotherKindIsNoRegistry) {
   EXPECT_EQ(size.error().code, Code::kUnavailable);
 }
 
-// CVE-2026-33814: Go's client looped for ever when a server allowed no bytes in a frame.
+// CVE-2026-33814: Go's client looped forever when a server allowed no bytes in a frame.
 TEST_F(KeyRegistryTest, AServerWithAnIllegalFrameSizeIsNoRegistry) {
   for (const char bytes : {'\0', '\x1'}) {
     const net::Greeter server(net::SettingsWithFrameSize(bytes));

@@ -173,7 +173,7 @@ TEST_F(DiscoveryServiceTest, TheRestOfEtcd2sKeysIsRefused) {
   EXPECT_EQ(Begin("DELETE", "/v2/keys/discovery/t")->answer->status, 405);
 }
 
-// etcd's client tries again for ever after status 500, so a missing permission must not be one.
+// etcd's client tries again forever after status 500, so a missing permission must not be one.
 TEST_F(DiscoveryServiceTest, UsersNeedTheirPermissionHereToo) {
   member_.EnableAuth();
   const auto ask = [this](const std::string& token) {

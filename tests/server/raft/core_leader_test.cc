@@ -93,7 +93,7 @@ TEST(CoreTest, ASnapshotsArrivalIsAlsoLearnedFromTheAcknowledgement) {
 }
 
 // An entry waits for the acknowledgement of the second of two voters, and that voter is removed:
-// the entry must not wait for ever.
+// the entry must not wait forever.
 TEST(CoreTest, ASmallerMajorityCommitsWhatWaited) {
   Core core = MakeLeader(MakeOptions(), MakeStart(2));
   core.Step(Acknowledgement(2, 2, LogIndex{2}));
