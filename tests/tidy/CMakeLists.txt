@@ -1,6 +1,6 @@
 quorate_test(tidy SOURCES classes_test.cc comments_test.cc joined_test.cc sources.cc tidy_test.cc LABELS unit)
 
-# The whole tree is in the house's format; clang-format names the line that is not. `tests/tidy/format.sh` mends it.
+# All C++ is formatted by clang-format. `tests/tidy/format.sh` fixes what is not.
 add_test(NAME tidy.format COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/format.sh --check)
 set_tests_properties(tidy.format PROPERTIES LABELS unit TIMEOUT 120)
 
