@@ -1,30 +1,31 @@
 #!/usr/bin/env bash
-# check.sh: holds the pages against the code.
+# check.sh: checks the documentation against the code.
 #
-# Usage: tests/docs/check.sh CHECK...
+# Usage: tests/docs/check.sh [CHECK...]    all of them by default
 #
-# All of them: paths flags options tables words places points failures commands figures width try secure
+#   paths     every file, directory and heading that a page names or links to exists, and README.md leads to every page
+#   flags     differences.md names every flag without effect, and no flag that does not exist
+#   options   every option that a page names belongs to one of our programs or to a known tool
+#   tables    the missing metrics, the fields of /quorate/status and the exit codes agree with the code
+#   words     operator/README.md names every step and transcript, and the CRD reference every field of status.plan
+#   places    the functions of the code map are in the files named before them; C++ names in docs/internals exist
+#   points    docs/internals/raft.md names code and tests for each of its 80 points, and all of them exist
+#   commands  the commands marked "check: help" exist and accept --help
+#   figures   tests/bench/compare accepts the commands of benchmarks.md, and the page has every row that they measure
+#   width     lines of hand-written pages fit into 120 columns
+#   try       the commands marked "check: try" in docs/standalone run, on free ports, and read back what they wrote
+#   secure    the same for the cluster with TLS and users, marked "check: secure"
 #
-#   paths     every file, folder and heading that a page names or links to is there, and README.md leads to every page
-#   flags     differences.md names every flag without effect, and no flag that is not there
-#   options   every option that a page names is known to some program of the house
-#   tables    the edges, the fields of /quorate/status and the exit codes are those of the code
-#   words     operator/README.md names every step, every transcript and the fields of status.plan
-#   places    the functions that docs/architecture.md names under "Where things happen" are in the files before them
-#   points    docs/raft-points.md names code and tests for each of the 80 points, and all of them exist
-#   failures  docs/failures.md has the situations F1 to F80, tests for them that exist, and messages that the code has;
-#             so do the tables of docs/recovery
-#   commands  the marked commands (check: help) exist and answer --help
-#   figures   the commands of docs/benchmarks.md are ones that compare takes, and the page has what they measure
-#   width     lines fit 120 columns
-#   try       the marked lines (check: try) of README.md run, on ports of their own, and read back what they wrote
-#   secure    the same for the cluster with TLS and users (check: secure) of docs/security.md
+# docs/generate_reference.py --check compares the generated pages, among them the libraries' dependencies, with the code.
 set -euo pipefail
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
 cd "$ROOT"
-PAGES=(README.md CONTRIBUTING.md docs/*.md docs/recovery/*.md server/README.md operator/README.md ctl/README.md)
+mapfile -t MANUAL < <(find docs -name '*.md' | sort)
+mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md "${MANUAL[@]}" {server,operator,ctl}/README.md)
+DIFFERENCES=docs/reference/differences.md
+CHECKS=(paths flags options tables words places points commands figures width try secure)
 FOUND=0
 
 complain() { printf '%s\n' "$*" >&2; FOUND=$((FOUND + 1)); }
@@ -53,6 +54,7 @@ paths() {
       [[ $word =~ ^[A-Za-z0-9_.][A-Za-z0-9_./-]*$ ]] || continue
       case $word in
         build/* | member/* | quorate.dev/* | Maintenance/*) continue ;;  # made by a build or a member; names of APIs
+        NAMESPACE/* | db/* | old/*) continue ;;                          # locations in a backup store
         FORMAT.md | .cc) continue ;;                                     # any of them
         */*) ;;
         *.md | *.txt | *.h | *.cc | *.sh) ;;
@@ -75,7 +77,7 @@ reach() {
     while read -r page; do realpath --relative-to=. "$(dirname "$1")/$page"; done; }
   near=$(links_of README.md | sort -u)
   far=$(for page in $near; do links_of "$page"; done | sort -u)
-  for page in docs/*.md docs/recovery/*.md; do
+  for page in "${MANUAL[@]}"; do
     grep -qxF "$page" <<<"$near"$'\n'"$far" || complain "$page is more than two links away from README.md"
   done
 }
@@ -100,7 +102,7 @@ anchors() {
 flags_of() { grep -oE "\b$1\(\"[a-z0-9-]+\"" server/config/flag_table.cc | cut -d'"' -f2; }
 
 flags() {
-  local flag page=docs/differences.md count=0
+  local flag page=$DIFFERENCES count=0
   for flag in $(flags_of NoEffect); do
     count=$((count + 1))
     grep -qF -- "\`--$flag\`" $page || complain "$page does not name --$flag"
@@ -122,46 +124,29 @@ options() {
       experimental- | help | gtest | preset | build | target | install | prefix | config) continue ;;  # everybody's, gtest's, cmake's
       create-namespace | set | reuse-values | take-ownership | server-side | format | now) continue ;;  # helm's, kubectl's, aws', systemctl's
       wait | for | overwrite | previous | sort-by | type) continue ;;                                 # helm's, kubectl's
-      delete-emptydir-data | ignore-daemonsets) continue ;;                                           # kubectl's
+      delete-emptydir-data | ignore-daemonsets | from-literal) continue ;;                            # kubectl's
       secret-id | query | output | ciphertext-blob | secret) continue ;;                              # aws', gcloud's
     esac
-    grep -qrE -- "(--|\")$option\b" server/config operator/config ctl/commands deploy/quickstart.sh deploy/local/cluster.sh \
-      tests/run.sh tests/bench tests/chaos tests/conformance/starts tests/tidy tests/sanitizers/run || complain "no program knows --$option: $(grep -lF -- "--$option" "${PAGES[@]}" | tr '\n' ' ')"
+    grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config operator/config ctl backup/contract deploy/quickstart.sh deploy/kubectl-quorate \
+      deploy/local/cluster.sh docs/build.sh docs/generate_reference.py tests/mutants/run tests/run.sh tests/bench tests/chaos tests/conformance/starts tests/tidy tests/sanitizers/run || complain "no program knows --$option: $(grep -lF -- "--$option" "${PAGES[@]}" | tr '\n' ' ')"
   done
 }
 
-# The rows of QUORATE_EDGES as docs/architecture.md writes them: a tree's own rooms without its name, behind ";".
-edges() {
-  sed -n '/^set(QUORATE_EDGES/,/^)/p' foundation/cmake/QuorateLibraries.cmake | grep -oE '"[^"]+"' | tr -d '"' |
-    awk -F: '{ n = split($2, deps, ","); room = $1; tree = ""; own = ""; other = ""
-      if (match(room, /^(operator|ctl)_/)) { tree = substr(room, 1, RLENGTH); room = substr(room, RLENGTH + 1) }
-      for (i = 1; i <= n; i++) {
-        if (tree != "" && index(deps[i], tree) == 1) own = own (own == "" ? "" : ", ") substr(deps[i], length(tree) + 1)
-        else other = other (other == "" ? "" : ", ") deps[i] }
-      all = other (own == "" ? "" : "; " own)
-      print "| `" room "` |" (all == "" ? "" : " " all) " |" }'
-}
-
 tables() {
-  local row field count=0
-  while read -r row; do
-    count=$((count + 1))
-    grep -qF -- "$row" docs/architecture.md || complain "docs/architecture.md has no row $row"
-  done < <(edges)
-  ((count > 30)) || complain "only $count edges were found; is this check blind?"
-  for field in $(sed -n '/^## Metrics that are not there/,/^## Accepted/p' docs/differences.md |
+  local row field
+  for field in $(sed -n '/^## Missing metrics/,/^## Accepted/p' $DIFFERENCES |
     grep -oE '`(etcd|process)_[a-z0-9_]+`' | tr -d '`'); do
-    ! grep -qrF "\"$field\"" server/api || complain "docs/differences.md: /metrics has $field"
+    ! grep -qrF "\"$field\"" server/api || complain "$DIFFERENCES: /metrics has $field"
   done
   local code page
   code=$(grep -ohE '\{"[A-Za-z]+", |(json|status)\["[A-Za-z]+"\]' server/api/info.cc server/listeners/tls_status.cc |
     grep -oE '"[A-Za-z]+"' | tr -d '"' |
     grep -vxE 'etcdserver|etcdcluster|storage|quorate' | sort -u)
-  page=$(grep -oE '^\| `[A-Za-z]+` \|' docs/status.md | tr -d '|` ' | sort -u; printf 'member\nalarm\n')
+  page=$(grep -oE '^\| `[A-Za-z]+` \|' docs/reference/status-endpoint.md | tr -d '|` ' | sort -u; printf 'member\nalarm\n')
   field=$(comm -3 <(printf '%s\n' "$code") <(printf '%s\n' "$page" | sort -u))
-  [ -z "$field" ] || complain "fields that only one of the sources and docs/status.md has:" $field
+  [ -z "$field" ] || complain "fields that only one of the sources and docs/reference/status-endpoint.md has:" $field
   while read -r row; do
-    grep -qF -- "$row" server/README.md || complain "server/README.md has no exit code $row"
+    grep -qF -- "$row" docs/reference/exit-codes.md || complain "docs/reference/exit-codes.md has no exit code $row"
   done < <(join -t: <(grep -oE 'k[A-Za-z]+ = [0-9]+' foundation/base/exit_code.h | sed 's/ = /:/' | sort) \
     <(grep -A1 -E 'case ExitCode::' server/process/exit.cc | tr -d '\n' | grep -oE 'k[A-Za-z]+: +return "[^"]+"' |
       sed -E 's/: +return "/:/; s/"$//' | sort) | awk -F: '{ print "| " $2 " | " $3 " |" }')
@@ -173,14 +158,18 @@ words() {
     $(ls tests/transcripts/plan); do
     grep -qF -- "\`$word\`" $page || complain "$page does not name $word"
   done
-  for word in $(grep -A8 'Fields(V& v, PlanStatus' operator/api/fields.h | grep -oE 'v\("[a-zA-Z]+"' | cut -d'"' -f2); do
-    grep -qE "\`(status\.plan)?\.$word\`" $page || complain "$page does not name status.plan.$word"
+  local fields
+  page=docs/reference/crds/etcdcluster.md
+  fields=$(sed -n '/^                plan:$/,/^                [a-z]/s/^                    \([a-zA-Z]*\):$/\1/p' crds/etcdclusters.yaml)
+  [ -n "$fields" ] || complain "no fields of status.plan were found in crds/etcdclusters.yaml; is this check blind?"
+  for word in $fields; do
+    grep -qF "| \`$word\` |" <(sed -n '/^#* status\.plan$/,/^#/p' $page) || complain "$page does not name status.plan.$word"
   done
 }
 
 # A row: "| what happens | `FILE` `function` ... |".
 places() {
-  local page=docs/architecture.md word file='' count=0
+  local page=docs/internals/code-map.md word file='' count=0
   while read -r word; do
     if [[ $word == */* ]]; then
       file=$word
@@ -189,8 +178,14 @@ places() {
       count=$((count + 1))
       grep -qE "\b$word\b" "$file" || complain "$page: $file has no $word"
     fi
-  done < <(sed -n '/^## Where things happen/,/^## Rooms/p' $page | awk -F'|' 'NF == 4 { print $3 }' | grep -oE '`[^`]+`' | tr -d '`')
+  done < <(awk -F'|' 'NF == 4 { print $3 }' $page | grep -oE '`[^`]+`' | tr -d '`')
   ((count > 20)) || complain "$page: only $count functions were found; is this check blind?"
+  local library
+  for word in $(grep -ohE '`[a-z]+(::[A-Za-z0-9_]+)+`' docs/internals/*.md | tr -d '`' | sort -u); do
+    library=$(find foundation server backup ctl operator -type d -name "${word%%::*}")
+    # shellcheck disable=SC2086  # one word for each directory of that name
+    [ -n "$library" ] && grep -rqw -- "${word##*::}" $library || complain "docs/internals: there is no $word"
+  done
 }
 
 # A path, a transcript of the planner, or the Suite.Name of a GoogleTest.
@@ -201,7 +196,7 @@ is_test() {
 
 # One point: "**N** claim", then "- code `FILE` `function`, ... · test `Suite.Name` or `transcript`, ...".
 points() {
-  local page=docs/raft-points.md number=0 line kind word file='' codes=1 tests=1
+  local page=docs/internals/raft.md number=0 line kind word file='' codes=1 tests=1
   while IFS= read -r line; do
     if [[ $line =~ ^\*\*([0-9]+)\*\* ]]; then
       ((codes > 0 && tests > 0)) || complain "$page: point $number names no code or no test"
@@ -228,24 +223,6 @@ points() {
   ((number == 80)) || complain "$page has $number points, not 80"
 }
 
-# "| F1 | situation | ...", with parts of messages in quotation marks; under "## Tests": "| F1 | `test`, `test` |".
-failures() {
-  local page=docs/failures.md wanted part word code
-  wanted=$(seq -f 'F%g' 80)
-  for part in '/^## Tests/,$d' '1,/^## Tests/d'; do
-    [ "$(sed "$part" $page | grep -oE '^\| F[0-9]+' | tr -d '| ')" = "$wanted" ] ||
-      complain "$page: the rows before or under '## Tests' are not F1 to F80"
-  done
-  for word in $(sed '1,/^## Tests/d' $page | grep -E '^\| F[0-9]+' | grep -oE '`[^`]+`' | tr -d '`' | sort -u); do
-    is_test "$word" || complain "$page: there is no test $word"
-  done
-  code=$(find foundation operator server ctl -name '*.cc' -exec cat {} + | tr -d '\n' | sed -E 's/" *"//g')  # joins split texts
-  while read -r word; do
-    grep -qF -- "$word" <<<"$code" || complain "$page or docs/recovery: no message has \"$word\""
-  done < <({ grep -E '^\| F[0-9]+' $page; cat docs/recovery/*.md | sed '/^```/,/^```/d' | grep '^|'; } |
-    grep -oE '"[^"]+"' | tr -d '"')
-}
-
 commands() {
   local page line program count=0
   for page in README.md CONTRIBUTING.md; do
@@ -267,7 +244,7 @@ commands() {
 }
 
 figures() {
-  local page=docs/benchmarks.md line title count=0
+  local page=docs/internals/benchmarks.md line title count=0
   while read -r line; do
     count=$((count + 1))
     # shellcheck disable=SC2086
@@ -306,13 +283,13 @@ try() {
   client=http://127.0.0.1:$(free_port) peer=http://127.0.0.1:$(free_port)
   # The lines as a reader types them, but for the port; the last one ends the server.
   { echo 'trap "kill \$! 2>/dev/null || true" EXIT'
-    marked try README.md | sed "s|http://localhost:2379|$client|g"; } >"$scratch/try.sh"
+    marked try docs/standalone/index.md | sed "s|http://localhost:2379|$client|g"; } >"$scratch/try.sh"
   output=$(cd "$scratch" && TMPDIR=$scratch ETCD_LISTEN_CLIENT_URLS=$client ETCD_ADVERTISE_CLIENT_URLS=$client \
     ETCD_LISTEN_PEER_URLS=$peer ETCD_INITIAL_ADVERTISE_PEER_URLS=$peer ETCDCTL_ENDPOINTS=$client \
-    timeout 45 bash -e try.sh 2>&1) || complain "the lines in README.md fail:" "$output"
+    timeout 45 bash -e try.sh 2>&1) || complain "the commands in docs/standalone/index.md fail:" "$output"
   local wanted
   for wanted in '^OK$' '^hello$' 'Snapshot saved at try.db' '"etcdserver":"3\.6\.' '"role":"leader"'; do
-    grep -qE -- "$wanted" <<<"$output" || complain "the lines in README.md do not show $wanted:" "$output"
+    grep -qE -- "$wanted" <<<"$output" || complain "the commands in docs/standalone/index.md do not show $wanted:" "$output"
   done
 }
 
@@ -339,21 +316,18 @@ secure() {
   client=$(printf %04d "$ending") peer=$(printf %04d $((ending + 1)))
   # The lines as a reader types them, but for the ports. Then a key that the page gives to nobody but root.
   { echo 'trap "kill \$(jobs -p) 2>/dev/null || true" EXIT'
-    marked secure docs/security.md | sed -E "s/([123}])2379/\1$client/g; s/([123}])2380/\1$peer/g"
+    marked secure <(cat docs/standalone/{tls,authentication}.md) | sed -E "s/([123}])2379/\1$client/g; s/([123}])2380/\1$peer/g"
     echo 'etcdctl put greeting changed && exit 1 || true'; } >"$scratch/secure.sh"
   output=$(cd "$scratch" && PATH=$BIN:$PATH timeout 50 bash -e secure.sh 2>&1) ||
-    complain "the lines in docs/security.md fail:" "$output"
+    complain "the commands in docs/standalone/{tls,authentication}.md fail:" "$output"
   local wanted
   for wanted in '^OK$' '^hello$' '^Authentication Enabled$' '^root$' 'permission denied'; do
-    grep -qE -- "$wanted" <<<"$output" || complain "the lines in docs/security.md do not show $wanted:" "$output"
+    grep -qE -- "$wanted" <<<"$output" || complain "the commands in docs/standalone/{tls,authentication}.md do not show $wanted:" "$output"
   done
 }
 
-[ $# -gt 0 ] || set -- paths flags options tables words places points failures commands figures width try secure
+[ $# -gt 0 ] || set -- "${CHECKS[@]}"
 for check in "$@"; do
-  case $check in
-    paths | flags | options | tables | words | places | points | failures | commands | figures | width | try | secure) "$check" ;;
-    *) complain "check.sh does not know '$check'; see the top of $0" ;;
-  esac
+  if [[ " ${CHECKS[*]} " == *" $check "* ]]; then "$check"; else complain "there is no check '$check'; see the top of $0"; fi
 done
 [ "$FOUND" = 0 ]
