@@ -1,0 +1,59 @@
+"""The page of the Helm values: defaults and descriptions from values.yaml, types from values.schema.json."""
+
+import json
+import re
+from collections.abc import Iterator
+from dataclasses import dataclass
+from typing import Any
+
+from .page import ROOT, SourceError, code, code_list, from_plain_text, render, table
+
+CHART = ROOT / "helm/quorate-operator"
+
+
+@dataclass
+class Value:
+    path: list[str]
+    default: str  # empty for a map whose keys follow on their own lines
+    comment: str
+
+
+def read_values() -> Iterator[Value]:
+    """Reads the file line by line, because YAML parsers drop comments."""
+    path: list[str] = []
+    comment: list[str] = []
+    for line in (CHART / "values.yaml").read_text().splitlines():
+        if line.lstrip().startswith("#"):
+            comment.append(line.lstrip(" #"))
+            continue
+        if line:
+            match = re.fullmatch(r"((?:  )*)(\w+): ?(.*)", line)
+            if not match:
+                raise SourceError(f"values.yaml: expected 'key: value', found '{line}'")
+            path = [*path[: len(match[1]) // 2], match[2]]
+            yield Value(path, match[3], " ".join(comment))
+        comment = []
+
+
+def type_of(schema: dict[str, Any], path: list[str]) -> str:
+    node = schema
+    for key in path:
+        node = node.get("properties", {}).get(key, {})
+        if "$ref" in node:
+            node = schema["definitions"][node["$ref"].rpartition("/")[2]]
+    return code_list(node["enum"]) if "enum" in node else str(node.get("type", ""))
+
+
+def values_page() -> str:
+    schema = json.loads((CHART / "values.schema.json").read_text())
+    rows = [
+        (code(".".join(value.path)), type_of(schema, value.path), code(value.default), from_plain_text(value.comment))
+        for value in read_values()
+        if value.default or value.comment
+    ]
+    introduction = """
+        These are the values of the chart `helm/quorate-operator`. Set them with `--set` or a values file; the chart
+        rejects unknown keys. See also [Installation](../operate/installation.md).
+    """
+    parts = [table(("Value", "Type", "Default", "Description"), rows)]
+    return render("Helm values", "the chart's values.yaml and values.schema.json", introduction, parts)
