@@ -1,0 +1,164 @@
+# The manual as a site. Build it with docs/build.sh.
+site_name: Quorate
+site_description: A Kubernetes operator for etcd clusters, and an etcd-compatible server
+docs_dir: ..
+site_dir: ../../build/site
+use_directory_urls: false  # so that any static file server can host the site
+exclude_docs: |
+  /site/
+  /generator/
+  /build.sh
+  /generate_reference.py
+
+theme:
+  name: material
+  font: false  # system fonts; the default loads fonts from Google
+  custom_dir: theme
+  icon:
+    logo: material/database-sync
+  favicon: favicon.svg
+  features:
+    - content.code.copy
+    - navigation.footer
+    - navigation.indexes
+    - navigation.tabs
+    - navigation.top
+    - search.highlight
+    - toc.follow
+  palette:
+    - media: "(prefers-color-scheme: light)"
+      scheme: default
+      primary: indigo
+      toggle: {icon: material/weather-night, name: Switch to dark mode}
+    - media: "(prefers-color-scheme: dark)"
+      scheme: slate
+      primary: indigo
+      toggle: {icon: material/weather-sunny, name: Switch to light mode}
+extra_css: [manual.css]
+
+plugins:
+  - search:
+      separator: '[\s\-,:!=\[\]()"`/]+|\.(?!\d)'  # also splits field paths and flags
+hooks: [hooks.py]
+
+markdown_extensions:
+  - tables
+  - toc: {permalink: true, toc_depth: 3}
+  - pymdownx.highlight
+  - pymdownx.superfences:
+      custom_fences:
+        - name: mermaid
+          class: mermaid
+          format: !!python/name:pymdownx.superfences.fence_code_format
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+nav:
+  - Home: index.md
+  - Getting started: getting-started.md
+  - Operate:
+      - operate/index.md
+      - Installation: operate/installation.md
+      - Upgrading the operator: operate/upgrading.md
+      - Cluster status: operate/status.md
+      - kubectl plugin: operate/kubectl-plugin.md
+      - Monitoring and alerts: operate/monitoring.md
+      - Scaling and hibernation: operate/scaling.md
+      - Rolling updates: operate/rolling-updates.md
+      - Maintenance windows: operate/maintenance-windows.md
+      - Member replacement: operate/member-replacement.md
+      - Node drains and PodDisruptionBudget: operate/nodes.md
+      - Storage and volume expansion: operate/storage.md
+      - Compaction and quota: operate/compaction.md
+      - Pod customization: operate/pods.md
+      - TLS certificates: operate/tls.md
+      - Authentication, users and roles: operate/authentication.md
+      - Kubernetes RBAC: operate/rbac.md
+      - Network policy: operate/network-policy.md
+      - Maintenance tasks: operate/tasks.md
+      - Fleets: operate/fleets.md
+      - GitOps with Argo CD and Flux: operate/gitops.md
+      - Deleting a cluster: operate/deletion.md
+      - Running upstream etcd: operate/etcd-images.md
+      - Migrating from etcd: operate/migration.md
+  - Backup and restore:
+      - backup/index.md
+      - Storage backends: backup/storage-backends.md
+      - On-demand and scheduled backups: backup/backups.md
+      - Backup verification: backup/verification.md
+      - Retention: backup/retention.md
+      - Backup encryption: backup/encryption.md
+      - Off-site copies: backup/copies.md
+      - Continuous archiving: backup/archiving.md
+      - Point-in-time recovery: backup/point-in-time-recovery.md
+      - Restore into a new cluster: backup/restore-new-cluster.md
+      - Restore in place: backup/restore-in-place.md
+      - Restore individual keys: backup/restore-keys.md
+      - Timelines: backup/timelines.md
+      - Velero: backup/velero.md
+      - Backups with quoratectl: backup/quoratectl.md
+  - Troubleshoot:
+      - troubleshoot/index.md
+      - Error messages: troubleshoot/messages.md
+      - Disaster recovery: troubleshoot/disaster-recovery.md
+      - Member failure: troubleshoot/member-failure.md
+      - Quorum loss: troubleshoot/quorum-loss.md
+      - Total data loss: troubleshoot/total-data-loss.md
+      - Recover from volumes: troubleshoot/recover-from-volumes.md
+      - Deleted cluster: troubleshoot/deleted-cluster.md
+      - Deleted namespace: troubleshoot/deleted-namespace.md
+      - Data corruption: troubleshoot/data-corruption.md
+      - Database or disk full: troubleshoot/database-full.md
+      - Certificate errors: troubleshoot/certificate-errors.md
+      - Operator down: troubleshoot/operator-down.md
+      - Failure modes: troubleshoot/failure-modes.md
+  - Reference:
+      - reference/index.md
+      - Custom resources:
+          - reference/crds/index.md
+          - EtcdCluster: reference/crds/etcdcluster.md
+          - EtcdBackup: reference/crds/etcdbackup.md
+          - EtcdBackupSchedule: reference/crds/etcdbackupschedule.md
+          - EtcdBackupStore: reference/crds/etcdbackupstore.md
+          - EtcdRestore: reference/crds/etcdrestore.md
+          - EtcdTask: reference/crds/etcdtask.md
+          - EtcdFleet: reference/crds/etcdfleet.md
+          - EtcdUser: reference/crds/etcduser.md
+          - EtcdRole: reference/crds/etcdrole.md
+          - EtcdMember: reference/crds/etcdmember.md
+      - reference/conditions.md
+      - Annotations and labels: reference/annotations.md
+      - reference/helm-values.md
+      - reference/operator-flags.md
+      - reference/server-flags.md
+      - reference/quoratectl.md
+      - quoratectl commands: reference/quoratectl-commands.md
+      - reference/metrics.md
+      - reference/status-endpoint.md
+      - reference/exit-codes.md
+      - reference/limits.md
+      - reference/disk-space.md
+      - reference/differences.md
+      - reference/versions.md
+  - Standalone:
+      - standalone/index.md
+      - standalone/tls.md
+      - standalone/authentication.md
+      - standalone/discovery.md
+  - Internals:
+      - internals/index.md
+      - internals/architecture.md
+      - internals/code-map.md
+      - Libraries and dependencies: internals/libraries.md
+      - internals/reconcile-loop.md
+      - internals/life-of-a-put.md
+      - internals/reads-and-watches.md
+      - internals/storage.md
+      - internals/consistency-checks.md
+      - internals/raft.md
+      - internals/benchmarks.md
+      - internals/glossary.md
