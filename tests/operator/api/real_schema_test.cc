@@ -187,7 +187,7 @@ TEST_F(RealSchemaTest, TheStoresOfTheManualAreTaken) {
   const auto applied = test::RunCommand(
       {test::Part("kubectl"), "--server=" + server_->url(), "--token=" + server_->token(),
        "--certificate-authority=" + server_->ca_file(), "apply", "--server-side", "-f", "-"},
-      ManifestsOf("docs/backup/storage-backends.md"));
+      ManifestsOf("docs/backup/storage-backends.md") + ManifestsOf("docs/backup/encryption.md"));
   EXPECT_EQ(applied.exit, 0) << applied.err;
   EXPECT_EQ(client_->List(resources::kEtcdBackupStores, "default", "")->size(), 8U);
 }
