@@ -41,7 +41,7 @@ def product_text() -> str:
             if path.suffix in (".cc", ".h", ".def"):
                 lines.extend(string_literals(path.read_text(encoding="utf-8")))
     for path in (ROOT / "crds").glob("*.yaml"):
-        lines.extend(re.findall(r"^ *message: (.*)", path.read_text(encoding="utf-8"), re.M))
+        lines.extend(re.findall(r"(?m)^ *message: (.*)", path.read_text(encoding="utf-8")))
     return "\n".join(lines)
 
 
