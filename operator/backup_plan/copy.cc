@@ -19,7 +19,7 @@ CopyDecision DecideCopy(const CopyInput& input) {
   const auto& before = input.backup.status.copy;
   if (!input.backup.spec.copy_store_ref) return {RunAction::kNothing, "", before, {}};
   RetriedJob job;
-  if (before) {  // the phases of both have the same order
+  if (before) {  // both enums have the same order
     job = {static_cast<JobPhase>(before->phase), before->attempt, before->time, before->reason,
            before->message};
   }

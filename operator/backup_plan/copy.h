@@ -1,5 +1,6 @@
-// DecideCopy: decides how a completed backup comes into its second store (spec.copyStoreRef). It is
-// an errand (retried_job.h): it is tried until it comes out.
+// DecideCopy: decides the next step in copying a completed backup to spec.copyStoreRef.
+//
+// The copy is a RetriedJob (retried_job.h), so it is retried until it has a result.
 //
 // Thread: pure.
 #pragma once
@@ -15,9 +16,9 @@ namespace quorate::op::backup_plan {
 struct CopyInput {
   api::EtcdBackup backup;     // REQUIRES: it is completed
   std::optional<RunPod> pod;  // the one that CopyPodName() names
-  std::string blocked;        // why no pod can start now, as a sentence; "": it can
+  std::string blocked;        // why no pod can start now; empty if one can
   Time now;
-  std::optional<Time> stores_ready_since{};  // since when both stores answer; nullopt: they do not
+  std::optional<Time> stores_ready_since{};  // nullopt: one of the two is not Ready
 };
 
 struct CopyDecision {
@@ -30,10 +31,10 @@ struct CopyDecision {
 
 CopyDecision DecideCopy(const CopyInput& input);
 
-// Whether the copy is complete, cannot be made, or is not wanted.
+// Whether the copy has completed or failed, or none was requested.
 bool IsCopyFinished(const api::EtcdBackup& backup);
 
-// The pod of the last attempt; "": there was none.
+// The name of the last attempt's pod; empty if there was no attempt.
 std::string CopyPodName(const api::EtcdBackup& backup);
 
 }  // namespace quorate::op::backup_plan

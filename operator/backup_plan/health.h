@@ -1,4 +1,4 @@
-// Health: what the runs of an EtcdBackupSchedule say about it; its condition Healthy.
+// Health: the condition Healthy of an EtcdBackupSchedule, computed from its runs.
 //
 // Thread: pure.
 #pragma once
@@ -22,19 +22,19 @@ struct Health {
   bool operator==(const Health&) const = default;
 };
 
-// From the runs for one cluster. A failed proof counts until a newer run is proven, a failed run
-// until the next one is complete.
+// The health for one cluster. A failed verification counts until a newer run is verified, and a
+// failed run until the next one completes.
 Health HealthOf(const Runs& runs);
 
-// Why no runs are wanted now, whatever the schedule says: the cluster `name` does not exist, or
-// sleeps. nullopt: they are wanted.
+// Why no runs start, whatever the schedule says: the cluster `name` does not exist or is
+// hibernated. Returns nullopt if runs may start.
 std::optional<Health> WhyRunsArePaused(const std::optional<api::EtcdCluster>& cluster,
                                        const std::string& name);
 
 // The health of a schedule whose selector finds these clusters. Each comes with its name.
 Health CombineHealth(const std::vector<std::pair<std::string, Health>>& clusters);
 
-// The newest backup whose proof has come out, good or bad; nullptr: none.
+// The newest backup whose verification has passed or failed; nullptr if there is none.
 const api::EtcdBackup* NewestWithVerificationResult(const Runs& backups);
 
 }  // namespace quorate::op::backup_plan

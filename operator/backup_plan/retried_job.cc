@@ -13,24 +13,24 @@ using std::chrono::seconds;
 
 constexpr seconds kBlockedPause{30};
 
-seconds PauseAfter(std::int32_t attempt) {
+seconds BackoffAfter(std::int32_t attempt) {
   return std::min<seconds>(seconds(30) * (1 << std::clamp(attempt - 1, 0, 10)),
                            std::chrono::hours(6));
 }
 
-// A check of the store may find it well although a large backup does not fit, so that even then
-// some time passes between two attempts.
-constexpr std::chrono::minutes kPauseOfGoodStores{30};
+// A store can pass its check although a large backup does not fit, so even then some time passes
+// between two attempts.
+constexpr std::chrono::minutes kBackoffWithReadyStores{30};
 
 Time NextAttempt(const JobInput& input) {
   const RetriedJob& job = input.job;
   if (!job.time) return input.now;
-  const Time again = *job.time + PauseAfter(job.attempt);
+  const Time again = *job.time + BackoffAfter(job.attempt);
   if (!input.stores_ready_since || *input.stores_ready_since <= *job.time) return again;
-  return std::min(again, std::max(*input.stores_ready_since, *job.time + kPauseOfGoodStores));
+  return std::min(again, std::max(*input.stores_ready_since, *job.time + kBackoffWithReadyStores));
 }
 
-// The reasons of quoratectl's reports that speak of the backup itself.
+// Whether this reason in a report of quoratectl is about the backup itself.
 bool IsDamage(const std::string& reason) {
   return reason == backup_contract::kReasonBackupDamaged ||
          reason == backup_contract::kReasonBackupNotFound;
@@ -52,7 +52,7 @@ JobDecision Conclude(const RunPod& pod, RetriedJob job, Time now) {
     job.phase = confirmed ? JobPhase::kFailed : JobPhase::kPending;
     job.reason = std::move(report.reason);
     job.message = std::move(report.message);
-    if (!confirmed) decision.look_again = *job.time + PauseAfter(job.attempt);
+    if (!confirmed) decision.look_again = *job.time + BackoffAfter(job.attempt);
   }
   decision.job = std::move(job);
   return decision;
@@ -86,17 +86,17 @@ JobDecision DecideJob(const JobInput& input) {
     wait.job.message = input.pod->problem;
     return wait;
   }
-  JobDecision rest;
-  rest.job = job;
+  JobDecision idle;
+  idle.job = job;
   if (input.pod) {
-    rest.action = RunAction::kDeletePod;
-    rest.pod = input.pod->name;
+    idle.action = RunAction::kDeletePod;
+    idle.pod = input.pod->name;
   }
-  if (job.phase != JobPhase::kPending) return rest;
+  if (job.phase != JobPhase::kPending) return idle;
   const Time again = NextAttempt(input);
   if (input.now >= again) return Attempt(input, job.attempt + 1);
-  rest.look_again = again;
-  return rest;
+  idle.look_again = again;
+  return idle;
 }
 
 std::string JobPodName(const std::string& name, std::int32_t attempt) {

@@ -1,12 +1,14 @@
-// DecideJob: one piece of work on a completed backup, tried until it comes out: its proof
-// (verification.h) and its copy in a second store (copy.h).
+// RetriedJob: work on a completed backup that is retried until it has a result.
 //
-// Each attempt has a pod, whose name is made from the errand's and the number of the attempt, as in
-// run.h. Only two attempts in a row that both find the backup damaged or missing are a failure,
-// because a broken connection or disk can look the same once. Everything else that ends a pod (no
-// access, no room, too little time) says nothing about the backup: another attempt follows, after a
-// pause that grows from half a minute to six hours. A store that was out of reach and answers again
-// ends a long pause.
+// There are two such jobs: the backup's verification (verification.h) and its copy to a second
+// store (copy.h). Each attempt has a pod, which is named after the job and the number of the
+// attempt, as in run.h.
+//
+// A job fails only if two attempts in a row find the backup damaged or missing, because a broken
+// connection or disk can look like damage once. Any other failure of a pod (no access, no disk
+// space, a timeout) says nothing about the backup. Another attempt then follows, after a backoff
+// that grows from 30 seconds to six hours. A long backoff is cut short when an unreachable store
+// becomes Ready again.
 //
 // Thread: pure.
 #pragma once
@@ -30,13 +32,12 @@ struct RetriedJob {
 };
 
 struct JobInput {
-  std::string name;  // "<backup>-verify"; a number follows in the names of the pods
+  std::string name;  // "<backup>-verify"; the names of the pods add a number
   RetriedJob job;
-  std::optional<RunPod> pod;  // of errand.attempt
-  std::string blocked;        // why no pod can start now, as a sentence; "": it can
+  std::optional<RunPod> pod;  // of job.attempt
+  std::string blocked;        // why no pod can start now; empty if one can
   Time now;
-  std::optional<Time>
-      stores_ready_since{};  // since when its stores answer; nullopt: not known, or not all
+  std::optional<Time> stores_ready_since{};  // nullopt: unknown, or not all are Ready
 };
 
 struct JobDecision {

@@ -53,7 +53,7 @@ RunDecision Wait(const RunInput& input, api::BackupStatus status) {
   RunDecision decision;
   if (!attempted && input.now - since > give_up) {
     decision.status = Failed(std::move(status), "CouldNotStart",
-                             "no run could start within spec.deadline: " + why, input.now);
+                             "the backup could not start within spec.deadline: " + why, input.now);
     return decision;
   }
   status.phase = BackupPhase::kPending;

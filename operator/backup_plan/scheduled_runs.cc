@@ -14,8 +14,8 @@ using std::chrono::seconds;
 // An annotation of each run: the time when it was due.
 constexpr const char* kAnnotationDue = "quorate.dev/scheduled-for";
 
-// Two schedules whose names begin alike must not make one object, so the mark stands for both. It
-// comes last, so that the runs of a schedule are listed by time.
+// Two schedules whose names have the same prefix must not create the same object, so the hash
+// covers the schedule and the cluster. It comes last, so that a schedule's runs are sorted by time.
 std::string NameOfRun(const api::EtcdBackupSchedule& schedule, const api::EtcdCluster& cluster,
                       Time due) {
   if (!schedule.spec.cluster_selector) return RunName(schedule.meta.name, due);
@@ -50,7 +50,7 @@ Result<ScheduleDecision> DecideForCluster(const api::EtcdBackupSchedule& schedul
   api::EtcdBackupSchedule own = schedule;
   auto& last = own.status.last_schedule_time;
   if (schedule.spec.cluster_selector) {
-    // Another cluster may have been served already for a time that this one still waits for.
+    // Another cluster may already have had its run for a time that this one is still waiting for.
     if (last) last = *last - std::chrono::ceil<seconds>(schedule.spec.jitter) - seconds(1);
     if (cluster.meta.created) last = std::max(last.value_or(Time{}), *cluster.meta.created);
   }
@@ -84,7 +84,7 @@ api::EtcdBackup MakeRun(const api::EtcdBackupSchedule& schedule, const api::Etcd
 api::VerifyMode NextVerifyMode(const std::optional<api::VerificationSpec>& wanted,
                                const Runs& runs) {
   if (!wanted || wanted->mode == api::VerifyMode::kNone) return api::VerifyMode::kNone;
-  const api::EtcdBackup* last = nullptr;  // the newest one that was to be proven
+  const api::EtcdBackup* last = nullptr;  // the newest one that was to be verified
   for (const api::EtcdBackup& run : runs) {
     if (run.status.phase != api::BackupPhase::kCompleted) continue;
     if (run.spec.verify == api::VerifyMode::kNone && !run.status.verification) continue;
@@ -116,10 +116,10 @@ std::optional<Time> LastDueTime(const Runs& runs) {
 }
 
 std::optional<bool> VerificationResultOf(const api::EtcdBackup& backup) {
-  const auto& proof = backup.status.verification;
-  if (!proof) return std::nullopt;
-  if (proof->phase == api::VerificationPhase::kPassed) return true;
-  if (proof->phase == api::VerificationPhase::kFailed) return false;
+  const auto& verification = backup.status.verification;
+  if (!verification) return std::nullopt;
+  if (verification->phase == api::VerificationPhase::kPassed) return true;
+  if (verification->phase == api::VerificationPhase::kFailed) return false;
   return std::nullopt;
 }
 

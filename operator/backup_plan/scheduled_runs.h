@@ -1,9 +1,9 @@
-// Fleet: the runs of an EtcdBackupSchedule, for one cluster or for each of many.
+// Scheduled runs: the EtcdBackups that an EtcdBackupSchedule creates, for one cluster or for many.
 //
-// DecideForCluster() is schedule.h's Decide() for one cluster. Each cluster has a delay of its own
-// within spec.jitter, made from its UID, so that the backups of a thousand clusters do not begin in
-// the same second. With a clusterSelector, status.lastScheduleTime speaks of all clusters together;
-// then the runs themselves, which say when they were due, are the record of each cluster.
+// DecideForCluster() applies Decide() of schedule.h to one cluster. Each cluster has its own delay
+// within spec.jitter, derived from its UID, so that the backups of a thousand clusters do not start
+// in the same second. With a clusterSelector, status.lastScheduleTime covers all clusters together.
+// The record for each cluster is then its runs, which say when they were due.
 //
 // Thread: pure.
 #pragma once
@@ -23,7 +23,7 @@ namespace quorate::op::backup_plan {
 
 using Runs = std::vector<api::EtcdBackup>;
 
-// Whether the schedule makes backups of this cluster, which is in the same namespace.
+// Whether the schedule backs up this cluster, which is in the same namespace.
 bool Selects(const api::BackupScheduleSpec& spec, const api::EtcdCluster& cluster);
 
 // At least 0 s and less than `jitter`, always the same for one UID.
@@ -36,24 +36,24 @@ Result<ScheduleDecision> DecideForCluster(const api::EtcdBackupSchedule& schedul
                                           const api::EtcdCluster& cluster, const Runs& runs,
                                           Time now);
 
-// The run of this cluster that was due then, as a new object. With a selector its name has eight
-// letters and digits that stand for schedule and cluster.
+// Builds the cluster's run for the time `due`. With a selector, its name ends in an eight-character
+// hash of the schedule and the cluster.
 api::EtcdBackup MakeRun(const api::EtcdBackupSchedule& schedule, const api::EtcdCluster& cluster,
                         const Runs& runs, Time due);
 
-// How the next run is to be proven (spec.verification): the first good one, then every nth, and the
-// next one after a failed proof.
+// How the next run is verified (spec.verification). Verified are the first successful run, then
+// every nth, and the one after a failed verification.
 api::VerifyMode NextVerifyMode(const std::optional<api::VerificationSpec>& wanted,
                                const Runs& runs);
 
 // Neither completed, failed nor deleted.
 bool IsActive(const api::EtcdBackup& run);
-// When the run was due; nullopt: no schedule made it.
+// When the run was due; nullopt if no schedule created it.
 std::optional<Time> DueTimeOf(const api::EtcdBackup& run);
 std::optional<Time> LastDueTime(const Runs& runs);
-// How the backup's proof came out, true for good; nullopt: it has not, or none was asked for.
+// Whether the backup passed its verification; nullopt if there is no result, or none was requested.
 std::optional<bool> VerificationResultOf(const api::EtcdBackup& backup);
-// Whether it passed a trial restore.
+// Whether the backup was verified by a test restore.
 bool PassedTestRestore(const api::EtcdBackup& backup);
 
 }  // namespace quorate::op::backup_plan

@@ -11,9 +11,9 @@ using api::VerificationPhase;
 using api::VerificationStatus;
 using api::VerifyMode;
 
-constexpr std::int64_t kLogAndMore = 256 << 20;
+constexpr std::int64_t kWalAndMarginBytes = 256 << 20;
 
-std::string NameOfTrial(const api::EtcdBackup& backup) {
+std::string NameOfVerification(const api::EtcdBackup& backup) {
   return backup.meta.name + "-verify";
 }
 
@@ -21,15 +21,15 @@ bool HasResult(const VerificationStatus& status) {
   return status.phase == VerificationPhase::kPassed || status.phase == VerificationPhase::kFailed;
 }
 
-// Whether the last proof answers what is asked now.
-bool Answers(const std::optional<VerificationStatus>& status, VerifyMode asked) {
-  if (!status) return asked == VerifyMode::kNone;
-  if (asked == VerifyMode::kNone) return status->phase == VerificationPhase::kPassed;
-  return HasResult(*status) && status->mode >= asked;
+// Whether the last verification satisfies the mode that is requested now.
+bool Satisfies(const std::optional<VerificationStatus>& status, VerifyMode requested) {
+  if (!status) return requested == VerifyMode::kNone;
+  if (requested == VerifyMode::kNone) return status->phase == VerificationPhase::kPassed;
+  return HasResult(*status) && status->mode >= requested;
 }
 
-// The phases of both have the same order.
-RetriedJob ErrandOf(const VerificationStatus& status) {
+// Both enums have the same order.
+RetriedJob JobOf(const VerificationStatus& status) {
   return {static_cast<JobPhase>(status.phase), status.attempt, status.time, status.reason,
           status.message};
 }
@@ -47,13 +47,13 @@ VerificationStatus StatusOf(VerifyMode mode, const JobDecision& decided) {
   if (!decided.report.good) return status;
   if (mode == VerifyMode::kChecksum) {
     status.reason = "ChecksumsMatch";
-    status.message = "its checksums match";
+    status.message = "the backup's checksums match";
   } else {
     status.reason = "Restored";
     status.message = decided.report.verified == "hashkv"
-                         ? "it was restored, and HashKV matches"
-                         : "it was restored; HashKV was not compared, because the cluster was "
-                           "compacted while the backup was made, or runs an etcd before 3.6";
+                         ? "the test restore passed, and HashKV matches"
+                         : "the test restore passed; HashKV was not compared, because the cluster "
+                           "was compacted during the backup or runs an etcd older than 3.6";
   }
   return status;
 }
@@ -61,44 +61,44 @@ VerificationStatus StatusOf(VerifyMode mode, const JobDecision& decided) {
 }  // namespace
 
 VerificationDecision DecideVerification(const VerificationInput& input) {
-  const VerifyMode asked = input.backup.spec.verify;
+  const VerifyMode requested = input.backup.spec.verify;
   const auto& before = input.backup.status.verification;
-  const bool answered = Answers(before, asked);
-  if (answered || asked == VerifyMode::kNone) {
-    VerificationDecision rest;
-    if (answered) rest.status = before;  // else it was given up, or has failed
-    if (input.pod) rest.action = RunAction::kDeletePod;
-    if (input.pod) rest.pod = input.pod->name;
-    return rest;
+  const bool satisfied = Satisfies(before, requested);
+  if (satisfied || requested == VerifyMode::kNone) {
+    VerificationDecision idle;
+    if (satisfied) idle.status = before;  // otherwise it was cancelled or has failed
+    if (input.pod) idle.action = RunAction::kDeletePod;
+    if (input.pod) idle.pod = input.pod->name;
+    return idle;
   }
-  RetriedJob job = before ? ErrandOf(*before) : RetriedJob{};
-  if (before && (before->mode != asked || HasResult(*before))) {
-    // A new proof. Its pods go on with the old numbers, so that none has the name of an old one.
+  RetriedJob job = before ? JobOf(*before) : RetriedJob{};
+  if (before && (before->mode != requested || HasResult(*before))) {
+    // A new verification. It continues the numbering of attempts, so that no pod name is reused.
     job = RetriedJob{};
     job.attempt = before->attempt;
   }
-  JobDecision decided =
-      DecideJob({NameOfTrial(input.backup), std::move(job), input.pod, input.blocked, input.now});
-  return {decided.action, decided.pod, StatusOf(asked, decided), decided.look_again};
+  JobDecision decided = DecideJob(
+      {NameOfVerification(input.backup), std::move(job), input.pod, input.blocked, input.now});
+  return {decided.action, decided.pod, StatusOf(requested, decided), decided.look_again};
 }
 
 bool IsVerificationFinished(const api::EtcdBackup& backup) {
-  return Answers(backup.status.verification, backup.spec.verify);
+  return Satisfies(backup.status.verification, backup.spec.verify);
 }
 
 std::string VerificationPodName(const api::EtcdBackup& backup) {
   const auto& status = backup.status.verification;
-  return status ? JobPodName(NameOfTrial(backup), status->attempt) : "";
+  return status ? JobPodName(NameOfVerification(backup), status->attempt) : "";
 }
 
 std::int64_t ScratchBytes(const api::EtcdBackup& backup) {
   const std::int64_t snapshot = backup.status.size_bytes;
   return backup.spec.verify == VerifyMode::kRestore ? DiskBytesToRestore(snapshot)
-                                                    : kLogAndMore + snapshot;
+                                                    : kWalAndMarginBytes + snapshot;
 }
 
 std::int64_t DiskBytesToRestore(std::int64_t snapshot_bytes) {
-  return kLogAndMore + snapshot_bytes * 5 / 2;
+  return kWalAndMarginBytes + snapshot_bytes * 5 / 2;
 }
 
 }  // namespace quorate::op::backup_plan

@@ -1,5 +1,6 @@
-// DecideVerification: decides how the proof of a completed backup goes on (spec.verify). It is an
-// errand (retried_job.h): it is tried until it comes out.
+// DecideVerification: decides the next step in verifying a completed backup (spec.verify).
+//
+// The verification is a RetriedJob (retried_job.h), so it is retried until it has a result.
 //
 // Thread: pure.
 #pragma once
@@ -14,13 +15,13 @@
 
 namespace quorate::op::backup_plan {
 
-// The condition in which backups and returns report their trial.
+// The condition in which an EtcdBackup or an EtcdRestore reports its verification.
 inline constexpr std::string_view kVerified = "Verified";
 
 struct VerificationInput {
   api::EtcdBackup backup;     // REQUIRES: it is completed
   std::optional<RunPod> pod;  // the one that VerificationPodName() names
-  std::string blocked;        // why no pod can start now, as a sentence; "": it can
+  std::string blocked;        // why no pod can start now; empty if one can
   Time now;
 };
 
@@ -34,14 +35,15 @@ struct VerificationDecision {
 
 VerificationDecision DecideVerification(const VerificationInput& input);
 
-// Whether the backup is proven as spec.verify asks, found damaged, or needs no proof.
+// Whether the backup is verified as spec.verify requests, was found damaged, or needs no
+// verification.
 bool IsVerificationFinished(const api::EtcdBackup& backup);
 
-// The pod of the last attempt; "": there was none.
+// The name of the last attempt's pod; empty if there was no attempt.
 std::string VerificationPodName(const api::EtcdBackup& backup);
 
-// The room that the proof needs on a disk at most: for the snapshot, and for a trial restore also
-// for the data directory made from it.
+// The most disk space that the verification needs: for the snapshot and, in a test restore, for the
+// data directory built from it.
 std::int64_t ScratchBytes(const api::EtcdBackup& backup);
 std::int64_t DiskBytesToRestore(std::int64_t snapshot_bytes);
 

@@ -1,6 +1,6 @@
-// IsApproved, ApprovalCommand: a person's consent to the plan in an object's status.
+// IsApproved, ApprovalCommand: the user's approval of the plan in an object's status.
 //
-// A person agrees by an annotation that names the cluster, so that nobody agrees by mistake.
+// The user approves with an annotation that names the cluster, which prevents approvals by mistake.
 //
 // Thread: pure.
 #pragma once

@@ -32,8 +32,9 @@ Result<std::vector<T>> ListObjects(kube::Reader& reader, const kube::Resource& r
     if (parsed.ok()) {
       out.push_back(std::move(parsed).value());
     } else {
-      log::Warn("object left out", {{"object", kube::ToString(kube::RefOf(*object))},
-                                    {"error", parsed.error().message}});
+      log::Warn(
+          "skipped an object that cannot be parsed",
+          {{"object", kube::ToString(kube::RefOf(*object))}, {"error", parsed.error().message}});
     }
   }
   return out;

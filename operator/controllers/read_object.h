@@ -1,4 +1,4 @@
-// ReadObject: the object that a controller is called for, typed.
+// ReadObject: reads and parses the object that a controller reconciles.
 //
 // Thread: any.
 #pragma once
@@ -12,8 +12,8 @@
 
 namespace quorate::op::controllers {
 
-// nullopt: it is gone, or its fields cannot be read. The schema should have refused such an object,
-// and not even a status can be written, so an event says what is wrong.
+// Returns nullopt if the object is gone or cannot be parsed. The schema should have rejected such
+// an object, and not even its status can be written, so an event reports the error.
 template <typename T>
 Result<std::optional<T>> ReadObject(kube::Reader& reader, runtime::EventRecorder& events,
                                     const kube::Resource& resource, const kube::ObjectRef& ref) {

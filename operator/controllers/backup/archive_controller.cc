@@ -26,18 +26,18 @@ using runtime::EventType;
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-constexpr std::chrono::seconds kArchiveAskInterval{60};
-// How often an answer without news is written to the pod.
+constexpr std::chrono::seconds kArchivePollInterval{60};
+// How often a report without a significant change is written to the pod.
 constexpr std::chrono::minutes kArchiveWriteInterval{10};
-constexpr std::chrono::seconds kArchiveFirstAsk{5};
-// A lost cluster returns to the end of its archive, so that has to be known soon.
-constexpr std::chrono::seconds kArchiveLostAsk{5};
-constexpr std::chrono::seconds kArchiveBlockedLook{30};
+constexpr std::chrono::seconds kArchiveFirstPoll{5};
+// A lost cluster is restored to the end of its archive, so that end has to be known quickly.
+constexpr std::chrono::seconds kArchiveOutagePoll{5};
+constexpr std::chrono::seconds kArchiveBlockedRetry{30};
 constexpr std::chrono::seconds kArchiveAfterDeletion{2};
-// A pod that has ended is made again after this time at the earliest.
+// The minimum age at which a pod that has exited is re-created.
 constexpr std::chrono::seconds kArchiveRestartPause{10};
 
-// Why an ended pod failed; "": it did not. Every pod is ended after a day, and that is no failure.
+// Why the pod failed; empty if it did not. Reaching its deadline of one day is not a failure.
 std::string ArchiveFailure(const Json& pod) {
   const backup_plan::RunPod run = ReadRunPod(pod);
   const bool failed = run.phase == backup_plan::RunPodPhase::kFailed;
@@ -45,9 +45,9 @@ std::string ArchiveFailure(const Json& pod) {
   return backup_plan::ReportOf(run).message;
 }
 
-// Up to when the archive is complete, as its pod has answered.
-std::string EndIn(const std::string& answer) {
-  const Json json = ParseJson(answer);
+// The time up to which the archive is complete, according to the pod's report.
+std::string EndIn(const std::string& report) {
+  const Json json = ParseJson(report);
   return json.is_object() ? kube::Text(json, "/completeUntil") : "";
 }
 
@@ -59,22 +59,22 @@ std::string ArchiveSettingsOf(const Json& pod) {
 
 ArchiveController::ArchiveController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
                                      runtime::EventRecorder& events, std::string default_repository,
-                                     api::UserIds default_ids, PollArchiver ask)
+                                     api::UserIds default_ids, PollArchiver poll)
     : live_(live),
       cached_(cached),
       clock_(clock),
       events_(events),
       default_repository_(std::move(default_repository)),
       default_ids_(default_ids),
-      poll_(std::move(ask)) {}
+      poll_(std::move(poll)) {}
 
 Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
-  // The pod of a deleted cluster goes with its owner.
+  // The pod of a deleted cluster is garbage collected.
   if (!object.ok() && kube::IsNotFound(object.error())) return Requeue{};
   if (!object.ok()) return object.error();
   const auto cluster = ReadCluster(cached_, *object);
-  if (!cluster.ok()) return Requeue{};  // the cluster's own controller says so
+  if (!cluster.ok()) return Requeue{};  // ClusterController reports the error
   if (!cluster->spec.archive) return DeletePodOf(*cluster);
 
   const auto found = cached_.Get(resources::kPods, {ref.ns, ArchivePodName(ref.name)});
@@ -85,14 +85,15 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
   const bool ours = found.ok() && kube::ControllerUid(*found) == cluster->meta.uid;
   if (!missing.empty()) {
     events_.Record(*object, EventType::kWarning, "ArchiveBlocked", "Archive", missing);
-    return Requeue{kArchiveBlockedLook};  // a pod that runs goes on
+    return Requeue{kArchiveBlockedRetry};  // a running pod is left alone
   }
   if (!wanted) return ours ? Delete(*found) : Requeue{};
   if (!found.ok()) return Create(*cluster, *wanted);
   if (!ours) {
     events_.Record(*object, EventType::kWarning, "ArchiveBlocked", "Archive",
-                   "pod " + kube::Name(*found) + " is somebody else's; delete it");
-    return Requeue{kArchiveBlockedLook};
+                   "pod " + kube::Name(*found) +
+                       " already exists and does not belong to this cluster; delete it");
+    return Requeue{kArchiveBlockedRetry};
   }
   if (kube::IsDeleting(*found)) return Requeue{kArchiveAfterDeletion};
   if (ReadRunPod(*found).ended()) {
@@ -103,19 +104,19 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
     }
     if (const std::string why = ArchiveFailure(*found); !why.empty()) {
       events_.Record(*object, EventType::kWarning, "ArchiveFailed", "Archive",
-                     "the archive's pod failed and is made again: " + why);
+                     "the archive pod failed and will be re-created: " + why);
     }
     return Delete(*found);
   }
-  // Without members the pod would get no successor, see WantedPod().
+  // Without members the pod would not be re-created; see WantedPod().
   const bool replaceable = cluster->status.plan.operation != api::Operation::kBootstrap;
   if (replaceable && ArchiveSettingsOf(*found) != ArchiveSettingsOf(*wanted)) return Delete(*found);
-  const bool serves = status::IsTrue(cluster->status.conditions, "Available");
-  return Poll(*found, serves ? kArchiveAskInterval : kArchiveLostAsk);
+  const bool available = status::IsTrue(cluster->status.conditions, "Available");
+  return Poll(*found, available ? kArchivePollInterval : kArchiveOutagePoll);
 }
 
-// Most clusters have no archive, and each of their changes comes here. So the pod is looked for in
-// a list, which the cache has. For a single pod that it lacks, the cache makes a request.
+// Most clusters have no archive, and this runs on each of their changes. A list is served from the
+// cache alone, whereas a Get of an uncached pod makes a request.
 Result<Requeue> ArchiveController::DeletePodOf(const api::EtcdCluster& cluster) {
   const auto pods = TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
                                      std::string(api::kLabelArchive) + "=" + cluster.meta.name));
@@ -127,11 +128,11 @@ Result<Requeue> ArchiveController::DeletePodOf(const api::EtcdCluster& cluster) 
 
 Result<std::optional<Json>> ArchiveController::WantedPod(const api::EtcdCluster& cluster,
                                                          bool exists, std::string& missing) {
-  // A cluster that has lost all members seems to begin for a moment. Its pod stays, because it
-  // alone knows how far the archive goes.
-  const bool begins = !exists && cluster.status.plan.operation == api::Operation::kBootstrap;
+  // A cluster that has lost all members briefly looks as if it were bootstrapping. Its pod is kept,
+  // because only the pod knows where the archive ends.
+  const bool bootstrapping = !exists && cluster.status.plan.operation == api::Operation::kBootstrap;
   const bool runs = !cluster.meta.deleted && cluster.spec.replicas > 0 &&
-                    !cluster.status.cluster_id.empty() && !begins;
+                    !cluster.status.cluster_id.empty() && !bootstrapping;
   if (!runs) return std::optional<Json>();
   const std::string& name = cluster.spec.archive->store_ref.name;
   const auto object =
@@ -171,20 +172,21 @@ Result<std::optional<api::EtcdBackupStore>> ArchiveController::FindSecondStore(
     if (obstacle.empty()) return std::optional<api::EtcdBackupStore>(std::move(store));
   }
   events_.Record(api::ToJson(cluster), EventType::kWarning, "ArchiveNotCopied", "Archive",
-                 "the archive goes on without a copy: " + obstacle);
+                 "the archive continues without a copy: " + obstacle);
   return std::optional<api::EtcdBackupStore>();
 }
 
 Result<Requeue> ArchiveController::Create(const api::EtcdCluster& cluster, const Json& pod) {
-  const auto made = live_.Create(resources::kPods, pod);
-  if (made.ok()) return Requeue{kArchiveFirstAsk};
-  if (kube::IsAlreadyExists(made.error()))
+  const auto created = live_.Create(resources::kPods, pod);
+  if (created.ok()) return Requeue{kArchiveFirstPoll};
+  if (kube::IsAlreadyExists(created.error()))
     return Requeue{kArchiveAfterDeletion};  // not in the cache yet
-  const kube::Reason reason = kube::ReasonOf(made.error());
-  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid) return made.error();
+  const kube::Reason reason = kube::ReasonOf(created.error());
+  if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid)
+    return created.error();
   events_.Record(api::ToJson(cluster), EventType::kWarning, "PodRefused", "Archive",
-                 "the archive's pod was refused: " + made.error().message);
-  return Requeue{kArchiveBlockedLook};
+                 "the API server rejected the archive pod: " + created.error().message);
+  return Requeue{kArchiveBlockedRetry};
 }
 
 Result<Requeue> ArchiveController::Delete(const Json& pod) {
@@ -195,30 +197,30 @@ Result<Requeue> ArchiveController::Delete(const Json& pod) {
 Result<Requeue> ArchiveController::Poll(const Json& pod, std::chrono::seconds interval) {
   const std::string address = kube::Text(pod, "/status/podIP");
   if (!poll_ || address.empty() || ReadRunPod(pod).phase != backup_plan::RunPodPhase::kRunning) {
-    return Requeue{kArchiveFirstAsk};
+    return Requeue{kArchiveFirstPoll};
   }
   Json known = pod;
   reports_.ApplyNewest(known);
   const auto now = clock_.WallNow();
-  const auto asked = kube::ParseTime(kube::Annotation(known, kAnnotationArchiveAsked));
-  if (asked && *asked <= now && now - *asked < interval) {
-    return Requeue{std::chrono::ceil<std::chrono::milliseconds>(*asked + interval - now)};
+  const auto polled = kube::ParseTime(kube::Annotation(known, kAnnotationArchiveAsked));
+  if (polled && *polled <= now && now - *polled < interval) {
+    return Requeue{std::chrono::ceil<std::chrono::milliseconds>(*polled + interval - now)};
   }
-  const std::string answer = poll_(address);
-  // It may just have begun to listen. The time of the last answer shows how old that is.
-  if (answer.empty()) return Requeue{asked ? interval : kArchiveFirstAsk};
-  reports_.Note(kube::Uid(pod), answer, now);
+  const std::string report = poll_(address);
+  // It may not be listening yet. The time of the last report shows how stale that report is.
+  if (report.empty()) return Requeue{polled ? interval : kArchiveFirstPoll};
+  reports_.Record(kube::Uid(pod), report, now);
   const std::string before = kube::Annotation(pod, kAnnotationArchive);
-  if (interval == kArchiveLostAsk) {
-    if (EndIn(answer) == EndIn(before)) return Requeue{interval};
+  if (interval == kArchiveOutagePoll) {
+    if (EndIn(report) == EndIn(before)) return Requeue{interval};
   } else {
     const auto written = kube::ParseTime(kube::Annotation(pod, kAnnotationArchiveAsked));
     const bool recent = written && *written <= now && now - *written < kArchiveWriteInterval;
-    if (recent && !IsSignificantChange(before, answer)) return Requeue{interval};
+    if (recent && !IsSignificantChange(before, report)) return Requeue{interval};
   }
   Json patch;
   patch["metadata"]["uid"] = kube::Uid(pod);
-  patch["metadata"]["annotations"] = {{kAnnotationArchive, answer},
+  patch["metadata"]["annotations"] = {{kAnnotationArchive, report},
                                       {kAnnotationArchiveAsked, kube::FormatTime(now)}};
   const auto done =
       live_.Patch(resources::kPods, kube::RefOf(pod), kube::PatchType::kMerge, patch, {});

@@ -1,9 +1,9 @@
-// ArchiveController: keeps the pod that sends a cluster's changes to a backup store.
+// ArchiveController: runs the pod that archives a cluster's changes in a backup store.
 //
-// An EtcdCluster with spec.archive has one such pod while it runs. The pod is made again when it
-// ends or when its settings change, and deleted when the field is removed. About once a minute the
-// controller asks the pod how far it is. archive_reports.h says where the answer is kept, and
-// archive_summary.h what it means.
+// A running EtcdCluster with spec.archive has one such pod. The pod is re-created when it exits or
+// its settings change, and deleted when the field is removed. The controller polls its progress
+// about once a minute. archive_reports.h describes where the report is kept, and archive_summary.h
+// what it means.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -23,15 +23,15 @@
 
 namespace quorate::op::controllers::backup {
 
-// Returns the page /status of the archiver in the pod with this address; "": no answer.
+// Returns the archiver's /status page from the pod with this IP; empty if it does not answer.
 using PollArchiver = std::function<std::string(const std::string& pod_ip)>;
 
 class ArchiveController : public runtime::Reconciler {
  public:
-  // If `ask` is empty, no pod is ever asked.
+  // If `poll` is empty, no pod is ever polled.
   ArchiveController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
                     runtime::EventRecorder& events, std::string default_repository,
-                    api::UserIds default_ids, PollArchiver ask = {});
+                    api::UserIds default_ids, PollArchiver poll = {});
 
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
   const ArchiveReports& answers() const { return reports_; }
@@ -39,18 +39,18 @@ class ArchiveController : public runtime::Reconciler {
  private:
   // For a cluster without spec.archive.
   Result<runtime::Requeue> DeletePodOf(const api::EtcdCluster& cluster);
-  // The pod as it should be now; nullopt: there should be none. `exists`: there is one already, so
-  // its Secrets need not be read again. `missing`: what it waits for. REQUIRES: spec.archive is
-  // set.
+  // The desired pod; nullopt if there should be none. If the pod `exists`, its Secrets are not read
+  // again. `missing` is set to what the pod is waiting for.
+  // REQUIRES: spec.archive is set.
   Result<std::optional<kube::Json>> WantedPod(const api::EtcdCluster& cluster, bool exists,
                                               std::string& missing);
-  // The store for the copy of the archive; nullopt: there is none, or an event says why it cannot
-  // be used. The archive itself does not wait for it.
+  // The store for the copy of the archive. Returns nullopt if there is none or it cannot be used;
+  // an event then gives the reason. The archive itself does not wait for this store.
   Result<std::optional<api::EtcdBackupStore>> FindSecondStore(const api::EtcdCluster& cluster,
                                                               const api::EtcdBackupStore& first);
   Result<runtime::Requeue> Create(const api::EtcdCluster& cluster, const kube::Json& pod);
   Result<runtime::Requeue> Delete(const kube::Json& pod);
-  // Asks the pod, if it is time again, and returns when the next time is.
+  // Polls the pod if that is due, and returns the time until the next poll.
   Result<runtime::Requeue> Poll(const kube::Json& pod, std::chrono::seconds interval);
 
   kube::Client& live_;

@@ -108,7 +108,8 @@ Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore&
     for (const auto& [key, value] : more) settings.append(key).append("=").append(value) += '\n';
   }
   const std::string digest = Sha256::Of(settings);
-  // Members come and go. The pod need not be made again for that, because the Service stays.
+  // The endpoints are not part of the digest. The Service stays, so a change of members needs no
+  // new pod.
   pod["spec"]["containers"][0]["command"].push_back("--endpoints=" + EndpointsOf(cluster));
   meta["annotations"][kAnnotationArchiveSettings] = ToHex(std::string_view(digest)).substr(0, 16);
   return pod;

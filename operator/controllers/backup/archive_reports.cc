@@ -11,15 +11,16 @@ namespace {
 
 using kube::Json;
 
-constexpr std::chrono::hours kAnswerLife{1};
+constexpr std::chrono::hours kReportMaxAge{1};
 
 }  // namespace
 
-void ArchiveReports::Note(const std::string& uid, std::string text, Time asked) {
+void ArchiveReports::Record(const std::string& uid, std::string text, Time polled) {
   const MutexLock lock(mutex_);
-  reports_[uid] = {std::move(text), asked};
+  reports_[uid] = {std::move(text), polled};
   std::erase_if(reports_, [&](const auto& known) {
-    return known.second.asked + kAnswerLife < asked || known.second.asked > asked + kAnswerLife;
+    return known.second.polled + kReportMaxAge < polled ||
+           known.second.polled > polled + kReportMaxAge;
   });
 }
 
@@ -28,7 +29,7 @@ void ArchiveReports::ApplyNewest(Json& pod) const {
   const auto found = reports_.find(kube::Uid(pod));
   if (found == reports_.end()) return;
   pod["metadata"]["annotations"][kAnnotationArchive] = found->second.text;
-  pod["metadata"]["annotations"][kAnnotationArchiveAsked] = kube::FormatTime(found->second.asked);
+  pod["metadata"]["annotations"][kAnnotationArchiveAsked] = kube::FormatTime(found->second.polled);
 }
 
 bool IsSignificantChange(const std::string& before, const std::string& text) {

@@ -1,9 +1,9 @@
-// ArchiveReports: what each archive's pod has told last, and when.
+// ArchiveReports: the latest status report of each archive pod, and its time.
 //
-// ArchiveController asks every pod once a minute and keeps the answers here. Only an answer that
-// says something new is written to the pod, or one after ten minutes, so that 1,000 archives do not
-// cost the API server 1,000 writes a minute. After a restart of the operator, these annotations are
-// all that is known until the pods have answered again.
+// ArchiveController polls every pod once a minute and keeps the reports here. A report is written
+// to the pod's annotations only if it has changed significantly, or after ten minutes, so that
+// 1,000 archives do not cost the API server 1,000 writes a minute. After a restart of the operator,
+// those annotations are all that is known until the pods have been polled again.
 //
 // Thread: any.
 #pragma once
@@ -21,22 +21,22 @@ class ArchiveReports {
  public:
   using Time = std::chrono::system_clock::time_point;
 
-  // uid: of the pod. Answers of pods that were silent for an hour are forgotten.
-  void Note(const std::string& uid, std::string text, Time asked);
-  // Replaces the pod's annotations by a newer answer, if there is one.
+  // `uid` is the pod's. Reports that are more than an hour old are dropped.
+  void Record(const std::string& uid, std::string text, Time polled);
+  // Overwrites the pod's annotations with the report kept here, if there is one.
   void ApplyNewest(kube::Json& pod) const;
 
  private:
-  struct Answer {
+  struct Report {
     std::string text;
-    Time asked;
+    Time polled;
   };
 
   mutable Mutex mutex_;
-  std::map<std::string, Answer> reports_ QUORATE_GUARDED_BY(mutex_);
+  std::map<std::string, Report> reports_ QUORATE_GUARDED_BY(mutex_);
 };
 
-// Whether `text` says more than `before` about the archive than how far it is by now.
+// Whether `text` differs from `before` in more than the progress of the archive.
 bool IsSignificantChange(const std::string& before, const std::string& text);
 
 }  // namespace quorate::op::controllers::backup

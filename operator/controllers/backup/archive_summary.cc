@@ -13,28 +13,28 @@ namespace {
 
 using kube::Json;
 
-// How far the archive may be behind before it counts as a problem. The pod is asked once a minute,
-// and made again once a day.
+// How far the archive may lag before that is a problem. The pod is polled once a minute, and
+// re-created once a day.
 constexpr std::chrono::minutes kArchiveLagMax{5};
 // The same, by the archiver's own clock, while it reports an error or revisions that it lacks.
 constexpr std::chrono::seconds kArchiveKnownLagMax{30};
-constexpr std::chrono::minutes kClockAheadMost{1};  // of the node that the archive runs on
-constexpr std::chrono::minutes kWrittenLife{10};
+constexpr std::chrono::minutes kClockAheadMax{1};  // of the node that the archive runs on
+constexpr std::chrono::minutes kWrittenMaxAge{10};
 constexpr std::chrono::minutes kCopyLagMax{15};  // while the second store has a problem
 
 std::string FieldPointer(const char* field) {
   return std::string("/") + field;
 }
 
-// The oldest full backup from which the archive leads on without a gap. A cluster that returned to
-// an earlier state has a new id, and its archive does not lead on from the backups before.
-// is_there: whether the store that counts has the backup.
+// The oldest full backup that the archive continues without a gap. A restored cluster has a new ID,
+// and its archive does not continue the backups from before the restore. `is_there` says whether
+// the relevant store has the backup.
 template <typename Predicate>
 const api::EtcdBackup* FirstBase(const std::vector<api::EtcdBackup>& backups,
-                                 const api::EtcdCluster& cluster, const Json& answer,
+                                 const api::EtcdCluster& cluster, const Json& report,
                                  const Predicate& is_there) {
-  const std::int64_t first_revision = kube::Number(answer, "/firstRevision");
-  const std::string id = kube::Text(answer, "/clusterId");
+  const std::int64_t first_revision = kube::Number(report, "/firstRevision");
+  const std::string id = kube::Text(report, "/clusterId");
   const std::optional<api::Time> branched = model::BranchTimeOf(cluster);
   const api::EtcdBackup* first = nullptr;
   for (const api::EtcdBackup& backup : backups) {
@@ -51,25 +51,25 @@ const api::EtcdBackup* FirstBase(const std::vector<api::EtcdBackup>& backups,
 }
 
 // Whether the archiver itself says that it is falling behind.
-bool ReportsLag(const Json& answer, api::Duration interval) {
-  const Json* const lag = kube::Find(answer, "/lagSeconds");
-  const bool behind = !kube::Text(answer, "/problem").empty() ||
-                      kube::Number(answer, "/clusterRevision") > kube::Number(answer, "/revision");
+bool ReportsLag(const Json& report, api::Duration interval) {
+  const Json* const lag = kube::Find(report, "/lagSeconds");
+  const bool behind = !kube::Text(report, "/problem").empty() ||
+                      kube::Number(report, "/clusterRevision") > kube::Number(report, "/revision");
   return behind && lag != nullptr && lag->is_number() &&
          std::chrono::duration<double>(lag->get<double>()) > interval + kArchiveKnownLagMax;
 }
 
-// False for the answer of a pod that has not been replaced since a restore or a recovery.
-bool FollowsCurrentTimeline(const Json& answer, const api::EtcdCluster& cluster) {
-  const std::string timeline = kube::Text(answer, FieldPointer(backup_contract::kTimelineField));
-  return kube::Text(answer, "/clusterId") == model::RecordedClusterId(cluster) &&
+// False for the report of a pod that has not been replaced since a restore or a recovery.
+bool FollowsCurrentTimeline(const Json& report, const api::EtcdCluster& cluster) {
+  const std::string timeline = kube::Text(report, FieldPointer(backup_contract::kTimelineField));
+  return kube::Text(report, "/clusterId") == model::RecordedClusterId(cluster) &&
          (timeline.empty() || timeline == model::CurrentTimelineId(cluster));
 }
 
-// An archiver that reports ranges has read the store, so they replace what the EtcdBackups suggest.
-// The end of the range that it is extending is newer in the rest of the answer.
-void UseNewestRange(const Json& answer, bool has_base, ArchiveSummary& summary) {
-  const Json* const ranges = kube::Find(answer, FieldPointer(backup_contract::kRangesField));
+// An archiver that reports ranges has read the store, so they override what the EtcdBackups
+// suggest. For the range that it is extending, the rest of the report has a more recent end.
+void UseNewestRange(const Json& report, bool has_base, ArchiveSummary& summary) {
+  const Json* const ranges = kube::Find(report, FieldPointer(backup_contract::kRangesField));
   if (ranges == nullptr || !ranges->is_array()) return;
   summary.first.reset();
   if (ranges->empty()) return;
@@ -77,40 +77,40 @@ void UseNewestRange(const Json& answer, bool has_base, ArchiveSummary& summary) 
   const auto from = api::ParsePreciseTime(kube::Text(range, "/from"));
   if (from) summary.first = std::chrono::ceil<std::chrono::seconds>(*from);
   const std::string timeline = FieldPointer(backup_contract::kTimelineField);
-  if (has_base && kube::Text(range, timeline) == kube::Text(answer, timeline)) return;
+  if (has_base && kube::Text(range, timeline) == kube::Text(report, timeline)) return;
   summary.latest = api::ParseTime(kube::Text(range, "/until"));
   summary.revision = kube::Number(range, "/lastRevision");
 }
 
-std::string ArchiveProblemOf(const ArchiveSummary& summary, const Json& answer, bool has_base,
+std::string ArchiveProblemOf(const ArchiveSummary& summary, const Json& report, bool has_base,
                              api::Time now, const api::EtcdCluster& cluster) {
-  const std::string why = kube::Text(answer, "/problem");
-  if (summary.ahead && !why.empty()) return "the archive does not go on: " + why;
+  const std::string why = kube::Text(report, "/problem");
+  if (summary.ahead && !why.empty()) return "the archive is not advancing: " + why;
   if (!summary.latest) {
     return "the archive has stored nothing yet" + (why.empty() ? "" : ": " + why);
   }
   const api::Duration interval = cluster.spec.archive->interval;
-  if (now - *summary.latest > kArchiveLagMax + interval || ReportsLag(answer, interval)) {
+  if (now - *summary.latest > kArchiveLagMax + interval || ReportsLag(report, interval)) {
     return "the archive ends at " + api::FormatTime(*summary.latest) +
            (why.empty() ? "; see the log of pod " + ArchivePodName(cluster.meta.name) : ": " + why);
   }
   if (has_base) return {};
-  return "no full backup leads into the archive, which begins at revision " +
-         std::to_string(kube::Number(answer, "/firstRevision")) +
-         "; the operator takes one in EtcdBackupStore " + cluster.spec.archive->store_ref.name;
+  return "there is no base backup for the archive, which starts at revision " +
+         std::to_string(kube::Number(report, "/firstRevision")) +
+         "; the operator is taking one in EtcdBackupStore " + cluster.spec.archive->store_ref.name;
 }
 
 // Sets summary.copied. Returns what is wrong with the copy in the second store, as a sentence.
-std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, const Json& answer,
+std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, const Json& report,
                           const std::vector<api::EtcdBackup>& backups, api::Time now,
                           ArchiveSummary& summary) {
   const auto& second = cluster.spec.archive->copy_store_ref;
   if (!second) return {};
   summary.copied = cluster.status.backup.latest_copied_time;
-  // A pod from before the spec has changed will soon be replaced.
+  // A pod from before the spec changed is about to be replaced.
   if (kube::Annotation(pod, kAnnotationArchiveCopy) != second->name) return {};
   const std::string name = "EtcdBackupStore " + second->name;
-  const Json* const copy = kube::Find(answer, "/copy");
+  const Json* const copy = kube::Find(report, "/copy");
   if (copy == nullptr) {
     return "the archive is not copied to " + name +
            ": see the events of the cluster, or update its spec.version";
@@ -120,21 +120,22 @@ std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, cons
   const std::string why = kube::Text(*copy, "/problem");
   if (!why.empty() && (!until || now - *until > kCopyLagMax)) {
     return "the copy of the archive in " + name +
-           (until ? " ends at " + api::FormatTime(*until) : " has not begun") + ": " + why +
-           "; after a change of its Secret, delete pod " + ArchivePodName(cluster.meta.name);
+           (until ? " ends at " + api::FormatTime(*until) : " has not started") + ": " + why +
+           "; if you have changed the store's Secret, delete pod " +
+           ArchivePodName(cluster.meta.name);
   }
   if (const std::string damaged = kube::Text(*copy, "/damaged"); !damaged.empty()) {
-    return "the copy of the archive in " + name + " is not complete: " + damaged +
-           "; make a new full backup";
+    return "the copy of the archive in " + name + " is incomplete: " + damaged +
+           "; take a new full backup";
   }
   const auto is_copied = [&](const api::EtcdBackup& backup) {
     return backup.spec.copy_store_ref == second && backup.status.copy &&
            backup.status.copy->phase == api::BackupPhase::kCompleted;
   };
-  if (FirstBase(backups, cluster, answer, is_copied) != nullptr) return {};
+  if (FirstBase(backups, cluster, report, is_copied) != nullptr) return {};
   summary.copied.reset();
-  return "no full backup in " + name +
-         " leads into the copy of the archive; make one with the same copyStoreRef";
+  return "there is no base backup in " + name +
+         " for the copy of the archive; take one with the same copyStoreRef";
 }
 
 // After a restore or a recovery, the archiver needs some time to reach the new members, and the new
@@ -144,12 +145,12 @@ bool IsStartingTimeline(const api::EtcdCluster& cluster, api::Time now) {
   return branched && now - *branched <= kArchiveLagMax;
 }
 
-// While no pod has answered. A cluster that sleeps or is new has no archive that could be late.
+// The problem while there is no report. A hibernated or new cluster has no archive that could lag.
 std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
   const auto& latest = cluster.status.backup.latest_recoverable_time;
   const auto since = std::max(latest ? latest : cluster.meta.created, model::BranchTimeOf(cluster));
   if (cluster.spec.replicas == 0 || !since || now - *since <= kArchiveLagMax) return {};
-  return "the archive does not run since " + api::FormatTime(*since) +
+  return "the archiver has not been running since " + api::FormatTime(*since) +
          "; see the events of the cluster and the log of pod " + ArchivePodName(cluster.meta.name);
 }
 
@@ -159,11 +160,11 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
                                 const std::vector<api::EtcdBackup>& backups, api::Time now) {
   CHECK(cluster.spec.archive.has_value());
   ArchiveSummary summary;
-  // Until a new pod has answered, the status keeps what the one before it told.
+  // Until a new pod has reported, the status keeps the values of the previous pod.
   const api::LastBackupStatus& before = cluster.status.backup;
   const std::string text = pod == nullptr ? "" : kube::Annotation(*pod, kAnnotationArchive);
-  const Json answer = ParseJson(text);
-  if (!answer.is_object()) {
+  const Json report = ParseJson(text);
+  if (!report.is_object()) {
     summary.first = before.first_recoverable_time;
     summary.latest = before.latest_recoverable_time;
     summary.revision = before.archived_revision;
@@ -171,30 +172,30 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.problem = WhySilent(cluster, now);
     return summary;
   }
-  summary.revision = kube::Number(answer, "/revision");
-  summary.latest = api::ParseTime(kube::Text(answer, "/completeUntil"));
-  // Its clock was ahead. Until the real time has caught up, the archive's own time does not tell
-  // whether it is late. It is not if it has the newest revision, or knows no problem.
-  if (summary.latest && *summary.latest > now + kClockAheadMost) {
+  summary.revision = kube::Number(report, "/revision");
+  summary.latest = api::ParseTime(kube::Text(report, "/completeUntil"));
+  // The archiver's clock was ahead. Until real time has caught up, the archive's timestamps do not
+  // show whether it lags. It does not if it has the newest revision or reports no problem.
+  if (summary.latest && *summary.latest > now + kClockAheadMax) {
     summary.ahead = true;
     summary.latest = now;
   }
   const auto is_stored = [&](const api::EtcdBackup& backup) {
     return backup.spec.store_ref == cluster.spec.archive->store_ref;
   };
-  const api::EtcdBackup* const base = FirstBase(backups, cluster, answer, is_stored);
+  const api::EtcdBackup* const base = FirstBase(backups, cluster, report, is_stored);
   if (base != nullptr) summary.first = base->status.completion_time;
   const Json* const needs =
-      kube::Find(answer, FieldPointer(backup_contract::kNeedsBaseBackupField));
+      kube::Find(report, FieldPointer(backup_contract::kNeedsBaseBackupField));
   const bool has_base =
       needs != nullptr && needs->is_boolean() ? !needs->get<bool>() : base != nullptr;
   summary.needs_base_backup =
-      !has_base && summary.latest && FollowsCurrentTimeline(answer, cluster);
-  summary.problem = ArchiveProblemOf(summary, answer, has_base, now, cluster);
-  const std::string wrong_copy = SummarizeCopy(cluster, *pod, answer, backups, now, summary);
+      !has_base && summary.latest && FollowsCurrentTimeline(report, cluster);
+  summary.problem = ArchiveProblemOf(summary, report, has_base, now, cluster);
+  const std::string wrong_copy = SummarizeCopy(cluster, *pod, report, backups, now, summary);
   if (summary.problem.empty()) summary.problem = wrong_copy;
   if (IsStartingTimeline(cluster, now)) summary.problem.clear();
-  UseNewestRange(answer, has_base, summary);
+  UseNewestRange(report, has_base, summary);
   // There is no restore point without a base backup, or before the archive has caught up with it.
   if (!summary.first || summary.latest < summary.first) {
     summary.first.reset();
@@ -203,19 +204,19 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
   return summary;
 }
 
-void KeepRecentStatus(const api::LastBackupStatus& written, api::LastBackupStatus& present) {
+void KeepRecentStatus(const api::LastBackupStatus& written, api::LastBackupStatus& current) {
   const auto& copied = written.latest_copied_time;
-  if (copied && present.latest_copied_time >= copied &&
-      *present.latest_copied_time - *copied < kWrittenLife) {
-    present.latest_copied_time = copied;
+  if (copied && current.latest_copied_time >= copied &&
+      *current.latest_copied_time - *copied < kWrittenMaxAge) {
+    current.latest_copied_time = copied;
   }
   const auto& before = written.latest_recoverable_time;
-  const auto& now = present.latest_recoverable_time;
-  const bool same = written.first_recoverable_time == present.first_recoverable_time;
-  if (!same || !before || !now || *now < *before || *now - *before >= kWrittenLife) return;
-  if (present.archived_revision < written.archived_revision) return;
-  present.latest_recoverable_time = before;
-  present.archived_revision = written.archived_revision;
+  const auto& now = current.latest_recoverable_time;
+  const bool same = written.first_recoverable_time == current.first_recoverable_time;
+  if (!same || !before || !now || *now < *before || *now - *before >= kWrittenMaxAge) return;
+  if (current.archived_revision < written.archived_revision) return;
+  current.latest_recoverable_time = before;
+  current.archived_revision = written.archived_revision;
 }
 
 void AddArchive(const ArchiveSummary& archive, status::BackupSummary& backups) {

@@ -1,8 +1,7 @@
-// ArchiveSummary: what a cluster's archive is worth: between which times the cluster can return to
-// any moment, and what is wrong with it.
+// ArchiveSummary: a cluster's point-in-time recovery window, and any problem with its archive.
 //
-// It is made of the cluster's full backups and of the last answer of the archive's pod, which is in
-// its annotations (archive_reports.h).
+// It is computed from the cluster's full backups and from the archive pod's latest report, which is
+// in the pod's annotations (archive_reports.h).
 //
 // Thread: pure functions.
 #pragma once
@@ -26,21 +25,21 @@ struct ArchiveSummary {
   std::optional<api::Time> latest;
   std::int64_t revision = 0;       // archived up to here
   bool needs_base_backup = false;  // no backup leads into the archive of the current timeline
-  // The latest moment that a return from the second store reaches; nullopt: none.
+  // The latest restore point in the second store, if there is one.
   std::optional<api::Time> copied;
-  std::string problem;  // sentence; "": there is none
+  std::string problem;  // a sentence; empty if the archive is healthy
   bool ahead = false;   // the times of the archive are in the future, because a clock was wrong
 };
 
-// pod: the archive's; null: there is none. REQUIRES: cluster.spec.archive.
+// `pod` is the archive pod, or null if there is none. REQUIRES: cluster.spec.archive is set.
 ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const kube::Json* pod,
                                 const std::vector<api::EtcdBackup>& backups, api::Time now);
 
-// For the status: the moment up to which the cluster can return changes all the time. What was
-// written before stays for ten minutes, as long as it is true and nothing else changes.
-void KeepRecentStatus(const api::LastBackupStatus& written, api::LastBackupStatus& present);
+// Limits status writes. The latest restore point advances constantly, so the value that was written
+// is kept for ten minutes, as long as it is still true and nothing else changes.
+void KeepRecentStatus(const api::LastBackupStatus& written, api::LastBackupStatus& current);
 
-// Adds it to the summary of the backups. A problem of the backups themselves comes first.
+// Adds the archive to the summary of the backups. A problem of the backups takes precedence.
 void AddArchive(const ArchiveSummary& archive, status::BackupSummary& backups);
 
 }  // namespace quorate::op::controllers::backup

@@ -63,7 +63,7 @@ std::string TroubleOf(const api::EtcdCluster& cluster) {
   // Until its last backup is complete, its members run on.
   const bool runs = cluster.spec.deletion.backup_store_ref && cluster.status.replicas > 0;
   if (cluster.spec.replicas == 0 && !runs) {
-    return name + " sleeps (spec.replicas is 0); raise its replicas to make a backup";
+    return name + " is hibernated (spec.replicas is 0); scale it up to take a backup";
   }
   // While the cluster is being formed, its only pod is made again once, after the cluster id is
   // recorded.
@@ -223,7 +223,7 @@ Result<BackupController::Sources> BackupController::FindSources(const api::EtcdB
   UsableStore found = TRY(FindStore(live_, cached_, {ns, backup.spec.store_ref.name}));
   sources.store = std::move(found.store);
   // A person has to mend the store. The cluster may become ready by itself.
-  if (!found.trouble.empty()) sources.missing = std::move(found.trouble);
+  if (!found.problem.empty()) sources.missing = std::move(found.problem);
   return sources;
 }
 
@@ -288,7 +288,7 @@ void BackupController::Announce(const api::EtcdBackup& backup, const api::Backup
     tell(EventType::kWarning, "BackupFailed", status.reason + ": " + status.message);
   } else if (again || (status.phase == BackupPhase::kRunning && before.phase != status.phase)) {
     tell(EventType::kNormal, "BackupStarted",
-         "attempt " + std::to_string(status.attempt) + " runs in pod " + status.pod_name);
+         "attempt " + std::to_string(status.attempt) + " is running in pod " + status.pod_name);
   } else if (status.reason != before.reason && status.phase == BackupPhase::kRunning) {
     tell(EventType::kWarning, "BackupAttemptFailed", status.reason + ": " + status.message);
   }

@@ -72,16 +72,16 @@ Result<std::optional<api::Time>> BackupCopy::StoresReadySince(const api::EtcdBac
 Result<std::string> BackupCopy::CreatePod(const api::EtcdBackup& backup, const std::string& name) {
   const std::string& ns = backup.meta.namespace_name;
   const UsableStore from = TRY(FindStore(live_, cached_, {ns, backup.spec.store_ref.name}));
-  if (!from.trouble.empty()) return from.trouble;
+  if (!from.problem.empty()) return from.problem;
   const UsableStore to = TRY(FindStore(live_, cached_, {ns, backup.spec.copy_store_ref->name}));
-  if (!to.trouble.empty()) return to.trouble;
+  if (!to.problem.empty()) return to.problem;
   BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
   request.name = name;
   request.deadline = std::chrono::ceil<std::chrono::seconds>(backup.spec.deadline);
   request.command = {"copy", backup.status.location};
   kube::Json pod = MakeBackupPod(backup, *from.store, request);
-  std::string trouble = AddSecondStore(*to.store, pod);
-  if (!trouble.empty()) return trouble;
+  std::string problem = AddSecondStore(*to.store, pod);
+  if (!problem.empty()) return problem;
   return pods_.Create(backup, pod);
 }
 
@@ -89,19 +89,19 @@ void BackupCopy::Announce(const api::EtcdBackup& backup, const api::BackupStatus
   const auto& before = backup.status.copy;
   const auto& after = status.copy;
   if (!after || after == before) return;
-  const auto tell = [&](EventType type, const char* reason, const std::string& note) {
+  const auto record = [&](EventType type, const char* reason, const std::string& note) {
     events_.Record(api::ToJson(backup), type, reason, "Copy", note);
   };
   const bool changed = !before || before->phase != after->phase;
   if (after->phase == BackupPhase::kCompleted && changed) {
-    tell(EventType::kNormal, "BackupCopied",
-         "a copy is in EtcdBackupStore " + backup.spec.copy_store_ref->name);
+    record(EventType::kNormal, "BackupCopied",
+           "the backup was copied to EtcdBackupStore " + backup.spec.copy_store_ref->name);
   } else if (after->phase == BackupPhase::kFailed && changed) {
-    tell(EventType::kWarning, "CopyFailed", after->reason + ": " + after->message);
+    record(EventType::kWarning, "CopyFailed", after->reason + ": " + after->message);
   } else if (after->phase == BackupPhase::kPending && after->time &&
              (!before || before->time != after->time)) {
-    tell(EventType::kWarning, "CopyAttemptFailed",
-         after->reason + ": " + after->message + "; it is tried again");
+    record(EventType::kWarning, "CopyAttemptFailed",
+           after->reason + ": " + after->message + "; retrying");
   }
 }
 

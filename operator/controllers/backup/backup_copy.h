@@ -1,8 +1,8 @@
-// BackupCopy: copies completed backups to their second store: carries out backup_plan::DecideCopy.
+// BackupCopy: copies completed backups to their second store, as DecideCopy() decides.
+//
+// This command runs in a pod that the EtcdBackup owns:
 //
 //   quoratectl backup copy LOCATION --store=... --to=...
-//
-// runs in a pod of the EtcdBackup.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -32,9 +32,9 @@ class BackupCopy {
   void Announce(const api::EtcdBackup& backup, const api::BackupStatus& status);
 
  private:
-  // Since when both stores are Ready; nullopt: one of them is not, or is gone.
+  // Since when both stores have been Ready; nullopt if one of them is not Ready or does not exist.
   Result<std::optional<api::Time>> StoresReadySince(const api::EtcdBackup& backup);
-  // Empty: the pod exists. Otherwise a sentence that says why it cannot.
+  // Returns an empty string if the pod exists now, and otherwise why it could not be created.
   Result<std::string> CreatePod(const api::EtcdBackup& backup, const std::string& name);
 
   kube::Client& live_;

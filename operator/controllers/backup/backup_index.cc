@@ -8,7 +8,7 @@
 namespace quorate::op::controllers::backup {
 namespace {
 
-constexpr int kBookPause = 50;  // times the duration of a reading
+constexpr int kRefreshPauseFactor = 50;  // times the duration of a refresh
 
 }  // namespace
 
@@ -33,7 +33,7 @@ Status BackupIndex::Refresh() {
     if (known == entries_.end()) continue;
     known->second.seen = refreshes_;
   }
-  // What has changed goes before its new state comes.
+  // The old version of a changed object is removed before the new one is added.
   for (auto it = entries_.begin(); it != entries_.end();) {
     if (it->second.seen == refreshes_) {
       ++it;
@@ -46,7 +46,7 @@ Status BackupIndex::Refresh() {
     if (!entries_.contains(object.get())) Add(object);
   }
   const auto end = clock_.Now();
-  due_ = end + (end - begin) * kBookPause;
+  due_ = end + (end - begin) * kRefreshPauseFactor;
   return {};
 }
 
@@ -58,8 +58,9 @@ void BackupIndex::Add(const kube::ObjectPtr& object) {
     const api::ObjectMeta& meta = entry.backup->meta;
     clusters_[{meta.namespace_name, entry.backup->spec.cluster_ref.name}][meta.name] = entry.backup;
   } else {
-    log::Warn("object left out", {{"object", kube::ToString(kube::RefOf(*object))},
-                                  {"error", parsed.error().message}});
+    log::Warn(
+        "skipped an object that cannot be parsed",
+        {{"object", kube::ToString(kube::RefOf(*object))}, {"error", parsed.error().message}});
   }
   entries_.emplace(object.get(), std::move(entry));
 }

@@ -1,9 +1,9 @@
-// BackupIndex: the EtcdBackups of a cache, by cluster, each parsed once.
+// BackupIndex: the cached EtcdBackups, indexed by cluster and each parsed only once.
 //
-// A pass of one cluster needs its own backups, and there may be 1,000 clusters with 100 each. The
-// book compares the cache's list with what it knows and parses only what is new. It waits fifty
-// times as long as that took before it does so again. So it takes at most a fiftieth of a
-// processor, and shows a change a fraction of a second late where there are very many.
+// Reconciling a cluster needs its backups, and there may be 1,000 clusters with 100 each. The index
+// compares the cache's list with its entries and parses only new objects. It then waits fifty times
+// as long as the refresh took before it refreshes again. So it uses at most 2% of a CPU, and with
+// very many backups it shows a change a fraction of a second late.
 //
 // Ownership: borrows everything.
 // Thread: any.
@@ -32,9 +32,9 @@ class BackupIndex {
  private:
   using Parsed = std::shared_ptr<const api::EtcdBackup>;
   struct Entry {
-    kube::ObjectPtr object;  // held, so that its address stays its own
+    kube::ObjectPtr object;  // held, so that its address is not reused
     Parsed backup;           // null: it cannot be parsed
-    std::uint64_t seen = 0;  // in which reading it was there last
+    std::uint64_t seen = 0;  // the last refresh that found it
   };
 
   Status Refresh() QUORATE_REQUIRES(mutex_);

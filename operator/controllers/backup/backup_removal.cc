@@ -23,13 +23,13 @@ namespace resources = kube::resources;
 constexpr const char* kAnnotationStore = "quorate.dev/store";
 constexpr std::chrono::seconds kRemovalDeadline{300};
 constexpr std::chrono::minutes kRemovalRetry{5};
-constexpr std::chrono::seconds kRefusedLook{30};
-constexpr std::chrono::seconds kCopyEnds{2};
+constexpr std::chrono::seconds kRejectedRetry{30};
+constexpr std::chrono::seconds kCopyDeletionWait{2};
 constexpr const char* kRemovalHint =
-    "; it is tried again. To give the stored backup up, remove finalizer ";
+    "; retrying. To leave the stored backup where it is, remove the finalizer ";
 
-// quoratectl 0.1.0 made folders "<time>-<revision>", which two runs could share. Since then, random
-// digits follow.
+// quoratectl 0.1.0 named its folders "<time>-<revision>", so two runs could share one. Later
+// versions append random digits.
 bool MayBeShared(const std::string& location) {
   const std::string_view name = std::string_view(location).substr(location.rfind('/') + 1);
   return std::ranges::count(name, '-') < 2;
@@ -39,11 +39,11 @@ bool MayBeShared(const std::string& location) {
 
 // The stores that hold the backup, or a part of it, and the pods that delete it there.
 std::vector<BackupRemoval::Target> BackupRemoval::TargetsOf(const api::EtcdBackup& backup) {
-  std::vector<Target> places = {{backup.meta.name + "-delete", backup.spec.store_ref.name}};
+  std::vector<Target> targets = {{backup.meta.name + "-delete", backup.spec.store_ref.name}};
   if (backup.spec.copy_store_ref && backup.status.copy && backup.status.copy->attempt > 0) {
-    places.push_back({backup.meta.name + "-delete-copy", backup.spec.copy_store_ref->name});
+    targets.push_back({backup.meta.name + "-delete-copy", backup.spec.copy_store_ref->name});
   }
-  return places;
+  return targets;
 }
 
 BackupRemoval::BackupRemoval(kube::Client& live, io::Clock& clock, runtime::EventRecorder& events,
@@ -92,32 +92,32 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
     // The EtcdBackup was copied from another namespace, where the original may still name it.
     events_.Record(api::ToJson(backup), EventType::kNormal, "StoredBackupKept", "Delete",
                    "the stored backup at " + backup.status.location +
-                       " was made in another namespace, so it stays");
+                       " was taken in another namespace, so it is kept");
     TRY(RemoveFinalizer(backup));
     return Requeue{};
   }
-  if (TRY(IsCopying(backup))) return Requeue{kCopyEnds};
-  const std::vector<Target> places = TargetsOf(backup);
-  const bool begun = TRY(pods_.Find(backup, places.front().pod)).has_value();
+  if (TRY(IsCopying(backup))) return Requeue{kCopyDeletionWait};
+  const std::vector<Target> targets = TargetsOf(backup);
+  const bool begun = TRY(pods_.Find(backup, targets.front().pod)).has_value();
   if (!begun && TRY(IsCrdBeingDeleted(backup))) {
     const auto address = backup.meta.annotations.find(kAnnotationStore);
     RecordLeftBehind(backup,
                      {std::nullopt, address == backup.meta.annotations.end() ? "" : address->second,
-                      "the kind EtcdBackup is being deleted, and not this backup alone"});
+                      "the EtcdBackup CRD is being deleted, not just this backup"});
     TRY(RemoveFinalizer(backup));
     return Requeue{};
   }
-  const std::string sharer = begun ? "" : TRY(FindDuplicate(backup));
-  if (!sharer.empty()) {
+  const std::string duplicate = begun ? "" : TRY(FindDuplicate(backup));
+  if (!duplicate.empty()) {
     events_.Record(api::ToJson(backup), EventType::kNormal, "StoredBackupKept", "Delete",
-                   "EtcdBackup " + sharer + " is the same stored backup, at " +
-                       backup.status.location + ": it stays");
+                   "EtcdBackup " + duplicate + " refers to the same stored backup at " +
+                       backup.status.location + ", so it is kept");
     TRY(RemoveFinalizer(backup));
     return Requeue{};
   }
   std::vector<Outcome> outcomes;
-  outcomes.reserve(places.size());
-  for (const Target& place : places) outcomes.push_back(TRY(RemoveFrom(backup, place)));
+  outcomes.reserve(targets.size());
+  for (const Target& target : targets) outcomes.push_back(TRY(RemoveFrom(backup, target)));
   Requeue wait;
   for (const Outcome& outcome : outcomes) {
     if (outcome.wait && (!wait.after || *outcome.wait < *wait.after)) wait.after = outcome.wait;
@@ -130,7 +130,8 @@ Result<Requeue> BackupRemoval::Finalize(api::EtcdBackup backup) {
   return Requeue{};
 }
 
-// Ends the pod that copies the backup, because it would complete the copy after its removal.
+// Deletes the pod that is copying the backup, which would otherwise complete the copy after the
+// removal.
 Result<bool> BackupRemoval::IsCopying(const api::EtcdBackup& backup) {
   if (backup_plan::IsCopyFinished(backup)) return false;
   const std::string name = backup_plan::CopyPodName(backup);
@@ -156,9 +157,9 @@ Result<std::string> BackupRemoval::FindDuplicate(const api::EtcdBackup& backup) 
 }
 
 Result<BackupRemoval::Outcome> BackupRemoval::RemoveFrom(const api::EtcdBackup& backup,
-                                                         const Target& place) {
-  const auto pod = TRY(pods_.Find(backup, place.pod));
-  if (!pod) return Start(backup, place);
+                                                         const Target& target) {
+  const auto pod = TRY(pods_.Find(backup, target.pod));
+  if (!pod) return Start(backup, target);
   const backup_plan::RunPod run = ReadRunPod(*pod);
   if (run.phase == backup_plan::RunPodPhase::kSucceeded) return Outcome{};
   if (!run.ended()) return Outcome{kRemovalDeadline, "", ""};
@@ -174,8 +175,8 @@ Result<BackupRemoval::Outcome> BackupRemoval::RemoveFrom(const api::EtcdBackup& 
   return Outcome{std::chrono::seconds(1), "", ""};
 }
 
-// The API server then refuses to create objects of this kind with 405, before it looks at anything
-// else. The name is taken, so a dry run is refused in any case.
+// While a CRD is being deleted, the API server answers every create with 405 before it checks
+// anything else. The name is taken, so the dry run fails in any case.
 Result<bool> BackupRemoval::IsCrdBeingDeleted(const api::EtcdBackup& backup) {
   api::EtcdBackup same;
   same.meta.name = backup.meta.name;
@@ -204,55 +205,56 @@ void BackupRemoval::RecordNotRemoved(const api::EtcdBackup& backup, const std::s
 }
 
 Result<BackupRemoval::Outcome> BackupRemoval::Start(const api::EtcdBackup& backup,
-                                                    const Target& place) {
+                                                    const Target& target) {
   const std::string& ns = backup.meta.namespace_name;
   // Read from the API server, because a missing store ends all attempts.
-  const auto object = live_.Get(resources::kEtcdBackupStores, {ns, place.store});
+  const auto object = live_.Get(resources::kEtcdBackupStores, {ns, target.store});
   if (!object.ok() && kube::IsNotFound(object.error())) {
     // Without the store the backup cannot be deleted, and the EtcdBackup must not stay forever.
     const auto address = backup.meta.annotations.find(kAnnotationStore);
     const bool known =
-        address != backup.meta.annotations.end() && place.store == backup.spec.store_ref.name;
+        address != backup.meta.annotations.end() && target.store == backup.spec.store_ref.name;
     return Outcome{std::nullopt, known ? address->second : "",
-                   "EtcdBackupStore " + place.store + " is gone"};
+                   "EtcdBackupStore " + target.store + " no longer exists"};
   }
   if (!object.ok()) return object.error();
   const auto store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
   BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
-  request.name = place.pod;
+  request.name = target.pod;
   request.command = {"delete", backup.status.location};
   request.deadline = kRemovalDeadline;
   Json pod = MakeBackupPod(backup, store, request);
-  if (TRY(IsClusterGone(backup))) {  // then the archive goes with the last backup
+  if (TRY(IsClusterGone(backup))) {  // the archive is deleted with the last backup
     pod["spec"]["containers"][0]["env"].push_back(
         {{"name", "QUORATE_CLUSTER_GONE"}, {"value", "true"}});
   }
-  const auto made = live_.Create(resources::kPods, pod);
-  if (made.ok()) return Outcome{kRemovalDeadline, "", ""};
-  if (kube::IsAlreadyExists(made.error())) {
+  const auto created = live_.Create(resources::kPods, pod);
+  if (created.ok()) return Outcome{kRemovalDeadline, "", ""};
+  if (kube::IsAlreadyExists(created.error())) {
     const auto existing = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)));
     if (existing && IsOrphanedPod(*existing)) TRY(pods_.Delete(*existing));
-    return Outcome{kRefusedLook, "", ""};
+    return Outcome{kRejectedRetry, "", ""};
   }
-  if (kube::ReasonOf(made.error()) == kube::Reason::kNamespaceTerminating) {
+  if (kube::ReasonOf(created.error()) == kube::Reason::kNamespaceTerminating) {
     return Outcome{std::nullopt, act::AddressOf(store.spec),
-                   "its namespace is being deleted, and nothing can run there"};
+                   "its namespace is being deleted, so no pod can run there"};
   }
-  if (!IsPodRefusal(made.error())) return made.error();
-  RecordNotRemoved(backup, made.error().message);
-  return Outcome{kRefusedLook, "", ""};
+  if (!IsPodRefusal(created.error())) return created.error();
+  RecordNotRemoved(backup, created.error().message);
+  return Outcome{kRejectedRetry, "", ""};
 }
 
-// The stored backup can no longer be deleted by the operator. It stays, and events say where it is.
+// The operator can no longer delete the stored backup, so events say where it remains.
 void BackupRemoval::RecordLeftBehind(const api::EtcdBackup& backup, const Outcome& outcome) {
   const std::string& location = backup.status.location;
-  const std::string place = outcome.store.empty() ? location : outcome.store + "/" + location;
-  log::Warn("a stored backup stays",
+  const std::string target = outcome.store.empty() ? location : outcome.store + "/" + location;
+  log::Warn("left a stored backup behind",
             {{"backup", kube::ToString({backup.meta.namespace_name, backup.meta.name})},
-             {"location", place},
+             {"location", target},
              {"reason", outcome.why_kept}});
-  const std::string note = "the stored backup at " + place + " stays: " + outcome.why_kept +
-                           "; quoratectl backup delete removes it";
+  const std::string note = "the stored backup at " + target +
+                           " was not deleted: " + outcome.why_kept +
+                           "; delete it with quoratectl backup delete";
   events_.Record(api::ToJson(backup), EventType::kWarning, "BackupLeftBehind", "Delete", note);
   // A namespace that is being deleted accepts no events; events about the namespace itself are kept
   // in namespace default.

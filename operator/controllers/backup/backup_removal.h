@@ -1,9 +1,10 @@
-// BackupRemoval: deletes what is stored when an EtcdBackup with deletionPolicy Delete goes.
+// BackupRemoval: deletes the stored backup when an EtcdBackup with deletionPolicy Delete is
+// deleted.
 //
-// AddFinalizer() adds a finalizer before anything is stored. It keeps the deleted EtcdBackup until
-// a pod has deleted the stored backup. The attempts end only if the namespace or the store is gone;
-// then events say what stays, and where. If the kind EtcdBackup itself is being deleted, nobody has
-// asked for the end of any backup, and everything that is stored stays.
+// AddFinalizer() runs before anything is stored. The finalizer keeps the deleted EtcdBackup until a
+// pod has deleted the stored backup. The attempts stop only if the namespace or the store is gone;
+// events then say what was left behind, and where. If the EtcdBackup CRD itself is being deleted,
+// nobody has asked to delete any particular backup, so all stored backups are kept.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -36,8 +37,8 @@ class BackupRemoval {
   Status AddFinalizer(const api::EtcdBackup& backup, const std::string& image,
                       const kube::Json& placement,
                       const std::optional<api::EtcdBackupStore>& store);
-  // Deletes the stored backup and its copy first, then removes the finalizer. If nothing was
-  // stored, the finalizer goes at once. REQUIRES: the EtcdBackup is being deleted.
+  // Deletes the stored backup and its copy, and then removes the finalizer. If nothing was stored,
+  // it removes the finalizer at once. REQUIRES: the EtcdBackup is being deleted.
   Result<runtime::Requeue> Finalize(api::EtcdBackup backup);
 
  private:
@@ -45,9 +46,9 @@ class BackupRemoval {
     std::string pod;
     std::string store;  // name of the EtcdBackupStore
   };
-  // How the removal from one store goes.
+  // The progress of the removal from one store.
   struct Outcome {
-    std::optional<std::chrono::milliseconds> wait;  // nullopt: it is over
+    std::optional<std::chrono::milliseconds> wait;  // nullopt: it has finished
     std::string store;                              // its address; empty: not known
     std::string why_kept;                           // sentence; empty: the backup is deleted
   };
@@ -56,12 +57,12 @@ class BackupRemoval {
   Result<bool> IsCopying(const api::EtcdBackup& backup);
   // The name of another EtcdBackup for the same stored backup; empty: none.
   Result<std::string> FindDuplicate(const api::EtcdBackup& backup);
-  // Whether the kind is being deleted (kubectl delete crd), and every EtcdBackup with it.
+  // Whether the CRD is being deleted (kubectl delete crd), and every EtcdBackup with it.
   Result<bool> IsCrdBeingDeleted(const api::EtcdBackup& backup);
   // Whether the cluster of the backup does not exist any more.
   Result<bool> IsClusterGone(const api::EtcdBackup& backup);
-  Result<Outcome> RemoveFrom(const api::EtcdBackup& backup, const Target& place);
-  Result<Outcome> Start(const api::EtcdBackup& backup, const Target& place);
+  Result<Outcome> RemoveFrom(const api::EtcdBackup& backup, const Target& target);
+  Result<Outcome> Start(const api::EtcdBackup& backup, const Target& target);
   void RecordNotRemoved(const api::EtcdBackup& backup, const std::string& why);
   void RecordLeftBehind(const api::EtcdBackup& backup, const Outcome& outcome);
   Status RemoveFinalizer(const api::EtcdBackup& backup);

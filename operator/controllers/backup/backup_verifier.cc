@@ -12,21 +12,23 @@ namespace {
 using api::VerificationPhase;
 using runtime::EventType;
 
-// The condition that `kubectl wait` looks at. It exists only for backups that are to be proven.
+// The condition that `kubectl wait` looks at. It exists only for backups that are to be verified.
 void SetVerified(api::BackupStatus& status, std::int64_t generation, api::Time now) {
   status::Conditions conditions(std::move(status.conditions), generation, now);
   if (!status.verification) {
     conditions.Remove(backup_plan::kVerified);
   } else {
-    const api::VerificationStatus& proof = *status.verification;
-    const bool over =
-        proof.phase == VerificationPhase::kPassed || proof.phase == VerificationPhase::kFailed;
-    const auto holds = !over                                       ? api::ConditionStatus::kUnknown
-                       : proof.phase == VerificationPhase::kPassed ? api::ConditionStatus::kTrue
-                                                                   : api::ConditionStatus::kFalse;
-    const std::string reason =
-        over && !proof.reason.empty() ? proof.reason : std::string(api::Word(proof.phase));
-    conditions.Set(backup_plan::kVerified, holds, reason, proof.message);
+    const api::VerificationStatus& verification = *status.verification;
+    const bool finished = verification.phase == VerificationPhase::kPassed ||
+                          verification.phase == VerificationPhase::kFailed;
+    const auto holds = !finished ? api::ConditionStatus::kUnknown
+                       : verification.phase == VerificationPhase::kPassed
+                           ? api::ConditionStatus::kTrue
+                           : api::ConditionStatus::kFalse;
+    const std::string reason = finished && !verification.reason.empty()
+                                   ? verification.reason
+                                   : std::string(api::Word(verification.phase));
+    conditions.Set(backup_plan::kVerified, holds, reason, verification.message);
   }
   status.conditions = conditions.Take();
 }
@@ -60,7 +62,7 @@ Result<std::string> BackupVerifier::CreatePod(const api::EtcdBackup& backup,
                                               const std::string& name) {
   const UsableStore found =
       TRY(FindStore(live_, cached_, {backup.meta.namespace_name, backup.spec.store_ref.name}));
-  if (!found.trouble.empty()) return found.trouble;
+  if (!found.problem.empty()) return found.problem;
   BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
   request.name = name;
   request.deadline = std::chrono::ceil<std::chrono::seconds>(backup.spec.deadline);
@@ -75,18 +77,18 @@ void BackupVerifier::Announce(const api::EtcdBackup& backup, const api::BackupSt
   const auto& before = backup.status.verification;
   const auto& after = status.verification;
   if (!after || after == before) return;
-  const auto tell = [&](EventType type, const char* reason, const std::string& note) {
+  const auto record = [&](EventType type, const char* reason, const std::string& note) {
     events_.Record(api::ToJson(backup), type, reason, "Verify", note);
   };
   const bool changed = !before || before->phase != after->phase;
   if (after->phase == VerificationPhase::kPassed && changed) {
-    tell(EventType::kNormal, "BackupVerified", after->message);
+    record(EventType::kNormal, "BackupVerified", after->message);
   } else if (after->phase == VerificationPhase::kFailed && changed) {
-    tell(EventType::kWarning, "VerificationFailed", after->reason + ": " + after->message);
+    record(EventType::kWarning, "VerificationFailed", after->reason + ": " + after->message);
   } else if (after->phase == VerificationPhase::kPending && after->time &&
              (!before || before->time != after->time)) {
-    tell(EventType::kWarning, "VerificationAttemptFailed",
-         after->reason + ": " + after->message + "; it is tried again");
+    record(EventType::kWarning, "VerificationAttemptFailed",
+           after->reason + ": " + after->message + "; retrying");
   }
 }
 

@@ -1,10 +1,11 @@
-// BackupVerifier: proves completed backups, as spec.verify asks: carries out
-// backup_plan::DecideVerification.
+// BackupVerifier: verifies completed backups (spec.verify), as DecideVerification() decides.
+//
+// This command runs in a pod that the EtcdBackup owns:
 //
 //   quoratectl backup verify LOCATION [--checksum-only] --store=...
 //
-// runs in a pod of the EtcdBackup. For a trial restore the pod has scratch space with a limit that
-// follows the snapshot's size, and asks for a node with so much room.
+// For a test restore, the pod's scratch space has a limit that depends on the snapshot's size, and
+// the pod requests a node with that much disk space.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -34,7 +35,7 @@ class BackupVerifier {
   void Announce(const api::EtcdBackup& backup, const api::BackupStatus& status);
 
  private:
-  // Empty: the pod exists. Otherwise a sentence that says why it cannot.
+  // Returns an empty string if the pod exists now, and otherwise why it could not be created.
   Result<std::string> CreatePod(const api::EtcdBackup& backup, const std::string& name);
 
   kube::Client& live_;

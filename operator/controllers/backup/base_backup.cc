@@ -20,9 +20,9 @@ using api::BackupPhase;
 using api::EtcdBackup;
 
 constexpr std::ptrdiff_t kBaseBackupsMax = 5;
-// After a base backup that failed, or that did not lead into the archive.
+// The pause after a base backup that failed, or that the archive does not continue.
 constexpr std::chrono::minutes kBaseBackupPause{10};
-// Later than this after the branch, a timeline without backups has lost them to a user's decision.
+// If a timeline older than this has no backups, the user has deleted them on purpose.
 constexpr std::chrono::hours kNewTimelineAge{24};
 // The archiver looks for new backups every ten seconds, and the clocks of nodes differ.
 constexpr std::chrono::seconds kArchiverNoticesWithin{30};
@@ -86,7 +86,8 @@ bool MustWait(const BaseBackupInput& input, const std::vector<EtcdBackup>& curre
   return false;
 }
 
-// The name has the minute, so that a pass over a stale cache does not create a second one.
+// The name contains the minute, so that a reconcile with a stale cache does not create a second
+// one.
 EtcdBackup MakeBaseBackup(const BaseBackupInput& input, const api::LocalRef& store) {
   const api::EtcdCluster& cluster = input.cluster;
   std::string minute = api::FormatTime(input.now);

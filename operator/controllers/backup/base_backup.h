@@ -20,9 +20,9 @@
 namespace quorate::op::controllers::backup {
 
 struct BaseBackupInput {
-  api::EtcdCluster cluster;              // REQUIRES: it serves
+  api::EtcdCluster cluster;              // REQUIRES: it is serving
   std::vector<api::EtcdBackup> backups;  // all whose clusterRef names it
-  // When the archiver last said that no backup leads into the archive; nullopt: one does.
+  // When the archiver last reported that the archive has no base backup; nullopt if it has one.
   std::optional<api::Time> archive_lacked_base;
   api::Time now;
 };

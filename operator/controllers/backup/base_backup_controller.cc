@@ -24,7 +24,7 @@ using runtime::Requeue;
 namespace resources = kube::resources;
 
 // Pauses end and backups expire without any object changing.
-constexpr std::chrono::minutes kBaseBackupLook{1};
+constexpr std::chrono::minutes kBaseBackupPollInterval{1};
 
 }  // namespace
 
@@ -43,7 +43,7 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
                          cluster->spec.replicas > 0 && !model::OrderOf(*cluster) &&
                          cluster->status.plan.operation != api::Operation::kRecover &&
                          !api::AwaitsAdoption(*cluster);
-  if (!is_steady) return Requeue{kBaseBackupLook};
+  if (!is_steady) return Requeue{kBaseBackupPollInterval};
 
   BaseBackupInput input;
   input.cluster = *cluster;
@@ -55,14 +55,14 @@ Result<Requeue> BaseBackupController::Reconcile(const kube::ObjectRef& ref) {
   const BaseBackupDecision decision = DecideBaseBackups(input);
   if (decision.create) TRY(Create(*object, *decision.create));
   TRY(Delete(decision.expired));
-  return Requeue{kBaseBackupLook};
+  return Requeue{kBaseBackupPollInterval};
 }
 
 Result<std::optional<api::Time>> BaseBackupController::ReadArchiverReport(
     const BaseBackupInput& input) {
   const api::EtcdCluster& cluster = input.cluster;
   if (!cluster.spec.archive) return std::optional<api::Time>();
-  // A list, because the cache makes a request for a single pod that it lacks.
+  // A list is served from the cache alone, whereas a Get of an uncached pod makes a request.
   for (const kube::ObjectPtr& cached :
        TRY(cached_.List(resources::kPods, cluster.meta.namespace_name,
                         std::string(api::kLabelArchive) + "=" + cluster.meta.name))) {
@@ -77,8 +77,8 @@ Result<std::optional<api::Time>> BaseBackupController::ReadArchiverReport(
 }
 
 Status BaseBackupController::Create(const Json& cluster, const api::EtcdBackup& backup) {
-  const auto made = live_.Create(resources::kEtcdBackups, api::ToJson(backup));
-  if (!made.ok()) return kube::IsAlreadyExists(made.error()) ? Status() : made.error();
+  const auto created = live_.Create(resources::kEtcdBackups, api::ToJson(backup));
+  if (!created.ok()) return kube::IsAlreadyExists(created.error()) ? Status() : created.error();
   events_.Record(cluster, runtime::EventType::kNormal, "BaseBackup", "Backup",
                  "created EtcdBackup " + backup.meta.name + ", because EtcdBackupStore " +
                      backup.spec.store_ref.name +

@@ -11,7 +11,7 @@ namespace quorate::op::controllers::backup {
 namespace {
 
 // "ns/db/u" and "ns/db/u/latest" both name the folder.
-bool MayTake(std::string path, const std::string& location) {
+bool MayUse(std::string path, const std::string& location) {
   while (path.ends_with('/')) path.pop_back();
   if (path == "latest") return true;
   if (path.ends_with("/latest")) path.resize(path.rfind('/'));
@@ -39,10 +39,10 @@ Result<NeededBackups> NeededBackups::Read(kube::Reader& reader, const std::strin
 bool NeededBackups::Has(const api::EtcdBackup& backup) const {
   return std::ranges::any_of(restores_, [&](const api::RestoreSpec& restore) {
     if (restore.backup_ref) return restore.backup_ref->name == backup.meta.name;
-    // The copy goes with the backup.
+    // Deleting the backup deletes its copy too.
     const bool here = restore.store_ref && (restore.store_ref == backup.spec.store_ref ||
                                             restore.store_ref == backup.spec.copy_store_ref);
-    return here && MayTake(restore.path, backup.status.location);
+    return here && MayUse(restore.path, backup.status.location);
   });
 }
 

@@ -1,9 +1,9 @@
-// NeededBackups: the backups of a namespace that restores need which have not come out yet.
+// NeededBackups: the backups of a namespace that unfinished restores need.
 //
 //   const NeededBackups needed = TRY(NeededBackups::Read(reader, "default"));
 //   if (needed.Has(backup)) ...  // it must not be deleted now
 //
-// A restore that names a folder may take any backup in it.
+// A restore that names a folder may use any backup in it.
 //
 // Thread: any, after Read.
 #pragma once

@@ -42,7 +42,7 @@ Result<std::optional<Json>> OwnedPods::Find(const api::EtcdBackup& backup,
 
 Result<bool> OwnedPods::MayExist(const api::EtcdBackup& backup, const std::string& name) {
   if (name.empty()) return false;
-  // A list comes from the cache alone. For a single pod that it lacks, the cache makes a request.
+  // A list is served from the cache alone, whereas a Get of an uncached pod makes a request.
   const auto pods = TRY(cached_.List(resources::kPods, backup.meta.namespace_name,
                                      std::string(api::kLabelBackup) + "=" + backup.meta.name));
   return std::ranges::any_of(pods,
@@ -50,20 +50,22 @@ Result<bool> OwnedPods::MayExist(const api::EtcdBackup& backup, const std::strin
 }
 
 Result<std::string> OwnedPods::Create(const api::EtcdBackup& backup, const Json& pod) {
-  const auto made = live_.Create(resources::kPods, pod);
-  if (made.ok()) return std::string();
-  if (IsPodRefusal(made.error())) {
-    const std::string why = "the backup's pod was refused: " + made.error().message;
+  const auto created = live_.Create(resources::kPods, pod);
+  if (created.ok()) return std::string();
+  if (IsPodRefusal(created.error())) {
+    const std::string why = "the API server rejected the backup pod: " + created.error().message;
     events_.Record(api::ToJson(backup), runtime::EventType::kWarning, "PodRefused", "Backup", why);
     return why;
   }
-  if (!kube::IsAlreadyExists(made.error())) return made.error();
+  if (!kube::IsAlreadyExists(created.error())) return created.error();
   const auto existing = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)));
-  // An earlier pass created the pod and ended before it wrote the status.
+  // An earlier reconcile created the pod and was interrupted before it wrote the status.
   if (existing && kube::ControllerUid(*existing) == backup.meta.uid) return std::string();
   const std::string name = kube::Name(pod);
   if (existing && !IsOrphanedPod(*existing)) {
-    return "pod " + name + " is somebody else's; delete it, or give the backup another name";
+    return "pod " + name +
+           " already exists and does not belong to this EtcdBackup; delete it, or give the backup "
+           "another name";
   }
   if (existing) TRY(Delete(*existing));
   return "an earlier pod " + name + " is being deleted";

@@ -1,7 +1,7 @@
-// OwnedPods: the pods of one EtcdBackup: finds, creates and deletes them.
+// OwnedPods: finds, creates and deletes the pods of an EtcdBackup.
 //
-// A pod counts as the backup's own only if the EtcdBackup is its owner, so a stranger's pod with
-// the same name is never taken for a result, and never deleted (but see IsOrphanedPod).
+// A pod belongs to the backup only if the EtcdBackup is its owner. So a foreign pod with the same
+// name is never read as a result, and never deleted (but see IsOrphanedPod).
 //
 // Ownership: borrows everything.
 // Thread: any.
@@ -18,13 +18,12 @@
 
 namespace quorate::op::controllers::backup {
 
-// Annotations of an EtcdBackup, for work on the stored backup when its cluster may be gone: the
-// image of its pods, and where these may run (fields of a pod's spec, as JSON).
+// Annotations of an EtcdBackup that let pods work on the stored backup after its cluster is gone:
+// their image, and their placement (fields of a pod spec, as JSON).
 inline constexpr const char* kAnnotationImage = "quorate.dev/image";
 inline constexpr const char* kAnnotationPlacement = "quorate.dev/placement";
 
-// PendingWork: the work that is left after a step of an errand
-// (operator/backup_plan/retried_job.h).
+// PendingWork: what the caller has to do after a step of a RetriedJob.
 struct PendingWork {
   std::optional<kube::Json> finished_pod;  // to be deleted once the status is written
   std::optional<api::Time> look_again;
@@ -39,12 +38,12 @@ class OwnedPods {
   Result<std::optional<kube::Json>> Find(const api::EtcdBackup& backup, const std::string& name);
   // Whether the cache knows a pod with this name. For pods that are almost always gone.
   Result<bool> MayExist(const api::EtcdBackup& backup, const std::string& name);
-  // Empty: the pod exists. Otherwise a sentence that says who refused it, and why.
+  // Returns an empty string if the pod exists now, and otherwise why it could not be created.
   Result<std::string> Create(const api::EtcdBackup& backup, const kube::Json& pod);
   Status Delete(const kube::Json& pod);
 
-  // A request for a pod that works on the stored backup. The pod runs as the members of the cluster
-  // do; if the cluster is gone, as the annotations say.
+  // A request for a pod that works on the stored backup. It has the image and placement of the
+  // cluster's members or, if the cluster is gone, those in the annotations.
   Result<BackupPodRequest> MakeStoredBackupRequest(const api::EtcdBackup& backup);
 
  private:
@@ -55,13 +54,13 @@ class OwnedPods {
   const api::UserIds default_ids_;  // for clusters that set none
 };
 
-// Takes the next step of an errand (operator/backup_plan/retried_job.h), whose last pod has this
-// name ("": none). `decide` returns a decision for that pod and for the reason why no other one can
-// start; `create` returns that reason, or "" if the pod exists. `spent`: the pod to delete once the
-// status is written.
+// Takes the next step of a RetriedJob whose last pod is `name` (empty if it has had none). `decide`
+// returns a decision, given that pod and the reason why no new one can start. `create` returns that
+// reason, or an empty string if the pod exists. `finished` is set to the pod that must be deleted
+// once the status is written.
 template <typename Decide, typename Create>
 auto AdvanceJob(OwnedPods& pods, const api::EtcdBackup& backup, const std::string& name,
-                const Decide& decide, const Create& create, std::optional<kube::Json>& spent)
+                const Decide& decide, const Create& create, std::optional<kube::Json>& finished)
     -> Result<decltype(decide(std::optional<backup_plan::RunPod>(), std::string()))> {
   std::optional<kube::Json> pod;
   if (!name.empty()) pod = TRY(pods.Find(backup, name));
@@ -75,18 +74,18 @@ auto AdvanceJob(OwnedPods& pods, const api::EtcdBackup& backup, const std::strin
   const bool replaced =
       decision.action == backup_plan::RunAction::kCreatePod && decision.pod != name;
   const bool over = decision.action == backup_plan::RunAction::kDeletePod;
-  if (pod && (replaced || over) && !kube::IsDeleting(*pod)) spent = std::move(pod);
+  if (pod && (replaced || over) && !kube::IsDeleting(*pod)) finished = std::move(pod);
   return decision;
 }
 
 // Whether this is a pod of quoratectl without an owner, as Velero creates them again. Its arguments
 // are out of date and it blocks the name, so it is deleted.
 bool IsOrphanedPod(const kube::Json& pod);
-// Deletes this very pod. It is not an error if it is gone.
+// Deletes the pod with this UID. It is not an error if it is gone.
 Status DeletePod(kube::Client& live, const kube::Json& pod);
 
-// Whether the API server refused to create a pod, so that a person must hear the reason. Other
-// errors may pass by themselves.
+// Whether the API server rejected a pod for a reason that the user must be told. Other errors may
+// be temporary.
 bool IsPodRefusal(const Error& error);
 
 }  // namespace quorate::op::controllers::backup

@@ -1,12 +1,12 @@
-// ReconcileThrottle: gives passes over very many objects a rest that is twenty times as long as
-// they took.
+// ReconcileThrottle: delays an object's next reconcile by twenty times the duration of its last
+// one.
 //
-//   if (const auto rest = throttle_.RemainingDelay(ref)) return Requeue{*rest};
-//   const ReconcileThrottle::Timer lap(throttle_, ref);  // measures until the end of the pass
+//   if (const auto delay = throttle_.RemainingDelay(ref)) return Requeue{*delay};
+//   const ReconcileThrottle::Timer timer(throttle_, ref);  // measures until the reconcile ends
 //
-// A schedule for 1,000 clusters concerns each of their backups, and every change of one calls for a
-// pass. With the rest, these passes together take at most a twentieth of a processor. Short passes
-// need none.
+// A schedule for 1,000 clusters depends on each of their backups, and every change of one triggers
+// a reconcile. With the delay, those reconciles together use at most 5% of a CPU. Short reconciles
+// are not delayed.
 //
 // Ownership: borrows the clock.
 // Thread: any.
@@ -27,7 +27,7 @@ class ReconcileThrottle {
  public:
   explicit ReconcileThrottle(const io::Clock& clock) : clock_(clock) {}
 
-  // How long the object still has to rest; nullopt: it may be looked at.
+  // How long the object still has to wait; nullopt if it may be reconciled now.
   std::optional<std::chrono::milliseconds> RemainingDelay(const kube::ObjectRef& ref) {
     const MutexLock lock(mutex_);
     const auto found = due_.find(ref);
@@ -42,9 +42,9 @@ class ReconcileThrottle {
 
   class Timer {
    public:
-    Timer(ReconcileThrottle& pace, kube::ObjectRef ref)
-        : throttle_(pace), ref_(std::move(ref)), begin_(pace.clock_.Now()) {}
-    ~Timer() { throttle_.Note(ref_, throttle_.clock_.Now() - begin_); }
+    Timer(ReconcileThrottle& throttle, kube::ObjectRef ref)
+        : throttle_(throttle), ref_(std::move(ref)), begin_(throttle.clock_.Now()) {}
+    ~Timer() { throttle_.Record(ref_, throttle_.clock_.Now() - begin_); }
     Timer(const Timer&) = delete;
     Timer& operator=(const Timer&) = delete;
 
@@ -55,12 +55,12 @@ class ReconcileThrottle {
   };
 
  private:
-  static constexpr std::chrono::milliseconds kShortPass{50};
+  static constexpr std::chrono::milliseconds kShortReconcile{50};
   static constexpr std::chrono::minutes kDelayMax{1};
   static constexpr int kDelayFactor = 20;
 
-  void Note(const kube::ObjectRef& ref, std::chrono::nanoseconds took) {
-    if (took < kShortPass) return;
+  void Record(const kube::ObjectRef& ref, std::chrono::nanoseconds took) {
+    if (took < kShortReconcile) return;
     const MutexLock lock(mutex_);
     due_[ref] = clock_.Now() + std::min<std::chrono::nanoseconds>(took * kDelayFactor, kDelayMax);
   }

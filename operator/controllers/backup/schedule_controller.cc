@@ -219,7 +219,7 @@ void ScheduleController::Summarize(api::EtcdBackupSchedule& schedule, const Pass
   if (!schedule.spec.suspend && !rests && !pass.times.next) {
     health = {api::ConditionStatus::kFalse, "NeverDue",
               "schedule \"" + schedule.spec.schedule +
-                  "\" never comes: there is no such date within ten years; correct spec.schedule"};
+                  "\" never fires: there is no such date within ten years; fix spec.schedule"};
   }
   SetHealthy(schedule, health, Now());
 }
@@ -240,7 +240,7 @@ Result<schedule::TimeZone> ScheduleController::ZoneOf(const api::EtcdBackupSched
 Status ScheduleController::StartRuns(const api::EtcdBackupSchedule& schedule, Charge& charge) {
   if (charge.decision.replace_active) {
     for (const api::EtcdBackup& run : charge.runs) {
-      if (backup_plan::IsActive(run)) TRY(DeleteRun(run, "a newer run takes its place"));
+      if (backup_plan::IsActive(run)) TRY(DeleteRun(run, "a newer run replaces it"));
     }
     std::erase_if(charge.runs, backup_plan::IsActive);
   }
@@ -263,7 +263,7 @@ Status ScheduleController::DeleteRun(const api::EtcdBackup& run, const std::stri
   const ObjectRef ref{run.meta.namespace_name, run.meta.name};
   const auto gone = live_.Delete(resources::kEtcdBackups, ref, options);
   if (!gone.ok() && !kube::IsNotFound(gone.error())) return gone.error();
-  log::Info("backup let go", {{"backup", ToString(ref)}, {"reason", why}});
+  log::Info("deleted a scheduled backup", {{"backup", ToString(ref)}, {"reason", why}});
   return {};
 }
 

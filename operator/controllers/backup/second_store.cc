@@ -13,7 +13,7 @@ std::string AddSecondStore(const api::EtcdBackupStore& store, Json& pod) {
   const auto words = act::AddSecondAccess(store.spec, pod["spec"], container);
   if (!words) {
     return "backups cannot be copied to EtcdBackupStore " + store.meta.name +
-           ": it needs another service account than the first store; use the same";
+           ": its service account differs from that of the first store; use the same one for both";
   }
   Json command = Json::array();
   for (const Json& word : container["command"]) {

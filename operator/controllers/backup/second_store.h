@@ -12,7 +12,7 @@
 
 namespace quorate::op::controllers::backup {
 
-// A sentence that says why backups cannot be copied to this store; empty: the pod has access.
+// Returns an empty string on success, and otherwise why backups cannot be copied to this store.
 std::string AddSecondStore(const api::EtcdBackupStore& store, kube::Json& pod);
 
 }  // namespace quorate::op::controllers::backup

@@ -22,11 +22,11 @@ constexpr const char* kAnnotationSecretsVersion = "quorate.dev/secrets-version";
 constexpr std::chrono::seconds kDeadline{180};  // with the time to pull the image
 constexpr long kSkewMax = 60;                   // seconds
 
-// The report of `quoratectl backup check` has, beside the fields of every report: keepsAll (why
-// objects cannot be deleted) and clockAheadSeconds.
+// Besides the common fields, the report of `quoratectl backup check` has keepsAll (why objects
+// cannot be deleted) and clockAheadSeconds.
 StoreFindings ReadSuccess(const Json& report) {
   StoreFindings findings;
-  findings.reachable = {ConditionStatus::kTrue, "Checked", "the store answers"};
+  findings.reachable = {ConditionStatus::kTrue, "Checked", "the store is reachable"};
   const std::string keeps_all = kube::Text(report, "/keepsAll");
   findings.writable = {ConditionStatus::kTrue, "Checked",
                        "objects can be written, read, listed and deleted"};
@@ -38,26 +38,27 @@ StoreFindings ReadSuccess(const Json& report) {
   long seconds = 0;
   const auto read = std::from_chars(ahead.data(), ahead.data() + ahead.size(), seconds);
   if (ahead.empty() || read.ec != std::errc()) {
-    findings.clock = {ConditionStatus::kUnknown, "NotTold", "the store does not tell its time"};
+    findings.clock = {ConditionStatus::kUnknown, "NotTold", "the store does not report its time"};
   } else if (std::labs(seconds) > kSkewMax) {
     findings.clock = {ConditionStatus::kFalse, "ClockWrong",
                       "the store's clock is " + std::to_string(std::labs(seconds)) + " s " +
                           (seconds > 0 ? "ahead of" : "behind") +
-                          " the pod's; set the clocks of the nodes"};
+                          " the pod's; synchronize the clocks of the nodes"};
   } else {
-    findings.clock = {ConditionStatus::kTrue, "Checked", "the clocks agree to the minute"};
+    findings.clock = {ConditionStatus::kTrue, "Checked", "the clocks differ by at most a minute"};
   }
   return findings;
 }
 
 StoreFindings ReadFailure(const backup_plan::RunReport& report) {
   StoreFindings findings;
-  findings.reachable = {ConditionStatus::kTrue, "Checked", "the store answers"};
+  findings.reachable = {ConditionStatus::kTrue, "Checked", "the store is reachable"};
   findings.writable = {ConditionStatus::kFalse, report.reason, report.message};
-  findings.clock = {ConditionStatus::kUnknown, report.reason, "the check ended before"};
+  findings.clock = {ConditionStatus::kUnknown, report.reason,
+                    "the check failed before it compared the clocks"};
   if (report.reason == backup_contract::kReasonStoreUnreachable) {
     findings.reachable = findings.writable;
-    findings.writable = {ConditionStatus::kUnknown, report.reason, "the store does not answer"};
+    findings.writable = {ConditionStatus::kUnknown, report.reason, "the store is unreachable"};
   }
   if (report.reason == backup_contract::kReasonClockWrong) findings.clock = findings.writable;
   return findings;
@@ -107,9 +108,8 @@ StoreFindings ReadFindings(const Json& pod) {
 }
 
 StoreFindings Unchecked(const std::string& reason, const std::string& why) {
-  const Finding unknown{
-      ConditionStatus::kUnknown, reason,
-      "the store could not be checked: " + why + "; backups are tried all the same"};
+  const Finding unknown{ConditionStatus::kUnknown, reason,
+                        "the store could not be checked: " + why + "; backups are still attempted"};
   return {std::nullopt, unknown, unknown};
 }
 

@@ -14,7 +14,7 @@
 
 namespace quorate::op::controllers::backup {
 
-// Finding: what a condition says.
+// Finding: the status, reason and message of a condition.
 struct Finding {
   api::ConditionStatus status = api::ConditionStatus::kUnknown;
   std::string reason;
@@ -29,14 +29,15 @@ struct StoreFindings {
   Finding clock;
 };
 
-// placement: fields of a pod's spec, as PlacementOf makes them; if it is no object: anywhere.
+// `placement` has the pod spec fields from PlacementOf(). If it is no object, the pod runs
+// anywhere.
 kube::Json MakeCheckPod(const api::EtcdBackupStore& store, const std::string& image,
                         const kube::Json& placement, api::UserIds user_ids);
 std::string CheckPodName(const api::EtcdBackupStore& store);
-// Whether the pod checks the store as its spec and its Secrets are now.
+// Whether the pod was created for the store's current spec and Secrets.
 bool IsCheckOf(const kube::Json& pod, const api::EtcdBackupStore& store);
 
-// A pod that has not ended could not check the store.
+// A pod that has not exited counts as unable to check the store.
 StoreFindings ReadFindings(const kube::Json& pod);
 // The findings when no pod could check the store.
 StoreFindings Unchecked(const std::string& reason, const std::string& why);

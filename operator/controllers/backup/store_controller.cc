@@ -86,8 +86,7 @@ Finding VerdictOfRuns(const StoreSummary& summary, const std::optional<api::Time
   if (last_used) {
     return {ConditionStatus::kTrue, "Used", "the last run that reached this store succeeded"};
   }
-  return {ConditionStatus::kUnknown, "NeverUsed",
-          "no backup was made here yet; the first one will tell"};
+  return {ConditionStatus::kUnknown, "NeverUsed", "no backup has used this store yet"};
 }
 
 // Records the state of the Secrets. Archive pods follow status.secretsVersion (archive_pod.h).
@@ -179,8 +178,8 @@ Result<std::optional<Finding>> StoreController::FindTrouble(const api::EtcdBacku
         {ConditionStatus::kFalse, "InvalidSpec", api::Describe(violations)});
   }
   secrets = TRY(ReadStoreSecrets(live_, store));
-  if (secrets.trouble.empty()) return std::optional<Finding>();
-  return std::optional<Finding>({ConditionStatus::kFalse, "CredentialsMissing", secrets.trouble});
+  if (secrets.problem.empty()) return std::optional<Finding>();
+  return std::optional<Finding>({ConditionStatus::kFalse, "CredentialsMissing", secrets.problem});
 }
 
 Result<bool> StoreController::HasTroubledArchive(const api::EtcdBackupStore& store) {

@@ -52,14 +52,14 @@ Result<StoreSecrets> ReadStoreSecrets(kube::Client& live, const api::EtcdBackupS
       auto object = TRY(kube::FindObject(live, kube::resources::kSecrets,
                                          {store.meta.namespace_name, entry.secret}));
       if (!object) {
-        secrets.trouble = "Secret " + entry.secret + " does not exist; create it with key " + names;
+        secrets.problem = "Secret " + entry.secret + " does not exist; create it with key " + names;
         break;
       }
       secrets.objects[entry.secret] = *std::move(object);
     }
     const auto data = kube::TextMap(secrets.objects[entry.secret], "/data");
     if (std::ranges::none_of(entry.one_of, [&](const auto& key) { return data.contains(key); })) {
-      secrets.trouble = "Secret " + entry.secret + " has no key " + names + "; add it";
+      secrets.problem = "Secret " + entry.secret + " has no key " + names + "; add it";
       break;
     }
   }
@@ -67,7 +67,7 @@ Result<StoreSecrets> ReadStoreSecrets(kube::Client& live, const api::EtcdBackupS
 }
 
 Result<std::string> FindSecretProblem(kube::Client& live, const api::EtcdBackupStore& store) {
-  return TRY(ReadStoreSecrets(live, store)).trouble;
+  return TRY(ReadStoreSecrets(live, store)).problem;
 }
 
 std::string SecretsVersionOf(const StoreSecrets& secrets) {

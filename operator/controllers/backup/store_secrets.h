@@ -15,12 +15,12 @@
 namespace quorate::op::controllers::backup {
 
 struct StoreSecrets {
-  std::map<std::string, kube::Json> objects;  // by name; all of them if `trouble` is empty
-  std::string trouble;                        // a sentence that says what is missing
+  std::map<std::string, kube::Json> objects;  // by name; complete if `problem` is empty
+  std::string problem;                        // a sentence that says what is missing
 };
 
 Result<StoreSecrets> ReadStoreSecrets(kube::Client& live, const api::EtcdBackupStore& store);
-// StoreSecrets::trouble alone.
+// Returns only StoreSecrets::problem.
 Result<std::string> FindSecretProblem(kube::Client& live, const api::EtcdBackupStore& store);
 
 // Changes whenever one of the Secrets does; "" if there are none. It is made from their resource

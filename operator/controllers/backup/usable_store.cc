@@ -11,16 +11,16 @@ Result<UsableStore> FindStore(kube::Client& live, kube::Reader& cached,
   UsableStore found;
   const auto object = cached.Get(kube::resources::kEtcdBackupStores, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
-    found.trouble = "EtcdBackupStore " + ref.name + " does not exist; create it";
+    found.problem = "EtcdBackupStore " + ref.name + " does not exist; create it";
     return found;
   }
   if (!object.ok()) return object.error();
   found.store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
   const auto violations = api::Validate(*found.store);
   if (violations.empty()) {
-    found.trouble = TRY(FindSecretProblem(live, *found.store));
+    found.problem = TRY(FindSecretProblem(live, *found.store));
   } else {
-    found.trouble = "EtcdBackupStore " + ref.name + ": " + api::Describe(violations);
+    found.problem = "EtcdBackupStore " + ref.name + ": " + api::Describe(violations);
   }
   return found;
 }

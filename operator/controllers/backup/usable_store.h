@@ -13,7 +13,7 @@ namespace quorate::op::controllers::backup {
 
 struct UsableStore {
   std::optional<api::EtcdBackupStore> store;
-  std::string trouble;  // sentence that says what to do; "": it can be used
+  std::string problem;  // why it cannot be used and what to do; empty if it can
 };
 
 Result<UsableStore> FindStore(kube::Client& live, kube::Reader& cached, const kube::ObjectRef& ref);

@@ -24,19 +24,21 @@ inline constexpr const char* kAnnotationStartedRestores = "quorate.dev/started-r
 // The reason of the condition Complete while the approval has a value that does not count.
 inline constexpr const char* kReasonInvalidApproval = "InvalidApproval";
 
-// The value of the approval annotation; "": there is none.
+// The value of the approval annotation; empty if there is none.
 std::string ApprovalOf(const api::EtcdRestore& restore);
 bool IsApproved(const api::EtcdRestore& restore);
-// Waits, with the command that approves the plan and with what is wrong with a given approval.
+// Waits for approval. The message has the command that approves the plan, and says why an existing
+// approval does not count.
 RestoreDecision AwaitApproval(const RestoreInput& input);
 
 // The ID of the plan in the restore's status. REQUIRES: the cluster exists.
 std::string PlanIdOf(const RestoreInput& input);
 
-// The value for status.planIDRequired, as far as the cluster tells; "": its name may approve.
+// The value of status.planIDRequired as far as the EtcdCluster shows; empty if the cluster's name
+// is a valid approval.
 // REQUIRES: the cluster exists, and the restore has not begun to change it.
 std::string WhyPlanIdIsRequired(const RestoreInput& input);
-// Sets status.planIDRequired if the report of the restore's pod tells of another object's receipt.
+// Sets status.planIDRequired if the restore's pod has found the receipt of another EtcdRestore.
 void NoteReceipt(const std::string& report, api::EtcdRestoreStatus& status);
 
 // The key of the restore's receipt in a backup store.

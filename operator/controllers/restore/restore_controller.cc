@@ -35,10 +35,10 @@ using kube::ObjectRef;
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-// No watch tells when a backup goes on, or a cluster that was named does not exist yet.
-constexpr std::chrono::seconds kLook{5};
+// No watch reports the progress of a backup, or the creation of a cluster that is still missing.
+constexpr std::chrono::seconds kPollInterval{5};
 
-// On the objects that a restore makes: its UID.
+// On the objects that an EtcdRestore creates: its UID.
 constexpr const char* kAnnotationMadeFor = "quorate.dev/made-for";
 
 bool IsOurs(const api::ObjectMeta& meta, const api::EtcdRestore& restore) {
@@ -46,10 +46,10 @@ bool IsOurs(const api::ObjectMeta& meta, const api::EtcdRestore& restore) {
   return found != meta.annotations.end() && found->second == restore.meta.uid;
 }
 
-Error Taken(std::string_view kind, const std::string& name) {
+Error NameTaken(std::string_view kind, const std::string& name) {
   return {Code::kFailedPrecondition, std::string(kind) + " " + name +
-                                         " exists already and is somebody else's; delete it, or "
-                                         "give the EtcdRestore another name"};
+                                         " already exists and does not belong to this EtcdRestore; "
+                                         "delete it, or give the EtcdRestore another name"};
 }
 
 template <typename T>
@@ -58,7 +58,7 @@ Result<std::optional<T>> FindOurs(kube::Reader& reader, const kube::Resource& re
   const auto object = TRY(kube::FindObject(reader, resource, {restore.meta.namespace_name, name}));
   if (!object) return std::optional<T>();
   T found = TRY(api::FromJson<T>(*object));
-  if (!IsOurs(found.meta, restore)) return Taken(resource.kind, name);
+  if (!IsOurs(found.meta, restore)) return NameTaken(resource.kind, name);
   return std::optional<T>(std::move(found));
 }
 
@@ -81,7 +81,7 @@ std::string CompleteReasonOf(const api::EtcdRestoreStatus& status) {
   return complete == nullptr ? "" : complete->reason;
 }
 
-// Makes Quorate's server run in place of etcd, which cannot be read-only. Both read the same data.
+// Runs Quorate's server instead of etcd, which has no read-only mode. Both read the same data.
 void RunQuorate(api::ClusterSpec& spec) {
   spec.server = api::ServerKind::kQuorate;
   spec.version = QUORATE_VERSION;
@@ -90,9 +90,10 @@ void RunQuorate(api::ClusterSpec& spec) {
   spec.image.digest.clear();
 }
 
-// A cluster of one member that shows the data, with the pods and volumes of the living one. Nobody
-// can write to it, so that it is not taken for the living one.
-api::EtcdCluster SideClusterOf(const api::EtcdRestore& restore, const api::EtcdCluster& living) {
+// A one-member cluster with the restored data and the pod and volume settings of the live cluster.
+// It is read-only, so that nobody mistakes it for the live one.
+api::EtcdCluster MakeInspectionCluster(const api::EtcdRestore& restore,
+                                       const api::EtcdCluster& live) {
   api::EtcdCluster inspection;
   inspection.meta.name = restore.meta.name;
   inspection.meta.namespace_name = restore.meta.namespace_name;
@@ -101,25 +102,25 @@ api::EtcdCluster SideClusterOf(const api::EtcdRestore& restore, const api::EtcdC
                              std::string(api::Kind<api::EtcdRestore>::kName), restore.meta.name,
                              restore.meta.uid, true, true}};
   inspection.spec.replicas = 1;
-  inspection.spec.server = living.spec.server;
-  inspection.spec.version = living.spec.version;
-  inspection.spec.image = living.spec.image;
-  inspection.spec.storage = living.spec.storage;
-  inspection.spec.config = living.spec.config;
+  inspection.spec.server = live.spec.server;
+  inspection.spec.version = live.spec.version;
+  inspection.spec.image = live.spec.image;
+  inspection.spec.storage = live.spec.storage;
+  inspection.spec.config = live.spec.config;
   inspection.spec.config.read_only = true;
-  // The data may need as much room as the living volumes have got by themselves.
-  const api::Quantity& grown = living.status.growth.size;
+  // The data may need the size to which the live volumes have grown automatically.
+  const api::Quantity& grown = live.status.growth.size;
   if (grown.Units() > inspection.spec.storage.size.Units()) {
     inspection.spec.storage.size = grown;
     inspection.spec.storage.auto_grow.reset();
     inspection.spec.config.quota_backend = grown;
   }
   inspection.spec.storage.reclaim.on_delete = api::Reclaim::kDelete;
-  inspection.spec.resources = living.spec.resources;
-  inspection.spec.scheduling = living.spec.scheduling;
-  inspection.spec.pod = living.spec.pod;
-  inspection.spec.auth = living.spec.auth;
-  if (living.spec.tls.mode == api::TlsMode::kNone) inspection.spec.tls.mode = api::TlsMode::kNone;
+  inspection.spec.resources = live.spec.resources;
+  inspection.spec.scheduling = live.spec.scheduling;
+  inspection.spec.pod = live.spec.pod;
+  inspection.spec.auth = live.spec.auth;
+  if (live.spec.tls.mode == api::TlsMode::kNone) inspection.spec.tls.mode = api::TlsMode::kNone;
   inspection.spec.bootstrap.emplace().restore = restore.spec.source;
   inspection.spec.bootstrap->adopt = false;  // PVCs of an earlier inspection hold nothing newer
   if (inspection.spec.server == api::ServerKind::kEtcd) RunQuorate(inspection.spec);
@@ -140,7 +141,7 @@ RestoreController::RestoreController(kube::Client& live, kube::Reader& cached, i
       volumes_(live, cached, clock, events) {}
 
 Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
-  // Each change of a cluster brings its old EtcdRestores back, and those cost no request.
+  // Every change of a cluster requeues its finished EtcdRestores, so those must not cost a request.
   const auto seen =
       TRY(ReadObject<api::EtcdRestore>(cached_, events_, resources::kEtcdRestores, ref));
   if (!seen || seen->meta.deleted) return Requeue{};
@@ -153,11 +154,11 @@ Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
   }
   auto input = Observe(*restore);
   if (!input.ok() && input.error().code != Code::kFailedPrecondition) return input.error();
-  if (!input.ok()) {  // an object of somebody else is in the way
+  if (!input.ok()) {  // a foreign object has a name that the restore needs
     api::EtcdRestoreStatus status = restore->status;
     status.message = input.error().message;
     TRY(WriteStatus(*restore, status));
-    return Requeue{kLook};
+    return Requeue{kPollInterval};
   }
   RestoreDecision decision = DecideRestore(*input);
   if (decision.action == RestoreAction::kCreatePod) {
@@ -168,7 +169,7 @@ Result<Requeue> RestoreController::Reconcile(const ObjectRef& ref) {
   if (!done.ok() && kube::IsConflict(done.error())) return Requeue{std::chrono::seconds(1)};
   TRY(done);
   TRY(WriteStatus(*restore, decision.status));
-  return Requeue{kLook};
+  return Requeue{kPollInterval};
 }
 
 Result<Requeue> RestoreController::ReconcileFinished(const api::EtcdRestore& restore) {
@@ -242,8 +243,9 @@ Result<SourceInfo> RestoreController::FindSource(const api::EtcdRestore& restore
   source.revision = backup.status.revision;
   source.size_bytes = backup.status.size_bytes;
   source.time = backup.status.completion_time;
-  const auto& proof = backup.status.verification;
-  if (proof && backup_plan::PassedTestRestore(backup)) source.content_hash = proof->content_hash;
+  const auto& verification = backup.status.verification;
+  if (verification && backup_plan::PassedTestRestore(backup))
+    source.content_hash = verification->content_hash;
   source.foreign = cluster && !api::HadUid(*cluster, backup.status.cluster_uid);
   return source;
 }
@@ -261,7 +263,7 @@ Result<std::string> RestoreController::FindBlocker(const api::EtcdRestore& resto
 Status RestoreController::Act(const RestoreInput& input, const RestoreDecision& decision) {
   switch (decision.action) {
     case RestoreAction::kNone:
-    case RestoreAction::kCreatePod:  // it is made by now
+    case RestoreAction::kCreatePod:  // Reconcile() has created it
       break;
     case RestoreAction::kDeletePod:
       return DeletePod(input.restore);
@@ -288,40 +290,40 @@ Status RestoreController::CreatePod(RestoreInput& input) {
   const api::EtcdRestore& restore = input.restore;
   const backup::UsableStore store =
       TRY(backup::FindStore(live_, cached_, {restore.meta.namespace_name, input.source.store}));
-  input.pod_problem = store.trouble;
-  if (!store.trouble.empty()) return {};
+  input.pod_problem = store.problem;
+  if (!store.problem.empty()) return {};
   Json pod = MakeRestorePod(input, *store.store, default_repository_, default_ids_);
   TRY(OfferCopy(input, *store.store, pod));
-  const auto made = live_.Create(resources::kPods, pod);
-  if (made.ok()) return {};
-  input.pod_refused = backup::IsPodRefusal(made.error());
+  const auto created = live_.Create(resources::kPods, pod);
+  if (created.ok()) return {};
+  input.pod_refused = backup::IsPodRefusal(created.error());
   if (input.pod_refused) {
-    input.pod_problem = "its pod was refused: " + made.error().message;
-  } else if (!kube::IsAlreadyExists(made.error())) {
-    return made.error();
+    input.pod_problem = "the API server rejected the pod: " + created.error().message;
+  } else if (!kube::IsAlreadyExists(created.error())) {
+    return created.error();
   } else if (const auto other = TRY(kube::FindObject(live_, resources::kPods, kube::RefOf(pod)))) {
     if (IsOrphanedCopy(*other)) return DeleteExactly(live_, *other);
     if (kube::ControllerUid(*other) != restore.meta.uid) {
-      input.pod_problem = Taken("pod", kube::Name(pod)).message;
+      input.pod_problem = NameTaken("pod", kube::Name(pod)).message;
     }
   }
   return {};
 }
 
-// Lets the pod read the backup's copy if the first store does not have it. Whatever is wrong with
-// the second store, the first one may be enough.
+// Lets the pod read the backup's copy if the first store does not have the backup. A problem with
+// the second store is no error, because the first one may be enough.
 Status RestoreController::OfferCopy(const RestoreInput& input, const api::EtcdBackupStore& first,
                                     Json& pod) {
   if (input.source.copy_store.empty()) return {};
   const auto second = TRY(backup::FindStore(
       live_, cached_, {input.restore.meta.namespace_name, input.source.copy_store}));
-  if (!second.trouble.empty()) return {};
+  if (!second.problem.empty()) return {};
   if (!TRY(act::FindObstacle(first, *second.store, cached_)).empty()) return {};
-  const auto patience =
+  const auto grace_period =
       std::chrono::floor<std::chrono::seconds>(input.cluster->spec.repair.grace_period);
   const api::Time since = input.restore.meta.created.value_or(input.now);
-  act::OfferSecondStore(second.store->spec, act::FailoverTime(first, since, patience), pod["spec"],
-                        pod["spec"]["containers"][0]);
+  act::OfferSecondStore(second.store->spec, act::FailoverTime(first, since, grace_period),
+                        pod["spec"], pod["spec"]["containers"][0]);
   return {};
 }
 
@@ -346,8 +348,8 @@ Status RestoreController::CreateSafetyBackup(const RestoreInput& input) {
   }
   backup.spec.cluster_ref = restore.spec.cluster_ref;
   backup.spec.store_ref = store ? *store : api::LocalRef{input.source.store};
-  const auto made = live_.Create(resources::kEtcdBackups, api::ToJson(backup));
-  if (!made.ok() && !kube::IsAlreadyExists(made.error())) return made.error();
+  const auto created = live_.Create(resources::kEtcdBackups, api::ToJson(backup));
+  if (!created.ok() && !kube::IsAlreadyExists(created.error())) return created.error();
   return {};
 }
 
@@ -365,7 +367,7 @@ Status RestoreController::IssueOrder(const RestoreInput& input,
   return RecordStart(input, std::move(annotations));
 }
 
-// The write fails if the cluster has changed since it was read. So two orders never meet.
+// The write fails if the cluster has changed since it was read, so two orders never conflict.
 Status RestoreController::RecordStart(const RestoreInput& input, Json annotations) {
   const api::EtcdCluster& cluster = *input.cluster;
   annotations[kAnnotationStartedRestores] = RecordOfStartedRestores(input);
@@ -379,18 +381,18 @@ Status RestoreController::RecordStart(const RestoreInput& input, Json annotation
 }
 
 Status RestoreController::CreateInspectionCluster(const RestoreInput& input) {
-  const auto made = live_.Create(resources::kEtcdClusters,
-                                 api::ToJson(SideClusterOf(input.restore, *input.cluster)));
-  if (!made.ok() && !kube::IsAlreadyExists(made.error())) return made.error();
+  const auto created = live_.Create(
+      resources::kEtcdClusters, api::ToJson(MakeInspectionCluster(input.restore, *input.cluster)));
+  if (!created.ok() && !kube::IsAlreadyExists(created.error())) return created.error();
   return {};
 }
 
 Status RestoreController::WriteStatus(const api::EtcdRestore& restore,
                                       const api::EtcdRestoreStatus& status) {
   if (status == restore.status) return {};
-  api::EtcdRestore told = restore;
-  told.status = status;
-  const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(told)));
+  api::EtcdRestore updated = restore;
+  updated.status = status;
+  const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(updated)));
   if (!written) return {};
   if (CompleteReasonOf(status) == kReasonInvalidApproval) {
     if (status.message == restore.status.message) return {};

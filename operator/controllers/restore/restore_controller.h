@@ -1,9 +1,9 @@
-// RestoreController: returns a cluster to an earlier state, as an EtcdRestore asks.
+// RestoreController: restores a cluster, or some of its keys, as an EtcdRestore requests.
 //
-// DecideRestore() decides, and this class reads and writes. It never touches a member: it writes an
-// order onto the EtcdCluster, which the planner carries out (plan/rules/restore_in_place.cc).
-// Trials and keys are the work of a pod (restore_pod.h). KeptVolumes looks after a return that is
-// complete.
+// DecideRestore() makes the decisions, and this class does the reading and writing. It never
+// touches a member: it writes an order into an annotation of the EtcdCluster, and the planner's
+// rule RestoreInPlace executes it. Test restores and key restores run in a pod (restore_pod.h).
+// KeptVolumes handles the old volumes of a completed restore.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -22,7 +22,7 @@ namespace quorate::op::controllers::restore {
 
 class RestoreController : public runtime::Reconciler {
  public:
-  // default_repository, default_ids: for its pods, where the cluster sets none.
+  // `default_repository` and `default_ids` apply to its pods unless the cluster sets its own.
   RestoreController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
                     runtime::EventRecorder& events, std::string default_repository = {},
                     api::UserIds default_ids = api::UserIds::kFixed);
@@ -36,7 +36,7 @@ class RestoreController : public runtime::Reconciler {
                                 const std::optional<api::EtcdCluster>& cluster);
   Result<std::string> FindBlocker(const api::EtcdRestore& restore, const api::EtcdCluster& cluster);
   Status Act(const RestoreInput& input, const RestoreDecision& decision);
-  // The pod of restore_pod.h. If it cannot be made, CreatePod says why in the input.
+  // The pod of restore_pod.h. If it cannot be created, CreatePod() puts the reason into the input.
   Result<std::optional<kube::Json>> FindPod(const api::EtcdRestore& restore);
   Status CreatePod(RestoreInput& input);
   Status OfferCopy(const RestoreInput& input, const api::EtcdBackupStore& first, kube::Json& pod);

@@ -48,15 +48,15 @@ std::string UndoHint(const RestoreInput& input) {
   const bool stuck = status::IsTrue(input.cluster->status.conditions, "Stalled") ||
                      (began && input.now - *began > kUndoHintAfter);
   if (!stuck || input.restore.spec.undo || !CanUndo(input)) return "";
-  return "; if it cannot, undo the restore: create an EtcdRestore with undo: true and "
+  return "; if it does not finish, undo the restore: create an EtcdRestore with undo: true and "
          "safetyBackup.policy: Skip";
 }
 
 std::string PlanOfUndo(const RestoreInput& input, const model::Incarnation& incarnation) {
-  return DescribeCluster(input) + " goes on with the volumes that were kept when EtcdRestore " +
+  return DescribeCluster(input) + " will go back to the volumes that were kept when EtcdRestore " +
          incarnation.name +
-         " began. Changes made since then are lost to its clients. Revisions fall back, so clients "
-         "that watch or cache must be restarted.";
+         " started. All writes since then will be lost. The revision will decrease, so clients "
+         "that watch or cache keys must be restarted.";
 }
 
 // A source without a time or a revision is the backup alone, however far its archive continues.
@@ -91,36 +91,36 @@ std::string PlanOf(const RestoreInput& input) {
   } else {
     text += " The current volumes are kept, so the restore can be undone.";
   }
-  if (input.source.foreign) text += " The backup is of another cluster.";
+  if (input.source.foreign) text += " The backup belongs to another cluster.";
   return text + DescribeTestResult(input.restore.status);
 }
 
 RestoreDecision IssueOrder(const RestoreInput& input) {
   const auto order = model::OrderOf(*input.cluster);
   if (order && order->restore != input.restore.meta.uid) {
-    return SetPhase(input, input.restore.status.phase,
-                    "waits until EtcdRestore " + order->name +
-                        " was carried out: " + input.cluster->status.message);
+    return SetPhase(
+        input, input.restore.status.phase,
+        "waiting for EtcdRestore " + order->name + " to finish: " + input.cluster->status.message);
   }
   if (auto renewal = RenewTestRestore(input)) return *std::move(renewal);
   RestoreDecision decision =
-      SetPhase(input, RestorePhase::kRestoring, DescribeCluster(input) + " stops its members",
+      SetPhase(input, RestorePhase::kRestoring, DescribeCluster(input) + " is stopping its members",
                RestoreAction::kIssueOrder);
   decision.status.from_revision = NewestRevision(*input.cluster, input.safety);
   return decision;
 }
 
-// The order was carried out: the old cluster has given way.
-RestoreDecision Follow(const RestoreInput& input, const model::Incarnation& incarnation) {
+// Reports the progress after the order was executed and the old cluster was shut down.
+RestoreDecision ReportProgress(const RestoreInput& input, const model::Incarnation& incarnation) {
   const api::EtcdCluster& cluster = *input.cluster;
   if (incarnation.restore != input.restore.meta.uid) {
-    return FailRestore(
-        input, "GaveWay",
-        "EtcdRestore " + incarnation.name + " followed before the cluster had served");
+    return FailRestore(input, "GaveWay",
+                       "EtcdRestore " + incarnation.name +
+                           " replaced this restore before the cluster was serving");
   }
   if (!incarnation.difference.empty()) {
     return FailRestore(input, "RestoredDiffers",
-                       DescribeCluster(input) + " serves nobody, because " +
+                       DescribeCluster(input) + " is not serving clients, because " +
                            incarnation.difference + ". Restore from another backup" +
                            (CanUndo(input) ? ", or create an EtcdRestore with undo: true" : ""));
   }
@@ -131,11 +131,11 @@ RestoreDecision Follow(const RestoreInput& input, const model::Incarnation& inca
                         "this cannot be undone");
   }
   if (IsServing(cluster)) {
-    const bool for_ever = input.restore.spec.keep_volumes_for.count() == 0;
+    const bool forever = input.restore.spec.keep_volumes_for.count() == 0;
     RestoreDecision decision = SetPhase(
         input, RestorePhase::kCompleted,
-        DescribeCluster(input) + " serves the earlier state; the volumes from before are kept " +
-            (for_ever ? "until somebody deletes them" : "as spec.keepVolumesFor says"));
+        DescribeCluster(input) + " is serving the restored data; the previous volumes are kept " +
+            (forever ? "until you delete them" : "for spec.keepVolumesFor"));
     SetVolumesKept(input.restore, decision.status, input.now);
     return decision;
   }
@@ -144,8 +144,8 @@ RestoreDecision Follow(const RestoreInput& input, const model::Incarnation& inca
       DescribeCluster(input) + " is being restored: " + cluster.status.message + UndoHint(input));
 }
 
-// Backs the present state up first, if that is wanted.
-RestoreDecision BeginReturn(const RestoreInput& input) {
+// Takes the safety backup, if one is needed, and then issues the order.
+RestoreDecision StartRestore(const RestoreInput& input) {
   auto backup = SkipsSafetyBackup(input) ? std::nullopt : DecideSafetyBackup(input);
   return backup ? *std::move(backup) : IssueOrder(input);
 }
@@ -158,8 +158,8 @@ RestoreDecision Propose(const RestoreInput& input, const model::Incarnation& inc
     if (!obstacle.empty()) return FailRestore(input, "NothingToUndo", obstacle);
   } else if (!input.source.problem.empty()) {
     return SetPhase(input, RestorePhase::kPending, input.source.problem);
-  } else if (auto trial = DecideTestRestore(input)) {
-    return *std::move(trial);
+  } else if (auto test = DecideTestRestore(input)) {
+    return *std::move(test);
   }
   RestoreInput planned = input;
   api::EtcdRestoreStatus& status = planned.restore.status;
@@ -176,7 +176,7 @@ RestoreDecision Propose(const RestoreInput& input, const model::Incarnation& inc
     const bool begun = status.phase == RestorePhase::kSafetyBackup;
     return AwaitOtherRestore(planned, begun ? status.phase : RestorePhase::kAwaitingApproval);
   }
-  return BeginReturn(planned);
+  return StartRestore(planned);
 }
 
 RestoreDecision Inspect(const RestoreInput& input) {
@@ -185,23 +185,24 @@ RestoreDecision Inspect(const RestoreInput& input) {
     if (!input.source.problem.empty()) {
       return SetPhase(input, RestorePhase::kPending, input.source.problem);
     }
-    return SetPhase(input, RestorePhase::kRestoring, name + " begins with " + input.source.name,
+    return SetPhase(input, RestorePhase::kRestoring,
+                    name + " is being created from " + input.source.name,
                     RestoreAction::kCreateInspectionCluster);
   }
   if (IsServing(*input.inspection)) {
     const api::Condition* const ignored =
         status::FindCondition(input.inspection->status.conditions, "SpecPartlyIgnored");
     return SetPhase(input, RestorePhase::kCompleted,
-                    name + " shows the earlier state at " +
+                    name + " is serving the restored data read-only at " +
                         input.inspection->status.endpoints.client +
-                        " and takes no writes; it goes when this EtcdRestore is deleted" +
-                        (ignored != nullptr ? ". But " + ignored->message : ""));
+                        "; it is deleted together with this EtcdRestore" +
+                        (ignored != nullptr ? ". Note: " + ignored->message : ""));
   }
   return SetPhase(input, RestorePhase::kRestoring,
-                  name + " has to serve: " + input.inspection->status.message);
+                  name + " is not serving yet: " + input.inspection->status.message);
 }
 
-// Everything but the end of a restore that never begins.
+// Everything except the timeout of a restore that never starts.
 RestoreDecision DecideNext(const RestoreInput& input) {
   const api::EtcdRestore& restore = input.restore;
   if (!input.invalid.empty()) return FailRestore(input, "InvalidSpec", input.invalid);
@@ -220,18 +221,18 @@ RestoreDecision DecideNext(const RestoreInput& input) {
   }
   if (restore.spec.mode == api::RestoreMode::kKeys) return DecideKeys(checked);
   const model::Incarnation incarnation = model::IncarnationOf(*input.cluster);
-  if (model::IsDone(incarnation, restore.meta.uid)) return Follow(input, incarnation);
+  if (model::IsDone(incarnation, restore.meta.uid)) return ReportProgress(input, incarnation);
   const auto order = model::OrderOf(*input.cluster);
   if (order && order->restore == restore.meta.uid) {
     return SetPhase(
         input, RestorePhase::kRestoring,
-        DescribeCluster(input) + " stops its members: " + input.cluster->status.message);
+        DescribeCluster(input) + " is stopping its members: " + input.cluster->status.message);
   }
   if (restore.status.phase == RestorePhase::kRestoring) {
     return FailRestore(input, "Withdrawn",
                        "the annotation " + std::string(api::kAnnotationRestore) +
-                           " was taken off " + DescribeCluster(input) +
-                           " before its return began; it goes on as it was");
+                           " was removed from " + DescribeCluster(input) +
+                           " before the restore started; the cluster keeps its data");
   }
   return Propose(checked, incarnation);
 }
@@ -247,14 +248,13 @@ RestoreDecision DecideRestore(const RestoreInput& input) {
                      (next.status.phase == RestorePhase::kAwaitingApproval && !IsApproved(after));
   const api::Time begun = restore.meta.created.value_or(input.now);
   if (!waits || input.now - begun < restore.spec.approve_within) return next;
-  // Until now, retention has kept its backup.
-  return FailRestore(
-      input, "NotApproved",
-      "it was not approved, or could not begin, within " +
-          FormatDuration(restore.spec.approve_within) +
-          " (spec.approveWithin), and does not keep its backup any longer; make another "
-          "EtcdRestore. The last word was: " +
-          next.status.message);
+  // Retention could not delete its backup while it waited.
+  return FailRestore(input, "NotApproved",
+                     "the restore was not approved, or could not start, within " +
+                         FormatDuration(restore.spec.approve_within) +
+                         " (spec.approveWithin), so retention may now delete its backup; create a "
+                         "new EtcdRestore. Last status: " +
+                         next.status.message);
 }
 
 bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restore,
@@ -266,9 +266,9 @@ bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restor
   const bool same = other.spec.cluster_ref == restore.spec.cluster_ref &&
                     other.spec.mode == api::RestoreMode::kInPlace &&
                     other.meta.uid != restore.meta.uid;
-  // One that was carried out may never serve. Then another one must be able to follow.
-  const bool carried_out = model::IsDone(model::IncarnationOf(cluster), other.meta.uid);
-  if (!same || carried_out || !has_begun(other)) return false;
+  // A restore whose order was executed may never serve, so it must not block the next one.
+  const bool executed = model::IsDone(model::IncarnationOf(cluster), other.meta.uid);
+  if (!same || executed || !has_begun(other)) return false;
   if (!has_begun(restore)) return true;
   return std::tie(other.meta.created, other.meta.uid) <
          std::tie(restore.meta.created, restore.meta.uid);

@@ -1,14 +1,14 @@
-// DecideRestore: what an EtcdRestore does next, and what its status says.
+// DecideRestore: decides what an EtcdRestore does next, and what its status says.
 //
-// The steps of an in-place restore: a test restore (test_restore.h), the plan, its approval
+// An in-place restore has these steps: a test restore (test_restore.h), the plan, its approval
 // (restore_approval.h), the safety backup, another test restore unless the first is recent, and
-// then the order to the EtcdCluster (operator/model/restore_record.h). From there on the planner
-// works, and the status only follows. So an order is carried out at most once, and nothing before
-// it changes the cluster. Mode Inspect needs no approval, because it only makes another cluster.
+// then the order to the EtcdCluster (model/restore_record.h). From there on the planner does the
+// work, and the status only reports it. So an order is executed at most once, and no earlier step
+// changes the cluster. Mode Inspect needs no approval, because it only creates a separate cluster.
 // Mode Keys is in restore_keys.h.
 //
-// A restore that could not begin within spec.approveWithin is given up, because retention keeps its
-// backup as long as it waits.
+// A restore that has not started within spec.approveWithin fails, because retention cannot delete
+// its backup while it waits.
 //
 // Thread: pure.
 #pragma once
@@ -25,9 +25,9 @@
 
 namespace quorate::op::controllers::restore {
 
-// The backup that is named, as far as its object tells.
+// What the Kubernetes objects say about the backup that is to be restored.
 struct SourceInfo {
-  std::string problem;  // sentence; "": it can be used
+  std::string problem;  // why it cannot be used; empty if it can
   std::string name;     // "EtcdBackup monday"
   std::string store;
   std::int64_t revision = 0;  // 0: not known
@@ -41,18 +41,17 @@ struct SourceInfo {
 
 struct RestoreInput {
   api::EtcdRestore restore;
-  std::string invalid;  // what is wrong with its spec; "": nothing
-  std::optional<api::EtcdCluster>
-      cluster;             // read from the API server; for Inspect see `inspection`
-  SourceInfo source;       // for an undo: of the return that is taken back; only its store counts
-  std::string blocked_by;  // another EtcdRestore that works on the cluster; "": none
-  std::optional<api::EtcdBackup> safety;       // of the present state, if it was made
-  std::optional<api::EtcdCluster> inspection;  // the cluster that mode Inspect made
+  std::string invalid;                      // the validation errors of its spec, if any
+  std::optional<api::EtcdCluster> cluster;  // read from the API server, not the cache
+  SourceInfo source;       // for an undo: that of the last restore; only its store is used
+  std::string blocked_by;  // another EtcdRestore that is changing the cluster, if any
+  std::optional<api::EtcdBackup> safety;       // the safety backup, once it exists
+  std::optional<api::EtcdCluster> inspection;  // the cluster that mode Inspect has created
   std::optional<backup_plan::RunPod> pod{};    // the one that RestorePodName() names
   std::string pod_approval{};    // the approval that the restore had when it was created
-  bool pod_terminating = false;  // one is being deleted; its report has been used
-  std::string pod_problem{};     // why that pod cannot be made, as a sentence; "": not known
-  bool pod_refused = false;      // by Kubernetes
+  bool pod_terminating = false;  // a pod is being deleted; its report has been used
+  std::string pod_problem{};     // why the pod cannot be created, if that is known
+  bool pod_refused = false;      // the API server has rejected the pod
   // The IDs of the current and the previous etcd cluster, if none of their volumes can be used.
   std::set<std::string> without_volumes{};
   api::Time now;
@@ -69,17 +68,17 @@ enum class RestoreAction {
 };
 
 struct RestoreDecision {
-  RestoreAction action = RestoreAction::kNone;  // to be done before the status is written
+  RestoreAction action = RestoreAction::kNone;  // taken before the status is written
   api::EtcdRestoreStatus status;
 };
 
 RestoreDecision DecideRestore(const RestoreInput& input);
 
-// Whether `other` has begun with the cluster, so that `restore` has to wait for it.
+// Whether `other` has started on the same cluster, so that `restore` has to wait for it.
 bool HasPrecedence(const api::EtcdRestore& other, const api::EtcdRestore& restore,
                    const api::EtcdCluster& cluster);
 std::string SafetyBackupName(const api::EtcdRestore& restore);
-// The newest revision that clients of the cluster may know, as far as backups tell; 0: not known.
+// The newest revision that the cluster is known to have reached; 0 if nothing is known.
 std::int64_t NewestRevision(const api::EtcdCluster& cluster,
                             const std::optional<api::EtcdBackup>& safety);
 

@@ -19,7 +19,7 @@ using api::RestorePhase;
 using kube::Json;
 
 constexpr std::size_t kKeyNamesMax = 64;  // as in the CRD
-constexpr std::int64_t kScratchBeyond = 256 << 20;
+constexpr std::int64_t kScratchMarginBytes = 256 << 20;
 
 bool IsBeingWritten(const api::EtcdRestore& restore) {
   return restore.status.phase == RestorePhase::kRestoring;
@@ -51,26 +51,26 @@ std::string CountsOf(const api::KeysStatus& keys) {
   std::string text = std::to_string(keys.created) + " created, " + std::to_string(keys.changed) +
                      " changed and " + std::to_string(keys.deleted) + " deleted";
   if (keys.leased != 0) {
-    text += "; " + std::to_string(keys.leased) + " are left to the programs that hold their leases";
+    text += "; " + std::to_string(keys.leased) + " are skipped because they have leases";
   }
   return text;
 }
 
 std::string PlanOfKeys(const RestoreInput& input, const api::KeysStatus& keys) {
-  std::string text = "Keys of " + DescribeCluster(input) + " become as they were in " +
+  std::string text = "Keys of " + DescribeCluster(input) + " will be restored from " +
                      DescribeSource(input) + ": " + CountsOf(keys) +
-                     ". The first ones are in status.keys.names. The cluster serves on.";
-  if (input.source.foreign) text += " The backup is of another cluster.";
+                     ". status.keys.names lists the first of them. The cluster keeps serving.";
+  if (input.source.foreign) text += " The backup belongs to another cluster.";
   return text;
 }
 
-// What the pod of the present step has done; nullopt: `wait` says what happens meanwhile.
+// The report of the current step's pod once it has succeeded. Until then, `wait` is the decision.
 std::optional<backup_plan::RunReport> ReportOfKeys(const RestoreInput& input,
                                                    RestoreDecision& wait) {
   auto report = ReportOfStep(input, wait);
   if (!report || report->good) return report;
   wait = IsFinalFailure(*report) ? FailRestore(input, report->reason.c_str(),
-                                               report->message + "; make another EtcdRestore")
+                                               report->message + "; create a new EtcdRestore")
                                  : RetryStep(input, *report);
   return std::nullopt;
 }
@@ -81,7 +81,7 @@ RestoreDecision CompareKeys(const RestoreInput& input) {
   }
   if (!status::IsTrue(input.cluster->status.conditions, "Available")) {
     return SetPhase(input, RestorePhase::kPending,
-                    DescribeCluster(input) + " has to serve: " + input.cluster->status.message);
+                    DescribeCluster(input) + " is not available: " + input.cluster->status.message);
   }
   if (input.cluster->spec.config.read_only) {
     return SetPhase(
@@ -102,7 +102,7 @@ RestoreDecision CompareKeys(const RestoreInput& input) {
   status.plan_id = PlanIdOf(planned);
   const api::KeysStatus& keys = *status.keys;
   if (keys.created + keys.changed + keys.deleted == 0) {
-    return SetPhase(planned, RestorePhase::kCompleted, "the keys are as they were already",
+    return SetPhase(planned, RestorePhase::kCompleted, "the keys already match the backup",
                     RestoreAction::kDeletePod);
   }
   RestoreDecision next = IsApproved(planned.restore)
@@ -117,15 +117,15 @@ RestoreDecision WriteKeys(const RestoreInput& input) {
   if (!ReportOfKeys(input, wait)) return wait;
   RestoreInput done = input;
   api::KeysStatus& keys = done.restore.status.keys.emplace(ReadKeys(input.pod->report));
-  std::string text = "the keys are back: " + CountsOf(keys);
+  std::string text = "the keys were restored: " + CountsOf(keys);
   if (keys.conflicts != 0) {
     text += "; " + std::to_string(keys.conflicts) +
-            " changed after the plan and are left as they are (marked ! in status.keys.names)";
+            " changed after the plan and were skipped (marked ! in status.keys.names)";
   }
   const std::string& backup = input.restore.status.safety_backup;
   if (!backup.empty()) {
-    text += ". To take that back, make an EtcdRestore with the same keys and source.backupRef " +
-            backup;
+    text +=
+        ". To undo this, create an EtcdRestore with the same keys and source.backupRef " + backup;
   }
   return SetPhase(done, RestorePhase::kCompleted, text, RestoreAction::kDeletePod);
 }
@@ -134,11 +134,11 @@ RestoreDecision BeginWriting(const RestoreInput& input) {
   if (!SkipsSafetyBackup(input)) {
     if (auto backup = DecideSafetyBackup(input)) return *std::move(backup);
   }
-  return SetPhase(input, RestorePhase::kRestoring, "the keys are being put back",
+  return SetPhase(input, RestorePhase::kRestoring, "the keys are being restored",
                   RestoreAction::kRecordStart);
 }
 
-// As quoratectl takes it: two words of base64.
+// Appends the range as quoratectl takes it: two base64 arguments.
 void AddRange(const api::KeySelection& keys, std::vector<std::string>& command) {
   const auto text = [&](const std::string& written) {
     return keys.encoding == api::KeyEncoding::kBase64 ? FromBase64(written).value_or("") : written;
@@ -196,7 +196,8 @@ std::string KeysPodName(const api::EtcdRestore& restore) {
 
 RestorePodStep KeysStep(const RestoreInput& input) {
   const std::int64_t size = input.source.size_bytes;
-  return {KeysPodName(input.restore), CommandOfKeys(input), size > 0 ? size + kScratchBeyond : 0};
+  return {KeysPodName(input.restore), CommandOfKeys(input),
+          size > 0 ? size + kScratchMarginBytes : 0};
 }
 
 }  // namespace quorate::op::controllers::restore

@@ -1,13 +1,13 @@
-// DecideKeys: an EtcdRestore of mode Keys, which puts keys back while the cluster
-// serves.
+// DecideKeys: decides for an EtcdRestore of mode Keys, which restores keys into the running
+// cluster.
 //
 //   quoratectl backup put-back PATH --range --base64 BEGIN END ... --dry-run
 //   quoratectl backup put-back PATH --range --base64 BEGIN END ... --planned-at=REVISION
 //
-// The first command runs in the pod NAME-compare and makes the plan. Once that is approved and the
-// present state is backed up, the second one runs in the pod NAME-put-back. It leaves keys alone
-// that have changed since the plan. A pod that fails is made again: a repeated run goes on where
-// the last one ended.
+// The first command runs in the pod NAME-compare and produces the plan. After the approval and the
+// safety backup, the second one runs in the pod NAME-put-back. It skips keys that have changed
+// since the plan. A failed pod is created again, and the new run continues where the last one
+// stopped.
 //
 // Thread: pure functions.
 #pragma once
@@ -22,7 +22,7 @@ namespace quorate::op::controllers::restore {
 // REQUIRES: mode Keys; the cluster exists, and the spec is valid.
 RestoreDecision DecideKeys(const RestoreInput& input);
 
-// The pod of the present step.
+// The pod of the current step.
 std::string KeysPodName(const api::EtcdRestore& restore);
 RestorePodStep KeysStep(const RestoreInput& input);
 

@@ -18,8 +18,8 @@ namespace {
 
 using kube::Json;
 
-constexpr std::chrono::minutes kStepPause{1};  // after a failure
-// Replaying weeks of archive takes hours, and a pod that is ended starts over. quoratectl has its
+constexpr std::chrono::minutes kStepRetryDelay{1};  // after a failure
+// Replaying weeks of archive takes hours, and a pod that is killed starts over. quoratectl has its
 // own timeouts for a store that hangs.
 constexpr std::chrono::hours kStepDeadline{24};
 
@@ -89,14 +89,14 @@ std::optional<backup_plan::RunReport> ReportOfStep(const RestoreInput& input,
   }
   if (!input.pod) {
     const bool can = input.pod_problem.empty();
-    wait = SetPhase(input, phase, can ? "pod " + name + " begins" : input.pod_problem,
+    wait = SetPhase(input, phase, can ? "pod " + name + " is starting" : input.pod_problem,
                     can ? RestoreAction::kCreatePod : RestoreAction::kNone);
     return std::nullopt;
   }
   const backup_plan::RunPod& pod = *input.pod;
   if (pod.ended()) return backup_plan::ReportOf(pod);
   wait = SetPhase(input, phase,
-                  "pod " + name + " is at work" + (pod.problem.empty() ? "" : ": " + pod.problem));
+                  "pod " + name + " is running" + (pod.problem.empty() ? "" : ": " + pod.problem));
   return std::nullopt;
 }
 
@@ -108,11 +108,11 @@ bool IsFinalFailure(const backup_plan::RunReport& report) {
 
 RestoreDecision RetryStep(const RestoreInput& input, const backup_plan::RunReport& report) {
   const auto& ended = input.pod->finished;
-  const bool again = !ended || input.now >= *ended + kStepPause;
+  const bool again = !ended || input.now >= *ended + kStepRetryDelay;
   const bool not_found = report.reason == backup_contract::kReasonBackupNotFound;
   return SetPhase(input, input.restore.status.phase,
                   report.reason + ": " + report.message +
-                      (not_found ? HintAboutArchive(input) : "") + "; it is tried again",
+                      (not_found ? HintAboutArchive(input) : "") + "; retrying",
                   again ? RestoreAction::kDeletePod : RestoreAction::kNone);
 }
 

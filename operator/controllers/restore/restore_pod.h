@@ -1,9 +1,10 @@
-// RestorePod: the pod that works for an EtcdRestore: its present step, how it is made, and what it
-// has reported. It runs quoratectl, as the pods of backups do (backup_pod.h).
+// RestorePodStep: the pod that works for an EtcdRestore: its current step, its spec and its report.
 //
-//   NAME-trial      restores the state in a scratch directory (test_restore.h)
-//   NAME-compare    plans which keys are put back (restore_keys.h)
-//   NAME-put-back   puts them back
+// It runs quoratectl, like the pods of backups (backup_pod.h).
+//
+//   NAME-trial      the test restore, into a scratch directory (test_restore.h)
+//   NAME-compare    finds the keys that differ from the backup (restore_keys.h)
+//   NAME-put-back   restores those keys
 //
 // Thread: pure functions.
 #pragma once
@@ -33,14 +34,14 @@ std::string RestorePodName(const api::EtcdRestore& restore);
 kube::Json MakeRestorePod(const RestoreInput& input, const api::EtcdBackupStore& store,
                           const std::string& default_repository, api::UserIds default_ids);
 
-// The report of the present step's pod, good or not; nullopt: `wait` says what happens meanwhile.
+// The report of the current step's pod once it has exited. Until then, `wait` is the decision.
 std::optional<backup_plan::RunReport> ReportOfStep(const RestoreInput& input,
                                                    RestoreDecision& wait);
 
 // Whether every further attempt would fail in the same way.
 bool IsFinalFailure(const backup_plan::RunReport& report);
 
-// After a failure that another attempt may cure: a new pod follows after a pause.
+// After a failure that may be temporary: replaces the pod after a pause.
 RestoreDecision RetryStep(const RestoreInput& input, const backup_plan::RunReport& report);
 
 }  // namespace quorate::op::controllers::restore

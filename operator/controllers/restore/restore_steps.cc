@@ -11,9 +11,9 @@ namespace {
 
 using api::RestorePhase;
 
-// Its backup may wait for a cluster that never serves again.
-constexpr const char* kGoesFirst =
-    " was carried out; if that one cannot go on, delete it, and this one begins";
+// The other restore's safety backup may be waiting for a cluster that will never serve again.
+constexpr const char* kBlockedHint =
+    " to finish; if that one is stuck, delete it to let this one start";
 
 }  // namespace
 
@@ -48,10 +48,10 @@ std::string DescribeSource(const RestoreInput& input) {
   const api::RestoreSpec& spec = *input.restore.spec.source;
   std::string text = source.name;
   if (source.revision != 0) text += ", revision " + std::to_string(source.revision);
-  if (source.time) text += " of " + api::FormatTime(*source.time);
+  if (source.time) text += " at " + api::FormatTime(*source.time);
   if (spec.revision != 0)
-    text += ", and from there on to revision " + std::to_string(spec.revision);
-  if (spec.time) text += ", and from there on to " + api::FormatPreciseTime(*spec.time);
+    text += ", and its archive up to revision " + std::to_string(spec.revision);
+  if (spec.time) text += ", and its archive up to " + api::FormatPreciseTime(*spec.time);
   return text;
 }
 
@@ -64,7 +64,7 @@ void SetRestorePoint(const RestoreInput& input, api::EtcdRestoreStatus& status) 
   const api::RestoreSpec& source = *input.restore.spec.source;
   if (source.revision != 0) {
     status.to_revision = source.revision;
-  } else if (!source.time && status.to_revision == 0) {  // only a pod finds that of a time
+  } else if (!source.time && status.to_revision == 0) {  // only a pod can map a time to a revision
     status.to_revision = input.source.revision;
   }
   status.to_time = source.time;
@@ -97,7 +97,7 @@ void NoteSourceWasRead(const RestoreInput& input, const backup_plan::RunReport& 
 }
 
 RestoreDecision AwaitOtherRestore(const RestoreInput& input, RestorePhase phase) {
-  return SetPhase(input, phase, "waits until EtcdRestore " + input.blocked_by + kGoesFirst);
+  return SetPhase(input, phase, "waiting for EtcdRestore " + input.blocked_by + kBlockedHint);
 }
 
 std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
@@ -109,12 +109,11 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
   if (!input.safety && !has_store) {
     return FailRestore(
         input, "NoStore",
-        "the backup of the present state has no store; make another EtcdRestore and name "
-        "one in safetyBackup.storeRef");
+        "the safety backup has no store; create a new EtcdRestore with safetyBackup.storeRef");
   }
   if (!input.safety) {
     RestoreDecision decision = SetPhase(input, RestorePhase::kSafetyBackup,
-                                        "EtcdBackup " + name + " of the present state begins",
+                                        "starting the safety backup, EtcdBackup " + name,
                                         RestoreAction::kCreateSafetyBackup);
     decision.status.safety_backup = name;
     return decision;
@@ -122,17 +121,19 @@ std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input) {
   const api::BackupStatus& backup = input.safety->status;
   if (backup.phase == api::BackupPhase::kCompleted) return std::nullopt;
   if (backup.phase == api::BackupPhase::kFailed) {
-    return FailRestore(input, "SafetyBackupFailed",
-                       "nothing was changed, because EtcdBackup " + name +
-                           " of the present state failed: " + backup.message +
-                           ". Correct that and make another EtcdRestore, or one with "
-                           "safetyBackup.policy: Skip, because the volumes are kept too");
+    return FailRestore(
+        input, "SafetyBackupFailed",
+        "nothing was changed, because the safety backup, EtcdBackup " + name +
+            ", failed: " + backup.message +
+            ". Fix the cause and create a new EtcdRestore, or create one with safetyBackup.policy: "
+            "Skip (an in-place restore keeps the current volumes in any case)");
   }
-  std::string text = "EtcdBackup " + name + " of the present state has to be complete";
+  std::string text = "waiting for the safety backup, EtcdBackup " + name + ", to complete";
   if (!backup.message.empty()) text += ": " + backup.message;
   if (!status::IsTrue(input.cluster->status.conditions, "Available")) {
     text +=
-        "; if the cluster cannot serve any more, delete this EtcdRestore and make another one with "
+        "; if the cluster cannot become available again, delete this EtcdRestore and create a new "
+        "one with "
         "safetyBackup.policy: Skip";
   }
   return SetPhase(input, RestorePhase::kSafetyBackup, text);

@@ -1,4 +1,4 @@
-// RestoreSteps: what the decisions for all modes of an EtcdRestore have in common.
+// Restore steps: the parts of the decision that all modes of an EtcdRestore share.
 //
 // Thread: pure.
 #pragma once
@@ -11,7 +11,8 @@
 
 namespace quorate::op::controllers::restore {
 
-// The decision to be in this phase. reason: of the condition Complete; "": that of the phase.
+// The decision to enter or stay in `phase`. `reason` is that of the condition Complete, and
+// defaults to the name of the phase.
 RestoreDecision SetPhase(const RestoreInput& input, api::RestorePhase phase,
                          const std::string& message, RestoreAction action = RestoreAction::kNone,
                          std::string reason = "");
@@ -20,9 +21,9 @@ RestoreDecision FailRestore(const RestoreInput& input, const char* reason,
 
 // "EtcdCluster main"
 std::string DescribeCluster(const RestoreInput& input);
-// "EtcdBackup monday, revision 42 of ..., and from there on to revision 50"
+// "EtcdBackup monday, revision 42 at ..., and its archive up to revision 50"
 std::string DescribeSource(const RestoreInput& input);
-// The flags of quoratectl that lead from the backup on to this moment, if there is one.
+// Appends quoratectl's --time or --revision if the source has a restore point.
 void AddRestorePointFlags(const api::RestoreSpec& source, std::vector<std::string>& command);
 // REQUIRES: the source is known.
 void SetRestorePoint(const RestoreInput& input, api::EtcdRestoreStatus& status);
@@ -38,9 +39,9 @@ void NoteSourceWasRead(const RestoreInput& input, const backup_plan::RunReport& 
 
 RestoreDecision AwaitOtherRestore(const RestoreInput& input, api::RestorePhase phase);
 
-// Makes the backup of the present state, or follows it; nullopt: it is complete.
+// Creates the safety backup or waits for it. Returns nullopt once it is complete.
 std::optional<RestoreDecision> DecideSafetyBackup(const RestoreInput& input);
-// Whether the spec asks for no such backup, or the cluster has nothing to back up.
+// Whether the spec turns the safety backup off, or the cluster has nothing to back up.
 bool SkipsSafetyBackup(const RestoreInput& input);
 
 }  // namespace quorate::op::controllers::restore

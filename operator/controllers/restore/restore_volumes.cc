@@ -25,8 +25,8 @@ using runtime::Requeue;
 namespace resources = kube::resources;
 
 constexpr const char* kVolumesKept = "VolumesKept";
-constexpr std::chrono::minutes kVolumesLook{10};
-constexpr std::chrono::hours kVolumesSleepMost{24};
+constexpr std::chrono::minutes kVolumesPollInterval{10};
+constexpr std::chrono::hours kVolumesWaitMax{24};
 
 bool IsKeptFor(const Json& claim, const api::EtcdRestore& restore) {
   return kube::Annotation(claim, api::kAnnotationKeptFor) == restore.meta.uid &&
@@ -62,24 +62,24 @@ Result<Requeue> KeptVolumes::Reconcile(const api::EtcdRestore& restore) {
   const std::chrono::nanoseconds left =
       *restore.status.completion_time + restore.spec.keep_volumes_for - clock_.WallNow();
   if (left.count() > 0) {
-    const auto sleep = std::min<std::chrono::nanoseconds>(left, kVolumesSleepMost);
+    const auto sleep = std::min<std::chrono::nanoseconds>(left, kVolumesWaitMax);
     return Requeue{std::chrono::ceil<std::chrono::milliseconds>(sleep)};
   }
-  // Each change of the cluster comes here, so the caches are asked first.
+  // This runs on every change of the cluster, so it checks the cache first.
   std::string reason = TRY(FindReasonToKeep(restore, cached_));
   if (reason.empty()) reason = TRY(FindReasonToKeep(restore, live_));
   if (!reason.empty()) {
     TRY(WriteCondition(restore, true, "StillNeeded",
-                       "the volumes from before stay until " + reason));
-    return Requeue{kVolumesLook};
+                       "the previous volumes are kept until " + reason));
+    return Requeue{kVolumesPollInterval};
   }
   const auto deleted = DeleteVolumes(restore);
   if (!deleted.ok() && kube::IsConflict(deleted.error())) return Requeue{std::chrono::seconds(1)};
   if (!deleted.ok()) return deleted.error();
   TRY(WriteCondition(restore, false, "Deleted",
                      std::to_string(*deleted) +
-                         " volumes from before were deleted after spec.keepVolumesFor; "
-                         "the state before is in EtcdBackup " +
+                         " previous volumes were deleted after spec.keepVolumesFor; the state "
+                         "before the restore is in EtcdBackup " +
                          SafetyBackupName(restore)));
   return Requeue{};
 }
@@ -91,7 +91,7 @@ Result<std::string> KeptVolumes::FindReasonToKeep(const api::EtcdRestore& restor
   const auto cluster =
       TRY(ReadObject<api::EtcdCluster>(reader, events_, resources::kEtcdClusters, {ns, name}));
   if (!cluster || cluster->meta.deleted)
-    return std::string("a person deletes them, because the cluster is gone");
+    return std::string("you delete them, because the cluster no longer exists");
   const auto backups = TRY(ListObjects<api::EtcdBackup>(
       reader, resources::kEtcdBackups, ns,
       [&](const Json& backup) { return kube::Text(backup, "/spec/clusterRef/name") == name; }));
@@ -103,13 +103,13 @@ Result<std::size_t> KeptVolumes::DeleteVolumes(const api::EtcdRestore& restore) 
   const Json object = TRY(live_.Get(resources::kEtcdClusters, ref));
   const auto cluster = TRY(api::FromJson<api::EtcdCluster>(object));
   const model::Incarnation incarnation = model::IncarnationOf(cluster);
-  const std::string present = model::RecordedClusterId(cluster);
+  const std::string current = model::RecordedClusterId(cluster);
   std::vector<kube::ObjectPtr> claims =
       TRY(live_.List(resources::kPersistentVolumeClaims, ref.ns,
                      std::string(api::kLabelClusterUid) + "=" + api::IdentityOf(cluster)));
   std::erase_if(claims, [&](const kube::ObjectPtr& claim) {
     const std::string id = kube::Annotation(*claim, api::kAnnotationClusterId);
-    return !IsKeptFor(*claim, restore) || id == present || !model::IsPast(incarnation, id);
+    return !IsKeptFor(*claim, restore) || id == current || !model::IsPast(incarnation, id);
   });
   api::EtcdCluster after = cluster;
   for (const kube::ObjectPtr& claim : claims) {
@@ -139,13 +139,13 @@ Result<std::size_t> KeptVolumes::DeleteVolumes(const api::EtcdRestore& restore) 
 
 Status KeptVolumes::WriteCondition(const api::EtcdRestore& restore, bool kept,
                                    const std::string& reason, const std::string& message) {
-  api::EtcdRestore told = restore;
-  status::Conditions conditions(std::move(told.status.conditions), restore.meta.generation,
+  api::EtcdRestore updated = restore;
+  status::Conditions conditions(std::move(updated.status.conditions), restore.meta.generation,
                                 std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
   conditions.Set(kVolumesKept, kept, reason, message);
-  told.status.conditions = conditions.Take();
-  if (told.status == restore.status) return {};
-  const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(told)));
+  updated.status.conditions = conditions.Take();
+  if (updated.status == restore.status) return {};
+  const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(updated)));
   if (written && !kept) {
     events_.Record(*written, runtime::EventType::kNormal, "VolumesDeleted", "Restore", message);
   }
@@ -155,20 +155,21 @@ Status KeptVolumes::WriteCondition(const api::EtcdRestore& restore, bool kept,
 std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdCluster& cluster,
                            const std::vector<api::EtcdBackup>& backups) {
   if (!model::IsDone(model::IncarnationOf(cluster), restore.meta.uid)) {
-    return "a person deletes them, because the cluster has no record of this return";
+    return "you delete them, because the cluster has no record of this restore";
   }
-  if (const auto order = model::OrderOf(cluster)) return "EtcdRestore " + order->name + " is done";
-  if (!IsServing(cluster)) return "EtcdCluster " + cluster.meta.name + " serves";
+  if (const auto order = model::OrderOf(cluster))
+    return "EtcdRestore " + order->name + " has finished";
+  if (!IsServing(cluster)) return "EtcdCluster " + cluster.meta.name + " is serving";
   const std::string id = model::RecordedClusterId(cluster);
-  const bool proven = std::ranges::any_of(backups, [&](const api::EtcdBackup& backup) {
+  const bool verified = std::ranges::any_of(backups, [&](const api::EtcdBackup& backup) {
     return !backup.meta.deleted && backup.status.phase == api::BackupPhase::kCompleted &&
            backup.status.cluster_uid == cluster.meta.uid && backup.status.cluster_id == id &&
            backup.status.start_time >= restore.status.completion_time &&
            backup_plan::PassedTestRestore(backup);
   });
-  return proven ? ""
-                : "a backup that was made since then has been restored in a trial (spec.verify "
-                  "Restore of an EtcdBackup)";
+  return verified ? ""
+                  : "a backup taken after the restore has passed a test restore (an EtcdBackup "
+                    "with spec.verify: Restore)";
 }
 
 Result<std::set<std::string>> FindIdsWithoutVolumes(kube::Reader& live, kube::Reader& cached,
@@ -194,8 +195,8 @@ void SetVolumesKept(const api::EtcdRestore& restore, api::EtcdRestoreStatus& sta
       std::chrono::ceil<std::chrono::seconds>(now + restore.spec.keep_volumes_for);
   status::Conditions conditions(std::move(status.conditions), restore.meta.generation, now);
   conditions.Set(kVolumesKept, true, "Kept",
-                 "the volumes from before stay until " + api::FormatTime(until) +
-                     ", and until a newer backup has been restored in a trial");
+                 "the previous volumes are kept until " + api::FormatTime(until) +
+                     ", and until a newer backup has passed a test restore");
   status.conditions = conditions.Take();
 }
 

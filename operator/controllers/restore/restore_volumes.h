@@ -1,12 +1,13 @@
-// KeptVolumes: deletes the volumes that a return in place has kept, spec.keepVolumesFor after the
-// cluster served again.
+// KeptVolumes: deletes the volumes that an in-place restore has kept, once the restored cluster has
+// been serving for spec.keepVolumesFor.
 //
-// They are the way back (undo), and hold changes that may be in no backup. So they also stay until
-// a backup that was made since then has been restored in a trial. Before the first one goes, the
-// EtcdCluster says that this return cannot be taken back any more (model::ReleasePastCluster). That
-// write and the order of an undo exclude each other, because each fails if the cluster has changed.
+// An undo needs these volumes, and they hold writes that may be in no backup. So they are also kept
+// until a backup of the restored cluster has passed a test restore. Before the first one is
+// deleted, the EtcdCluster records that the restore can no longer be undone
+// (model/restore_record.h). That write and the order of an undo exclude each other, because each
+// fails if the cluster has changed.
 //
-// The condition VolumesKept of the EtcdRestore says what they wait for.
+// The EtcdRestore's condition VolumesKept says what the deletion is waiting for.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -30,13 +31,13 @@ class KeptVolumes {
   KeptVolumes(kube::Client& live, kube::Reader& cached, io::Clock& clock,
               runtime::EventRecorder& events);
 
-  // Whether the restore is complete, and its volumes will go by themselves.
+  // Whether the restore is complete and its kept volumes will be deleted automatically.
   static bool WillExpire(const api::EtcdRestore& restore);
   // REQUIRES: WillExpire(restore).
   Result<runtime::Requeue> Reconcile(const api::EtcdRestore& restore);
 
  private:
-  // A sentence that says why they have to stay now; "": they may go.
+  // What the deletion is waiting for; empty if the volumes may be deleted.
   Result<std::string> FindReasonToKeep(const api::EtcdRestore& restore, kube::Reader& reader);
   Result<std::size_t> DeleteVolumes(const api::EtcdRestore& restore);
   Status WriteCondition(const api::EtcdRestore& restore, bool kept, const std::string& reason,
@@ -48,8 +49,8 @@ class KeptVolumes {
   runtime::EventRecorder& events_;
 };
 
-// Why the volumes must stay although their time is over; "": they may go. `backups`: of the
-// cluster.
+// What the deletion of the expired volumes is waiting for; empty if they may be deleted. `backups`
+// are those of the cluster.
 std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdCluster& cluster,
                            const std::vector<api::EtcdBackup>& backups);
 
@@ -58,7 +59,7 @@ std::string WhyVolumesStay(const api::EtcdRestore& restore, const api::EtcdClust
 Result<std::set<std::string>> FindIdsWithoutVolumes(kube::Reader& live, kube::Reader& cached,
                                                     const api::EtcdCluster& cluster);
 
-// Sets the condition VolumesKept, if the volumes will go by themselves.
+// Sets the condition VolumesKept if the volumes will be deleted automatically.
 void SetVolumesKept(const api::EtcdRestore& restore, api::EtcdRestoreStatus& status, api::Time now);
 
 }  // namespace quorate::op::controllers::restore

@@ -19,10 +19,10 @@ constexpr const char* kTrying = "Trying";
 constexpr const char* kNotTried = "NotTried";
 // A broken connection or disk can look like damage once, so only the second time counts.
 constexpr const char* kDamagedOnce = "DamagedOnce";
-// How long its pod may be refused, or wait for a node. A cluster whose nodes are full can still be
-// restored.
-constexpr std::chrono::minutes kStartPatience{5};
-constexpr std::chrono::minutes kTestResultLife{5};
+// How long the pod may be rejected or unschedulable before the test is skipped. A cluster whose
+// nodes are full can still be restored.
+constexpr std::chrono::minutes kStartTimeout{5};
+constexpr std::chrono::minutes kTestResultMaxAge{5};
 
 const api::Condition* FindVerified(const api::EtcdRestoreStatus& status) {
   return status::FindCondition(status.conditions, backup_plan::kVerified);
@@ -33,9 +33,10 @@ bool HasTestResult(const api::EtcdRestoreStatus& status) {
   return status.test_restore && status.test_restore->completion_time;
 }
 
-// The decision, with the outcome so far in its status.
-RestoreDecision Note(const RestoreInput& input, RestoreDecision decision, ConditionStatus verified,
-                     const std::string& reason, const std::string& message) {
+// Adds the condition Verified to the decision's status.
+RestoreDecision WithVerified(const RestoreInput& input, RestoreDecision decision,
+                             ConditionStatus verified, const std::string& reason,
+                             const std::string& message) {
   status::Conditions conditions(std::move(decision.status.conditions),
                                 input.restore.meta.generation, input.now);
   conditions.Set(backup_plan::kVerified, verified, reason, message);
@@ -53,7 +54,7 @@ RestoreDecision EndUntested(const RestoreInput& input, const std::string& why) {
   RestoreDecision end = SetPhase(input, RestorePhase::kPending, "no test restore can run: " + why);
   if (!end.status.test_restore) end.status.test_restore.emplace();
   end.status.test_restore->completion_time = input.now;
-  return Note(input, std::move(end), ConditionStatus::kFalse, kNotTried, why);
+  return WithVerified(input, std::move(end), ConditionStatus::kFalse, kNotTried, why);
 }
 
 RestoreDecision Succeed(const RestoreInput& input, const backup_plan::RunReport& report) {
@@ -61,14 +62,14 @@ RestoreDecision Succeed(const RestoreInput& input, const backup_plan::RunReport&
                            std::to_string(report.revision) +
                            (report.copy.empty() ? "" : ", from the copy in " + report.copy);
   // The pod is deleted in the next pass, once its result is safe in the status.
-  RestoreDecision done = Note(input, SetPhase(input, PhaseOfTest(input), text),
-                              ConditionStatus::kTrue, "Restored", text);
+  RestoreDecision done = WithVerified(input, SetPhase(input, PhaseOfTest(input), text),
+                                      ConditionStatus::kTrue, "Restored", text);
   NoteSourceWasRead(input, report, done.status);
   done.status.content_hash = report.content_hash;
   return done;
 }
 
-RestoreDecision FailTrial(const RestoreInput& input, const backup_plan::RunReport& report) {
+RestoreDecision HandleTestFailure(const RestoreInput& input, const backup_plan::RunReport& report) {
   const bool could_not_run =
       report.reason == "PodFailed" || report.reason == "DiskFull" || report.reason == "DiskFailed";
   if (could_not_run && HasFailedTest(input.restore.status)) return RetryStep(input, report);
@@ -79,30 +80,31 @@ RestoreDecision FailTrial(const RestoreInput& input, const backup_plan::RunRepor
   if ((damaged && again) || IsFinalFailure(report)) {
     RestoreDecision end = FailRestore(
         input, report.reason.c_str(),
-        "nothing was changed, because the earlier state cannot be restored: " + report.message +
-            "; make another EtcdRestore");
+        "nothing was changed, because the source cannot be restored: " + report.message +
+            "; create a new EtcdRestore");
     end.action = RestoreAction::kDeletePod;
-    return Note(input, std::move(end), ConditionStatus::kFalse, report.reason, report.message);
+    return WithVerified(input, std::move(end), ConditionStatus::kFalse, report.reason,
+                        report.message);
   }
   RestoreInput waiting = input;  // other restores of the cluster may go first now
   waiting.restore.status.phase = RestorePhase::kPending;
   RestoreDecision next = RetryStep(waiting, report);
   const bool first_ends = damaged && next.action == RestoreAction::kDeletePod;
-  return Note(input, std::move(next), ConditionStatus::kFalse,
-              first_ends ? kDamagedOnce : report.reason, report.message);
+  return WithVerified(input, std::move(next), ConditionStatus::kFalse,
+                      first_ends ? kDamagedOnce : report.reason, report.message);
 }
 
 // Whether the pod has waited for a node for too long.
 bool IsStuck(const RestoreInput& input) {
   return input.pod && input.pod->phase == backup_plan::RunPodPhase::kPending &&
-         input.pod->created && input.now - *input.pod->created > kStartPatience;
+         input.pod->created && input.now - *input.pod->created > kStartTimeout;
 }
 
-// A quota that is full now often has room again when another pod has ended.
+// An exhausted quota often frees up when another pod exits.
 bool IsRefusedForLong(const RestoreInput& input) {
   const api::Condition* const verified = FindVerified(input.restore.status);
   return input.pod_refused && verified != nullptr &&
-         input.now - verified->last_transition.value_or(input.now) > kStartPatience;
+         input.now - verified->last_transition.value_or(input.now) > kStartTimeout;
 }
 
 // After a total loss the restore stops nothing, and a test would only lengthen the outage.
@@ -118,7 +120,7 @@ bool IsAfterTotalLoss(const RestoreInput& input) {
 
 std::optional<RestoreDecision> DecideTestRestore(const RestoreInput& input) {
   const api::EtcdRestoreStatus& status = input.restore.status;
-  // Otherwise its report would be taken for that of the next test restore.
+  // Delete the pod, or its report would be mistaken for that of the next test restore.
   if (HasTestResult(status) && input.pod) return RestoreDecision{RestoreAction::kDeletePod, status};
   if (HasTestResult(status) || IsAfterTotalLoss(input)) return std::nullopt;
   const bool failed = HasFailedTest(status);
@@ -128,23 +130,23 @@ std::optional<RestoreDecision> DecideTestRestore(const RestoreInput& input) {
   }
   RestoreDecision wait;
   const auto report = ReportOfStep(input, wait);
-  if (report) return report->good ? Succeed(input, *report) : FailTrial(input, *report);
+  if (report) return report->good ? Succeed(input, *report) : HandleTestFailure(input, *report);
   if (failed) return wait;
-  return Note(input, std::move(wait), ConditionStatus::kUnknown, kTrying,
-              "the test restore is running");
+  return WithVerified(input, std::move(wait), ConditionStatus::kUnknown, kTrying,
+                      "the test restore is running");
 }
 
 std::optional<RestoreDecision> RenewTestRestore(const RestoreInput& input) {
   const auto& test = input.restore.status.test_restore;
   if (!test || !test->completion_time || IsUntested(input.restore.status)) return std::nullopt;
   if (test->approval == ApprovalOf(input.restore) &&
-      input.now - *test->completion_time <= kTestResultLife) {
+      input.now - *test->completion_time <= kTestResultMaxAge) {
     return std::nullopt;
   }
   const std::string text = "the test restore runs again before any member is stopped";
   RestoreDecision again = SetPhase(input, PhaseOfTest(input), text);
   again.status.test_restore->completion_time.reset();
-  return Note(input, std::move(again), ConditionStatus::kUnknown, kTrying, text);
+  return WithVerified(input, std::move(again), ConditionStatus::kUnknown, kTrying, text);
 }
 
 bool IsUntested(const api::EtcdRestoreStatus& status) {

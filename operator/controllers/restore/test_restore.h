@@ -24,7 +24,7 @@
 
 namespace quorate::op::controllers::restore {
 
-// Runs the test restore. nullopt: it has a result, or no member has data that it could protect.
+// Runs the test restore. Returns nullopt once it has a result, or if no member has data to protect.
 // REQUIRES: mode InPlace with a source that can be used; the cluster exists.
 std::optional<RestoreDecision> DecideTestRestore(const RestoreInput& input);
 // Discards a result that is too old to stop members on. nullopt: it is recent enough.

@@ -39,7 +39,7 @@ TEST(HealthTest, TheLastRunCounts) {
   EXPECT_EQ(Say(HealthOf({bad, good})), "False AccessDenied: run bad failed: 403");
 }
 
-TEST(HealthTest, AFailedProofCountsUntilANewerRunIsProven) {
+TEST(HealthTest, AFailedVerificationCountsUntilANewerRunIsVerified) {
   const auto failed = Proven("b1", 1, VerificationPhase::kFailed, 2);
   const auto later = Ended("b2", 2, api::BackupPhase::kCompleted);
   EXPECT_EQ(Say(HealthOf({failed, later})),
@@ -48,20 +48,21 @@ TEST(HealthTest, AFailedProofCountsUntilANewerRunIsProven) {
   EXPECT_EQ(HealthOf({failed, later, proven}).status, ConditionStatus::kTrue);
 }
 
-TEST(HealthTest, AProofThatCannotRunIsSaidOnlyAfterSomeAttempts) {
+TEST(HealthTest, AVerificationThatCannotRunIsReportedOnlyAfterSomeAttempts) {
   EXPECT_EQ(HealthOf({Proven("b", 1, VerificationPhase::kPending, 2)}).status,
             ConditionStatus::kTrue);
   EXPECT_EQ(Say(HealthOf({Proven("b", 1, VerificationPhase::kPending, 3)})),
-            "False VerificationWaits: run b could not be proven yet, and is tried again: as the "
+            "False VerificationWaits: run b could not be verified yet and will be retried: as the "
             "pod said");
 }
 
-TEST(HealthTest, ABackupThatDoesNotReachItsSecondStoreIsSaid) {
+TEST(HealthTest, ABackupThatDoesNotReachItsSecondStoreIsReported) {
   api::EtcdBackup run = Ended("b", 1, api::BackupPhase::kCompleted);
   run.status.copy = api::CopyStatus{api::BackupPhase::kPending, 2, {}, "", "403"};
   EXPECT_EQ(HealthOf({run}).status, ConditionStatus::kTrue);
   run.status.copy->attempt = 3;
-  EXPECT_EQ(Say(HealthOf({run})), "False NotCopied: run b is not in its second store: 403");
+  EXPECT_EQ(Say(HealthOf({run})),
+            "False NotCopied: run b has not been copied to its second store: 403");
   run.status.copy->phase = api::BackupPhase::kCompleted;
   EXPECT_EQ(HealthOf({run}).status, ConditionStatus::kTrue);
 }

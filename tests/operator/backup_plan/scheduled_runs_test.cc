@@ -40,7 +40,7 @@ std::optional<Time> StartOf(const api::EtcdBackupSchedule& schedule,
   return decision.ok() ? decision->start : std::nullopt;
 }
 
-TEST(FleetTest, ASelectorWantsAllOfItsLabelsAndNoneMeansEveryCluster) {
+TEST(ScheduledRunsTest, ASelectorWantsAllOfItsLabelsAndNoneMeansEveryCluster) {
   api::BackupScheduleSpec spec;
   spec.cluster_ref.name = "a";
   EXPECT_TRUE(Selects(spec, Cluster("a")));
@@ -56,7 +56,7 @@ TEST(FleetTest, ASelectorWantsAllOfItsLabelsAndNoneMeansEveryCluster) {
   EXPECT_TRUE(Selects(spec, labelled));
 }
 
-TEST(FleetTest, DelaysAreFixedWithinTheJitterAndSpread) {
+TEST(ScheduledRunsTest, DelaysAreFixedWithinTheJitterAndSpread) {
   EXPECT_EQ(JitterOf(minutes(0), "a"), seconds(0));
   EXPECT_EQ(JitterOf(minutes(30), "a"), JitterOf(minutes(30), "a"));
   std::multiset<seconds> delays;
@@ -65,8 +65,8 @@ TEST(FleetTest, DelaysAreFixedWithinTheJitterAndSpread) {
   for (const seconds delay : delays) EXPECT_LE(delays.count(delay), 6U) << delay.count();
 }
 
-// The record of each cluster is its runs: that another one was served says nothing of this one.
-TEST(FleetTest, EachClusterGetsItsRunOnceInItsOwnTime) {
+// Each cluster's own runs are its record: a run for another cluster says nothing about this one.
+TEST(ScheduledRunsTest, EachClusterGetsItsRunOnceInItsOwnTime) {
   api::EtcdBackupSchedule schedule = Fleet(minutes(20));
   const Time due = At("2026-11-21T01:00:00Z");
   for (const char* name : {"a", "b", "c", "d"}) {
@@ -84,7 +84,7 @@ TEST(FleetTest, EachClusterGetsItsRunOnceInItsOwnTime) {
   }
 }
 
-TEST(FleetTest, AClusterThatComesLaterWaitsForTheNextTime) {
+TEST(ScheduledRunsTest, AClusterThatComesLaterWaitsForTheNextTime) {
   api::EtcdBackupSchedule schedule = Fleet();
   schedule.status.last_schedule_time = At("2026-11-21T01:00:00Z");
   api::EtcdCluster fresh = Cluster("fresh");
@@ -93,7 +93,7 @@ TEST(FleetTest, AClusterThatComesLaterWaitsForTheNextTime) {
   EXPECT_EQ(StartOf(schedule, fresh, {}, At("2026-11-21T02:00:00Z")), At("2026-11-21T02:00:00Z"));
 }
 
-TEST(FleetTest, NamesAreUniqueShortAndAsBeforeForASingleCluster) {
+TEST(ScheduledRunsTest, NamesAreUniqueShortAndAsBeforeForASingleCluster) {
   api::EtcdBackupSchedule schedule = Fleet();
   schedule.meta.name = std::string(32, 'a') + ".bcdefgh";
   const Time due = At("2026-11-21T03:00:00Z");
@@ -123,7 +123,7 @@ api::EtcdBackup Completed(int hour, VerifyMode mode, std::optional<api::Verifica
   return run;
 }
 
-TEST(FleetTest, TheFirstGoodRunIsProvenThenEveryNthAndOneAfterAFailure) {
+TEST(ScheduledRunsTest, TheFirstGoodRunIsVerifiedThenEveryNthAndOneAfterAFailure) {
   const api::VerificationSpec third{VerifyMode::kRestore, 3};
   EXPECT_EQ(NextVerifyMode(std::nullopt, {}), VerifyMode::kNone);
   Runs runs;

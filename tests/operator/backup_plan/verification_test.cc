@@ -18,10 +18,10 @@ constexpr const char* kGood =
 constexpr const char* kDamaged = R"({"reason":"BackupDamaged","message":"its SHA-256 is 00"})";
 constexpr const char* kNoAccess = R"({"reason":"AccessDenied","message":"403"})";
 
-// Plays controller and kubelet: one completed backup, the pod of its proof, and the clock.
-class Prover {
+// Plays controller and kubelet for one completed backup, its verification pod, and the clock.
+class VerificationDriver {
  public:
-  explicit Prover(VerifyMode mode = VerifyMode::kRestore) {
+  explicit VerificationDriver(VerifyMode mode = VerifyMode::kRestore) {
     input_.backup.meta.name = "b";
     input_.backup.status.phase = api::BackupPhase::kCompleted;
     input_.backup.spec.verify = mode;
@@ -35,7 +35,7 @@ class Prover {
     if (decision.action == RunAction::kDeletePod) input_.pod.reset();
     return decision;
   }
-  // Its next attempt runs and ends like this; the pod's name.
+  // Runs the next attempt with this result, and returns the pod's name.
   std::string Attempt(const std::string& report, const std::string& problem = "") {
     std::string pod = Pass().pod;
     if (!input_.pod) return "no pod";
@@ -61,99 +61,100 @@ class Prover {
   VerificationInput input_;
 };
 
-TEST(TrialTest, NothingIsDoneUnlessItIsAskedFor) {
-  Prover none(VerifyMode::kNone);
+TEST(VerificationTest, NothingIsDoneUnlessItIsAskedFor) {
+  VerificationDriver none(VerifyMode::kNone);
   EXPECT_TRUE(IsVerificationFinished(none.backup()));
   EXPECT_EQ(none.Pass().action, RunAction::kNothing);
   EXPECT_FALSE(none.has_status());
 }
 
-TEST(TrialTest, ATrialRestoreWithTheRightHashIsAProof) {
-  Prover prover;
-  EXPECT_FALSE(IsVerificationFinished(prover.backup()));
-  EXPECT_EQ(prover.Attempt(kGood), "b-verify-1");
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kPassed);
-  EXPECT_EQ(prover.status().hash, "815");
-  EXPECT_EQ(prover.status().message, "it was restored, and HashKV matches");
-  EXPECT_FALSE(prover.has_pod());
-  EXPECT_TRUE(IsVerificationFinished(prover.backup()));
+TEST(VerificationTest, ATestRestoreWithTheRightHashPasses) {
+  VerificationDriver driver;
+  EXPECT_FALSE(IsVerificationFinished(driver.backup()));
+  EXPECT_EQ(driver.Attempt(kGood), "b-verify-1");
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kPassed);
+  EXPECT_EQ(driver.status().hash, "815");
+  EXPECT_EQ(driver.status().message, "the test restore passed, and HashKV matches");
+  EXPECT_FALSE(driver.has_pod());
+  EXPECT_TRUE(IsVerificationFinished(driver.backup()));
 }
 
-TEST(TrialTest, OnlyTwoFindingsInARowAreDamage) {
-  Prover prover;
-  prover.Attempt(kDamaged);
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kPending) << "one may be a broken read";
-  prover.Later(seconds(29));
-  EXPECT_EQ(prover.Pass().action, RunAction::kNothing);
-  prover.Later(seconds(1));
-  EXPECT_EQ(prover.Attempt(kNoAccess), "b-verify-2");
-  prover.Later(minutes(1));
-  prover.Attempt(kDamaged);
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kPending);
-  prover.Later(minutes(2));
-  prover.Attempt(kDamaged);
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kFailed);
-  EXPECT_EQ(prover.status().message, "its SHA-256 is 00");
-  prover.Later(hours(24));
-  EXPECT_EQ(prover.Pass().action, RunAction::kNothing) << "that is final";
+TEST(VerificationTest, OnlyTwoFindingsInARowAreDamage) {
+  VerificationDriver driver;
+  driver.Attempt(kDamaged);
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kPending) << "one may be a broken read";
+  driver.Later(seconds(29));
+  EXPECT_EQ(driver.Pass().action, RunAction::kNothing);
+  driver.Later(seconds(1));
+  EXPECT_EQ(driver.Attempt(kNoAccess), "b-verify-2");
+  driver.Later(minutes(1));
+  driver.Attempt(kDamaged);
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kPending);
+  driver.Later(minutes(2));
+  driver.Attempt(kDamaged);
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kFailed);
+  EXPECT_EQ(driver.status().message, "its SHA-256 is 00");
+  driver.Later(hours(24));
+  EXPECT_EQ(driver.Pass().action, RunAction::kNothing) << "that is final";
 }
 
-// No node, no access, no room, too little time: none of these speaks of the backup.
-TEST(TrialTest, WhatCannotRunIsTriedAgainForever) {
-  Prover prover;
+// No node, no access, no disk space or a timeout: none of these says anything about the backup.
+TEST(VerificationTest, AnAttemptThatCannotRunIsRetriedForever) {
+  VerificationDriver driver;
   for (int i = 1; i <= 20; ++i) {
-    EXPECT_EQ(prover.Attempt(i % 2 ? kNoAccess : "", "Evicted: disk"),
+    EXPECT_EQ(driver.Attempt(i % 2 ? kNoAccess : "", "Evicted: disk"),
               "b-verify-" + std::to_string(i));
-    EXPECT_EQ(prover.status().phase, VerificationPhase::kPending);
-    prover.Later(hours(6));
+    EXPECT_EQ(driver.status().phase, VerificationPhase::kPending);
+    driver.Later(hours(6));
   }
-  EXPECT_EQ(prover.status().message, "Evicted: disk");
-  prover.Attempt(kGood);
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kPassed);
+  EXPECT_EQ(driver.status().message, "Evicted: disk");
+  driver.Attempt(kGood);
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kPassed);
 }
 
-TEST(TrialTest, APodThatFindsNoNodeIsWaitedForAndOneThatVanishedIsMadeAgain) {
-  Prover prover;
-  prover.Block("EtcdBackupStore s does not exist; create it");
-  EXPECT_EQ(prover.Pass().action, RunAction::kNothing);
-  EXPECT_EQ(prover.status().message, "EtcdBackupStore s does not exist; create it");
-  prover.Block("");
-  EXPECT_EQ(prover.Pass().pod, "b-verify-1");
-  EXPECT_EQ(prover.Pass().action, RunAction::kNothing);
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kRunning);
-  prover.LosePod();
-  EXPECT_EQ(prover.Pass().pod, "b-verify-1");
+TEST(VerificationTest, AnUnschedulablePodIsAwaitedAndAVanishedOneIsRecreated) {
+  VerificationDriver driver;
+  driver.Block("EtcdBackupStore s does not exist; create it");
+  EXPECT_EQ(driver.Pass().action, RunAction::kNothing);
+  EXPECT_EQ(driver.status().message, "EtcdBackupStore s does not exist; create it");
+  driver.Block("");
+  EXPECT_EQ(driver.Pass().pod, "b-verify-1");
+  EXPECT_EQ(driver.Pass().action, RunAction::kNothing);
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kRunning);
+  driver.LosePod();
+  EXPECT_EQ(driver.Pass().pod, "b-verify-1");
 }
 
-TEST(TrialTest, AnotherWishBeginsAnewOnlyIfItAsksForMore) {
-  Prover prover(VerifyMode::kChecksum);
-  prover.Attempt(kGood);
-  EXPECT_EQ(prover.status().message, "its checksums match");
-  prover.Ask(VerifyMode::kNone);
-  prover.Pass();
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kPassed) << "what is proven stays proven";
-  prover.Ask(VerifyMode::kRestore);
-  EXPECT_EQ(prover.Attempt(kGood), "b-verify-2");
-  EXPECT_EQ(prover.status().mode, VerifyMode::kRestore);
-  prover.Ask(VerifyMode::kChecksum);
-  EXPECT_EQ(prover.Pass().action, RunAction::kNothing);
+TEST(VerificationTest, AChangedModeStartsAgainOnlyIfItIsStricter) {
+  VerificationDriver driver(VerifyMode::kChecksum);
+  driver.Attempt(kGood);
+  EXPECT_EQ(driver.status().message, "the backup's checksums match");
+  driver.Ask(VerifyMode::kNone);
+  driver.Pass();
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kPassed)
+      << "a verified backup stays verified";
+  driver.Ask(VerifyMode::kRestore);
+  EXPECT_EQ(driver.Attempt(kGood), "b-verify-2");
+  EXPECT_EQ(driver.status().mode, VerifyMode::kRestore);
+  driver.Ask(VerifyMode::kChecksum);
+  EXPECT_EQ(driver.Pass().action, RunAction::kNothing);
 }
 
-TEST(TrialTest, AFailedProofCanBeAskedForAgain) {
-  Prover prover;
-  prover.Attempt(kDamaged);
-  prover.Later(minutes(1));
-  prover.Attempt(kDamaged);
-  ASSERT_EQ(prover.status().phase, VerificationPhase::kFailed);
-  prover.Ask(VerifyMode::kNone);
-  prover.Pass();
-  EXPECT_FALSE(prover.has_status());
-  prover.Ask(VerifyMode::kRestore);
-  prover.Attempt(kGood);
-  EXPECT_EQ(prover.status().phase, VerificationPhase::kPassed);
+TEST(VerificationTest, AFailedVerificationCanBeRequestedAgain) {
+  VerificationDriver driver;
+  driver.Attempt(kDamaged);
+  driver.Later(minutes(1));
+  driver.Attempt(kDamaged);
+  ASSERT_EQ(driver.status().phase, VerificationPhase::kFailed);
+  driver.Ask(VerifyMode::kNone);
+  driver.Pass();
+  EXPECT_FALSE(driver.has_status());
+  driver.Ask(VerifyMode::kRestore);
+  driver.Attempt(kGood);
+  EXPECT_EQ(driver.status().phase, VerificationPhase::kPassed);
 }
 
-TEST(TrialTest, ScratchSpaceFollowsTheSnapshot) {
+TEST(VerificationTest, ScratchSpaceFollowsTheSnapshot) {
   api::EtcdBackup backup;
   backup.status.size_bytes = std::int64_t{8} << 30;
   backup.spec.verify = VerifyMode::kRestore;

@@ -1,4 +1,4 @@
-// When the archive pod is replaced, and what it and the backup pods are told about timelines.
+// When the archive pod is replaced, and how it and the backup pods learn about timelines.
 #include "operator/controllers/backup/archive_controller.h"
 #include "operator/model/timeline.h"
 #include "tests/operator/controllers/backup_fixture.h"

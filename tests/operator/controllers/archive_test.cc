@@ -28,7 +28,7 @@ class ArchivePodTest : public BackupTest {
       pod["status"] = {{"phase", "Running"}, {"podIP", "10.0.0.7"}};
     });
   }
-  void Look() {
+  void Reconcile() {
     const auto result = archives_.Reconcile({"default", "a"});
     ASSERT_TRUE(result.ok()) << result.error().message;
   }
@@ -52,7 +52,7 @@ class ArchivePodTest : public BackupTest {
     return backup;
   }
   void Answer(std::int64_t first_revision, minutes lag, const std::string& problem = "") {
-    answer_ = Json{
+    report_ = Json{
         {"clusterId", "cafe"},
         {"revision", 99},
         {"firstRevision", first_revision},
@@ -60,23 +60,23 @@ class ArchivePodTest : public BackupTest {
         {"problem",
          problem}}.dump();
     clock_.Advance(minutes(2));
-    Look();
+    Reconcile();
   }
 
-  // The answer of an archiver that keeps up, with these changes.
+  // Reports an archiver that keeps up, with `changes` applied to its report.
   void Report(const Json& changes) {
     Json answer = {{"clusterId", "abc"},
                    {"revision", 99},
                    {"firstRevision", 5},
                    {"completeUntil", kube::FormatTime(clock_.WallNow())}};
     answer.update(changes);
-    answer_ = answer.dump();
+    report_ = answer.dump();
     clock_.Advance(minutes(2));
-    Look();
+    Reconcile();
   }
 
-  std::string answer_;
-  int asked_ = 0;
+  std::string report_;
+  int polls_ = 0;
   backup::ArchiveController archives_{client_,
                                       client_,
                                       clock_,
@@ -85,14 +85,14 @@ class ArchivePodTest : public BackupTest {
                                       api::UserIds::kFixed,
                                       [this](const std::string& address) {
                                         EXPECT_EQ(address, "10.0.0.7");
-                                        ++asked_;
-                                        return answer_;
+                                        ++polls_;
+                                        return report_;
                                       }};
 };
 
 TEST_F(ArchivePodTest, AClusterHasOnePodWhileItWantsAnArchive) {
-  Look();
-  Look();
+  Reconcile();
+  Reconcile();
   const std::string command = CommandOf("a-archive");
   for (const char* word : {"\"archive\"", "--store=s3://bucket/p", "--interval=10s",
                            "--keep-for=720h0m0s", "--listen=:2381", "--cluster-name=a"}) {
@@ -101,53 +101,53 @@ TEST_F(ArchivePodTest, AClusterHasOnePodWhileItWantsAnArchive) {
   EXPECT_EQ(kube::ControllerUid(Pod()), cluster_uid_);
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["spec"].erase("archive"); });
-  Look();
+  Reconcile();
   EXPECT_TRUE(Pod().is_null());
 }
 
-// It alone knows how far the archive goes, and a lost cluster returns to there.
+// Only the pod knows where the archive ends, and a lost cluster is restored to that point.
 TEST_F(ArchivePodTest, ThePodStaysWhenAllMembersAreLost) {
-  Look();
+  Reconcile();
   const std::string before = kube::Uid(Pod());
   RunPod();
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["status"]["plan"]["operation"] = "Bootstrap"; });
-  Look();
+  Reconcile();
   EXPECT_EQ(kube::Uid(Pod()), before);
 }
 
-TEST_F(ArchivePodTest, ThePodIsMadeAgainWhenItEndsOrItsSettingsChange) {
-  Look();
+TEST_F(ArchivePodTest, ThePodIsRecreatedWhenItExitsOrItsSettingsChange) {
+  Reconcile();
   const std::string first = kube::Uid(Pod());
   EndPod("a-archive", false, "DeadlineExceeded");
   clock_.Advance(minutes(1));
-  Look();
-  Look();
+  Reconcile();
+  Reconcile();
   const std::string second = kube::Uid(Pod());
   EXPECT_NE(second, first);
   RunPod();
-  Look();
+  Reconcile();
   EXPECT_EQ(kube::Uid(Pod()), second);
   SetArchive("20s");
-  Look();
-  Look();
+  Reconcile();
+  Reconcile();
   EXPECT_NE(CommandOf("a-archive").find("--interval=20s"), std::string::npos);
 }
 
-TEST_F(ArchivePodTest, WhatIsMissingIsAnEvent) {
+TEST_F(ArchivePodTest, AMissingStoreIsReportedInAnEvent) {
   api_.Remove(resources::kEtcdBackupStores, {"default", "s"});
-  Look();
+  Reconcile();
   EXPECT_TRUE(Pod().is_null());
   EXPECT_EQ(NotesOf("ArchiveBlocked"), "EtcdBackupStore s does not exist; create it\n");
 }
 
-TEST_F(ArchivePodTest, ItsAnswerIsKeptOnThePodAndAskedForOnceAMinute) {
-  Look();
+TEST_F(ArchivePodTest, ItsReportIsPolledOnceAMinuteAndKeptOnThePod) {
+  Reconcile();
   RunPod();
   Answer(5, minutes(0));
-  Look();
-  Look();
-  EXPECT_EQ(asked_, 1);
+  Reconcile();
+  Reconcile();
+  EXPECT_EQ(polls_, 1);
   const backup::ArchiveSummary summary = Summary({Full(3), Full(4), Full(20)});
   EXPECT_EQ(summary.problem, "");
   EXPECT_EQ(summary.revision, 99);
@@ -155,28 +155,28 @@ TEST_F(ArchivePodTest, ItsAnswerIsKeptOnThePodAndAskedForOnceAMinute) {
   EXPECT_TRUE(summary.latest.has_value());
 }
 
-// A return was taken back. What was given up has higher revisions than the cluster has now.
-TEST_F(ArchivePodTest, ABackupOfAGivenUpStateLeadsNowhere) {
+// A restore was undone. The abandoned timeline has higher revisions than the cluster has now.
+TEST_F(ArchivePodTest, ABackupOfAnAbandonedTimelineIsNoBaseBackup) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& object) {
     object["metadata"]["annotations"]["quorate.dev/incarnation"] =
         R"({"restore": "undo", "past": ["beef"]})";
   });
-  Look();
+  Reconcile();
   RunPod();
   Answer(50, minutes(0));
   api::EtcdBackup given_up = Full(1'000'000'050);
   given_up.status.cluster_id = "beef";
-  EXPECT_TRUE(Summary({given_up}).problem.starts_with("no full backup leads into the archive"));
+  EXPECT_TRUE(Summary({given_up}).problem.starts_with("there is no base backup for the archive"));
   EXPECT_EQ(Summary({given_up, Full(60)}).problem, "");
 }
 
 TEST_F(ArchivePodTest, TheSummarySaysWhatToDo) {
-  Look();
+  Reconcile();
   RunPod();
   Answer(50, minutes(0));
   EXPECT_EQ(Summary({Full(20)}).problem,
-            "no full backup leads into the archive, which begins at revision 50; the operator "
-            "takes one in EtcdBackupStore s");
+            "there is no base backup for the archive, which starts at revision 50; the operator is "
+            "taking one in EtcdBackupStore s");
   EXPECT_EQ(Summary({Full(20)}).latest, std::nullopt);
   Answer(5, minutes(30), "s3://bucket/p: connection refused");
   const std::string problem = Summary({Full(20)}).problem;
@@ -191,7 +191,7 @@ TEST_F(ArchivePodTest, TheSummarySaysWhatToDo) {
 
 // The archiver stays with a member that is cut off from the others.
 TEST_F(ArchivePodTest, AnArchiverThatReportsAnErrorIsLateAfterHalfAMinute) {
-  Look();
+  Reconcile();
   RunPod();
   Report({{"problem", "context deadline exceeded"}, {"lagSeconds", 20.5}});
   EXPECT_EQ(Summary({Full(20)}).problem, "");
@@ -200,7 +200,7 @@ TEST_F(ArchivePodTest, AnArchiverThatReportsAnErrorIsLateAfterHalfAMinute) {
 }
 
 TEST_F(ArchivePodTest, NoRestorePointIsAdvertisedBeforeTheArchiveHasReachedItsBackup) {
-  Look();
+  Reconcile();
   RunPod();
   Report(Json::object());
   api::EtcdBackup backup = Full(20);
@@ -212,7 +212,7 @@ TEST_F(ArchivePodTest, NoRestorePointIsAdvertisedBeforeTheArchiveHasReachedItsBa
 }
 
 TEST_F(ArchivePodTest, ThePreviousTimelineIsAdvertisedUntilTheNewOneHasABaseBackup) {
-  Look();
+  Reconcile();
   RunPod();
   Json range = {{"timeline", "old"},
                 {"from", "2023-10-01T00:00:00.5Z"},
@@ -234,7 +234,7 @@ TEST_F(ArchivePodTest, ThePreviousTimelineIsAdvertisedUntilTheNewOneHasABaseBack
 
 TEST_F(ArchivePodTest, AnArchiveWithoutABaseBackupGetsOne) {
   backup::BaseBackupController bases(client_, client_, clock_, events_, archives_.answers());
-  Look();
+  Reconcile();
   RunPod();
   Run(bases, "a");
   EXPECT_TRUE(Names(resources::kEtcdBackups).empty()) << "the archiver has not begun";
@@ -253,13 +253,13 @@ TEST_F(ArchivePodTest, AnArchiveWithoutABaseBackupGetsOne) {
 }
 
 // The archive of a quiet cluster has no first revision yet.
-TEST_F(ArchivePodTest, BackupsFromBeforeAReturnDoNotLeadIntoTheArchive) {
-  Look();
+TEST_F(ArchivePodTest, BackupsFromBeforeARestoreAreNoBaseBackups) {
+  Reconcile();
   RunPod();
   Answer(0, minutes(0));
   api::EtcdBackup before = Full(20);
   before.status.cluster_id = "beef";
-  EXPECT_TRUE(Summary({before}).problem.starts_with("no full backup leads into the archive"));
+  EXPECT_TRUE(Summary({before}).problem.starts_with("there is no base backup for the archive"));
   api::EtcdBackup after = Full(90);
   after.status.cluster_id = "cafe";
   EXPECT_EQ(Summary({before, after}).problem, "");
@@ -273,7 +273,7 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
       object["metadata"]["annotations"][key] = value.value();
     }
   });
-  Look();
+  Reconcile();
   RunPod();
   Report({{"completeUntil", nullptr}});
   EXPECT_EQ(Summary({Full(20)}).problem, "");
@@ -286,14 +286,14 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
 TEST_F(ArchivePodTest, ASilentArchiveIsAProblemOnlyWhenItShouldRun) {
   EXPECT_EQ(Summary({}).problem, "") << "the cluster is new";
   clock_.Advance(minutes(30));
-  EXPECT_TRUE(Summary({}).problem.starts_with("the archive does not run since "));
+  EXPECT_TRUE(Summary({}).problem.starts_with("the archiver has not been running since "));
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["spec"]["replicas"] = 0; });
-  EXPECT_EQ(Summary({}).problem, "") << "it sleeps";
+  EXPECT_EQ(Summary({}).problem, "") << "it is hibernated";
 }
 
-// An alert compares this metric with the present time.
-TEST_F(ArchivePodTest, ASleepingClusterHasNoMetricOfALateArchive) {
+// An alert compares this metric with the current time.
+TEST_F(ArchivePodTest, AHibernatedClusterHasNoArchiveLagMetric) {
   status::BackupSummary backups;
   backups.last.latest_recoverable_time = api::ParseTime("2026-01-01T00:00:00Z");
   api::EtcdCluster cluster;
@@ -303,13 +303,13 @@ TEST_F(ArchivePodTest, ASleepingClusterHasNoMetricOfALateArchive) {
   EXPECT_FALSE(backup::FiguresOf(backups, cluster).recoverable_unix_seconds.has_value());
 }
 
-TEST_F(ArchivePodTest, APodThatFailedSaysWhyBeforeItIsMadeAgain) {
+TEST_F(ArchivePodTest, APodsFailureIsReportedBeforeItIsRecreated) {
   const auto end = [&](const char* status) {
-    Look();
+    Reconcile();
     api_.Mutate(resources::kPods, {"default", "a-archive"},
                 [&](Json& pod) { pod["status"] = Json::parse(status); });
     clock_.Advance(minutes(1));
-    Look();
+    Reconcile();
     EXPECT_TRUE(Pod().is_null());
   };
   end(R"({"phase":"Failed","reason":"DeadlineExceeded","message":"its day is over"})");
@@ -317,8 +317,9 @@ TEST_F(ArchivePodTest, APodThatFailedSaysWhyBeforeItIsMadeAgain) {
   end(R"({"phase":"Failed","containerStatuses":[{"name":"archive","state":{"waiting":{
       "reason":"PodInitializing"}}}],"initContainerStatuses":[{"name":"backup-key-1","state":{
       "terminated":{"exitCode":2,"message":"permission denied"}}}]})");
-  EXPECT_EQ(NotesOf("ArchiveFailed"),
-            "the archive's pod failed and is made again: backup-key-1 failed: permission denied\n");
+  EXPECT_EQ(
+      NotesOf("ArchiveFailed"),
+      "the archive pod failed and will be re-created: backup-key-1 failed: permission denied\n");
 }
 
 // The second store had the backups, but none of the changes between them.
@@ -344,7 +345,7 @@ class ArchiveCopyTest : public ArchivePodTest {
     return "absent";
   }
   void AnswerOfCopy(minutes lag, const std::string& problem = "") {
-    answer_ =
+    report_ =
         Json{{"clusterId", "cafe"},
              {"revision", 99},
              {"firstRevision", 5},
@@ -353,7 +354,7 @@ class ArchiveCopyTest : public ArchivePodTest {
               {{"completeUntil", kube::FormatTime(clock_.WallNow() - lag)}, {"problem", problem}}}}
             .dump();
     clock_.Advance(minutes(2));
-    Look();
+    Reconcile();
   }
   api::EtcdBackup Copied(std::int64_t revision) {
     api::EtcdBackup backup = Full(revision);
@@ -364,7 +365,7 @@ class ArchiveCopyTest : public ArchivePodTest {
 };
 
 TEST_F(ArchiveCopyTest, ThePodIsOfferedTheSecondStoreByVariables) {
-  Look();
+  Reconcile();
   EXPECT_EQ(Variable("QUORATE_SECOND_STORE"), "--to=s3://far|--to-s3-region=eu-west-1");
   EXPECT_EQ(Variable("QUORATE_TO_AWS_ACCESS_KEY_ID"), "") << "the first one's is hidden";
   EXPECT_EQ(CommandOf("a-archive").find("--to"), std::string::npos)
@@ -373,15 +374,15 @@ TEST_F(ArchiveCopyTest, ThePodIsOfferedTheSecondStoreByVariables) {
 
 TEST_F(ArchiveCopyTest, ASecondStoreThatCannotBeUsedDoesNotHoldUpTheArchive) {
   CopyTo("nowhere");
-  Look();
+  Reconcile();
   EXPECT_EQ(Variable("QUORATE_SECOND_STORE"), "absent");
   EXPECT_EQ(NotesOf("ArchiveNotCopied"),
-            "the archive goes on without a copy: EtcdBackupStore nowhere does not exist; create "
+            "the archive continues without a copy: EtcdBackupStore nowhere does not exist; create "
             "it\n");
   Json nas = Make(resources::kEtcdBackupStores, "nowhere");
   nas["spec"]["pvc"] = {{"claimName", "nas"}};
   api_.Put(resources::kEtcdBackupStores, nas);
-  Look();
+  Reconcile();
   EXPECT_EQ(Variable("QUORATE_SECOND_STORE"), "absent") << "the pod would never start";
   RunPod();
   Answer(5, minutes(0));
@@ -391,7 +392,7 @@ TEST_F(ArchiveCopyTest, ASecondStoreThatCannotBeUsedDoesNotHoldUpTheArchive) {
 }
 
 TEST_F(ArchiveCopyTest, TheStatusSaysHowFarTheCopyIs) {
-  Look();
+  Reconcile();
   RunPod();
   AnswerOfCopy(minutes(1));
   const auto written = Summary({Copied(20)});
@@ -399,14 +400,15 @@ TEST_F(ArchiveCopyTest, TheStatusSaysHowFarTheCopyIs) {
   EXPECT_TRUE(written.copied.has_value());
   EXPECT_EQ(Summary({Full(20)}).copied, std::nullopt);
   EXPECT_EQ(Summary({Full(20)}).problem,
-            "no full backup in EtcdBackupStore far leads into the copy of the archive; make one "
+            "there is no base backup in EtcdBackupStore far for the copy of the archive; take one "
             "with the same copyStoreRef");
   AnswerOfCopy(minutes(1), "no route");
   EXPECT_EQ(Summary({Copied(20)}).problem, "") << "it is not late yet";
   AnswerOfCopy(minutes(20), "refused");
   const std::string problem = Summary({Copied(20)}).problem;
   EXPECT_TRUE(problem.starts_with("the copy of the archive in EtcdBackupStore far ends at "));
-  EXPECT_NE(problem.find(": refused; after a change of its Secret"), std::string::npos) << problem;
+  EXPECT_NE(problem.find(": refused; if you have changed the store's Secret"), std::string::npos)
+      << problem;
 }
 
 }  // namespace

@@ -1,5 +1,5 @@
-// BackupTest: the controllers of backups against a simulated API server, whose pods are answered by
-// the test.
+// BackupTest: runs the backup controllers against a simulated API server. The test sets the results
+// of their pods.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -68,7 +68,8 @@ class BackupTest : public testing::Test {
                       {"deletionPolicy", deletion}};
     api_.Put(resources::kEtcdBackups, backup);
   }
-  // Reconciles as the queue would, until it rests for more than a second or for a change; the wait.
+  // Reconciles as the queue would, until the object waits for more than a second or for a change.
+  // Returns that wait.
   std::optional<std::chrono::milliseconds> Run(runtime::Reconciler& reconciler,
                                                const std::string& name) {
     std::size_t writes = 0;
@@ -81,14 +82,14 @@ class BackupTest : public testing::Test {
       if (soon) clock_.Advance(*result->after);
       if (!soon && api_.writes().size() == writes) return result->after;
     }
-    ADD_FAILURE() << "never rests";
+    ADD_FAILURE() << "the reconciles never stop";
     return std::nullopt;
   }
-  void EndPod(const std::string& name, bool well, const std::string& message) {
+  void EndPod(const std::string& name, bool succeeds, const std::string& message) {
     const std::string now = kube::FormatTime(clock_.WallNow());
     const bool found = api_.Mutate(resources::kPods, {"default", name}, [&](Json& pod) {
-      pod["status"]["phase"] = well ? "Succeeded" : "Failed";
-      Json state{{"exitCode", well ? 0 : 1}, {"message", message}, {"finishedAt", now}};
+      pod["status"]["phase"] = succeeds ? "Succeeded" : "Failed";
+      Json state{{"exitCode", succeeds ? 0 : 1}, {"message", message}, {"finishedAt", now}};
       pod["status"]["containerStatuses"] =
           Json::array({{{"name", "backup"}, {"state", {{"terminated", state}}}}});
     });

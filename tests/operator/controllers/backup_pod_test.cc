@@ -25,7 +25,7 @@ TEST(BackupPodTest, RunsWhereTheMembersMayRun) {
   EXPECT_FALSE(placement.contains("containers") || placement.contains("volumes"));
 }
 
-TEST(BackupPodTest, TheStoreHasTheLastWord) {
+TEST(BackupPodTest, TheStoresSettingsTakePrecedence) {
   api::EtcdCluster cluster;
   cluster.spec.scheduling.priority_class_name = "high";
   api::EtcdBackupStore store;
@@ -43,7 +43,7 @@ TEST(BackupPodTest, TheStoreHasTheLastWord) {
   EXPECT_EQ(pod["spec"]["containers"][0]["env"].back()["name"], "TZ");
 }
 
-// A former key that is gone, or a program that fails, would stop what does not need it.
+// An old key that is gone, or a key program that fails, must not stop a command that needs no key.
 TEST(BackupPodTest, AsksOnlyForTheKeysThatItsCommandNeeds) {
   api::EtcdBackupStore store;
   store.spec.s3.emplace().bucket = "b";
@@ -62,7 +62,7 @@ TEST(BackupPodTest, AsksOnlyForTheKeysThatItsCommandNeeds) {
   EXPECT_EQ(asked("delete"), 0u);
 }
 
-TEST(BackupPodTest, TellsWhyItsKeysCouldNotBeFetched) {
+TEST(BackupPodTest, ReportsWhyItsKeysCouldNotBeFetched) {
   Json pod = Json::parse(R"({"status":{"phase":"Pending",
       "containerStatuses":[{"name":"backup","state":{"waiting":{"reason":"PodInitializing"}}}],
       "initContainerStatuses":[{"name":"backup-key-1","state":{"running":{}}}]}})");

@@ -124,7 +124,8 @@ TEST_F(BackupTest, AStrangersPodIsNotTakenForOurs) {
   Run(backups_, "b");
   EXPECT_EQ(Phase("b"), "Pending");
   EXPECT_EQ(Of("b", "message"),
-            "pod b-1 is somebody else's; delete it, or give the backup another name");
+            "pod b-1 already exists and does not belong to this EtcdBackup; delete it, or give the "
+            "backup another name");
 }
 
 // Under a quota on limits the backup said Running for hours, and there was no pod.
@@ -134,7 +135,8 @@ TEST_F(BackupTest, ARefusedPodIsSaidAndWaitedFor) {
   const auto wait = Run(backups_, "b");
   EXPECT_EQ(wait, std::chrono::seconds(30));
   EXPECT_EQ(Phase("b"), "Pending");
-  EXPECT_EQ(Of("b", "message"), "the backup's pod was refused: create pods default/b-1: injected");
+  EXPECT_EQ(Of("b", "message"),
+            "the API server rejected the backup pod: create pods default/b-1: injected");
   EXPECT_EQ(NotesOf("PodRefused"), Of("b", "message") + "\n");
   RefusePods(false);
   Run(backups_, "b");
@@ -180,7 +182,7 @@ TEST_F(BackupTest, ABackupWaitsUntilItsClusterIsAvailable) {
   EXPECT_EQ(Of("b", "message"), "EtcdCluster a is not formed yet");
   set("/spec/replicas", 0);
   EXPECT_EQ(Of("b", "message"),
-            "EtcdCluster a sleeps (spec.replicas is 0); raise its replicas to make a backup");
+            "EtcdCluster a is hibernated (spec.replicas is 0); scale it up to take a backup");
   EXPECT_TRUE(Names(resources::kPods).empty());
   set("/status/plan", {{"operation", "None"}});
   set("/spec/replicas", 3);

@@ -99,7 +99,7 @@ TEST_F(BaseBackupTest, FailuresAreRetriedAfterAPauseAndDoNotPileUp) {
   EXPECT_EQ(Bases(), 1);
 }
 
-TEST_F(BaseBackupTest, AnAnswerFromBeforeTheBackupAsksForNoSecondOne) {
+TEST_F(BaseBackupTest, AReportFromBeforeTheBackupCausesNoSecondOne) {
   input_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
   input_.archive_lacked_base = input_.now;
   ASSERT_TRUE(Reconcile());

@@ -62,7 +62,7 @@ TEST_F(CopyTest, ACompletedBackupIsCopiedWithTheAccessOfBothStores) {
 }
 
 // After a day without the second store, the next attempt was up to six hours away.
-TEST_F(CopyTest, AStoreThatAnswersAgainEndsThePause) {
+TEST_F(CopyTest, AStoreThatIsReadyAgainEndsTheBackoff) {
   const auto set_ready = [&](const char* status) {
     api_.Mutate(resources::kEtcdBackupStores, {"default", "far"}, [&](Json& store) {
       store["status"]["conditions"] =
@@ -107,7 +107,7 @@ TEST_F(CopyTest, DeletionRemovesBoth) {
   PutCopiedBackup("b", "far");
   Complete("b");
   api_.Delete(resources::kEtcdBackups, {"default", "b"});
-  Run(backups_, "b");  // the copy under way is ended first
+  Run(backups_, "b");  // the running copy is stopped first
   clock_.Advance(std::chrono::seconds(2));
   Run(backups_, "b");
   EXPECT_EQ(Names(resources::kPods), (std::vector<std::string>{"b-delete", "b-delete-copy"}));
@@ -120,7 +120,7 @@ TEST_F(CopyTest, DeletionRemovesBoth) {
   EXPECT_TRUE(Backup("b").is_null());
 }
 
-TEST_F(CopyTest, ASecondStoreThatIsGoneIsNamedAndHoldsNothingUp) {
+TEST_F(CopyTest, AMissingSecondStoreIsReportedAndBlocksNothing) {
   PutCopiedBackup("b", "far");
   Complete("b");
   EndPod("b-copy-1", true, kDone);
@@ -132,7 +132,8 @@ TEST_F(CopyTest, ASecondStoreThatIsGoneIsNamedAndHoldsNothingUp) {
   EndPod("b-delete", true, "{}");
   Run(backups_, "b");
   EXPECT_TRUE(Backup("b").is_null());
-  EXPECT_NE(NotesOf("BackupLeftBehind").find("EtcdBackupStore far is gone"), std::string::npos);
+  EXPECT_NE(NotesOf("BackupLeftBehind").find("EtcdBackupStore far no longer exists"),
+            std::string::npos);
 }
 
 TEST_F(CopyTest, AGoogleFederationIsToldWhereItsTokenIsMounted) {

@@ -1,11 +1,11 @@
-// What becomes of a stored backup when its EtcdBackup is deleted.
+// What happens to a stored backup when its EtcdBackup is deleted.
 #include "operator/api/names.h"
 #include "tests/operator/controllers/backup_fixture.h"
 
 namespace quorate::op::controllers {
 namespace {
 
-TEST_F(BackupTest, WhatIsStoredIsRemovedBeforeItsObjectGoes) {
+TEST_F(BackupTest, TheStoredBackupIsDeletedBeforeItsObject) {
   PutBackup("b");
   Run(backups_, "b");
   EndPod("b-1", true, kDone);
@@ -21,7 +21,7 @@ TEST_F(BackupTest, WhatIsStoredIsRemovedBeforeItsObjectGoes) {
   EXPECT_TRUE(Backup("b").is_null());
 }
 
-TEST_F(BackupTest, AFailedRemovalIsTriedAgainLater) {
+TEST_F(BackupTest, AFailedRemovalIsRetriedLater) {
   PutBackup("b");
   Run(backups_, "b");
   EndPod("b-1", true, kDone);
@@ -37,7 +37,7 @@ TEST_F(BackupTest, AFailedRemovalIsTriedAgainLater) {
   EXPECT_TRUE(Backup("b").is_null());
 }
 
-TEST_F(BackupTest, ARetainedBackupGoesAtOnceAndLeavesItsObjectInTheStore) {
+TEST_F(BackupTest, ARetainedBackupIsDeletedAtOnceAndStaysInTheStore) {
   PutBackup("b", "Retain");
   Run(backups_, "b");
   EndPod("b-1", true, kDone);
@@ -46,8 +46,9 @@ TEST_F(BackupTest, ARetainedBackupGoesAtOnceAndLeavesItsObjectInTheStore) {
   EXPECT_TRUE(Backup("b").is_null());
 }
 
-// Every refusal was taken for the end of the namespace: the object went, what it stored stayed.
-TEST_F(BackupTest, ARefusedRemovalIsTriedAgainAndSaid) {
+// Every rejected pod used to count as a terminating namespace, so the EtcdBackup was deleted and
+// the stored backup stayed.
+TEST_F(BackupTest, ARejectedRemovalIsRetriedAndReported) {
   PutBackup("b");
   Complete("b");
   api_.Delete(resources::kEtcdBackups, {"default", "b"});
@@ -63,8 +64,8 @@ TEST_F(BackupTest, ARefusedRemovalIsTriedAgainAndSaid) {
   EXPECT_TRUE(Backup("b").is_null());
 }
 
-// The namespace itself takes no events any more.
-TEST_F(BackupTest, ADyingNamespaceIsNotHeldUpAndWhatStaysIsNamed) {
+// A terminating namespace accepts no events.
+TEST_F(BackupTest, ATerminatingNamespaceIsNotBlockedAndLeftoversAreReported) {
   api_.Put(resources::kNamespaces, kube::MakeObject(resources::kNamespaces, {"", "team"}));
   Json store = kube::MakeObject(resources::kEtcdBackupStores, {"team", "s"});
   store["spec"]["s3"] = {{"bucket", "bucket"}, {"prefix", "p"}};
@@ -83,12 +84,13 @@ TEST_F(BackupTest, ADyingNamespaceIsNotHeldUpAndWhatStaysIsNamed) {
               [](Json& ns) { ns["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z"; });
   ASSERT_TRUE(backups_.Reconcile(ref).ok());
   EXPECT_TRUE(api_.Peek(resources::kEtcdBackups, ref).is_null());
-  EXPECT_NE(NotesOf("BackupLeftBehind").find("s3://bucket/p/team/a/u/7 stays"), std::string::npos);
+  EXPECT_NE(NotesOf("BackupLeftBehind").find("s3://bucket/p/team/a/u/7 was not deleted"),
+            std::string::npos);
 }
 
-// Its store is deleted with the namespace, mostly before anything else.
-// kubectl delete crd etcdbackups.quorate.dev deletes every EtcdBackup, and emptied the stores.
-TEST_F(BackupTest, TheDeletionOfTheKindLeavesEveryBackupInItsStore) {
+// kubectl delete crd etcdbackups.quorate.dev deletes every EtcdBackup, which used to empty the
+// stores.
+TEST_F(BackupTest, DeletingTheCrdLeavesEveryBackupInItsStore) {
   PutBackup("b");
   Complete("b");
   sim::KubeApi::Fault going;
@@ -102,7 +104,8 @@ TEST_F(BackupTest, TheDeletionOfTheKindLeavesEveryBackupInItsStore) {
   Run(backups_, "b");
   EXPECT_TRUE(Backup("b").is_null());
   EXPECT_TRUE(Names(resources::kPods).empty()) << "nothing deletes what is stored";
-  EXPECT_NE(NotesOf("BackupLeftBehind").find("20260101T000000Z-7 stays"), std::string::npos);
+  EXPECT_NE(NotesOf("BackupLeftBehind").find("20260101T000000Z-7 was not deleted"),
+            std::string::npos);
 }
 
 TEST_F(BackupTest, AStoreThatIsGoneLeavesTheBackupBehindAndSaysWhere) {
@@ -112,13 +115,15 @@ TEST_F(BackupTest, AStoreThatIsGoneLeavesTheBackupBehindAndSaysWhere) {
   api_.Delete(resources::kEtcdBackups, {"default", "b"});
   Run(backups_, "b");
   EXPECT_TRUE(Backup("b").is_null());
-  EXPECT_NE(NotesOf("BackupLeftBehind")
-                .find("the stored backup at s3://bucket/p/default/a/u/20260101T000000Z-7 stays"),
-            std::string::npos);
+  EXPECT_NE(
+      NotesOf("BackupLeftBehind")
+          .find(
+              "the stored backup at s3://bucket/p/default/a/u/20260101T000000Z-7 was not deleted"),
+      std::string::npos);
 }
 
-// Runs of the first release that began in the same second stored into one folder.
-TEST_F(BackupTest, WhatAnotherBackupLivesByStays) {
+// In the first release, runs that started in the same second shared one folder.
+TEST_F(BackupTest, AFolderThatAnotherBackupUsesIsKept) {
   for (const char* name : {"b", "c"}) {
     PutBackup(name);
     Complete(name);
@@ -127,13 +132,14 @@ TEST_F(BackupTest, WhatAnotherBackupLivesByStays) {
   Run(backups_, "b");
   EXPECT_TRUE(Backup("b").is_null());
   EXPECT_TRUE(Names(resources::kPods).empty());
-  EXPECT_NE(NotesOf("StoredBackupKept").find("EtcdBackup c is the same"), std::string::npos);
+  EXPECT_NE(NotesOf("StoredBackupKept").find("EtcdBackup c refers to the same"), std::string::npos);
   api_.Delete(resources::kEtcdBackups, {"default", "c"});
   Run(backups_, "c");
-  EXPECT_NE(CommandOf("c-delete"), "") << "the last one takes it along";
+  EXPECT_NE(CommandOf("c-delete"), "") << "it is deleted with the last EtcdBackup";
 }
 
-// deletionPolicy may change at any time; only what was Delete from the beginning had a finalizer.
+// deletionPolicy may change at any time. Only backups that were created with Delete used to get a
+// finalizer.
 TEST_F(BackupTest, APolicyThatBecomesDeleteLaterCounts) {
   PutBackup("b", "Retain");
   Complete("b");
@@ -145,7 +151,7 @@ TEST_F(BackupTest, APolicyThatBecomesDeleteLaterCounts) {
   EXPECT_NE(CommandOf("b-delete").find("20260101T000000Z-7"), std::string::npos);
 }
 
-// The cluster, which names the image, went before the backup was to be removed with its object.
+// The cluster, which names the image, was deleted before the EtcdBackup.
 TEST_F(BackupTest, WithoutAnImageOnRecordTheOperatorsOwnRemovesIt) {
   PutBackup("b", "Retain");
   Complete("b");

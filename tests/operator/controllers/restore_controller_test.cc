@@ -1,5 +1,5 @@
-// EtcdRestores against a simulated API server, whose pods are answered by the test: keys that are
-// put back, volumes that go after their time, and restores that nobody approves.
+// EtcdRestores against a simulated API server, where the test sets the results of their pods: key
+// restores, kept volumes that expire, and restores that nobody approves.
 #include "operator/controllers/restore/restore_controller.h"
 
 #include <gmock/gmock.h>
@@ -60,7 +60,7 @@ class RestoreObjectsTest : public BackupTest {
   restore::RestoreController restores_{client_, client_, clock_, events_, "registry/quorate"};
 };
 
-TEST_F(RestoreObjectsTest, KeysAreComparedApprovedBackedUpAndPutBack) {
+TEST_F(RestoreObjectsTest, KeysAreComparedApprovedBackedUpAndRestored) {
   PutBackup("monday");
   Complete("monday");
   PutKeysRestore();
@@ -85,7 +85,7 @@ TEST_F(RestoreObjectsTest, KeysAreComparedApprovedBackedUpAndPutBack) {
   EXPECT_THAT(CommandOf("back-put-back"), Not(HasSubstr("--dry-run")));
   EndPod("back-put-back", false, R"({"ok":false,"reason":"ClusterUnreachable","message":"no"})");
   Run(restores_, "back");
-  EXPECT_THAT(Status("message"), HasSubstr("it is tried again"));
+  EXPECT_THAT(Status("message"), HasSubstr("retrying"));
   clock_.Advance(std::chrono::minutes(2));
   Run(restores_, "back");
   EndPod("back-put-back", true, kWritten);
@@ -112,7 +112,7 @@ TEST_F(RestoreObjectsTest, ThePodHasCertificatesWhenItsAddressesNeedThem) {
   EXPECT_THAT(kube::Find(pod, "/spec/volumes")->dump(), HasSubstr(R"("name":"tls")"));
 }
 
-TEST_F(RestoreObjectsTest, APlanThatTheClusterHasForgottenEndsTheRestore) {
+TEST_F(RestoreObjectsTest, APlanWhoseRevisionWasCompactedFailsTheRestore) {
   PutBackup("monday");
   Complete("monday");
   PutKeysRestore();
@@ -120,7 +120,7 @@ TEST_F(RestoreObjectsTest, APlanThatTheClusterHasForgottenEndsTheRestore) {
   EndPod("back-compare", false, R"({"ok":false,"reason":"InvalidArguments","message":"too old"})");
   Run(restores_, "back");
   EXPECT_EQ(Status("phase"), "Failed");
-  EXPECT_EQ(Status("message"), "too old; make another EtcdRestore");
+  EXPECT_EQ(Status("message"), "too old; create a new EtcdRestore");
 }
 
 TEST_F(RestoreObjectsTest, ARestoreThatNobodyApprovesEndsAndFreesItsBackup) {
@@ -139,7 +139,7 @@ TEST_F(RestoreObjectsTest, ARestoreThatNobodyApprovesEndsAndFreesItsBackup) {
   clock_.Advance(std::chrono::minutes(61));
   Run(restores_, "back");
   EXPECT_EQ(Status("phase"), "Failed");
-  EXPECT_THAT(Status("message"), HasSubstr("approved, or could not begin, within 1h"));
+  EXPECT_THAT(Status("message"), HasSubstr("approved, or could not start, within 1h"));
 }
 
 TEST_F(RestoreObjectsTest, TheClusterIsRestoredFromExactlyWhatWasTested) {
@@ -246,7 +246,7 @@ TEST_F(RestoreObjectsTest, AnInjectedSidecarDoesNotHideTheResultOfTheTestRestore
 
 class KeptVolumesTest : public RestoreObjectsTest {
  protected:
-  // The cluster "abc" has taken the place of "old", whose volumes are kept for the restore.
+  // The cluster "abc" has replaced "old", whose volumes are kept for the restore.
   void SetUp() override {
     RestoreObjectsTest::SetUp();
     PutRestore({{"keepVolumesFor", "24h"}});
@@ -276,7 +276,7 @@ class KeptVolumesTest : public RestoreObjectsTest {
       backup["status"]["verification"] = {{"phase", "Passed"}, {"mode", "Restore"}};
     });
   }
-  // Kubernetes keeps a deleted claim until it has seen that no pod uses it.
+  // Kubernetes keeps a deleted PVC until it has seen that no pod uses it.
   std::vector<std::string> Volumes() {
     std::vector<std::string> names;
     for (const Json& claim : api_.All(resources::kPersistentVolumeClaims, "default")) {
@@ -286,7 +286,7 @@ class KeptVolumesTest : public RestoreObjectsTest {
   }
 };
 
-TEST_F(KeptVolumesTest, VolumesGoAfterTheirTimeOnceANewerBackupIsProven) {
+TEST_F(KeptVolumesTest, ExpiredVolumesAreDeletedOnceANewerBackupIsVerified) {
   ProveBackup();
   clock_.Advance(std::chrono::hours(23));
   Run(restores_, "back");
@@ -294,7 +294,7 @@ TEST_F(KeptVolumesTest, VolumesGoAfterTheirTimeOnceANewerBackupIsProven) {
   clock_.Advance(std::chrono::hours(2));
   Run(restores_, "back");
   EXPECT_EQ(Volumes(), std::vector<std::string>{"a-4"});
-  EXPECT_THAT(NotesOf("VolumesDeleted"), HasSubstr("3 volumes from before were deleted"));
+  EXPECT_THAT(NotesOf("VolumesDeleted"), HasSubstr("3 previous volumes were deleted"));
 
   Json undo = Make(resources::kEtcdRestores, "undo");
   undo["spec"] = {{"clusterRef", {{"name", "a"}}}, {"undo", true}};
@@ -305,7 +305,7 @@ TEST_F(KeptVolumesTest, VolumesGoAfterTheirTimeOnceANewerBackupIsProven) {
       HasSubstr("were deleted after its keepVolumesFor"));
 }
 
-TEST_F(KeptVolumesTest, VolumesStayWithoutANewerProofAndWhileAnotherReturnIsOrdered) {
+TEST_F(KeptVolumesTest, VolumesStayWithoutAVerifiedBackupAndDuringAnotherRestore) {
   clock_.Advance(std::chrono::hours(48));
   Run(restores_, "back");
   EXPECT_EQ(Volumes().size(), 4U);

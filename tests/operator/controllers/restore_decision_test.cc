@@ -1,4 +1,4 @@
-// DecideRestore: the life of an EtcdRestore, decision by decision, and the trial that comes first.
+// DecideRestore: every step of an EtcdRestore, including the test restore that comes first.
 #include "operator/controllers/restore/restore_decision.h"
 
 #include <gmock/gmock.h>
@@ -32,7 +32,7 @@ void IssueOrder(restore::RestoreInput& input, const std::string& uid) {
         model::MakeOrder({uid, "of-" + uid, input.restore.spec.source, /*revision=*/90}));
 }
 
-void CarryOut(restore::RestoreInput& input, const std::string& uid) {
+void ExecuteOrder(restore::RestoreInput& input, const std::string& uid) {
   IssueOrder(input, uid);
   const auto changes = model::BeginIncarnation(*input.cluster, uid);
   ASSERT_TRUE(changes.ok());
@@ -56,7 +56,7 @@ void BackUp(restore::RestoreInput& input, api::BackupPhase phase) {
   input.safety->status.revision = 88;
 }
 
-// A cluster that serves, and an EtcdRestore whose test restore has just passed.
+// A serving cluster, and an EtcdRestore whose test restore has just passed.
 restore::RestoreInput Begin() {
   restore::RestoreInput input;
   input.restore.meta.name = "back";
@@ -73,14 +73,14 @@ restore::RestoreInput Begin() {
 }
 
 struct Row {
-  const char* story;
+  const char* name;
   std::function<void(restore::RestoreInput&)> change;
   RestorePhase phase;
   restore::RestoreAction action;
   const char* message;
 };
 
-TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
+TEST(RestoreDecisionTest, EachStateHasItsNextStep) {
   using enum RestorePhase;
   const std::vector<Row> rows = {
       {"new", [](restore::RestoreInput&) {}, kAwaitingApproval, restore::RestoreAction::kNone,
@@ -103,76 +103,76 @@ TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
          Approve(i);
          i.restore.spec.safety_backup.policy = api::SafetyBackup::kSkip;
        },
-       kRestoring, restore::RestoreAction::kIssueOrder, "stops its members"},
+       kRestoring, restore::RestoreAction::kIssueOrder, "is stopping its members"},
       {"another one has begun",
        [](restore::RestoreInput& i) {
          Approve(i);
          i.blocked_by = "first";
        },
        kAwaitingApproval, restore::RestoreAction::kNone,
-       "EtcdRestore first was carried out; if that one"},
+       "EtcdRestore first to finish; if that one"},
       {"the backup runs", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kRunning); },
-       kSafetyBackup, restore::RestoreAction::kNone, "has to be complete"},
+       kSafetyBackup, restore::RestoreAction::kNone, "back-before, to complete"},
       {"the backup waits for a cluster without a quorum",
        [](restore::RestoreInput& i) {
          BackUp(i, api::BackupPhase::kPending);
          i.cluster->status.conditions.clear();
        },
        kSafetyBackup, restore::RestoreAction::kNone,
-       "delete this EtcdRestore and make another one"},
+       "delete this EtcdRestore and create a new one"},
       {"the backup failed", [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kFailed); },
        kFailed, restore::RestoreAction::kNone, "nothing was changed"},
       {"the backup is complete",
        [](restore::RestoreInput& i) { BackUp(i, api::BackupPhase::kCompleted); }, kRestoring,
-       restore::RestoreAction::kIssueOrder, "stops its members"},
+       restore::RestoreAction::kIssueOrder, "is stopping its members"},
       {"the cluster has the order of another one",
        [](restore::RestoreInput& i) {
          BackUp(i, api::BackupPhase::kCompleted);
          IssueOrder(i, "r2");
        },
        kSafetyBackup, restore::RestoreAction::kNone, "of-r2"},
-      {"handed over, but the status was lost",
+      {"the order was issued, but the status was lost",
        [](restore::RestoreInput& i) { IssueOrder(i, "r1"); }, kRestoring,
-       restore::RestoreAction::kNone, "stops its members"},
+       restore::RestoreAction::kNone, "is stopping its members"},
       {"withdrawn", [](restore::RestoreInput& i) { i.restore.status.phase = kRestoring; }, kFailed,
-       restore::RestoreAction::kNone, "goes on as it was"},
+       restore::RestoreAction::kNone, "the cluster keeps its data"},
       {"the approval is removed during the safety backup",
        [](restore::RestoreInput& i) {
          BackUp(i, api::BackupPhase::kCompleted);
          i.restore.meta.annotations.clear();
        },
        kAwaitingApproval, restore::RestoreAction::kNone, "approve=plan-"},
-      {"carried out", [](restore::RestoreInput& i) { CarryOut(i, "r1"); }, kRestoring,
-       restore::RestoreAction::kNone, "is being restored"},
+      {"the order was executed", [](restore::RestoreInput& i) { ExecuteOrder(i, "r1"); },
+       kRestoring, restore::RestoreAction::kNone, "is being restored"},
       {"it serves",
        [](restore::RestoreInput& i) {
-         CarryOut(i, "r1");
+         ExecuteOrder(i, "r1");
          Serve(*i.cluster, "beef");
        },
-       kCompleted, restore::RestoreAction::kNone, "serves the earlier state"},
+       kCompleted, restore::RestoreAction::kNone, "is serving the restored data"},
       {"another one followed",
        [](restore::RestoreInput& i) {
-         CarryOut(i, "r1");
-         CarryOut(i, "r2");
+         ExecuteOrder(i, "r1");
+         ExecuteOrder(i, "r2");
        },
        kFailed, restore::RestoreAction::kNone, "of-r2"},
-      {"nothing to take back",
+      {"nothing to undo",
        [](restore::RestoreInput& i) {
          i.restore.spec.source.reset();
          i.restore.spec.undo = true;
        },
        kFailed, restore::RestoreAction::kNone, "has no earlier state"},
-      {"taken back before the new cluster was formed",
+      {"undone before the new cluster was formed",
        [](restore::RestoreInput& i) {
-         CarryOut(i, "r0");
+         ExecuteOrder(i, "r0");
          i.restore.spec.source.reset();
          i.restore.spec.undo = true;
          Approve(i);
        },
-       kRestoring, restore::RestoreAction::kIssueOrder, "stops its members"},
+       kRestoring, restore::RestoreAction::kIssueOrder, "is stopping its members"},
   };
   for (const Row& row : rows) {
-    SCOPED_TRACE(row.story);
+    SCOPED_TRACE(row.name);
     restore::RestoreInput input = Begin();
     row.change(input);
     const restore::RestoreDecision decision = restore::DecideRestore(input);
@@ -182,9 +182,9 @@ TEST(ReturnDecisionTest, EachStateHasItsNextStep) {
   }
 }
 
-TEST(ReturnDecisionTest, OnlyARestoreThatIsStuckSaysHowToUndoIt) {
+TEST(RestoreDecisionTest, OnlyARestoreThatIsStuckSaysHowToUndoIt) {
   restore::RestoreInput input = Begin();
-  CarryOut(input, "r1");
+  ExecuteOrder(input, "r1");
   EXPECT_THAT(restore::DecideRestore(input).status.message, Not(HasSubstr("undo")));
   input.cluster->status.conditions = {{"Stalled", api::ConditionStatus::kTrue, 0, {}, "Test", ""}};
   EXPECT_THAT(restore::DecideRestore(input).status.message, HasSubstr("undo: true"));
@@ -193,7 +193,7 @@ TEST(ReturnDecisionTest, OnlyARestoreThatIsStuckSaysHowToUndoIt) {
   EXPECT_THAT(restore::DecideRestore(input).status.message, Not(HasSubstr("undo")));
 }
 
-TEST(ReturnDecisionTest, ThePlanOfABackupAloneNamesItsRevisionAndTheOmittedArchive) {
+TEST(RestoreDecisionTest, ThePlanOfABackupAloneNamesItsRevisionAndTheOmittedArchive) {
   restore::RestoreInput input = Begin();
   EXPECT_THAT(restore::DecideRestore(input).status.plan, Not(HasSubstr("archived")));
   input.cluster->spec.archive = api::ArchiveSpec{{"s"}};
@@ -214,10 +214,10 @@ TEST(ReturnDecisionTest, ThePlanOfABackupAloneNamesItsRevisionAndTheOmittedArchi
   EXPECT_THAT(restore::DecideRestore(input).status.plan, Not(HasSubstr("left out")));
 }
 
-TEST(ReturnDecisionTest, ThePlanKnowsThatARestoredClusterIsAboveItsLastBackup) {
+TEST(RestoreDecisionTest, ThePlanKnowsThatARestoredClusterIsAboveItsLastBackup) {
   restore::RestoreInput input = Begin();
   input.cluster->status.backup.last_successful_revision = 40;
-  CarryOut(input, "r0");
+  ExecuteOrder(input, "r0");
   Serve(*input.cluster, "beef");
   EXPECT_THAT(restore::DecideRestore(input).status.plan,
               HasSubstr("on record is 1000000090; the cluster may be further ahead"));
@@ -228,9 +228,9 @@ constexpr const char* kNotReached = R"({"reason":"BackupNotFound","message":"not
 constexpr const char* kNoDisk = R"({"reason":"DiskFull","message":"exceeded quota"})";
 
 // An EtcdRestore that was approved in advance, and whose test restore has not run yet.
-class ReturnTrialTest : public testing::Test {
+class TestRestoreTest : public testing::Test {
  protected:
-  ReturnTrialTest() : input_(Begin()) {
+  TestRestoreTest() : input_(Begin()) {
     input_.restore.status = {};
     input_.now = api::Time(std::chrono::hours(400000));
     input_.restore.meta.created = input_.now;
@@ -238,7 +238,7 @@ class ReturnTrialTest : public testing::Test {
     input_.restore.spec.safety_backup.policy = api::SafetyBackup::kSkip;
     Approve(input_);
   }
-  // One step of the controller: the pod comes and goes as decided.
+  // One reconcile: creates or deletes the pod as decided.
   restore::RestoreAction Step() {
     const restore::RestoreDecision decision = restore::DecideRestore(input_);
     input_.restore.status = decision.status;
@@ -267,7 +267,7 @@ class ReturnTrialTest : public testing::Test {
   void SetApproval(const std::string& value) {
     input_.restore.meta.annotations[std::string(api::kAnnotationApprove)] = value;
   }
-  // Nothing is stopped, however often the controller looks.
+  // No member is stopped, however often the controller reconciles.
   void ExpectToWait() {
     for (int i = 0; i < 3; ++i) EXPECT_NE(Step(), restore::RestoreAction::kIssueOrder);
   }
@@ -277,7 +277,7 @@ class ReturnTrialTest : public testing::Test {
   restore::RestoreInput input_;
 };
 
-TEST_F(ReturnTrialTest, ComesBeforeTheClusterStopsAndFindsTheRevision) {
+TEST_F(TestRestoreTest, ComesBeforeTheClusterStopsAndFindsTheRevision) {
   EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
   EXPECT_EQ(Step(), restore::RestoreAction::kNone);
   EXPECT_EQ(phase(), RestorePhase::kPending);
@@ -293,14 +293,14 @@ TEST_F(ReturnTrialTest, ComesBeforeTheClusterStopsAndFindsTheRevision) {
 }
 
 // The key of a backup may have been removed since it was verified.
-TEST_F(ReturnTrialTest, AVerifiedBackupIsTestedAgain) {
+TEST_F(TestRestoreTest, AVerifiedBackupIsTestedAgain) {
   input_.restore.spec.source->time.reset();
   RunTest(R"({"reason":"KeyMissing","message":"key k1 is missing"})");
   ExpectToWait();
   EXPECT_THAT(message(), HasSubstr("key k1 is missing"));
 }
 
-TEST_F(ReturnTrialTest, ALateApprovalRenewsTheResult) {
+TEST_F(TestRestoreTest, ALateApprovalRenewsTheResult) {
   SetApproval("");
   RunTest(kPassed);
   ExpectToWait();
@@ -315,7 +315,7 @@ TEST_F(ReturnTrialTest, ALateApprovalRenewsTheResult) {
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
 }
 
-TEST_F(ReturnTrialTest, ASlowSafetyBackupRenewsTheResult) {
+TEST_F(TestRestoreTest, ASlowSafetyBackupRenewsTheResult) {
   input_.restore.spec.safety_backup.policy = api::SafetyBackup::kRequired;
   RunTest(kPassed);
   EXPECT_EQ(Step(), restore::RestoreAction::kCreateSafetyBackup);
@@ -327,7 +327,7 @@ TEST_F(ReturnTrialTest, ASlowSafetyBackupRenewsTheResult) {
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
 }
 
-TEST_F(ReturnTrialTest, APlanIdDoesNotApproveAnotherResultOrAnotherObject) {
+TEST_F(TestRestoreTest, APlanIdDoesNotApproveAnotherResultOrAnotherObject) {
   SetApproval("");
   RunTest(kPassed);
   Step();
@@ -345,7 +345,7 @@ TEST_F(ReturnTrialTest, APlanIdDoesNotApproveAnotherResultOrAnotherObject) {
   EXPECT_EQ(phase(), RestorePhase::kAwaitingApproval);
 }
 
-TEST_F(ReturnTrialTest, AReceiptInTheStoreVoidsAnApprovalInAdvance) {
+TEST_F(TestRestoreTest, AReceiptInTheStoreVoidsAnApprovalInAdvance) {
   RunTest(R"({"location":"a/monday","revision":57,"restoredAt":"2026-01-01T00:00:00Z"})");
   ExpectToWait();
   EXPECT_THAT(message(), HasSubstr("already approved and started at 2026-01-01T00:00:00Z"));
@@ -356,7 +356,7 @@ TEST_F(ReturnTrialTest, AReceiptInTheStoreVoidsAnApprovalInAdvance) {
 }
 
 // Everything is applied from Git, and the restore ran under a release that left no receipt.
-TEST_F(ReturnTrialTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApproval) {
+TEST_F(TestRestoreTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApproval) {
   input_.cluster.emplace().spec.bootstrap.emplace().restore.emplace();
   input_.cluster->meta.created = input_.now;
   EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
@@ -366,7 +366,7 @@ TEST_F(ReturnTrialTest, ARestoreThatCameWithABootstrappedClusterNeedsANewApprova
   EXPECT_THAT(message(), HasSubstr("created together with a cluster"));
 }
 
-TEST_F(ReturnTrialTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
+TEST_F(TestRestoreTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
   RunTest(kNotReached);
   input_.now += std::chrono::hours(1);
   Write(*input_.cluster, model::BranchForRestore(*input_.cluster, {}, input_.now));
@@ -376,7 +376,7 @@ TEST_F(ReturnTrialTest, AMistypedRestoreDoesNotFollowTheCorrectedOne) {
   EXPECT_THAT(message(), HasSubstr("the cluster was restored or recovered while"));
 }
 
-TEST_F(ReturnTrialTest, AStoreThatIsUnavailableNeverEndsTheRestore) {
+TEST_F(TestRestoreTest, AStoreThatIsUnavailableNeverEndsTheRestore) {
   for (int attempt = 0; attempt < 5; ++attempt) {
     RunTest(R"({"reason":"StoreUnreachable","message":"503"})");
     input_.now += std::chrono::minutes(1);
@@ -386,31 +386,31 @@ TEST_F(ReturnTrialTest, AStoreThatIsUnavailableNeverEndsTheRestore) {
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
 }
 
-TEST_F(ReturnTrialTest, AnAmbiguousSourceEndsItAtOnce) {
+TEST_F(TestRestoreTest, AnAmbiguousSourceEndsItAtOnce) {
   RunTest(R"({"reason":"AmbiguousSource","message":"two timelines have this revision"})");
   EXPECT_EQ(phase(), RestorePhase::kFailed);
 }
 
-TEST_F(ReturnTrialTest, ABackupInAnotherStoreThanTheArchiveIsNamedAsTheCause) {
+TEST_F(TestRestoreTest, ABackupInAnotherStoreThanTheArchiveIsNamedAsTheCause) {
   input_.cluster->spec.archive = api::ArchiveSpec{{"other"}};
   RunTest(kNotReached);
   EXPECT_THAT(message(), HasSubstr("in EtcdBackupStore s, but the archive is in other"));
 }
 
-TEST_F(ReturnTrialTest, AMomentThatTheArchiveDoesNotReachStopsNothing) {
+TEST_F(TestRestoreTest, ARestorePointBeyondTheArchiveStopsNothing) {
   input_.cluster->spec.archive = api::ArchiveSpec{{"s"}};
   for (int attempt = 0; attempt < 5; ++attempt) {
     EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
     EndPod(R"({"ok":false,"reason":"BackupNotFound","message":"the archive does not reach it"})");
     EXPECT_EQ(Step(), restore::RestoreAction::kNone);
-    EXPECT_THAT(message(), HasSubstr("the archive does not reach it; it is tried again"));
+    EXPECT_THAT(message(), HasSubstr("the archive does not reach it; retrying"));
     input_.now += std::chrono::minutes(1);
     EXPECT_EQ(Step(), restore::RestoreAction::kDeletePod);
   }
   EXPECT_EQ(phase(), RestorePhase::kPending);
 }
 
-TEST_F(ReturnTrialTest, ABackupThatIsDamagedTwiceEndsIt) {
+TEST_F(TestRestoreTest, ABackupThatIsDamagedTwiceEndsIt) {
   const char* const damaged = R"({"ok":false,"reason":"BackupDamaged","message":"a byte differs"})";
   EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
   EndPod(damaged);
@@ -425,14 +425,14 @@ TEST_F(ReturnTrialTest, ABackupThatIsDamagedTwiceEndsIt) {
   EXPECT_THAT(message(), HasSubstr("a byte differs"));
 }
 
-TEST_F(ReturnTrialTest, AnUntestedRestoreNeedsTheIdOfThePlanThatSaysSo) {
+TEST_F(TestRestoreTest, AnUntestedRestoreNeedsTheIdOfThePlanThatSaysSo) {
   const std::vector<std::function<void()>> obstacles = {
       [&] {
         input_.pod_refused = true;
-        input_.pod_problem = "its pod was refused: exceeded quota";
+        input_.pod_problem = "the API server rejected the pod: exceeded quota";
         input_.pod.reset();
         ExpectToWait();
-        EXPECT_EQ(phase(), RestorePhase::kPending) << "the quota may have room again soon";
+        EXPECT_EQ(phase(), RestorePhase::kPending) << "the quota may free up soon";
         input_.now += std::chrono::minutes(6);
       },
       [&] { EndPod(R"({"ok":false,"reason":"DiskFull","message":"exceeded quota"})"); },
@@ -455,7 +455,7 @@ TEST_F(ReturnTrialTest, AnUntestedRestoreNeedsTheIdOfThePlanThatSaysSo) {
   }
 }
 
-TEST_F(ReturnTrialTest, AFailedTestHoldsWhileTheClusterIsDownOrNoPodCanRun) {
+TEST_F(TestRestoreTest, AFailedTestHoldsWhileTheClusterIsDownOrNoPodCanRun) {
   RunTest(kNotReached);
   input_.cluster->status.conditions.clear();
   ExpectToWait();
@@ -467,7 +467,7 @@ TEST_F(ReturnTrialTest, AFailedTestHoldsWhileTheClusterIsDownOrNoPodCanRun) {
   EXPECT_EQ(input_.restore.status.plan_id, "") << "there is nothing to approve";
 }
 
-TEST_F(ReturnTrialTest, OnlyAClusterWithoutAnyDataIsRestoredWithoutIt) {
+TEST_F(TestRestoreTest, OnlyAClusterWithoutAnyDataIsRestoredWithoutIt) {
   input_.cluster->meta.uid = "u";
   input_.cluster->status.conditions.clear();
   EXPECT_EQ(restore::DecideRestore(input_).action, restore::RestoreAction::kCreatePod);
@@ -475,14 +475,14 @@ TEST_F(ReturnTrialTest, OnlyAClusterWithoutAnyDataIsRestoredWithoutIt) {
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
 }
 
-TEST(ReturnRecordTest, AnOrderCountsOnceAndRestoredDataBeginsAboveAllThatClientsKnow) {
+TEST(RestoreRecordTest, AnOrderCountsOnceAndRestoredDataBeginsAboveAllThatClientsKnow) {
   restore::RestoreInput input = Begin();
   std::int64_t floor = 0;
   for (const char* uid : {"r1", "r2", "r3"}) {
-    CarryOut(input, uid);
+    ExecuteOrder(input, uid);
     EXPECT_FALSE(model::BeginIncarnation(*input.cluster, uid).ok());
     IssueOrder(input, uid);
-    EXPECT_FALSE(model::OrderOf(*input.cluster)) << "it was carried out before";
+    EXPECT_FALSE(model::OrderOf(*input.cluster)) << "it was already executed";
     const model::Incarnation incarnation = model::IncarnationOf(*input.cluster);
     EXPECT_GT(incarnation.floor, 2 * floor);
     floor = incarnation.floor;
@@ -508,7 +508,7 @@ std::int64_t RestoreRevision(restore::RestoreInput& input, const std::string& ui
 }
 
 // Revisions used to double with each restore, so the 34th one overflowed.
-TEST(ReturnRecordTest, RevisionsGrowLinearlyWithRestoresAndUndos) {
+TEST(RestoreRecordTest, RevisionsGrowLinearlyWithRestoresAndUndos) {
   for (const bool has_backups : {true, false}) {
     restore::RestoreInput input = Begin();
     std::int64_t newest = 90;  // that a client has seen
@@ -525,7 +525,7 @@ TEST(ReturnRecordTest, RevisionsGrowLinearlyWithRestoresAndUndos) {
   }
 }
 
-TEST(ReturnRecordTest, ABackupFromAboveTheFloorRaisesTheNextFloor) {
+TEST(RestoreRecordTest, ABackupFromAboveTheFloorRaisesTheNextFloor) {
   restore::RestoreInput input = Begin();
   const std::int64_t foreign = 50 * model::kRevisionBumpMin;
   const std::int64_t start = RestoreRevision(input, "r1", foreign, 90);
@@ -533,14 +533,14 @@ TEST(ReturnRecordTest, ABackupFromAboveTheFloorRaisesTheNextFloor) {
   EXPECT_GT(RestoreRevision(input, "r2", 40, 90), start);
 }
 
-// No backup has been made of it, so nothing tells which revisions its clients know.
-TEST(ReturnRecordTest, AClusterThatBeganWithABackupReturnsAboveThat) {
+// It has no backup yet, so nothing shows which revisions its clients have seen.
+TEST(RestoreRecordTest, ABootstrappedClusterIsRestoredAboveItsFirstBump) {
   restore::RestoreInput input = Begin();
-  CarryOut(input, "r1");
+  ExecuteOrder(input, "r1");
   const std::int64_t first = model::IncarnationOf(*input.cluster).floor;
   input = Begin();
   input.cluster->spec.bootstrap.emplace().restore.emplace();
-  CarryOut(input, "r1");
+  ExecuteOrder(input, "r1");
   EXPECT_GT(model::IncarnationOf(*input.cluster).floor, 2 * first);
 }
 

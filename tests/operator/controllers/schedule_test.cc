@@ -1,4 +1,4 @@
-// EtcdBackupSchedule: runs come, old ones go.
+// EtcdBackupSchedule: runs are started, and old ones are deleted.
 #include <map>
 
 #include "operator/controllers/backup/needed_backups.h"
@@ -22,7 +22,7 @@ class ScheduleTest : public BackupTest {
     return kube::Text(api_.Peek(resources::kEtcdBackupSchedules, {"default", "n"}),
                       "/status/" + field);
   }
-  // Ten minutes pass, the schedule looks, and what it started is carried out.
+  // Ten minutes pass, the schedule is reconciled, and the runs that it started are completed.
   void TenMinutes(bool well = true) {
     clock_.Advance(std::chrono::minutes(10));
     Run(schedules_, "n");
@@ -34,7 +34,7 @@ class ScheduleTest : public BackupTest {
     }
     Run(schedules_, "n");
   }
-  // What the pod of a backup says that is stored at this location.
+  // The report of a backup pod that has stored its backup at this location.
   static std::string DoneAt(const std::string& location) {
     Json done = Json::parse(kDone);
     done["location"] = location;
@@ -52,7 +52,7 @@ class ScheduleTest : public BackupTest {
   }
 };
 
-TEST_F(ScheduleTest, RunsComeAndOldOnesGo) {
+TEST_F(ScheduleTest, RunsStartAndOldOnesAreDeleted) {
   PutSchedule();
   Run(schedules_, "n");
   EXPECT_TRUE(Names(resources::kEtcdBackups).empty()) << "nothing is due yet";
@@ -131,8 +131,9 @@ TEST_F(ScheduleTest, ABackupStaysWhileItsCopyIsRestored) {
   EXPECT_TRUE(needed->Has(backup));
 }
 
-// Each run of a sleeping cluster failed, and its schedule and the cluster were called unhealthy.
-TEST_F(ScheduleTest, ASleepingClusterIsLeftInPeaceAndTheScheduleSaysSo) {
+// Every run for a hibernated cluster used to fail, which made the schedule and the cluster
+// unhealthy.
+TEST_F(ScheduleTest, AHibernatedClusterGetsNoRunsAndTheScheduleSaysSo) {
   PutSchedule();
   Run(schedules_, "n");
   TenMinutes();
@@ -145,8 +146,8 @@ TEST_F(ScheduleTest, ASleepingClusterIsLeftInPeaceAndTheScheduleSaysSo) {
   EXPECT_EQ(Names(resources::kEtcdBackups).size(), 1U);
   EXPECT_EQ(Of("conditions/0/status") + " " + Of("conditions/0/reason"), "True ClusterSleeps");
   EXPECT_EQ(Of("conditions/0/message"),
-            "no runs while EtcdCluster a sleeps (spec.replicas is 0); they go on when its replicas "
-            "are raised");
+            "no runs while EtcdCluster a is hibernated (spec.replicas is 0); they resume when it "
+            "is scaled up");
   scale(3);
   TenMinutes();
   EXPECT_EQ(Names(resources::kEtcdBackups).size(), 2U);
@@ -164,7 +165,7 @@ TEST_F(ScheduleTest, AClusterThatIsGoneIsNamed) {
   EXPECT_EQ(Of("conditions/0/reason"), "ClusterMissing");
 }
 
-TEST_F(ScheduleTest, AFailedRunIsSaidAndTheNextOneHealsIt) {
+TEST_F(ScheduleTest, AFailedRunIsReportedUntilTheNextOneSucceeds) {
   PutSchedule({{"retries", 0}});
   Run(schedules_, "n");
   TenMinutes(false);
@@ -173,8 +174,8 @@ TEST_F(ScheduleTest, AFailedRunIsSaidAndTheNextOneHealsIt) {
   EXPECT_EQ(Of("conditions/0/status"), "True");
 }
 
-// A quota refused every pod, and the schedule was called healthy until spec.deadline had passed.
-TEST_F(ScheduleTest, ARunThatCannotBeginIsSaidAtOnce) {
+// A quota rejected every pod, and the schedule used to stay healthy until spec.deadline had passed.
+TEST_F(ScheduleTest, ARunThatCannotStartIsReportedAtOnce) {
   PutSchedule();
   Run(schedules_, "n");
   TenMinutes();
@@ -186,7 +187,8 @@ TEST_F(ScheduleTest, ARunThatCannotBeginIsSaidAtOnce) {
   Run(backups_, run);
   Run(schedules_, "n");
   EXPECT_EQ(Of("conditions/0/status") + " " + Of("conditions/0/reason"), "False RunWaits");
-  EXPECT_NE(Of("conditions/0/message").find("the backup's pod was refused"), std::string::npos);
+  EXPECT_NE(Of("conditions/0/message").find("the API server rejected the backup pod"),
+            std::string::npos);
   RefusePods(false);
   Run(backups_, run);
   Run(schedules_, "n");
@@ -224,7 +226,7 @@ TEST_F(ScheduleTest, ASuspendedScheduleStartsNothing) {
   EXPECT_TRUE(Names(resources::kEtcdBackups).empty());
 }
 
-TEST_F(ScheduleTest, EveryNthRunIsProvenAndAFailedProofIsSaid) {
+TEST_F(ScheduleTest, EveryNthRunIsVerifiedAndAFailureIsReported) {
   PutSchedule({{"verification", {{"every", 3}}}, {"retention", {{"keepLast", 1}}}});
   Run(schedules_, "n");
   const auto prove = [this](bool well) {
@@ -240,7 +242,7 @@ TEST_F(ScheduleTest, EveryNthRunIsProvenAndAFailedProofIsSaid) {
     prove(true);
     Purge();
   }
-  EXPECT_EQ(Names(resources::kEtcdBackups).size(), 3U) << "all since the proven one stay";
+  EXPECT_EQ(Names(resources::kEtcdBackups).size(), 3U) << "all since the verified one stay";
   TenMinutes();
   prove(false);
   clock_.Advance(std::chrono::minutes(1));
@@ -248,7 +250,7 @@ TEST_F(ScheduleTest, EveryNthRunIsProvenAndAFailedProofIsSaid) {
   prove(false);
   EXPECT_EQ(Of("conditions/0/status") + " " + Of("conditions/0/reason"),
             "False VerificationFailed");
-  EXPECT_EQ(Names(resources::kEtcdBackups).size(), 4U) << "the proven one is needed now";
+  EXPECT_EQ(Names(resources::kEtcdBackups).size(), 4U) << "the verified one is needed now";
 }
 
 // One schedule for a whole fleet: a run for each cluster, and retention for each on its own.

@@ -59,7 +59,7 @@ TEST_F(StoreCheckTest, ANewOrChangedStoreIsCheckedOnce) {
   EXPECT_EQ(Names(resources::kPods), std::vector<std::string>{"s-check"});
 }
 
-TEST_F(StoreCheckTest, AFailureIsToldInTheStoresWordsAndCheckedAgain) {
+TEST_F(StoreCheckTest, AFailureIsReportedWithTheStoresErrorAndCheckedAgain) {
   Check(false, R"({"ok":false,"reason":"AccessDenied","message":"cannot write objects: 403"})");
   EXPECT_EQ(Of("Reachable") + " " + Of("Writable"), "True Checked False AccessDenied");
   EXPECT_EQ(Of("Ready"), "False AccessDenied");
@@ -71,14 +71,14 @@ TEST_F(StoreCheckTest, AFailureIsToldInTheStoresWordsAndCheckedAgain) {
   EXPECT_EQ(Of("Ready"), "True Checked");
 }
 
-TEST_F(StoreCheckTest, AWrongClockIsToldBeforeAStoreRefusesIt) {
+TEST_F(StoreCheckTest, AWrongClockIsReportedBeforeTheStoreRejectsIt) {
   Check(true, R"({"ok":true,"clockAheadSeconds":"-90"})");
   EXPECT_EQ(Of("ClockInSync") + " " + Of("Ready"), "False ClockWrong True Checked");
   EXPECT_EQ(Message("ClockInSync"),
-            "the store's clock is 90 s behind the pod's; set the clocks of the nodes");
+            "the store's clock is 90 s behind the pod's; synchronize the clocks of the nodes");
 }
 
-TEST_F(StoreCheckTest, APodThatCannotRunSpeaksNotAgainstTheStore) {
+TEST_F(StoreCheckTest, APodThatCannotRunDoesNotCountAgainstTheStore) {
   RefusePods(true);
   Look();
   EXPECT_EQ(Of("Writable") + " " + Of("Ready"), "Unknown CheckRefused True NeverUsed");
@@ -88,7 +88,7 @@ TEST_F(StoreCheckTest, APodThatCannotRunSpeaksNotAgainstTheStore) {
   EXPECT_EQ(Of("Writable") + " " + Of("Ready"), "Unknown CheckFailed True NeverUsed");
 }
 
-TEST_F(StoreCheckTest, APodThatFindsNoNodeIsGivenUp) {
+TEST_F(StoreCheckTest, AnUnschedulablePodIsAbandoned) {
   Look();
   clock_.Advance(std::chrono::minutes(11));
   Look();
@@ -115,7 +115,7 @@ TEST_F(StoreCheckTest, WhateverHappenedLastDecides) {
 }
 
 // The second store of all backups was gone for weeks, and stayed Ready.
-TEST_F(StoreCheckTest, AFailedCopyCountsForTheSecondStoreUntilACheckFindsItWell) {
+TEST_F(StoreCheckTest, AFailedCopyCountsAgainstTheSecondStoreUntilACheckPasses) {
   Check(true, kGood);
   clock_.Advance(std::chrono::minutes(10));
   Json first = Make(resources::kEtcdBackupStores, "first");
@@ -137,7 +137,7 @@ TEST_F(StoreCheckTest, AFailedCopyCountsForTheSecondStoreUntilACheckFindsItWell)
   EXPECT_EQ(Of("Ready"), "True Checked") << "the other store was to blame";
 }
 
-TEST_F(StoreCheckTest, AStoreThatOnlyAnArchiveUsesIsCheckedWhenItDoesNotGoOn) {
+TEST_F(StoreCheckTest, AStoreThatOnlyAnArchiveUsesIsCheckedWhenItStalls) {
   Check(true, kGood);
   clock_.Advance(std::chrono::minutes(10));
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {
@@ -156,7 +156,7 @@ TEST_F(StoreCheckTest, AStoreThatOnlyAnArchiveUsesIsCheckedWhenItDoesNotGoOn) {
   EXPECT_EQ(Of("Ready"), "False AccessDenied");
 }
 
-TEST_F(StoreCheckTest, ASecondStoreIsCheckedWhenTheCopyOfAnArchiveDoesNotGoOn) {
+TEST_F(StoreCheckTest, ASecondStoreIsCheckedWhenTheCopyOfAnArchiveStalls) {
   Check(true, kGood);
   clock_.Advance(std::chrono::minutes(10));
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {

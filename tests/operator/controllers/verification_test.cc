@@ -1,4 +1,4 @@
-// Completed backups are proven: by a trial restore in a pod of their own.
+// Completed backups are verified by a test restore in a pod of their own.
 #include "operator/controllers/backup/backup_summary.h"
 #include "tests/operator/controllers/backup_fixture.h"
 
@@ -9,7 +9,7 @@ constexpr const char* kRestored = R"({"location":"default/a/u/20260101T000000Z-7
   "verified":"hashkv","hash":"815"})";
 constexpr const char* kDamaged = R"({"reason":"BackupDamaged","message":"its SHA-256 is 00"})";
 
-class ProofTest : public BackupTest {
+class BackupVerifierTest : public BackupTest {
  protected:
   void PutProvenBackup(const std::string& name) {
     PutBackup(name);
@@ -28,7 +28,7 @@ class ProofTest : public BackupTest {
   }
 };
 
-TEST_F(ProofTest, ACompletedBackupIsRestoredInAPodWithRoomForIt) {
+TEST_F(BackupVerifierTest, ACompletedBackupIsRestoredInAPodWithEnoughDiskSpace) {
   PutProvenBackup("b");
   Complete("b");
   EXPECT_EQ(Names(resources::kPods), std::vector<std::string>{"b-verify-1"});
@@ -48,11 +48,11 @@ TEST_F(ProofTest, ACompletedBackupIsRestoredInAPodWithRoomForIt) {
   EXPECT_EQ(Of("b", "verification/phase"), "Passed");
   EXPECT_EQ(Of("b", "verification/hash"), "815");
   EXPECT_EQ(Verified("b"), "True");
-  EXPECT_EQ(NotesOf("BackupVerified"), "it was restored, and HashKV matches\n");
+  EXPECT_EQ(NotesOf("BackupVerified"), "the test restore passed, and HashKV matches\n");
   EXPECT_TRUE(Names(resources::kPods).empty());
 }
 
-TEST(BackupPodTest, MuchRoomIsAskedFor) {
+TEST(BackupPodTest, LargeScratchSpaceIsRequested) {
   api::EtcdBackupStore store;
   store.spec.pvc.emplace();
   backup::BackupPodRequest request;
@@ -67,7 +67,7 @@ TEST(BackupPodTest, MuchRoomIsAskedFor) {
   EXPECT_EQ(resources["limits"]["ephemeral-storage"], "1100Mi");
 }
 
-TEST_F(ProofTest, DamageIsAWarningAndAnAttemptThatCouldNotRunIsNot) {
+TEST_F(BackupVerifierTest, DamageIsAWarningAndAnAttemptThatCouldNotRunIsNot) {
   PutProvenBackup("b");
   Complete("b");
   EndPod("b-verify-1", false, R"({"reason":"AccessDenied","message":"403"})");
@@ -86,7 +86,7 @@ TEST_F(ProofTest, DamageIsAWarningAndAnAttemptThatCouldNotRunIsNot) {
   EXPECT_TRUE(Names(resources::kPods).empty());
 }
 
-TEST_F(ProofTest, AnOlderBackupCanBeProvenEvenWithoutItsCluster) {
+TEST_F(BackupVerifierTest, AnOlderBackupCanBeVerifiedWithoutItsCluster) {
   PutBackup("b", "Retain");
   Complete("b");
   EXPECT_EQ(Verified("b"), "absent");
@@ -96,7 +96,7 @@ TEST_F(ProofTest, AnOlderBackupCanBeProvenEvenWithoutItsCluster) {
   EXPECT_NE(CommandOf("b-verify-1").find("--checksum-only"), std::string::npos);
 }
 
-TEST_F(ProofTest, WhatKeepsThePodAwayIsSaid) {
+TEST_F(BackupVerifierTest, TheReasonForABlockedPodIsReported) {
   PutProvenBackup("b");
   Complete("b");
   api_.Remove(resources::kPods, {"default", "b-verify-1"});
@@ -110,7 +110,7 @@ TEST_F(ProofTest, WhatKeepsThePodAwayIsSaid) {
   EXPECT_EQ(Of("b", "verification/phase"), "Running");
 }
 
-TEST_F(ProofTest, StoppedAfterAnyWriteItStillComesOutOnce) {
+TEST_F(BackupVerifierTest, AVerificationFinishesOnceDespiteACrashAfterAnyWrite) {
   for (std::size_t stop = 1; stop <= 3; ++stop) {
     const std::string name = "b" + std::to_string(stop);
     PutBackup(name);
@@ -131,7 +131,7 @@ TEST_F(ProofTest, StoppedAfterAnyWriteItStillComesOutOnce) {
   }
 }
 
-TEST(ProofSummaryTest, TheClusterKnowsItsNewestProvenBackupAndADamagedOne) {
+TEST(VerificationSummaryTest, TheClusterShowsItsNewestVerifiedBackupAndADamagedOne) {
   api::EtcdCluster cluster;
   cluster.meta.name = "a";
   const auto backup = [](const std::string& name, int time, api::VerificationPhase phase,
@@ -152,7 +152,8 @@ TEST(ProofSummaryTest, TheClusterKnowsItsNewestProvenBackupAndADamagedOne) {
       backup("new", 200, VerificationPhase::kPassed, VerifyMode::kRestore),
       backup("read", 300, VerificationPhase::kPassed, VerifyMode::kChecksum)};
   status::BackupSummary summary = backup::SummarizeCluster(backups, cluster, true);
-  EXPECT_EQ(summary.last.last_verified_name, "new") << "checksums alone are no trial restore";
+  EXPECT_EQ(summary.last.last_verified_name, "new")
+      << "a checksum verification is not a test restore";
   EXPECT_EQ(summary.last.last_verified_time, api::Time(std::chrono::seconds(205)));
   EXPECT_EQ(summary.problem, "");
   backups.push_back(backup("bad", 400, VerificationPhase::kFailed, VerifyMode::kRestore));
@@ -162,9 +163,9 @@ TEST(ProofSummaryTest, TheClusterKnowsItsNewestProvenBackupAndADamagedOne) {
   EXPECT_EQ(summary.last.last_verified_name, "new");
 }
 
-// The command of the manual takes this one after a total loss. It was the backup from just before a
-// return in place, with the mistake that the return had undone.
-TEST(ProofSummaryTest, AfterAReturnInPlaceTheLastGoodBackupIsTheOneReturnedTo) {
+// The manual's command restores this backup after a total loss. It used to be the safety backup of
+// an in-place restore, which contains the mistake that the restore had fixed.
+TEST(VerificationSummaryTest, AfterAnInPlaceRestoreTheLastGoodBackupIsItsSource) {
   api::EtcdCluster cluster;
   cluster.meta.name = "a";
   cluster.meta.annotations["quorate.dev/incarnation"] =
