@@ -94,7 +94,7 @@ std::optional<snapshot::ArchiveTime> ArchiveLine::begin() const {
   std::optional<snapshot::ArchiveTime> begin;
   if (heartbeat) begin = heartbeat->since.value_or(heartbeat->at);
   if (segments.empty()) return begin;
-  // The first change may have come long after the line began.
+  // The first change may have come long after the line started.
   const bool known = heartbeat && heartbeat->since;
   return known ? std::min(*begin, segments.front().from) : segments.front().from;
 }
@@ -202,7 +202,7 @@ Result<std::optional<Heartbeat>> ReadHeartbeat(objectstore::ObjectStore& store,
   return std::optional<Heartbeat>();
 }
 
-// Not empty, because some stores take an empty object for a folder.
+// The object is not empty, because some stores treat an empty object as a folder.
 Status PutMarker(objectstore::ObjectStore& store, const std::string& key) {
   return snapshot::PutOnce(store, key, "\n");
 }
@@ -239,7 +239,8 @@ Result<std::vector<ArchiveLine>> LineCollector::Finish(objectstore::ObjectStore&
     ArchiveLine& line = *found.line;
     if (found.has_current)
       KeepNewer(line.heartbeat, TRY(ReadHeartbeat(store, KeyOfHeartbeat(path))));
-    // A cluster may be named like a line, in a namespace that is named like the archive.
+    // Skip folders that only look like a line: a namespace may be called "archive", and a cluster
+    // in it may have the name of a line.
     if (found.has_current || line.begin() || !line.label.empty() || !line.untimed.empty()) {
       lines.push_back(std::move(line));
     }

@@ -1,15 +1,15 @@
-// ArchiveCatalog: the objects of an archive, and what their names say.
+// ArchiveCatalog: lists the objects of an archive and parses their names.
 //
-// The archive of a cluster stands beside its backups, in lines (ARCHIVE.md has all names):
+// A cluster's archive is stored next to its backups. It consists of lines: numbered sequences of
+// segments, each of which records one unbroken history. ARCHIVE.md lists all object names.
 //
 //   <cluster's folder>/archive/<cluster id>-<line>/<first>-<last>-<from>-<until>   one segment
 //   <cluster's folder>/archive/<cluster id>-<line>/current.json                    see Heartbeat
 //
-// Names say which revisions and times a segment has, so a listing is enough to plan a restore.
-// Segments may overlap, because two archivers may have been at work; the same revision has the same
-// changes in both. A new line begins with a new timeline, and when the archiver finds that the
-// cluster's history went back. A backup belongs to one line, and nothing leads from one line to
-// another.
+// A segment's name contains its revisions and times, so a listing is enough to plan a restore.
+// Segments may overlap if two archivers were running; a revision then has the same changes in both.
+// A new line starts with each new timeline, and when the archiver finds that the cluster's history
+// was rolled back. A backup belongs to one line, and a restore never crosses lines.
 //
 // Thread: one.
 #pragma once
@@ -29,11 +29,12 @@
 
 namespace quorate::backup::archive {
 
-// A change may be dated this much later than it was made. If the archiver was away for longer, the
-// times in between are an UntimedSpan span.
+// The timestamp of a change may be this much later than the change itself. If the archiver was down
+// for longer, that period is an UntimedSpan.
 inline constexpr std::chrono::seconds kTimeTolerance{10};
 
-// StoredSegment: does not hold its key, because an archive has hundreds of thousands of them.
+// StoredSegment: a segment in a listing. The object key is computed on demand, because an archive
+// can have hundreds of thousands of segments.
 struct StoredSegment {
   std::shared_ptr<const std::string> line_folder;
   std::int64_t first = 0;
@@ -43,23 +44,23 @@ struct StoredSegment {
   std::uint64_t bytes = 0;
 
   std::string key() const;
-  // The archiver was catching up, and the changes that it had missed go on in the next segment.
+  // True if the archiver was catching up, and the backlog continues in the next segment.
   bool partial() const { return until - from == std::chrono::milliseconds(1); }
 };
 
-// Confirmed: a time at which the cluster had no newer revision than this. It is stored while
-// nothing changes, because segments are stored only for changes.
+// Heartbeat: records that the cluster had no revision newer than `revision` at the time `at`. The
+// archiver stores heartbeats while the cluster is idle, because segments only exist for changes.
 struct Heartbeat {
   std::int64_t revision = 0;
   snapshot::ArchiveTime at;
-  std::optional<snapshot::ArchiveTime> since{};  // when its line began; nullopt: not known
-  std::int64_t auth_revision = 0;                // of users and roles; 0: not known
+  std::optional<snapshot::ArchiveTime> since{};  // when the line started; nullopt: unknown
+  std::int64_t auth_revision = 0;  // revision of users and roles; 0: unknown
 
   bool operator==(const Heartbeat&) const = default;
 };
 
-// Untimed: a span in which the archiver was away. The changes up to `revision` were made within it,
-// so each of them can be restored, but no time strictly between `from` and `until`.
+// UntimedSpan: a period in which the archiver was down. The changes up to `revision` were made in
+// it. Each can be restored by revision, but no time strictly between `from` and `until` can.
 struct UntimedSpan {
   std::int64_t revision = 0;
   snapshot::ArchiveTime from;
@@ -69,26 +70,26 @@ struct UntimedSpan {
 };
 
 struct ArchiveLine {
-  std::string folder;  // the cluster's, where its backups are too
+  std::string folder;  // the cluster's folder, which also holds its backups
   std::uint64_t cluster = 0;
   std::uint32_t line = 1;
-  std::string label;  // the timeline on which it began; empty in archives of 0.2.0
+  std::string label;  // the timeline on which the line started; empty in archives of 0.2.0
   std::string timeline = backup_contract::kInitialTimeline;  // set by SplitByTimeline
   std::vector<StoredSegment> segments;                       // by first, then last revision
   std::optional<Heartbeat> heartbeat;                        // the newest
-  std::vector<Heartbeat> marks;  // those with a name of their own (PutHeartbeat), oldest first
+  std::vector<Heartbeat> marks;  // heartbeats stored as markers (see PutHeartbeat), oldest first
   std::vector<UntimedSpan> untimed;
 
-  std::string path() const;  // where its objects are
-  // Since when it knows all changes; nullopt: it is empty.
+  std::string path() const;  // the folder of the line's objects
+  // The time from which the line has all changes; nullopt: the line is empty.
   std::optional<snapshot::ArchiveTime> begin() const;
-  snapshot::ArchiveTime end() const;  // the latest time that it knows
+  snapshot::ArchiveTime end() const;  // the latest time that the line covers
   std::int64_t last() const;          // the newest revision in it; 0: none
 };
 
 std::string FolderOfArchive(const std::string& folder);
 std::string FolderOfLine(const std::string& folder, std::uint64_t cluster, std::uint32_t line);
-// The empty line that has this path; nullopt: it is not that of a line.
+// Returns an empty line for this path, or nullopt if the path is not a line's folder.
 std::optional<ArchiveLine> ParseLineFolder(const std::string& path);
 
 // Keys of a line's objects; `path` is as FolderOfLine returns it.
@@ -101,27 +102,28 @@ std::string KeyOfLabel(const std::string& path, const std::string& timeline);
 std::optional<StoredSegment> ParseSegmentName(std::string_view name);
 
 std::string ToJson(const Heartbeat& heartbeat);
-// Replaces current.json. Where the store refuses that, as a write-once bucket does, it stores a
-// mark with a name of its own. Returns the key.
+// Overwrites current.json. If the store refuses that, as a write-once bucket does, stores a
+// uniquely named marker instead. Returns the object key.
 Result<std::string> PutHeartbeat(objectstore::ObjectStore& store, const std::string& path,
                                  const Heartbeat& heartbeat);
-// Reads current.json or a mark. nullopt: the object is something else, is gone, or is damaged.
+// Reads current.json or a heartbeat marker. Returns nullopt if the object is something else,
+// missing or damaged.
 Result<std::optional<Heartbeat>> ReadHeartbeat(objectstore::ObjectStore& store,
                                                const std::string& key);
-// Stores an object whose name is all that it says: a label or an UntimedSpan span.
+// Stores a marker: an object whose name carries all of its information.
 Status PutMarker(objectstore::ObjectStore& store, const std::string& key);
 
-// LineCollector: makes lines of the objects of a listing.
+// LineCollector: groups the objects of a listing into lines.
 class LineCollector {
  public:
-  // Ignores objects that are not of an archive.
+  // Ignores objects that do not belong to an archive.
   void Add(const objectstore::ObjectInfo& object);
   // Reads each current.json. The lines are ordered by folder, cluster and number.
   Result<std::vector<ArchiveLine>> Finish(objectstore::ObjectStore& store);
 
  private:
   struct Found {
-    std::optional<ArchiveLine> line;  // nullopt: the folder is not that of a line
+    std::optional<ArchiveLine> line;  // nullopt: not a line's folder
     std::shared_ptr<const std::string> path;
     bool has_current = false;
   };
@@ -133,7 +135,7 @@ class LineCollector {
 Result<std::vector<ArchiveLine>> ListArchive(objectstore::ObjectStore& store,
                                              const std::string& folder);
 
-// Joins the lines that have the same path, and orders them as LineCollector does. Pure.
+// Merges lines that have the same path, and sorts them like LineCollector. Pure.
 std::vector<ArchiveLine> MergeLines(std::vector<ArchiveLine> lines);
 
 }  // namespace quorate::backup::archive

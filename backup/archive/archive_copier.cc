@@ -15,7 +15,7 @@ using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
 constexpr std::chrono::hours kCompareInterval{1};
-constexpr milliseconds kLookAround{1000};  // how late a comparison may begin
+constexpr milliseconds kLookAround{1000};  // maximum delay of a scheduled comparison
 
 // "ns/db/uid" for "ns/db/uid/archive/cafe-1/current.json"
 std::string ClusterFolderOf(const std::string& key) {
@@ -55,7 +55,7 @@ void ArchiveCopier::Note(const std::string& key, snapshot::ArchiveTime until) {
     const MutexLock lock(mutex_);
     folder_ = ClusterFolderOf(key);
     newest_ = until;
-    if (!noted_.empty() && noted_.back().key == key) {  // it was replaced
+    if (!noted_.empty() && noted_.back().key == key) {  // the object was overwritten
       noted_.back().until = until;
     } else if (noted_.size() < options_.names_max) {
       noted_.push_back({key, until});

@@ -10,8 +10,8 @@ namespace {
 
 constexpr std::string_view kSealedMagic = "quorate sealed archive 1 ";
 
-// More than any archiver writes: it ends a segment after some megabytes, and a transaction is
-// limited by its members.
+// Larger than any segment: the archiver closes one after a few megabytes, and the members limit the
+// size of a transaction.
 constexpr std::uint64_t kObjectBytesMax = 1ULL << 30U;
 
 // The part of an object's name that does not change when a folder is copied elsewhere.
@@ -44,7 +44,7 @@ Result<Segment> ParseObject(std::string_view object, std::string_view name,
   return Segment::Parse(TRY(OpenSegment(object, name, find_key)));
 }
 
-// The segment must be the one that the object's name says.
+// Parses the segment, and checks that it matches the object's name.
 Result<Segment> ParseNamed(objectstore::ObjectStore& store, std::string_view object,
                            const std::string& key, const FindKey& find_key) {
   auto segment = ParseObject(object, key, find_key);

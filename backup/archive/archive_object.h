@@ -1,7 +1,7 @@
-// SealSegment, ReadSegment: segments as objects of a store, encrypted if there is a key.
+// SealSegment, ReadSegment: convert between segments and stored objects, encrypted or not.
 //
-// An encrypted object begins with a line that names its key. It is sealed for its own name, so that
-// it is refused in the place of another segment.
+// An encrypted object starts with a line that names its key. The object's name is authenticated, so
+// one segment cannot be substituted for another.
 //
 // Thread: one.
 #pragma once
@@ -17,27 +17,26 @@
 
 namespace quorate::backup::archive {
 
-// Finds the key that an object names; id: that of SealKey::Id.
+// Looks up the encryption key that an object names. `id` is the key's SealKey::Id.
 using FindKey = std::function<Result<codec::SealKey>(const std::string& name, std::string_view id)>;
 
-// Encrypts the segment, if there is a key, for an object of this name.
+// Encrypts the segment for an object with this name. Without a key, returns it unchanged.
 std::string SealSegment(std::string segment, std::string_view name,
                         const std::optional<codec::SealKey>& key);
 
-// Reads and checks one segment. find_key empty: there are no keys. sealed_only: refuses one that is
-// not encrypted. Errors: the store's, those of find_key, NotEncrypted, and kDataLoss, also when the
-// object is another segment than its name says.
+// Reads and verifies one segment. An empty find_key means that there are no keys. With sealed_only,
+// an unencrypted segment is refused. Errors: the store's, those of find_key, NotEncrypted, and
+// kDataLoss, also if the content does not match the object's name.
 Result<Segment> ReadSegment(objectstore::ObjectStore& store, const std::string& key,
                             const FindKey& find_key, bool sealed_only = false);
 
-// The two halves of ReadSegment. The first has only the store's errors, the second none of them.
+// The two steps of ReadSegment. Only the first can return the store's errors.
 Result<std::string> GetSegment(objectstore::ObjectStore& store, const std::string& key);
 Result<Segment> ParseStoredSegment(objectstore::ObjectStore& store, const std::string& key,
                                    std::string_view object, const FindKey& find_key,
                                    bool sealed_only = false);
 
-// The object as it is stored. It is checked as far as that is possible without a key. Errors: as
-// ReadSegment.
+// Returns the stored bytes, verified as far as possible without a key. Errors: as ReadSegment.
 Result<std::string> ReadStoredSegment(objectstore::ObjectStore& store, const std::string& key);
 
 }  // namespace quorate::backup::archive

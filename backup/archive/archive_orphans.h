@@ -1,8 +1,8 @@
-// DeleteOrphans: deletes the segments of an archive that no backup leads to any more.
+// DeleteOrphans: deletes the archive segments that no longer have a base backup.
 //
-// An archiver deletes old segments itself. Once a cluster has none, because it is gone or has no
-// archive any more, its segments would stay for ever. So this is called after a backup was deleted.
-// It leaves the archive alone if an archiver has written to it within the last day.
+// A running archiver deletes old segments itself. If the cluster was deleted or its archive was
+// turned off, the segments would stay forever, so this is called after each deletion of a backup.
+// It does nothing if an archiver has written to the archive within the last day.
 //
 // Thread: any.
 #pragma once
@@ -14,8 +14,8 @@
 
 namespace quorate::backup::archive {
 
-// location: of the deleted backup, beside which the archive is. cluster_gone: no archiver can be at
-// work, whatever the times say. Returns the number of deleted objects.
+// `location` is the deleted backup, next to the archive. With cluster_gone, no archiver can be
+// running, however recent the archive is. Returns the number of deleted objects.
 Result<std::size_t> DeleteOrphans(objectstore::ObjectStore& store, const std::string& location,
                                   snapshot::ArchiveTime now, bool cluster_gone);
 

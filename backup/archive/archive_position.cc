@@ -9,13 +9,13 @@
 namespace quorate::backup::archive {
 namespace {
 
-// How many revisions before the cluster's the search for the last segment begins, and by which
-// factor that grows until one is found.
+// The search for the last segment starts this many revisions before the cluster's revision, and
+// widens by the factor until it finds one.
 constexpr std::int64_t kLookBack = 1024;
 constexpr std::int64_t kLookBackFactor = 32;
 constexpr std::int64_t kLookBackMax = std::int64_t{1} << 40U;
 
-// A line with its markers, its first segment and its last ones.
+// Lists a line's markers, its first segment and its last segments.
 Result<std::vector<ArchiveLine>> ListEnds(objectstore::ObjectStore& store, const std::string& path,
                                           std::int64_t near_revision) {
   const std::string prefix = path + "/";

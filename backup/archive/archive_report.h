@@ -1,4 +1,4 @@
-// ArchiveReport: what an archiver and `backup moments` tell, for programs.
+// ArchiveReport: the machine-readable output of the archiver and of `backup moments`.
 //
 //   {"clusterId":"cafe","revision":99,"clusterRevision":99,"firstRevision":12,
 //    "completeUntil":"2026-12-24T02:40:00.120Z","lagSeconds":3.1,"gap":"","problem":"",...}
@@ -20,8 +20,8 @@
 
 namespace quorate::backup::archive {
 
-// One JSON object. The lag is how long ago the archive was complete; absent: not known yet.
-// copy: of the archive in a second store; nullopt: there is none.
+// Returns one JSON object. The lag is the time since the archive was last complete; it is omitted
+// while unknown. `copy` is the progress in the second store, if there is one.
 std::string ToJson(const ArchiveProgress& progress, snapshot::ArchiveTime now,
                    const std::optional<CopyProgress>& copy = {});
 // The same figures in the text format of Prometheus.
@@ -30,7 +30,7 @@ std::string ToMetrics(const ArchiveProgress& progress, snapshot::ArchiveTime now
 
 // An array with one object for each range.
 std::string ToJson(const std::vector<RecoveryRange>& ranges);
-// A success report with as many of the newest ranges as a termination message holds.
+// A success report with as many of the newest ranges as fit into a termination message.
 std::string RangesReport(const std::vector<RecoveryRange>& ranges);
 
 }  // namespace quorate::backup::archive

@@ -24,7 +24,7 @@ enum Field : std::uint32_t {
   kAuthRevision = 8,
   kLeaseId = 9,
   kLeaseTtl = 10,  // of the lease before it
-  kTime = 11,      // begins a revision
+  kTime = 11,  // starts a revision
   kPut = 12,
   kDeletion = 13,
   kTimeline = 14,
@@ -135,7 +135,7 @@ Result<Segment> Segment::Parse(std::string_view object) {
   return segment;
 }
 
-// Reads everything once: head, leases, and whether the invariants hold.
+// Reads the head and the leases, and checks the invariants.
 Status Segment::Check() {
   fields::Reader reader(body_);
   std::int64_t lease = 0;

@@ -1,4 +1,4 @@
-// SegmentWriter, Segment: one gap-free piece of a cluster's history, as an object of the archive.
+// SegmentWriter, Segment: encode and decode one gap-free piece of a cluster's history.
 //
 //   SegmentWriter writer;
 //   writer.Begin(42, now);                     // the changes of revision 42 follow, in their order
@@ -8,13 +8,12 @@
 //   const Segment segment = TRY(Segment::Parse(object));
 //   TRY(segment.ForEach([](const RevisionChanges& changes) { ... }));
 //
-// A record has the bytes that etcd's store keeps for the change, so a restore can write the same
-// rows. A segment that was changed, cut off or prolonged is refused. ARCHIVE.md describes the
-// bytes.
+// A record has the same bytes that etcd's backend stores for the change, so a restore writes
+// identical rows. A segment that was modified, truncated or extended is refused. ARCHIVE.md
+// describes the format.
 //
-// Invariants: every revision from first to last has changes, and its time is not before that of the
-//   revision before it.
-// Ownership: the views that ForEach gives point into the Segment.
+// Invariants: every revision from first to last has changes, and timestamps never decrease.
+// Ownership: the views that ForEach passes point into the Segment.
 // Thread: one at a time.
 #pragma once
 
@@ -33,43 +32,44 @@ namespace quorate::backup::archive {
 
 struct SegmentHead {
   std::uint64_t cluster = 0;  // the cluster's id
-  std::uint32_t line = 1;     // which of the histories that this cluster had (archive_catalog.h)
+  std::uint32_t line = 1;  // the line of the archive (archive_catalog.h)
   std::int64_t first = 0;     // revisions
   std::int64_t last = 0;
   // At `from` the cluster had no revision from `first` on, and at `until` none after `last`.
   snapshot::ArchiveTime from;
   snapshot::ArchiveTime until;
-  // Revisions up to this one were made at some time between `from` and the time that they have,
-  // because the archive was not being written then. 0: none.
+  // Revisions up to this one were made while the archiver was down, at some time between `from` and
+  // their timestamp. 0: none.
   std::int64_t late = 0;
-  std::int64_t auth_revision = 0;  // of users and roles when the segment ended; 0: not known
-  std::string timeline{};          // as the archiver knew it; empty in segments of 0.2.0
+  std::int64_t auth_revision = 0;  // of users and roles at the end of the segment; 0: unknown
+  std::string timeline{};  // as known to the archiver; empty in segments of 0.2.0
 
   bool operator==(const SegmentHead&) const = default;
 };
 
 struct Change {
   bool deleted = false;
-  std::string_view record;  // a KeyValue's bytes; those of a deletion have only the key
+  std::string_view record;  // a serialized KeyValue; for a deletion it has only the key
 };
 
 struct RevisionChanges {
   std::int64_t revision = 0;
-  snapshot::ArchiveTime at;  // when it had been made, as far as the archive knows
+  snapshot::ArchiveTime at;  // the revision existed by this time
   std::vector<Change> changes;
 };
 
-// The granted seconds of each lease that a key names; 0: the lease had ended before it was asked.
+// The granted TTL in seconds of each lease that a key refers to; 0: the lease had already expired
+// when the archiver queried it.
 using LeaseTtls = std::map<std::int64_t, std::int64_t>;
 
 class SegmentWriter {
  public:
   // REQUIRES: the segment is empty, or the revision follows last().
   void Begin(std::int64_t revision, snapshot::ArchiveTime at);
-  // Adds the next change of the revision that Begin has named.
+  // Adds the next change of the current revision.
   void Add(const Change& change);
   void AddLease(std::int64_t id, std::int64_t ttl);
-  // Takes back the revision that Begin has named last. REQUIRES: a Begin since the last call.
+  // Discards the current revision. REQUIRES: Begin was called since the last DropLast.
   void DropLast();
 
   bool empty() const { return body_.empty(); }
@@ -77,8 +77,9 @@ class SegmentWriter {
   std::int64_t first() const { return first_; }
   std::int64_t last() const { return last_; }
 
-  // Completes the head, and returns the object. The writer keeps its content until Clear.
-  // REQUIRES: !empty(). head.until: zero, for the time of the last revision, or an earlier time.
+  // Fills in the head and returns the encoded segment. The writer keeps its content until Clear.
+  // head.until is either zero, which selects the last revision's time, or an earlier time.
+  // REQUIRES: !empty().
   std::string Finish(SegmentHead& head, int compression_level = codec::kCompressionLevel) const;
   void Clear() { *this = SegmentWriter(); }
 
@@ -96,12 +97,12 @@ class SegmentWriter {
 
 class Segment {
  public:
-  // Errors: kDataLoss, with what is wrong; kUnimplemented for the format of a later version.
+  // Errors: kDataLoss, with the cause; kUnimplemented for a newer format.
   static Result<Segment> Parse(std::string_view object);
 
   const SegmentHead& head() const { return head_; }
   const LeaseTtls& leases() const { return leases_; }
-  // Passes on each revision, oldest first. An Error from `visit` ends this and is returned.
+  // Visits each revision, oldest first. An error from `visit` stops the iteration and is returned.
   Status ForEach(const std::function<Status(const RevisionChanges&)>& visit) const;
 
  private:

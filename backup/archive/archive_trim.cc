@@ -11,17 +11,18 @@ namespace {
 
 constexpr std::chrono::hours kKeptAnyway{24};
 
-// Oldest: where the backups of a line's folder begin.
+// Oldest: the bounds of the backups in a line's folder.
 struct Oldest {
   std::optional<std::int64_t> revision;        // of the first backup of the line's cluster
-  std::optional<snapshot::ArchiveTime> later;  // when any cluster of the folder was backed up last
+  // the time of the newest backup of any cluster in the folder
+  std::optional<snapshot::ArchiveTime> later;
 };
 
 Oldest OldestOf(const std::vector<snapshot::Entry>& entries, const ArchiveLine& line) {
   Oldest oldest;
   for (const snapshot::Entry& entry : entries) {
     if (line.folder != snapshot::FolderAbove(entry.location)) continue;
-    // A manifest that cannot be read now may be that of any cluster.
+    // An unreadable manifest could belong to any cluster.
     const bool unknown = !entry.problem.empty();
     if (!unknown)
       oldest.later =
@@ -42,16 +43,16 @@ bool IsOlder(const StoredSegment& segment, const Oldest& oldest, snapshot::Archi
   return oldest.revision ? segment.last < *oldest.revision : segment.until < *oldest.later;
 }
 
-// The first revision of the line that a restore to a time since `cutoff` needs. Such a restore
-// begins at a backup made since then, or at the newest one before.
+// Returns the first revision of the line that a restore to a time after `cutoff` needs. Such a
+// restore starts at a backup taken after the cutoff, or at the newest one before it.
 std::int64_t FirstNeeded(const std::vector<snapshot::Entry>& entries,
                          const std::vector<ArchiveLine>& lines, const ArchiveLine& line,
                          snapshot::ArchiveTime cutoff) {
-  std::int64_t since = std::numeric_limits<std::int64_t>::max();  // of the backups since then
-  const snapshot::Entry* base = nullptr;    // the newest one before, of this line
-  const snapshot::Entry* newest = nullptr;  // of any line
+  std::int64_t since = std::numeric_limits<std::int64_t>::max();  // of the later backups
+  const snapshot::Entry* base = nullptr;  // this line's newest backup before the cutoff
+  const snapshot::Entry* newest = nullptr;  // the same, of any line
   const auto take = [](const snapshot::Entry& entry, const snapshot::Entry*& best) {
-    // As in ChooseRestorePlan, also for backups of the same second.
+    // Breaks ties within one second like ChooseRestorePlan.
     if (best == nullptr || snapshot::CreatedAt(*best) <= snapshot::CreatedAt(entry)) best = &entry;
   };
   for (const snapshot::Entry& entry : entries) {
@@ -74,7 +75,7 @@ std::int64_t FirstNeeded(const std::vector<snapshot::Entry>& entries,
   return base == nullptr ? 0 : std::min(since, base->manifest.revision);
 }
 
-// Removes from `lines` what it has deleted. `useless` is in the order of the lines.
+// Also removes the deleted segments from `lines`. `expired` must be in the order of the lines.
 Status DeleteSegments(objectstore::ObjectStore& store, const std::vector<StoredSegment>& useless,
                       std::vector<ArchiveLine>& lines, const std::function<bool()>& cancelled) {
   Status result;
@@ -124,8 +125,9 @@ std::vector<StoredSegment> ExpiredSegments(const StoreContents& contents, snapsh
     const Oldest oldest = OldestOf(entries, line);
     const std::int64_t first =
         keep_for.count() == 0 ? 0 : FirstNeeded(entries, lines, line, now - keep_for);
-    // An archiver compares the newest segment with the cluster. The first one tells when the line
-    // began, unless that is stored elsewhere, and so which backups belong to the line.
+    // The newest segment is kept, because an archiver compares it with the cluster. The first one
+    // is kept unless a heartbeat records when the line started, because that time determines which
+    // backups belong to the line.
     const std::int64_t last = line.last();
     const bool dated = line.heartbeat && line.heartbeat->since;
     for (const StoredSegment& segment : line.segments) {

@@ -11,16 +11,17 @@
 
 namespace quorate::backup::archive {
 
-// Segments that may be deleted, oldest first within a line. Pure. There are two reasons:
-//   - Every backup is newer. Segments of the last day stay, because a backup that still runs may
-//     need them.
-//   - Nothing in them is younger than `keep_for` (0: for ever), and no restore to a later time
-//     needs them: it begins at the newest backup before that time.
+// Returns the segments that may be deleted, oldest first within each line. Pure. A segment expires
+// in two cases:
+//   - Every backup is newer. Segments from the last day are kept, because a running backup may need
+//     them.
+//   - It is entirely older than `keep_for` (0: forever), and no restore to a later time needs it.
+//     Such a restore starts at the newest backup before that time.
 std::vector<StoredSegment> ExpiredSegments(const StoreContents& contents, snapshot::ArchiveTime now,
                                            std::chrono::milliseconds keep_for);
 
-// Deletes them from the store and from `contents`, and returns how many there were. After an error,
-// `contents` has the segments that are left.
+// Deletes the expired segments from the store and from `contents`, and returns their number. After
+// an error, `contents` has the remaining segments.
 Result<std::size_t> TrimArchive(objectstore::ObjectStore& store, StoreContents& contents,
                                 snapshot::ArchiveTime now, std::chrono::milliseconds keep_for,
                                 const std::function<bool()>& cancelled = {});

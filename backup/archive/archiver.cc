@@ -11,19 +11,19 @@ namespace {
 
 using std::chrono::milliseconds;
 
-constexpr milliseconds kPauseMin{500};  // after a failure; doubled up to the next
+constexpr milliseconds kPauseMin{500};  // backoff after a failure; doubles up to kPauseMax
 constexpr milliseconds kPauseMax{30000};
 constexpr milliseconds kSliceMax{200};               // how quickly an interruption is noticed
 constexpr std::chrono::seconds kQuestionTimeout{2};  // for a lease or the auth revision
 constexpr std::chrono::seconds kHeartbeatInterval{
-    30};  // how often it is stored that nothing changed
+    30};  // while the cluster is idle
 constexpr std::chrono::minutes kAccessDeniedMax{5};
 constexpr std::size_t kLeasesMax = 100000;
 constexpr int kStallsMax = 3;
 
 std::string RecordOf(const mvccpb::Event& event) {
   if (event.type() == mvccpb::Event::PUT) return event.kv().SerializeAsString();
-  mvccpb::KeyValue deletion;  // as the store keeps it
+  mvccpb::KeyValue deletion;  // in the form that etcd's backend stores
   deletion.set_key(event.kv().key());
   return deletion.SerializeAsString();
 }
@@ -55,7 +55,7 @@ Status Archiver::Run() {
     watch_.reset();
     DropUnfinished();
     TRY(Store());
-    // The cluster may be lost, and this the last thing that is known of it.
+    // The cluster may be lost, and this may be the last information about it.
     if (!known_is_stored_) StoreHeartbeat();
     if (followed.ok() || (position_ && position_->known_until != before)) pause = kPauseMin;
     if (followed.ok()) continue;
@@ -101,8 +101,8 @@ Result<std::optional<snapshot::Entry>> Archiver::Locate(const ClusterState& stat
   return newest;
 }
 
-// A new line begins at the newest backup of its timeline. Without one it begins as early as it can,
-// because a backup may be running.
+// A new line starts at the newest backup of its timeline. Without one, it starts as early as
+// possible, because a backup may be in progress.
 Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelines& timelines,
                               const std::optional<snapshot::Entry>& newest) {
   Resumed resumed = TRY(ResumeLine(store_, folder_, timelines, state, options_.find_key));
@@ -167,7 +167,7 @@ Status Archiver::Follow() {
     NoteStoreAnswer(newest.error());
     return newest.error();
   }
-  // The store may have taken long, and the backup must be older than this answer.
+  // Query again: the store may have been slow, and the backup must be older than this state.
   opened_ = TRY(member_.ReadState());
   if (opened_.cluster != position_->cluster) return {};
   progress_.cluster_revision = opened_.revision;
@@ -176,8 +176,8 @@ Status Archiver::Follow() {
                               snapshot::CreatedAt(*backup) > position_->since &&
                               snapshot::CreatedAt(*backup) <= opened_.at;
   if (opened_.revision < position_->last || backup_is_lost) BeginLine();
-  // The last revision is read again, to compare it. That also makes sure that the next one is not
-  // the compact revision, which may have lost its deletions.
+  // The last revision is read again for comparison. That also ensures that the next one is not the
+  // compact revision, whose deletions may be gone.
   watch_ = TRY(ChangeStream::Open(member_.client(), member_.endpoint(), position_->last));
   progress_.problem.clear();
   Report();
@@ -201,8 +201,8 @@ Status Archiver::ReadWatch() {
     if (!writer_.empty() && due && unfinished_ == 0) TRY(Store());
     if (watch_ == nullptr) return {};
     if (now >= due_.confirm && !TRY(Confirm())) return {};
-    // Nobody has noted when the changes came that wait in the watch now. With a new watch they are
-    // marked as late.
+    // The arrival times of the changes that are now queued in the watch are unknown. Reopening the
+    // watch marks them as late.
     if (unfinished_ == 0 && clock_.Now() - heard > kTimeTolerance) return {};
   }
   return {};
@@ -210,13 +210,13 @@ Status Archiver::ReadWatch() {
 
 Result<bool> Archiver::Take(const etcdserverpb::WatchResponse& response) {
   std::vector<PastChange>& tail = position_->tail;
-  std::size_t compared = 0;  // how many changes of the tail
+  std::size_t compared = 0;  // position in the tail
   for (const mvccpb::Event& event : response.events()) {
     const std::int64_t revision = event.kv().mod_revision();
     PastChange change{event.type() == mvccpb::Event::DELETE, RecordOf(event)};
     if (revision <= position_->last && revision != unfinished_) {
       if (tail.empty()) continue;
-      // Some of them may be missing here, because a compaction removes what is outdated.
+      // Some changes may be missing from the response, because compaction removes superseded ones.
       while (compared < tail.size() && tail[compared] != change) ++compared;
       if (compared < tail.size()) continue;
       BeginLine();
@@ -236,7 +236,7 @@ Status Archiver::BeginRevision(std::int64_t revision) {
   unfinished_ = 0;  // the revision before this one is complete
   if (revision != position.last + 1 || writer_.bytes() >= options_.segment_bytes) TRY(Store());
   if (writer_.empty()) due_.store = clock_.Now() + options_.interval;
-  // The store may have kept the rest of a response waiting, so the present time would be too late.
+  // A slow store may have delayed the rest of a response, so the current time would be too late.
   writer_.Begin(revision,
                 revision <= opened_.revision ? opened_.at : std::max(heard_at_, opened_.at));
   unfinished_ = revision;
@@ -280,7 +280,7 @@ void Archiver::LearnLease(std::int64_t id) {
   if (leases_.insert(id).second && !FetchLeaseTtl(id)) unanswered_leases_.insert(id);
 }
 
-// False: nobody has answered. Until somebody does, the lease counts as ended.
+// Returns false if no member answered. Until one does, the lease is recorded as expired.
 bool Archiver::FetchLeaseTtl(std::int64_t id) {
   const auto lease = member_.client().LeaseTimeToLive(LeaseId{id}, false,
                                                       member_.OptionsWithTimeout(kQuestionTimeout));
@@ -316,7 +316,7 @@ Result<bool> Archiver::Confirm() {
     return false;
   }
   Report();
-  // A backup may have recorded a timeline of which the archiver was not told.
+  // A backup may have recorded a timeline that the archiver does not know yet.
   return !survey_.HasTimelineAfter(position_->timeline);
 }
 
@@ -324,7 +324,7 @@ void Archiver::LearnAuthRevision() {
   const auto status = member_.client().Call<etcdserverpb::AuthStatusResponse>(
       etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(),
       member_.OptionsWithTimeout(kQuestionTimeout));
-  if (!status.ok()) return;  // not allowed: then changes of users are not noticed
+  if (!status.ok()) return;  // without permission, changes of users go unnoticed
   const auto revision = static_cast<std::int64_t>(status->authrevision());
   if (auth_revision_ != 0 && revision != auth_revision_) {
     hooks_.log("users or roles have changed: only a new full backup keeps them as they are now");
@@ -332,7 +332,7 @@ void Archiver::LearnAuthRevision() {
   auth_revision_ = revision;
 }
 
-// If the key cannot be read now, the one in memory is still better than no archive.
+// If the key cannot be read, continuing with the one in memory is better than not archiving.
 void Archiver::ReloadKey() {
   if (!options_.key || !options_.reload_key) return;
   auto key = options_.reload_key();
@@ -364,7 +364,7 @@ Status Archiver::PutLabel() {
   return {};
 }
 
-// If this fails, the archive only seems to end at its last segment.
+// If this fails, the archive merely appears to end at its last segment.
 void Archiver::StoreHeartbeat() {
   due_.heartbeat = clock_.Now() + kHeartbeatInterval;
   const Heartbeat heartbeat{position_->last, position_->known_until, position_->since,
@@ -401,7 +401,7 @@ Status Archiver::Store() {
   ArchiveLine stored = EmptyLine();
   if (writer_.first() <= opened_.revision) {
     head.late = std::min(opened_.revision, writer_.last());
-    // More changes of that time follow, so it is not complete with this segment.
+    // The backlog continues in the next segment, so mark this one as partial.
     if (writer_.last() < opened_.revision) head.until = head.from + milliseconds(1);
     if (writer_.last() < opened_.revision || opened_.at - head.from > kTimeTolerance) {
       stored.untimed.push_back({opened_.revision, head.from, opened_.at});
@@ -410,7 +410,7 @@ Status Archiver::Store() {
   std::string object = writer_.Finish(head, options_.compression_level);
   const std::string key = KeyOf(folder_, head);
   object = SealSegment(std::move(object), key, options_.key);
-  // An interruption ends the wait, but what was read is still stored.
+  // An interruption ends the wait, but the segment is still stored.
   if (options_.limiter != nullptr) static_cast<void>(options_.limiter->Acquire(object.size()).ok());
   const auto put = [&]() -> Status {
     TRY(PutLabel());
@@ -440,7 +440,7 @@ Status Archiver::Retry(const std::function<Status()>& put) {
     Status stored = put();
     NoteStoreAnswer(stored);
     if (stored.ok()) break;
-    watch_.reset();  // the members need not keep anything for us meanwhile
+    watch_.reset();  // so that the members buffer nothing for the archiver
     Fail(stored.error());
     if (Stopping(pause)) return stored;
   }

@@ -1,19 +1,18 @@
-// Archiver: follows a cluster's changes and stores them as segments, so that a restore reaches any
-// revision or second between two full backups.
+// Archiver: continuously stores a cluster's changes as segments, for point-in-time recovery to any
+// revision or second between two backups.
 //
-// It watches the whole key space from the revision after the last archived one, and stores a
-// segment after each interval in which something changed, or earlier when the segment is full. What
-// is in the store is what counts: a new Archiver goes on from there, and two at once store the same
-// changes twice and harm nothing.
+// It watches the whole key space from the revision after the last archived one. It stores a segment
+// after each interval with changes, or earlier if the segment is full. The store is its only state:
+// a new Archiver resumes from there, and two concurrent ones harmlessly store the same changes
+// twice.
 //
-// It never holds more than one segment and one revision. While the store fails, it closes the
-// watch, so the members keep nothing for it, and tries again. If the cluster compacts its
-// history meanwhile, there is a gap: the archive goes on behind it, and needs a new full backup
-// from there.
+// It buffers at most one segment and one revision. While the store fails, it closes the watch, so
+// that the members buffer nothing for it, and retries. If the cluster compacts its history
+// meanwhile, the archive has a gap. It continues after the gap, and needs a new base backup.
 //
-// A new timeline gets a new line (archive_catalog.h). A recovery that nobody has announced is found
-// whenever the watch is opened: the cluster is behind the archive or its newest backup, or the last
-// archived revision has other changes now. Then a new line begins too.
+// Each timeline gets a new line (archive_catalog.h). An unannounced recovery is detected whenever
+// the watch is opened: the cluster is behind the archive or its newest backup, or the last archived
+// revision now has different changes. That also starts a new line.
 //
 // Ownership: borrows client, store and clock.
 // Thread: one.
@@ -40,21 +39,20 @@
 namespace quorate::backup::archive {
 
 struct ArchiveOptions {
-  // The cluster, as in SaveOptions: the archive stands beside its backups.
+  // The cluster, as in SaveOptions. The archive is stored next to its backups.
   std::string name_space{};
   std::string cluster_name{};
   std::string cluster_uid{};
-  std::chrono::milliseconds interval{10000};  // the longest that a change waits
+  std::chrono::milliseconds interval{10000};  // maximum delay before an upload
   std::size_t segment_bytes = 16UL << 20U;    // before compression
-  // How long every moment stays reachable, as for ExpiredSegments. 0: as long as an old backup is
-  // kept.
+  // The recovery window, as for ExpiredSegments. 0: back to the oldest backup.
   std::chrono::milliseconds keep_for{0};
   std::optional<codec::SealKey> key{};  // nullopt: segments are not encrypted
-  FindKey find_key{};                   // for the segments that are there already
+  FindKey find_key{};  // looks up the keys of existing segments and backups
   int compression_level = codec::kCompressionLevel;
   codec::RateLimiter* limiter = nullptr;  // borrowed; null: segments are sent as fast as possible
   std::vector<backup_contract::Timeline> timelines{};  // as in SaveOptions
-  // Reads `key` again, which may have been replaced under its name. Empty: it never changes.
+  // Reloads `key`, which may have been replaced under the same name. Empty: it never changes.
   std::function<Result<codec::SealKey>()> reload_key{};
   StorePool* pool = nullptr;  // borrowed; as in SurveyOptions
 };
@@ -62,30 +60,30 @@ struct ArchiveOptions {
 struct ArchiveProgress {
   std::string cluster_id{};           // hexadecimal; empty until a member has answered
   std::int64_t revision = 0;          // archived up to here
-  std::int64_t cluster_revision = 0;  // as last heard
-  std::int64_t first_revision = 0;    // from here on there is no gap; 0: not known, or nothing
-  // Every change up to this time is in the store, and the store shows that it is. While nothing
-  // changes, this moves on every half a minute.
+  std::int64_t cluster_revision = 0;  // as last reported by the cluster
+  std::int64_t first_revision = 0;  // start of the gap-free end; 0: unknown or empty
+  // The store has every change up to this time, and records that fact. While the cluster is idle,
+  // this advances every 30 seconds.
   std::optional<snapshot::ArchiveTime> complete_until{};
   std::string gap{};           // the last gap, and what to do about it; empty: there is none
-  std::string problem{};       // why the archive does not go on now; empty: it does
-  std::uint64_t segments = 0;  // stored by this Archiver, as the next ones
+  std::string problem{};  // why archiving is currently failing; empty: it is not
+  std::uint64_t segments = 0;  // this and the next two count since the Archiver started
   std::uint64_t stored_bytes = 0;
   std::uint64_t failures = 0;  // of the cluster or the store
   std::string timeline{};      // empty until a member has answered
   // These are absent until the store has been listed.
-  std::optional<bool> needs_base_backup{};  // no backup leads to the end of the archive
+  std::optional<bool> needs_base_backup{};  // the end of the archive has no base backup
   std::optional<std::vector<RecoveryRange>> ranges{};
 };
 
 struct ArchiverHooks {
-  // Waits up to this time. True: the archiver stores what it has and ends.
+  // Waits up to this time. If it returns true, the archiver stores its buffer and stops.
   std::function<bool(std::chrono::milliseconds)> interrupted;
-  std::function<void(const ArchiveProgress&)> on_progress;  // after every change of it
-  std::function<void(const std::string&)> log;              // a sentence for the log
-  // The store has this object now, and with it every change up to `until`. Empty: nobody asks.
+  std::function<void(const ArchiveProgress&)> on_progress;  // called after every change
+  std::function<void(const std::string&)> log;  // takes one log message
+  // Called when the store has this object, and so every change up to `until`. May be empty.
   std::function<void(const std::string& key, snapshot::ArchiveTime until)> stored{};
-  std::function<void()> on_marker{};  // the store has a new timeline or marker
+  std::function<void()> on_marker{};  // called for a new timeline record or marker
 };
 
 class Archiver {
@@ -93,33 +91,33 @@ class Archiver {
   Archiver(etcdclient::Client& client, objectstore::ObjectStore& store, const io::Clock& clock,
            ArchiveOptions options, ArchiverHooks hooks);
 
-  // Returns when interrupted. Errors: the last segment could not be stored; the store has refused
-  // the credentials for five minutes, so that only a restart with new ones can help.
+  // Runs until interrupted. Errors: the last segment could not be stored; the store has rejected
+  // the credentials for five minutes, so only a restart with new ones can help.
   Status Run();
 
  private:
-  // Stall: whether the watch is silent although the cluster has newer revisions.
+  // Stall: detects a watch that is silent although the cluster has newer revisions.
   struct Stall {
     std::int64_t at = 0;  // the last revision at the previous Confirm
-    int times = 0;        // how often it was the same, although more came
+    int times = 0;  // consecutive checks without progress
   };
 
-  // Schedule: when the next of these is due.
+  // Schedule: when each periodic task is due.
   struct Schedule {
     io::Clock::Instant store;
     io::Clock::Instant confirm;
     io::Clock::Instant heartbeat;
   };
 
-  // Refusal: the store has refused every write since this time.
+  // AccessDenial: the store has denied every write since this time.
   struct AccessDenial {
     io::Clock::Instant since;
-    Status fatal{};  // the refusal that came too long after the first
+    Status fatal{};  // set once the denial has lasted too long
   };
 
   snapshot::ArchiveTime Now() const;
   bool IsLockedOut() const;
-  // Waits up to this time. True: the archiver ends.
+  // Waits up to this time. Returns true if the archiver must stop.
   bool Stopping(std::chrono::milliseconds wait) const;
   std::string LinePath() const;
   // Finds the line and the position in it. Returns the newest backup of the current timeline.
@@ -129,18 +127,18 @@ class Archiver {
   void MoveTo(ArchivePosition position);
   void BeginLine();
 
-  // Reads changes until the watch must be opened anew, or until interrupted.
+  // Reads changes until the watch must be reopened, or until interrupted.
   Status Follow();
   Status ReadWatch();
-  // False: the cluster has another history than the archive.
+  // Returns false if the cluster's history differs from the archive.
   Result<bool> Take(const etcdserverpb::WatchResponse& response);
   Status BeginRevision(std::int64_t revision);
-  // Forgets a revision of which not all changes have come before the watch ended.
+  // Drops a revision whose changes had only partly arrived when the watch ended.
   void DropUnfinished();
   Status TakeEnd(const etcdserverpb::WatchResponse& response);
   void LearnLease(std::int64_t id);
   bool FetchLeaseTtl(std::int64_t id);
-  // Asks how far the cluster is. False: the watch must be opened anew.
+  // Checks the cluster's revision. Returns false if the watch must be reopened.
   Result<bool> Confirm();
   void LearnAuthRevision();
   void ReloadKey();
@@ -150,7 +148,7 @@ class Archiver {
   Status PutLabel();
   void StoreHeartbeat();
   Status Store();
-  // Tries until `put` succeeds, or until the archiver ends.
+  // Retries until `put` succeeds or the archiver stops.
   Status Retry(const std::function<Status()>& put);
   void NoteStoreAnswer(const Status& answer);
   void Fail(const Error& error);
@@ -161,19 +159,19 @@ class Archiver {
   const io::Clock& clock_;
   ArchiveOptions options_;
   const ArchiverHooks hooks_;
-  std::string folder_;  // the cluster's; empty: it depends on the cluster's id, which is not known
+  std::string folder_;  // the cluster's folder; empty while it depends on an unknown cluster ID
   std::optional<ArchivePosition> position_;
-  bool known_is_stored_ = true;          // whether the store shows position_->known_until
+  bool known_is_stored_ = true;  // whether the store records position_->known_until
   std::unique_ptr<ChangeStream> watch_;  // null: closed
-  // The revision whose changes are coming, and the position before it; 0: none is incomplete.
+  // The partly received revision, and the position before it; 0: there is none.
   std::int64_t unfinished_ = 0;
   std::int64_t before_unfinished_ = 0;
   SegmentWriter writer_;            // changes that are not stored yet
   ClusterState opened_;             // when the watch was opened
   snapshot::ArchiveTime heard_at_;  // when the last response came
   Stall stall_;
-  std::set<std::int64_t> leases_;             // whose TTL is archived
-  std::set<std::int64_t> unanswered_leases_;  // some of them, whose TTL is to be asked for again
+  std::set<std::int64_t> leases_;  // leases whose TTL is archived
+  std::set<std::int64_t> unanswered_leases_;  // those whose TTL must be queried again
   std::int64_t auth_revision_ = 0;
   ArchiveSurvey survey_;
   Schedule due_;

@@ -1,8 +1,8 @@
 // ChangeStream: a watch of all keys, on one connection to one member.
 //
-// Unlike etcdclient::Watch it passes on the parts of a long response as they come, so that a
-// thousand large changes need not fit in memory, and it does not go on at another member by itself.
-// It ends when its member has no leader.
+// Unlike the client's Watch, it returns the fragments of a large response as they arrive, so that a
+// thousand large changes need not fit in memory. It does not fail over to another member, and it
+// ends when its member has no leader.
 //
 // Ownership: borrows the client.
 // Thread: one.
@@ -19,13 +19,14 @@ namespace quorate::backup::archive {
 
 class ChangeStream {
  public:
-  // Begins with the changes of this revision.
+  // Starts with the changes of this revision.
   static Result<std::unique_ptr<ChangeStream>> Open(etcdclient::Client& client,
                                                     const std::string& endpoint,
                                                     std::int64_t revision);
 
-  // The next response; nullopt: none within the timeout. With fragment() its last revision may go
-  // on in the next response. Errors: kUnavailable when the stream has ended; the server's own.
+  // Returns the next response, or nullopt after the timeout. If fragment() is set, the last
+  // revision may continue in the next response. Errors: kUnavailable when the stream has ended; the
+  // server's own.
   Result<std::optional<etcdserverpb::WatchResponse>> Next(std::chrono::milliseconds timeout);
 
  private:

@@ -37,8 +37,8 @@ class SegmentSet {
   std::vector<StoredSegment> segments_;
 };
 
-// Segments that no restore from the other store needs. Both stores are looked at together:
-// otherwise what was deleted in one would be sent again.
+// Returns the segments that no restore from the destination needs. Both stores are considered
+// together; otherwise a segment that was deleted at the destination would be copied again.
 std::vector<StoredSegment> FindUnwanted(const StoreContents& here, const StoreContents& there,
                                         const CopyTrim& trim) {
   if (there.entries.empty()) {
@@ -58,7 +58,7 @@ std::vector<StoredSegment> FindUnwanted(const StoreContents& here, const StoreCo
   return ExpiredSegments(both, trim.now, trim.keep_for);
 }
 
-// Markers go first, so that no segment is in the copy without what is known about it.
+// Markers are copied first, so that the copy never has a segment without its metadata.
 Status CopyLine(objectstore::ObjectStore& from, const ArchiveLine& line,
                 objectstore::ObjectStore& to, const ArchiveLine& copy, const SegmentSet& unwanted,
                 codec::RateLimiter& limiter, CopiedArchive& copied) {

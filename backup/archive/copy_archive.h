@@ -1,9 +1,8 @@
-// CopyArchive: sends the archive of changes below a folder from one store to another.
+// CopyArchive: copies the archives below a folder to another store.
 //
-// The segments keep their names, and encrypted ones stay encrypted without any key. What the other
-// store has already is not sent again, so this can run as often as the copies of the backups.
-// Nothing is deleted there, unless CopyTrim asks for it. ArchiveCopier (archive_copier.h) copies
-// while an archiver is at work.
+// Segments keep their names, and encrypted ones are copied without a key. Existing objects are
+// skipped, so this can run as often as backups are copied. Nothing is deleted at the destination
+// without a CopyTrim. ArchiveCopier (archive_copier.h) copies while an archiver is running.
 //
 // Thread: one.
 #pragma once
@@ -23,25 +22,26 @@
 namespace quorate::backup::archive {
 
 struct CopiedArchive {
-  std::size_t segments = 0;            // sent now
-  std::vector<std::string> damaged{};  // why other segments were not sent
+  std::size_t segments = 0;  // copied by this call
+  std::vector<std::string> damaged{};  // why other segments were skipped
 };
 
-// CopyTrim: keeps in the other store only what a return from there can need (Useless). The backups
-// in that store count. As long as it has none, only segments of the last day are sent.
+// CopyTrim: keeps only the segments that a restore from the destination can need, judging by the
+// backups there (see ExpiredSegments). While it has no backup, only the last day's segments are
+// copied.
 struct CopyTrim {
   snapshot::ArchiveTime now;
   std::chrono::milliseconds keep_for{0};  // as for ExpiredSegments
 };
 
-// Segments are sent from the oldest on, so that after an interruption the copy has no gap. Errors:
-// those of both stores; kCancelled.
+// Segments are copied oldest first, so an interruption leaves no gap. Errors: those of both stores;
+// kCancelled.
 Result<CopiedArchive> CopyArchive(objectstore::ObjectStore& from, const std::string& folder,
                                   objectstore::ObjectStore& to, codec::RateLimiter& limiter,
                                   snapshot::Stage& stage, const std::optional<CopyTrim>& trim = {});
 
-// Sends one object: a segment, or what PutHeartbeat has stored. True: a segment was sent; an old
-// one may be gone. Errors: those of both stores; kDataLoss for a damaged segment; kCancelled.
+// Copies one segment or heartbeat. Returns true if a segment was copied; an old one may have been
+// deleted already. Errors: those of both stores; kDataLoss for a damaged segment; kCancelled.
 Result<bool> SendArchived(objectstore::ObjectStore& from, const std::string& key,
                           objectstore::ObjectStore& to, codec::RateLimiter& limiter);
 

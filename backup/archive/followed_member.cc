@@ -30,8 +30,8 @@ Result<ClusterState> FollowedMember::ReadState() {
   return ClusterState{header.cluster_id(), header.raft_term(), header.revision(), at};
 }
 
-// The endpoint may be a load balancer. Removing it for a moment closes its connection, so that the
-// next one can lead to another member.
+// The endpoint may be a load balancer. Removing it briefly closes its connection, so that the next
+// connection can reach another member.
 void FollowedMember::NextEndpoint() {
   std::vector<std::string> all = client_.endpoints();
   std::vector<std::string> others = all;

@@ -1,8 +1,8 @@
 // FollowedMember: the member to which an archiver sends all its requests.
 //
-// A member that is cut off from the others keeps its connections and lets requests time out. The
-// client stays with such a member, because it only moves on from one that cannot be reached. So the
-// archiver chooses the endpoint itself, and leaves it after any failure.
+// A partitioned member keeps its connections open and lets requests time out. The client would stay
+// with such a member, because it only fails over from an unreachable one. So the archiver chooses
+// the endpoint itself, and switches after any failure.
 //
 // Ownership: borrows the client.
 // Thread: one.
@@ -18,7 +18,7 @@
 
 namespace quorate::backup::archive {
 
-// ClusterState: the answer to a linearizable read, so no acknowledged change is missing in it.
+// ClusterState: the result of a linearizable read, so it includes every acknowledged change.
 struct ClusterState {
   std::uint64_t cluster = 0;
   std::uint64_t term = 0;
@@ -31,16 +31,16 @@ class FollowedMember {
   FollowedMember(etcdclient::Client& client, const io::Clock& clock)
       : client_(client), clock_(clock) {}
 
-  // Asks the current endpoint, and then each other one, until a member with a leader answers.
+  // Tries the current endpoint and then the others, until a member with a leader answers.
   Result<ClusterState> Choose();
-  // Asks the current endpoint only, and leaves it if that fails.
+  // Queries only the current endpoint, and switches to the next one if that fails.
   Result<ClusterState> ReadState();
   // Moves on to the next endpoint.
   void NextEndpoint();
 
   etcdclient::Client& client() const { return client_; }
   std::string endpoint() const;
-  // For another request to the current endpoint.
+  // Options for another request to the current endpoint.
   etcdclient::CallOptions OptionsWithTimeout(std::chrono::milliseconds timeout) const;
 
  private:

@@ -22,8 +22,8 @@ SegmentChain ChainOf(const snapshot::Entry& entry, const ArchiveLine* line) {
   return {{}, entry.manifest.revision, created};
 }
 
-// History: the backups of one cluster ID and timeline, and the line that leads on from them. A
-// revision means the same in all of it.
+// History: the backups of one cluster ID and timeline, and the line that continues them. Within a
+// history, a revision is unambiguous.
 struct History {
   std::string folder;
   std::string cluster_id;
@@ -34,7 +34,7 @@ struct History {
   bool reaches = false;
 };
 
-// Whether the restore should rather begin at `entry`.
+// Whether `entry` is a better base backup for the target than `base`.
 bool IsBetterBase(const snapshot::Entry& entry, const snapshot::Entry* base,
                   const RestoreTarget& target) {
   const std::int64_t revision = entry.manifest.revision;
@@ -82,7 +82,7 @@ Error Several(const std::set<std::string>& names, const std::string& which) {
                                       "; name the folder of the one that is meant"};
 }
 
-// A cluster that was deleted and created again has the same name, and a folder of its own.
+// A re-created cluster has the same name, but its own folder.
 Status CheckOneName(const std::vector<History>& histories) {
   std::set<std::string> names;
   for (const History& history : histories) names.insert(snapshot::FolderAbove(history.folder));
@@ -99,8 +99,9 @@ bool MayBeLive(const snapshot::Timelines& timelines, const std::string& folder,
   return !known || snapshot::LiveTimeline(timelines, folder, time).id == timeline;
 }
 
-// Whether the restore point is rather on `history` than on `other`. At a time, the cluster had the
-// history that began last. For a revision that neither reaches, the closer one explains why.
+// Whether the target is more likely on `history` than on `other`. At a given time, the cluster was
+// on the history that started last. If neither reaches a revision, the closer one gives the better
+// error message.
 bool IsMeant(const History& history, const History& other, const RestoreTarget& target) {
   if (target.revision == 0)
     return snapshot::CreatedAt(*other.base) <= snapshot::CreatedAt(*history.base);
@@ -167,11 +168,11 @@ RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
   RestorePlan plan{*history.base, history.run};
   std::vector<StoredSegment>& segments = plan.run.segments;
   if (segments.empty()) return plan;
-  // Only the backup knows this time. The archive may have higher revisions of a lost history.
+  // Only the backup covers this time. The archive may have higher revisions from a lost history.
   if (target.revision == 0 && target.time > history.line->end()) segments.clear();
-  // Only from the end on: if a clock was set back, a later segment has an earlier time, and needs
-  // those before it. The segment with the backup's own revision stays, because the restore compares
-  // the two to see that they have one history.
+  // Trim only from the end: if a clock was set back, a later segment has an earlier time and still
+  // needs its predecessors. The segment with the backup's own revision is kept, because the restore
+  // compares the two to check that they share one history.
   const auto is_later = [&](const StoredSegment& segment) {
     if (segment.first <= plan.backup.manifest.revision) return false;
     return target.revision != 0 ? segment.first > target.revision : segment.from > target.time;
@@ -220,7 +221,7 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
                      snapshot::LiveTimeline(contents.timelines, folder, *target.time).id +
                      "; name a backup of that timeline, or the folder " + folder};
   }
-  // The backup has chosen the history.
+  // The specified backup determines the history.
   std::vector<ArchiveLine> own;
   if (const ArchiveLine* const line = LineOf(contents.lines, entry)) own.push_back(*line);
   contents.lines = std::move(own);
@@ -252,9 +253,9 @@ SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot:
     return true;
   };
   for (const StoredSegment& segment : line.segments) {
-    // Nothing that follows could close the gap, because later segments begin later still.
+    // No later segment can close the gap, because they are sorted by their first revision.
     if (segment.first > run.last + 1 && !take_best()) {
-      // The archive may begin right behind the revision.
+      // The archive may start immediately after the revision.
       if (!run.segments.empty() || segment.first > revision + 1) break;
       run.last = revision;
     }

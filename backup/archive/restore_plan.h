@@ -1,6 +1,6 @@
-// RestorePlan: the backup and the segments from which a revision or a time is restored.
+// RestorePlan: the base backup and the archive segments for a point-in-time recovery.
 //
-// A route stays within one history: one cluster ID, one timeline and one line of its archive.
+// A plan stays within one history: one cluster ID, one timeline and one line of its archive.
 // Everything but PlanRestore is pure.
 //
 // Thread: one.
@@ -16,19 +16,19 @@
 
 namespace quorate::backup::archive {
 
-// Run: segments without a gap, beginning at some revision.
+// SegmentChain: a gap-free sequence of segments that starts at some revision.
 struct SegmentChain {
-  std::vector<StoredSegment> segments;  // the next one begins at or before the end of the last
+  std::vector<StoredSegment> segments;  // consecutive segments touch or overlap
   std::int64_t last = 0;
-  snapshot::ArchiveTime until;     // everything up to this time is known
-  std::int64_t auth_revision = 0;  // when nothing changed after the last segment; 0: not known
+  snapshot::ArchiveTime until;  // all changes up to this time are included
+  std::int64_t auth_revision = 0;  // from a heartbeat after the last segment; 0: unknown
 };
 // The changes of the line since `revision`, at the time `at`. The first segment contains that
 // revision too, if any does.
 SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot::ArchiveTime at);
 
-// Range: every revision from first to last can be restored, and every time from `from` to `until`
-// that is not within an untimed span.
+// RecoveryRange: every revision from first to last can be restored, and every time from `from` to
+// `until` that is not within an untimed span.
 struct RecoveryRange {
   std::string folder;
   std::string cluster_id;  // hexadecimal
@@ -37,16 +37,16 @@ struct RecoveryRange {
   std::int64_t last = 0;
   snapshot::ArchiveTime from;
   snapshot::ArchiveTime until;
-  std::size_t backups = 0;    // full ones within
-  std::string last_backup{};  // the location of the one from which `last` is restored
+  std::size_t backups = 0;  // number of base backups in the range
+  std::string last_backup{};  // location of the base backup for `last`
   std::vector<UntimedSpan> untimed{};
 };
-// By time. A backup without an archive is a range of a single point.
+// Returns the ranges, sorted by time. A backup without an archive is a range with a single point.
 std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents);
 
-// Moment: the restore point that a user asks for: a revision, or a time.
+// RestoreTarget: the restore point that a user asks for: a revision or a time.
 struct RestoreTarget {
-  std::int64_t revision = 0;  // 0: the time counts
+  std::int64_t revision = 0;  // 0: use `time`
   std::optional<snapshot::ArchiveTime> time{};
   std::string timeline{};  // empty: any
 
@@ -57,10 +57,10 @@ struct RestorePlan {
   snapshot::Entry backup;
   SegmentChain run;
 };
-// Chooses the newest backup at or before the restore point, and the segments from there on. A time
-// is looked for on the timeline that was live then. Errors: kNotFound, with what is missing and
-// what there is; kAlreadyExists if several histories have the revision; kInvalidArgument if it is
-// not clear which of several clusters is meant.
+// Chooses the newest backup at or before the target, and the segments that follow it. A time is
+// looked up on the timeline that was live then. Errors: kNotFound, with what is missing and what is
+// available; kAlreadyExists if several histories have the revision; kInvalidArgument if several
+// clusters match.
 Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const RestoreTarget& target);
 
 // Finds the route in a store. location: one backup, or a folder ("": the whole store). Errors:

@@ -1,8 +1,8 @@
-// SegmentFetcher: gets the objects of a run of segments, several at once and each only once.
+// SegmentFetcher: downloads a chain of segments in parallel, with a cache.
 //
 // A day of changes has thousands of small segments, so a restore is bound by the store's latency.
-// While one segment is replayed, a pool fetches the next ones. A restore may pass over the segments
-// twice, so the first 64 MiB of them are kept.
+// While one segment is replayed, a pool fetches the next ones. A restore may read the segments
+// twice, so the first 64 MiB are cached.
 //
 // Ownership: borrows the store and the segments; owns the pool.
 // Thread: one.

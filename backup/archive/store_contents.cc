@@ -9,7 +9,8 @@
 namespace quorate::backup::archive {
 namespace {
 
-// When the archiver read the segment's last change. A partial segment's own name does not say that.
+// The time at which the archiver read the segment's last change. The name of a partial segment does
+// not contain it.
 snapshot::ArchiveTime ReadAt(const ArchiveLine& line, const StoredSegment& segment) {
   snapshot::ArchiveTime at = segment.until;
   if (!segment.partial()) return at;
@@ -33,7 +34,7 @@ void SplitLine(ArchiveLine line, const snapshot::Timelines& timelines,
     parts.back().timeline = std::move(timeline);
     return parts.back();
   };
-  // The part in which the line began must still say when that was.
+  // The part in which the line started must still record that time.
   if (heartbeat && heartbeat->since) {
     part_at(*heartbeat->since).heartbeat = Heartbeat{0, *heartbeat->since, heartbeat->since};
   }
@@ -115,7 +116,7 @@ const ArchiveLine* LineOf(const std::vector<ArchiveLine>& lines, const snapshot:
     found_begin = begin;
   }
   if (found == nullptr || IsOfLostHistory(*found, entry, found_begin)) return nullptr;
-  // The history went back at an unknown time between two lines, and this backup came after that.
+  // The history was rolled back at an unknown time between two lines, and this backup is later.
   if (superseded && created > found->end() && entry.manifest.revision < found->last()) {
     return nullptr;
   }

@@ -1,7 +1,7 @@
 // StoreContents: the backups, archive lines and timelines below a folder, from one listing.
 //
-// Every backup and line in it is assigned to one timeline. Restores, retention of segments and the
-// restorable ranges are all computed from it, so they cannot disagree about that.
+// Every backup and line in it is assigned to one timeline. Restores, segment retention and the
+// recovery ranges are all computed from it, so they agree on that assignment.
 //
 // Thread: one.
 #pragma once
@@ -24,18 +24,18 @@ struct StoreContents {
 
 struct ContentsOptions {
   bool with_backups = true;           // false: no manifest is read, and there are no entries
-  std::function<bool()> cancelled{};  // true ends the listing with kCancelled
+  std::function<bool()> cancelled{};  // returning true aborts the listing with kCancelled
 };
 
 // folder: "" for the whole store. Errors: the store's.
 Result<StoreContents> ReadContents(objectstore::ObjectStore& store, const std::string& folder,
                                    const ContentsOptions& options = {});
 
-// Sets the timeline of each entry. Pure, as the next one.
+// Sets the timeline of each entry. Pure.
 void AssignTimelines(std::vector<snapshot::Entry>& entries, const snapshot::Timelines& timelines);
 
-// Sets the timeline of each line. An archiver that has not heard of a branch goes on with its line,
-// so a line that spans the start of a timeline is cut there into parts with the same path.
+// Sets the timeline of each line. An archiver that does not know about a branch continues its line,
+// so a line that spans the start of a timeline is split there into parts with the same path. Pure.
 std::vector<ArchiveLine> SplitByTimeline(std::vector<ArchiveLine> lines,
                                          const snapshot::Timelines& timelines);
 

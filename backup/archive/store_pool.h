@@ -1,14 +1,12 @@
-// StorePool: threads that run jobs against a store, so that its latency does not hold up the
-// caller.
+// StorePool: a thread pool for store requests, so that their latency does not block the caller.
 //
 //   auto bytes = pool.Submit([key](ObjectStore& store) { return objectstore::Get(store, key, max);
 //   });
 //
-// A store serves one thread at a time, so each thread has a handle of its own. Jobs start in the
-// order in which they were submitted.
+// A store handle is single-threaded, so each thread has its own. Jobs start in submission order.
 //
 // Ownership: owns the handles. The destructor drops the jobs that have not started, and waits for
-//   the others, which should look at stopping().
+//   the others, which should check stopping().
 // Thread: Submit and stopping from any; construct and destroy it on one thread.
 #pragma once
 
@@ -48,7 +46,7 @@ class StorePool {
   using Task = std::function<void(objectstore::ObjectStore&)>;
 
   void Enqueue(Task task);
-  // Waits for a task; empty: the thread ends.
+  // Waits for a task. An empty task tells the thread to exit.
   Task Dequeue();
   bool WaitUnlessStopping(std::chrono::milliseconds wait);
 

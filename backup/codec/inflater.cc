@@ -32,7 +32,7 @@ class Gunzipper {
     stream_.avail_in = static_cast<uInt>(bytes.size());
     bool full = false;
     while (stream_.avail_in > 0 || full) {
-      // A gzip file may have several parts, one after the other.
+      // A gzip file may consist of several concatenated members.
       if (at_end_) inflateReset(&stream_);
       stream_.next_out = reinterpret_cast<Bytef*>(out_.data());
       stream_.avail_out = static_cast<uInt>(out_.size());
@@ -58,12 +58,12 @@ class Gunzipper {
   Sink sink_;
   std::string out_;
   z_stream stream_{};
-  bool at_end_ = false;  // of a part
+  bool at_end_ = false;  // of a gzip member
 };
 
 struct Inflater::State {
   Sink sink;
-  std::string beginning;  // until it is long enough to say what the stream is
+  std::string beginning;  // buffered until the format can be detected
   bool known = false;
   std::optional<Decompressor> zstd;
   std::optional<Gunzipper> gzip;

@@ -1,5 +1,4 @@
-// Inflater: decompresses a stream whose first bytes say how it was compressed: by zstd, by gzip, or
-// not at all.
+// Inflater: decompresses a zstd, gzip or uncompressed stream, detected from its first bytes.
 //
 // Thread: one at a time.
 #pragma once

@@ -1,20 +1,19 @@
-// RunKeyCommand: asks a program of the user for a key, such as the client of a key management
-// service.
+// RunKeyCommand: gets a key from a user-supplied command, such as a KMS client.
 //
 //   RunKeyCommand("pass show backups/{key}", "2027-01", std::chrono::minutes(1));
 //
-// The program prints the key. It learns the name of the key from {key}, which may stand anywhere in
-// its arguments, and from the variable QUORATE_KEY_NAME.
+// The command prints the key. It receives the key's name through {key}, which may appear anywhere
+// in its arguments, and in the variable QUORATE_KEY_NAME.
 //
-// The command is divided into words as a shell does it, with '...', "..." and \, but no shell reads
-// it: $, |, * and ; are characters like all others. Whoever needs them writes sh -c '...'.
+// The command is split into words with shell quoting rules ('...', "..." and \), but no shell runs
+// it: $, |, * and ; are ordinary characters. Use sh -c '...' to get a shell.
 //
-// Names of keys come from manifests, and whoever can write to a store can write manifests. So only
-// a name that is harmless as an argument, a path and a word of a shell reaches the program.
+// Key names come from manifests, which anyone with write access to the store can forge. So a name
+// is only passed to the command if it is safe as an argument, as a path and as a shell word.
 //
-// Errors: kInvalidArgument for the command or the name; kFailedPrecondition when the program cannot
-//   be started, fails or takes too long. The texts never contain its arguments or its output.
-// Thread: any. It waits for the program.
+// Errors: kInvalidArgument for the command or the name; kFailedPrecondition if the command cannot
+//   be started, fails or times out. Messages never contain its arguments or its output.
+// Thread: any. It blocks until the command exits.
 #pragma once
 
 #include <chrono>

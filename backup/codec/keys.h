@@ -1,17 +1,17 @@
-// Keys: the keys of encrypted backups, from a folder or from a program of the user.
+// Keys: loads backup encryption keys from a directory or from a user-supplied command.
 //
-// In a folder, the name of a file is the name of its key. The file contains 32 random bytes, or
-// these bytes as base64 or as 64 hex digits; a line break may follow such a text. A program prints
-// a key in one of these forms (key_command.h). Old keys stay there as long as a backup needs them.
+// In a directory, the file name is the key's name. The file contains 32 random bytes: raw, in
+// base64, or as 64 hex digits. A newline may follow the text forms. A command prints a key in one
+// of these forms (key_command.h). Old keys must stay available as long as a backup needs them.
 //
-// Whoever can write to a store could put a backup of his own in the place of an encrypted one. So
-// with keys, only what one of them has sealed is restored, unless the user says otherwise.
+// Anyone with write access to the store could replace an encrypted backup with a forged one. So if
+// keys are configured, only data encrypted with one of them is restored, unless the user opts out.
 //
-// Errors: kFailedPrecondition when the key is not there, or another one has its name;
-//   kInvalidArgument when the file or the output is not a key. The texts never contain a key.
+// Errors: kFailedPrecondition if the key is missing, or a different key has its name;
+//   kInvalidArgument if the file or output is not a key. Messages never contain a key.
 // Ownership: borrows the disk.
-// Thread: one at a time, also for copies. Every call reads the file again; the program is asked
-//   once for each key.
+// Thread: one at a time, including copies. Every call rereads the file; the command runs once per
+//   key.
 #pragma once
 
 #include <chrono>
@@ -32,9 +32,9 @@ namespace quorate::backup::codec {
 struct KeySource {
   std::string folder{};            // --encryption-keys
   std::string command{};           // --encryption-key-command
-  bool allow_unencrypted = false;  // what is not encrypted is restored too
-  std::chrono::milliseconds patience = std::chrono::minutes(1);  // with the command
-  // Answers of the command so far, by the names of the keys. Copies share them.
+  bool allow_unencrypted = false;  // also restore unencrypted data
+  std::chrono::milliseconds patience = std::chrono::minutes(1);  // for the command
+  // The keys that the command has returned, by name. Copies share this cache.
   std::shared_ptr<std::map<std::string, SealKey>> answers =
       std::make_shared<std::map<std::string, SealKey>>();
 
@@ -45,14 +45,14 @@ class Keys {
  public:
   // REQUIRES: source does not have both folder and command.
   Keys(io::Disk& disk, KeySource source) : disk_(disk), source_(std::move(source)) {}
-  // A folder; "": there are no keys.
+  // Reads keys from a directory; "": there are no keys.
   Keys(io::Disk& disk, std::string folder, bool allow_unencrypted = false)
       : Keys(disk, KeySource{.folder = std::move(folder), .allow_unencrypted = allow_unencrypted}) {
   }
 
   Result<SealKey> Read(const std::string& name) const;
-  // The key that a stored object names. `id` is SealKey::Id() of that key. In a folder, a key with
-  // this id is found under any name.
+  // Returns the key that a stored object names. `id` is that key's SealKey::Id(). In a directory, a
+  // key with this ID is found under any name.
   Result<SealKey> Find(const std::string& name, std::string_view id) const;
 
   // Whether only encrypted backups may be restored.
@@ -67,8 +67,8 @@ class Keys {
   KeySource source_;
 };
 
-// The error kUnauthenticated for something that is not encrypted where only encrypted things are
-// taken. what: "backup s3://...".
+// The kUnauthenticated error for unencrypted data where encryption is required. `what` is, for
+// example, "backup s3://...".
 Error NotEncrypted(const std::string& what);
 
 }  // namespace quorate::backup::codec

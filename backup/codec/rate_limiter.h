@@ -1,8 +1,7 @@
-// RateLimiter: holds a transfer to a number of bytes per second, and ends it when the user
-// interrupts.
+// RateLimiter: limits a transfer to a number of bytes per second, and cancels it on a signal.
 //
-// Call Acquire before bytes are sent. After a pause the transfer may catch up by at most one
-// second. The limit is an average: a store may collect some megabytes before it sends them.
+// Call Acquire before sending bytes. After a pause, the transfer may burst by at most one second's
+// worth. The limit is an average, because a store may buffer some megabytes before it sends them.
 //
 // Thread: one.
 #pragma once
@@ -19,7 +18,7 @@ namespace quorate::backup::codec {
 
 class RateLimiter {
  public:
-  // Waits up to this time; true ends the transfer.
+  // Waits up to this time; returning true cancels the transfer.
   using Wait = std::function<bool(std::chrono::milliseconds)>;
 
   // bytes_per_second 0: no limit. Borrows the clock.
@@ -32,7 +31,7 @@ class RateLimiter {
   std::uint64_t bytes_per_second_;
   const io::Clock& clock_;
   Wait wait_;
-  io::Clock::Instant free_at_;  // when all bytes so far have had their time
+  io::Clock::Instant free_at_;  // when the bytes acquired so far are paid off
 };
 
 // "1048576", "10Mi" or "2.5M", as in Kubernetes. Errors: kInvalidArgument.

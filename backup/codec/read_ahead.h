@@ -1,12 +1,13 @@
-// ReadAhead: goes on reading from a member while a slow store is still busy with what came before.
+// ReadAhead: keeps reading from a member while a slow store is still busy with earlier data.
 //
-// A member ends a snapshot whose client takes nothing for a minute, and a slow store may need
-// longer for one part of an upload. So Write keeps some megabytes, and when these are full it still
-// takes a little all the time. That is less than the slowest store that is waited for gets
-// (objectstore/stall_detector.h), so it stays a little.
+// A member aborts a snapshot if its client reads nothing for a minute, and a slow store may need
+// longer for one part of an upload. So Write buffers some megabytes, and still accepts a trickle
+// when the buffer is full. The trickle is slower than the slowest tolerated store
+// (stall_detector.h), so the buffer stays small.
 //
 // Ownership: owns a thread, which calls the sink.
-// Thread: one; what the sink uses is the thread's own until Finish or the destructor has returned.
+// Thread: one; whatever the sink uses belongs to the background thread until Finish or the
+//   destructor has returned.
 #pragma once
 
 #include <cstddef>
@@ -23,20 +24,20 @@
 namespace quorate::backup::codec {
 
 struct ReadAheadLimits {
-  std::size_t bytes = 8UL << 20U;          // kept at most, as long as the sink is quick enough
-  std::uint64_t bytes_per_second = 12288;  // taken beyond that
+  std::size_t bytes = 8UL << 20U;  // buffer size, as long as the sink is fast enough
+  std::uint64_t bytes_per_second = 12288;  // accepted while the buffer is full
 };
 
 class ReadAhead {
  public:
   explicit ReadAhead(Sink sink, ReadAheadLimits limits = {});
-  ~ReadAhead();  // drops what the sink has not got yet
+  ~ReadAhead();  // discards buffered data
   ReadAhead(const ReadAhead&) = delete;
   ReadAhead& operator=(const ReadAhead&) = delete;
 
-  // Errors: the first one of the sink, which ends everything.
+  // Errors: the sink's first error, which ends the stream.
   Status Write(std::string_view bytes);
-  // Returns when the sink has got all bytes.
+  // Returns when the sink has received all bytes.
   Status Finish();
 
  private:

@@ -1,19 +1,19 @@
-// Sealer, Opener: AES-256-GCM for a stream of any length, in one pass and 64 KiB at a time.
+// Sealer, Opener: streaming AES-256-GCM encryption and decryption, in frames of 64 KiB.
 //
 //   Sealer sealer(key, "segment 41", sink);  // the sink gets the sealed bytes
 //   TRY(sealer.Write(bytes));
 //   TRY(sealer.Finish());
 //
-// An Opener with the same key and the same context gives the bytes back. The context says what the
-// bytes are; it is not stored. An object that is put in the place of another one is refused,
-// because its context differs. FORMAT.md describes the bytes ("Sealed objects").
+// An Opener with the same key and context returns the plaintext. The context identifies the object;
+// it is authenticated but not stored. So an object that is substituted for another one is refused.
+// FORMAT.md describes the format ("Sealed objects").
 //
-// Each stream has a key of its own, so the same bytes never look the same twice. Every frame has
-// its number and a mark for the last one, so an Opener notices when bytes are changed, swapped,
-// repeated or cut off. It passes on a frame only after the frame was found to be unchanged, but the
-// end of a stream is known to be there only after Finish().
+// Each stream has its own derived key, so equal plaintexts give different ciphertexts. Every frame
+// has a number, and the last one is marked, so an Opener detects modified, reordered, repeated and
+// truncated data. It passes a frame on only after authenticating it, but only Finish() confirms
+// that the stream is complete.
 //
-// After an Error, of the sink too, the stream is over: write nothing more.
+// After any error, including one from the sink, nothing more may be written.
 // Thread: one at a time.
 #pragma once
 
@@ -30,10 +30,10 @@ namespace quorate::backup::codec {
 inline constexpr std::size_t kSealKeyBytes = 32;
 
 struct SealKey {
-  std::string name{};   // the name of its file, as manifests name it
+  std::string name{};  // the key's file name, as recorded in manifests
   std::string bytes{};  // kSealKeyBytes of them; secret
 
-  // 16 hex digits that tell keys apart and do not reveal them.
+  // 16 hex digits that identify the key without revealing it.
   std::string Id() const;
   bool operator==(const SealKey&) const = default;
 };
@@ -69,11 +69,11 @@ class Opener {
   std::unique_ptr<State> state_;
 };
 
-// The same for texts that easily fit in memory.
+// One-shot variants for small data.
 std::string Seal(const SealKey& key, std::string_view context, std::string_view text);
 Result<std::string> Open(const SealKey& key, std::string_view context, std::string_view sealed);
 
-// How long a stream of this many bytes is after sealing.
+// The size of the ciphertext for a plaintext of this size.
 std::uint64_t SealedSize(std::uint64_t bytes);
 
 }  // namespace quorate::backup::codec

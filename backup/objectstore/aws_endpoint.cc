@@ -10,7 +10,7 @@
 namespace quorate::backup::objectstore {
 namespace {
 
-// The beginnings of the regions' names outside AWS's usual domain.
+// The region prefixes of the AWS partitions that have their own domain.
 constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kDomains = {
     {{"cn-", "amazonaws.com.cn"},
      {"eusc-", "amazonaws.eu"},
@@ -26,8 +26,7 @@ std::string DomainOf(std::string_view region) {
   return "amazonaws.com";
 }
 
-// Whether the name can be the first part of a host's name below AWS's certificates, which are for
-// one part only.
+// Whether the bucket name is a single DNS label, as AWS's wildcard certificates require.
 bool IsHostName(std::string_view bucket) {
   const auto plain = [](char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); };
   return bucket.size() >= 3 && bucket.size() <= 63 && plain(bucket.front()) &&
@@ -59,7 +58,8 @@ Result<std::string> EndpointOf(const S3Options& options) {
 }
 
 std::string StsEndpoint(const std::string& region, bool fips) {
-  const bool own_name = fips && !region.starts_with("us-gov-");  // these have FIPS under one name
+  // GovCloud's regular endpoints are FIPS
+  const bool own_name = fips && !region.starts_with("us-gov-");
   return std::string("https://sts") + (own_name ? "-fips" : "") + "." + region + "." +
          DomainOf(region);
 }

@@ -47,7 +47,7 @@ Result<Keys> Complete(AwsKeys keys, const std::string& expiration, const std::st
   return Keys{std::move(keys), ParseInstant(expiration)};
 }
 
-// The answer that containers and instances get.
+// Parses the response of the container and instance providers.
 Result<Keys> ReadKeys(const StoreResponse& response, const std::string& address) {
   const auto answer = JsonFields::Parse(response.body);
   if (!answer.ok()) return Annotate(answer.error(), address);
@@ -190,7 +190,7 @@ Result<std::string> ContainerCredentialsUrl(const Environment& environment) {
     const bool loopback = host.starts_with("127.") && std::ranges::all_of(host, [](char c) {
                             return c == '.' || (c >= '0' && c <= '9');
                           });
-    const bool named = url.find('@') != std::string::npos;  // a user's name hides the host
+    const bool named = url.find('@') != std::string::npos;  // userinfo can disguise the host
     if (!named && (loopback || std::ranges::find(kLocalHosts, host) != kLocalHosts.end())) {
       return url;
     }

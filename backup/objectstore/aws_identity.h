@@ -1,4 +1,4 @@
-// AwsIdentity: gets temporary keys for the identity of the pod or machine.
+// AwsIdentity: gets temporary credentials for the identity of the pod or machine.
 //
 // The ways, in the order of AWS's own tools:
 //   web identity   AWS_ROLE_ARN and AWS_WEB_IDENTITY_TOKEN_FILE, as EKS sets them for a service
@@ -8,8 +8,8 @@
 //   instance       the metadata service of the EC2 instance (version 2). It is asked only if
 //                  AWS_EC2_METADATA_SERVICE_ENDPOINT is set or the caller allows it.
 //
-// Nothing is sent before the first keys are needed. Files with tokens are read anew each time,
-// because they change.
+// No request is sent until credentials are needed. Token files are reread each time, because they
+// are rotated.
 //
 // Source: AWS SDKs and Tools Reference Guide ("Assume role credential provider", "Container
 //   credential provider", "IMDS credential provider"); AWS STS API, AssumeRoleWithWebIdentity.
@@ -25,7 +25,7 @@
 
 namespace quorate::backup::objectstore {
 
-// AwsIdentityContext: what the function needs to know; it borrows disk and clock.
+// AwsIdentityContext: the inputs for finding an identity. It borrows the disk and the clock.
 struct AwsIdentityContext {
   io::Disk& disk;
   const io::Clock& clock;
@@ -35,13 +35,13 @@ struct AwsIdentityContext {
   bool instance_metadata = false;
 };
 
-// An empty function: nothing is configured. Errors: kInvalidArgument for a setting that cannot be
-// used.
+// Both return an empty function if nothing is configured. Errors: kInvalidArgument for an unusable
+// setting.
 Result<CredentialCache<AwsKeys>::Fetch> FindWebIdentity(const AwsIdentityContext& context);
 Result<CredentialCache<AwsKeys>::Fetch> FindMachineIdentity(const AwsIdentityContext& context);
 
-// The URL that the variables for containers name; empty: none. Errors: kInvalidArgument for a URL
-// without TLS to a host where anybody on the way could read the keys.
+// Returns the URL of the container credential provider; empty: none. Errors: kInvalidArgument for a
+// plain HTTP URL to a remote host, which would expose the credentials on the network.
 Result<std::string> ContainerCredentialsUrl(const Environment& environment);
 
 }  // namespace quorate::backup::objectstore

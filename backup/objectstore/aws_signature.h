@@ -1,7 +1,8 @@
 // SignForAws: signs a request with AWS Signature Version 4.
 //
-// libcurl 7.88 signs too, but sorts headers by their whole lines. AWS sorts them by name, and
-// refuses the signature when one name begins another, as the headers for encryption with KMS do.
+// libcurl 7.88 can sign requests too, but sorts the headers by their whole lines. AWS sorts by
+// name, and rejects the signature if one name is a prefix of another, as with the KMS encryption
+// headers.
 //
 // Thread: any; a pure function.
 // Source: AWS IAM User Guide, "Create a signed AWS API request".

@@ -44,7 +44,7 @@ class AzureDialect final : public Dialect {
 
   StoreFailure Classify(const StoreRequest& request, const StoreResponse& response) const override {
     std::string code = XmlText(response.body, "Code").value_or("");
-    const auto header = response.headers.find("x-ms-error-code");  // all that a HEAD has
+    const auto header = response.headers.find("x-ms-error-code");  // a HEAD response has no body
     if (code.empty() && header != response.headers.end()) code = header->second;
     std::string message = XmlText(response.body, "Message").value_or("");
     // Lines with the request's id and time follow the message.

@@ -15,7 +15,7 @@
 
 namespace quorate::backup::objectstore {
 
-// Errors: kInvalidArgument when the key is no base64. Borrows the clock.
+// Errors: kInvalidArgument if the key is not valid base64. Borrows the clock.
 Result<std::unique_ptr<Dialect>> MakeAzureDialect(const AzureOptions& options,
                                                   const io::Clock& clock);
 

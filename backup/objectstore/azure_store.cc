@@ -34,7 +34,7 @@ std::string BlockId(std::size_t number) {
 // AzureUpload: sends blocks, and commits them at the end. Uncommitted blocks are invisible.
 class AzureUpload final : public Upload {
  public:
-  // patient: a store that fails is waited for, because the bytes cannot simply be sent again.
+  // extended_retries: retry for longer, because a stream cannot simply be uploaded again.
   AzureUpload(StoreHttp& http, StoreRequest base, std::uint64_t block_bytes, bool extended_retries)
       : http_(http),
         base_(std::move(base)),
@@ -60,7 +60,7 @@ class AzureUpload final : public Upload {
     StoreRequest request = base_;
     request.query = {{"comp", "blocklist"}};
     request.body = list;
-    request.completes = true;  // may be repeated: the blocks stay those of the blob
+    request.completes = true;  // safe to retry: committed blocks stay valid
     TRY(http_.Send(request));
     return {};
   }

@@ -1,7 +1,7 @@
 // AzureStore: stores objects as block blobs in a container of Azure Blob Storage.
 //
-// A large object is sent as blocks, which become the blob when their list is committed. Until then
-// nobody sees them, and Azure removes blocks that are never committed after a week.
+// A large object is uploaded as blocks, which become the blob when their list is committed. Until
+// then they are invisible, and Azure deletes uncommitted blocks after a week.
 //
 // Source: Azure Storage REST API ("Put Blob", "Put Block", "Put Block List", "List Blobs",
 //   "Authorize with Shared Key").
@@ -25,7 +25,7 @@ struct AzureOptions {
   // One of these three is set. Without any, requests are not authorized.
   std::string key;        // an access key of the account, in base64
   std::string sas_token;  // "sv=...&sig=...", with or without "?"
-  TokenSource identity;   // gives bearer tokens, which are renewed in time
+  TokenSource identity;  // provides bearer tokens, which are renewed before they expire
   std::uint64_t block_bytes = 16ULL * 1024 * 1024;  // a blob has at most 50000 blocks
   int attempts = 5;                                 // for each request
   int stall_seconds = 30;            // a request fails after this long without a byte

@@ -1,4 +1,4 @@
-// BearerToken: reads the tokens that OAuth services give.
+// BearerToken: parses an OAuth token response.
 //
 // Thread: any; a pure function.
 // Source: RFC 6749, section 5.1.

@@ -13,7 +13,7 @@ constexpr const char* kContent = "Quorate has checked this store. This object ca
 // Signatures and tokens are refused when the clocks differ by more than 5 to 15 minutes.
 constexpr std::chrono::minutes kSkewMax{5};
 
-// Advice for a person; empty: the store's own words are enough.
+// Advice for the user; empty if the store's own message is enough.
 std::string AdviceFor(Code code, const std::string& step) {
   switch (code) {
     case Code::kPermissionDenied:

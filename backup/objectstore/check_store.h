@@ -1,4 +1,4 @@
-// CheckStore: tries with one small object what backups need from a store.
+// CheckStore: tests, with one small object, that a store supports what backups need.
 //
 // Thread: one, that of the store.
 #pragma once
@@ -13,7 +13,7 @@
 namespace quorate::backup::objectstore {
 
 struct StoreCheckResult {
-  // Why objects cannot be deleted; empty: they can. Such a store takes backups all the same.
+  // Why objects cannot be deleted; empty: they can. Such a store can still hold backups.
   std::string delete_error;
   std::optional<std::chrono::seconds> clock_ahead;  // see ObjectStore::ClockAhead
 };

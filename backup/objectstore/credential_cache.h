@@ -1,6 +1,6 @@
-// CredentialCache: a credential that expires, and is fetched anew in time.
+// CredentialCache: holds an expiring credential, and refreshes it shortly before it expires.
 //
-// If a new one cannot be had, the old one is used until it expires.
+// If the refresh fails, the old credential is used until it expires.
 //
 // Ownership: borrows the clock.
 // Thread: one at a time.
@@ -42,7 +42,7 @@ class CredentialCache {
   void Forget() { held_.reset(); }
 
  private:
-  // A request may begin this long after its credentials were asked for.
+  // A request may start this long after it got its credentials.
   static constexpr std::chrono::minutes kMargin{5};
 
   bool IsValidFor(std::chrono::seconds time) const {

@@ -1,10 +1,9 @@
-// CurlLibrary: libcurl, loaded when the program first speaks to a store.
+// CurlLibrary: loads libcurl on the first request to a store.
 //
-// It brings thirty other libraries, LDAP and Kerberos among them. A program that is linked with it
-// loads them all at its start, which would double the time that `etcdctl get` needs for it.
+// libcurl depends on thirty other libraries, including LDAP and Kerberos. Linking it would load
+// them all at startup, and double the run time of `etcdctl get`.
 //
-// The functions have curl's own types, and their names without the first word: easy_init is
-// curl_easy_init.
+// The functions have curl's own types and names, without the prefix: easy_init is curl_easy_init.
 //
 // Threads: any.
 #pragma once

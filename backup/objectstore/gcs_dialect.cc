@@ -20,8 +20,8 @@ class GcsDialect final : public Dialect {
     headers["content-type"] = "application/octet-stream";
     const std::string query = CanonicalQuery(request.query);
     const std::string url = request.path.starts_with('/') ? endpoint_ + request.path : request.path;
-    // The address of a resumable upload is enough to write there. The store names it, and it may be
-    // that of another host.
+    // The URL of a resumable upload authorizes the write by itself. The store chooses that URL, and
+    // it may point to another host, which must not get the token.
     const bool ours = url.starts_with(endpoint_ + "/");
     if (renewable_ && ours) headers["authorization"] = "Bearer " + TRY(token_.Current());
     return Outgoing{url + (query.empty() ? "" : "?" + query), std::move(headers)};
@@ -29,7 +29,7 @@ class GcsDialect final : public Dialect {
 
   StoreFailure Classify(const StoreRequest& request, const StoreResponse& response) const override {
     const auto answer = JsonFields::Parse(response.body);
-    if (!answer.ok()) {  // such as an upload's answer, which is a plain text
+    if (!answer.ok()) {  // for example the plain-text response to an upload
       const bool words = response.body.find('<') == std::string::npos;
       return MakeFailure(request, response.status, "",
                          words ? std::string(Trim(response.body)) : "");

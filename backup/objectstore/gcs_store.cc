@@ -24,11 +24,12 @@ std::uint64_t NumberOf(std::string_view text) {
   return number;
 }
 
-// GcsUpload: sends chunks of known places. The upload ends when its whole size is told.
+// GcsUpload: sends chunks with explicit offsets. The chunk that states the total size ends the
+// upload.
 class GcsUpload final : public Upload {
  public:
-  // begin: the request that begins the upload. patient: a store that fails is waited for, because
-  // the bytes cannot simply be sent again.
+  // begin: the request that starts the upload. extended_retries: retry for longer, because a stream
+  // cannot simply be uploaded again.
   GcsUpload(StoreHttp& http, StoreRequest begin, std::uint64_t chunk_bytes, bool extended_retries)
       : http_(http),
         begin_(std::move(begin)),

@@ -1,7 +1,7 @@
 // GcsStore: stores objects in a bucket of Google Cloud Storage.
 //
-// A large object is sent in a resumable upload, chunk by chunk; nobody sees it before the last one.
-// If Google keeps only a part of a chunk, the rest is sent again.
+// A large object is sent as a resumable upload, and is invisible until the last chunk. If Google
+// persists only part of a chunk, the rest is sent again.
 //
 // Source: Cloud Storage JSON API reference ("Objects"); "Perform resumable uploads".
 #pragma once
@@ -20,7 +20,7 @@ struct GcsOptions {
   std::string bucket;
   std::string prefix;    // put before every key; slashes at its ends are ignored
   std::string endpoint;  // "https://host[:port]"; empty: Google's own
-  TokenSource identity;  // gives bearer tokens, which are renewed in time; empty: anonymous
+  TokenSource identity;  // provides bearer tokens, renewed before they expire; empty: anonymous
   std::uint64_t chunk_bytes = 16ULL * 1024 * 1024;  // a multiple of 256 KiB
   int attempts = 5;                                 // for each request
   int stall_seconds = 30;            // a request fails after this long without a byte

@@ -95,7 +95,7 @@ struct FileIdentity {
     return Token{fields->Text("accessToken"), ParseInstant(fields->Text("expireTime"))};
   }
 
-  // The token of the other identity, which somebody writes into a file.
+  // Reads the external identity's token from its file.
   Result<std::string> ReadSubject(const JsonFields& file) const {
     if (!token_file.empty()) return std::string(Trim(TRY(io::ReadFile(disk, token_file))));
     const std::string from = file.Text("credential_source.file");

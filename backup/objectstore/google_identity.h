@@ -8,8 +8,7 @@
 //   metadata          the metadata service of the machine or of GKE. It is asked only if
 //                     GCE_METADATA_HOST is set or the caller allows it.
 //
-// Files are read anew each time, because they change. Nothing is sent before the first token is
-// needed.
+// Files are reread each time, because they are rotated. No request is sent until a token is needed.
 //
 // Source: Google Cloud, "Using OAuth 2.0 for server to server applications" (RS256), AIP-4117
 //   (external accounts), Compute Engine, "Authenticate workloads using service accounts"
@@ -25,8 +24,8 @@
 
 namespace quorate::backup::objectstore {
 
-// An empty function: nothing is configured. Borrows disk and clock. Errors: kInvalidArgument for a
-// file of an unknown type.
+// Returns an empty function if nothing is configured. Borrows disk and clock. Errors:
+// kInvalidArgument for a file of an unknown type.
 Result<TokenSource> FindGoogleIdentity(io::Disk& disk, const io::Clock& clock,
                                        const Environment& environment, bool instance_metadata);
 

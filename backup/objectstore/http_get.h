@@ -1,7 +1,7 @@
 // HttpGet: reads one short document over HTTP, such as the metrics of a member.
 //
-// It goes to the server itself and never through a proxy, makes one attempt, and takes at most 10 s
-// and 16 MiB.
+// It connects directly, never through a proxy, makes one attempt, and is limited to 10 s and 16
+// MiB.
 //
 // Thread: any.
 #pragma once

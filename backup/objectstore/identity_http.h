@@ -1,4 +1,4 @@
-// IdentityHttp: asks the services that exchange an identity for credentials.
+// IdentityHttp: sends requests to the services that exchange an identity for credentials.
 //
 // Thread: any.
 #pragma once
@@ -13,7 +13,7 @@ namespace quorate::backup::objectstore {
 Result<StoreResponse> CallIdentityService(const StoreRequest& request, const HttpOptions& options,
                                           const io::Clock& clock);
 
-// "a=1&b=x%2Fy", as forms are sent. Its content type is kFormType.
+// Encodes a form: "a=1&b=x%2Fy". Its content type is kFormType.
 std::string FormOf(const std::map<std::string, std::string>& fields);
 inline constexpr const char* kFormType = "application/x-www-form-urlencoded";
 

@@ -34,7 +34,7 @@ std::string Print(Instant time, const char* format) {
   return text.data();
 }
 
-// Takes a number of exactly `digits` digits, and the character behind it ('\0': none).
+// Consumes a number of exactly `digits` digits, and the character after it ('\0': none).
 std::optional<int> TakeNumber(std::string_view& text, std::size_t digits, char behind) {
   int number = 0;
   const std::size_t size = digits + (behind == '\0' ? 0 : 1);

@@ -1,4 +1,4 @@
-// Instant: times in the forms that users, manifests and the services of clouds read and write.
+// Instant: parses and formats the time formats of users, manifests and cloud services.
 //
 // Thread: any; pure functions.
 #pragma once
@@ -12,10 +12,10 @@ namespace quorate::backup::objectstore {
 
 using Instant = std::chrono::system_clock::time_point;
 
-// RFC 3339: "2026-12-24T02:30:00Z" or "2026-12-24T04:30:00.25+02:00". Less than a millisecond is
-// cut off. nullopt for another text.
+// Parses RFC 3339: "2026-12-24T02:30:00Z" or "2026-12-24T04:30:00.25+02:00". Truncates to
+// milliseconds. Returns nullopt for any other text.
 std::optional<Instant> ParseInstant(std::string_view text);
-// "2026-12-24T02:30:00Z", without parts of a second.
+// "2026-12-24T02:30:00Z", without fractional seconds.
 std::string FormatInstant(Instant time);
 // "20261224T023000Z".
 std::string FormatCompactInstant(Instant time);

@@ -1,4 +1,4 @@
-// JsonFields: reads single fields of a JSON answer.
+// JsonFields: reads individual fields of a JSON document.
 //
 // Thread: any; a value.
 #pragma once
@@ -11,11 +11,11 @@
 
 namespace quorate::backup::objectstore {
 
-// JsonFields: the texts, numbers and booleans of a document under dotted names, such as
+// JsonFields: the strings, numbers and booleans of a document under dotted names, such as
 // "error.message" and "items.0.name".
 class JsonFields {
  public:
-  // Errors: kInvalidArgument for a text that is no JSON object.
+  // Errors: kInvalidArgument if the text is not a JSON object.
   static Result<JsonFields> Parse(std::string_view json);
 
   // Empty: there is no such field.
@@ -25,7 +25,7 @@ class JsonFields {
   std::map<std::string, std::string> fields_;
 };
 
-// The text as JSON writes it, with its quotes.
+// Returns the text as a quoted JSON string.
 std::string QuoteJson(const std::string& text);
 
 }  // namespace quorate::backup::objectstore

@@ -1,4 +1,4 @@
-// PartBuffer: cuts a stream into parts of one size, for stores that take large objects in parts.
+// PartBuffer: splits a stream into parts of a fixed size, for multipart uploads.
 //
 // Thread: one at a time.
 #pragma once
@@ -17,8 +17,8 @@ class PartBuffer {
   explicit PartBuffer(std::uint64_t part_bytes)
       : part_bytes_(static_cast<std::size_t>(part_bytes)) {}
 
-  // Sends every part that becomes full. A part that could not be sent stays, and the upload must
-  // not go on.
+  // Sends each part as it becomes full. If sending fails, the part stays in the buffer, and the
+  // upload must be aborted.
   Status Add(std::string_view bytes, const Sink& send) {
     while (!bytes.empty()) {
       const std::size_t room = part_bytes_ - part_.size();

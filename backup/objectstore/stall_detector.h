@@ -1,9 +1,8 @@
-// StallDetector: notices when a transfer hangs or crawls, so that it fails instead of lasting for
-// weeks.
+// StallDetector: detects a stalled or very slow transfer, so that it fails instead of taking weeks.
 //
-// It hangs when no byte moves for some time. It crawls when the store takes or gives fewer bytes
-// than the slowest useful line, for twice that time. Time that this program itself takes does not
-// count, and neither does the time after the last byte was sent, while the store is at work.
+// A transfer is stalled if no data moves for `stall`. It is too slow if it stays below the minimum
+// rate for twice that time. Time spent in this program does not count, and neither does the store's
+// processing time after the last byte was sent.
 //
 // Thread: one.
 #pragma once
@@ -26,8 +25,8 @@ class StallDetector {
   StallDetector(StallLimits limits, io::Clock::Instant now)
       : limits_(limits), moved_at_(now), since_(now) {}
 
-  // moved: all bytes so far. more: the store is still to take or to give some. False: the transfer
-  // is too slow, and problem() says how slow.
+  // `moved` is the total number of bytes so far, and `more` tells whether any remain. Returns false
+  // if the transfer is too slow; problem() then describes it.
   bool Update(std::uint64_t moved, bool more, io::Clock::Instant now) {
     now -= own_;
     if (moved != moved_) {
@@ -49,9 +48,9 @@ class StallDetector {
     moved_before_ = moved;
     return problem_.empty();
   }
-  // The connection stands only now.
+  // Starts measuring; call it until the connection is established.
   void Begin(io::Clock::Instant now) { moved_at_ = since_ = now; }
-  // The transfer waited so long for this program.
+  // Excludes time that the transfer spent waiting for this program.
   void Exclude(std::chrono::nanoseconds time) { own_ += time; }
 
   const std::string& problem() const { return problem_; }
@@ -59,8 +58,8 @@ class StallDetector {
  private:
   const StallLimits limits_;
   std::uint64_t moved_ = 0;
-  io::Clock::Instant moved_at_;  // without own_, as the next one
-  io::Clock::Instant since_;     // when the present stretch began
+  io::Clock::Instant moved_at_;  // this and since_ exclude own_
+  io::Clock::Instant since_;  // start of the current measurement window
   std::uint64_t moved_before_ = 0;
   std::chrono::nanoseconds own_{0};
   std::string problem_;

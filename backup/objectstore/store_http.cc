@@ -12,14 +12,14 @@ namespace {
 
 constexpr long kConnectSeconds = 10;
 constexpr long kCompletingSeconds = 1800;
-// A download that became too slow after so many bytes is worth as many attempts as a new one.
+// A download that stalls after this many bytes gets a fresh set of attempts.
 constexpr std::uint64_t kMuchBytes = 16UL << 20U;
 constexpr long kPartialContent = 206;
 constexpr std::size_t kErrorBytesMax = 64UL * 1024;
 constexpr std::chrono::minutes kClockTolerance{5};
 constexpr int kWaitMs = 250;
 
-// Whether a failure with this status may go away by itself.
+// Whether a failure with this status may be transient.
 bool Passing(long status) {
   return status == 408 || status == 425 || status == 429 || status == 500 || status == 502 ||
          status == 503 || status == 504;
@@ -71,8 +71,8 @@ struct Transfer {
   std::uint64_t delivered = 0;  // how many bytes the sink took
   bool from_middle = false;     // the request asks for a range
   const io::Clock* clock = nullptr;
-  std::optional<StallDetector> stall_detector;  // nullopt: it may be as slow as it likes
-  std::uint64_t head_bytes = 0;                 // of the answer
+  std::optional<StallDetector> stall_detector;  // nullopt: no minimum rate
+  std::uint64_t head_bytes = 0;  // of the response headers
   const Wait* wait = nullptr;                   // null: an interruption does not end it
   bool interrupted = false;
 };
@@ -118,7 +118,7 @@ std::size_t OnHeader(char* data, std::size_t unit, std::size_t count, void* cont
   return line.size();
 }
 
-// libcurl calls this at least once a second. Not 0: the transfer ends.
+// libcurl calls this at least once a second. A nonzero result aborts the transfer.
 int OnProgress(void* context, curl_off_t /*download_total*/, curl_off_t downloaded,
                curl_off_t upload_total, curl_off_t uploaded) {
   auto& transfer = *static_cast<Transfer*>(context);
@@ -127,7 +127,7 @@ int OnProgress(void* context, curl_off_t /*download_total*/, curl_off_t download
     return 1;
   }
   const auto now = transfer.clock->Now();
-  curl_off_t connected = 0;  // after so many microseconds; 0: not yet, and that has its own limit
+  curl_off_t connected = 0;  // in microseconds; 0: still connecting, which has its own timeout
   transfer.curl->easy_getinfo(transfer.handle, CURLINFO_PRETRANSFER_TIME_T, &connected);
   if (connected == 0) {
     transfer.stall_detector->Begin(now);
@@ -142,19 +142,19 @@ Error Interrupted(const std::string& why) {
   return {Code::kCancelled, "interrupted while the store was waited for: " + why};
 }
 
-// A missing token file, or a 404 of an identity service, must not pass for a missing object.
+// A missing token file, or a 404 from an identity service, must not look like a missing object.
 Error AsCredentialsError(Error error) {
   if (error.code == Code::kNotFound) error.code = Code::kPermissionDenied;
   return error;
 }
 
-// Effort: what was done so far for one request.
+// RetryState: the attempts made so far for one request.
 struct Effort {
-  int attempt = 1;                                // the present one
+  int attempt = 1;  // the current one
   int renewals = 0;                               // of the credentials
   std::optional<io::Clock::Instant> failed_at{};  // the first time; nullopt: not yet
   std::string problem{};                          // the last one
-  bool interrupted = false;                       // before it began
+  bool interrupted = false;  // before the request started
 };
 
 class CurlHttp final : public StoreHttp {
@@ -206,7 +206,7 @@ class CurlHttp final : public StoreHttp {
       if (done.ok()) return {};
       // There are no bytes after the offset.
       if (transfer.response.status == 416 && offset > 0) return {};
-      if (transfer.delivered >= (slow_ ? kMuchBytes : 1)) {  // progress: count the attempts anew
+      if (transfer.delivered >= (slow_ ? kMuchBytes : 1)) {  // progress resets the attempts
         effort.attempt = 1;
         effort.failed_at.reset();
         gave_up_ = false;
@@ -236,12 +236,13 @@ class CurlHttp final : public StoreHttp {
     throttled_ = false;
     auto prepared = dialect_->Prepare(request);
     if (!prepared.ok()) {
-      // The service that gives credentials was asked several times already.
+      // The request to the credential service has already been retried.
       retry_ = extended_retries_ && prepared.error().code == Code::kUnavailable;
       return AsCredentialsError(std::move(prepared).error());
     }
     const Outgoing outgoing = std::move(prepared).value();
-    // A first attempt may be what an archive stores at its end.
+    // A first attempt is never interrupted, because it may carry a stopping archiver's last
+    // segment.
     if (wait_ && effort.attempt > 1 && !effort.interrupted) transfer.wait = &wait_;
     transfer.curl = &curl_;
     transfer.handle = easy_;
@@ -285,7 +286,7 @@ class CurlHttp final : public StoreHttp {
     return std::move(failure.error);
   }
 
-  // Signatures and tokens are valid for a few minutes only, so a wrong clock makes them wrong.
+  // Signatures and tokens are valid for only a few minutes, so clock skew invalidates them.
   void TellClock(std::string& message) const {
     if (!ahead_ || std::chrono::abs(*ahead_) < kClockTolerance) return;
     message += "; this machine's clock is " + std::to_string(std::chrono::abs(*ahead_).count()) +
@@ -299,11 +300,11 @@ class CurlHttp final : public StoreHttp {
     ahead_ = std::chrono::duration_cast<std::chrono::seconds>(*theirs - clock_.WallNow());
   }
 
-  // Waits until the time of the next attempt. Errors: that of this one when it was the last.
+  // Backs off before the next attempt. Returns this attempt's error if it was the last.
   Status AwaitNext(Effort& effort, const Status& failed) {
     if (!effort.failed_at) effort.failed_at = clock_.Now();
     effort.problem = failed.error().message;
-    // Old credentials are no reason to wait: the next attempt has new ones.
+    // Expired credentials need no backoff, because the next attempt gets new ones.
     if (expired_ && effort.renewals + 1 < options_.attempts && dialect_->ForgetCredentials()) {
       ++effort.renewals;
       return {};
@@ -312,8 +313,8 @@ class CurlHttp final : public StoreHttp {
     return Pause(effort) ? Status(Interrupted(effort.problem)) : Status();
   }
 
-  // Whether this attempt was the last one. A store that has kept one request waiting so often gets
-  // one attempt for each of the next: what a failed run still has to tidy up must not take minutes.
+  // Whether this attempt was the last one. After a request has timed out on all attempts, later
+  // requests get only one, so that the cleanup after a failed run does not take minutes.
   bool IsLast(const Effort& effort) {
     const bool extended_retries = extended_retries_ && !gave_up_ && !effort.interrupted &&
                                   clock_.Now() - *effort.failed_at < options_.retry_window;
@@ -375,7 +376,7 @@ class CurlHttp final : public StoreHttp {
       curl_.easy_setopt(easy_, CURLOPT_XFERINFODATA, &transfer);
       return;
     }
-    // While it joins the parts, the store sends only a blank now and then, or nothing at all.
+    // While it assembles the parts, the store sends only occasional whitespace, or nothing at all.
     curl_.easy_setopt(easy_, CURLOPT_TIMEOUT, kCompletingSeconds);
     curl_.easy_setopt(easy_, CURLOPT_TCP_KEEPALIVE, 1L);
     // If a reused connection breaks, curl repeats the request by itself without telling us. A new
@@ -393,7 +394,7 @@ class CurlHttp final : public StoreHttp {
       }
       return false;
     }
-    // Waits by means of curl: there is nothing to wait for, so this returns when the time is up.
+    // Sleeps through curl: with no handles to poll, this returns at the timeout.
     curl_.multi_poll(multi_, nullptr, 0, pause_ms, nullptr);
     return false;
   }
@@ -410,8 +411,8 @@ class CurlHttp final : public StoreHttp {
   bool throttled_ = false;
   bool slow_ = false;              // the last attempt failed because the store took too long
   bool gave_up_ = false;           // the last request failed for that reason, after all attempts
-  bool extended_retries_ = false;  // a long transfer has begun
-  Wait wait_;                      // empty: nobody has taken over the signals
+  bool extended_retries_ = false;  // a long transfer has started
+  Wait wait_;  // empty: signals are not handled
   std::optional<std::chrono::seconds> ahead_;
 };
 

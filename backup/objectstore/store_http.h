@@ -1,13 +1,13 @@
-// StoreHttp: sends requests to a store one at a time, and repeats those that may succeed later.
+// StoreHttp: sends HTTP requests to a store one at a time, and retries transient failures.
 //
-// All stores and the services that give them credentials share it, and so they share one policy:
-// which failures pass by themselves, how long to wait between two attempts, and which Code an
-// answer becomes. A Dialect has what differs between them: addresses, signatures and the form of
-// error messages.
+// All stores and credential services use it, so they share one policy: which failures are
+// transient, how long to back off, and which Code a response maps to. A Dialect supplies what
+// differs between providers: addressing, signing and the error format.
 //
-// A store that does not answer at first is soon given up, so that a wrong address is told at once.
-// When much was moved already, a failure would lose it, and so the store is waited for: it may have
-// been restarted. A store that throttles requests gets twice the attempts: half a minute.
+// A store that is unreachable from the start fails quickly, so that a wrong address is reported at
+// once. During a long transfer, retries are extended, because a failure would lose the progress and
+// the store may just be restarting. A store that throttles gets twice the attempts, which takes
+// half a minute.
 //
 // Only store_http.cc and http_get.cc use libcurl (curl_library.h).
 //
@@ -37,17 +37,17 @@ struct StoreRequest {
   HttpHeaders headers{};
   std::string_view body{};
   std::string address{};  // for error messages: "s3://bucket/key"
-  // Whether the request completes an upload in parts. Such a request may take minutes, may fail
-  // after status 200, and may have succeeded although its answer was lost.
+  // Whether the request completes a multipart upload. Such a request may take minutes, may fail
+  // after status 200, and may have succeeded although its response was lost.
   bool completes = false;
-  long accepted_status = 0;          // a status from 300 on that is no failure of this request
-  std::string_view accepted_code{};  // the same for one of the provider's error codes
+  long accepted_status = 0;  // a status of 300 or more that counts as success
+  std::string_view accepted_code{};  // a provider's error code that counts as success
 };
 
 struct StoreResponse {
   long status = 0;
   HttpHeaders headers;
-  std::string body;  // empty when a sink took it
+  std::string body;  // empty if a sink received it
 };
 
 // Outgoing: one attempt, as it is sent.
@@ -56,7 +56,7 @@ struct Outgoing {
   HttpHeaders headers;
 };
 
-// Refusal: what an answer means that is no success.
+// StoreFailure: the classification of an error response.
 struct StoreFailure {
   Error error;
   bool retryable = false;  // another attempt may succeed
@@ -69,24 +69,24 @@ class Dialect {
  public:
   virtual ~Dialect() = default;
 
-  // Adds address and credentials. It is called for every attempt, so credentials that are about to
+  // Adds the URL and credentials. It is called for every attempt, so credentials that are about to
   // expire are renewed during a long upload. Errors: those of getting credentials.
   virtual Result<Outgoing> Prepare(const StoreRequest& request) = 0;
   virtual StoreFailure Classify(const StoreRequest& request,
                                 const StoreResponse& response) const = 0;
-  // Returns whether the next Prepare gets new credentials; false: there are no others.
+  // Drops the cached credentials. Returns false if they cannot be renewed.
   virtual bool ForgetCredentials() { return false; }
 };
 
 struct HttpOptions {
   std::string ca{};    // PEM text of the trusted CAs; empty: the system's
   int attempts = 5;    // for each request
-  int pause_ms = 200;  // before the second attempt; doubled each time, up to 32 times as long
-  // How long a request is tried again during a long transfer, counted from its first failure.
+  int pause_ms = 200;  // backoff before the second attempt; doubles up to 32 times this
+  // How long a request is retried during a long transfer, counted from its first failure.
   std::chrono::seconds retry_window{120};
   bool extended_retries = false;  // as if StoreHttp::ExtendRetries had been called
-  // A request fails after this many seconds without a byte, and when it is slower than the next
-  // limit for twice that time (stall_detector.h). See also StoreRequest::completes.
+  // A request fails after this many seconds without data, or if it stays below the minimum rate for
+  // twice that time (stall_detector.h). See also StoreRequest::completes.
   int stall_seconds = 30;
   std::uint64_t bytes_per_second_min = 16384;
   bool direct = false;  // never through a proxy
@@ -103,27 +103,26 @@ class StoreHttp {
   // kAborted when a repeated request with `completes` finds no upload any more, because the first
   // request may have completed it.
   virtual Result<StoreResponse> Send(const StoreRequest& request) = 0;
-  // Passes the body from `offset` on to the sink. If the transfer breaks, it continues at the same
-  // place.
+  // Streams the body from `offset` to the sink. A broken transfer resumes at the same position.
   virtual Status Download(StoreRequest request, std::uint64_t offset, const Sink& sink) = 0;
 
-  // Tells that a long upload has begun: from now on, requests are tried again for
-  // HttpOptions::retry_window. A download does so by itself after some megabytes. When a request
-  // has failed in spite of it, the next ones are soon given up again.
+  // Call this when a long upload has started. From then on, requests are retried for
+  // HttpOptions::retry_window. A download enables this by itself after some megabytes. Once a
+  // request has failed despite it, later requests fail quickly again.
   virtual void ExtendRetries() = 0;
-  // As ObjectStore::WaitBy. Requests that begin after an interruption are sent all the same, to
-  // tidy up, but nothing is waited for with patience. Errors of those that it ends: kCancelled.
+  // Like ObjectStore::WaitBy. Requests that start after an interruption are still sent, for
+  // cleanup, but without extended retries. Errors of interrupted requests: kCancelled.
   virtual void WaitBy(const Wait& wait) = 0;
 
-  // How far the other side's clock was ahead of ours in its last answer; nullopt: it did not say.
+  // How far the server's clock was ahead of ours in its last response; nullopt: it sent no date.
   virtual std::optional<std::chrono::seconds> ClockAhead() const = 0;
 };
 
-// The time in this header of an answer; nullopt: it has none.
+// Parses the date in this response header; nullopt: there is none.
 std::optional<std::chrono::system_clock::time_point> DateIn(const StoreResponse& response,
                                                             const std::string& header);
 
-// The StoreFailure for a status with the provider's own code and message. Its text is such as
+// Classifies a status with the provider's own code and message. The error reads like
 // "s3://bucket/key: HTTP status 403 SignatureDoesNotMatch: ...".
 StoreFailure MakeFailure(const StoreRequest& request, long status, const std::string& code,
                          const std::string& message);

@@ -1,8 +1,7 @@
-// ContinuityCheck: checks that an archive continues a snapshot, by the last revision that both
-// have.
+// ContinuityCheck: checks that an archive continues a snapshot, by comparing their shared revision.
 //
-// After a recovery that lost changes, the same revisions are given out again. Replaying one
-// history's changes on the other's snapshot would give a state that never existed.
+// After a recovery that lost changes, the same revision numbers are assigned again. Replaying one
+// history's changes onto the other's snapshot would produce a state that never existed.
 //
 // Thread: one.
 #pragma once

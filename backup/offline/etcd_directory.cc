@@ -19,7 +19,7 @@ using server::membership::Version;
 using Rows = std::map<std::string, std::string, std::less<>>;
 
 constexpr const char* kMeta = "meta";
-constexpr Version kUnnamed{3, 5, 0};  // the last one that databases do not name
+constexpr Version kUnnamed{3, 5, 0};  // the last version that is not recorded in the database
 constexpr Version kNewest{3, 7, 0};
 constexpr std::uint32_t kVersionTest = 9900;  // InternalRaftRequest.downgrade_version_test
 

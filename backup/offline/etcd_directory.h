@@ -1,9 +1,9 @@
 // EtcdDirectory: defragments or migrates the data directory of a stopped etcd member.
 //
-// Both write the database anew beside the old one and then replace it, so an interruption leaves
-// the directory as it was. The lock of the old database is held meanwhile, as etcd does.
+// Both write a new database next to the old one and then rename it, so an interruption leaves the
+// directory unchanged. Meanwhile they hold the lock of the old database, as etcd does.
 //
-// A Quorate member keeps its data in a store of its own, for which neither makes sense.
+// Neither applies to a Quorate member, which uses a different storage engine.
 //
 // Errors: kUnimplemented for the directory of a Quorate member, with what to do instead;
 //   kFailedPrecondition when a member runs on the directory; the others with etcdutl's texts.
@@ -20,7 +20,7 @@
 
 namespace quorate::backup::offline {
 
-// Is called after each vain attempt to lock the database. False: give up.
+// Called after each failed attempt to lock the database. Returning false gives up.
 using KeepWaiting = std::function<bool()>;
 
 struct Defragmented {
@@ -33,8 +33,9 @@ Result<Defragmented> DefragmentDirectory(io::Disk& disk, const std::string& data
 
 struct Migration {
   std::string data_directory{};
-  server::membership::Version target{};  // which etcd is to open the database: 3.5.0 or newer
-  bool force = false;                    // sets the version even if the data may not fit it
+  // the etcd version that will open the database: 3.5.0 or newer
+  server::membership::Version target{};
+  bool force = false;  // sets the version even if the data may be incompatible
 };
 
 struct Migrated {

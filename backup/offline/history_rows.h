@@ -17,7 +17,7 @@ class Reader;
 
 namespace quorate::backup::offline {
 
-// Passes on every change, the oldest first. The visitor returns false to end this.
+// Visits every change, oldest first, until the visitor returns false.
 Status ForEachChange(server::bolt::Reader& reader,
                      const std::function<Result<bool>(const LaterRow&)>& visit);
 

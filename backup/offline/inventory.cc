@@ -20,7 +20,7 @@ constexpr std::uint32_t kMemberOfAlarm = 1;
 constexpr std::uint32_t kKindOfAlarm = 2;
 constexpr std::uint64_t kAlarmCorrupt = 2;
 
-// A message names no more than these.
+// The maximum number of names in a message.
 constexpr std::size_t kToldMax = 10;
 
 using VisitBucketRow = std::function<Status(std::string_view key, std::string_view value)>;
@@ -40,7 +40,7 @@ std::string LeaseRow(std::int64_t lease) {
   return row;
 }
 
-// Survivors: a bucket after it was searched for rows that it should have.
+// BucketSearch: the result of searching a bucket for expected rows.
 struct Survivors {
   std::uint64_t rows = 0;
   std::set<std::string, std::less<>> missing;
@@ -58,7 +58,7 @@ Result<Survivors> LookFor(server::bolt::Reader& reader, std::string_view bucket,
   return found;
 }
 
-// Returns the leases to which a present key is attached.
+// Returns the leases to which an existing key is attached.
 Result<std::set<std::string, std::less<>>> WithKeys(
     server::bolt::Reader& reader, const std::set<std::string, std::less<>>& leases) {
   std::unordered_map<std::string, std::string> keys;  // with the lease of each
@@ -159,7 +159,7 @@ class InventoryComparison {
       Differ(std::string("authentication is ") + (enabled ? "on" : "off") +
              " where the cluster had it " + (had.enabled ? "on" : "off"));
     }
-    // Names that are missing explain another revision.
+    // Missing names already explain a different auth revision.
     const std::uint64_t first = 1;
     if (match_.difference.size() == before &&
         std::max(revision, first) != std::max(had.revision, first)) {

@@ -1,10 +1,10 @@
 // Inventory: what a cluster had besides its keys: leases, users, roles and alarms.
 //
-// It has only what the cluster had for certain at the moment of its snapshot, so that a restored
-// database must have it too. A part that is not known is absent and is not compared.
+// It contains only what certainly existed when the snapshot was taken, so a restored database must
+// have it too. An unknown part is absent and is not compared.
 //
-// A cluster may have a million leases. So at most kNamedMax of each kind are named, and the others
-// are only counted.
+// A cluster may have a million leases, so at most kNamedMax items of each kind are listed, and the
+// rest are only counted.
 //
 // Thread: any.
 #pragma once
@@ -24,9 +24,9 @@ namespace quorate::backup::offline {
 inline constexpr std::size_t kNamedMax = 100;
 
 struct LeaseInventory {
-  // nullopt: the cluster changed meanwhile. A lease without keys may then have been revoked and
-  // granted again with the same id, and the snapshot may be of the moment between. So only the
-  // named leases that have keys are sure to be there.
+  // nullopt: the cluster changed during the snapshot. A lease without keys may then have been
+  // revoked and granted again with the same ID, with the snapshot in between. So only the listed
+  // leases that have keys are certain to exist.
   std::optional<std::uint64_t> count{};
   std::vector<std::int64_t> named{};  // ascending
 

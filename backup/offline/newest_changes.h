@@ -1,7 +1,7 @@
 // NewestChanges: the last change of every key that a LaterHistory changes.
 //
-// A new cluster whose old history counts as compacted needs no other change of these keys. Without
-// the others, a database that goes a day beyond its snapshot does not become larger than its quota.
+// If a restored cluster's history is marked as compacted, it needs only the last change of each
+// key. Dropping the others keeps a database with a day of replayed changes within its quota.
 //
 // It keeps each changed key in memory once.
 //

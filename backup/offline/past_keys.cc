@@ -40,7 +40,7 @@ PastValue ValueOf(std::string_view key, std::string_view record) {
   return value;
 }
 
-// Passes on every change up to the moment, oldest first, and returns the last revision.
+// Visits every change up to the restore point, oldest first, and returns the last revision.
 Result<std::int64_t> ReadPast(io::Disk& disk, const std::string& path, LaterHistory* later,
                               const VisitRow& visit) {
   const auto reader = TRY(server::bolt::Reader::Open(disk, path));

@@ -1,4 +1,4 @@
-// PastKeys: selected keys as they were at one moment, from a snapshot file and what came after it.
+// PastKeys: selected keys as they were at a restore point, read from a snapshot and the archive.
 //
 //   const auto past = TRY(PastKeys::Read(disk, file, {{"/app/", "/app0"}}, later));
 //   TRY(past.ForEach([](const PastValue& value) { ... }));
@@ -6,9 +6,9 @@
 // Each selected key is in memory once, but not its value. ForEach reads the values from the file
 // again.
 //
-// Errors: kDataLoss for a file that is not a database of etcd, or does not fit to the later
-//   history; kOutOfRange for a moment that was compacted before the snapshot was complete; those of
-//   the later history.
+// Errors: kDataLoss if the file is not an etcd database, or does not match the later history;
+//   kOutOfRange for a revision that was compacted before the snapshot was complete; those of the
+//   later history.
 // Ownership: borrows the disk and the later history.
 // Thread: one at a time.
 #pragma once
@@ -25,7 +25,7 @@
 
 namespace quorate::backup::offline {
 
-// KeySpan: the keys from begin on, up to but not including end; "\0" as end: all from begin on.
+// KeySpan: the keys in [begin, end). An end of "\0" means no upper bound.
 struct KeySpan {
   std::string begin;
   std::string end;
@@ -38,7 +38,7 @@ std::vector<KeySpan> Disjoint(std::vector<KeySpan> spans);
 
 struct PastKey {
   std::int64_t revision = 0;  // of its last change
-  std::int64_t sub = 0;       // the place among the changes of that revision
+  std::int64_t sub = 0;  // the position within that revision
   std::string digest;         // SHA-256 of its value
   std::int64_t lease = 0;     // 0: none
 };
@@ -51,15 +51,15 @@ struct PastValue {
 
 class PastKeys {
  public:
-  // later: the moment, if it is not that of the snapshot; null: it is.
+  // `later` defines the restore point; null: the snapshot's own revision.
   static Result<PastKeys> Read(io::Disk& disk, std::string path, std::vector<KeySpan> spans,
                                LaterHistory* later);
 
-  // Those that existed, by name.
+  // The selected keys that existed at the restore point.
   const std::map<std::string, PastKey, std::less<>>& keys() const { return keys_; }
   std::int64_t revision() const { return revision_; }  // the last one that was read
 
-  // Passes on every key with its value, in the order in which they had been written.
+  // Visits every key with its value, in their original write order.
   Status ForEach(const std::function<Status(const PastValue&)>& visit) const;
 
  private:

@@ -49,8 +49,8 @@ Result<std::unique_ptr<ArchivedHistory>> ArchivedHistory::Open(
   return history;
 }
 
-// The newest revision that had been made by then. Nearly always it is in the last segment; only
-// those that were written late may all be of a later time.
+// Finds the newest revision that existed at `time`. It is almost always in the last segment. Only a
+// segment that was written late can consist entirely of later timestamps.
 Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
   const std::int64_t base = plan_.backup.manifest.revision;
   last_ = base;

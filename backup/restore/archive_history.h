@@ -1,11 +1,11 @@
-// ArchivedHistory: the segments of a RestorePlan, as the rows that a restore writes after the
-// snapshot.
+// ArchivedHistory: replays the segments of a RestorePlan as the rows that a restore writes after
+// the snapshot.
 //
-//   auto history = TRY(ArchivedHistory::Open(store, route, moment, {}, run.stage));
+//   auto history = TRY(ArchivedHistory::Open(store, plan, target, {}, run.stage));
 //   options.later = history.get();
-//   TRY(Restore(store, route.backup, disk, options, ...));
+//   TRY(Restore(store, plan.backup, disk, options, ...));
 //
-// One segment at a time is unpacked; see SegmentFetcher for those that are read ahead.
+// Only one segment is decompressed at a time. SegmentFetcher prefetches the next ones.
 //
 // Ownership: borrows the store and the stage.
 // Thread: one.
@@ -27,9 +27,9 @@ namespace quorate::backup::restore {
 
 class ArchivedHistory final : public offline::LaterHistory {
  public:
-  // Finds the revision that the cluster had at the moment. After a failure, `stage` tells whether
-  // the store failed or what is in it. Errors: also kOutOfRange for a time of which the archive
-  // does not know what changed before and what after it. pool: reads segments ahead; null: none.
+  // Resolves the target to a revision. After a failure, `stage` tells whether the store or its
+  // content is at fault. `pool` prefetches segments and may be null. Errors: also kOutOfRange for a
+  // time within an UntimedSpan.
   static Result<std::unique_ptr<ArchivedHistory>> Open(
       objectstore::ObjectStore& store, archive::RestorePlan plan,
       const archive::RestoreTarget& target, archive::FindKey find_key, snapshot::Stage& stage,
@@ -41,10 +41,10 @@ class ArchivedHistory final : public offline::LaterHistory {
   const std::map<std::int64_t, std::int64_t>& leases() const override { return leases_; }
   void NoteAuthRevision(std::int64_t revision) override { auth_revision_ = revision; }
 
-  // When the last revision arrived; nullopt: it is that of the backup.
+  // The timestamp of the last restored revision; nullopt: it is the backup's revision.
   std::optional<snapshot::ArchiveTime> at() const { return at_; }
-  // After Replay: whether users or roles have changed since the backup, whose users and roles are
-  // restored.
+  // After Replay: whether users or roles have changed since the backup. A restore always uses those
+  // of the backup.
   bool users_changed() const {
     return auth_revision_ != 0 && newest_auth_revision_ > auth_revision_;
   }
@@ -63,12 +63,12 @@ class ArchivedHistory final : public offline::LaterHistory {
   archive::SegmentFetcher fetcher_;
   archive::FindKey find_key_;
   snapshot::Stage& stage_;
-  snapshot::ArchiveTime created_;  // when the backup began
+  snapshot::ArchiveTime created_;  // when the backup started
   std::int64_t last_ = 0;
   std::optional<snapshot::ArchiveTime> at_;
   archive::LeaseTtls leases_;
   std::int64_t auth_revision_ = 0;         // of the backup
-  std::int64_t newest_auth_revision_ = 0;  // that the archive has noted
+  std::int64_t newest_auth_revision_ = 0;  // the highest one recorded in the archive
 };
 
 }  // namespace quorate::backup::restore

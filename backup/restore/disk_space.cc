@@ -5,7 +5,8 @@ namespace {
 
 constexpr std::uint64_t kMebibyte = 1U << 20U;
 
-// All files below the path. What cannot be read counts as nothing, such as a volume's lost+found.
+// The total size of the files below the path. Unreadable entries, such as a volume's lost+found,
+// count as zero.
 std::uint64_t BytesBelow(io::Disk& disk, const std::string& path) {
   const auto names = disk.List(path);
   if (!names.ok()) return 0;

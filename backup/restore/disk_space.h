@@ -1,9 +1,8 @@
-// Room: whether a directory's volume can hold what a restore writes there.
+// CheckDiskSpace: checks that a directory's volume has enough space for a restore.
 //
-// A restore needs the fetched snapshot and, beside it, the store that is made from it. It refuses
-// at the start what would otherwise fail after a long download. Where the manifest does not tell
-// the snapshot's size, the size of the stored file counts, so a compressed file may still need
-// more.
+// A restore needs space for the downloaded snapshot and for the database built from it. Checking
+// first avoids a failure after a long download. If no manifest gives the snapshot's size, the size
+// of the stored file is used, so a compressed file may still need more.
 //
 // Errors: kResourceExhausted, with both sizes; the Disk's own.
 // Thread: any.

@@ -15,19 +15,19 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// etcd's default for --max-txn-ops, and less than its default for --max-request-bytes. A cluster
-// that takes less says so, and gets smaller transactions.
+// etcd's default for --max-txn-ops, and less than its default for --max-request-bytes. If the
+// cluster rejects a transaction as too large, smaller ones are sent.
 constexpr std::size_t kOperationsMax = 128;
 constexpr std::size_t kTransactionBytes = 1U << 20U;
 constexpr std::int64_t kPageKeysMin = 16;  // the values of a page may be large
 constexpr std::int64_t kPageKeysMax = 4096;
 constexpr std::size_t kPageBytes = 1U << 20U;
-constexpr int kAttempts = 5;  // of a transaction that nobody answers
+constexpr int kAttempts = 5;  // for a transaction that gets no response
 constexpr milliseconds kAttemptPause{1000};
 // A pod's termination message holds 4096 bytes.
 constexpr std::size_t kNamesBytesMax = 2000;
 
-// KeyChange: what one key needs.
+// KeyChange: the change that one key needs.
 struct KeyChange {
   KeyAction action = KeyAction::kCreated;
   std::int64_t mod_revision = 0;  // that the key had at the planned revision; 0: it did not exist
@@ -95,7 +95,7 @@ class KeyWriter {
   }
 
  private:
-  // Finds out what every key needs.
+  // Determines the change that each key needs.
   Status Compare() {
     result_.planned_at = options_.planned_at;
     if (result_.planned_at == 0) {
@@ -167,7 +167,7 @@ class KeyWriter {
     return leases_[lease] = answer.ok() && answer->ttl() > 0;
   }
 
-  // Values come back in the order in which they had been written, and deletions last. So nothing is
+  // Values are restored in their original write order, and deletions come last, so no key is
   // missing in between.
   Status Write() {
     TRY(past_.ForEach([&](const offline::PastValue& past) -> Status {
@@ -213,7 +213,7 @@ class KeyWriter {
       } else if (answer.error().message == errors::kLeaseNotFound) {
         TRY(LeaveEndedLeases(operations));
       } else if (MayPass(answer.error()) && attempt < kAttempts) {
-        // If it was carried out all the same, the next attempt finds its changes.
+        // If the transaction was applied anyway, the next attempt finds its changes.
         ++attempt;
         if (options_.interrupted && options_.interrupted(kAttemptPause)) return Interrupted();
       } else {
@@ -239,8 +239,8 @@ class KeyWriter {
     return Commit(std::move(rest));
   }
 
-  // A condition did not hold. Removes the keys that have changed since the plan: they are as wanted
-  // already, or are left as they are.
+  // Handles a failed comparison: removes the keys that have changed since the plan. They either
+  // have the wanted value already or are conflicts.
   void SortOut(const etcdserverpb::TxnResponse& answer, std::vector<Operation>& operations) {
     std::vector<Operation> rest;
     for (std::size_t i = 0; i < operations.size(); ++i) {
@@ -282,7 +282,7 @@ class KeyWriter {
   const KeyRestoreOptions& options_;
   KeyRestoreResult result_;
   std::map<std::string, KeyChange, std::less<>> changes_;
-  std::map<std::int64_t, bool> leases_;  // whether they live
+  std::map<std::int64_t, bool> leases_;  // whether each lease still exists
   std::vector<Operation> waiting_;
   std::size_t waiting_bytes_ = 0;
   std::size_t operations_max_ = kOperationsMax;
@@ -302,7 +302,7 @@ char MarkOf(KeyAction action) {
   return '!';
 }
 
-// Whether a terminal and a status show the text as it is.
+// Whether a terminal and a status field can show the text unescaped.
 bool IsPlain(std::string_view text) {
   return !text.empty() && std::ranges::all_of(text, [](char c) { return c > ' ' && c < '\x7f'; });
 }

@@ -1,17 +1,17 @@
-// RestoreKeys: gives selected keys of a living cluster the values that they had in a backup.
+// RestoreKeys: resets selected keys of a running cluster to their values in a backup.
 //
-// First the keys of the cluster, as they are at one revision, are compared with those of the
-// backup. Then transactions create, change and delete what differs, as many keys at once as the
-// cluster takes. Each transaction has the condition that none of its keys has changed since that
-// revision; a key that has is left as it is, and counted. So a person can look at the plan, and
-// approve it later with that revision. A run that was interrupted can be repeated with the same
-// revision: it finds its own changes, and its result is that of both.
+// First the cluster's keys at one revision are compared with those in the backup. Then transactions
+// create, change and delete the keys that differ, in batches as large as the cluster accepts. Each
+// transaction requires that none of its keys has changed since that revision; a key that has is
+// skipped and counted as a conflict. So a user can review the plan and approve it later by that
+// revision. An interrupted run can be repeated with the same revision: it recognizes its own
+// changes, and reports the total of both runs.
 //
-// A key with a lease belongs to a running program. It is put back only while the lease that it had
-// then lives, and a key that has got another lease since is left to that program.
+// A key with a lease belongs to a running application. It is restored only if its original lease
+// still exists. A key that has since been attached to another lease is skipped.
 //
-// Errors: the server's own; kFailedPrecondition if the cluster does not know the planned revision
-//   any more; kCancelled if interrupted.
+// Errors: the server's own; kFailedPrecondition if the cluster no longer has the planned revision;
+//   kCancelled if interrupted.
 // Thread: one.
 #pragma once
 
@@ -31,10 +31,10 @@ namespace quorate::backup::restore {
 
 struct KeyRestoreOptions {
   std::vector<offline::KeySpan> keys{};
-  std::int64_t planned_at = 0;  // revision of the cluster; 0: the present one
+  std::int64_t planned_at = 0;  // revision of the cluster; 0: the current one
   bool dry_run = false;         // only compares
-  std::size_t names_max = 50;   // how many keys the result names
-  // Waits up to this time. True: the run ends after the transaction that is under way.
+  std::size_t names_max = 50;  // maximum number of keys listed in the result
+  // Waits up to this time. If it returns true, the run stops after the current transaction.
   std::function<bool(std::chrono::milliseconds)> interrupted{};
 };
 
@@ -42,7 +42,7 @@ enum class KeyAction {
   kCreated,
   kChanged,
   kDeleted,
-  kConflict,  // it changed after the plan, and is left as it is
+  kConflict,  // changed after the plan, so it is skipped
 };
 
 struct KeyOutcome {
@@ -58,8 +58,8 @@ struct KeyRestoreResult {
   std::int64_t created = 0;
   std::int64_t changed = 0;
   std::int64_t deleted = 0;
-  std::int64_t leased = 0;     // left to the programs that hold their leases
-  std::int64_t conflicts = 0;  // left as they are, because they changed after the plan
+  std::int64_t leased = 0;  // skipped because of their leases
+  std::int64_t conflicts = 0;  // skipped because they changed after the plan
   std::int64_t revision = 0;   // of the cluster after the last transaction; 0: nothing was written
   std::vector<KeyOutcome> names{};  // conflicts first
 };
@@ -67,11 +67,11 @@ struct KeyRestoreResult {
 Result<KeyRestoreResult> RestoreKeys(etcdclient::Client& client, const offline::PastKeys& past,
                                      const KeyRestoreOptions& options);
 
-// "+ /a", "~ /a", "- /a", "! /a". A key that is no plain text is quoted.
+// "+ /a", "~ /a", "- /a", "! /a". A key that is not plain text is quoted.
 std::string ToText(const KeyOutcome& key);
 
-// The report of a success (report.h), with the result as "keys". It names fewer keys if they are
-// too long for a pod's termination message.
+// The success report (report.h), with the result under "keys". It lists fewer keys if they would
+// not fit into a pod's termination message.
 std::string ToReport(const std::string& location, const snapshot::Manifest& manifest,
                      const KeyRestoreResult& result);
 

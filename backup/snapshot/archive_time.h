@@ -1,4 +1,4 @@
-// ArchiveTime: the wall time of a change, in milliseconds, and its text by RFC 3339.
+// ArchiveTime: the wall-clock time of a change in milliseconds, and its RFC 3339 form.
 //
 // Thread: values.
 #pragma once

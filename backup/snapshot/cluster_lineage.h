@@ -1,8 +1,8 @@
-// Cluster lineage: what a store knows about the clusters that have had one namespace and name.
+// Cluster lineage: tells apart the clusters that have had the same namespace and name.
 //
-// A cluster that is created again from its manifest has a new UID, and so a new folder. It either
-// continues the earlier cluster's data, by a restore or on its volumes, or it started empty. In the
-// second case its backups are newer, but must not silently take the place of the earlier ones.
+// A cluster that is re-created from its manifest has a new UID, and so a new folder. It either
+// continues the earlier cluster's data (after a restore, or on the same volumes), or it started
+// empty. In the second case its backups are newer, but must not silently replace the earlier ones.
 //
 // Thread: one.
 #pragma once

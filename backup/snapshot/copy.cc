@@ -60,9 +60,9 @@ Status Send(objectstore::ObjectStore& from, const Entry& entry, const std::strin
   return Error{Code::kDataLoss, to.AddressOf(key) + " is not what was sent there"};
 }
 
-// Whether the other store has the copy already. Removes the manifest of one that is not complete,
-// so that it is not taken for a backup meanwhile. A good backup that differs is left alone: perhaps
-// it is the original that was changed since.
+// Whether the destination already has the copy. Deletes the manifest of an incomplete copy, so that
+// it is not mistaken for a backup. An intact backup that differs is left alone, because it may be
+// the source that was modified.
 Result<bool> IsComplete(objectstore::ObjectStore& to, const std::string& location,
                         const std::string& manifest, Stage& stage) {
   const std::string description = location + "/" + std::string(kManifestName);
@@ -97,7 +97,7 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
   const bool had = TRY(Has(to, key, entry.manifest, limiter));
   if (!had) TRY(Send(from, entry, key, to, limiter, watcher, stage));
   TRY(PutManifest(to, description, manifest));
-  // DeleteIncompleteBackups may have taken a snapshot that was there for an abandoned one.
+  // DeleteIncompleteBackups may have deleted the existing snapshot as abandoned.
   const auto left = to.Head(key);
   if (!left.ok() && left.error().code == Code::kNotFound) {
     TRY(to.Delete(description));
@@ -107,7 +107,8 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
 }
 
 objectstore::Environment EnvironmentOfCopies(objectstore::Environment environment) {
-  // Each line is one provider's credentials, of which some would win over others.
+  // Each entry lists one provider's credentials. They are hidden together, because some take
+  // precedence over others.
   static const std::vector<std::vector<std::string>> kCredentials = {
       {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_PROFILE",
        "AWS_DEFAULT_PROFILE", "AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE"},

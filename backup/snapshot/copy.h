@@ -1,9 +1,8 @@
-// Copy: sends a backup from one store to another, byte for byte and under the same location.
+// Copy: copies a backup to another store, byte for byte and to the same location.
 //
-// An encrypted backup stays encrypted, and no key is needed. The bytes must match the manifest
-// while they are read, and again when they are read back from the other store; the manifest is
-// written last. A copy that was interrupted can be run again: what is there and right is not sent
-// again.
+// An encrypted backup stays encrypted, and no key is needed. The bytes are checked against the
+// manifest when they are read, and again when they are read back from the destination. The manifest
+// is written last. An interrupted copy can be repeated, and skips what is already correct.
 //
 // Thread: one.
 #pragma once
@@ -27,8 +26,8 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
                     objectstore::ObjectStore& to, codec::RateLimiter& limiter,
                     const Watcher& watcher, Stage& stage);
 
-// The variables for the other store: QUORATE_TO_AWS_REGION stands before AWS_REGION, and so on. If
-// the other store has credentials of its own, those of the first one are hidden.
+// The environment of the second store: QUORATE_TO_AWS_REGION overrides AWS_REGION, and so on. If
+// the second store has its own credentials, those of the first store are hidden.
 objectstore::Environment EnvironmentOfCopies(objectstore::Environment environment);
 
 }  // namespace quorate::backup::snapshot

@@ -1,9 +1,8 @@
-// DeleteIncompleteBackups: deletes what interrupted backups, copies and deletions have left in a
-// store.
+// DeleteIncompleteBackups: cleans up after interrupted backups, copies and deletions.
 //
-// A program that was killed may leave a snapshot without a manifest, or an upload without an end.
-// Nothing lists or restores these, so nobody would ever delete them. They are deleted when no
-// program can be at work on them any more (ObjectStore::IsAbandoned).
+// A killed process may leave a snapshot without a manifest, or an unfinished upload. These are
+// never listed or restored, so nothing else would delete them. They are deleted once no process can
+// still be writing them (ObjectStore::IsAbandoned).
 //
 // Thread: one.
 #pragma once
@@ -17,7 +16,7 @@
 
 namespace quorate::backup::snapshot {
 
-// folder: that of one cluster's backups. Returns how many snapshots were deleted. Errors: the
+// `folder` holds one cluster's backups. Returns the number of deleted snapshots. Errors: the
 // store's.
 Result<std::size_t> DeleteIncompleteBackups(objectstore::ObjectStore& store,
                                             const std::string& folder,

@@ -10,8 +10,8 @@ namespace {
 constexpr std::chrono::seconds kAnswerPatience{5};
 constexpr std::size_t kNameBytesMax = 100;
 
-// Two answers name the same leases as far as they have them, because both take those with the
-// lowest hashes. Multiplication by an odd number gives each id a hash of its own.
+// Both responses are sampled by lowest hash, so the samples overlap as much as possible.
+// Multiplying by an odd number gives each ID a distinct hash.
 std::uint64_t HashOfLease(std::int64_t lease) {
   return static_cast<std::uint64_t>(lease) * 0x9e3779b97f4a7c15U;
 }
@@ -41,7 +41,7 @@ offline::NameInventory InventoryOf(const Names& names) {
 void InventoryCollector::CollectBefore() {
   corrupt_ = FetchCorruptMembers();
   auth_ = FetchAuth();
-  // The questions above are entries of the log themselves. So the leases come last.
+  // The queries above are log entries themselves, so the leases are queried last.
   applied_ = FetchAppliedIndex();
   leases_ = FetchLeases();
 }
@@ -102,7 +102,7 @@ std::optional<Response> InventoryCollector::Ask(const etcdclient::Method& method
 std::optional<std::uint64_t> InventoryCollector::FetchAppliedIndex() {
   const auto status =
       Ask<etcdserverpb::StatusResponse>(etcdclient::kStatus, etcdserverpb::StatusRequest());
-  // A server that does not tell its index says 0.
+  // A server that does not report its applied index returns 0.
   if (!status || status->raftappliedindex() == 0) return std::nullopt;
   return status->raftappliedindex();
 }

@@ -1,18 +1,18 @@
-// InventoryCollector: asks a member for the leases, users, roles and alarms of its snapshot.
+// InventoryCollector: queries a member for the leases, users, roles and alarms in its snapshot.
 //
-// These have no revision at which one could ask for them. So each question is asked twice: before
-// the member is asked for its snapshot, and when the first bytes of it are here, for then the
-// snapshot's moment has passed. What both answers have was there all the time, with one exception:
-// a lease can be revoked and granted again with its old id. That takes two entries of the log, so
-// it cannot have happened if the member applied none meanwhile. Otherwise CompareInventory expects
-// only leases with keys, because a key never outlives its lease. Users and roles have the auth
-// revision, which grows with each of their changes.
+// These cannot be read at a revision. So each is queried twice: before the snapshot is requested,
+// and after its first bytes have arrived, when the snapshot has already been taken. Whatever is in
+// both responses existed all along, with one exception: a lease can be revoked and granted again
+// with the same ID. That takes two log entries, so it cannot have happened if the member applied
+// none in between. Otherwise CompareInventory expects only the leases that have keys, because a key
+// never outlives its lease. Users and roles are covered by the auth revision, which increases with
+// every change to them.
 //
-// Behind a proxy, several members may answer, and the snapshot may come from one that lags behind
-// the others. Then nothing is known.
+// Behind a proxy, several members may answer, and the snapshot may come from a lagging one. The
+// inventory is then empty.
 //
-// A question that is refused or not answered is no error: the Inventory then lacks that part. A
-// million leases are an answer of 12 MB, of which only some are kept.
+// A refused or unanswered query is not an error; the Inventory just lacks that part. A million
+// leases make a 12 MB response, of which only a sample is kept.
 //
 // Thread: one.
 // Source: etcd server/lease/lessor.go, server/auth/store.go, server/etcdserver/server.go
@@ -36,7 +36,7 @@ class InventoryCollector {
       : client_(client), endpoint_(std::move(endpoint)) {}
 
   void CollectBefore();
-  // Call it when the first bytes of the snapshot are here. A later call does nothing.
+  // Call this when the first bytes of the snapshot have arrived. Further calls do nothing.
   void CollectAfter();
 
   // Empty before CollectAfter.
@@ -58,11 +58,11 @@ class InventoryCollector {
 
   etcdclient::Client& client_;
   const std::string endpoint_;
-  bool silent_ = false;  // the member did not answer once, so it is asked no more
+  bool silent_ = false;  // a query went unanswered, so no more are sent
   bool finished_ = false;
-  std::uint64_t member_ = 0;              // that answers; 0: not known yet
+  std::uint64_t member_ = 0;  // the responding member; 0: not known yet
   bool several_ = false;                  // another member has answered too
-  std::optional<std::uint64_t> applied_;  // the last entry that the member had applied before
+  std::optional<std::uint64_t> applied_;  // the member's applied index before the snapshot
   std::optional<Leases> leases_;
   std::optional<offline::AuthInventory> auth_;
   std::optional<std::vector<std::uint64_t>> corrupt_;

@@ -1,6 +1,6 @@
 // Object names: the numbers in the names of archive segments, marks and timeline records.
 //
-// Numbers have a fixed width, so that a listing is in the order of the history.
+// Numbers have a fixed width, so that a listing is in chronological order.
 //
 // Thread: pure functions.
 #pragma once

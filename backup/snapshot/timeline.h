@@ -2,8 +2,8 @@
 //
 //   <cluster's folder>/timelines/<start>-<id>.json
 //
-// A record is written once. Its name has all that a restore needs, so a listing is enough. The
-// initial timeline has no record.
+// A record is written once. Its name contains everything that a restore needs, so a listing is
+// enough. The initial timeline has no record.
 //
 // Thread: one.
 #pragma once
@@ -42,7 +42,7 @@ Result<Timelines> ListTimelines(objectstore::ObjectStore& store, const std::stri
 Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::string& folder,
                                   const std::vector<backup_contract::Timeline>& given);
 
-// Sends the records that the other store lacks.
+// Copies the records that the destination lacks.
 Status CopyTimelines(objectstore::ObjectStore& from, const std::string& folder,
                      objectstore::ObjectStore& to);
 
@@ -50,9 +50,9 @@ Status CopyTimelines(objectstore::ObjectStore& from, const std::string& folder,
 StoredTimeline LiveTimeline(const Timelines& timelines, const std::string& folder,
                             ArchiveTime time = ArchiveTime::max());
 
-// The timeline of a backup or segment that was made at `time` and names `label` (empty: none). That
-// is the later one of the label and the live timeline: a writer may not have heard of a branch yet,
-// and its clock may be behind. A label without a record is trusted. Pure.
+// Returns the timeline of a backup or segment that was written at `time` and names `label` (empty:
+// none). That is the later of the label and the live timeline, because a writer may not know about
+// a branch yet, and its clock may be behind. A label without a record is trusted. Pure.
 std::string TimelineOf(const Timelines& timelines, const std::string& folder,
                        const std::string& label, ArchiveTime time);
 

@@ -1,7 +1,7 @@
-// PutOnce: stores an object in a way that also works in a bucket that forbids replacing objects.
+// PutOnce: stores an object in a way that also works in a write-once bucket.
 //
-// A request may fail after the store has kept the object. A write-once bucket then refuses every
-// retry, so a refusal counts as a success if the stored object has the same bytes.
+// A request may fail after the store has saved the object. A write-once bucket then refuses every
+// retry, so a refusal counts as success if the stored object has the same bytes.
 //
 // Thread: one.
 #pragma once

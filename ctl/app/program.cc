@@ -90,7 +90,7 @@ void Add(std::vector<cli::Command>& commands, std::vector<cli::Command> more) {
   std::move(more.begin(), more.end(), std::back_inserter(commands));
 }
 
-// Commands that etcd's tool of this name does not have must be written in full.
+// Commands that etcd's tool of this name does not have cannot be abbreviated.
 void MarkOurOwn(const std::string& program, std::vector<cli::Command>& commands) {
   static constexpr std::array<std::string_view, 4> kOffline = {"hashkv", "migrate", "restore",
                                                                "status"};
@@ -114,7 +114,7 @@ void MarkOurOwn(const std::string& program, std::vector<cli::Command>& commands)
 // The headings of the program's help, in their order, with the commands below them.
 struct Group {
   std::string_view title;
-  std::string_view names;  // between blanks
+  std::string_view names;  // each surrounded by spaces
 };
 constexpr std::array<Group, 6> kGroups = {{
     {"Key-value commands", " get put del txn watch lease compaction "},

@@ -12,16 +12,16 @@ namespace {
 
 constexpr std::array<int, 4> kEnding = {SIGHUP, SIGINT, SIGQUIT, SIGTERM};
 
-termios visible{};  // the terminal's settings before Silence
+termios visible{};  // the terminal's settings before echo was turned off
 
-// With SA_RESETHAND, the raised signal ends the program when this function returns.
+// With SA_RESETHAND, the raised signal terminates the program when this function returns.
 void ShowAndEnd(int signal) {
   tcsetattr(STDIN_FILENO, TCSANOW, &visible);
   raise(signal);
 }
 
-// Silence: while it exists, the terminal does not show what is typed. Does nothing if standard
-// input is not a terminal.
+// EchoOff: turns terminal echo off for its lifetime. Does nothing if standard input is not a
+// terminal.
 class Silence {
  public:
   Silence() : terminal_(tcgetattr(STDIN_FILENO, &visible) == 0) {

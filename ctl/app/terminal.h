@@ -1,8 +1,7 @@
-// ReadWithoutEcho: asks a person for a line that must not appear on the screen.
+// ReadWithoutEcho: reads a line, such as a password, without showing it on the terminal.
 //
-// The prompt goes to `out`, and the line comes from standard input, as in etcdctl. So a script can
-// pipe a password in. If a signal ends the program meanwhile, the terminal shows what is typed
-// again.
+// The prompt goes to `out`, and the line comes from standard input, as in etcdctl, so a script can
+// pipe a password in. If a signal terminates the program meanwhile, echo is turned back on.
 //
 // Thread: one.
 #pragma once
@@ -13,7 +12,7 @@
 
 namespace quorate {
 
-// Returns the line without blanks around it. in: reads standard input.
+// Returns the line without surrounding whitespace. `in` must read standard input.
 std::string ReadWithoutEcho(std::istream& in, std::ostream& out, const std::string& prompt);
 
 }  // namespace quorate

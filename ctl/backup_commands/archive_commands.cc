@@ -19,13 +19,13 @@ using backup::snapshot::ArchiveTime;
 using backup::snapshot::Stage;
 using std::chrono::milliseconds;
 
-// How long the end of an archiver waits for the last changes to reach the second store.
+// How long a stopping archiver waits for its last changes to reach the second store.
 constexpr std::chrono::seconds kFinalCopyTimeout{5};
 
 struct ArchiveFlags {
   std::chrono::nanoseconds interval = std::chrono::seconds(10);
   std::uint64_t segment_bytes = 16UL << 20U;
-  std::chrono::nanoseconds keep_for{0};  // 0: for ever
+  std::chrono::nanoseconds keep_for{0};  // 0: forever
   std::string listen{};
   bool trim = false;
 };
@@ -73,8 +73,9 @@ cli::Exit TrimOnce(cli::Session& session, BackupRun& run, const BackupFlags& fla
 // SecondArchive: the copy of the archive in a second store, if one is named.
 class SecondArchive {
  public:
-  // Opens the first store once more, because the copier reads from it in its own thread. If the
-  // operator names the second store and that cannot be used, the archive goes on without a copy.
+  // Opens a second handle of the first store, because the copier reads from it on its own thread.
+  // If the operator has configured the second store and it is unusable, archiving continues without
+  // a copy.
   static Result<SecondArchive> Open(BackupRun& run, cli::Session& session, const BackupFlags& flags,
                                     std::chrono::milliseconds keep_for) {
     SecondArchive second;
@@ -116,7 +117,7 @@ class SecondArchive {
   std::optional<backup::archive::CopyProgress> progress_;  // without a copier
 };
 
-// Adds what comes from the keys and the environment.
+// Adds the options that come from the keys and the environment.
 Status CompleteOptions(BackupRun& run, cli::Session& session, const BackupFlags& flags,
                        backup::archive::ArchiveOptions& options) {
   options.timelines = TRY(run.Timelines());
@@ -164,7 +165,7 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
   const auto note = [&](const std::string& text) {
     session.err() << backup::snapshot::ToText(WallTime(session)) << " " << text << "\n";
   };
-  std::string told;  // what was wrong with the copy last
+  std::string told;  // the last logged problem of the copy
   const auto tell = [&](const backup::archive::ArchiveProgress& progress) {
     const auto copy = second->progress();
     if (page != nullptr) page->Show(progress, copy);

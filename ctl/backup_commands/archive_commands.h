@@ -1,4 +1,4 @@
-// ArchiveCommands: the commands of `quoratectl backup` for the archive of a cluster's changes.
+// ArchiveCommands: `quoratectl backup archive` and `quoratectl backup moments`.
 #pragma once
 
 #include <memory>
@@ -11,7 +11,7 @@ namespace quorate::ctl::backup_commands {
 // Finds the keys of encrypted segments. Borrows the session's disk.
 backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags);
 
-cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags);  // follows a cluster
-cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags);  // what can be restored
+cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags);  // runs the archiver
+cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags);  // lists recovery ranges
 
 }  // namespace quorate::ctl::backup_commands

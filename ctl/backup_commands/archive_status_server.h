@@ -1,4 +1,4 @@
-// ArchiveStatusServer: tells over HTTP how far an archiver is: /status as JSON, /metrics, and
+// ArchiveStatusServer: serves an archiver's progress over HTTP: /status (JSON), /metrics and
 // /livez.
 //
 // Ownership: borrows the clock; owns its loop and its port.
@@ -29,7 +29,7 @@ class ArchiveStatusServer {
   ArchiveStatusServer(const ArchiveStatusServer&) = delete;
   ArchiveStatusServer& operator=(const ArchiveStatusServer&) = delete;
 
-  // copy: of the archive in a second store; nullopt: there is none.
+  // `copy` is the progress in the second store, if there is one.
   void Show(const backup::archive::ArchiveProgress& progress,
             const std::optional<backup::archive::CopyProgress>& copy = {});
   std::string address() const;  // with the port that the system chose

@@ -58,7 +58,7 @@ Result<std::optional<backup::codec::SealKey>> BackupRun::NewKey() {
                "encryption"};
 }
 
-// Both at once would leave open which of two keys with the same name is meant.
+// With both flags, two keys with the same name would be ambiguous.
 Status BackupRun::CheckKeyFlags() const {
   if (flags_.keys.folder.empty() || flags_.keys.command.empty()) return {};
   return Error{

@@ -1,7 +1,7 @@
-// BackupFlags, BackupRun: what the commands of `quoratectl backup` share.
+// BackupFlags, BackupRun: the state that all `quoratectl backup` commands share.
 //
-// A BackupRun is one run of such a command. It knows its present stage, and writes the report to
-// the program that started it.
+// A BackupRun is one invocation of such a command. It tracks the current stage, and writes the
+// report for the calling program.
 //
 // Thread: one.
 #pragma once
@@ -51,17 +51,17 @@ class BackupRun {
   BackupRun(cli::Session& session, const BackupFlags& flags) : session_(session), flags_(flags) {}
 
   Result<std::unique_ptr<backup::objectstore::ObjectStore>> OpenStore();
-  // The only argument of the command, which names a backup.
+  // The command's only argument: the location of a backup.
   Result<std::string> Location();
   // The backup that the argument names, with the key that it needs.
   Result<backup::snapshot::Entry> Find(backup::objectstore::ObjectStore& store);
   // Finds the key that the backup needs, if it is encrypted. Call it before the backup is fetched.
   Status Unlock(backup::objectstore::ObjectStore& store, backup::snapshot::Entry& entry);
-  // The key for what is newly stored; nullopt: it is not encrypted.
+  // The key for new objects; nullopt: they are not encrypted.
   Result<std::optional<backup::codec::SealKey>> NewKey();
   // The cluster's timelines, as the operator passes them; empty: it passes none.
   Result<std::vector<backup_contract::Timeline>> Timelines() const;
-  // Holds uploads to --upload-limit, and ends them at a signal.
+  // Limits uploads to --upload-limit, and cancels them on a signal.
   Result<backup::codec::RateLimiter> UploadLimiter();
 
   backup::codec::Keys Keys() const { return {session_.disk(), flags_.keys}; }

@@ -23,7 +23,7 @@ Result<std::unique_ptr<backup::objectstore::ObjectStore>> OpenTarget(cli::Sessio
   return TRY(OpenSecondStore(session, flags)).store;
 }
 
-// Copying: one run of backup copy, which takes one backup after the other.
+// Copying: one run of `backup copy`, which copies backups one at a time.
 class Copying {
  public:
   Copying(cli::Session& session, BackupRun& run, backup::objectstore::ObjectStore& from,
@@ -56,10 +56,10 @@ class Copying {
     }
     return {};
   }
-  // Why the last backup that All has passed over was not copied.
+  // Why All last skipped a backup.
   const Status& skipped() const { return skipped_; }
 
-  // All changes between the backups below the folder.
+  // Copies the archives below the folder.
   Status Archive(const std::string& folder) {
     const auto copied = TRY(backup::archive::CopyArchive(from_, folder, to_, limiter_, run_.stage));
     if (copied.segments > 0) {

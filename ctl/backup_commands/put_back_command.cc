@@ -64,7 +64,7 @@ Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::s
   return spans;
 }
 
-// The snapshot is fetched into a file that goes with this object.
+// ScratchFile: the path of the downloaded snapshot. The destructor removes the file.
 class ScratchFile {
  public:
   ScratchFile(io::Disk& disk, std::string path) : disk_(disk), path_(std::move(path)) {}

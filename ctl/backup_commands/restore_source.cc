@@ -13,7 +13,7 @@ namespace {
 
 using backup::snapshot::Stage;
 
-// Opening a handle may cost a request for credentials, so a short run is read without a pool.
+// Opening a handle may cost a request for credentials, so a short chain is read without a pool.
 constexpr std::size_t kFetchThreads = 16;
 
 Result<backup::archive::RestoreTarget> ParseRestoreTarget(const cli::Session& session,

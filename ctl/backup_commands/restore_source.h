@@ -1,4 +1,4 @@
-// FindSource: the backup that a command names, and the archive up to the moment that it names.
+// FindSource: resolves a command's location and restore target to a backup and archive segments.
 //
 // Thread: one.
 #pragma once
@@ -16,7 +16,7 @@
 
 namespace quorate::ctl::backup_commands {
 
-// RestoreTargetFlags: to which moment a restore returns; without any, to that of the backup.
+// RestoreTargetFlags: the point to restore to. Without any, the backup is restored as it is.
 struct RestoreTargetFlags {
   std::int64_t revision = 0;
   std::string time{};
@@ -27,7 +27,7 @@ struct RestoreTargetFlags {
 
 std::vector<cli::Flag> FlagsOf(RestoreTargetFlags& target);
 
-// Source: what a restore is made of.
+// Source: the data that a restore reads.
 struct Source {
   backup::snapshot::Entry entry;
   std::unique_ptr<backup::restore::ArchivedHistory> later;  // null: only the backup
@@ -41,8 +41,8 @@ struct Source {
 Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStore& found,
                           const BackupFlags& flags, const RestoreTargetFlags& wanted);
 
-// The report's fields about a later restore point than `source` of the cluster that the operator
-// names as the target; empty: it names none, or there is none.
+// Returns the report fields that describe a restore point of the operator's target cluster that is
+// newer than `source`. Empty if no target cluster is set, or it has no newer restore point.
 Result<std::vector<std::pair<std::string, std::string>>> NewerDataFields(
     BackupRun& run, cli::Session& session, backup::objectstore::ObjectStore& store,
     const Source& source);

@@ -44,14 +44,14 @@ Result<std::unique_ptr<ObjectStore>> OpenAs(cli::Session& session, const StoreFl
       flags, session.disk(), backup::snapshot::EnvironmentOfCopies(session.doors().environment));
 }
 
-// A store may describe an object that it does not give: one in an archive tier, or one whose KMS
-// key the credentials may not use. So only a read tells.
+// A HEAD request can succeed for an object that cannot be read: one in an archive tier, or one
+// whose KMS key the credentials may not use. So this reads the manifest.
 Status ReadManifest(ObjectStore& store, const std::string& location) {
   return store.Read(location + "/" + std::string(backup::snapshot::kManifestName), 0,
                     [](std::string_view) { return Status(); });
 }
 
-// Whether the second store may take the place of one that cannot be asked.
+// Whether it is time to fall back from an unreachable first store to the second one.
 bool IsLate(const cli::Session& session) {
   const auto text = session.doors().environment(kSecondStoreAfterVariable);
   const auto after = backup::snapshot::ParseArchiveTime(text.value_or(""));
@@ -82,7 +82,7 @@ Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const Back
   if (!location.ok() || !named.ok() || named->store.store.empty()) {
     return use_first();
   }
-  // Opening fails when credentials are missing, which tells nothing about the backup either.
+  // Opening fails if credentials are missing, which also leaves open whether the backup exists.
   const Status asked = first.ok() ? ReadManifest(**first, *location) : Status(first.error());
   if (asked.ok()) return use_first();
   const bool missing = first.ok() && asked.error().code == Code::kNotFound;
@@ -95,7 +95,7 @@ Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const Back
   }
   auto second = OpenAs(session, named->store);
   if (!second.ok() || !ReadManifest(**second, *location).ok()) {
-    return use_first();  // whose own error says more
+    return use_first();  // its error is more useful
   }
   session.err() << flags.store.store << " does not give backup " << *location << " ("
                 << asked.error().message << "): its copy in " << named->store.store << " is used\n";

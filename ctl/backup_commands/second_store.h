@@ -1,9 +1,9 @@
-// SecondStore: the store that has, or gets, a copy of what is in the first one.
+// SecondStore: the store that holds a copy of the first store's backups and archive.
 //
-// A person names it by --to and the flags that begin with --to-. The operator sets variables
-// instead, because an older quoratectl would refuse a flag that it does not know:
+// Users specify it with --to and the --to-* flags. The operator sets variables instead, because an
+// older quoratectl would refuse an unknown flag:
 //
-//   QUORATE_SECOND_STORE=--to=s3://far/prod|--to-s3-region=eu-west-1    words between bars
+//   QUORATE_SECOND_STORE=--to=s3://far/prod|--to-s3-region=eu-west-1    flags separated by bars
 //   QUORATE_SECOND_STORE_AFTER=2026-12-24T02:30:00Z                     see FindStoreOf
 //
 // Credentials are in variables that begin with QUORATE_TO_ (backup/snapshot/copy.h).
@@ -28,7 +28,7 @@ inline constexpr const char* kSecondStoreAfterVariable = "QUORATE_SECOND_STORE_A
 std::vector<cli::Flag> SecondStoreFlags(backup::objectstore::StoreFlags& flags);
 
 struct SecondStore {
-  std::unique_ptr<backup::objectstore::ObjectStore> store;  // null: none is named
+  std::unique_ptr<backup::objectstore::ObjectStore> store;  // null: not configured
   std::string upload_limit{};                               // as --upload-limit
 };
 // Opens the store that the flags or the variable name.
@@ -36,16 +36,16 @@ Result<SecondStore> OpenSecondStore(cli::Session& session, const BackupFlags& fl
 
 struct FoundStore {
   std::unique_ptr<backup::objectstore::ObjectStore> store;
-  std::string copy{};  // the address of the second store, if that is the one; "": it is the first
+  std::string copy{};  // the second store's address if it was chosen; otherwise ""
   // Opens another handle of the same store, for another thread.
   std::function<Result<std::unique_ptr<backup::objectstore::ObjectStore>>()> reopen{};
 };
 
-// The store from which the backup that the command names is to be read. That is the first one,
-// unless the variables name a second one that has the same backup, and
-//   - the first store answers that it does not have the backup, or
-//   - the first store does not give its manifest, and it is later than QUORATE_SECOND_STORE_AFTER.
-// Both stores have the same bytes below the same location, so nobody gets an older state by this.
+// Chooses the store from which to read the command's backup. That is the first store, unless the
+// variables configure a second one that has the same backup, and
+//   - the first store reports that the backup does not exist, or
+//   - the manifest cannot be read from the first store, and QUORATE_SECOND_STORE_AFTER has passed.
+// Both stores have the same bytes at the same location, so a fallback never yields an older state.
 // The result borrows `run` and `session`.
 Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const BackupFlags& flags);
 

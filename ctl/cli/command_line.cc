@@ -74,7 +74,7 @@ std::size_t FirstPlainWord(const Path& path, const Words& words) {
   return words.size();
 }
 
-// The smallest number of letters to add, remove or replace that turns one word into the other.
+// The Levenshtein distance between two words.
 std::size_t Distance(const std::string& one, const std::string& other) {
   std::vector<std::size_t> row(other.size() + 1);
   for (std::size_t i = 0; i < row.size(); ++i) row[i] = i;

@@ -1,14 +1,14 @@
-// CommandLine: describes a program's commands and flags as data, and parses a command line by them.
+// CommandLine: describes a program's commands and flags as data, and parses command lines.
 //
-//   Command put{.name = "put", .takes = "<key> [value]", .summary = "Puts the given key"};
-//   put.flags = {{"prev-kv", &flags.prev_kv, "print what was there before"}};
+//   Command put{.name = "put", .arguments = "<key> [value]", .summary = "Puts the given key"};
+//   put.flags = {{"prev-kv", &flags.prev_kv, "print the previous key-value pair"}};
 //   put.words = &words;
-//   const auto asked = ParseCommandLine(program, {"pu", "[a,b]", "--prev-kv", "--", "-v"});
+//   const auto parsed = ParseCommandLine(program, {"pu", "[a,b]", "--prev-kv", "--", "-v"});
 //
-// The words of the user reach the command byte for byte: a word is never split, unquoted or matched
-// against files. Flags may stand before, between and after words, up to "--". If a flag is given
-// twice, the last value counts; a list gets the values of both. A command may be shortened to any
-// beginning of its name that no sibling shares.
+// Arguments ("words") reach the command byte for byte: they are never split, unquoted or globbed.
+// Flags may appear before, between and after them, up to "--". If a flag is repeated, the last
+// value wins, and a list collects all values. A command may be abbreviated to any unambiguous
+// prefix.
 //
 // Errors: kInvalidArgument, with the text of etcd's tools and a hint at --help.
 // Ownership: a Command borrows the variables for its flags and words; usually `run` owns them.
@@ -48,18 +48,19 @@ struct Flag {
 
 struct Command {
   std::string name{};
-  std::string arguments{};  // its words, as shown in the help: "<key> [range_end]"
+  std::string arguments{};  // as shown in the help: "<key> [range_end]"
   std::string summary{};    // one line
   std::string details{};
   std::vector<Flag> flags{};  // also valid for the commands below this one
   std::vector<Command> commands{};
   std::vector<std::string>* words = nullptr;
-  // For the words after "--", if they are a program to run with its arguments. null: they are words
-  // like the others.
+  // Receives the words after "--" if they are a program to run with its arguments. null: they are
+  // ordinary arguments.
   std::optional<std::vector<std::string>>* after_dashes = nullptr;
   // Empty: this is a group of commands, which only prints its help.
   std::function<Exit(Session&)> run{};
-  // Whether the name must be written in full, because etcd's tool does not have this command.
+  // Set for commands that etcd's tool does not have, so that they do not make its abbreviations
+  // ambiguous.
   bool no_abbreviation = false;
   std::vector<std::string> groups{};   // headings in the help of the commands below, in order
   std::string group{};                 // the heading for this command: one of its parent's groups
@@ -69,7 +70,8 @@ struct Command {
 // "help COMMAND" prints the help of COMMAND.
 inline constexpr const char* kHelp = "help";
 
-// Asked: the result of parsing. The values of flags and words are in the variables of the command.
+// ParsedCommandLine: the result of parsing. Flag values and arguments are stored in the command's
+// variables.
 struct ParsedCommandLine {
   std::vector<const Command*> path{};  // from the program to the command
   std::set<std::string> given{};       // names of the flags that the user has given
@@ -79,7 +81,7 @@ struct ParsedCommandLine {
 Result<ParsedCommandLine> ParseCommandLine(const Command& program,
                                            const std::vector<std::string>& words);
 
-// Finds a command by its full name, or by a beginning that only one command has; nullptr: none.
+// Finds a command by its full name or by an unambiguous prefix; nullptr: none.
 const Command* FindCommand(const Command& parent, const std::string& typed);
 
 // The flag that a word such as "--rev", "--rev=3" or "-w" names; nullptr: none.
@@ -87,8 +89,8 @@ const Flag* FlagNamedBy(const std::vector<const Command*>& path, std::string_vie
 // Whether the flag needs no value.
 bool IsSwitch(const Flag& flag);
 
-// Sets one flag from another source than the command line. Errors: kInvalidArgument when the text
-// is not a valid value.
+// Sets one flag from a source other than the command line. Errors: kInvalidArgument if the text is
+// not a valid value.
 Status SetFlag(const Flag& flag, const std::string& text);
 
 // The text of --help for the last command of `path`.

@@ -15,9 +15,9 @@ using Path = std::vector<const Command*>;
 using Words = std::vector<std::string>;
 
 constexpr const char* kQuestion = "__complete";
-constexpr const char* kShortQuestion = "__completeNoDesc";  // wants no meanings
+constexpr const char* kShortQuestion = "__completeNoDesc";  // omits the descriptions
 
-// Place: what the words before the one that is being typed lead to.
+// CursorContext: the parser state after the words that precede the cursor.
 struct CursorContext {
   Path path{};
   const Flag* flag = nullptr;  // the next word is its value

@@ -36,8 +36,8 @@ struct Exit {
   }
   // For wrong arguments, found before anything was sent.
   static Exit BadArguments(std::string text) { return {kExitBadArguments, std::move(text)}; }
-  // For flags and variables that Session::Client or Settle cannot use, and for a failed login. That
-  // is a bad connection, because etcdctl logs in while it connects.
+  // For flags and variables that Session::Client or Settle rejects, and for a failed login. A
+  // failed login counts as a bad connection, because etcdctl logs in while it connects.
   static Exit SetupFailed(const Error& error) {
     if (error.code == Code::kUnauthenticated) return {kExitBadConnection, error.message};
     if (error.code == Code::kUnimplemented) return {kExitBadFeature, error.message};

@@ -1,7 +1,7 @@
-// FindSecrets: where a command line contains passwords and tokens.
+// FindSecrets: locates the passwords and tokens in a command line.
 //
-// Every user of a machine can read the words that a program was started with. So the program reads
-// them and then overwrites the secret parts.
+// Any local user can read a process's arguments. So the program copies them, and then overwrites
+// the secret parts.
 //
 // It errs on the safe side: it may also find a word that only looks like a secret.
 #pragma once

@@ -1,4 +1,4 @@
-// RunWriteLoad: the writes of `check perf` and `check datascale`, and what they took.
+// RunWriteLoad: generates and measures the writes of `check perf` and `check datascale`.
 #pragma once
 
 #include <cstddef>
@@ -12,18 +12,18 @@
 
 namespace quorate::ctl::etcd_commands {
 
-// Work: random keys below the prefix, with values of zeros.
+// WriteLoad: random keys below the prefix, with zero-filled values.
 struct WriteLoad {
   std::string prefix{};
   std::size_t key_bytes = 0;  // without the prefix
   std::size_t value_bytes = 0;
-  std::size_t max_in_flight = 0;  // writes without an answer, at most
+  std::size_t max_in_flight = 0;  // maximum number of unanswered writes
   int writes_per_second = 0;      // 0: as many as possible
-  std::uint64_t writes = 0;       // ends after so many; 0: no limit
-  std::chrono::seconds time{};    // ends after this time; 0: no limit
+  std::uint64_t writes = 0;  // stops after this many; 0: no limit
+  std::chrono::seconds time{};  // stops after this time; 0: no limit
 };
 
-// Measured: the results of the writes.
+// WriteStats: the results of the writes.
 struct WriteStats {
   std::map<std::string, int> errors{};  // by the error's text
   std::vector<double> seconds{};        // how long each write took
@@ -34,7 +34,7 @@ struct WriteStats {
   double Deviation() const;
 };
 
-// Does the work, or less if a signal comes. On a terminal it shows how far it is.
+// Runs the load to its end, or until a signal arrives. Shows the progress on a terminal.
 WriteStats RunWriteLoad(cli::Session& session, etcdclient::Pipeline& pipeline,
                         const WriteLoad& work);
 

@@ -18,7 +18,7 @@
 namespace quorate::ctl::etcd_commands {
 namespace {
 
-constexpr int kExitServerError = 4;  // of etcdctl 2, as the next one
+constexpr int kExitServerError = 4;  // this and the next are etcdctl 2's codes
 constexpr int kExitClusterNotHealthy = 5;
 constexpr auto kBetweenChecks = std::chrono::seconds(10);
 
@@ -34,7 +34,7 @@ Result<bool> HealthAt(const std::string& url, const backup::objectstore::HttpTls
          page.body.find(R"("health":true)") != std::string::npos;
 }
 
-// Asks at one client URL after the other until one answers.
+// Tries the member's client URLs in turn until one answers.
 bool CheckMember(std::ostream& out, const etcdserverpb::Member& member,
                  const backup::objectstore::HttpTls& tls) {
   const std::string name = "member " + ToHex(member.id());
@@ -82,7 +82,7 @@ cli::Exit ClusterHealth(cli::Session& session, bool forever) {
   if (!options.ok()) return cli::Exit::SetupFailed(options.error());
   const auto client = session.Client();
   if (!client.ok()) return NoMembers(session, client.error());
-  // As the asked member knows them: without a quorum it can say no more.
+  // Serializable, so that the list is also available without a quorum.
   const auto members = (*client)->MemberList(false);
   if (!members.ok()) return NoMembers(session, members.error());
   const auto tls = options->tls.value_or(etcdclient::TlsOptions());

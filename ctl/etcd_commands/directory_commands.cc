@@ -28,7 +28,7 @@ struct MigrateFlags {
   bool force = false;
 };
 
-// Members that run, each asked by itself.
+// Defragments running members, one at a time.
 cli::Exit DefragMembers(cli::Session& session, bool cluster) {
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
@@ -51,7 +51,7 @@ cli::Exit DefragMembers(cli::Session& session, bool cluster) {
   return exit;
 }
 
-// Until --timeout is over or a signal comes.
+// Waits until --timeout has passed or a signal arrives.
 backup::offline::KeepWaiting WaitForLock(cli::Session& session) {
   const auto begin = session.clock().Now();
   return [&session, begin] {

@@ -69,7 +69,7 @@ TEST(ArchiveRunTest, GoesOnUntilTheFirstGap) {
   EXPECT_EQ(archive::ChainFrom(line, 3, AtSecond(0)).last, 3);
 }
 
-// Two archivers were at work.
+// Two archivers were running.
 TEST(ArchiveRunTest, ChoosesAmongSegmentsThatOverlap) {
   const archive::ArchiveLine line =
       Line({Stored(5, 9, 0, 10), Stored(5, 12, 0, 12), Stored(8, 11, 2, 11), Stored(10, 14, 10, 14),
@@ -98,7 +98,7 @@ TEST(ArchiveRouteTest, TakesTheNewestBackupBeforeTheMoment) {
   EXPECT_TRUE(RouteIn(entries, lines, {.revision = 40}).ok());
 }
 
-// The backup with the latest time was taken, whichever cluster it was of.
+// Regression: the backup with the latest time was chosen, regardless of its cluster.
 TEST(ArchiveRouteTest, ARevisionIsLookedForInOneHistory) {
   const std::vector<archive::ArchiveLine> lines = {Line({Stored(5, 60, 0, 60)}),
                                                    Line({Stored(31, 50, 100, 110)}, 2)};
@@ -124,7 +124,7 @@ TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
     EXPECT_EQ(plan.error().message,
               "there are several clusters: db, shop; name the folder of the one that is meant");
   }
-  // It was deleted and made anew under the same name.
+  // The cluster was deleted and re-created under the same name.
   other.location = "db/u2/backup-9";
   EXPECT_EQ(RouteIn({Backup(5, 0), other}, {}, {.revision = 9})->backup.location, other.location);
   EXPECT_EQ(RouteIn({Backup(9, 0), other}, {}, {.revision = 9}).error().message,
@@ -154,7 +154,7 @@ TEST(ArchiveRouteTest, ABackupDoesNotContinueInAnotherLine) {
   EXPECT_TRUE(RouteIn({Backup(8, 101)}, lines, {.revision = 15}).ok());
 }
 
-// The cluster went back to revision 90 at 200, and was quiet until 400.
+// The cluster was rolled back to revision 90 at 200, and was idle until 400.
 TEST(ArchiveRouteTest, ABackupBeforeTheFirstChangeOfALineBelongsToIt) {
   archive::ArchiveLine next = Line({Stored(91, 95, 400, 410)}, 2);
   next.heartbeat = archive::Heartbeat{95, AtSecond(500), AtSecond(200)};
@@ -236,7 +236,7 @@ std::vector<archive::ArchiveLine> Without(const std::vector<std::string>& keys,
   return lines;
 }
 
-// Backups of each month were kept for years, and with them every change since the first one.
+// Regression: monthly backups were kept for years, and with them every change since the first one.
 TEST(UselessTest, OldChangesGoAlthoughOlderBackupsStay) {
   const std::vector<snapshot::Entry> entries = {BackupOfDay(5), BackupOfDay(35), BackupOfDay(65)};
   const std::vector<archive::ArchiveLine> lines = {Days(0, 100)};

@@ -75,7 +75,7 @@ class ArchiveCopierTest : public StoredBackups {
         store_.Put(key, archive::ToJson(archive::Heartbeat{revision, at, now_ - hours(72)})).ok());
     return key;
   }
-  // A full backup that the folder of the archive has in this store.
+  // Stores a base backup in the archive's folder of this store.
   void PutBackup(objectstore::ObjectStore& store, std::int64_t revision, snapshot::ArchiveTime at) {
     snapshot::Manifest manifest;
     manifest.created = snapshot::ToText(std::chrono::floor<seconds>(at));
@@ -105,7 +105,7 @@ class ArchiveCopierTest : public StoredBackups {
   const archive::CopierOptions options_{.names_max = 3, .pause_min = milliseconds(10)};
 };
 
-// The second store had the backups, and nothing of what came between them.
+// Regression: the second store had the backups, but none of the changes between them.
 TEST_F(ArchiveCopierTest, BringsOverWhatWasThereAndWhatComes) {
   std::vector<std::string> keys = {PutSegment(5, now_ - seconds(30))};
   archive::ArchiveCopier copier(store_, far_, options_, clock_);
@@ -126,7 +126,7 @@ TEST_F(ArchiveCopierTest, GoesOnWhenTheSecondStoreAnswersAgain) {
   far_.off = true;
   archive::ArchiveCopier copier(store_, far_, options_, clock_);
   std::vector<std::string> keys;
-  for (int revision = 5; revision < 12; ++revision) {  // more than it keeps names of
+  for (int revision = 5; revision < 12; ++revision) {  // more than its queue holds
     keys.push_back(PutSegment(revision, now_ + milliseconds(revision)));
     copier.Note(keys.back(), now_ + milliseconds(revision));
   }

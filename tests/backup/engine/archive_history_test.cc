@@ -1,4 +1,4 @@
-// Which revision a cluster had at a time, also when the archiver was away.
+// Resolving a time to a revision, also around an outage of the archiver.
 #include "backup/restore/archive_history.h"
 
 #include <gmock/gmock.h>
@@ -17,8 +17,8 @@ const snapshot::ArchiveTime kNoon = *snapshot::ParseArchiveTime("2026-12-24T12:0
 
 class ArchivedHistoryTest : public testing::Test {
  protected:
-  // Stores revisions first to last, one a minute from `begin` on. late: the archiver was away when
-  // all of them were made, and came back at `begin`.
+  // Stores revisions first to last, one per minute from `begin`. late: the archiver was down when
+  // all of them were made, and restarted at `begin`.
   void Archive(std::int64_t first, std::int64_t last, minutes from, minutes begin,
                bool late = false) {
     archive::SegmentWriter writer;
@@ -34,7 +34,7 @@ class ArchivedHistoryTest : public testing::Test {
     const std::string object = writer.Finish(head);
     ASSERT_TRUE(store_.Put(archive::KeyOf("db", head), object).ok());
   }
-  // "revision N", or why it is not known. The backup has revision 5 of noon.
+  // Returns "revision N" or the error. The backup has revision 5, at noon.
   std::string At(minutes time) {
     snapshot::Entry entry;
     entry.location = "db/backup";

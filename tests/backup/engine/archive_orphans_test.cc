@@ -1,4 +1,4 @@
-// Changes that no backup leads to any more go with the last backup that did.
+// Archived changes are deleted together with their last base backup.
 #include "backup/archive/archive_orphans.h"
 
 #include <gmock/gmock.h>

@@ -1,4 +1,4 @@
-// The archive with a real server: what a recorder saw at each revision is what a restore gives.
+// The archiver against a real server: a restore gives the state that was recorded at each revision.
 #include <gmock/gmock.h>
 
 #include <atomic>
@@ -23,7 +23,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// ShakyStore: a store that a test can break, also at one certain write.
+// ShakyStore: a store that a test can break, also at one specific write.
 class ShakyStore final : public objectstore::ObjectStore {
  public:
   explicit ShakyStore(objectstore::ObjectStore& store) : store_(store) {}
@@ -60,7 +60,7 @@ class ShakyStore final : public objectstore::ObjectStore {
   objectstore::ObjectStore& store_;
 };
 
-// LeapingClock: the real time, of which a test can let some pass at once.
+// LeapingClock: the real clock, which a test can advance.
 class LeapingClock final : public io::Clock {
  public:
   Instant Now() const override { return real_.Now() + leap; }
@@ -254,7 +254,7 @@ TEST_F(ArchiveTest, EveryRevisionIsWhatARecorderSaw) {
   ASSERT_TRUE(client_->Compact(Revision{seen.rbegin()->first - 10}, true).ok());
   write(40);
   const std::int64_t last = seen.rbegin()->first;
-  // The archiver comes late, and must begin at the compacted revision: the history before is lost.
+  // The archiver starts late, at the compacted revision; the earlier history is lost.
   ArchiveUpTo(last);
   EXPECT_THAT(notes_, testing::HasSubstr("were compacted before they were archived"));
   EXPECT_THAT(WhyNot({.revision = last}), testing::HasSubstr("the archive does not reach"));
@@ -316,7 +316,7 @@ class ElectingClient final : public etcdclient::Client {
   std::unique_ptr<etcdclient::Client> client_;
 };
 
-// The key of such a lease was gone a minute after the restore.
+// Regression: the key of such a lease expired a minute after the restore.
 TEST_F(ArchiveTest, ALeaseIsAskedForAgainWhenNobodyHasAnswered) {
   SaveBackup();
   const std::int64_t lease = client_->LeaseGrant(std::chrono::seconds(1234))->id();
@@ -363,7 +363,7 @@ TEST_F(ArchiveTest, ABackupWhoseLastChangeWasCompactedCanBeRestored) {
   EXPECT_EQ(WhyNot({.revision = last}), "");
 }
 
-// A backup that no longer leads into the archive must not count as the first recoverable moment.
+// A backup that the archive no longer continues must not count as the first recoverable point.
 TEST_F(ArchiveTest, OldChangesAreDeletedAndTheProgressSaysSo) {
   const std::int64_t begin = Put("k", "begin");
   SaveBackup();
@@ -403,7 +403,7 @@ TEST_F(ArchiveTest, LongResponsesComeInParts) {
   ExpectSame(last - 7, Record(last - 7));
 }
 
-// Whatever write is the last one of an archiver, the next one goes on without a gap.
+// Whichever write is an archiver's last, the next archiver continues without a gap.
 TEST_F(ArchiveTest, ACrashAtAnyWriteLeavesNoGap) {
   Put("k", "begin");
   SaveBackup();
@@ -447,7 +447,7 @@ TEST_F(ArchiveTest, ADeadStoreOnlyDelaysTheArchive) {
   ExpectSame(last - 9, Record(last - 9));
 }
 
-// Nobody can tell when a change was made that waited while the store took a segment.
+// A change that was queued while the store was saving a segment has no reliable arrival time.
 TEST_F(ArchiveTest, ASlowStoreDoesNotMakeChangesLater) {
   Put("k", "begin");
   SaveBackup();
@@ -495,8 +495,8 @@ TEST_F(ArchiveTest, ATimeBetweenTwoRevisionsGivesTheEarlierOne) {
               testing::HasSubstr("the archive does not reach"));
 }
 
-// A quiet cluster stores no segments. What the progress promises then must be in the store as well:
-// the archiver may be lost together with the cluster.
+// An idle cluster produces no segments. The reported progress must still be recorded in the store,
+// because the archiver may be lost together with the cluster.
 TEST_F(ArchiveTest, EveryMomentThatItReportsCanBeReturnedTo) {
   Put("k", "begin");
   SaveBackup();
@@ -529,7 +529,7 @@ TEST_F(ArchiveTest, WhenTheClusterIsLostTheLastQuietMomentIsStored) {
   EXPECT_EQ(WhyNot({.time = end.complete_until}), "");
 }
 
-// A cluster that is recovered from an old copy tells another history under the same ids.
+// A cluster that is recovered from an old copy has a different history under the same IDs.
 TEST_F(ArchiveTest, AnotherHistoryBeginsANewLine) {
   Put("k", "begin");
   SaveBackup();

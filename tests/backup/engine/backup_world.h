@@ -1,4 +1,4 @@
-// BackupWorld: the shipped Save, Archiver and Restore between a ModelCluster and a MemoryStore.
+// BackupWorld: runs the real Save, Archiver and Restore between a ModelCluster and a MemoryStore.
 //
 //   world.Play({[&] { world.Write(3); }, [&] { world.Backup(); }});
 //
@@ -48,7 +48,7 @@ class BackupWorld {
   std::int64_t Write(int revisions);
   // Returns the location; "": it failed. Both this and a new archiver get `announced`.
   std::string Backup();
-  // The operator tells its next pods all timelines, and replaces the archiver.
+  // Acts like the operator: passes all timelines to later pods, and restarts the archiver.
   void Announce();
   void RestartArchiver() { restart_ = true; }
   // Puts a new key under this name, and encrypts with it from now on.
@@ -70,7 +70,7 @@ class BackupWorld {
   std::vector<backup_contract::Timeline> announced;
   archive::ArchiveProgress progress;  // as last reported
   snapshot::ArchiveTime reported_at;
-  Status archiver_result;  // of the last one that ended by itself
+  Status archiver_result;  // of the last archiver that stopped by itself
   std::string notes;
 
  private:

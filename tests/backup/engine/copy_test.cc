@@ -64,7 +64,8 @@ TEST_F(CopyTest, WhatIsThereAndWrongIsReplaced) {
   EXPECT_TRUE(FetchFrom(other_, location).ok());
 }
 
-// The original's manifest was overwritten, and the next run would have broken the good copy.
+// Regression: the source's manifest was overwritten, and the next run would have broken the good
+// copy.
 TEST_F(CopyTest, AGoodCopyOutlivesAChangedOriginal) {
   const std::string location = SaveOne(false);
   ASSERT_TRUE(Run(location).ok());

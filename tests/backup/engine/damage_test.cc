@@ -1,4 +1,4 @@
-// Whatever is changed in a store is noticed before anything is restored.
+// Any modification of a stored backup is detected before anything is restored.
 #include <gmock/gmock.h>
 
 #include "tests/backup/engine/stored_backups.h"

@@ -1,4 +1,4 @@
-// Whoever can write to a store, but has no key, cannot make a restore take a backup of his own.
+// Someone with write access to the store, but without a key, cannot get a forged backup restored.
 #include <gmock/gmock.h>
 
 #include "backup/restore/archive_history.h"
@@ -90,7 +90,7 @@ TEST_F(DowngradeTest, APlainSegmentBehindAnEncryptedBackup) {
   EXPECT_TRUE(replay(9).ok());
 }
 
-// Names are not sealed, so an old backup could be put into a folder that sorts behind all others.
+// Names are not authenticated, so an old backup could be moved into a folder that sorts last.
 TEST_F(DowngradeTest, TheLatestBackupIsTheLatestByItsManifest) {
   const std::string old = SaveOne(true, 7, 0);
   const std::string latest = SaveOne(true, 8, 60);

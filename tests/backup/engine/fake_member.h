@@ -1,4 +1,4 @@
-// FakeMember: an etcd member that a test plays, so that backups can be made without a server.
+// FakeMember: a scripted etcd member, so that tests can take backups without a server.
 #pragma once
 
 #include <memory>

@@ -1,5 +1,5 @@
-// Random histories of a cluster with backups and an archive. Every restore gives what the cluster
-// had at that point, or is refused for a true reason. Every advertised point is restored.
+// Random histories of a cluster with backups and an archive. Every restore gives the cluster's
+// state at that point, or is refused for a valid reason. Every advertised point can be restored.
 //
 // QUORATE_HISTORIES is the number of histories, QUORATE_SEED the seed of the first.
 #include <gmock/gmock.h>
@@ -197,7 +197,8 @@ class RandomHistory {
     Log("heal");
   }
 
-  // Whether the store has the record of every branch. Until then it is as without an operator.
+  // Whether the store has the record of every branch. Until it does, the guarantees are those
+  // without an operator.
   bool IsAnnounced() {
     return std::ranges::count_if(world_.bucket.objects, [](const auto& object) {
              return snapshot::ParseTimelineKey(object.first).has_value();
@@ -271,7 +272,7 @@ class RandomHistory {
       EXPECT_GE(std::ranges::count_if(cluster().eras(), has_it), 2);
       return;
     }
-    // The second one is for a time at which the archiver was away.
+    // InvalidArguments is for a time at which the archiver was down.
     EXPECT_THAT(outcome.reason, testing::AnyOf("BackupNotFound", "InvalidArguments"));
     if (failures_per_mille_ != 0) return;
     for (const archive::RecoveryRange& range : world_.Ranges()) EXPECT_FALSE(Covers(range, target));

@@ -1,8 +1,8 @@
-// InProcessMember: a member of a cluster without a process or a log: requests are applied at once.
+// InProcessMember: a member without a process or a Raft log, which applies requests immediately.
 //
-// What it stores is what a real server stores, because the same code applies, compacts, hashes and
-// exports. client() answers backups and archivers as the server would, so that thousands of stores
-// can be saved and restored in seconds.
+// It stores the same data as a real server, because the same code applies, compacts, hashes and
+// exports. client() answers backups and archivers like the server, so thousands of databases can be
+// saved and restored in seconds.
 //
 // Thread: one.
 #pragma once
@@ -26,7 +26,7 @@ class InProcessMember : public server::apply::Waiters {
   InProcessMember()
       : InProcessMember(std::make_unique<server::storage::MemoryBackend>(
             std::make_shared<server::storage::MemoryStorage>())) {}
-  // Goes on with what is in the store.
+  // Starts with the content of the backend.
   explicit InProcessMember(std::unique_ptr<server::storage::Backend> backend);
 
   bool Waits(std::uint64_t) const override { return true; }
@@ -43,7 +43,7 @@ class InProcessMember : public server::apply::Waiters {
     bool operator==(const Hash&) const = default;
   };
   Hash HashAt(std::int64_t revision);  // HashKV
-  // The present keys with their values, revisions and leases, as one text.
+  // The current keys with their values, revisions and leases, as one text.
   std::string Content();
   // Every row of the family, as one text.
   std::string Rows(server::storage::Family family) const;

@@ -1,4 +1,4 @@
-// What killed programs left in a store goes away, and nothing else does.
+// Objects left by killed processes are deleted, and nothing else is.
 #include "backup/snapshot/incomplete_backups.h"
 
 #include <gmock/gmock.h>
@@ -26,8 +26,8 @@ class IncompleteBackupsTest : public StoredBackups {
   }
 };
 
-// Such a snapshot stayed for ever: each run has a folder of its own, and only folders with a
-// manifest are listed.
+// Regression: such a snapshot stayed forever, because each run has its own folder, and only folders
+// with a manifest are listed.
 TEST_F(IncompleteBackupsTest, TheNextBackupDeletesWhatAKilledOneLeftBehind) {
   const std::string good = SaveOne(false);
   const std::string killed = SaveOne(false, 7, 1);

@@ -1,5 +1,5 @@
-// A trial restore has the leases, users, roles and alarms that the cluster had. What the cluster
-// does while it is backed up is never taken for damage.
+// A test restore has the cluster's leases, users, roles and alarms. Activity during the backup is
+// never mistaken for damage.
 #include <gmock/gmock.h>
 
 #include <functional>
@@ -28,7 +28,7 @@ using testing::HasSubstr;
 constexpr std::int64_t kWithKey = 0x7a;
 constexpr std::int64_t kWithoutKey = 0x7b;
 
-// MeddlingClient: passes on what the member answers, and does things in between.
+// MeddlingClient: forwards the member's responses, and runs actions between requests.
 class MeddlingClient final : public etcdclient::Client {
  public:
   explicit MeddlingClient(std::unique_ptr<etcdclient::Client> member)
@@ -71,7 +71,7 @@ class MeddlingClient final : public etcdclient::Client {
   std::unique_ptr<etcdclient::Client> member_;
 };
 
-// The snapshot as a member would send it that has lost one row.
+// The snapshot of a member that has lost one row.
 std::string Without(const std::string& snapshot, const std::string& bucket,
                     const std::string& row) {
   sim::Disk disk(1);
@@ -186,7 +186,7 @@ class InventoryTest : public testing::Test {
   Result<restore::VerifyResult> SaveAndVerify() {
     return restore::Verify(store_, SaveOne(), disk_, "scratch", false, Ignore, stage_);
   }
-  // What a trial restore says about a snapshot that lacks this row; "" when it finds nothing.
+  // The test restore's error for a snapshot that lacks this row; "" if it finds nothing.
   std::string WhyNotWithout(const std::string& bucket, const std::string& row) {
     client_.snapshot = [&] { return Without(member_.Snapshot(), bucket, row); };
     const auto verified = SaveAndVerify();
@@ -235,18 +235,18 @@ TEST_F(InventoryTest, WhatIsMissingIsNamed) {
               HasSubstr("users and roles are of auth revision 0 where the cluster was at 4"));
 }
 
-// While the cluster changes, a lease without keys may be gone for a moment. One with keys may not.
+// On a busy cluster, a lease without keys may briefly be absent. A lease with keys may not.
 TEST_F(InventoryTest, OnABusyClusterALeaseWithKeysIsStillMissed) {
   client_.meanwhile = [&] { Put("busy"); };
   EXPECT_THAT(WhyNotWithout("lease", LeaseRowOf(kWithKey)), HasSubstr(": lease 7a is missing;"));
   EXPECT_EQ(WhyNotWithout("lease", LeaseRowOf(kWithoutKey)), "");
 }
 
-// A program that begins anew revokes its lease and grants it again with the same id.
+// A restarting application revokes its lease and grants it again with the same ID.
 TEST_F(InventoryTest, WhatComesAndGoesMeanwhileIsNoDamage) {
   const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
-  std::size_t absent = 0;  // leases that both answers had, and the snapshot not
+  std::size_t absent = 0;  // leases in both responses, but not in the snapshot
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {
     sim::Prng random(seed);
     client_.meanwhile = [&] {
@@ -281,7 +281,7 @@ TEST_F(InventoryTest, BehindAProxyNothingIsKnown) {
   EXPECT_TRUE(SaveOne().manifest.inventory.empty());
 }
 
-// Each question would wait for its timeout.
+// Otherwise each query would wait for its timeout.
 TEST_F(InventoryTest, AMemberThatDoesNotAnswerIsAskedOnce) {
   int asked = 0;
   client_.refused = etcdclient::kAlarm.path;

@@ -1,4 +1,4 @@
-// Keys of a running server get the values of a backup again.
+// Restoring selected keys into a running server.
 #include "backup/restore/key_restore.h"
 
 #include <gmock/gmock.h>
@@ -130,7 +130,7 @@ TEST_F(KeyRestoreTest, ThePlanIsCarriedOutAndWhatChangedSinceIsLeft) {
   EXPECT_EQ(Get("/a/busy"), "newer");
   EXPECT_EQ(Get("/b"), "new") << "it was not selected";
 
-  // The same command again finds what it has done.
+  // Repeating the command recognizes its own changes.
   json first = Report()["keys"];
   ASSERT_EQ(Backup(command).exit, 0);
   json again = Report()["keys"];

@@ -75,7 +75,7 @@ class KeyCommandTest : public KeysTest {
     return {disk_, codec::KeySource{.command = command}};
   }
   std::string Folder() const { return scratch_.path() + "/"; }
-  // What is said when the command is asked for the key k.
+  // The error when the command is run for the key k.
   std::string MistakeOf(const std::string& command) {
     codec::KeySource source{.command = command, .patience = std::chrono::milliseconds(200)};
     const auto key = codec::Keys(disk_, source).Read("k");
@@ -122,7 +122,7 @@ TEST_F(KeyCommandTest, AFailureSaysWhatHappenedAndShowsNoSecret) {
   EXPECT_THAT(MistakeOf(" "), testing::EndsWith("names no program"));
 }
 
-// Whoever can write to the store writes the names in manifests.
+// Anyone with write access to the store controls the key names in manifests.
 TEST_F(KeyCommandTest, GetsOnlyHarmlessNames) {
   for (const char* name : {"x;id", "$(id)", "-rf", "a b", "a'b", "../k", "a/b", ".k", ""}) {
     const auto key = With("sh -c 'touch " + Folder() + "ran; echo {key}'").Read(name);

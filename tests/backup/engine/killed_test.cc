@@ -1,5 +1,5 @@
-// quoratectl may be killed before or after every call to the store. What is listed then can be
-// restored, the next run of the same command succeeds, and nothing stays behind for ever.
+// quoratectl is killed before or after each call to the store. Every listed backup can then be
+// restored, the next run of the same command succeeds, and no garbage stays forever.
 //
 // QUORATE_RUNS=80 takes every call of every command, QUORATE_SEED=N begins elsewhere.
 #include <gmock/gmock.h>

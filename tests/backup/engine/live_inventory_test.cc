@@ -46,7 +46,7 @@ class LiveInventoryTest : public testing::TestWithParam<const char*> {
     Do<etcdserverpb::AuthEnableResponse>(etcdclient::kAuthEnable,
                                          etcdserverpb::AuthEnableRequest());
   }
-  // What a trial restore of a new backup has compared, or why it failed.
+  // What the test restore of a new backup compared, or why it failed.
   std::string SaveAndVerify() {
     snapshot::Stage stage = snapshot::Stage::kArguments;
     now_ += std::chrono::seconds(1);

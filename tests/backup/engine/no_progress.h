@@ -1,4 +1,4 @@
-// Ignore: the receiver of progress in tests that do not look at it.
+// Ignore: a progress callback that does nothing.
 #pragma once
 
 #include <cstdint>

@@ -23,7 +23,7 @@ namespace {
 
 using server::storage::Family;
 
-// StepClock: time passes whenever somebody looks at it, so that nobody has to wait.
+// StepClock: advances on every read, so that the test never waits.
 class StepClock final : public io::Clock {
  public:
   Instant Now() const override { return Instant(Step()); }
@@ -181,8 +181,8 @@ class RandomStore {
     return CompareReturned(entry, options, content);
   }
 
-  // A cluster that returns to this state begins at higher revisions, and is compared with the
-  // content that a trial of the same state has found.
+  // A cluster restored to this state starts at higher revisions, and is compared with the content
+  // hash from a test restore of the same state.
   Status CompareReturned(const snapshot::Entry& entry, offline::RestoreOptions options,
                          std::uint32_t content) {
     options.bump_revision = 1000;

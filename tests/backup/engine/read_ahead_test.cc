@@ -1,4 +1,4 @@
-// A store that takes its time does not keep a member waiting.
+// A slow store does not stall the member that sends the snapshot.
 #include "backup/codec/read_ahead.h"
 
 #include <gtest/gtest.h>

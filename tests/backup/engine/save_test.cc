@@ -1,4 +1,4 @@
-// What Save stores, read from a member that the test plays.
+// What Save stores, with a fake member as the source.
 #include "backup/snapshot/save.h"
 
 #include <gmock/gmock.h>
@@ -48,9 +48,9 @@ class StoredBackupTest : public testing::Test {
   std::chrono::system_clock::time_point now_{std::chrono::seconds(1795219200)};
 };
 
-// Two schedules that are due at midnight began in the same second and wrote into one folder: the
-// later snapshot lay beside the earlier manifest, and retention of the one schedule deleted the
-// backup of the other, which still said Completed.
+// Regression: two schedules due at midnight started in the same second and wrote into one folder.
+// The later snapshot ended up next to the earlier manifest, and one schedule's retention deleted
+// the other's backup, which still said Completed.
 TEST_F(StoredBackupTest, TwoBackupsOfOneSecondDoNotShareAnything) {
   const std::string first = SaveNow();
   member_.content = 'b';  // written to before the second snapshot, but after its revision was asked
@@ -87,7 +87,7 @@ TEST_F(StoredBackupTest, AnEncryptedBackupNeedsItsKey) {
             Code::kFailedPrecondition);
 }
 
-// A member that lagged became the newest backup, and retention deleted the good ones.
+// Regression: a lagging member provided the newest backup, and retention deleted the good ones.
 TEST_F(StoredBackupTest, ALowerRevisionThanThatOfTheNewestBackupIsRefused) {
   const std::string good = SaveNow();
   member_.revision = 6;
@@ -113,7 +113,7 @@ TEST_F(StoredBackupTest, AMemberThatHasCaughtUpMayHaveALowerRevision) {
   EXPECT_THAT(SaveNow(), testing::HasSubstr("Z-6-"));
 }
 
-// The quorum was lost, and the cluster went on from a member without the last change.
+// Quorum was lost, and the cluster was recovered from a member without the last change.
 TEST_F(StoredBackupTest, OnlyBackupsSinceTheRecoveryAreCompared) {
   EXPECT_THAT(SaveNow(), testing::StartsWith("db/u/"));
   member_.revision = 6;
@@ -186,7 +186,7 @@ TEST_F(StoredBackupTest, AMemberThatOnlyHasToCatchUpIsNotRefused) {
   EXPECT_THAT(SaveNow(), testing::ContainsRegex("^db/u/[0-9TZ]+-8-"));
 }
 
-// A return to the first of these seconds must not take this backup, which may have later changes.
+// A restore to the first of these seconds must not use this backup, which may have later changes.
 TEST_F(StoredBackupTest, ABackupIsNotOlderThanItsRevision) {
   GuardedStore guarded(store_);
   guarded.delay = std::chrono::milliseconds(1100);
@@ -197,7 +197,7 @@ TEST_F(StoredBackupTest, ABackupIsNotOlderThanItsRevision) {
   EXPECT_FALSE(snapshot::IsMisplaced(saved->location, saved->manifest));
 }
 
-// Such credentials protect the backups from whoever takes over the cluster.
+// Such credentials protect the backups from an attacker who takes over the cluster.
 TEST_F(StoredBackupTest, CredentialsThatOnlyWriteAreEnough) {
   GuardedStore guarded(store_);
   guarded.shows_nothing = true;

@@ -1,4 +1,4 @@
-// Whatever happens to a sealed stream is noticed, and said precisely.
+// Any tampering with an encrypted stream is detected and reported precisely.
 #include "backup/codec/seal.h"
 
 #include <gmock/gmock.h>

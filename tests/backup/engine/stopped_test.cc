@@ -1,5 +1,5 @@
-// A machine may stop at every single change of a directory with backups. The next run is good, and
-// in the end nothing is there that nobody needs.
+// The machine stops at each single write to a directory store. The next run succeeds, and no
+// garbage remains in the end.
 #include <gmock/gmock.h>
 
 #include "backup/objectstore/directory_store.h"

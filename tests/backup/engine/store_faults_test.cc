@@ -1,5 +1,5 @@
-// Every call to an object store may go wrong, before or after its effect. Whatever happens: what is
-// reported as done is done, what is listed can be restored, and nothing stays behind for ever.
+// Any call to an object store may fail, before or after taking effect. In every case, reported
+// successes are real, listed backups can be restored, and no garbage stays forever.
 //
 // Each run draws an operation, a kind of fault and the call that it spoils from its seed:
 //   QUORATE_SEED=7 QUORATE_RUNS=5000 build/release/tests/ctl_backup_faults_test
@@ -223,7 +223,7 @@ class SpoiledRun {
     if (!fetched.ok()) ADD_FAILURE() << location << ": " << fetched.error().message;
     return fetched.ok();
   }
-  // Whatever is listed can be restored.
+  // Every listed backup can be restored.
   void CheckWhole(ObjectStore& store) {
     const auto entries = snapshot::List(store, "").value();
     for (const snapshot::Entry& entry : entries) {

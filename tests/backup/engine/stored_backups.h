@@ -1,4 +1,4 @@
-// StoredBackups: a fixture with a member that is played, and backups of it in a directory.
+// StoredBackups: a fixture with a FakeMember and a directory store for its backups.
 #pragma once
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// Temporary keys for pods and machines: the test plays AWS's services on 127.0.0.1.
+// Temporary credentials for pods and machines, against fake AWS services on 127.0.0.1.
 #include "backup/objectstore/aws_identity.h"
 
 #include <gmock/gmock.h>

@@ -1,5 +1,5 @@
-// Azure's ways to authorize a request; the test plays Azure on 127.0.0.1. The contract test has the
-// store against an emulator that verifies signatures.
+// Azure's authorization methods, against a fake on 127.0.0.1. The contract test runs the store
+// against an emulator that verifies signatures.
 #include <gmock/gmock.h>
 
 #include <fstream>

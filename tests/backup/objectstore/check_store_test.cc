@@ -1,5 +1,5 @@
-// What the check of a store says when a step fails; the test plays the store. The contract test has
-// it with good stores.
+// The messages of the store check when a step fails, against a fake store. The contract test runs
+// the check against working stores.
 #include "backup/objectstore/check_store.h"
 
 #include <gtest/gtest.h>
@@ -60,7 +60,7 @@ TEST_F(CheckStoreTest, ARefusalNamesTheStepAndTheRightThatIsMissing) {
   EXPECT_EQ(cloud_.Requests().back().method, "DELETE") << "the object must not stay";
 }
 
-// Such a store protects backups from whoever gets hold of the credentials.
+// Such a store protects backups from an attacker who obtains the credentials.
 TEST_F(CheckStoreTest, AStoreThatKeepsAllTakesBackups) {
   refused_ = "DELETE";
   const auto findings = Check();

@@ -1,5 +1,4 @@
-// FakeCloud: an HTTP server of the test that plays a store and the services that give
-// credentials.
+// FakeCloud: a local HTTP server that fakes an object store and its credential services.
 //
 // Thread: the handler runs on the server's loop; everything else on the test's thread.
 #pragma once

@@ -1,5 +1,5 @@
-// Google's tokens and resumable uploads; the test plays Google on 127.0.0.1. The contract test has
-// the store against an emulator.
+// Google's tokens and resumable uploads, against a fake on 127.0.0.1. The contract test runs the
+// store against an emulator.
 #include <gmock/gmock.h>
 
 #include <fstream>

@@ -1,4 +1,4 @@
-// Short documents over HTTP and TLS, from a server that the test plays.
+// Short documents over HTTP and TLS, from a local test server.
 #include "backup/objectstore/http_get.h"
 
 #include <gmock/gmock.h>

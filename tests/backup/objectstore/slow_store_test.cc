@@ -59,7 +59,7 @@ class DrippingStore {
   }};
 };
 
-// A store that gave a byte now and then kept a restore waiting for weeks.
+// Regression: a store that sent an occasional byte kept a restore waiting for weeks.
 TEST(SlowStoreTest, AStoreThatCrawlsIsGivenUp) {
   const auto read = DrippingStore(10).Read();
   ASSERT_FALSE(read.ok());
@@ -91,7 +91,7 @@ TEST(SlowStoreTest, ASlowReceiverIsNotTheStoresFault) {
   EXPECT_EQ(got, 100'000U);
 }
 
-// What a failed backup has to tidy up would otherwise wait for minutes too.
+// Otherwise the cleanup after a failed backup would also wait for minutes.
 TEST(SlowStoreTest, AStoreThatHangsIsAskedOnlyOnceMoreForEachRequest) {
   std::atomic<int> requests = 0;
   std::vector<std::shared_ptr<http::HttpExchange>> held;
@@ -108,7 +108,8 @@ TEST(SlowStoreTest, AStoreThatHangsIsAskedOnlyOnceMoreForEachRequest) {
   EXPECT_EQ(requests, 3);
 }
 
-// A restore of a large backup began anew whenever the store was away for more than three seconds.
+// Regression: the restore of a large backup started over whenever the store was down for more than
+// three seconds.
 TEST(SlowStoreTest, ALongDownloadWaitsForAStoreThatIsAwayForAMinute) {
   constexpr std::size_t kBytes = 17UL << 20U;
   sim::Clock clock;
@@ -164,7 +165,7 @@ TEST(ListTest, AScanRequestsNoPageAfterItsEndAndSkipsFolderMarkers) {
   EXPECT_EQ(cloud.Requests()[0].query(), "list-type=2&max-keys=1000&prefix=a%2F&start-after=a%2F4");
 }
 
-// An incomplete list counted as the whole one. Retention and restores would have gone by it.
+// Regression: an incomplete listing was taken as complete, which misled retention and restores.
 TEST(ListTest, APartOfAListIsNotTakenForTheWholeOne) {
   std::string answer;
   FakeCloud cloud([&](const HttpRequest&) { return HttpResponse{200, {}, answer}; });

@@ -1,5 +1,4 @@
-// How the S3 store behaves when the other side is slow, fails, or asks for more than usual: the
-// test plays the other side.
+// How the S3 store behaves against a fake server that is slow, fails or has extra requirements.
 #include "backup/objectstore/store_http.h"
 
 #include <atomic>
@@ -86,9 +85,9 @@ void RespondTo(const PlayedStore::Exchange& exchange, HttpResponse response) {
   exchange->Respond(std::move(response));
 }
 
-// S3 may take minutes to put the parts together. The request was given up after 30 s with less than
-// a byte a second, and its repetition met an upload that was there no more: the backup failed, and
-// its snapshot stayed for good.
+// S3 may take minutes to assemble the parts. Regression: the request was aborted after 30 s below
+// one byte per second, and the retry found the upload gone. The backup failed, and its snapshot
+// stayed forever.
 TEST(S3UploadTest, AStoreThatCompletesSlowlyIsWaitedFor) {
   std::unique_ptr<net::Timer> timer;
   PlayedStore store([&](const auto& exchange, const std::string& kind, int) {
@@ -107,7 +106,7 @@ TEST(S3UploadTest, AStoreThatCompletesSlowlyIsWaitedFor) {
   EXPECT_EQ(store.Count("complete"), 1);
 }
 
-// The object's size decides whether the attempt whose answer was lost had done its work.
+// The object's size shows whether the attempt whose response was lost had succeeded.
 Status UploadWithALostAnswer(std::size_t stored) {
   PlayedStore store([&](const auto& exchange, const std::string& kind, int attempt) {
     if (kind == "complete" && attempt == 1) {

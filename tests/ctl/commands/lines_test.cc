@@ -1,6 +1,6 @@
-// The machine that finds where our etcdctl and etcdutl differ from etcd's: random ordinary command
-// lines go through both, each against a real etcd in the same state. Output, exit code and the
-// store afterwards must be the same.
+// Differential test of etcdctl and etcdutl: random command lines run with our tools and with
+// etcd's, each against a real etcd in the same state. The output, the exit code and the resulting
+// data must be the same.
 //
 // QUORATE_LINES=100000 makes it long; QUORATE_SEED=N begins with that seed. A failure prints the
 // line and the command that repeats it. docs/reference/differences.md argues what Excuse lets pass.
@@ -47,7 +47,7 @@ std::string WithoutLogIndexes(const std::string& text) {
 struct Outcome {
   int exit = 0;
   std::string out{};
-  std::string err{};  // what a person reads: no logs, no usage
+  std::string err{};  // without logs and usage
 
   std::string Shown() const {
     return "exit " + std::to_string(exit) + "\n" + out + "---- stderr\n" + err;
@@ -112,7 +112,7 @@ class Side {
       std::filesystem::copy_file(scratch_.path() + "/kept.db", scratch_.path() + "/saved.db",
                                  std::filesystem::copy_options::overwrite_existing);
     }
-    // A tool that waits for ever shows exit code 124.
+    // A tool that hangs shows exit code 124.
     std::vector<std::string> command = {"/usr/bin/timeout", "30", programs_ + "/" + line.program};
     for (const auto& word : line.words) command.push_back(Here(word));
     auto environment = line.environment;
@@ -226,7 +226,7 @@ class Side {
   std::unique_ptr<etcdclient::Client> client_;
 };
 
-// Differences that are meant, each argued in docs/reference/differences.md.
+// Intended differences; the manual explains each of them.
 bool Excused(const Outcome& theirs, const Outcome& ours) {
   const auto told = [](const Outcome& outcome, const char* text) {
     return outcome.err.find(text) != std::string::npos;

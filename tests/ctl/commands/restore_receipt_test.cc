@@ -1,4 +1,4 @@
-// The receipt by which a backup store remembers that an EtcdRestore was approved.
+// The receipt that records in a backup store that an EtcdRestore was approved.
 #include "ctl/backup_commands/restore_receipt.h"
 
 #include <gmock/gmock.h>

@@ -64,7 +64,7 @@ TEST_F(SecondStoreTest, ABackupThatNoStoreHasIsLookedForInTheFirst) {
   EXPECT_EQ(Found(), "first");
 }
 
-// It may come back in a moment.
+// It may be back soon.
 TEST_F(SecondStoreTest, AStoreThatCannotBeAskedIsWaitedFor) {
   PutBackup("/second");
   flags_.store.store = "azure://account/container";  // without credentials

@@ -1,4 +1,4 @@
-// Who a command line says to be, and when it is asked for a password.
+// Which credentials a command line selects, and when it prompts for a password.
 #include "ctl/cli/session.h"
 
 #include <gmock/gmock.h>
@@ -62,7 +62,7 @@ TEST_F(SessionTest, AMissingPasswordIsAskedForOnce) {
   EXPECT_EQ(asked_, "Password: ");
 }
 
-// As with etcd's client: whoever has no password stays anonymous.
+// As with etcd's client, a user without a password stays anonymous.
 TEST_F(SessionTest, NobodyLogsInWithoutANameAndAPassword) {
   session_.flags().user = "ann:";
   EXPECT_EQ(Credentials(), "  ");

@@ -194,7 +194,7 @@ Words TypedLines::Delete() {
   if (Chance(15)) AddSwitch(words, Pick({"prefix", "from-key"}));
   Words operands = {Key()};
   if (Chance(20)) operands.push_back(Key());
-  // Without it the tools wait two seconds for second thoughts.
+  // Without it, the tools wait two seconds before they delete.
   if (operands.size() > 1) words.emplace_back("--range");
   AddOperands(words, operands);
   words.insert(words.begin(), Named("del"));

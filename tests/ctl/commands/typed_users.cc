@@ -63,7 +63,7 @@ Words TypedLines::Role() {
   return words;
 }
 
-// Somebody, right or wrong, in one of the ways to say so.
+// Adds valid or invalid credentials, in one of the possible forms.
 void TypedLines::AddCredentials(TypedLine& line) {
   const std::string user = Chance(45) ? "root" : Chance(80) ? "ann" : Pick(kUsersAndRoot);
   const std::string password = Chance(5) ? "wrong" : user == "root" ? kRootPassword : "pw";
@@ -83,7 +83,7 @@ void TypedLines::AddCredentials(TypedLine& line) {
   line.words.insert(line.words.begin(), flags.begin(), flags.end());
 }
 
-// Authentication is enabled and used only within such a story, which disables it at the end.
+// Authentication is only enabled within such a scenario, which disables it at the end.
 void TypedLines::QueueAuthScenario() {
   const std::string root = std::string("root:") + kRootPassword;
   const auto tell = [this](Words words) {
