@@ -54,7 +54,7 @@ struct Heartbeat {
   std::int64_t revision = 0;
   snapshot::ArchiveTime at;
   std::optional<snapshot::ArchiveTime> since{};  // when the line started; nullopt: unknown
-  std::int64_t auth_revision = 0;  // revision of users and roles; 0: unknown
+  std::int64_t auth_revision = 0;                // revision of users and roles; 0: unknown
 
   bool operator==(const Heartbeat&) const = default;
 };

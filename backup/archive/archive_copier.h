@@ -35,7 +35,7 @@ namespace quorate::backup::archive {
 struct CopierOptions {
   std::chrono::milliseconds keep_for{0};      // as in ArchiveOptions, for the second store
   std::uint64_t bytes_per_second = 0;         // 0: no limit
-  std::size_t names_max = 10000;  // capacity of the queue
+  std::size_t names_max = 10000;              // capacity of the queue
   std::chrono::milliseconds pause_min{1000};  // backoff after a failure; doubles up to pause_max
   std::chrono::milliseconds pause_max{300000};
 };
@@ -43,8 +43,8 @@ struct CopierOptions {
 struct CopyProgress {
   // The copy has every change up to this time; nullopt: not known yet.
   std::optional<snapshot::ArchiveTime> complete_until{};
-  std::string problem{};  // why copying is currently failing; "": it is not
-  std::string damaged{};  // why a segment is permanently missing from the copy; "": none is
+  std::string problem{};       // why copying is currently failing; "": it is not
+  std::string damaged{};       // why a segment is permanently missing from the copy; "": none is
   std::uint64_t segments = 0;  // sent by this copier
 
   bool operator==(const CopyProgress&) const = default;
@@ -86,7 +86,7 @@ class ArchiveCopier {
   objectstore::ObjectStore& to_;
   const CopierOptions options_;
   const io::Clock& clock_;
-  codec::RateLimiter limiter_;  // this and the next three belong to the thread
+  codec::RateLimiter limiter_;       // this and the next three belong to the thread
   io::Clock::Instant compare_at_;    // when both stores are compared again
   io::Clock::Instant resume_at_;     // after a failure
   std::chrono::milliseconds pause_;  // after the next failure
@@ -94,7 +94,7 @@ class ArchiveCopier {
   mutable Mutex mutex_;
   Condition changed_;
   std::deque<Noted> noted_ QUORATE_GUARDED_BY(mutex_);  // oldest first
-  std::string folder_ QUORATE_GUARDED_BY(mutex_);  // the cluster's folder; "": not known yet
+  std::string folder_ QUORATE_GUARDED_BY(mutex_);       // the cluster's folder; "": not known yet
   bool overrun_ QUORATE_GUARDED_BY(mutex_) = false;     // a comparison is due
   std::optional<snapshot::ArchiveTime> newest_
       QUORATE_GUARDED_BY(mutex_);  // the latest reported time

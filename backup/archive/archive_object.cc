@@ -32,7 +32,7 @@ Result<std::string> OpenSegment(std::string_view object, std::string_view name,
   const std::string key_name(head.substr(space + 1));
   if (!find_key) {
     return Error{Code::kFailedPrecondition,
-                 "the segment is encrypted with key " + key_name + ": give --encryption-keys"};
+                 "the segment is encrypted with key " + key_name + ": pass --encryption-keys"};
   }
   const codec::SealKey key = TRY(find_key(key_name, head.substr(0, space)));
   return codec::Open(key, ContextOf(name), object.substr(line + 1));
@@ -52,7 +52,7 @@ Result<Segment> ParseNamed(objectstore::ObjectStore& store, std::string_view obj
   const SegmentHead& head = segment->head();
   if (key.ends_with(KeyOf("", head))) return segment;
   return Error{Code::kDataLoss,
-               store.AddressOf(key) + ": this is another segment, with revisions " +
+               store.AddressOf(key) + ": the object holds a different segment, with revisions " +
                    std::to_string(head.first) + " to " + std::to_string(head.last)};
 }
 

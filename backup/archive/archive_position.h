@@ -27,11 +27,11 @@ struct ArchivePosition {
   std::uint32_t line = 1;
   std::uint32_t next_line = 2;  // no line has this number or a higher one
   std::string timeline{};
-  snapshot::ArchiveTime since{};  // when the line started
+  snapshot::ArchiveTime since{};        // when the line started
   std::int64_t last = 0;                // the changes up to this revision have been read
   snapshot::ArchiveTime known_until{};  // there was no later change up to this time
-  std::vector<PastChange> tail{};  // the changes of revision `last`; empty: unknown
-  bool is_new = false;  // nothing of this line is stored yet
+  std::vector<PastChange> tail{};       // the changes of revision `last`; empty: unknown
+  bool is_new = false;                  // nothing of this line is stored yet
   // A new line tries to read the history up to this revision, from before its start. It is not a
   // gap if that part has been compacted.
   std::int64_t optional_until = 0;

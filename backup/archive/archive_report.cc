@@ -98,12 +98,12 @@ std::string ToMetrics(const ArchiveProgress& progress, snapshot::ArchiveTime now
   std::string text;
   if (const auto lag = LagOf(progress.complete_until, now)) {
     AddMetric(text, "quorate_archive_lag_seconds", "gauge",
-              "How long ago the archive had every change of the cluster.", *lag);
+              "Seconds since the archive last contained every change of the cluster.", *lag);
   }
   AddMetric(text, "quorate_archive_revision", "gauge", "The last archived revision.",
             progress.revision);
   AddMetric(text, "quorate_archive_cluster_revision", "gauge",
-            "The revision of the cluster, as last heard.", progress.cluster_revision);
+            "The last revision that the cluster reported.", progress.cluster_revision);
   AddMetric(text, "quorate_archive_segments_total", "counter", "Segments stored.",
             progress.segments);
   AddMetric(text, "quorate_archive_stored_bytes_total", "counter", "Bytes of stored segments.",
@@ -111,8 +111,10 @@ std::string ToMetrics(const ArchiveProgress& progress, snapshot::ArchiveTime now
   AddMetric(text, "quorate_archive_failures_total", "counter",
             "Failed requests to the cluster or the store.", progress.failures);
   if (const auto lag = copy ? LagOf(copy->complete_until, now) : std::nullopt) {
-    AddMetric(text, "quorate_archive_copy_lag_seconds", "gauge",
-              "How long ago the copy in the second store had every change of the cluster.", *lag);
+    AddMetric(
+        text, "quorate_archive_copy_lag_seconds", "gauge",
+        "Seconds since the copy in the second store last contained every change of the cluster.",
+        *lag);
   }
   return text;
 }

@@ -24,7 +24,7 @@ enum Field : std::uint32_t {
   kAuthRevision = 8,
   kLeaseId = 9,
   kLeaseTtl = 10,  // of the lease before it
-  kTime = 11,  // starts a revision
+  kTime = 11,      // starts a revision
   kPut = 12,
   kDeletion = 13,
   kTimeline = 14,
@@ -115,11 +115,11 @@ std::string SegmentWriter::Finish(SegmentHead& head, int compression_level) cons
 
 Result<Segment> Segment::Parse(std::string_view object) {
   if (!object.starts_with(kSegmentMagic)) {
-    if (!object.starts_with(kAnySegmentMagic)) return BadSegment("it does not begin like one");
-    return Error{Code::kUnimplemented, "the segment has a later format: use a newer quoratectl"};
+    if (!object.starts_with(kAnySegmentMagic)) return BadSegment("it has no segment header");
+    return Error{Code::kUnimplemented, "the segment has a newer format: use a newer quoratectl"};
   }
   if (object.size() < kSegmentMagic.size() + kSegmentDigestBytes)
-    return BadSegment("it is cut off");
+    return BadSegment("it is truncated");
   const std::string_view content = object.substr(0, object.size() - kSegmentDigestBytes);
   if (Sha256::Of(content) != object.substr(content.size()))
     return BadSegment("its SHA-256 differs");
@@ -158,11 +158,12 @@ Status Segment::Check() {
   TRY(ForEach([&](const RevisionChanges& changes) -> Status {
     if (changes.changes.empty() || changes.at < before) {
       return BadSegment("revision " + std::to_string(changes.revision) +
-                        " cannot be as it is there");
+                        " has no changes or an invalid time");
     }
     for (const Change& change : changes.changes) {
       if (!change.deleted && RevisionOf(change.record) != changes.revision) {
-        return BadSegment("a change of another revision is at " + std::to_string(changes.revision));
+        return BadSegment("a change with a different revision is stored at revision " +
+                          std::to_string(changes.revision));
       }
     }
     before = changes.at;

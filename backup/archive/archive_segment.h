@@ -32,7 +32,7 @@ namespace quorate::backup::archive {
 
 struct SegmentHead {
   std::uint64_t cluster = 0;  // the cluster's id
-  std::uint32_t line = 1;  // the line of the archive (archive_catalog.h)
+  std::uint32_t line = 1;     // the line of the archive (archive_catalog.h)
   std::int64_t first = 0;     // revisions
   std::int64_t last = 0;
   // At `from` the cluster had no revision from `first` on, and at `until` none after `last`.
@@ -42,7 +42,7 @@ struct SegmentHead {
   // their timestamp. 0: none.
   std::int64_t late = 0;
   std::int64_t auth_revision = 0;  // of users and roles at the end of the segment; 0: unknown
-  std::string timeline{};  // as known to the archiver; empty in segments of 0.2.0
+  std::string timeline{};          // as known to the archiver; empty in segments of 0.2.0
 
   bool operator==(const SegmentHead&) const = default;
 };

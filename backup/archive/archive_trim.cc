@@ -13,7 +13,7 @@ constexpr std::chrono::hours kKeptAnyway{24};
 
 // Oldest: the bounds of the backups in a line's folder.
 struct Oldest {
-  std::optional<std::int64_t> revision;        // of the first backup of the line's cluster
+  std::optional<std::int64_t> revision;  // of the first backup of the line's cluster
   // the time of the newest backup of any cluster in the folder
   std::optional<snapshot::ArchiveTime> later;
 };
@@ -49,7 +49,7 @@ std::int64_t FirstNeeded(const std::vector<snapshot::Entry>& entries,
                          const std::vector<ArchiveLine>& lines, const ArchiveLine& line,
                          snapshot::ArchiveTime cutoff) {
   std::int64_t since = std::numeric_limits<std::int64_t>::max();  // of the later backups
-  const snapshot::Entry* base = nullptr;  // this line's newest backup before the cutoff
+  const snapshot::Entry* base = nullptr;    // this line's newest backup before the cutoff
   const snapshot::Entry* newest = nullptr;  // the same, of any line
   const auto take = [](const snapshot::Entry& entry, const snapshot::Entry*& best) {
     // Breaks ties within one second like ChooseRestorePlan.

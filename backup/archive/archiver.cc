@@ -13,10 +13,9 @@ using std::chrono::milliseconds;
 
 constexpr milliseconds kPauseMin{500};  // backoff after a failure; doubles up to kPauseMax
 constexpr milliseconds kPauseMax{30000};
-constexpr milliseconds kSliceMax{200};               // how quickly an interruption is noticed
-constexpr std::chrono::seconds kQuestionTimeout{2};  // for a lease or the auth revision
-constexpr std::chrono::seconds kHeartbeatInterval{
-    30};  // while the cluster is idle
+constexpr milliseconds kSliceMax{200};                  // how quickly an interruption is noticed
+constexpr std::chrono::seconds kQuestionTimeout{2};     // for a lease or the auth revision
+constexpr std::chrono::seconds kHeartbeatInterval{30};  // while the cluster is idle
 constexpr std::chrono::minutes kAccessDeniedMax{5};
 constexpr std::size_t kLeasesMax = 100000;
 constexpr int kStallsMax = 3;
@@ -112,7 +111,7 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
     progress_.complete_until = position_->known_until;
     if (resumed.last_segment.ok()) return {};
     hooks_.log(resumed.last_segment.error().message +
-               "; a restore beyond it needs a new full backup");
+               "; restoring to a later point needs a new base backup");
     survey_.DiscardUpTo(LinePath(), position_->last);
     return {};
   }
@@ -153,7 +152,7 @@ void Archiver::MoveTo(ArchivePosition position) {
 void Archiver::BeginLine() {
   progress_.gap = "the cluster's history differs from the archive, which ends at revision " +
                   std::to_string(position_->last) +
-                  ": the cluster was recovered without its last changes; make a new full backup";
+                  ": the cluster was recovered without its last changes; take a new base backup";
   hooks_.log(progress_.gap);
   MoveTo(NewLine(opened_.cluster, position_->next_line, position_->timeline, opened_.revision,
                  opened_.at));
@@ -265,7 +264,7 @@ Status Archiver::TakeEnd(const etcdserverpb::WatchResponse& response) {
   TRY(Store());
   if (compacted > position_->optional_until) {
     progress_.gap = Span(position_->last + 1, compacted) +
-                    " were compacted before they were archived; make a new full backup";
+                    " were compacted before they were archived; take a new base backup";
     hooks_.log(progress_.gap);
   }
   position_->last = compacted;
@@ -327,7 +326,9 @@ void Archiver::LearnAuthRevision() {
   if (!status.ok()) return;  // without permission, changes of users go unnoticed
   const auto revision = static_cast<std::int64_t>(status->authrevision());
   if (auth_revision_ != 0 && revision != auth_revision_) {
-    hooks_.log("users or roles have changed: only a new full backup keeps them as they are now");
+    hooks_.log(
+        "users or roles have changed, and the archive does not record them; take a new base "
+        "backup");
   }
   auth_revision_ = revision;
 }

@@ -48,7 +48,7 @@ struct ArchiveOptions {
   // The recovery window, as for ExpiredSegments. 0: back to the oldest backup.
   std::chrono::milliseconds keep_for{0};
   std::optional<codec::SealKey> key{};  // nullopt: segments are not encrypted
-  FindKey find_key{};  // looks up the keys of existing segments and backups
+  FindKey find_key{};                   // looks up the keys of existing segments and backups
   int compression_level = codec::kCompressionLevel;
   codec::RateLimiter* limiter = nullptr;  // borrowed; null: segments are sent as fast as possible
   std::vector<backup_contract::Timeline> timelines{};  // as in SaveOptions
@@ -61,12 +61,12 @@ struct ArchiveProgress {
   std::string cluster_id{};           // hexadecimal; empty until a member has answered
   std::int64_t revision = 0;          // archived up to here
   std::int64_t cluster_revision = 0;  // as last reported by the cluster
-  std::int64_t first_revision = 0;  // start of the gap-free end; 0: unknown or empty
+  std::int64_t first_revision = 0;    // start of the gap-free end; 0: unknown or empty
   // The store has every change up to this time, and records that fact. While the cluster is idle,
   // this advances every 30 seconds.
   std::optional<snapshot::ArchiveTime> complete_until{};
   std::string gap{};           // the last gap, and what to do about it; empty: there is none
-  std::string problem{};  // why archiving is currently failing; empty: it is not
+  std::string problem{};       // why archiving is currently failing; empty: it is not
   std::uint64_t segments = 0;  // this and the next two count since the Archiver started
   std::uint64_t stored_bytes = 0;
   std::uint64_t failures = 0;  // of the cluster or the store
@@ -80,7 +80,7 @@ struct ArchiverHooks {
   // Waits up to this time. If it returns true, the archiver stores its buffer and stops.
   std::function<bool(std::chrono::milliseconds)> interrupted;
   std::function<void(const ArchiveProgress&)> on_progress;  // called after every change
-  std::function<void(const std::string&)> log;  // takes one log message
+  std::function<void(const std::string&)> log;              // takes one log message
   // Called when the store has this object, and so every change up to `until`. May be empty.
   std::function<void(const std::string& key, snapshot::ArchiveTime until)> stored{};
   std::function<void()> on_marker{};  // called for a new timeline record or marker
@@ -99,7 +99,7 @@ class Archiver {
   // Stall: detects a watch that is silent although the cluster has newer revisions.
   struct Stall {
     std::int64_t at = 0;  // the last revision at the previous Confirm
-    int times = 0;  // consecutive checks without progress
+    int times = 0;        // consecutive checks without progress
   };
 
   // Schedule: when each periodic task is due.
@@ -161,7 +161,7 @@ class Archiver {
   const ArchiverHooks hooks_;
   std::string folder_;  // the cluster's folder; empty while it depends on an unknown cluster ID
   std::optional<ArchivePosition> position_;
-  bool known_is_stored_ = true;  // whether the store records position_->known_until
+  bool known_is_stored_ = true;          // whether the store records position_->known_until
   std::unique_ptr<ChangeStream> watch_;  // null: closed
   // The partly received revision, and the position before it; 0: there is none.
   std::int64_t unfinished_ = 0;
@@ -170,7 +170,7 @@ class Archiver {
   ClusterState opened_;             // when the watch was opened
   snapshot::ArchiveTime heard_at_;  // when the last response came
   Stall stall_;
-  std::set<std::int64_t> leases_;  // leases whose TTL is archived
+  std::set<std::int64_t> leases_;             // leases whose TTL is archived
   std::set<std::int64_t> unanswered_leases_;  // those whose TTL must be queried again
   std::int64_t auth_revision_ = 0;
   ArchiveSurvey survey_;

@@ -22,7 +22,7 @@
 namespace quorate::backup::archive {
 
 struct CopiedArchive {
-  std::size_t segments = 0;  // copied by this call
+  std::size_t segments = 0;            // copied by this call
   std::vector<std::string> damaged{};  // why other segments were skipped
 };
 

@@ -79,7 +79,7 @@ std::string Joined(const std::set<std::string>& names) {
 
 Error Several(const std::set<std::string>& names, const std::string& which) {
   return {Code::kInvalidArgument, "there are several clusters" + which + ": " + Joined(names) +
-                                      "; name the folder of the one that is meant"};
+                                      "; specify the folder of one of them"};
 }
 
 // A re-created cluster has the same name, but its own folder.
@@ -128,9 +128,10 @@ Status CheckUnambiguous(const StoreContents& contents, const std::vector<History
     places.insert("timeline " + line.timeline + " (in " + line.path() + ", without a backup)");
   }
   if (places.size() == 1) return {};
-  return Error{Code::kAlreadyExists,
-               DescribeTarget(target) + " exists in several histories: " + Joined(places) +
-                   "; name the backup in place of the folder, or choose one with --timeline"};
+  return Error{
+      Code::kAlreadyExists,
+      DescribeTarget(target) + " exists in several histories: " + Joined(places) +
+          "; specify a backup instead of the folder, or choose a timeline with --timeline"};
 }
 
 Error NoBase(const StoreContents& contents, const std::vector<History>& histories,
@@ -145,7 +146,7 @@ Error NoBase(const StoreContents& contents, const std::vector<History>& historie
   }
   return {Code::kNotFound, "no complete backup" + where + " is as old as " +
                                DescribeTarget(target) +
-                               "; backup moments shows what can be restored"};
+                               "; \"backup moments\" lists the restorable ranges"};
 }
 
 Error NotReached(const History& history, const RestoreTarget& target) {
@@ -219,7 +220,7 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
     return Error{Code::kAborted,
                  is + ", but at " + DescribeTarget(target) + " the cluster was on timeline " +
                      snapshot::LiveTimeline(contents.timelines, folder, *target.time).id +
-                     "; name a backup of that timeline, or the folder " + folder};
+                     "; specify a backup of that timeline, or the folder " + folder};
   }
   // The specified backup determines the history.
   std::vector<ArchiveLine> own;
@@ -336,7 +337,7 @@ Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::stri
     stage = snapshot::Stage::kArguments;
     return Error{Code::kInvalidArgument,
                  store.AddressOf(location) +
-                     " is a snapshot file, which has no archive: leave out --time and --revision"};
+                     " is a snapshot file, which has no archive: omit --time and --revision"};
   }
   return named ? PlanFromBackup(store, *named, target, stage)
                : PlanInFolder(store, location, target, stage);

@@ -20,7 +20,7 @@ namespace quorate::backup::archive {
 struct SegmentChain {
   std::vector<StoredSegment> segments;  // consecutive segments touch or overlap
   std::int64_t last = 0;
-  snapshot::ArchiveTime until;  // all changes up to this time are included
+  snapshot::ArchiveTime until;     // all changes up to this time are included
   std::int64_t auth_revision = 0;  // from a heartbeat after the last segment; 0: unknown
 };
 // The changes of the line since `revision`, at the time `at`. The first segment contains that
@@ -37,7 +37,7 @@ struct RecoveryRange {
   std::int64_t last = 0;
   snapshot::ArchiveTime from;
   snapshot::ArchiveTime until;
-  std::size_t backups = 0;  // number of base backups in the range
+  std::size_t backups = 0;    // number of base backups in the range
   std::string last_backup{};  // location of the base backup for `last`
   std::vector<UntimedSpan> untimed{};
 };
@@ -69,7 +69,7 @@ Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const Resto
 Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
                                 const RestoreTarget& target, snapshot::Stage& stage);
 
-// RestorePoint: the state that a restore gives.
+// RestorePoint: the state that a restore produces.
 struct RestorePoint {
   std::string cluster_id;
   std::string timeline;
@@ -77,7 +77,7 @@ struct RestorePoint {
   snapshot::ArchiveTime at;
 };
 
-// The range that ends last, if it ends with other data than `point` and later. Pure.
+// Returns the range that ends last, if it ends later than `point` and with different data. Pure.
 std::optional<RecoveryRange> NewerThan(const RestorePoint& point,
                                        const std::vector<RecoveryRange>& ranges);
 

@@ -31,7 +31,7 @@ Result<std::string> RunKeyCommand(std::string_view command, const std::string& n
   if (!IsHarmlessName(name)) {
     return Error{Code::kInvalidArgument,
                  "\"" + name +
-                     "\" cannot be the name of a key from --encryption-key-command: use letters, "
+                     "\" is not a valid key name for --encryption-key-command: use letters, "
                      "digits, dots, hyphens and underscores"};
   }
   io::ProgramOptions call{.argv = TRY(SplitCommand(command)),
@@ -43,7 +43,7 @@ Result<std::string> RunKeyCommand(std::string_view command, const std::string& n
   if (output.ok()) return output;
   return Error{Code::kFailedPrecondition, "--encryption-key-command has no key \"" + name +
                                               "\": " + output.error().message +
-                                              "; see its own messages on standard error"};
+                                              "; see the command's standard error"};
 }
 
 Result<std::vector<std::string>> SplitCommand(std::string_view command) {

@@ -32,21 +32,21 @@ std::optional<std::string> KeyIn(std::string_view content) {
 Error NoKey(const std::string& what, std::uint64_t bytes) {
   return {Code::kInvalidArgument,
           what + " is not a key: it has " + std::to_string(bytes) +
-              " bytes, and a key is 32 bytes, or their text in base64 or hex"};
+              " bytes, but a key is 32 bytes, either raw or encoded in base64 or hex"};
 }
 
 }  // namespace
 
 Result<SealKey> Keys::Read(const std::string& name) const {
   if (name.empty() || name.starts_with('.') || name.find('/') != std::string::npos) {
-    return Error{Code::kInvalidArgument, "\"" + name + "\" cannot be the name of a key"};
+    return Error{Code::kInvalidArgument, "\"" + name + "\" is not a valid key name"};
   }
   if (!source_.command.empty()) return ReadFromCommand(name);
   if (!source_.folder.empty()) return ReadFromFolder(name);
   return Error{Code::kFailedPrecondition,
                "key \"" + name +
-                   "\" is needed: name the folder of the keys by --encryption-keys, or a program "
-                   "that prints them by --encryption-key-command"};
+                   "\" is needed: pass a key directory with --encryption-keys, or a command that "
+                   "prints keys with --encryption-key-command"};
 }
 
 Result<SealKey> Keys::ReadFromFolder(const std::string& name) const {
@@ -68,7 +68,7 @@ Result<SealKey> Keys::ReadFromCommand(const std::string& name) const {
   const std::string output = TRY(RunKeyCommand(source_.command, name, source_.patience));
   auto key = KeyIn(output);
   if (!key.has_value()) {
-    return NoKey("what --encryption-key-command prints for \"" + name + "\"", output.size());
+    return NoKey("the output of --encryption-key-command for \"" + name + "\"", output.size());
   }
   return source_.answers->emplace(name, SealKey{name, std::move(*key)}).first->second;
 }
@@ -92,16 +92,16 @@ Result<SealKey> Keys::Find(const std::string& name, std::string_view id) const {
   const std::string place =
       source_.command.empty() ? "in " + source_.folder : "from --encryption-key-command";
   return Error{Code::kFailedPrecondition,
-               "key \"" + name + "\" " + place + " is another key: its id is " + named->Id() +
-                   ", and the one that is needed has the id " + std::string(id)};
+               "key \"" + name + "\" " + place + " is a different key: its id is " + named->Id() +
+                   ", but the required key has the id " + std::string(id)};
 }
 
 Error NotEncrypted(const std::string& what) {
   return {Code::kUnauthenticated,
           what +
-              " is not encrypted, although there are keys: somebody may have put it in the place "
-              "of an encrypted one. If it was stored without encryption, add "
-              "--allow-unencrypted (spec.encryption.allowUnencrypted of an EtcdBackupStore)"};
+              " is not encrypted, although encryption keys are configured: it may have replaced an "
+              "encrypted one. If it was stored without encryption, add --allow-unencrypted "
+              "(spec.encryption.allowUnencrypted of an EtcdBackupStore)"};
 }
 
 }  // namespace quorate::backup::codec

@@ -22,7 +22,7 @@ RateLimiter::RateLimiter(std::uint64_t bytes_per_second, const io::Clock& clock,
       free_at_(clock.Now()) {}
 
 Status RateLimiter::Acquire(std::uint64_t bytes) {
-  const Error interrupted{Code::kCancelled, "interrupted: what was not complete was discarded"};
+  const Error interrupted{Code::kCancelled, "interrupted: the incomplete upload was discarded"};
   if (wait_(milliseconds(0))) return interrupted;
   if (bytes_per_second_ == 0) return {};
   free_at_ = std::max(free_at_, clock_.Now() - std::chrono::seconds(1)) +
@@ -46,7 +46,7 @@ Result<std::uint64_t> ParseQuantity(const std::string& text) {
   const auto unit = kUnits.find(std::string(parsed.ptr, end));
   const double bytes = unit == kUnits.end() ? -1 : number * unit->second;
   if (parsed.ec != std::errc() || !(bytes >= 0 && bytes < 1e18)) {
-    return Error{Code::kInvalidArgument, "\"" + text + "\" is no number of bytes such as 10Mi"};
+    return Error{Code::kInvalidArgument, "\"" + text + "\" is not a number of bytes such as 10Mi"};
   }
   return static_cast<std::uint64_t>(bytes);
 }

@@ -24,7 +24,7 @@
 namespace quorate::backup::codec {
 
 struct ReadAheadLimits {
-  std::size_t bytes = 8UL << 20U;  // buffer size, as long as the sink is fast enough
+  std::size_t bytes = 8UL << 20U;          // buffer size, as long as the sink is fast enough
   std::uint64_t bytes_per_second = 12288;  // accepted while the buffer is full
 };
 

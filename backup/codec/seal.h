@@ -30,7 +30,7 @@ namespace quorate::backup::codec {
 inline constexpr std::size_t kSealKeyBytes = 32;
 
 struct SealKey {
-  std::string name{};  // the key's file name, as recorded in manifests
+  std::string name{};   // the key's file name, as recorded in manifests
   std::string bytes{};  // kSealKeyBytes of them; secret
 
   // 16 hex digits that identify the key without revealing it.

@@ -73,7 +73,7 @@ Result<BucketAddress> AddressOfBucket(const S3Options& options) {
   if (!in_host) return BucketAddress{endpoint, "/" + UriEncode(options.bucket, false)};
   if (IsIpAddress(endpoint)) {
     return Error{Code::kInvalidArgument, "bucket " + options.bucket +
-                                             " cannot be part of the host's name, because " +
+                                             " cannot be part of the host name, because " +
                                              endpoint + " is an IP address; use path addressing"};
   }
   const std::size_t host = endpoint.find("://") + 3;

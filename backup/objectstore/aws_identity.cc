@@ -42,7 +42,7 @@ Result<std::string> ReadToken(io::Disk& disk, const std::string& path) {
 // Errors: kUnknown when a key is missing.
 Result<Keys> Complete(AwsKeys keys, const std::string& expiration, const std::string& address) {
   if (keys.access_key_id.empty() || keys.secret_access_key.empty()) {
-    return Error{Code::kUnknown, address + ": the answer has no keys"};
+    return Error{Code::kUnknown, address + ": the response contains no credentials"};
   }
   return Keys{std::move(keys), ParseInstant(expiration)};
 }

@@ -74,8 +74,8 @@ Result<std::unique_ptr<Dialect>> MakeAzureDialect(const AzureOptions& options,
                                                   const io::Clock& clock) {
   auto key = FromBase64(options.key);
   if (!key) {
-    return Error{Code::kInvalidArgument,
-                 "the key of Azure account " + options.account + " is not in base64; copy it anew"};
+    return Error{Code::kInvalidArgument, "the key of Azure account " + options.account +
+                                             " is not valid base64; copy it again"};
   }
   return std::unique_ptr<Dialect>(std::make_unique<AzureDialect>(options, std::move(*key), clock));
 }

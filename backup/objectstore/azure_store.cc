@@ -144,7 +144,7 @@ class AzureStore final : public PagedStore {
     const auto response = TRY(http_->Send(request));
     if (response.body.find("</EnumerationResults>") == std::string::npos) {
       return Error{Code::kUnavailable,
-                   request.address + ": the store's list of objects was cut off"};
+                   request.address + ": the store's object listing is truncated"};
     }
     Page page;
     page.next = XmlText(response.body, "NextMarker").value_or("");

@@ -25,7 +25,7 @@ struct AzureOptions {
   // One of these three is set. Without any, requests are not authorized.
   std::string key;        // an access key of the account, in base64
   std::string sas_token;  // "sv=...&sig=...", with or without "?"
-  TokenSource identity;  // provides bearer tokens, which are renewed before they expire
+  TokenSource identity;   // provides bearer tokens, which are renewed before they expire
   std::uint64_t block_bytes = 16ULL * 1024 * 1024;  // a blob has at most 50000 blocks
   int attempts = 5;                                 // for each request
   int stall_seconds = 30;            // a request fails after this long without a byte

@@ -11,7 +11,7 @@ Result<Expiring<std::string>> ReadBearerToken(const StoreResponse& response,
                                               const std::string& address, const io::Clock& clock) {
   const auto answer = JsonFields::Parse(response.body);
   std::string token = answer.ok() ? answer->Text("access_token") : "";
-  if (token.empty()) return Error{Code::kUnknown, address + ": the answer has no access_token"};
+  if (token.empty()) return Error{Code::kUnknown, address + ": the response has no access_token"};
   const std::string text = answer->Text("expires_in");
   int seconds = 0;
   std::from_chars(text.data(), text.data() + text.size(), seconds);

@@ -21,9 +21,9 @@ std::string AdviceFor(Code code, const std::string& step) {
     case Code::kNotFound:
       return "; create the bucket or container, or correct its name";
     case Code::kResourceExhausted:
-      return "; make room, or raise the store's quota";
+      return "; free up space, or raise the store's quota";
     case Code::kUnavailable:
-      return "; check the endpoint, the way to it and its certificate";
+      return "; check the endpoint, the network path to it and its certificate";
     default:
       return {};
   }
@@ -43,9 +43,8 @@ Status ReadBack(ObjectStore& store, const std::string& name) {
   const auto content = Get(store, name, std::string_view(kContent).size());
   if (!content.ok()) return Explained(store, content.error(), "read");
   if (*content != kContent) {
-    return Error{Code::kDataLoss, store.AddressOf(name) +
-                                      ": the store returned other bytes than "
-                                      "were written"};
+    return Error{Code::kDataLoss,
+                 store.AddressOf(name) + ": the store returned different bytes than were written"};
   }
   const auto listed = store.List(name);
   if (!listed.ok()) return Explained(store, listed.error(), "list");

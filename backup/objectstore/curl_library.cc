@@ -43,7 +43,7 @@ Result<CurlLibrary> LoadOnce() {
                         Find(library, "curl_getdate", curl.getdate);
   if (!complete) return NotLoaded();
   if (global_init(CURL_GLOBAL_DEFAULT) != CURLE_OK) {
-    return Error{Code::kInternal, "libcurl cannot be started"};
+    return Error{Code::kInternal, "libcurl cannot be initialized"};
   }
   return curl;
 }

@@ -65,7 +65,7 @@ class GcsUpload final : public Upload {
       return {};
     }
     session_.clear();
-    return Error{Code::kUnknown, begin_.address + ": the store began no resumable upload"};
+    return Error{Code::kUnknown, begin_.address + ": the store did not start a resumable upload"};
   }
 
   // total: the size of the object; "*": not known yet. An answer that the upload is incomplete says
@@ -93,7 +93,7 @@ class GcsUpload final : public Upload {
       sent_ = kept;
       if (chunk.empty() && !last) return {};
     }
-    return Error{Code::kUnavailable, begin_.address + ": the store keeps nothing of what is sent"};
+    return Error{Code::kUnavailable, begin_.address + ": the upload makes no progress"};
   }
 
   // From "bytes=0-524287"; an absent header means none.
@@ -103,7 +103,8 @@ class GcsUpload final : public Upload {
   }
 
   Error EndedEarly() const {
-    return {Code::kDataLoss, begin_.address + ": the store has other bytes than were sent"};
+    return {Code::kDataLoss,
+            begin_.address + ": the store reports a different upload size than was sent"};
   }
 
   void Abort() {
@@ -243,7 +244,7 @@ Result<std::unique_ptr<ObjectStore>> MakeGcsStore(GcsOptions options) {
                                              "\" does not begin with https:// or http://"};
   }
   if (options.chunk_bytes == 0 || options.chunk_bytes % kChunkUnit != 0) {
-    return Error{Code::kInvalidArgument, "chunks for Google are multiples of 256 KiB"};
+    return Error{Code::kInvalidArgument, "Cloud Storage chunks must be multiples of 256 KiB"};
   }
   static const io::RealClock real_clock;
   const io::Clock& clock = options.clock == nullptr ? real_clock : *options.clock;

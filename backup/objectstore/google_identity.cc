@@ -90,7 +90,7 @@ struct FileIdentity {
         TRY(Post(account, "application/json", body, {{"authorization", "Bearer " + token.value}}));
     const auto fields = JsonFields::Parse(answer.body);
     if (!fields.ok() || fields->Text("accessToken").empty()) {
-      return Error{Code::kUnknown, account + ": the answer has no accessToken"};
+      return Error{Code::kUnknown, account + ": the response has no accessToken"};
     }
     return Token{fields->Text("accessToken"), ParseInstant(fields->Text("expireTime"))};
   }

@@ -32,7 +32,7 @@ Result<HttpPage> HttpGetPage(const std::string& url, const HttpTls& tls) {
   const std::unique_ptr<CURL, decltype(curl.easy_cleanup)> owner(curl.easy_init(),
                                                                  curl.easy_cleanup);
   CURL* const handle = owner.get();
-  if (handle == nullptr) return Error{Code::kInternal, "libcurl cannot be started"};
+  if (handle == nullptr) return Error{Code::kInternal, "libcurl cannot be initialized"};
   HttpPage page;
   curl.easy_setopt(handle, CURLOPT_URL, url.c_str());
   curl.easy_setopt(handle, CURLOPT_PROTOCOLS_STR, "http,https");

@@ -27,7 +27,7 @@ void Collect(const Json& value, const std::string& name, std::map<std::string, s
 Result<JsonFields> JsonFields::Parse(std::string_view json) {
   TRY(CheckNesting(json));
   const Json value = ParseJson(json);
-  if (!value.is_object()) return Error{Code::kInvalidArgument, "the text is no JSON object"};
+  if (!value.is_object()) return Error{Code::kInvalidArgument, "the text is not a JSON object"};
   JsonFields answer;
   Collect(value, "", answer.fields_);
   return answer;

@@ -37,7 +37,7 @@ Result<std::string> Get(ObjectStore& store, const std::string& key, std::uint64_
 }
 
 Status CheckKey(std::string_view key) {
-  const Error bad{Code::kInvalidArgument, "\"" + std::string(key) + "\" cannot be an object's key"};
+  const Error bad{Code::kInvalidArgument, "\"" + std::string(key) + "\" is not a valid object key"};
   std::string_view rest = key;
   while (true) {
     const std::size_t slash = rest.find('/');

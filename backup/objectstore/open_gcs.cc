@@ -28,8 +28,8 @@ Result<std::unique_ptr<ObjectStore>> OpenGcs(const StoreFlags& flags, io::Disk& 
   options.identity = TRY(FindGoogleIdentity(disk, clock, environment, flags.instance_metadata));
   if (!options.identity) {
     return Error{Code::kInvalidArgument,
-                 "no Google credentials: set GOOGLE_APPLICATION_CREDENTIALS to a key file or to "
-                 "the configuration of a federation, or allow --instance-metadata"};
+                 "no Google credentials: set GOOGLE_APPLICATION_CREDENTIALS to a key file or to a "
+                 "workload identity federation configuration, or allow --instance-metadata"};
   }
   return MakeGcsStore(std::move(options));
 }

@@ -19,7 +19,7 @@ Result<S3Addressing> AddressingOf(const std::string& word) {
   if (word == "path") return S3Addressing::kPath;
   if (word == "virtual") return S3Addressing::kVirtual;
   return Error{Code::kInvalidArgument,
-               "S3 addressing \"" + word + "\" is none of auto, path and virtual"};
+               "S3 addressing \"" + word + "\" must be auto, path or virtual"};
 }
 
 // Keys in variables come first, then a web identity, then keys in files, then the identity of the

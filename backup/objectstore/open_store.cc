@@ -25,13 +25,13 @@ Result<std::unique_ptr<ObjectStore>> OpenStore(const StoreFlags& flags, io::Disk
     return std::unique_ptr<ObjectStore>(std::make_unique<DirectoryStore>(disk, root));
   }
   if (flags.store.empty()) {
-    return Error{Code::kInvalidArgument, std::string("--store is missing: give ") + kAddresses};
+    return Error{Code::kInvalidArgument, std::string("--store is missing: specify ") + kAddresses};
   }
   if (flags.store.starts_with(kS3Scheme)) return OpenS3(flags, disk, environment);
   if (flags.store.starts_with(kGcsScheme)) return OpenGcs(flags, disk, environment);
   if (flags.store.starts_with(kAzureScheme)) return OpenAzure(flags, disk, environment);
   return Error{Code::kInvalidArgument,
-               "store \"" + flags.store + "\" is no address such as " + kAddresses};
+               "store \"" + flags.store + "\" is not an address such as " + kAddresses};
 }
 
 }  // namespace quorate::backup::objectstore

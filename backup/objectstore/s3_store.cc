@@ -87,7 +87,8 @@ class S3Upload final : public Upload {
       const auto response = TRY(http_.Send(begin));
       const auto id = XmlText(response.body, "UploadId");
       if (!id.has_value() || id->empty()) {
-        return Error{Code::kUnknown, base_.address + ": the store began no multipart upload"};
+        return Error{Code::kUnknown,
+                     base_.address + ": the store did not start a multipart upload"};
       }
       upload_id_ = *id;
       http_.ExtendRetries();
@@ -234,16 +235,16 @@ class S3Store final : public PagedStore {
   static Result<std::string> NextPage(std::string_view answer, const StoreRequest& request) {
     if (answer.find("</ListBucketResult>") == std::string_view::npos) {
       return Error{Code::kUnavailable,
-                   request.address + ": the store's list of objects was cut off"};
+                   request.address + ": the store's object listing is truncated"};
     }
     if (XmlText(answer, "IsTruncated").value_or("false") != "true") return std::string();
     std::string next = XmlText(answer, "NextContinuationToken").value_or("");
     const auto present = request.query.find("continuation-token");
     if (!next.empty() && (present == request.query.end() || present->second != next)) return next;
-    return Error{Code::kUnavailable,
-                 request.address +
-                     ": the store's list of objects is not complete, and the store "
-                     "does not say where it goes on"};
+    return Error{
+        Code::kUnavailable,
+        request.address +
+            ": the store's object listing is incomplete and has no new continuation token"};
   }
 
   StoreRequest RequestFor(const char* method, std::string_view key) const {
@@ -275,9 +276,8 @@ Status Clean(std::string& text, const char* name) {
   text = Trim(text);
   const auto bad = [](unsigned char c) { return c <= ' ' || c == 0x7f; };
   if (std::none_of(text.begin(), text.end(), bad)) return {};
-  return Error{Code::kInvalidArgument, std::string("the ") + name +
-                                           " has a blank or line break inside; write it anew, as "
-                                           "one word"};
+  return Error{Code::kInvalidArgument,
+               std::string("the ") + name + " contains a space or line break; remove it"};
 }
 
 Status Clean(S3Options& options) {
@@ -299,7 +299,7 @@ Error Bad(const std::string& text) {
 Status CheckEncryption(const S3Options& options) {
   const std::string& how = options.encryption;
   if (!how.empty() && how != "AES256" && how != "aws:kms" && how != "aws:kms:dsse") {
-    return Bad("S3 encryption \"" + how + "\" is none of AES256, aws:kms and aws:kms:dsse");
+    return Bad("S3 encryption \"" + how + "\" must be AES256, aws:kms or aws:kms:dsse");
   }
   if (!options.kms_key_id.empty() && !how.starts_with("aws:kms")) {
     return Bad("a KMS key needs S3 encryption aws:kms or aws:kms:dsse");
@@ -324,7 +324,7 @@ Result<std::unique_ptr<ObjectStore>> MakeS3Store(S3Options options) {
     return Bad("S3 endpoint \"" + options.endpoint + "\" does not begin with https:// or http://");
   }
   TRY(CheckEncryption(options));
-  if (options.part_bytes < kPartBytesMin) return Bad("S3 parts have at least 5 MiB");
+  if (options.part_bytes < kPartBytesMin) return Bad("S3 parts must be at least 5 MiB");
   options.md5 = options.md5 && !ContentMd5("x").empty();
   static const io::RealClock real_clock;
   const io::Clock& clock = options.clock == nullptr ? real_clock : *options.clock;

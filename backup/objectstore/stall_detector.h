@@ -34,15 +34,15 @@ class StallDetector {
       moved_at_ = now;
     }
     if (now - moved_at_ >= limits_.hang) {
-      problem_ = "no byte moved for " + std::to_string(limits_.hang.count()) + " s";
+      problem_ = "no data was transferred for " + std::to_string(limits_.hang.count()) + " s";
     }
     const std::chrono::seconds stretch = 2 * limits_.hang;
     if (more && now - since_ < stretch) return problem_.empty();
     const auto bytes_min =
         limits_.bytes_per_second_min * static_cast<std::uint64_t>(stretch.count());
     if (more && moved - moved_before_ < bytes_min && problem_.empty()) {
-      problem_ =
-          "it moves less than " + std::to_string(limits_.bytes_per_second_min) + " bytes a second";
+      problem_ = "it transfers less than " + std::to_string(limits_.bytes_per_second_min) +
+                 " bytes per second";
     }
     since_ = now;
     moved_before_ = moved;
@@ -59,7 +59,7 @@ class StallDetector {
   const StallLimits limits_;
   std::uint64_t moved_ = 0;
   io::Clock::Instant moved_at_;  // this and since_ exclude own_
-  io::Clock::Instant since_;  // start of the current measurement window
+  io::Clock::Instant since_;     // start of the current measurement window
   std::uint64_t moved_before_ = 0;
   std::chrono::nanoseconds own_{0};
   std::string problem_;

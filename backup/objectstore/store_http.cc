@@ -72,7 +72,7 @@ struct Transfer {
   bool from_middle = false;     // the request asks for a range
   const io::Clock* clock = nullptr;
   std::optional<StallDetector> stall_detector;  // nullopt: no minimum rate
-  std::uint64_t head_bytes = 0;  // of the response headers
+  std::uint64_t head_bytes = 0;                 // of the response headers
   const Wait* wait = nullptr;                   // null: an interruption does not end it
   bool interrupted = false;
 };
@@ -90,7 +90,7 @@ std::size_t OnBody(char* data, std::size_t unit, std::size_t count, void* contex
   }
   if (transfer.from_middle && status != kPartialContent) {
     transfer.sink_status =
-        Error{Code::kUnknown, "the store sends the whole object for a part of it"};
+        Error{Code::kUnknown, "the store ignored the Range header and sent the whole object"};
     return 0;
   }
   const auto begin = transfer.clock->Now();
@@ -139,7 +139,7 @@ int OnProgress(void* context, curl_off_t /*download_total*/, curl_off_t download
 }
 
 Error Interrupted(const std::string& why) {
-  return {Code::kCancelled, "interrupted while the store was waited for: " + why};
+  return {Code::kCancelled, "interrupted while waiting for the store: " + why};
 }
 
 // A missing token file, or a 404 from an identity service, must not look like a missing object.
@@ -150,11 +150,11 @@ Error AsCredentialsError(Error error) {
 
 // RetryState: the attempts made so far for one request.
 struct Effort {
-  int attempt = 1;  // the current one
+  int attempt = 1;                                // the current one
   int renewals = 0;                               // of the credentials
   std::optional<io::Clock::Instant> failed_at{};  // the first time; nullopt: not yet
   std::string problem{};                          // the last one
-  bool interrupted = false;  // before the request started
+  bool interrupted = false;                       // before the request started
 };
 
 class CurlHttp final : public StoreHttp {
@@ -176,7 +176,7 @@ class CurlHttp final : public StoreHttp {
     easy_ = curl_.easy_init();
     multi_ = curl_.multi_init();
     if (easy_ == nullptr || multi_ == nullptr) {
-      return Error{Code::kInternal, "libcurl cannot be started"};
+      return Error{Code::kInternal, "libcurl cannot be initialized"};
     }
     return {};
   }
@@ -266,7 +266,7 @@ class CurlHttp final : public StoreHttp {
       if (why.find("wrong version number") != std::string::npos) {
         const std::size_t host = outgoing.url.find("://") + 3;
         why += "; does " + outgoing.url.substr(0, outgoing.url.find_first_of("/?", host)) +
-               " speak http:// only?";
+               " support only http://?";
       }
       return Error{retry_ ? Code::kUnavailable : Code::kUnknown, request.address + ": " + why};
     }
@@ -412,7 +412,7 @@ class CurlHttp final : public StoreHttp {
   bool slow_ = false;              // the last attempt failed because the store took too long
   bool gave_up_ = false;           // the last request failed for that reason, after all attempts
   bool extended_retries_ = false;  // a long transfer has started
-  Wait wait_;  // empty: signals are not handled
+  Wait wait_;                      // empty: signals are not handled
   std::optional<std::chrono::seconds> ahead_;
 };
 

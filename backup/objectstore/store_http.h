@@ -40,7 +40,7 @@ struct StoreRequest {
   // Whether the request completes a multipart upload. Such a request may take minutes, may fail
   // after status 200, and may have succeeded although its response was lost.
   bool completes = false;
-  long accepted_status = 0;  // a status of 300 or more that counts as success
+  long accepted_status = 0;          // a status of 300 or more that counts as success
   std::string_view accepted_code{};  // a provider's error code that counts as success
 };
 

@@ -34,11 +34,11 @@ class ContinuityCheck {
     const bool same =
         compacted >= revision_ ? std::ranges::includes(archive_, snapshot_) : archive_ == snapshot_;
     if (same || archive_.empty()) return {};
-    return Error{Code::kAborted,
-                 "the backup and the archive belong to different histories: at revision " +
-                     std::to_string(revision_) +
-                     " their changes differ, as after a recovery that lost changes; name another "
-                     "backup"};
+    return Error{
+        Code::kAborted,
+        "the backup and the archive belong to different histories: at revision " +
+            std::to_string(revision_) +
+            " their changes differ, as after a recovery that lost changes; choose another backup"};
   }
 
  private:

@@ -33,7 +33,7 @@ class Database {
     if (!there.ok()) {
       if (!TRY(io::Exists(disk, data_directory + "/member/store"))) return there.error();
       return Error{Code::kUnimplemented,
-                   data_directory + " has the store of a Quorate member, " + advice};
+                   data_directory + " has the database of a Quorate member, " + advice};
     }
     TRY(database.Lock(data_directory + "/member/LOCK", keep_waiting));
     TRY(database.Lock(database.path_, keep_waiting));
@@ -167,7 +167,7 @@ Result<Defragmented> DefragmentDirectory(io::Disk& disk, const std::string& data
                                          const KeepWaiting& keep_waiting) {
   auto database = TRY(Database::Open(
       disk, data_directory,
-      "which can only give disk space back while it runs: start it and call `etcdctl defrag`",
+      "which reclaims disk space only while it runs: start it and call `etcdctl defrag`",
       keep_waiting));
   const Rows meta = TRY(database.ReadMeta());
   Defragmented done{.bytes_before = database.bytes()};
@@ -177,11 +177,11 @@ Result<Defragmented> DefragmentDirectory(io::Disk& disk, const std::string& data
 
 Result<Migrated> MigrateDirectory(io::Disk& disk, const Migration& migration,
                                   const KeepWaiting& keep_waiting) {
-  auto database = TRY(Database::Open(
-      disk, migration.data_directory,
-      "which no etcd can open: for an etcd, call `etcdctl snapshot save` while the member runs, "
-      "and then `etcdutl snapshot restore`",
-      keep_waiting));
+  auto database =
+      TRY(Database::Open(disk, migration.data_directory,
+                         "which etcd cannot open: to move the data to etcd, call `etcdctl snapshot "
+                         "save` while the member runs, and then `etcdutl snapshot restore`",
+                         keep_waiting));
   Rows meta = TRY(database.ReadMeta());
   Migrated migrated{.before = TRY(VersionOf(meta))};
   if (migrated.before == migration.target) return migrated;

@@ -38,7 +38,7 @@ std::vector<KeySpan> Disjoint(std::vector<KeySpan> spans);
 
 struct PastKey {
   std::int64_t revision = 0;  // of its last change
-  std::int64_t sub = 0;  // the position within that revision
+  std::int64_t sub = 0;       // the position within that revision
   std::string digest;         // SHA-256 of its value
   std::int64_t lease = 0;     // 0: none
 };

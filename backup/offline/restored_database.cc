@@ -131,10 +131,10 @@ class Rewrite {
                                                         : changes_.later->last();
     const std::int64_t compacted = TRY(CompactRevisionOf(source_));
     if (compacted > last) {
-      return Error{Code::kOutOfRange, "revision " + std::to_string(last) +
-                                          " was compacted before the backup was complete: return "
-                                          "to revision " +
-                                          std::to_string(compacted) + " or later"};
+      return Error{Code::kOutOfRange,
+                   "revision " + std::to_string(last) +
+                       " was compacted before the backup was complete: restore to revision " +
+                       std::to_string(compacted) + " or later"};
     }
     // With a compaction up to the new revision, outdated changes are not worth their room.
     if (changes_.later != nullptr && changes_.bump_revision != 0) {

@@ -30,7 +30,7 @@ class Check {
     if (!TRY(io::Exists(disk_, member_)))
       return Error{
           Code::kNotFound,
-          options_.data_directory + " is no data directory of a member: there is no " + member_};
+          options_.data_directory + " is not a member's data directory: there is no " + member_};
     TRY(Lock());
     TRY(CheckStore());
     TRY(CheckLog());
@@ -62,12 +62,12 @@ class Check {
   Status CheckStore() {
     const std::string path = member_ + "/store";
     if (TRY(io::Exists(disk_, path + ".next")))
-      verified_.notes.push_back("a received snapshot waits to be adopted; the next start does so");
+      verified_.notes.push_back("a received snapshot is pending; the next start installs it");
     auto opened = server::storage::OpenRocksReader(path);
     if (!opened.ok()) {
       if (opened.error().code != Code::kNotFound) return Judge("store", std::move(opened).error());
       const bool etcds = TRY(io::Exists(disk_, member_ + "/snap/db"));
-      verified_.notes.push_back(etcds ? "a directory of etcd that was not taken over yet"
+      verified_.notes.push_back(etcds ? "an etcd data directory that has not been converted yet"
                                       : "there is no store yet");
       return {};
     }
@@ -121,12 +121,12 @@ class Check {
     log.commit = contents.hard_state.commit;
     log.term = contents.hard_state.term;
     if (contents.torn)
-      verified_.notes.push_back("a crash cut the last write short (" + contents.torn->path +
+      verified_.notes.push_back("a crash truncated the last write (" + contents.torn->path +
                                 " at offset " + std::to_string(contents.torn->offset) +
                                 "); it was never acknowledged, and the next start removes it");
     if (log.commit > log.last && log.last >= log.first)
-      Complain("index", "committed are " + std::to_string(log.commit.value) +
-                            " entries, but the log ends at " + std::to_string(log.last.value));
+      Complain("index", "the commit index is " + std::to_string(log.commit.value) +
+                            ", but the log ends at " + std::to_string(log.last.value));
   }
 
   // Checks that the store's position exists in this log.
@@ -140,7 +140,7 @@ class Check {
                                    std::to_string(contents.tail.last_index.value));
     if (index > contents.hard_state.commit && index.value > 0)
       verified_.notes.push_back("the store is at index " + std::to_string(index.value) +
-                                ", beyond the noted commit " +
+                                ", beyond the recorded commit index " +
                                 std::to_string(contents.hard_state.commit.value));
     Term expected;
     if (index == begin.index) expected = begin.term;
@@ -148,7 +148,7 @@ class Check {
       expected = contents.entries[static_cast<std::size_t>(index - begin.index - 1)].term;
     if (expected.value != 0 && term.value != 0 && expected != term)
       Complain("index", "the store applied entry " + std::to_string(index.value) + " of term " +
-                            std::to_string(term.value) + ", the log has it of term " +
+                            std::to_string(term.value) + ", but in the log it has term " +
                             std::to_string(expected.value));
     CheckSelf();
   }
@@ -167,7 +167,7 @@ class Check {
     if (verified_.store.position.index.value == 0 || members.empty()) return;
     if (std::none_of(members.begin(), members.end(),
                      [&](const auto& member) { return member.id == verified_.self; }))
-      verified_.notes.push_back("this member is not among the members that it knows");
+      verified_.notes.push_back("this member is missing from its own member list");
   }
 
   Status CheckSnapshots() {

@@ -19,8 +19,8 @@ namespace {
 using server::storage::Family;
 
 constexpr const char* kWatchTheDisk =
-    "a start reads the whole history instead and loses nothing; a disk that gives back other bytes "
-    "than it was given wants replacing";
+    "the next start rebuilds the index from the history and loses nothing; replace the disk, "
+    "because it returned corrupted data";
 
 constexpr const char* kReplaceMember =
     "remove this member from its cluster and add it again with an empty data directory; without "
@@ -58,7 +58,7 @@ class StoreCheck {
                       [&](const Problem& problem) { return problem.place == place; }));
     if (count < kProblemsOfAPlaceMax) problems_.push_back({place, std::move(text), advice});
     if (count == kProblemsOfAPlaceMax)
-      problems_.push_back({place, "and more of the same place", advice});
+      problems_.push_back({place, "further problems in this area are omitted", advice});
   }
 
   Result<std::uint64_t> ReadNumber(std::string_view row) {
@@ -84,7 +84,7 @@ class StoreCheck {
     const std::int64_t finished = TRY(ReadRevision(server::storage::kFinishedCompact));
     if (finished > facts_.compact_revision)
       Complain("history", "compaction finished at revision " + std::to_string(finished) +
-                              " but was asked for at " + std::to_string(facts_.compact_revision));
+                              " but was scheduled at " + std::to_string(facts_.compact_revision));
     std::string json;
     conf_state_missing_ = !TRY(store_.Get(Family::kMeta, server::storage::kConfState, &json));
     if (conf_state_missing_) return {};
@@ -106,7 +106,7 @@ class StoreCheck {
           lease.ParseFromArray(cursor->value().data(), static_cast<int>(cursor->value().size()));
       if (!parsed || cursor->key().size() != 8 ||
           static_cast<std::int64_t>(ReadBigEndian64(cursor->key())) != lease.id()) {
-        Complain("leases", "the row " + ToHex(cursor->key()) + " is not a lease of that id");
+        Complain("leases", "the row " + ToHex(cursor->key()) + " is not a lease with that ID");
         continue;
       }
       if (lease.ttl() <= 0 || lease.remainingttl() > lease.ttl())
@@ -143,12 +143,12 @@ class StoreCheck {
                              std::to_string(row->id.main.value);
     if (row->tombstone) {
       if (key.version == 0 && row->id.main.value > facts_.compact_revision)
-        Complain("history", what + " deletes what was not there");
+        Complain("history", what + " deletes a key that did not exist");
       key = {row->id, 0, 0, 0};
       return;
     }
     if (record.mod_revision != row->id.main)
-      Complain("history", what + " says it was at " + std::to_string(record.mod_revision.value));
+      Complain("history", what + " claims revision " + std::to_string(record.mod_revision.value));
     CheckSuccession(key, record, what);
     key = {row->id, record.create_revision.value, record.version, record.lease.value};
   }
@@ -180,19 +180,19 @@ class StoreCheck {
                                      ", created at " + std::to_string(create));
     if (before.version > 0 && (version != before.version + 1 || create != before.create))
       return Complain("history", what + " has version " + std::to_string(version) +
-                                     " behind version " + std::to_string(before.version));
+                                     " after version " + std::to_string(before.version));
     // The key's earlier versions may be missing only if this change was there when a compaction
     // removed them.
     if (before.version == 0 && version > 1 && mod > facts_.compact_revision)
       Complain("history", what + " has version " + std::to_string(version) +
-                              ", but what was before it is missing");
+                              ", but its previous version is missing");
   }
 
   void CheckLeasesOfKeys() {
     for (const auto& [key, state] : keys_) {
       if (state.version > 0 && state.lease != 0 && !leases_.contains(state.lease))
-        Complain("leases", "the key " + ToPrintable(key) + " hangs on lease " +
-                               std::to_string(state.lease) + ", which is not there");
+        Complain("leases", "the key " + ToPrintable(key) + " is attached to lease " +
+                               std::to_string(state.lease) + ", which does not exist");
     }
   }
 
@@ -258,7 +258,8 @@ class StoreCheck {
     for (const MemberId id : facts_.removed) {
       if (std::any_of(facts_.members.begin(), facts_.members.end(),
                       [&](const auto& member) { return member.id == id; }))
-        Complain("members", "member " + ToHex(id.value) + " is both there and removed");
+        Complain("members",
+                 "member " + ToHex(id.value) + " is listed as both a member and removed");
     }
     if (!facts_.has_conf_state) {
       if (!facts_.members.empty() && conf_state_missing_)

@@ -9,11 +9,11 @@ namespace quorate::backup::restore {
 namespace {
 
 Error Unclear(std::int64_t revision, snapshot::ArchiveTime from, snapshot::ArchiveTime until) {
-  return {Code::kOutOfRange, "nothing was archived from " + snapshot::ToText(from) + " to " +
-                                 snapshot::ToText(until) +
-                                 ", so it is not known which changes had been made then; restore "
-                                 "one of these two times, or a revision from " +
-                                 std::to_string(revision) + " on"};
+  return {Code::kOutOfRange, "the archiver was not running from " + snapshot::ToText(from) +
+                                 " to " + snapshot::ToText(until) +
+                                 ", so the changes in between have no exact times; restore to one "
+                                 "of these two times, or to revision " +
+                                 std::to_string(revision) + " or a later one"};
 }
 
 Error Gap(std::int64_t expected, const archive::RevisionChanges& changes) {

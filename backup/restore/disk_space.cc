@@ -27,12 +27,11 @@ Status CheckDiskSpace(io::Disk& disk, const std::string& directory, const snapsh
   const io::Space space = TRY(disk.FreeSpace(directory));
   const std::uint64_t free = space.available + BytesBelow(disk, directory);
   if (free / 2 >= snapshot) return {};
-  return Error{Code::kResourceExhausted,
-               "the volume of " + directory + " has " + std::to_string(free / kMebibyte) +
-                   " MiB free, and this backup needs " +
-                   std::to_string(snapshot / kMebibyte * 2 + 1) +
-                   " MiB, for the snapshot and the store that is made from it; restore into a "
-                   "larger volume"};
+  return Error{
+      Code::kResourceExhausted,
+      "the volume of " + directory + " has " + std::to_string(free / kMebibyte) +
+          " MiB free, and this backup needs " + std::to_string(snapshot / kMebibyte * 2 + 1) +
+          " MiB, for the snapshot and the restored database; restore into a larger volume"};
 }
 
 }  // namespace quorate::backup::restore

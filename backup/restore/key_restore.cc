@@ -138,8 +138,8 @@ class KeyWriter {
         error.message == errors::kCompacted || error.message == errors::kFutureRevision;
     if (!unknown) return error;
     return {Code::kFailedPrecondition,
-            "the cluster does not know revision " + std::to_string(result_.planned_at) +
-                " of the plan any more (" + error.message + "); make a new plan"};
+            "the cluster no longer has revision " + std::to_string(result_.planned_at) +
+                ", at which the plan was made (" + error.message + "); make a new plan"};
   }
 
   void Judge(const mvccpb::KeyValue& living) {
@@ -225,7 +225,7 @@ class KeyWriter {
   }
 
   static Error Interrupted() {
-    return {Code::kCancelled, "interrupted; the same command goes on where it ended"};
+    return {Code::kCancelled, "interrupted; run the same command again to continue"};
   }
 
   Status CommitHalves(std::vector<Operation> operations) {

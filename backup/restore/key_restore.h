@@ -33,7 +33,7 @@ struct KeyRestoreOptions {
   std::vector<offline::KeySpan> keys{};
   std::int64_t planned_at = 0;  // revision of the cluster; 0: the current one
   bool dry_run = false;         // only compares
-  std::size_t names_max = 50;  // maximum number of keys listed in the result
+  std::size_t names_max = 50;   // maximum number of keys listed in the result
   // Waits up to this time. If it returns true, the run stops after the current transaction.
   std::function<bool(std::chrono::milliseconds)> interrupted{};
 };
@@ -58,7 +58,7 @@ struct KeyRestoreResult {
   std::int64_t created = 0;
   std::int64_t changed = 0;
   std::int64_t deleted = 0;
-  std::int64_t leased = 0;  // skipped because of their leases
+  std::int64_t leased = 0;     // skipped because of their leases
   std::int64_t conflicts = 0;  // skipped because they changed after the plan
   std::int64_t revision = 0;   // of the cluster after the last transaction; 0: nothing was written
   std::vector<KeyOutcome> names{};  // conflicts first

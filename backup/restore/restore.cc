@@ -62,7 +62,7 @@ Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
     auto match = TRY(offline::CompareInventory(disk, database, entry.manifest.inventory));
     if (!match.difference.empty()) {
       return DamagedBackup(store, entry,
-                           "restored, it is not what the cluster had: " + match.difference);
+                           "the restored data differs from the cluster's: " + match.difference);
     }
     result.same = std::move(match.same);
   }
@@ -100,7 +100,7 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
     }
     return Error{
         Code::kFailedPrecondition,
-        "data-dir \"" + directory + "\" already holds a member: restore into an empty one"};
+        "data-dir \"" + directory + "\" already holds a member: restore into an empty directory"};
   }
   TRY(disk.MakeDirectories(directory));
   TRY(CheckDiskSpace(disk, directory, entry));

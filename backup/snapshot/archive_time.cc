@@ -21,8 +21,9 @@ Result<ArchiveTime> ParseArchiveTime(std::string_view text) {
   if (const auto time = objectstore::ParseInstant(text)) {
     return std::chrono::floor<std::chrono::milliseconds>(*time);
   }
-  return Error{Code::kInvalidArgument,
-               "\"" + std::string(text) + "\" is no time such as 2026-12-24T02:30:00Z"};
+  return Error{
+      Code::kInvalidArgument,
+      "\"" + std::string(text) + "\" is not an RFC 3339 time such as 2026-12-24T02:30:00Z"};
 }
 
 }  // namespace quorate::backup::snapshot

@@ -176,20 +176,20 @@ std::string DoubtAbout(const Entry& latest, const std::vector<Entry>& entries,
   }
   if (ahead != nullptr) {
     doubt += "; backup " + Describe(*ahead) +
-             " was passed over, because its time is ahead of this machine's clock";
+             " was skipped, because its time is ahead of this machine's clock";
   }
   if (higher != nullptr) {
     doubt += "; backup " + Describe(*higher) +
-             " is older and has a higher revision: the cluster has gone back since, or a clock was "
-             "wrong";
+             " is older and has a higher revision: the cluster has been restored or recovered "
+             "since, or a clock was wrong";
   }
   if (other != nullptr) {
     doubt += "; there are other clusters too, such as " + FolderAbove(other->location);
   }
   if (!latest.manifest.returns_to.empty()) {
     doubt +=
-        "; it was made just before the cluster returned to an earlier state, and has what was "
-        "given up then. To restore the state that the cluster returned to: backup restore " +
+        "; it was taken just before the cluster was restored, and contains the data that the "
+        "restore discarded. To get the restored state instead, run: backup restore " +
         latest.manifest.returns_to;
   }
   return doubt.empty() ? "" : "latest is " + Describe(latest) + doubt;
@@ -240,11 +240,12 @@ Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& fol
   if (!latest) return NoBackupBelow(store, folder);
   const Entry* const earlier = EarlierCluster(latest->manifest, good);
   if (earlier == nullptr) return *std::move(latest);
-  return Error{Code::kAlreadyExists,
-               "latest could mean two clusters of one name: the newest backup is " +
-                   Describe(*latest) + ", but its cluster does not continue the data of " +
-                   Describe(*earlier) + "; name " + FolderAbove(earlier->location) + "/latest or " +
-                   FolderAbove(latest->location) + "/latest"};
+  return Error{
+      Code::kAlreadyExists,
+      "latest is ambiguous, because two clusters have had this name: the newest backup is " +
+          Describe(*latest) + ", but its cluster does not continue the data of " +
+          Describe(*earlier) + "; specify " + FolderAbove(earlier->location) + "/latest or " +
+          FolderAbove(latest->location) + "/latest"};
 }
 
 }  // namespace
@@ -277,7 +278,7 @@ Error ErrorOf(const Entry& entry) {
 
 Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder) {
   return {Code::kNotFound, "no complete backup below " + store.AddressOf(folder) +
-                               "; backup list shows the folders that have some"};
+                               "; \"backup list\" shows the folders that contain backups"};
 }
 
 void BackupCollector::Add(const objectstore::ObjectInfo& object) {
@@ -403,7 +404,7 @@ Status PutManifest(objectstore::ObjectStore& store, const std::string& key,
   if (!stored.ok() && stored.error().code == Code::kPermissionDenied) return {};
   if (!stored.ok()) return Annotate(stored.error(), "read back what was stored");
   if (*stored == text) return {};
-  return Error{Code::kDataLoss, store.AddressOf(key) + " is not what was stored"};
+  return Error{Code::kDataLoss, store.AddressOf(key) + " differs from the data that was uploaded"};
 }
 
 Status Delete(objectstore::ObjectStore& store, const std::string& location) {

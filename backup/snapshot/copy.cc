@@ -51,13 +51,13 @@ Status Send(objectstore::ObjectStore& from, const Entry& entry, const std::strin
   const bool good = TRY(Matches(from, key, entry.manifest, send));
   if (!good) {
     stage = Stage::kBackup;
-    return Error{Code::kDataLoss, "backup " + from.AddressOf(entry.location) +
-                                      " is damaged: its snapshot is not the one that its manifest "
-                                      "describes; it was not copied"};
+    return Error{Code::kDataLoss,
+                 "backup " + from.AddressOf(entry.location) +
+                     " is damaged: its snapshot does not match its manifest; it was not copied"};
   }
   TRY(upload->Finish());
   if (TRY(Has(to, key, entry.manifest, limiter))) return {};
-  return Error{Code::kDataLoss, to.AddressOf(key) + " is not what was sent there"};
+  return Error{Code::kDataLoss, to.AddressOf(key) + " differs from the data that was uploaded"};
 }
 
 // Whether the destination already has the copy. Deletes the manifest of an incomplete copy, so that
@@ -76,8 +76,8 @@ Result<bool> IsComplete(objectstore::ObjectStore& to, const std::string& locatio
     if (*there == manifest) return true;
     stage = Stage::kBackup;
     return Error{Code::kDataLoss, to.AddressOf(location) +
-                                      " is complete and differs from the backup of this name: one "
-                                      "of the two was changed. Verify both; nothing was copied"};
+                                      " already exists and differs from the source backup: one of "
+                                      "the two was modified. Verify both; nothing was copied"};
   }
   TRY(to.Delete(description));
   return false;
@@ -101,7 +101,8 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
   const auto left = to.Head(key);
   if (!left.ok() && left.error().code == Code::kNotFound) {
     TRY(to.Delete(description));
-    return Error{Code::kUnavailable, to.AddressOf(key) + " was deleted meanwhile: copy it again"};
+    return Error{Code::kUnavailable,
+                 to.AddressOf(key) + " was deleted during the copy; run the copy again"};
   }
   return had ? Copied::kFinished : Copied::kSent;
 }

@@ -129,7 +129,7 @@ Status CheckDatabase(const Manifest& manifest, SnapshotFile& snapshot) {
 Status CheckPlain(SnapshotFile& snapshot, Stage& stage) {
   const std::uint64_t rest = snapshot.size() % kSectorBytes;
   if (snapshot.size() < kSectorBytes || (rest != 0 && rest != kDigestBytes)) {
-    return Damaged("it is not a snapshot of etcd, or it was cut off: it has " +
+    return Damaged("it is not an etcd snapshot, or it is truncated: it has " +
                    std::to_string(snapshot.size()) + " bytes");
   }
   if (rest == 0) {
@@ -150,7 +150,7 @@ Status FetchInto(objectstore::ObjectStore& store, const Entry& entry, io::File& 
   SnapshotFile snapshot(file);
   Status good;
   if (IsMisplaced(entry.location, entry.manifest)) {
-    good = Damaged("its manifest is that of another backup, of " + entry.manifest.created +
+    good = Damaged("its manifest belongs to another backup, taken " + entry.manifest.created +
                    " at revision " + std::to_string(entry.manifest.revision));
   }
   if (good.ok()) good = ReadObject(store, entry, snapshot, watcher, stage);

@@ -60,7 +60,7 @@ class InventoryCollector {
   const std::string endpoint_;
   bool silent_ = false;  // a query went unanswered, so no more are sent
   bool finished_ = false;
-  std::uint64_t member_ = 0;  // the responding member; 0: not known yet
+  std::uint64_t member_ = 0;              // the responding member; 0: not known yet
   bool several_ = false;                  // another member has answered too
   std::optional<std::uint64_t> applied_;  // the member's applied index before the snapshot
   std::optional<Leases> leases_;

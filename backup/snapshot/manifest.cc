@@ -245,7 +245,7 @@ Result<Manifest> OpenManifest(std::string_view text, const codec::SealKey& key) 
   const auto sealed = codec::FromHex(manifest.sealed);
   const std::string end = std::string(kSealedLine) + manifest.sealed + "\"\n}\n";
   if (!sealed.has_value() || text.substr(open.size()) != end) {
-    return NotAManifest("its sealed part was changed");
+    return NotAManifest("its encrypted part was changed");
   }
   auto secret = codec::Open(key, open, *sealed);
   if (!secret.ok() && secret.error().code == Code::kDataLoss) {

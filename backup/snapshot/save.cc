@@ -124,13 +124,13 @@ Status CheckRevision(etcdclient::Client& client, const std::string& endpoint, co
     return {};
   }
   const std::string& member = manifest.member.empty() ? manifest.member_id : manifest.member;
-  return Error{Code::kFailedPrecondition,
-               "member " + member + " is at revision " + std::to_string(manifest.revision) +
-                   ", and the newest backup of its cluster, " + newest.location +
-                   ", has revision " + std::to_string(newest.manifest.revision) +
-                   ": the member lags behind, or the cluster has lost data. Try again with all "
-                   "members as --endpoints; if the cluster went back on purpose, add "
-                   "--allow-lower-revision"};
+  return Error{
+      Code::kFailedPrecondition,
+      "member " + member + " is at revision " + std::to_string(manifest.revision) +
+          ", and the newest backup of its cluster, " + newest.location + ", has revision " +
+          std::to_string(newest.manifest.revision) +
+          ": the member lags behind, or the cluster has lost data. Try again with all members as "
+          "--endpoints; if the cluster was rolled back on purpose, add --allow-lower-revision"};
 }
 
 // Passes the snapshot from the member through zstd, encryption and SHA-256 to the store.

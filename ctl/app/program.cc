@@ -26,7 +26,7 @@ std::string VariableOf(const std::string& flag) {
 
 std::vector<cli::Flag> GlobalFlagList(cli::GlobalFlags& flags) {
   return {
-      {"endpoints", &flags.endpoints, "members to talk to, comma separated (127.0.0.1:2379)"},
+      {"endpoints", &flags.endpoints, "comma-separated client endpoints (127.0.0.1:2379)"},
       {"write-out",
        &flags.write_out,
        "output: simple, json, fields, table or protobuf",
@@ -34,20 +34,21 @@ std::vector<cli::Flag> GlobalFlagList(cli::GlobalFlags& flags) {
        {"fields", "json", "protobuf", "simple", "table"}},
       {"hex", &flags.hex, "print byte strings and ids as hexadecimal"},
       {"debug", &flags.debug, "enable client-side debug logging"},
-      {"dial-timeout", &flags.dial_timeout, "time to connect to one member (2s)"},
-      {"command-timeout", &flags.command_timeout, "time for a short command (5s)"},
-      {"keepalive-time", &flags.keepalive_time, "ping a waiting connection this often"},
-      {"keepalive-timeout", &flags.keepalive_timeout, "give a ping up after this (6s)"},
+      {"dial-timeout", &flags.dial_timeout, "timeout for connecting to one member (2s)"},
+      {"command-timeout", &flags.command_timeout, "timeout for short commands (5s)"},
+      {"keepalive-time", &flags.keepalive_time,
+       "interval of keepalive pings on a waiting connection"},
+      {"keepalive-timeout", &flags.keepalive_timeout, "timeout for a keepalive ping (6s)"},
       {"max-request-bytes", &flags.max_request_bytes, "refuse to send larger requests"},
-      {"max-recv-bytes", &flags.max_recv_bytes, "accepted; responses are not limited"},
+      {"max-recv-bytes", &flags.max_recv_bytes, "ignored; responses are not limited"},
       {"insecure-transport", &flags.insecure_transport,
-       "endpoints without https:// are plain text (true)"},
+       "use plaintext for endpoints without https:// (true)"},
       {"insecure-skip-tls-verify", &flags.insecure_skip_tls_verify,
        "do not verify the server's certificate: for tests only"},
       {"cacert", &flags.cacert, "file with the CA certificates to trust"},
       {"cert", &flags.cert, "file with the client certificate"},
       {"key", &flags.key, "file with the client certificate's key"},
-      {"user", &flags.user, "name[:password]; asks for a password that is not given"},
+      {"user", &flags.user, "name[:password]; prompts for the password if it is omitted"},
       {"password", &flags.password, "password of --user"},
       {"auth-jwt-token", &flags.auth_jwt_token, "JSON Web Token to use instead of --user"},
       {"insecure-discovery", &flags.insecure_discovery,
@@ -149,18 +150,17 @@ cli::Command MakeProgram(cli::Session& session) {
                        .summary = "Command line client of etcd and Quorate clusters",
                        .flags = GlobalFlagList(session.flags())};
   program.details =
-      "Each of these flags has an environment variable: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, "
-      "...\n"
-      "Exit codes: 0 done, 1 refused or failed, 2 no answer, 3 bad input, 4 not supported,\n"
-      "5 interrupted, 6 input or output, 128 bad arguments.\n\n"
+      "Each of these flags has an environment variable: ETCDCTL_ENDPOINTS, ETCDCTL_CACERT, ...\n"
+      "Exit codes: 0 success, 1 error, 2 connection failed, 3 invalid input, 4 not supported,\n"
+      "5 interrupted, 6 I/O error, 128 invalid arguments.\n\n"
       "  quoratectl put greeting hello\n"
       "  quoratectl get greeting --write-out=json\n"
       "  quoratectl endpoint status --cluster -w table\n"
       "  quoratectl snapshot save backup.db";
   if (session.program() != "etcdctl") {
-    program.flags.push_back({"timeout", &session.flags().lock_timeout,
-                             "how long defrag and migrate wait for a running member to end; 0: "
-                             "for ever (10s)"});
+    program.flags.push_back(
+        {"timeout", &session.flags().lock_timeout,
+         "how long defrag and migrate wait for a running member to stop; 0 waits forever (10s)"});
   }
   std::vector<cli::Command>& commands = program.commands;
   Add(commands, etcd_commands::KeyCommands());

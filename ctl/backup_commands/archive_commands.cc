@@ -52,7 +52,9 @@ cli::Exit TrimOnce(cli::Session& session, BackupRun& run, const BackupFlags& fla
   const backup::archive::ArchiveOptions options = OptionsOf(flags, own);
   const std::string folder = backup::archive::ClusterFolder(options, "");
   if (folder.empty()) {
-    return run.Failed({Code::kInvalidArgument, "--trim needs the cluster, as backup save has it"});
+    return run.Failed({Code::kInvalidArgument,
+                       "--trim needs the same --cluster-namespace, --cluster-name and "
+                       "--cluster-uid as backup save"});
   }
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
@@ -171,7 +173,7 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
     if (page != nullptr) page->Show(progress, copy);
     const std::string wrong = !copy ? "" : copy->problem.empty() ? copy->damaged : copy->problem;
     if (wrong != told) {
-      note(wrong.empty() ? "the copy in the second store goes on again" : "second store: " + wrong);
+      note(wrong.empty() ? "copying to the second store has resumed" : "second store: " + wrong);
     }
     told = wrong;
   };
@@ -220,7 +222,7 @@ cli::Exit ListMoments(cli::Session& session, const BackupFlags& flags) {
   if (ranges.empty()) session.err() << "no complete backup in " << flags.store.store << "\n";
   for (const backup::archive::RecoveryRange& range : ranges) {
     for (const backup::archive::UntimedSpan& span : range.untimed) {
-      session.err() << range.folder << ": the archiver was away from "
+      session.err() << range.folder << ": the archiver was not running from "
                     << backup::snapshot::ToText(span.from) << " to "
                     << backup::snapshot::ToText(span.until)
                     << "; changes in between can be restored by revision, but not by time\n";
@@ -240,26 +242,32 @@ backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags)
 cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags) {
   auto own = std::make_shared<ArchiveFlags>();
   cli::Command archive{.name = "archive",
-                       .summary = "Stores every change, so that a restore reaches any moment"};
+                       .summary = "Archives every change continuously, for point-in-time recovery"};
   archive.flags = {
-      {"cluster-namespace", &flags->save.name_space, "as for backup save, as the next two"},
+      {"cluster-namespace", &flags->save.name_space,
+       "first part of the location, as for backup save"},
       {"cluster-name", &flags->save.cluster_name, "second part of the location"},
-      {"cluster-uid", &flags->save.cluster_uid, "third part of the location (the cluster's id)"},
-      {"interval", &own->interval, "the longest that a change waits (10s)"},
-      {"segment-bytes", &own->segment_bytes, "store earlier when this much waits (16777216)"},
-      {"keep-for", &own->keep_for, "how long every moment stays reachable (as the oldest backup)"},
+      {"cluster-uid", &flags->save.cluster_uid,
+       "third part of the location (default: the cluster ID)"},
+      {"interval", &own->interval, "maximum delay before a change is uploaded (10s)"},
+      {"segment-bytes", &own->segment_bytes,
+       "upload earlier when this many bytes are buffered (16777216)"},
+      {"keep-for", &own->keep_for,
+       "length of the recovery window (default: back to the oldest backup)"},
       {"listen", &own->listen, "HOST:PORT for /status and /metrics (none)"},
-      {"trim", &own->trim, "only delete what no restore needs, and end"},
-      {"to-upload-limit", &flags->to_upload_limit, "as --upload-limit, for the second store"},
+      {"trim", &own->trim, "delete expired segments and exit"},
+      {"to-upload-limit", &flags->to_upload_limit, "like --upload-limit, for the second store"},
   };
   for (cli::Flag& flag : SecondStoreFlags(flags->to)) archive.flags.push_back(std::move(flag));
   archive.details =
-      "Runs until SIGINT or SIGTERM and goes on where the store ends. It begins at the newest "
-      "full\n"
-      "backup, which it needs as a start. See backup moments, and backup restore --time.\n"
-      "With --to, a second store gets the same within seconds; backup copy brings the full "
-      "backups\n"
-      "there.";
+      "Runs until SIGINT or SIGTERM, and resumes where the archive in the store ends. A new "
+      "archive\n"
+      "starts at the newest backup, which it needs as its base backup. See also \"backup "
+      "moments\"\n"
+      "and \"backup restore --time\".\n"
+      "With --to, the archive is also copied to a second store within seconds. Use \"backup copy\" "
+      "to\n"
+      "copy the base backups there.";
   archive.run = [flags, own](cli::Session& s) { return Archive(s, *flags, *own); };
   return archive;
 }
@@ -267,12 +275,14 @@ cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags) {
 cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags) {
   cli::Command moments{.name = "moments",
                        .arguments = "[folder]",
-                       .summary = "Shows to which moments a restore can return",
+                       .summary = "Lists the ranges available for point-in-time recovery",
                        .words = &flags->words};
   moments.details =
-      "One line for each range without a gap: folder, from, until, first revision, last revision,\n"
-      "number of full backups, timeline. Every revision within a range can be restored, and every\n"
-      "time but those at which the archiver was away, which are named on stderr.";
+      "Prints one line per gap-free range: folder, from, until, first revision, last revision,\n"
+      "number of base backups, timeline. Every revision in a range can be restored. So can every\n"
+      "time, except while the archiver was not running; those periods are listed on stderr.\n\n"
+      "With --encryption-keys or --encryption-key-command, only what can be restored with those\n"
+      "keys is listed. Without them, encryption keys are not checked.";
   moments.run = [flags](cli::Session& s) { return ListMoments(s, *flags); };
   return moments;
 }

@@ -72,7 +72,7 @@ http::HttpResponse ArchiveStatusServer::Answer(const http::HttpRequest& request)
     return response;
   }
   if (request.path() == "/livez") return http::HttpResponse::Text(200, "ok");
-  return http::HttpResponse::Text(404, "there are /status, /metrics and /livez");
+  return http::HttpResponse::Text(404, "not found; the paths are /status, /metrics and /livez");
 }
 
 }  // namespace quorate::ctl::backup_commands

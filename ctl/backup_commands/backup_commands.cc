@@ -56,7 +56,8 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   options.returns_to = session.doors().environment(kReturnsTo).value_or("");
   if (options.compression_level < 1 ||
       options.compression_level > backup::codec::kCompressionLevelMax) {
-    return run.Failed({Code::kInvalidArgument, "--compression-level is a number from 1 to 19"});
+    return run.Failed(
+        {Code::kInvalidArgument, "--compression-level must be a number from 1 to 19"});
   }
   if (!flags.recovered_at.empty()) {
     const auto recovered = ReadRecoveredAt(session, flags.recovered_at);
@@ -151,10 +152,10 @@ void DeleteArchiveBeside(cli::Session& session, backup::objectstore::ObjectStore
   const bool gone = session.doors().environment(kClusterGone).value_or("") == "true";
   const auto deleted = backup::archive::DeleteOrphans(store, location, now, gone);
   if (!deleted.ok()) {
-    session.err() << "changes that no backup leads to were not deleted: " << deleted.error().message
-                  << "\n";
+    session.err() << "cannot delete archive segments without a base backup: "
+                  << deleted.error().message << "\n";
   } else if (*deleted > 0) {
-    session.out() << *deleted << " objects of the archive deleted, to which no backup leads\n";
+    session.out() << *deleted << " archive objects without a base backup deleted\n";
   }
 }
 
@@ -166,7 +167,8 @@ cli::Exit DeleteBackup(cli::Session& session, const BackupFlags& flags) {
   if (!location.ok()) return run.Failed(location.error());
   if (*location == "latest" || location->ends_with("/latest")) {
     return run.Failed(
-        {Code::kInvalidArgument, "delete takes a backup's own LOCATION, as backup list prints it"});
+        {Code::kInvalidArgument,
+         "delete needs the exact LOCATION of a backup, as printed by \"backup list\""});
   }
   const Status deleted = backup::snapshot::Delete(**store, *location, run.stage);
   if (!deleted.ok()) return run.Failed(deleted.error());
@@ -183,7 +185,7 @@ cli::Exit RetainBackups(cli::Session& session, const BackupFlags& flags) {
     const auto age = quorate::ParseDuration(flags.max_age);
     if (!age.ok()) {
       return run.Failed({Code::kInvalidArgument,
-                         "--max-age \"" + flags.max_age + "\" is no duration such as 720h"});
+                         "--max-age \"" + flags.max_age + "\" is not a duration such as 720h"});
     }
     retention.max_age = std::chrono::floor<std::chrono::seconds>(*age);
   }
@@ -211,15 +213,17 @@ cli::Exit RetainBackups(cli::Session& session, const BackupFlags& flags) {
 std::vector<cli::Flag> SharedFlags(BackupFlags& flags) {
   std::vector<cli::Flag> shared = AllStoreFlags(flags.store);
   const std::vector<cli::Flag> more = {
-      {"encryption-keys", &flags.keys.folder, "folder with a file for each key of 32 bytes"},
+      {"encryption-keys", &flags.keys.folder,
+       "directory of encryption keys, with one 32-byte key per file"},
       {"encryption-key-command", &flags.keys.command,
-       "program that prints the key {key}, instead of a folder"},
+       "command that prints the key named {key}; replaces --encryption-keys"},
       {"encryption-key", &flags.encryption_key, "name of the key for new backups"},
       {"allow-unencrypted", &flags.keys.allow_unencrypted,
-       "restore what is not encrypted although there are keys"},
-      {"upload-limit", &flags.upload_limit, "bytes per second, e.g. 10Mi (no limit)"},
+       "allow restoring unencrypted data although keys are configured"},
+      {"upload-limit", &flags.upload_limit,
+       "upload rate limit in bytes per second, e.g. 10Mi (no limit)"},
       {"compression-level", &flags.save.compression_level,
-       "1 (fast) to 19 (small), as of zstd (3)"},
+       "zstd level, from 1 (fastest) to 19 (smallest) (3)"},
       {"termination-log", &flags.report, "write the outcome to this file as one line of JSON"},
   };
   shared.insert(shared.end(), more.begin(), more.end());
@@ -227,27 +231,29 @@ std::vector<cli::Flag> SharedFlags(BackupFlags& flags) {
 }
 
 cli::Command SaveCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command save{.name = "save", .summary = "Streams a snapshot of a follower into the store"};
+  cli::Command save{.name = "save",
+                    .summary = "Takes a backup: streams a snapshot from a follower to the store"};
   save.flags = {
       {"cluster-namespace", &flags->save.name_space, "first part of the location"},
       {"cluster-name", &flags->save.cluster_name, "second part of the location"},
-      {"cluster-uid", &flags->save.cluster_uid, "third part of the location (the cluster's id)"},
+      {"cluster-uid", &flags->save.cluster_uid,
+       "third part of the location (default: the cluster ID)"},
       {"from-leader", &flags->save.from_leader, "read from the leader"},
       {"allow-lower-revision", &flags->save.allow_lower_revision,
-       "store it although the newest backup of the cluster has a higher revision"},
+       "save even if the cluster's newest backup has a higher revision"},
       {"recovered-at", &flags->recovered_at,
-       "when the cluster was last recovered without some changes: starts a timeline"},
+       "time of the last recovery that lost changes; starts a new timeline"},
   };
   save.details =
-      "Give all members as --endpoints: a healthy follower is chosen. Nothing is stored on this\n"
-      "machine. The backup is complete, or it is not there: its size and its manifest are read\n"
-      "back from the store, so the credentials must be allowed to list and read.\n\n"
-      "With --encryption-keys=DIR --encryption-key=NAME the backup is encrypted on this machine\n"
-      "by AES-256-GCM. Whoever restores it needs the same key; without the key it is lost.\n\n"
+      "Pass all members as --endpoints; a healthy follower is chosen. Nothing is written to local\n"
+      "disk. A backup is either complete or absent. Its size and manifest are read back from the\n"
+      "store, so the credentials must allow listing and reading.\n\n"
+      "With --encryption-keys=DIR --encryption-key=NAME, the backup is encrypted client-side with\n"
+      "AES-256-GCM. It cannot be restored without that key.\n\n"
       "  head -c 32 /dev/urandom > keys/2027-01\n"
       "  quoratectl backup save --store s3://backups/prod --encryption-keys=keys \\\n"
       "      --encryption-key=2027-01 --upload-limit=20Mi\n\n"
-      "A program can give the keys instead, so that they are in no file:\n\n"
+      "To keep keys out of files, get them from a command:\n\n"
       "  quoratectl backup save --store s3://backups/prod --encryption-key=2027-01 \\\n"
       "      --encryption-key-command='pass show backups/{key}'";
   save.run = [flags](cli::Session& s) { return SaveBackup(s, *flags); };
@@ -260,7 +266,7 @@ cli::Command ListCommand(const std::shared_ptr<BackupFlags>& flags) {
                     .summary = "Lists complete backups, oldest first",
                     .words = &flags->words};
   list.details =
-      "Only those below the folder, if one is named.\n"
+      "With a folder, lists only the backups below it.\n"
       "Simple output: location, created, revision, size, stored size, server version.";
   list.run = [flags](cli::Session& s) { return ListBackups(s, *flags); };
   return list;
@@ -276,21 +282,25 @@ cli::Command DeleteBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
 }
 
 cli::Command RetainCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command retain{.name = "retain",
-                      .arguments = "<folder>",
-                      .summary = "Deletes backups that no rule keeps",
-                      .words = &flags->words};
+  cli::Command retain{
+      .name = "retain",
+      .arguments = "<folder>",
+      .summary = "Applies a retention policy: deletes the backups that no rule keeps",
+      .words = &flags->words};
   retain.flags = {
-      {"keep-last", &flags->keep_last, "so many of each cluster's newest stay"},
-      {"max-age", &flags->max_age, "younger ones stay, e.g. 720h"},
-      {"dry-run", &flags->dry_run, "only say what would be deleted"},
+      {"keep-last", &flags->keep_last, "number of newest backups to keep per cluster"},
+      {"max-age", &flags->max_age, "keep backups younger than this, e.g. 720h"},
+      {"dry-run", &flags->dry_run, "only print what would be deleted"},
   };
   retain.details =
-      "The rules count for each cluster below the folder by itself: with --keep-last=7, each of\n"
-      "them keeps its newest seven. A cluster that was deleted and made anew under the same name\n"
-      "has another UID and counts as another. The newest good backup of each always stays, and so\n"
-      "does anything that is not ours. Where times and revisions disagree about the order, more\n"
-      "backups stay: a clock was wrong, or the cluster has gone back.";
+      "The rules apply to each cluster below the folder separately: with --keep-last=7, each "
+      "keeps\n"
+      "its newest seven backups. A cluster that was deleted and re-created under the same name "
+      "has\n"
+      "a new UID and counts as a different cluster. The newest intact backup of each cluster is\n"
+      "always kept, and objects that are not Quorate backups are never deleted. If times and\n"
+      "revisions disagree about the order (after a clock error or a restore), more backups are "
+      "kept.";
   retain.run = [flags](cli::Session& s) { return RetainBackups(s, *flags); };
   return retain;
 }
@@ -299,9 +309,10 @@ cli::Command RetainCommand(const std::shared_ptr<BackupFlags>& flags) {
 
 std::vector<cli::Flag> AllStoreFlags(backup::objectstore::StoreFlags& flags) {
   std::vector<cli::Flag> all = {
-      {"store", &flags.store, "s3://BUCKET[/PREFIX], gs://.., azure://.. or dir:///PATH"},
-      {"s3-endpoint", &flags.s3_endpoint, "https://HOST[:PORT] (AWS)"},
-      {"s3-region", &flags.s3_region, "(AWS_REGION or us-east-1)"},
+      {"store", &flags.store,
+       "backup store: s3://BUCKET[/PREFIX], gs://.., azure://.. or dir:///PATH"},
+      {"s3-endpoint", &flags.s3_endpoint, "S3 endpoint, https://HOST[:PORT] (default: AWS)"},
+      {"s3-region", &flags.s3_region, "S3 region (AWS_REGION or us-east-1)"},
       {"s3-ca", &flags.s3_ca, "file with the CA certificates of the endpoint"},
   };
   for (cli::Flag& flag : MoreStoreFlags(flags)) all.push_back(std::move(flag));
@@ -310,7 +321,9 @@ std::vector<cli::Flag> AllStoreFlags(backup::objectstore::StoreFlags& flags) {
 
 cli::Command BackupCommands() {
   auto flags = std::make_shared<BackupFlags>();
-  cli::Command group{.name = "backup", .summary = "Backups in object stores and directories"};
+  cli::Command group{
+      .name = "backup",
+      .summary = "Backup, restore and point-in-time recovery with object stores and directories"};
   group.flags = SharedFlags(*flags);
   group.commands = {
       SaveCommand(flags),          ListCommand(flags),      VerifyBackupCommand(flags),
@@ -318,7 +331,8 @@ cli::Command BackupCommands() {
       DeleteBackupCommand(flags),  RetainCommand(flags),    ArchiveCommand(flags),
       MomentsCommand(flags),       CheckStoreCommand(flags)};
   group.details =
-      "Credentials, profile, region, endpoint and CA come from where AWS' own tools take them:\n"
+      "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
+      "CLI:\n"
       "AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, AWS_PROFILE, ~/.aws/credentials, AWS_REGION,\n"
       "AWS_ENDPOINT_URL_S3, AWS_CA_BUNDLE.\n\n"
       "  quoratectl backup save --store s3://backups/prod --endpoints=a:2379,b:2379,c:2379\n"

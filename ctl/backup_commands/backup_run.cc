@@ -17,7 +17,8 @@ Result<std::unique_ptr<backup::objectstore::ObjectStore>> BackupRun::OpenStore()
 
 Result<std::string> BackupRun::Location() {
   if (flags_.words.size() != 1) {
-    return Error{Code::kInvalidArgument, "which backup? LOCATION as backup list prints it"};
+    return Error{Code::kInvalidArgument,
+                 "expected one argument: the LOCATION of a backup, as printed by \"backup list\""};
   }
   std::string location = flags_.words[0];
   while (location.ends_with('/')) location.pop_back();
@@ -53,18 +54,16 @@ Result<std::optional<backup::codec::SealKey>> BackupRun::NewKey() {
   }
   if (!flags_.keys.given()) return std::optional<backup::codec::SealKey>();
   return Error{Code::kInvalidArgument,
-               "there are keys, but not which of them is to encrypt: add --encryption-key=NAME, or "
-               "leave out --encryption-keys and --encryption-key-command to store without "
-               "encryption"};
+               "no key is selected for encryption: add --encryption-key=NAME, or omit "
+               "--encryption-keys and --encryption-key-command to store without encryption"};
 }
 
 // With both flags, two keys with the same name would be ambiguous.
 Status BackupRun::CheckKeyFlags() const {
   if (flags_.keys.folder.empty() || flags_.keys.command.empty()) return {};
-  return Error{
-      Code::kInvalidArgument,
-      "--encryption-keys and --encryption-key-command exclude each other: use the one that "
-      "has all keys"};
+  return Error{Code::kInvalidArgument,
+               "--encryption-keys and --encryption-key-command are mutually exclusive: use the one "
+               "that provides all keys"};
 }
 
 Result<std::vector<backup_contract::Timeline>> BackupRun::Timelines() const {

@@ -84,8 +84,9 @@ backup::snapshot::Watcher Show(cli::ProgressLine& line);
 
 // For the help of commands that take a LOCATION.
 inline constexpr const char* kLocation =
-    "LOCATION as list prints it; FOLDER/latest is the newest. A snapshot file that etcdctl made\n"
-    "is named by its own key in the store; gzip or zstd may have compressed it.";
+    "LOCATION is a backup as printed by \"backup list\"; FOLDER/latest selects the newest one.\n"
+    "It may also be the object key of a snapshot file from etcdctl, optionally compressed with\n"
+    "gzip or zstd.";
 
 // The folder in which a command looks for backups; "": the whole store.
 std::string FolderOf(const BackupFlags& flags);

@@ -49,7 +49,7 @@ cli::Exit CheckStore(cli::Session& session, const BackupFlags& flags) {
 cli::Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags) {
   cli::Command check{.name = "check",
                      .arguments = "[object]",
-                     .summary = "Checks that a store can take backups",
+                     .summary = "Checks that a backup store is usable",
                      .words = &flags->words};
   check.details =
       "Writes, reads, lists and deletes a small object, by default quorate-check-RANDOM, and\n"
@@ -63,19 +63,22 @@ std::vector<cli::Flag> MoreStoreFlags(backup::objectstore::StoreFlags& flags) {
   return {
       {.name = "s3-addressing",
        .target = &flags.s3_addressing,
-       .help = "where the bucket's name stands (auto)",
+       .help = "S3 addressing style: auto, path or virtual (auto)",
        .choices = {"auto", "path", "virtual"}},
       {"s3-fips", &flags.s3_fips, "use AWS's endpoints with FIPS 140 cryptography"},
       {"s3-dualstack", &flags.s3_dual_stack, "use AWS's endpoints with IPv6"},
       {.name = "s3-sse",
        .target = &flags.s3_encryption,
-       .help = "how the store encrypts objects (as the bucket says)",
+       .help = "S3 server-side encryption (default: the bucket's setting)",
        .choices = {"AES256", "aws:kms", "aws:kms:dsse"}},
-      {"s3-sse-kms-key-id", &flags.s3_kms_key, "the key for aws:kms (AWS's own)"},
-      {"gcs-endpoint", &flags.gcs_endpoint, "https://HOST[:PORT] (Google)"},
-      {"azure-endpoint", &flags.azure_endpoint, "https://HOST[:PORT][/PATH] (Azure)"},
+      {"s3-sse-kms-key-id", &flags.s3_kms_key,
+       "KMS key for aws:kms (default: the AWS managed key)"},
+      {"gcs-endpoint", &flags.gcs_endpoint,
+       "Cloud Storage endpoint, https://HOST[:PORT] (default: Google's)"},
+      {"azure-endpoint", &flags.azure_endpoint,
+       "Blob Storage endpoint, https://HOST[:PORT][/PATH] (default: Azure's)"},
       {"instance-metadata", &flags.instance_metadata,
-       "let the cloud's metadata service give credentials"},
+       "allow credentials from the cloud's instance metadata service"},
   };
 }
 

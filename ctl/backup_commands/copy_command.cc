@@ -18,7 +18,7 @@ Result<std::unique_ptr<backup::objectstore::ObjectStore>> OpenTarget(cli::Sessio
                                                                      const BackupFlags& flags) {
   if (flags.to.store.empty()) {
     return Error{Code::kInvalidArgument,
-                 "--to is missing: it names the other store, as --store does"};
+                 "--to is missing: specify the destination store, in the same form as --store"};
   }
   return TRY(OpenSecondStore(session, flags)).store;
 }
@@ -147,17 +147,17 @@ cli::Command CopyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
                     .words = &flags->words};
   copy.flags = {
       {"all", &flags->all,
-       "copy every backup below the folder that is named in place of a location, and the archive"},
+       "treat <location> as a folder, and copy all backups and the archive below it"},
   };
   for (cli::Flag& flag : SecondStoreFlags(flags->to)) copy.flags.push_back(std::move(flag));
   copy.details =
-      "LOCATION as list prints it; FOLDER/latest is the newest.\n"
-      "The copy has the same location, and is compared with its manifest after it was sent.\n"
-      "What is already there is not sent again, so an interrupted copy can be run again, and\n"
-      "--all can run every hour. Encrypted backups stay encrypted; no key is needed.\n\n"
-      "--to names the other store, and the flags that begin with --to- are its own.\n"
-      "Credentials of the other store are in variables that begin with QUORATE_TO_, such as\n"
-      "QUORATE_TO_AWS_ACCESS_KEY_ID; those that are not set are the same as for --store.\n\n"
+      "LOCATION is a backup as printed by \"backup list\"; FOLDER/latest selects the newest one.\n"
+      "The copy gets the same location, and is checked against its manifest after the upload.\n"
+      "Objects that already exist are skipped, so an interrupted copy can be repeated, and --all\n"
+      "can run every hour. Encrypted backups stay encrypted; no key is needed.\n\n"
+      "--to specifies the destination store, and the --to-* flags configure it. Its credentials\n"
+      "come from variables with the prefix QUORATE_TO_, such as QUORATE_TO_AWS_ACCESS_KEY_ID.\n"
+      "Variables that are not set default to those of --store.\n\n"
       "  quoratectl backup copy latest --store s3://backups/prod --to s3://far-away/prod \\\n"
       "      --to-s3-region eu-west-1\n"
       "  quoratectl backup copy --all prod/db --store s3://backups --to dir:///mnt/backups";

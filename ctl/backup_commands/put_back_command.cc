@@ -32,10 +32,10 @@ struct PutBackFlags {
 Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::string>& words,
                                                         const PutBackFlags& own) {
   if (words.size() < 2) {
-    return Error{Code::kInvalidArgument, "which keys? give them after LOCATION"};
+    return Error{Code::kInvalidArgument, "no keys specified: list them after LOCATION"};
   }
   if (own.prefix && own.range) {
-    return Error{Code::kInvalidArgument, "--prefix and --range exclude each other"};
+    return Error{Code::kInvalidArgument, "--prefix and --range are mutually exclusive"};
   }
   std::vector<std::string> keys;
   for (std::size_t i = 1; i < words.size(); ++i) {
@@ -57,7 +57,8 @@ Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::s
     }
     std::string& begin = spans.back().begin;
     if (begin.empty() && !own.prefix && !own.range) {
-      return Error{Code::kInvalidArgument, "a key is not empty; --prefix \"\" selects all keys"};
+      return Error{Code::kInvalidArgument,
+                   "a key must not be empty; --prefix \"\" selects all keys"};
     }
     if (begin.empty()) begin = etcdclient::kZeroKey;  // as the first key of a request
   }
@@ -102,13 +103,13 @@ std::string DescribeResult(const KeyRestoreResult& result, bool dry_run) {
           " changed, " + std::to_string(result.deleted) + " deleted";
   if (result.revision != 0) text += " at revision " + std::to_string(result.revision);
   text += "\n";
-  if (result.leased != 0) text += Keys(result.leased) + " left to the programs of their leases\n";
+  if (result.leased != 0) text += Keys(result.leased) + " skipped because of their leases\n";
   if (result.conflicts != 0) {
-    text += Keys(result.conflicts) + " left because of changes after revision " +
-            std::to_string(result.planned_at) + "; put them back by a new run\n";
+    text += Keys(result.conflicts) + " skipped because of changes after revision " +
+            std::to_string(result.planned_at) + "; run the command again to restore them\n";
   }
   if (dry_run && all != 0) {
-    text += "To do exactly this, leave out --dry-run and add --planned-at=" +
+    text += "To apply exactly this plan, omit --dry-run and add --planned-at=" +
             std::to_string(result.planned_at) + "\n";
   }
   return text;
@@ -164,32 +165,34 @@ cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags) {
   auto own = std::make_shared<PutBackFlags>();
   cli::Command put{.name = "put-back",
                    .arguments = "<location> <key>...",
-                   .summary = "Gives keys of a running cluster the values of a backup again",
+                   .summary = "Restores selected keys from a backup into a running cluster",
                    .words = &flags->words};
   put.flags = FlagsOf(own->target);
   const std::vector<cli::Flag> more = {
-      {"prefix", &own->prefix, "all keys that begin with one of these"},
-      {"range", &own->range, "pairs: all keys from the first one up to, but not, the second"},
-      {"base64", &own->base64, "the keys are given as base64"},
-      {"dry-run", &own->dry_run, "only say what would be done"},
+      {"prefix", &own->prefix, "treat the keys as prefixes"},
+      {"range", &own->range,
+       "treat the keys as pairs: range start (inclusive) and range end (exclusive)"},
+      {"base64", &own->base64, "the keys are base64-encoded"},
+      {"dry-run", &own->dry_run, "only print what would change"},
       {"planned-at", &own->planned_at,
-       "leave keys as they are that have changed after this revision, which --dry-run tells"},
-      {"names", &own->names, "name at most so many keys (50)"},
+       "skip keys that changed after this revision, as printed by --dry-run"},
+      {"names", &own->names, "maximum number of keys to list in the output (50)"},
       {"scratch", &flags->scratch, "directory for the snapshot (TMPDIR or /tmp)"},
   };
   put.flags.insert(put.flags.end(), more.begin(), more.end());
   put.details =
       std::string(kLocation) +
-      "\nKeys that did not exist then are deleted. The cluster serves all the time, and other "
-      "keys\n"
-      "stay as they are. Up to 128 keys and 1 MiB change at once. A run that was interrupted goes\n"
-      "on with the same command and --planned-at.\n"
-      "A key with a lease belongs to a running program: it is put back only while that lease "
-      "lives,\n"
-      "and a key that has got another lease since is left as it is.\n\n"
+      "\n"
+      "Selected keys that did not exist at the restore point are deleted. The cluster keeps "
+      "serving,\n"
+      "and other keys are not touched. Each transaction changes up to 128 keys and 1 MiB. To "
+      "resume\n"
+      "an interrupted run, repeat the command with the same --planned-at.\n"
+      "A key with a lease belongs to a running application. It is restored only if that lease "
+      "still\n"
+      "exists, and a key that has since been attached to another lease is skipped.\n\n"
       "  quoratectl backup put-back latest /config/ --prefix --dry-run --store s3://backups/prod\n"
-      "  quoratectl backup put-back main /config/ --prefix --time 2026-12-24T02:30:00Z --store "
-      "...";
+      "  quoratectl backup put-back main /config/ --prefix --time 2026-12-24T02:30:00Z --store ...";
   put.run = [flags, own](cli::Session& s) { return PutKeysBack(s, *flags, *own); };
   return put;
 }

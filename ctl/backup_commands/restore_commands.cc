@@ -16,7 +16,7 @@ namespace {
 using backup::snapshot::Stage;
 
 std::string HowVerified(const Source& source, const backup::restore::VerifyResult& verified) {
-  std::string how = source.entry.plain ? "the snapshot file is whole, up to revision " +
+  std::string how = source.entry.plain ? "the snapshot file is intact, up to revision " +
                                              std::to_string(verified.revision)
                                        : "SHA-256 matches";
   if (verified.restored) how += ", restored";
@@ -29,9 +29,8 @@ std::string HowVerified(const Source& source, const backup::restore::VerifyResul
            std::to_string(source.entry.manifest.revision) + " matches";
   } else if (verified.restored && !source.entry.plain) {
     how +=
-        ", HashKV not compared (the cluster was compacted while the backup was made, or runs an "
-        "etcd "
-        "before 3.6)";
+        ", HashKV not compared (the cluster was compacted during the backup, or runs an etcd older "
+        "than 3.6)";
   }
   return how;
 }
@@ -87,7 +86,7 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
     const auto kept = backup::restore::Restore(**store, {}, session.disk(), options,
                                                /*keep_existing=*/true, {}, run.stage);
     if (!kept.ok()) return run.Failed(kept.error());
-    session.out() << options.data_directory << " already holds a member: left as it is\n";
+    session.out() << options.data_directory << " already holds a member: left unchanged\n";
     return run.Done(backup::snapshot::SuccessReport("", {}, {{"skipped", "true"}}));
   }
   const auto found = FindStoreOf(run, session, flags);
@@ -123,19 +122,19 @@ cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
   const auto target = std::make_shared<RestoreTargetFlags>();
   cli::Command verify{.name = "verify",
                       .arguments = "<location>",
-                      .summary = "Proves that a backup can be restored",
+                      .summary = "Verifies a backup with a test restore",
                       .flags = FlagsOf(*target),
                       .words = &flags->words};
   verify.flags.push_back(
-      {"checksum-only", &flags->checksum_only, "compare digests, restore nothing"});
+      {"checksum-only", &flags->checksum_only, "only compare checksums; skip the test restore"});
   verify.flags.push_back(
       {"scratch", &flags->scratch, "directory to restore into (TMPDIR or /tmp)"});
   verify.details =
       std::string(kLocation) +
-      "\nFetches it, compares every digest, restores it into a scratch directory and compares the\n"
-      "HashKV, leases, users, roles and alarms with those of the cluster when the backup was "
-      "made.\n"
-      "With --revision or --time, restores that moment and tells its HashKV.";
+      "\n"
+      "Downloads the backup, checks its checksums and restores it into a scratch directory. Then\n"
+      "compares HashKV, leases, users, roles and alarms with those of the cluster at backup time.\n"
+      "With --revision or --time, restores to that point and prints its HashKV.";
   verify.run = [flags, target](cli::Session& s) { return VerifyBackup(s, *flags, *target); };
   return verify;
 }
@@ -144,19 +143,21 @@ cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
   const auto target = std::make_shared<RestoreTargetFlags>();
   cli::Command restore{.name = "restore",
                        .arguments = "<location>",
-                       .summary = "Makes a new member's data directory of a backup",
+                       .summary = "Restores a backup into the data directory of a new member",
                        .flags = cli::RestoreFlags(flags->restore),
                        .words = &flags->words};
   for (cli::Flag& flag : FlagsOf(*target)) restore.flags.push_back(std::move(flag));
   restore.flags.push_back({"skip-existing", &flags->skip_existing,
-                           "succeed without doing anything when the directory holds a member"});
+                           "succeed without changes if the data directory already holds a member"});
   restore.details =
       std::string(kLocation) +
-      "\nThe new cluster gets ids of its own; give it a new --initial-cluster-token. A damaged\n"
-      "backup is refused and leaves nothing behind; an interrupted restore can be run again.\n"
-      "With --revision or --time, LOCATION may be the folder of a cluster's backups: the newest "
-      "one\n"
-      "before that moment is taken, and the later changes come from the archive.";
+      "\n"
+      "The restored cluster gets new cluster and member IDs; use a new --initial-cluster-token. A\n"
+      "damaged backup is refused and leaves nothing behind; an interrupted restore can be "
+      "repeated.\n"
+      "For point-in-time recovery with --revision or --time, LOCATION may be the folder of a\n"
+      "cluster's backups. The newest backup before that point is restored, and the later changes\n"
+      "are replayed from the archive.";
   restore.run = [flags, target](cli::Session& s) { return RestoreBackup(s, *flags, *target); };
   return restore;
 }

@@ -19,7 +19,7 @@ std::string ReceiptField(const nlohmann::json& receipt, const char* name) {
 
 Result<std::string> WarnUnlessUnavailable(cli::Session& session, const Error& error) {
   if (error.code == Code::kUnavailable || error.code == Code::kDeadlineExceeded) return error;
-  session.err() << "warning: the store cannot keep the record of this restore: " << error.message
+  session.err() << "warning: this restore cannot be recorded in the backup store: " << error.message
                 << "\n";
   return std::string();
 }

@@ -19,7 +19,8 @@ constexpr std::size_t kFetchThreads = 16;
 Result<backup::archive::RestoreTarget> ParseRestoreTarget(const cli::Session& session,
                                                           const RestoreTargetFlags& flags) {
   if (flags.revision < 0 || (flags.revision != 0 && !flags.time.empty())) {
-    return Error{Code::kInvalidArgument, "give --time or a positive --revision, not both"};
+    return Error{Code::kInvalidArgument,
+                 "specify either --time or a positive --revision, not both"};
   }
   if (!flags.timeline.empty() && !flags.given()) {
     return Error{Code::kInvalidArgument, "--timeline needs --revision or --time"};
@@ -46,9 +47,9 @@ Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(
 
 std::vector<cli::Flag> FlagsOf(RestoreTargetFlags& target) {
   return {
-      {"revision", &target.revision, "restore this revision, with the cluster's archive"},
-      {"time", &target.time, "restore this time, e.g. 2026-12-24T02:30:00Z"},
-      {"timeline", &target.timeline, "the timeline of --revision, as backup moments shows it"},
+      {"revision", &target.revision, "restore to this revision, using the cluster's archive"},
+      {"time", &target.time, "restore to this point in time, e.g. 2026-12-24T02:30:00Z"},
+      {"timeline", &target.timeline, "timeline of --revision, as printed by \"backup moments\""},
   };
 }
 
@@ -117,7 +118,7 @@ std::string Source::Describe() const {
   if (later->at()) text += " of " + backup::snapshot::ToText(*later->at());
   if (entry.timeline != backup_contract::kInitialTimeline) text += " on timeline " + entry.timeline;
   if (later->users_changed()) {
-    text += " (users and roles have changed since the backup, and are those of the backup)";
+    text += " (users and roles have changed since the backup; they are restored as of the backup)";
   }
   return text;
 }

@@ -97,7 +97,7 @@ Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const Back
   if (!second.ok() || !ReadManifest(**second, *location).ok()) {
     return use_first();  // its error is more useful
   }
-  session.err() << flags.store.store << " does not give backup " << *location << " ("
+  session.err() << flags.store.store << " does not provide backup " << *location << " ("
                 << asked.error().message << "): its copy in " << named->store.store << " is used\n";
   return FoundStore{
       std::move(second).value(), named->store.store,

@@ -78,7 +78,8 @@ cli::Exit VerifyDirectory(cli::Session& session, const std::vector<std::string>&
   if (!settled.ok()) return cli::Exit::SetupFailed(settled.error());
   const auto format = session.style().format;
   if (format != output::Format::kSimple && format != output::Format::kJson)
-    return cli::Exit::Fail(cli::kExitBadFeature, "verify prints simple or json");
+    return cli::Exit::Fail(cli::kExitBadFeature,
+                           "verify supports only the output formats simple and json");
   options.data_directory = words[0];
   const auto found = [&] {
     cli::ProgressLine progress(session, "Checking");
@@ -100,13 +101,14 @@ cli::Command VerifyCommand() {
   auto options = std::make_shared<backup::offline::VerifyOptions>();
   cli::Command verify{.name = "verify",
                       .arguments = "<data-dir>",
-                      .summary = "Checks a stopped member's data directory; changes nothing",
+                      .summary = "Checks a stopped member's data directory without changing it",
                       .words = words.get()};
-  verify.flags = {{"wal-dir", &options->wal_directory, "where the log is (<data-dir>/member/wal)"}};
+  verify.flags = {{"wal-dir", &options->wal_directory, "WAL directory (<data-dir>/member/wal)"}};
   verify.details =
-      "The log's checksums and entries, snapshot files, the store's place in the log, the history\n"
-      "row by row, leases, members. Exit code 0: sound, 1: not, and what to do; 6: it cannot be\n"
-      "checked (no such directory, or a member runs on it).\n\n"
+      "Checks the WAL's checksums and entries, snapshot files, the database's log position, every\n"
+      "row of the key history, leases and members. Exit codes: 0 intact; 1 damaged (the output "
+      "says\n"
+      "what to do); 6 not checked (no such directory, or a member is running on it).\n\n"
       "  quoratectl verify /var/lib/etcd --write-out=json";
   verify.run = [words, options](cli::Session& s) { return VerifyDirectory(s, *words, *options); };
   return verify;

@@ -12,19 +12,19 @@ namespace quorate::ctl::cli {
 
 inline std::vector<Flag> RestoreFlags(backup::offline::RestoreOptions& options) {
   return {
-      {"data-dir", &options.data_directory, "where the member is made (NAME.etcd)"},
-      {"wal-dir", &options.wal_directory, "its write-ahead log (DATA/member/wal)"},
+      {"data-dir", &options.data_directory, "data directory to create (NAME.etcd)"},
+      {"wal-dir", &options.wal_directory, "directory for the write-ahead log (DATA/member/wal)"},
       {"name", &options.name, "human-readable name of the member (default)"},
       {"initial-cluster", &options.initial_cluster,
        "all members of the new cluster: name=peerURL,... (default=http://localhost:2380)"},
       {"initial-cluster-token", &options.initial_cluster_token,
-       "sets the new cluster apart from every other (etcd-cluster)"},
+       "token that makes the new cluster's IDs unique (etcd-cluster)"},
       {"initial-advertise-peer-urls", &options.initial_advertise_peer_urls,
        "this member's peer URLs (http://localhost:2380)"},
       {"bump-revision", &options.bump_revision,
-       "raise the next revision by this, so that caching clients notice"},
+       "increase the revision by this amount, so that caching clients resynchronize"},
       {"mark-compacted", &options.mark_compacted,
-       "end watches of older revisions; needed with --bump-revision"},
+       "mark older revisions as compacted; required with --bump-revision"},
   };
 }
 

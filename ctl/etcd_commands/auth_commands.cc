@@ -363,8 +363,8 @@ cli::Command Make(const State& flags, const char* name, const char* arguments, c
 }
 
 std::vector<cli::Flag> RangeFlags(AuthFlags& flags) {
-  return {{"prefix", &flags.prefix, "all keys that begin with <key>"},
-          {"from-key", &flags.from_key, "all keys from <key> on, compared bytewise"}};
+  return {{"prefix", &flags.prefix, "all keys with the prefix <key>"},
+          {"from-key", &flags.from_key, "all keys greater than or equal to <key> in byte order"}};
 }
 
 }  // namespace
@@ -376,7 +376,7 @@ cli::Command AuthCommands() {
       "The user root must exist. The role root is created and granted to it if that is missing.";
   cli::Command disable = Make(flags, "disable", "", "Disables authentication", Disable);
   disable.details =
-      "From then on every client may read and write everything. Users and roles are kept.";
+      "Afterwards every client may read and write everything. Users and roles are kept.";
   return {
       .name = "auth",
       .summary = "Enable or disable authentication",
@@ -397,17 +397,18 @@ cli::Command UserCommands() {
       "ask for the password twice; false: read one word from standard input"};
   cli::Command add = Make(flags, "add", "<user name or user:password>", "Adds a new user", UserAdd);
   add.flags = {interactive,
-               {"new-user-password", &flags->new_user_password, "its password"},
-               {"no-password", &flags->no_password, "a certificate's common name is enough"}};
+               {"new-user-password", &flags->new_user_password, "password of the new user"},
+               {"no-password", &flags->no_password,
+                "create a user without a password, who authenticates with a client certificate"}};
   add.details =
-      "A new user may do nothing until a role is granted to it:\n\n"
+      "A new user has no permissions until a role is granted to it:\n\n"
       "  user add ann\n"
       "  user add robot --interactive=false < password.txt\n"
       "  user grant-role ann reader";
   cli::Command get =
       Make(flags, "get", "<user name>", "Gets detailed information of a user", UserGet);
-  get.flags = {{"detail", &flags->detail, "with the permissions of the user's roles"}};
-  get.details = "Users may also ask about themselves: user get ann --user ann";
+  get.flags = {{"detail", &flags->detail, "also show the permissions of the user's roles"}};
+  get.details = "Users may also query their own account: user get ann --user ann";
   cli::Command passwd =
       Make(flags, "passwd", "<user name>", "Changes password of user", UserPassword);
   passwd.flags = {interactive};
@@ -435,7 +436,8 @@ cli::Command RoleCommands() {
       "The permission type is read, write or readwrite.\n\n"
       "  role grant-permission reader read greeting             one key\n"
       "  role grant-permission reader read config/ --prefix     all keys below config/\n"
-      "  role grant-permission reader readwrite a f             keys from a on, before f\n"
+      "  role grant-permission reader readwrite a f             keys from a up to, but not "
+      "including, f\n"
       "  role grant-permission reader read \"\" --prefix          all keys";
   cli::Command revoke = Make(flags, "revoke-permission", "<role name> <key> [endkey]",
                              "Revokes a key from a role", RoleRevoke);
@@ -468,11 +470,11 @@ cli::Command DowngradeCommands() {
           .summary = "Downgrade related commands",
           .details =
               "Prepares an etcd cluster for the previous minor version:\n\n"
-              "  downgrade validate 3.5     whether that is possible\n"
+              "  downgrade validate 3.5     checks that the downgrade is possible\n"
               "  downgrade enable 3.5       then restart the members, one by one, with etcd 3.5\n"
               "  downgrade cancel           before the last member was restarted\n\n"
-              "Members of Quorate stay as they are. In a cluster without a real etcd, the\n"
-              "downgrade goes on until it is cancelled.",
+              "Quorate members are not affected. In a cluster without any etcd member, the\n"
+              "downgrade stays in progress until it is cancelled.",
           .commands = {validate, enable, cancel}};
 }
 

@@ -138,7 +138,7 @@ cli::Exit CheckPerf(cli::Session& session, const CheckFlags& flags) {
   const Status clean = CleanUp(session, flags);
   if (!clean.ok()) return cli::Exit::Failed(clean.error());
   if (session.Interrupted())
-    return cli::Exit::Fail(cli::kExitInterrupted, "interrupted; nothing was judged");
+    return cli::Exit::Fail(cli::kExitInterrupted, "interrupted; the check has no result");
   return Judge(session.out(), *measured, load) ? cli::Exit::Ok()
                                                : cli::Exit::Fail(cli::kExitError, "");
 }
@@ -187,7 +187,7 @@ cli::Exit CheckDatascale(cli::Session& session, const CheckFlags& flags) {
   const Status clean = CleanUp(session, flags);
   if (!clean.ok()) return cli::Exit::Failed(clean.error());
   if (session.Interrupted())
-    return cli::Exit::Fail(cli::kExitInterrupted, "interrupted; nothing was judged");
+    return cli::Exit::Fail(cli::kExitInterrupted, "interrupted; the check has no result");
   if (!after.ok()) return UnknownMemory(session, after.error(), "after");
   PrintErrors(session.out(), *measured);
   if (!measured->errors.empty()) return cli::Exit::Fail(cli::kExitError, "");
@@ -204,7 +204,7 @@ cli::Command MakeCheck(const std::string& name, const std::string& loads,
   check.flags = {
       {"load", &flags->load, loads, 0, {"small", "medium", "large", "xLarge"}},
       {"prefix", &flags->prefix,
-       "where the keys go, which are deleted at the end (" + flags->prefix + ")"},
+       "prefix of the test keys, which are deleted at the end (" + flags->prefix + ")"},
       {"auto-compact", &flags->auto_compact, "compact the history at the end"},
       {"auto-defrag", &flags->auto_defrag, "defragment all endpoints at the end"},
   };
@@ -216,22 +216,24 @@ cli::Command MakeCheck(const std::string& name, const std::string& loads,
 
 cli::Command CheckCommand() {
   cli::Command perf = MakeCheck(
-      "perf", "s(mall), m(edium), l(arge) or xl: 150, 1000, 8000 or 15000 writes a second (s)",
+      "perf", "s(mall), m(edium), l(arge) or xl: 150, 1000, 8000 or 15000 writes per second (s)",
       CheckPerf);
   perf.summary = "Check the performance of the etcd cluster";
   perf.details =
-      "Writes for a minute at the load's rate: 256 bytes of key, 1,024 of value. Passes when at\n"
+      "Writes 256-byte keys with 1,024-byte values at the load's rate for one minute. Passes if "
+      "at\n"
       "least 90 % of the rate was reached, no write failed or took over 0.5 s, and the standard\n"
-      "deviation is at most 0.1 s. It costs what that load costs: not for a busy cluster.";
+      "deviation is at most 0.1 s. This puts real load on the cluster; do not run it on a busy "
+      "one.";
   cli::Command datascale = MakeCheck(
       "datascale", "s(mall), m(edium), l(arge) or xl: 10000, 100000, 1 or 3 million keys (s)",
       CheckDatascale);
   datascale.summary =
       "Check the memory usage of holding data for different workloads on a given server endpoint.";
   datascale.details =
-      "Writes that many keys of 512 bytes with values of 512 bytes, as fast as the cluster takes\n"
-      "them, and prints by how much the memory of the first endpoint's process grew, as its\n"
-      "/metrics tell. Then it deletes the keys. Not for a busy cluster.";
+      "Writes that many 512-byte keys with 512-byte values as fast as possible, and prints the\n"
+      "memory growth of the first endpoint's process, according to its /metrics. Then deletes the\n"
+      "keys. Do not run it on a busy cluster.";
   return {.name = "check",
           .summary = "commands for checking properties of the etcd cluster",
           .commands = {perf, datascale}};

@@ -19,8 +19,8 @@ struct WriteLoad {
   std::size_t value_bytes = 0;
   std::size_t max_in_flight = 0;  // maximum number of unanswered writes
   int writes_per_second = 0;      // 0: as many as possible
-  std::uint64_t writes = 0;  // stops after this many; 0: no limit
-  std::chrono::seconds time{};  // stops after this time; 0: no limit
+  std::uint64_t writes = 0;       // stops after this many; 0: no limit
+  std::chrono::seconds time{};    // stops after this time; 0: no limit
 };
 
 // WriteStats: the results of the writes.

@@ -27,8 +27,8 @@ Result<bool> HealthAt(const std::string& url, const backup::objectstore::HttpTls
   backup::objectstore::HttpPage page = TRY(backup::objectstore::HttpGetPage(url, tls));
   std::erase_if(page.body, [](char c) { return c == ' ' || c == '\n'; });
   if (page.body.find("\"health\":") == std::string::npos) {
-    return Error{Code::kUnavailable,
-                 url + ": no answer about health, HTTP status " + std::to_string(page.status)};
+    return Error{Code::kUnavailable, url + ": the response has no health field, HTTP status " +
+                                         std::to_string(page.status)};
   }
   return page.body.find(R"("health":"true")") != std::string::npos ||
          page.body.find(R"("health":true)") != std::string::npos;
@@ -103,18 +103,18 @@ cli::Command ClusterHealthCommand(cli::GlobalFlags& global) {
   cli::Command command{.name = "cluster-health",
                        .summary = "Checks the health of all members, as etcdctl 2 did",
                        .details =
-                           "Exit codes as there: 0 all members are healthy, 5 not all are, 4 the "
-                           "members cannot be\nlisted. In new scripts, use endpoint health "
-                           "--cluster."};
+                           "Exit codes as in etcdctl 2: 0 all members are healthy, 5 some are not, "
+                           "4 the members cannot\n"
+                           "be listed. In new scripts, use \"endpoint health --cluster\"."};
   command.flags = {
       {"forever", forever.get(), "check every 10 seconds until Ctrl-C", 'f'},
-      {"endpoint", &global.endpoints, "etcdctl 2's name of --endpoints"},
-      {"peers", &global.endpoints, "the same", 'C'},
-      {"ca-file", &global.cacert, "etcdctl 2's name of --cacert"},
-      {"cert-file", &global.cert, "etcdctl 2's name of --cert"},
-      {"key-file", &global.key, "etcdctl 2's name of --key"},
-      {"username", &global.user, "etcdctl 2's name of --user", 'u'},
-      {"total-timeout", &global.command_timeout, "etcdctl 2's name of --command-timeout"},
+      {"endpoint", &global.endpoints, "etcdctl 2 alias for --endpoints"},
+      {"peers", &global.endpoints, "etcdctl 2 alias for --endpoints", 'C'},
+      {"ca-file", &global.cacert, "etcdctl 2 alias for --cacert"},
+      {"cert-file", &global.cert, "etcdctl 2 alias for --cert"},
+      {"key-file", &global.key, "etcdctl 2 alias for --key"},
+      {"username", &global.user, "etcdctl 2 alias for --user", 'u'},
+      {"total-timeout", &global.command_timeout, "etcdctl 2 alias for --command-timeout"},
   };
   command.run = [forever](cli::Session& s) { return ClusterHealth(s, *forever); };
   return command;

@@ -135,12 +135,12 @@ cli::Command DefragCommand() {
   cli::Command defrag{
       .name = "defrag",
       .summary = "Defragments the storage of the etcd members with given endpoints"};
-  defrag.flags = {{"cluster", &flags->cluster, "all endpoints of the cluster's member list"},
+  defrag.flags = {{"cluster", &flags->cluster, "use all endpoints from the cluster's member list"},
                   {"data-dir", &flags->data_directory,
-                   "instead, the directory of an etcd member that does not run"}};
+                   "defragment the data directory of a stopped etcd member instead"}};
   defrag.details =
-      "Give members one after the other. An etcd member answers no request meanwhile; a Quorate\n"
-      "member goes on serving.";
+      "Defragment one member at a time. An etcd member does not answer requests meanwhile; a\n"
+      "Quorate member keeps serving.";
   defrag.run = [flags](cli::Session& s) { return Defrag(s, *flags); };
   return defrag;
 }
@@ -151,14 +151,14 @@ cli::Command MigrateCommand() {
                        .summary =
                            "Migrates schema of etcd data dir files to make them compatible with "
                            "different etcd version"};
-  migrate.flags = {
-      {"data-dir", &flags->data_directory, "directory of an etcd member that does not run"},
-      {"target-version", &flags->target, "the etcd that is to open it, at least 3.5: X.Y"},
-      {"force", &flags->force, "set the version even if the data may not fit it: a last resort"}};
+  migrate.flags = {{"data-dir", &flags->data_directory, "data directory of a stopped etcd member"},
+                   {"target-version", &flags->target, "target etcd version as X.Y, at least 3.5"},
+                   {"force", &flags->force,
+                    "set the version even if the data may be incompatible (last resort)"}};
   migrate.details =
-      "Needed only to go back to an older etcd without `downgrade enable`:\n\n"
+      "Only needed to downgrade to an older etcd without `downgrade enable`:\n\n"
       "  migrate --data-dir default.etcd --target-version 3.5\n\n"
-      "A Quorate member has another store, which this does not change.";
+      "This does not apply to Quorate members, which use a different storage engine.";
   migrate.run = [flags](cli::Session& s) { return Migrate(s, *flags); };
   return migrate;
 }

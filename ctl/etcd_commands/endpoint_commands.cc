@@ -136,7 +136,7 @@ Result<std::vector<std::string>> ChosenEndpoints(cli::Session& session, etcdclie
 cli::Command EndpointCommands() {
   auto flags = std::make_shared<EndpointFlags>();
   cli::Command group{.name = "endpoint", .summary = "Endpoint related commands"};
-  group.flags = {{"cluster", &flags->cluster, "all endpoints of the cluster's member list"}};
+  group.flags = {{"cluster", &flags->cluster, "use all endpoints from the cluster's member list"}};
 
   cli::Command health{.name = "health",
                       .summary = "Checks the healthiness of endpoints specified in --endpoints",
@@ -149,7 +149,7 @@ cli::Command EndpointCommands() {
 
   cli::Command hash{.name = "hashkv",
                     .summary = "Prints the KV history hash for each endpoint in --endpoints",
-                    .details = "Members that agree print the same hash for the same revision."};
+                    .details = "Consistent members print the same hash for the same revision."};
   hash.flags = {{"rev", &flags->rev, "hash up to this revision; 0: the latest"}};
   hash.run = [flags](cli::Session& s) { return Hashes(s, *flags); };
 

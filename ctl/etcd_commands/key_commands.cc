@@ -19,10 +19,10 @@ cli::Command GetCommand(GetFlags& flags) {
                    .summary = "Gets the key or a range of keys",
                    .words = &flags.words};
   get.flags = {
-      {"prefix", &flags.prefix, "all keys that begin with <key>"},
-      {"from-key", &flags.from_key, "all keys from <key> on, compared bytewise"},
-      {"limit", &flags.limit, "at most this many results; 0: all"},
-      {"rev", &flags.rev, "as of this revision; 0: now"},
+      {"prefix", &flags.prefix, "all keys with the prefix <key>"},
+      {"from-key", &flags.from_key, "all keys greater than or equal to <key> in byte order"},
+      {"limit", &flags.limit, "maximum number of results; 0: no limit"},
+      {"rev", &flags.rev, "read at this revision; 0: the current one"},
       {"order", &flags.order, "ASCEND or DESCEND (ASCEND by default)", 0, {"ASCEND", "DESCEND"}},
       {"sort-by",
        &flags.sort_by,
@@ -34,9 +34,10 @@ cli::Command GetCommand(GetFlags& flags) {
        "l: linearizable; s: serializable, from one member, maybe stale",
        0,
        {"l", "s"}},
-      {"keys-only", &flags.keys_only, "no values"},
-      {"count-only", &flags.count_only, "only the count (with --write-out=fields or json)"},
-      {"print-value-only", &flags.print_value_only, "only values (with --write-out=simple)"},
+      {"keys-only", &flags.keys_only, "print only the keys"},
+      {"count-only", &flags.count_only, "print only the count (with --write-out=fields or json)"},
+      {"print-value-only", &flags.print_value_only,
+       "print only the values (with --write-out=simple)"},
       {"min-create-rev", &flags.min_create_rev, "created at this revision or later"},
       {"max-create-rev", &flags.max_create_rev, "created at this revision or earlier"},
       {"min-mod-rev", &flags.min_mod_rev, "changed at this revision or later"},
@@ -54,8 +55,8 @@ cli::Command PutCommand(PutFlags& flags) {
       "Without a value it is read from standard input. A value that begins with '-' needs '--'\n"
       "before it:  put <key> -- <value>";
   put.flags = {
-      {"lease", &flags.lease, "lease, in hexadecimal, that the key lives as long as"},
-      {"prev-kv", &flags.prev_kv, "print what was there before"},
+      {"lease", &flags.lease, "ID of the lease to attach the key to, in hexadecimal"},
+      {"prev-kv", &flags.prev_kv, "print the previous key-value pair"},
       {"ignore-value", &flags.ignore_value, "keep the key's value"},
       {"ignore-lease", &flags.ignore_lease, "keep the key's lease"},
   };
@@ -68,10 +69,10 @@ cli::Command DeleteCommand(DeleteFlags& flags) {
                    .summary = "Removes the specified key or range of keys [key, range_end)",
                    .words = &flags.words};
   del.flags = {
-      {"prefix", &flags.prefix, "all keys that begin with <key>"},
-      {"from-key", &flags.from_key, "all keys from <key> on, compared bytewise"},
-      {"range", &flags.range, "a range is meant: delete it without waiting 2 seconds"},
-      {"prev-kv", &flags.prev_kv, "print what was deleted"},
+      {"prefix", &flags.prefix, "all keys with the prefix <key>"},
+      {"from-key", &flags.from_key, "all keys greater than or equal to <key> in byte order"},
+      {"range", &flags.range, "delete a range without the 2-second safety delay"},
+      {"prev-kv", &flags.prev_kv, "print the deleted key-value pairs"},
   };
   return del;
 }
@@ -210,7 +211,7 @@ std::vector<cli::Command> KeyCommands() {
   cli::Command get_command = GetCommand(*get);
   get_command.flags.push_back(
       {"stream", &get->stream,
-       "receive many small responses, sorted by key (needs etcd 3.7 or Quorate)"});
+       "stream the result in chunks, sorted by key (needs etcd 3.7 or Quorate)"});
   get_command.run = [get](cli::Session& s) { return Get(s, *get); };
 
   auto put = std::make_shared<PutFlags>();
@@ -229,11 +230,11 @@ std::vector<cli::Command> KeyCommands() {
   cli::Command txn_command{
       .name = "txn",
       .summary = "Processes all the requests in one transaction",
-      .flags = {{"interactive", &txn->interactive, "say what is expected next", 'i'}},
+      .flags = {{"interactive", &txn->interactive, "prompt for each block", 'i'}},
       .words = &txn->words};
   txn_command.details =
-      "Three blocks on standard input, each ended by an empty line: conditions, requests if all\n"
-      "hold, requests if not.\n\n"
+      "Reads three blocks from standard input, each ended by an empty line: the comparisons, the\n"
+      "requests to run if all succeed, and the requests to run otherwise.\n\n"
       "  mod(\"key1\") > \"0\"\n\n"
       "  put key1 \"overwrote-key1\"\n\n"
       "  put key1 \"created-key1\"\n"

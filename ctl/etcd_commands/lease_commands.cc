@@ -133,7 +133,8 @@ cli::Command LeaseCommands() {
         .name = name, .arguments = arguments, .summary = summary, .words = &flags->words};
   };
   cli::Command grant = about("grant", "<ttl>", "Creates leases");
-  grant.details = "ttl: seconds the lease lives without being renewed.";
+  grant.details =
+      "ttl is the number of seconds after which the lease expires unless it is renewed.";
   grant.run = [flags](cli::Session& s) { return Grant(s, *flags); };
 
   cli::Command revoke = about("revoke", "<leaseID>", "Revokes leases and deletes their keys");
@@ -152,7 +153,7 @@ cli::Command LeaseCommands() {
 
   return {.name = "lease",
           .summary = "Lease related commands",
-          .details = "A lease's id is in hexadecimal.",
+          .details = "Lease IDs are hexadecimal.",
           .commands = {grant, revoke, ttl, list, keep}};
 }
 

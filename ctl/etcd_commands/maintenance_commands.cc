@@ -91,10 +91,10 @@ std::vector<cli::Command> MaintenanceCommands() {
   cli::Command compaction{.name = "compaction",
                           .arguments = "<revision>",
                           .summary = "Compacts the event history in etcd",
-                          .details = "The history before this revision is given up.",
+                          .details = "The history before this revision is discarded.",
                           .words = &flags->words};
   compaction.flags = {
-      {"physical", &flags->physical, "wait until the old revisions are gone from disk"}};
+      {"physical", &flags->physical, "wait until the old revisions are removed from disk"}};
   compaction.run = [flags](cli::Session& s) { return Compaction(s, *flags); };
 
   cli::Command alarm{.name = "alarm", .summary = "Alarm related commands"};
@@ -107,7 +107,7 @@ std::vector<cli::Command> MaintenanceCommands() {
       .name = "move-leader",
       .arguments = "<transferee-member-id>",
       .summary = "Transfers leadership to another etcd cluster member.",
-      .details = "The id is in hexadecimal; the leader's endpoint must be in --endpoints.",
+      .details = "The member ID is hexadecimal; the leader's endpoint must be in --endpoints.",
       .words = &flags->words};
   move.run = [flags](cli::Session& s) { return MoveLeader(s, *flags); };
 

@@ -116,23 +116,25 @@ cli::Command MemberCommands() {
       "start it with.";
   add.flags = {
       {"peer-urls", &flags->peer_urls, "comma separated peer URLs of the new member"},
-      {"learner", &flags->learner, "add it without a vote, to be promoted later"},
+      {"learner", &flags->learner,
+       "add the member as a learner (non-voting), to be promoted later"},
   };
   add.run = [flags](cli::Session& s) { return AddMember(s, *flags); };
 
   cli::Command remove = about("remove", "<memberID>", "Removes a member from the cluster");
   remove.details =
-      "The id never comes back: a member that returns is added anew, with an empty directory.";
+      "A member ID is never reused. To rejoin, add the member again with an empty data directory.";
   remove.run = [flags](cli::Session& s) { return RemoveMember(s, *flags); };
 
   cli::Command update = about("update", "<memberID>", "Updates a member in the cluster");
-  update.flags = {{"peer-urls", &flags->peer_urls, "comma separated peer URLs, all of them"}};
+  update.flags = {
+      {"peer-urls", &flags->peer_urls, "complete comma-separated list of the member's peer URLs"}};
   update.run = [flags](cli::Session& s) { return UpdateMember(s, *flags); };
 
   cli::Command list = about("list", "", "Lists all members in the cluster");
   list.details = "Simple output: ID, Status, Name, Peer Addrs, Client Addrs, Is Learner.";
   list.flags = {
-      {"consistency", &flags->consistency, "l: asked through the leader; s: one member's view"}};
+      {"consistency", &flags->consistency, "l: linearizable; s: serializable, from one member"}};
   list.run = [flags](cli::Session& s) { return ListMembers(s, *flags); };
 
   cli::Command promote =
@@ -141,7 +143,7 @@ cli::Command MemberCommands() {
 
   return {.name = "member",
           .summary = "Membership related commands",
-          .details = "A member's id is in hexadecimal.",
+          .details = "Member IDs are hexadecimal.",
           .commands = {add, remove, update, list, promote}};
 }
 

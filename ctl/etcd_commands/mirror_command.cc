@@ -185,27 +185,29 @@ cli::Command MirrorCommand() {
                       .summary = "Makes a mirror at the destination etcd cluster",
                       .words = &flags->words};
   mirror.flags = {
-      {"prefix", &flags->prefix, "only keys that begin with this"},
-      {"dest-prefix", &flags->dest_prefix, "what replaces the prefix there (the same by default)"},
-      {"no-dest-prefix", &flags->no_dest_prefix, "keys lose the prefix there"},
+      {"prefix", &flags->prefix, "mirror only keys with this prefix"},
+      {"dest-prefix", &flags->dest_prefix,
+       "prefix to use at the destination (default: the same prefix)"},
+      {"no-dest-prefix", &flags->no_dest_prefix, "remove the prefix at the destination"},
       {"rev", &flags->rev,
-       "copy nothing, begin with the changes of this revision; 0: copy all first"},
-      {"max-txn-ops", &flags->max_txn_ops, "changes of one transaction, at most (128)"},
+       "skip the initial copy and start at this revision; 0: copy all keys first"},
+      {"max-txn-ops", &flags->max_txn_ops, "maximum number of operations per transaction (128)"},
       {"dest-cert", &flags->dest_cert, "client certificate for the destination"},
-      {"dest-key", &flags->dest_key, "its key"},
-      {"dest-cacert", &flags->dest_cacert, "CA certificates to trust there"},
+      {"dest-key", &flags->dest_key, "private key of --dest-cert"},
+      {"dest-cacert", &flags->dest_cacert, "CA certificates to trust for the destination"},
       {"dest-insecure-transport", &flags->dest_insecure_transport,
-       "plain text without https:// (true)"},
+       "use plaintext for destination endpoints without https:// (true)"},
       {"no-dest-insecure-transport", &flags->no_dest_insecure_transport,
        "the same as --dest-insecure-transport=false"},
-      {"dest-user", &flags->dest_user, "name[:password] there"},
+      {"dest-user", &flags->dest_user, "name[:password] for the destination"},
       {"dest-password", &flags->dest_password, "password of --dest-user"},
   };
   mirror.details =
-      "The destination is its endpoints, comma separated. Copies all keys as of one revision and\n"
-      "then every change, until SIGINT or SIGTERM. Prints every 30 s how many keys were written.\n"
-      "Leases are not copied. What the destination holds besides stays. One transaction here is\n"
-      "one there, up to --max-txn-ops.\n\n"
+      "The destination is a comma-separated list of endpoints. Copies all keys at one revision "
+      "and\n"
+      "then every change, until SIGINT or SIGTERM. Prints the number of written keys every 30 s.\n"
+      "Leases are not copied, and other keys at the destination are kept. A source transaction\n"
+      "stays one transaction at the destination, up to --max-txn-ops.\n\n"
       "  make-mirror --prefix registry/ --dest-prefix copy/ other.example:2379";
   mirror.run = [flags](cli::Session& s) { return MakeMirror(s, *flags); };
   return mirror;

@@ -130,11 +130,12 @@ std::vector<cli::Command> QueueCommands() {
                     .arguments = "<lockname> [exec-command arg1 arg2 ...]",
                     .summary = "Acquires a named lock",
                     .words = &flags->words};
-  lock.flags = {{"ttl", &flags->ttl, "seconds until the lock of a lost client is free (10)"}};
+  lock.flags = {{"ttl", &flags->ttl,
+                 "session TTL: seconds until a disconnected client's lock is released (10)"}};
   lock.details =
-      "Waits until the lock is ours, prints its key and holds it until SIGINT or SIGTERM. With a\n"
-      "command: holds it while the command runs, with ETCD_LOCK_KEY and ETCD_LOCK_REV in its\n"
-      "environment, and ends with its exit code:\n\n"
+      "Acquires the lock, prints its key and holds it until SIGINT or SIGTERM. With a command,\n"
+      "holds the lock while the command runs, with ETCD_LOCK_KEY and ETCD_LOCK_REV in its\n"
+      "environment, and exits with the command's exit code:\n\n"
       "  lock nightly -- ./job.sh --all";
   lock.run = [flags](cli::Session& s) { return Lock(s, *flags); };
 
@@ -144,8 +145,8 @@ std::vector<cli::Command> QueueCommands() {
                      .words = &flags->words};
   elect.flags = {{"listen", &flags->listen, "print the leader, now and whenever it changes", 'l'}};
   elect.details =
-      "Waits until it leads, prints its key, and leads until SIGINT or SIGTERM. The others read\n"
-      "the proposal.";
+      "Waits until it is elected, prints its key, and stays leader until SIGINT or SIGTERM.\n"
+      "Observers can read the proposal.";
   elect.run = [flags](cli::Session& s) { return Elect(s, *flags); };
   return {lock, elect};
 }

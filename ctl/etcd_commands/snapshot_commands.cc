@@ -143,9 +143,9 @@ cli::Command RestoreCommand(const std::shared_ptr<std::vector<std::string>>& wor
                        .words = words.get()};
   restore.flags = cli::RestoreFlags(flags->options);
   restore.flags.push_back({"skip-hash-check", &flags->options.skip_hash_check,
-                           "the file has no digest: it was copied from a data directory"});
-  restore.flags.push_back(
-      {"initial-memory-map-size", &flags->memory_map_size, "accepted; nothing is mapped here"});
+                           "skip the checksum; required for a file copied from a data directory"});
+  restore.flags.push_back({"initial-memory-map-size", &flags->memory_map_size,
+                           "ignored; accepted for compatibility with etcdutl"});
   restore.details =
       "Every member of the new cluster is restored from the same file with the same\n"
       "--initial-cluster and token, each under its own --name.";
@@ -164,11 +164,11 @@ cli::Command SnapshotCommands() {
                     .summary = "Stores an etcd node backend snapshot to a given file",
                     .words = words.get()};
   save.details =
-      "The file is written whole or not at all. Exactly one endpoint:\n\n"
+      "The file is written atomically. Specify exactly one endpoint:\n\n"
       "  snapshot save --endpoints=127.0.0.1:2379 backup.db";
   save.run = [words](cli::Session& s) { return SaveSnapshot(s, *words); };
   return {.name = "snapshot",
-          .summary = "Snapshots of one member's store",
+          .summary = "Saves, inspects and restores snapshots of one member",
           .commands = {save, StatusCommand(words), RestoreCommand(words)}};
 }
 

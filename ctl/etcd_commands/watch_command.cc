@@ -128,11 +128,11 @@ cli::Command MakeWatchCommand(WatchFlags& flags) {
                      .words = &flags.words,
                      .after_dashes = &flags.command};
   watch.flags = {
-      {"prefix", &flags.prefix, "all keys that begin with <key>"},
-      {"rev", &flags.rev, "from this revision on; 0: from now"},
-      {"prev-kv", &flags.prev_kv, "print what was there before each event"},
+      {"prefix", &flags.prefix, "all keys with the prefix <key>"},
+      {"rev", &flags.rev, "start at this revision; 0: the current one"},
+      {"prev-kv", &flags.prev_kv, "print the previous key-value pair with each event"},
       {"progress-notify", &flags.progress_notify,
-       "print how far the server is when nothing happens"},
+       "print periodic progress notifications from the server"},
   };
   return watch;
 }
@@ -240,7 +240,7 @@ cli::Command WatchCommand() {
       "ETCD_WATCH_EVENT_TYPE,\n"
       "ETCD_WATCH_KEY and ETCD_WATCH_VALUE in its environment:\n\n"
       "  watch config/ --prefix -- ./reload.sh\n\n"
-      "A lost connection is opened again, at another endpoint if need be, without a gap.";
+      "After a lost connection, the watch resumes without a gap, at another endpoint if necessary.";
   watch.run = [flags](cli::Session& s) {
     return flags->interactive ? WatchInteractively(s) : WatchOne(s, *flags);
   };

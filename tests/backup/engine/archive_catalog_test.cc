@@ -122,14 +122,14 @@ TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
     const auto plan = RouteIn({Backup(5, 0), other}, {}, target);
     ASSERT_FALSE(plan.ok());
     EXPECT_EQ(plan.error().message,
-              "there are several clusters: db, shop; name the folder of the one that is meant");
+              "there are several clusters: db, shop; specify the folder of one of them");
   }
   // The cluster was deleted and re-created under the same name.
   other.location = "db/u2/backup-9";
   EXPECT_EQ(RouteIn({Backup(5, 0), other}, {}, {.revision = 9})->backup.location, other.location);
-  EXPECT_EQ(RouteIn({Backup(9, 0), other}, {}, {.revision = 9}).error().message,
-            "there are several clusters with revision 9: db/u, db/u2; name the folder of the one "
-            "that is meant");
+  EXPECT_EQ(
+      RouteIn({Backup(9, 0), other}, {}, {.revision = 9}).error().message,
+      "there are several clusters with revision 9: db/u, db/u2; specify the folder of one of them");
 }
 
 TEST(ArchiveRouteTest, AClockThatWasSetBackLeavesNoGap) {

@@ -70,9 +70,10 @@ TEST_F(ArchivedHistoryTest, ATimeAtWhichTheArchiverWasAwayIsRefused) {
   Archive(5, 7, minutes(0), minutes(0));
   Archive(8, 20, minutes(2), minutes(60), true);
   EXPECT_EQ(At(minutes(2)), "revision 7");
-  EXPECT_THAT(At(minutes(30)),
-              testing::StartsWith("nothing was archived from 2026-12-24T12:02:00Z to "
-                                  "2026-12-24T13:00:00Z, so it is not known"));
+  EXPECT_THAT(
+      At(minutes(30)),
+      testing::StartsWith("the archiver was not running from 2026-12-24T12:02:00Z to "
+                          "2026-12-24T13:00:00Z, so the changes in between have no exact times"));
   EXPECT_EQ(At(minutes(60)), "revision 20");
 }
 

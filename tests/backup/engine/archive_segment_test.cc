@@ -130,7 +130,7 @@ TEST_F(SegmentObjectTest, AnObjectUnderTheNameOfAnotherOneIsRefused) {
   const auto segment = archive::ReadSegment(store_, wrong, {});
   ASSERT_FALSE(segment.ok());
   EXPECT_THAT(segment.error().message,
-              testing::HasSubstr("another segment, with revisions 7 to 8"));
+              testing::HasSubstr("a different segment, with revisions 7 to 8"));
 }
 
 TEST_F(SegmentObjectTest, AnEncryptedSegmentNeedsItsKey) {

@@ -462,7 +462,7 @@ TEST_F(ArchiveTest, ASlowStoreDoesNotMakeChangesLater) {
       [&](const archive::ArchiveProgress& now) { return last != 0 && now.revision >= last; });
   const snapshot::ArchiveTime now = std::chrono::floor<milliseconds>(clock_.WallNow());
   EXPECT_THAT(WhyNot({.time = now + std::chrono::minutes(15)}),
-              testing::HasSubstr("nothing was archived from"));
+              testing::HasSubstr("the archiver was not running from"));
   ExpectSame(first, Record(first));
   ExpectSame(last, Record(last));
 }

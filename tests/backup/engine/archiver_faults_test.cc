@@ -98,7 +98,8 @@ TEST_F(ArchiverFaultsTest, ATimeAtWhichItWasAwayIsNeitherAdvertisedNorRestored) 
   PlayAndWait({[&] { world_.Write(1); }, [&] { away = world_.Now(); }}, seconds(20));
   world_.archiver_off = false;
   world_.Wait(seconds(20));
-  EXPECT_THAT(world_.Restore({.time = away}).message, HasSubstr("nothing was archived from"));
+  EXPECT_THAT(world_.Restore({.time = away}).message,
+              HasSubstr("the archiver was not running from"));
   const archive::UntimedSpan span = world_.Ranges().at(0).untimed.at(0);
   EXPECT_TRUE(span.from < away && away < span.until);
 }

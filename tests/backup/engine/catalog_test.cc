@@ -74,8 +74,8 @@ TEST_F(CatalogTest, ABackupThatIsDatedAheadIsTheNewestOnlyByItsRevision) {
   EXPECT_EQ(latest->manifest.revision, 8);
   EXPECT_EQ(latest->doubt,
             "latest is c/u/20261120T000000Z-8 (revision 8 of 2026-11-20T00:00:00Z); backup "
-            "c/u/20270221T000000Z-5 (revision 5 of 2027-02-21T00:00:00Z) was passed over, because "
-            "its time is ahead of this machine's clock");
+            "c/u/20270221T000000Z-5 (revision 5 of 2027-02-21T00:00:00Z) was skipped, because its "
+            "time is ahead of this machine's clock");
   EXPECT_EQ(snapshot::Newest(store_, "c/u", "", kNow).value()->manifest.revision, 8);
   Add("c/u/20270222T000000Z-9", 9, "2027-02-22T00:00:00Z");
   EXPECT_EQ(snapshot::Find(store_, "c/latest", kNow)->manifest.revision, 9);
@@ -115,8 +115,8 @@ TEST_F(CatalogTest, LatestSaysThatItsStateWasGivenUp) {
   manifest.returns_to = "c/u/20261119T000000Z-7";
   ASSERT_TRUE(store_.Put("c/u/20261120T000000Z-9/manifest.json", snapshot::ToJson(manifest)).ok());
   EXPECT_THAT(snapshot::Find(store_, "latest", kNow)->doubt,
-              testing::EndsWith("To restore the state that the cluster returned to: backup restore "
-                                "c/u/20261119T000000Z-7"));
+              testing::EndsWith(
+                  "To get the restored state instead, run: backup restore c/u/20261119T000000Z-7"));
   Add("c/u/20261120T010000Z-10", 10, "2026-11-20T01:00:00Z");
   EXPECT_EQ(snapshot::Find(store_, "latest", kNow)->doubt, "");
 }

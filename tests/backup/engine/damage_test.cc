@@ -70,7 +70,7 @@ TEST_P(DamageTest, AnOlderBackupUnderTheNameOfANewerOne) {
     Write(second + name, Read(first + name));
   }
   ExpectRefused(second,
-                "is damaged: its manifest is that of another backup, of 2026-11-21T00:00:00Z at "
+                "is damaged: its manifest belongs to another backup, taken 2026-11-21T00:00:00Z at "
                 "revision 7; use another backup");
 }
 

@@ -100,7 +100,7 @@ TEST_F(DowngradeTest, TheLatestBackupIsTheLatestByItsManifest) {
   }
   EXPECT_EQ(snapshot::Find(store_, "db/latest")->location, latest);
   EXPECT_THAT(FetchFrom(store_, "db/cafe/20991231T000000Z-9-00000000").error().message,
-              testing::HasSubstr("its manifest is that of another backup"));
+              testing::HasSubstr("its manifest belongs to another backup"));
 }
 
 }  // namespace

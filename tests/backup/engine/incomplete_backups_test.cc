@@ -95,7 +95,8 @@ TEST_F(CopyArchiveTest, SendsWhatIsMissingAndRefusesWhatIsDamaged) {
   Archive(8, std::nullopt);
   const archive::CopiedArchive copied = CopyAll();
   EXPECT_EQ(copied.segments, 1U);
-  EXPECT_THAT(copied.damaged, testing::ElementsAre(testing::HasSubstr("this is another segment")));
+  EXPECT_THAT(copied.damaged,
+              testing::ElementsAre(testing::HasSubstr("the object holds a different segment")));
   EXPECT_EQ(other_.Head(bad).error().code, Code::kNotFound);
 }
 

@@ -218,7 +218,7 @@ TEST_F(InventoryTest, WhatIsMissingIsNamed) {
   etcdserverpb::AlarmMember alarm;
   alarm.set_memberid(0xa);
   alarm.set_alarm(etcdserverpb::CORRUPT);
-  const std::string prefix = " is damaged: restored, it is not what the cluster had: ";
+  const std::string prefix = " is damaged: the restored data differs from the cluster's: ";
   const std::string suffix = " is missing; use another backup";
   const auto expect = [&](const std::string& bucket, const std::string& row,
                           const std::string& what) {

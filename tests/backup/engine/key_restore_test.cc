@@ -159,7 +159,7 @@ TEST_F(KeyRestoreTest, SingleKeysRangesAndKeysThatAreNoTextAreSelected) {
   EXPECT_THAT(named.out, StartsWith("~ \"/r/\\x00\\xff\"\n")) << named.err;
   EXPECT_EQ(Get(binary), "old");
 
-  EXPECT_THAT(Backup({"put-back", "latest"}).err, HasSubstr("which keys?"));
+  EXPECT_THAT(Backup({"put-back", "latest"}).err, HasSubstr("no keys specified"));
   EXPECT_THAT(Backup({"put-back", "latest", "--range", "a"}).err, HasSubstr("pairs"));
   EXPECT_THAT(Backup({"put-back", "latest", "a", "--planned-at=99999999"}).err,
               HasSubstr("make a new plan"));
@@ -179,7 +179,7 @@ TEST_F(KeyRestoreTest, KeysWithLeasesAreLeftToTheirPrograms) {
   Put("/l/registered", "new", later);
   const auto done = Backup({"put-back", "latest", "/l/", "--prefix"});
   ASSERT_EQ(done.exit, 0) << done.err;
-  EXPECT_THAT(done.out, HasSubstr("3 keys left to the programs of their leases"));
+  EXPECT_THAT(done.out, HasSubstr("3 keys skipped because of their leases"));
   EXPECT_EQ(Get("/l/living"), "old");
   EXPECT_EQ(client_->LeaseTimeToLive(LeaseId{living}, true)->keys_size(), 1);
   EXPECT_EQ(Get("/l/ended"), "(none)");

@@ -39,9 +39,10 @@ TEST_F(KeysTest, AnythingElseIsRefusedWithoutShowingIt) {
     Write("k", content);
     const auto key = keys_.Read("k");
     EXPECT_EQ(key.error().code, Code::kInvalidArgument);
-    EXPECT_THAT(key.error().message,
-                testing::EndsWith("/k is not a key: it has " + std::to_string(content.size()) +
-                                  " bytes, and a key is 32 bytes, or their text in base64 or hex"));
+    EXPECT_THAT(
+        key.error().message,
+        testing::EndsWith("/k is not a key: it has " + std::to_string(content.size()) +
+                          " bytes, but a key is 32 bytes, either raw or encoded in base64 or hex"));
   }
   EXPECT_EQ(keys_.Read("../k").error().code, Code::kInvalidArgument);
 }
@@ -64,7 +65,8 @@ TEST_F(KeysTest, SaysWhichKeyIsMissingOrWrong) {
   EXPECT_EQ(keys_.Find("old", "0123456789abcdef").error(),
             (Error{Code::kFailedPrecondition, "key \"old\" is not in " + scratch_.path()}));
   Write("k", std::string(32, 'b'));
-  EXPECT_THAT(keys_.Find("k", id).error().message, testing::EndsWith("needed has the id " + id));
+  EXPECT_THAT(keys_.Find("k", id).error().message,
+              testing::EndsWith("required key has the id " + id));
   EXPECT_THAT(codec::Keys(disk_, "").Find("k", id).error().message,
               testing::HasSubstr("--encryption-keys"));
 }
@@ -107,18 +109,19 @@ TEST_F(KeyCommandTest, IsAskedOnceForEachKey) {
   EXPECT_TRUE(find("new", id).ok());
   EXPECT_TRUE(find("old", keys.Read("old").value().Id()).ok());
   EXPECT_THAT(find("old", id).error().message,
-              testing::StartsWith("key \"old\" from --encryption-key-command is another key"));
+              testing::StartsWith("key \"old\" from --encryption-key-command is a different key"));
   EXPECT_EQ(io::ReadFile(disk_, Folder() + "asked").value(), "new\nold\n");
 }
 
 TEST_F(KeyCommandTest, AFailureSaysWhatHappenedAndShowsNoSecret) {
   const std::string none = "--encryption-key-command has no key \"k\": ";
-  const std::string hint = "; see its own messages on standard error";
+  const std::string hint = "; see the command's standard error";
   EXPECT_EQ(MistakeOf("sh -c 'echo secret; exit 7'"), none + "sh ended with exit code 7" + hint);
   EXPECT_EQ(MistakeOf("sleep 60"), none + "sleep did not end within 200ms" + hint);
   EXPECT_THAT(MistakeOf("no-such-program"), testing::StartsWith(none + "no-such-program cannot"));
-  EXPECT_THAT(MistakeOf("true"), testing::HasSubstr("prints for \"k\" is not a key: it has 0 b"));
-  EXPECT_THAT(MistakeOf("echo secret"), testing::HasSubstr("it has 7 bytes, and a key is 32"));
+  EXPECT_THAT(MistakeOf("true"),
+              testing::HasSubstr("--encryption-key-command for \"k\" is not a key: it has 0 b"));
+  EXPECT_THAT(MistakeOf("echo secret"), testing::HasSubstr("it has 7 bytes, but a key is 32"));
   EXPECT_THAT(MistakeOf(" "), testing::EndsWith("names no program"));
 }
 

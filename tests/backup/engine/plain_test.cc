@@ -61,8 +61,8 @@ TEST_F(PlainTest, ADamagedFileIsRefused) {
   std::string changed = snapshot_;
   changed[5] = 'x';
   EXPECT_THAT(ErrorOf(changed), testing::HasSubstr("does not match the SHA-256 at its end"));
-  EXPECT_THAT(ErrorOf(snapshot_.substr(0, 1000)), testing::HasSubstr("it was cut off"));
-  EXPECT_THAT(ErrorOf("db-1.example\n"), testing::HasSubstr("is not a snapshot of etcd"));
+  EXPECT_THAT(ErrorOf(snapshot_.substr(0, 1000)), testing::HasSubstr("it is truncated"));
+  EXPECT_THAT(ErrorOf("db-1.example\n"), testing::HasSubstr("is not an etcd snapshot"));
   EXPECT_THAT(ErrorOf(""), testing::HasSubstr("no complete backup at"));
   const std::string gzip = Gzip(snapshot_);
   EXPECT_THAT(ErrorOf(gzip.substr(0, gzip.size() - 1)),

@@ -72,7 +72,7 @@ TEST_F(StoredBackupTest, AnEncryptedBackupNeedsItsKey) {
   const std::string keys = scratch_.path() + "/keys";
   ASSERT_TRUE(disk_.MakeDirectories(keys).ok());
   ASSERT_TRUE(io::WriteFile(disk_, keys + "/2027-01", AsBytes(std::string(32, 'x'))).ok());
-  EXPECT_THAT(FetchFrom(location).error().message, testing::HasSubstr("is another key"));
+  EXPECT_THAT(FetchFrom(location).error().message, testing::HasSubstr("is a different key"));
   ASSERT_TRUE(io::WriteFile(disk_, keys + "/2027-01", AsBytes(key.bytes)).ok());
   const Status fetched = FetchFrom(location);
   ASSERT_TRUE(fetched.ok()) << fetched.error().message;

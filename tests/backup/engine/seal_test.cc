@@ -61,8 +61,9 @@ TEST(SealTest, TheSameBytesNeverLookTheSame) {
 TEST(SealTest, AnotherKeyIsNamedAndIsNoDamage) {
   const auto opened = codec::Open(Key('b', "new"), "c", codec::Seal(Key('a'), "c", "text"));
   EXPECT_EQ(opened.error().code, Code::kFailedPrecondition);
-  EXPECT_EQ(opened.error().message, "it was sealed with the key of id " + Key('a').Id() +
-                                        ", and key \"new\" has the id " + Key('b').Id());
+  EXPECT_EQ(opened.error().message, "it was encrypted with the key that has the id " +
+                                        Key('a').Id() + ", and key \"new\" has the id " +
+                                        Key('b').Id());
 }
 
 TEST(SealTest, EveryChangedByteIsNoticed) {
@@ -83,28 +84,28 @@ TEST(SealTest, SwappedRepeatedAndMissingFramesAreNoticed) {
   const std::string last = sealed.substr(kHeader + 3 * kFrame);
   EXPECT_EQ(ErrorOf(header + first + second + third + last), "");
   EXPECT_THAT(ErrorOf(header + second + first + third + last),
-              testing::StartsWith("the sealed bytes 48 to 65600 were changed"));
+              testing::StartsWith("the encrypted bytes 48 to 65600 were modified"));
   EXPECT_THAT(ErrorOf(header + first + first + third + last),
-              testing::StartsWith("the sealed bytes 65600 to 131152 were changed"));
-  EXPECT_THAT(ErrorOf(header + first + third + last), testing::HasSubstr("were changed"));
-  EXPECT_THAT(ErrorOf(header + first + second + last), testing::HasSubstr("were changed"));
+              testing::StartsWith("the encrypted bytes 65600 to 131152 were modified"));
+  EXPECT_THAT(ErrorOf(header + first + third + last), testing::HasSubstr("were modified"));
+  EXPECT_THAT(ErrorOf(header + first + second + last), testing::HasSubstr("were modified"));
 }
 
 TEST(SealTest, ACutOrLengthenedStreamIsNoticed) {
   const std::string sealed = codec::Seal(Key('a'), "c", Text(131072));
-  const std::string early = "the sealed object ends too early";
+  const std::string early = "the encrypted object ends too early";
   for (const std::size_t size : {0UL, 10UL, kHeader, kHeader + 15, kHeader + kFrame}) {
     EXPECT_EQ(ErrorOf(sealed.substr(0, size)), early) << size;
   }
   EXPECT_NE(ErrorOf(sealed.substr(0, sealed.size() - 1)), "");
-  EXPECT_EQ(ErrorOf(sealed + "x"), "there are bytes after the end of the sealed object");
+  EXPECT_EQ(ErrorOf(sealed + "x"), "there are bytes after the end of the encrypted object");
 }
 
 TEST(SealTest, AnObjectInThePlaceOfAnotherIsNoticed) {
   const std::string sealed = codec::Seal(Key('a'), "segment 1", "text");
   EXPECT_EQ(ErrorOf(sealed, "segment 1"), "");
-  EXPECT_THAT(ErrorOf(sealed, "segment 2"), testing::EndsWith("or they belong elsewhere"));
-  EXPECT_EQ(ErrorOf(std::string(100, 'x')), "it is not a sealed object");
+  EXPECT_THAT(ErrorOf(sealed, "segment 2"), testing::EndsWith("or belong to a different object"));
+  EXPECT_EQ(ErrorOf(std::string(100, 'x')), "it is not an encrypted object");
 }
 
 TEST(SealTest, ASinksErrorComesBack) {

@@ -152,7 +152,7 @@ TEST(ClusterLineageTest, LatestDoesNotChooseAClusterThatStartedEmpty) {
   snapshot::Stage stage = snapshot::Stage::kArguments;
   const Error refused = snapshot::Find(store, "ns/db/latest", stage).error();
   EXPECT_EQ(snapshot::ReasonOf(stage, refused.code), "AmbiguousSource");
-  EXPECT_THAT(refused.message, HasSubstr("name ns/db/adopted/latest or ns/db/empty/latest"));
+  EXPECT_THAT(refused.message, HasSubstr("specify ns/db/adopted/latest or ns/db/empty/latest"));
   EXPECT_TRUE(snapshot::Find(store, "ns/db/empty/latest").ok());
   put("restored", "c", 1'000'000'500);
   EXPECT_EQ(snapshot::Find(store, "ns/db/latest")->manifest.cluster_uid, "restored");

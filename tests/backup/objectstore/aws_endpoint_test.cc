@@ -43,7 +43,7 @@ TEST(AwsEndpointTest, ChoosesBetweenHostAndPathAsAwsToolsDo) {
   EXPECT_EQ(Url(own), "https://backups.minio.example.com:9000");
   own.endpoint = "http://127.0.0.1:9000";
   EXPECT_EQ(Url(own),
-            "bucket backups cannot be part of the host's name, because http://127.0.0.1:9000 is an "
+            "bucket backups cannot be part of the host name, because http://127.0.0.1:9000 is an "
             "IP address; use path addressing");
   S3Options path = In("eu-west-1");
   path.addressing = S3Addressing::kPath;

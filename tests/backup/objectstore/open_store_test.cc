@@ -37,8 +37,9 @@ TEST(OpenStoreTest, UnderstandsAllKindsOfPlaces) {
 TEST(OpenStoreTest, SaysWhatIsMissing) {
   const std::string addresses =
       "s3://bucket/prefix, gs://bucket/prefix, azure://account/container/prefix or dir:///path";
-  EXPECT_EQ(Opened({.store = ""}), "--store is missing: give " + addresses);
-  EXPECT_EQ(Opened({.store = "ftp://x"}), "store \"ftp://x\" is no address such as " + addresses);
+  EXPECT_EQ(Opened({.store = ""}), "--store is missing: specify " + addresses);
+  EXPECT_EQ(Opened({.store = "ftp://x"}),
+            "store \"ftp://x\" is not an address such as " + addresses);
   EXPECT_THAT(Opened({.store = "gs://bucket"}), testing::StartsWith("no Google credentials"));
   EXPECT_THAT(Opened({.store = "azure://a/c"}), testing::StartsWith("no Azure credentials"));
   EXPECT_EQ(Opened({.store = "dir://relative"}),

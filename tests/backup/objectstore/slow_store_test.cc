@@ -64,7 +64,7 @@ TEST(SlowStoreTest, AStoreThatCrawlsIsGivenUp) {
   const auto read = DrippingStore(10).Read();
   ASSERT_FALSE(read.ok());
   EXPECT_EQ(read.error().message,
-            "s3://b/k: the store is too slow: it moves less than 1000 bytes a second");
+            "s3://b/k: the store is too slow: it transfers less than 1000 bytes per second");
 }
 
 TEST(SlowStoreTest, AStoreThatIsSlowButSteadyIsWaitedFor) {
@@ -102,7 +102,8 @@ TEST(SlowStoreTest, AStoreThatHangsIsAskedOnlyOnceMoreForEachRequest) {
   const auto store = MakeS3Store(OptionsFor(net::ToUrl(harness.listener->local()))).value();
   const Status put = store->Put("k", "v");
   ASSERT_FALSE(put.ok());
-  EXPECT_EQ(put.error().message, "s3://b/k: the store is too slow: no byte moved for 1 s");
+  EXPECT_EQ(put.error().message,
+            "s3://b/k: the store is too slow: no data was transferred for 1 s");
   EXPECT_EQ(requests, 2);
   EXPECT_FALSE(store->Delete("k").ok());
   EXPECT_EQ(requests, 3);
@@ -172,14 +173,14 @@ TEST(ListTest, APartOfAListIsNotTakenForTheWholeOne) {
   const auto store = MakeS3Store(OptionsFor(cloud.url())).value();
   const std::string begin = "<ListBucketResult><Contents><Key>a</Key><Size>1</Size></Contents>";
   answer = begin + "<IsTruncated>true</IsTruncated></ListBucketResult>";
-  EXPECT_THAT(store->List("").error().message, testing::HasSubstr("does not say where it goes on"));
+  EXPECT_THAT(store->List("").error().message, testing::HasSubstr("has no new continuation token"));
   answer = begin +
            "<IsTruncated>true</IsTruncated><NextContinuationToken>t</NextContinuationToken>"
            "</ListBucketResult>";
-  EXPECT_THAT(store->List("").error().message, testing::HasSubstr("does not say where it goes on"))
+  EXPECT_THAT(store->List("").error().message, testing::HasSubstr("has no new continuation token"))
       << "the same page for ever";
   answer = begin;
-  EXPECT_THAT(store->List("").error().message, testing::EndsWith("list of objects was cut off"));
+  EXPECT_THAT(store->List("").error().message, testing::EndsWith("object listing is truncated"));
   answer = begin + "<IsTruncated>false</IsTruncated></ListBucketResult>";
   EXPECT_EQ(store->List("").value().size(), 1U);
 }

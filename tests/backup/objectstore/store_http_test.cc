@@ -242,8 +242,8 @@ TEST(PatientUploadTest, AnInterruptionEndsTheWaitAndTheUploadIsDiscarded) {
   ASSERT_FALSE(done.ok());
   EXPECT_EQ(done.error().code, Code::kCancelled);
   EXPECT_EQ(done.error().message,
-            "interrupted while the store was waited for: s3://backups/k: HTTP status 503 SlowDown: "
-            "so it is");
+            "interrupted while waiting for the store: s3://backups/k: HTTP status 503 SlowDown: so "
+            "it is");
   EXPECT_LT(upload.waited(), std::chrono::seconds(11));
   EXPECT_EQ(upload.Count("DELETE"), 1);
 }
@@ -300,8 +300,7 @@ TEST(S3HttpTest, BlanksAroundCredentialsDoNotCountAndNoneAddsAHeader) {
   const auto refused = MakeS3Store(options);
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().message,
-            "the session token (AWS_SESSION_TOKEN) has a blank or line break inside; write it "
-            "anew, as one word");
+            "the session token (AWS_SESSION_TOKEN) contains a space or line break; remove it");
 }
 
 TEST(S3HttpTest, AnotherRegionIsNamedAtOnce) {
@@ -377,7 +376,7 @@ TEST(S3HttpTest, PlainHttpBehindAnHttpsEndpointIsSaid) {
   options.attempts = 1;
   const Status put = MakeS3Store(options).value()->Put("k", "v");
   ASSERT_FALSE(put.ok());
-  EXPECT_NE(put.error().message.find("speak http:// only?"), std::string::npos)
+  EXPECT_NE(put.error().message.find("support only http://?"), std::string::npos)
       << put.error().message;
 }
 

@@ -119,7 +119,7 @@ TEST_F(EtcdDirectoryTest, ADirectoryThatIsInUseStaysAsItIs) {
 TEST_F(EtcdDirectoryTest, TheDirectoryOfAQuorateMemberIsRefusedWithWhatToDo) {
   ASSERT_TRUE(disk_.MakeDirectories("data/member/store").ok());
   EXPECT_EQ(DefragmentDirectory(disk_, "data", kAtOnce).error().message,
-            "data has the store of a Quorate member, which can only give disk space back while it "
+            "data has the database of a Quorate member, which reclaims disk space only while it "
             "runs: start it and call `etcdctl defrag`");
   EXPECT_THAT(Migrate({3, 5, 0}), testing::HasSubstr("`etcdutl snapshot restore`"));
   EXPECT_THAT(DefragmentDirectory(disk_, "nothing", kAtOnce).error().message,

@@ -358,7 +358,8 @@ TEST_F(VerifyTest, ATornTailIsANote) {
   const std::string bytes = *io::ReadFile(disk_, SegmentPath());
   std::filesystem::resize_file(SegmentPath(), bytes.find_last_not_of('\0'));
   EXPECT_EQ(Judge(), "");
-  EXPECT_THAT(found_.notes, testing::Contains(testing::HasSubstr("a crash cut the last write")));
+  EXPECT_THAT(found_.notes,
+              testing::Contains(testing::HasSubstr("a crash truncated the last write")));
 }
 
 // A member that joined has a first mark, at 0, with a hole behind it: a snapshot filled that.
@@ -427,7 +428,7 @@ TEST_F(VerifyTest, RefusesADirectoryInUseAndWhatIsNone) {
   ASSERT_TRUE(*lock->TryLock());
   EXPECT_THAT(Judge(), testing::HasSubstr("in use by a running member; stop it first"));
   ASSERT_TRUE(io::RemoveTree(disk_, Data()).ok());
-  EXPECT_THAT(Judge(), testing::HasSubstr("no data directory"));
+  EXPECT_THAT(Judge(), testing::HasSubstr("not a member's data directory"));
 }
 
 }  // namespace

@@ -70,7 +70,7 @@ TEST_F(RestoreReceiptTest, AStoreThatRefusesTheReceiptDoesNotFailTheRestore) {
   ASSERT_TRUE(disk_.MakeDirectories("/store/db/a").ok());
   ASSERT_TRUE(io::WriteFile(disk_, "/store/db/a/restores", AsBytes("not a directory")).ok());
   EXPECT_EQ(ReportFor("first", true), kPlainReport);
-  EXPECT_THAT(err_.str(), HasSubstr("cannot keep the record of this restore"));
+  EXPECT_THAT(err_.str(), HasSubstr("this restore cannot be recorded"));
 }
 
 }  // namespace

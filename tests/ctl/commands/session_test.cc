@@ -106,7 +106,7 @@ TEST_F(SessionTest, ARestoreThatIsDoneNeedsItsBackupNoMore) {
                                       "--data-dir=data", "--skip-existing"});
   ASSERT_TRUE(asked.ok()) << asked.error().message;
   EXPECT_EQ(asked->path.back()->run(session_).code, 0);
-  EXPECT_EQ(out_.str(), "data already holds a member: left as it is\n");
+  EXPECT_EQ(out_.str(), "data already holds a member: left unchanged\n");
   EXPECT_EQ(disk_.List("data").value(), std::vector<std::string>{"member"});
 }
 
@@ -136,8 +136,8 @@ TEST_F(SessionTest, KeysOfBackupsHaveOneSource) {
   const cli::Exit exit = asked->path.back()->run(session_);
   EXPECT_EQ(exit.code, cli::kExitBadArguments);
   EXPECT_EQ(exit.text,
-            "InvalidArguments: --encryption-keys and --encryption-key-command exclude each other: "
-            "use the one that has all keys");
+            "InvalidArguments: --encryption-keys and --encryption-key-command are mutually "
+            "exclusive: use the one that provides all keys");
 }
 
 // gRPC used to read these files. It connected to nobody and did not say why.
