@@ -15,7 +15,7 @@ using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
 constexpr std::chrono::hours kCompareInterval{1};
-constexpr milliseconds kLookAround{1000};  // maximum delay of a scheduled comparison
+constexpr milliseconds kPollInterval{1000};  // maximum delay of a scheduled comparison
 
 // "ns/db/uid" for "ns/db/uid/archive/cafe-1/current.json"
 std::string ClusterFolderOf(const std::string& key) {
@@ -30,10 +30,11 @@ ArchiveCopier::ArchiveCopier(objectstore::ObjectStore& from, objectstore::Object
       to_(to),
       options_(options),
       clock_(clock),
-      limiter_(options.bytes_per_second, clock, [this](milliseconds wait) { return IsOver(wait); }),
+      limiter_(options.bytes_per_second, clock,
+               [this](milliseconds wait) { return WaitUnlessStopped(wait); }),
       pause_(options.pause_min) {
   for (objectstore::ObjectStore* store : {&from_, &to_}) {
-    store->WaitBy([this](milliseconds wait) { return IsOver(wait); });
+    store->WaitBy([this](milliseconds wait) { return WaitUnlessStopped(wait); });
   }
   thread_ = std::thread([this] { Work(); });
 }
@@ -42,26 +43,26 @@ ArchiveCopier::~ArchiveCopier() {
   Finish(milliseconds(0));
 }
 
-void ArchiveCopier::NoteMarker() {
+void ArchiveCopier::RequestComparison() {
   {
     const MutexLock lock(mutex_);
-    overrun_ = true;
+    comparison_due_ = true;
   }
   changed_.notify_all();
 }
 
-void ArchiveCopier::Note(const std::string& key, snapshot::ArchiveTime until) {
+void ArchiveCopier::Enqueue(const std::string& key, snapshot::ArchiveTime until) {
   {
     const MutexLock lock(mutex_);
     folder_ = ClusterFolderOf(key);
     newest_ = until;
-    if (!noted_.empty() && noted_.back().key == key) {  // the object was overwritten
-      noted_.back().until = until;
-    } else if (noted_.size() < options_.names_max) {
-      noted_.push_back({key, until});
+    if (!queue_.empty() && queue_.back().key == key) {  // the object was overwritten
+      queue_.back().until = until;
+    } else if (queue_.size() < options_.names_max) {
+      queue_.push_back({key, until});
     } else {
-      noted_.clear();
-      overrun_ = true;
+      queue_.clear();
+      comparison_due_ = true;
     }
   }
   changed_.notify_all();
@@ -72,51 +73,51 @@ CopyProgress ArchiveCopier::progress() const {
   return progress_;
 }
 
-void ArchiveCopier::Finish(milliseconds patience) {
+void ArchiveCopier::Finish(milliseconds timeout) {
   if (!thread_.joinable()) return;
   {
     const MutexLock lock(mutex_);
-    end_ = steady_clock::now() + patience;
+    end_ = steady_clock::now() + timeout;
   }
   changed_.notify_all();
   thread_.join();
 }
 
 void ArchiveCopier::Work() {
-  while (Await()) Conclude(DoNext());
+  while (WaitForWork()) RecordResult(DoNext());
 }
 
-bool ArchiveCopier::Await() {
+bool ArchiveCopier::WaitForWork() {
   const MutexLock lock(mutex_);
   while (true) {
-    const bool due = newest_ && (overrun_ || clock_.Now() >= compare_at_);
-    const bool ready = (due || !noted_.empty()) && clock_.Now() >= resume_at_;
+    const bool due = newest_ && (comparison_due_ || clock_.Now() >= compare_at_);
+    const bool ready = (due || !queue_.empty()) && clock_.Now() >= resume_at_;
     if (end_ && (!ready || steady_clock::now() >= *end_)) return false;
     if (ready) return true;
-    changed_.wait_for(mutex_, kLookAround);
+    changed_.wait_for(mutex_, kPollInterval);
   }
 }
 
 Status ArchiveCopier::DoNext() {
-  Noted next;
+  QueuedObject next;
   std::string folder;
   {
     const MutexLock lock(mutex_);
-    if (overrun_) compare_at_ = {};
-    overrun_ = false;
+    if (comparison_due_) compare_at_ = {};
+    comparison_due_ = false;
     folder = folder_;
     if (clock_.Now() >= compare_at_) {
       next.until = *newest_;
-      noted_.clear();  // the comparison finds them
+      queue_.clear();  // the comparison finds them
     } else {
-      next = std::move(noted_.front());
-      noted_.pop_front();
+      next = std::move(queue_.front());
+      queue_.pop_front();
     }
   }
   const Status done = next.key.empty() ? Compare(folder) : Send(next.key);
   const MutexLock lock(mutex_);
   if (done.ok()) progress_.complete_until = next.until;
-  if (!done.ok() && !next.key.empty()) noted_.push_front(std::move(next));
+  if (!done.ok() && !next.key.empty()) queue_.push_front(std::move(next));
   return done;
 }
 
@@ -140,7 +141,7 @@ Status ArchiveCopier::Send(const std::string& key) {
   return {};
 }
 
-void ArchiveCopier::Conclude(const Status& done) {
+void ArchiveCopier::RecordResult(const Status& done) {
   if (done.ok()) {
     pause_ = options_.pause_min;
     resume_at_ = {};
@@ -152,7 +153,7 @@ void ArchiveCopier::Conclude(const Status& done) {
   progress_.problem = done.ok() ? "" : done.error().message;
 }
 
-bool ArchiveCopier::IsOver(milliseconds wait) {
+bool ArchiveCopier::WaitUnlessStopped(milliseconds wait) {
   const auto until = steady_clock::now() + wait;
   const MutexLock lock(mutex_);
   while (true) {

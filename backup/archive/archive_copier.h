@@ -59,28 +59,28 @@ class ArchiveCopier {
   ArchiveCopier& operator=(const ArchiveCopier&) = delete;
 
   // Reports that the first store now has this object, and so every change up to `until`.
-  void Note(const std::string& key, snapshot::ArchiveTime until);
+  void Enqueue(const std::string& key, snapshot::ArchiveTime until);
   // Reports a new timeline record or marker. Only a comparison of the stores copies those.
-  void NoteMarker();
+  void RequestComparison();
   CopyProgress progress() const;
   // Uploads the queued objects for at most `timeout`, and stops the thread.
-  void Finish(std::chrono::milliseconds patience);
+  void Finish(std::chrono::milliseconds timeout);
 
  private:
-  struct Noted {
+  struct QueuedObject {
     std::string key;
     snapshot::ArchiveTime until;
   };
 
   void Work();
   // Waits for work. Returns false when the thread should exit.
-  bool Await();
+  bool WaitForWork();
   Status DoNext();
   Status Compare(const std::string& folder);
   Status Send(const std::string& key);
-  void Conclude(const Status& done);
+  void RecordResult(const Status& done);
   // Waits up to this time. Returns true if the copier must stop now.
-  bool IsOver(std::chrono::milliseconds wait);
+  bool WaitUnlessStopped(std::chrono::milliseconds wait);
 
   objectstore::ObjectStore& from_;
   objectstore::ObjectStore& to_;
@@ -93,9 +93,9 @@ class ArchiveCopier {
 
   mutable Mutex mutex_;
   Condition changed_;
-  std::deque<Noted> noted_ QUORATE_GUARDED_BY(mutex_);  // oldest first
-  std::string folder_ QUORATE_GUARDED_BY(mutex_);       // the cluster's folder; "": not known yet
-  bool overrun_ QUORATE_GUARDED_BY(mutex_) = false;     // a comparison is due
+  std::deque<QueuedObject> queue_ QUORATE_GUARDED_BY(mutex_);  // oldest first
+  std::string folder_ QUORATE_GUARDED_BY(mutex_);  // the cluster's folder; "": not known yet
+  bool comparison_due_ QUORATE_GUARDED_BY(mutex_) = false;  // a comparison is due
   std::optional<snapshot::ArchiveTime> newest_
       QUORATE_GUARDED_BY(mutex_);  // the latest reported time
   // The deadline for the last uploads; set when the archiver has stopped.

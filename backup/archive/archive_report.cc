@@ -84,11 +84,11 @@ std::string ToJson(const ArchiveProgress& progress, snapshot::ArchiveTime now,
   json["storedBytes"] = progress.stored_bytes;
   json["failures"] = progress.failures;
   if (copy) {
-    Json& told = json["copy"] = Json::object();
-    AddReach(told, copy->complete_until, now);
-    told["problem"] = copy->problem;
-    told["damaged"] = copy->damaged;
-    told["segments"] = copy->segments;
+    Json& second = json["copy"] = Json::object();
+    AddReach(second, copy->complete_until, now);
+    second["problem"] = copy->problem;
+    second["damaged"] = copy->damaged;
+    second["segments"] = copy->segments;
   }
   return PrintReport(json);
 }

@@ -76,14 +76,14 @@ std::int64_t FirstNeeded(const std::vector<snapshot::Entry>& entries,
 }
 
 // Also removes the deleted segments from `lines`. `expired` must be in the order of the lines.
-Status DeleteSegments(objectstore::ObjectStore& store, const std::vector<StoredSegment>& useless,
+Status DeleteSegments(objectstore::ObjectStore& store, const std::vector<StoredSegment>& expired,
                       std::vector<ArchiveLine>& lines, const std::function<bool()>& cancelled) {
   Status result;
-  auto next = useless.begin();
+  auto next = expired.begin();
   for (ArchiveLine& line : lines) {
     std::vector<StoredSegment> kept;
     for (const StoredSegment& segment : line.segments) {
-      const bool due = result.ok() && next != useless.end() && next->first == segment.first &&
+      const bool due = result.ok() && next != expired.end() && next->first == segment.first &&
                        next->key() == segment.key();
       if (due) {
         ++next;
@@ -120,7 +120,7 @@ std::vector<StoredSegment> ExpiredSegments(const StoreContents& contents, snapsh
                                            std::chrono::milliseconds keep_for) {
   const std::vector<snapshot::Entry>& entries = contents.entries;
   const std::vector<ArchiveLine>& lines = contents.lines;
-  std::vector<StoredSegment> useless;
+  std::vector<StoredSegment> expired;
   for (const ArchiveLine& line : lines) {
     const Oldest oldest = OldestOf(entries, line);
     const std::int64_t first =
@@ -133,20 +133,20 @@ std::vector<StoredSegment> ExpiredSegments(const StoreContents& contents, snapsh
     for (const StoredSegment& segment : line.segments) {
       const bool has_role = segment.last == last || (!dated && &segment == &line.segments.front());
       const bool outdated = segment.last < first && !has_role;
-      if (outdated || IsOlder(segment, oldest, now)) useless.push_back(segment);
+      if (outdated || IsOlder(segment, oldest, now)) expired.push_back(segment);
     }
   }
-  return useless;
+  return expired;
 }
 
 Result<std::size_t> TrimArchive(objectstore::ObjectStore& store, StoreContents& contents,
                                 snapshot::ArchiveTime now, std::chrono::milliseconds keep_for,
                                 const std::function<bool()>& cancelled) {
-  const std::vector<StoredSegment> useless = ExpiredSegments(contents, now, keep_for);
-  TRY(DeleteSegments(store, useless, contents.lines, cancelled));
+  const std::vector<StoredSegment> expired = ExpiredSegments(contents, now, keep_for);
+  TRY(DeleteSegments(store, expired, contents.lines, cancelled));
   // Markers are tiny, and a write-once bucket refuses to delete the recent ones.
   static_cast<void>(DeleteOutdatedMarkers(store, contents.lines, cancelled).ok());
-  return useless.size();
+  return expired.size();
 }
 
 }  // namespace quorate::backup::archive

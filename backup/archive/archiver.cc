@@ -14,7 +14,7 @@ using std::chrono::milliseconds;
 constexpr milliseconds kPauseMin{500};  // backoff after a failure; doubles up to kPauseMax
 constexpr milliseconds kPauseMax{30000};
 constexpr milliseconds kSliceMax{200};                  // how quickly an interruption is noticed
-constexpr std::chrono::seconds kQuestionTimeout{2};     // for a lease or the auth revision
+constexpr std::chrono::seconds kQueryTimeout{2};        // for a lease or the auth revision
 constexpr std::chrono::seconds kHeartbeatInterval{30};  // while the cluster is idle
 constexpr std::chrono::minutes kAccessDeniedMax{5};
 constexpr std::size_t kLeasesMax = 100000;
@@ -141,7 +141,7 @@ void Archiver::MoveTo(ArchivePosition position) {
   position_ = std::move(position);
   known_is_stored_ = true;
   // The line must be in the store before anything changes, so that a later start finds it.
-  due_.confirm = {};
+  due_.check = {};
   due_.heartbeat = {};
   survey_.Expire();
   progress_.timeline = position_->timeline;
@@ -163,7 +163,7 @@ Status Archiver::Follow() {
   progress_.cluster_id = ToHex(first.cluster);
   const auto newest = Locate(first);
   if (!newest.ok()) {
-    NoteStoreAnswer(newest.error());
+    TrackAccessDenial(newest.error());
     return newest.error();
   }
   // Query again: the store may have been slow, and the backup must be older than this state.
@@ -187,27 +187,27 @@ Status Archiver::ReadWatch() {
   const milliseconds slice = std::min(kSliceMax, options_.interval);
   while (watch_ != nullptr && !Stopping(milliseconds(0))) {
     const auto response = TRY(watch_->Next(slice));
-    const auto heard = clock_.Now();
+    const auto received = clock_.Now();
     if (response) {
-      heard_at_ = Now();
-      if (response->canceled()) return TakeEnd(*response);
+      received_at_ = Now();
+      if (response->canceled()) return HandleCancel(*response);
       const auto& header = response->header();
       if (header.cluster_id() != position_->cluster || header.raft_term() > opened_.term) return {};
-      if (!TRY(Take(*response))) return {};
+      if (!TRY(HandleResponse(*response))) return {};
     }
     const auto now = clock_.Now();
     const bool due = now >= due_.store || writer_.bytes() >= options_.segment_bytes;
     if (!writer_.empty() && due && unfinished_ == 0) TRY(Store());
     if (watch_ == nullptr) return {};
-    if (now >= due_.confirm && !TRY(Confirm())) return {};
+    if (now >= due_.check && !TRY(CheckCluster())) return {};
     // The arrival times of the changes that are now queued in the watch are unknown. Reopening the
     // watch marks them as late.
-    if (unfinished_ == 0 && clock_.Now() - heard > kTimeTolerance) return {};
+    if (unfinished_ == 0 && clock_.Now() - received > kTimeTolerance) return {};
   }
   return {};
 }
 
-Result<bool> Archiver::Take(const etcdserverpb::WatchResponse& response) {
+Result<bool> Archiver::HandleResponse(const etcdserverpb::WatchResponse& response) {
   std::vector<PastChange>& tail = position_->tail;
   std::size_t compared = 0;  // position in the tail
   for (const mvccpb::Event& event : response.events()) {
@@ -237,7 +237,7 @@ Status Archiver::BeginRevision(std::int64_t revision) {
   if (writer_.empty()) due_.store = clock_.Now() + options_.interval;
   // A slow store may have delayed the rest of a response, so the current time would be too late.
   writer_.Begin(revision,
-                revision <= opened_.revision ? opened_.at : std::max(heard_at_, opened_.at));
+                revision <= opened_.revision ? opened_.at : std::max(received_at_, opened_.at));
   unfinished_ = revision;
   before_unfinished_ = position.last;
   position.last = revision;
@@ -254,7 +254,7 @@ void Archiver::DropUnfinished() {
 }
 
 // The history up to the compact revision was removed before it was read.
-Status Archiver::TakeEnd(const etcdserverpb::WatchResponse& response) {
+Status Archiver::HandleCancel(const etcdserverpb::WatchResponse& response) {
   const std::int64_t compacted = response.compact_revision();
   if (compacted == 0) {
     return Error{Code::kFailedPrecondition, "the watch was refused: " + response.cancel_reason()};
@@ -282,16 +282,16 @@ void Archiver::LearnLease(std::int64_t id) {
 // Returns false if no member answered. Until one does, the lease is recorded as expired.
 bool Archiver::FetchLeaseTtl(std::int64_t id) {
   const auto lease = member_.client().LeaseTimeToLive(LeaseId{id}, false,
-                                                      member_.OptionsWithTimeout(kQuestionTimeout));
+                                                      member_.OptionsWithTimeout(kQueryTimeout));
   const bool alive = lease.ok() && lease->ttl() >= 0;
   writer_.AddLease(id, alive ? lease->grantedttl() : 0);
   return lease.ok() || lease.error().code == Code::kPermissionDenied;
 }
 
-Result<bool> Archiver::Confirm() {
+Result<bool> Archiver::CheckCluster() {
   const ClusterState now = TRY(member_.ReadState());
   progress_.cluster_revision = now.revision;
-  due_.confirm = clock_.Now() + options_.interval;
+  due_.check = clock_.Now() + options_.interval;
   if (now.cluster != position_->cluster || now.term > opened_.term ||
       now.revision < position_->last) {
     return false;
@@ -322,7 +322,7 @@ Result<bool> Archiver::Confirm() {
 void Archiver::LearnAuthRevision() {
   const auto status = member_.client().Call<etcdserverpb::AuthStatusResponse>(
       etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(),
-      member_.OptionsWithTimeout(kQuestionTimeout));
+      member_.OptionsWithTimeout(kQueryTimeout));
   if (!status.ok()) return;  // without permission, changes of users go unnoticed
   const auto revision = static_cast<std::int64_t>(status->authrevision());
   if (auth_revision_ != 0 && revision != auth_revision_) {
@@ -373,7 +373,7 @@ void Archiver::StoreHeartbeat() {
   const Status labelled = PutLabel();
   const auto key = labelled.ok() ? PutHeartbeat(store_, LinePath(), heartbeat)
                                  : Result<std::string>(labelled.error());
-  NoteStoreAnswer(key.ok() ? Status() : key.error());
+  TrackAccessDenial(key.ok() ? Status() : key.error());
   if (!key.ok()) return Fail(key.error());
   known_is_stored_ = true;
   progress_.revision = heartbeat.revision;
@@ -439,7 +439,7 @@ Status Archiver::Store() {
 Status Archiver::Retry(const std::function<Status()>& put) {
   for (milliseconds pause = kPauseMin;; pause = std::min(pause * 2, kPauseMax)) {
     Status stored = put();
-    NoteStoreAnswer(stored);
+    TrackAccessDenial(stored);
     if (stored.ok()) break;
     watch_.reset();  // so that the members buffer nothing for the archiver
     Fail(stored.error());
@@ -449,7 +449,7 @@ Status Archiver::Retry(const std::function<Status()>& put) {
   return {};
 }
 
-void Archiver::NoteStoreAnswer(const Status& answer) {
+void Archiver::TrackAccessDenial(const Status& answer) {
   if (answer.ok() || answer.error().code != Code::kPermissionDenied) {
     denial_.reset();
   } else if (!denial_) {

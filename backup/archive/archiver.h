@@ -105,7 +105,7 @@ class Archiver {
   // Schedule: when each periodic task is due.
   struct Schedule {
     io::Clock::Instant store;
-    io::Clock::Instant confirm;
+    io::Clock::Instant check;
     io::Clock::Instant heartbeat;
   };
 
@@ -131,15 +131,15 @@ class Archiver {
   Status Follow();
   Status ReadWatch();
   // Returns false if the cluster's history differs from the archive.
-  Result<bool> Take(const etcdserverpb::WatchResponse& response);
+  Result<bool> HandleResponse(const etcdserverpb::WatchResponse& response);
   Status BeginRevision(std::int64_t revision);
   // Drops a revision whose changes had only partly arrived when the watch ended.
   void DropUnfinished();
-  Status TakeEnd(const etcdserverpb::WatchResponse& response);
+  Status HandleCancel(const etcdserverpb::WatchResponse& response);
   void LearnLease(std::int64_t id);
   bool FetchLeaseTtl(std::int64_t id);
   // Checks the cluster's revision. Returns false if the watch must be reopened.
-  Result<bool> Confirm();
+  Result<bool> CheckCluster();
   void LearnAuthRevision();
   void ReloadKey();
 
@@ -150,7 +150,7 @@ class Archiver {
   Status Store();
   // Retries until `put` succeeds or the archiver stops.
   Status Retry(const std::function<Status()>& put);
-  void NoteStoreAnswer(const Status& answer);
+  void TrackAccessDenial(const Status& answer);
   void Fail(const Error& error);
   void Report();
 
@@ -166,9 +166,9 @@ class Archiver {
   // The partly received revision, and the position before it; 0: there is none.
   std::int64_t unfinished_ = 0;
   std::int64_t before_unfinished_ = 0;
-  SegmentWriter writer_;            // changes that are not stored yet
-  ClusterState opened_;             // when the watch was opened
-  snapshot::ArchiveTime heard_at_;  // when the last response came
+  SegmentWriter writer_;               // changes that are not stored yet
+  ClusterState opened_;                // when the watch was opened
+  snapshot::ArchiveTime received_at_;  // when the last response came
   Stall stall_;
   std::set<std::int64_t> leases_;             // leases whose TTL is archived
   std::set<std::int64_t> unanswered_leases_;  // those whose TTL must be queried again

@@ -30,7 +30,7 @@ struct History {
   std::string timeline;
   const ArchiveLine* line = nullptr;      // null: there is no archive
   const snapshot::Entry* base = nullptr;  // the newest backup at or before the point; null: none
-  SegmentChain run{};                     // from the base
+  SegmentChain chain{};                   // from the base
   bool reaches = false;
 };
 
@@ -64,9 +64,9 @@ std::vector<History> HistoriesOf(const StoreContents& contents, const RestoreTar
   }
   for (History& history : histories) {
     if (history.base == nullptr) continue;
-    history.run = ChainOf(*history.base, history.line);
-    history.reaches = target.revision != 0 ? history.run.last >= target.revision
-                                           : history.run.until >= target.time;
+    history.chain = ChainOf(*history.base, history.line);
+    history.reaches = target.revision != 0 ? history.chain.last >= target.revision
+                                           : history.chain.until >= target.time;
   }
   return histories;
 }
@@ -102,20 +102,22 @@ bool MayBeLive(const snapshot::Timelines& timelines, const std::string& folder,
 // Whether the target is more likely on `history` than on `other`. At a given time, the cluster was
 // on the history that started last. If neither reaches a revision, the closer one gives the better
 // error message.
-bool IsMeant(const History& history, const History& other, const RestoreTarget& target) {
+bool IsBetterHistory(const History& history, const History& other, const RestoreTarget& target) {
   if (target.revision == 0)
     return snapshot::CreatedAt(*other.base) <= snapshot::CreatedAt(*history.base);
-  return std::pair(other.reaches, other.run.last) <= std::pair(history.reaches, history.run.last);
+  return std::pair(other.reaches, other.chain.last) <=
+         std::pair(history.reaches, history.chain.last);
 }
 
 // Refuses a revision that another history of the cluster has too, restorable or not.
 Status CheckUnambiguous(const StoreContents& contents, const std::vector<History>& histories,
                         const History& chosen, const RestoreTarget& target) {
-  std::set<std::string> places;
+  std::set<std::string> candidates;
   std::set<const ArchiveLine*> listed;
   for (const History& history : histories) {
     if (!history.reaches) continue;
-    places.insert("timeline " + history.timeline + " (from backup " + history.base->location + ")");
+    candidates.insert("timeline " + history.timeline + " (from backup " + history.base->location +
+                      ")");
     listed.insert(history.line);
   }
   const auto has_it = [&](const StoredSegment& segment) {
@@ -125,12 +127,12 @@ Status CheckUnambiguous(const StoreContents& contents, const std::vector<History
     if (line.folder != chosen.folder || listed.contains(&line)) continue;
     if (!target.timeline.empty() && line.timeline != target.timeline) continue;
     if (std::ranges::none_of(line.segments, has_it)) continue;
-    places.insert("timeline " + line.timeline + " (in " + line.path() + ", without a backup)");
+    candidates.insert("timeline " + line.timeline + " (in " + line.path() + ", without a backup)");
   }
-  if (places.size() == 1) return {};
+  if (candidates.size() == 1) return {};
   return Error{
       Code::kAlreadyExists,
-      DescribeTarget(target) + " exists in several histories: " + Joined(places) +
+      DescribeTarget(target) + " exists in several histories: " + Joined(candidates) +
           "; specify a backup instead of the folder, or choose a timeline with --timeline"};
 }
 
@@ -153,7 +155,7 @@ Error NotReached(const History& history, const RestoreTarget& target) {
   if (history.line == nullptr) {
     return {Code::kNotFound,
             "this store has no archive that continues backup " + history.base->location +
-                " (revision " + std::to_string(history.run.last) + "), so " +
+                " (revision " + std::to_string(history.chain.last) + "), so " +
                 DescribeTarget(target) +
                 " cannot be restored from it; if the archive is in another store, use a backup in "
                 "that store"};
@@ -161,13 +163,13 @@ Error NotReached(const History& history, const RestoreTarget& target) {
   return {Code::kNotFound,
           "the archive does not reach " + DescribeTarget(target) + ": after backup " +
               history.base->location + " it is complete up to revision " +
-              std::to_string(history.run.last) + " at " + snapshot::ToText(history.run.until) +
+              std::to_string(history.chain.last) + " at " + snapshot::ToText(history.chain.until) +
               "; choose that point or an earlier one"};
 }
 
 RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
-  RestorePlan plan{*history.base, history.run};
-  std::vector<StoredSegment>& segments = plan.run.segments;
+  RestorePlan plan{*history.base, history.chain};
+  std::vector<StoredSegment>& segments = plan.chain.segments;
   if (segments.empty()) return plan;
   // Only the backup covers this time. The archive may have higher revisions from a lost history.
   if (target.revision == 0 && target.time > history.line->end()) segments.clear();
@@ -244,32 +246,32 @@ Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::str
 }  // namespace
 
 SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot::ArchiveTime at) {
-  SegmentChain run{{}, revision - 1, at};
+  SegmentChain chain{{}, revision - 1, at};
   const StoredSegment* best = nullptr;
   const auto take_best = [&] {
-    if (best == nullptr || best->last <= run.last) return false;
-    run.segments.push_back(*best);
-    run.last = best->last;
-    run.until = std::max(run.until, best->until);
+    if (best == nullptr || best->last <= chain.last) return false;
+    chain.segments.push_back(*best);
+    chain.last = best->last;
+    chain.until = std::max(chain.until, best->until);
     return true;
   };
   for (const StoredSegment& segment : line.segments) {
     // No later segment can close the gap, because they are sorted by their first revision.
-    if (segment.first > run.last + 1 && !take_best()) {
+    if (segment.first > chain.last + 1 && !take_best()) {
       // The archive may start immediately after the revision.
-      if (!run.segments.empty() || segment.first > revision + 1) break;
-      run.last = revision;
+      if (!chain.segments.empty() || segment.first > revision + 1) break;
+      chain.last = revision;
     }
-    if (segment.first > run.last + 1) break;
+    if (segment.first > chain.last + 1) break;
     if (best == nullptr || segment.last > best->last) best = &segment;
   }
   take_best();
-  run.last = std::max(run.last, revision);
-  if (line.heartbeat && line.heartbeat->revision == run.last) {
-    run.until = std::max(run.until, line.heartbeat->at);
-    run.auth_revision = line.heartbeat->auth_revision;
+  chain.last = std::max(chain.last, revision);
+  if (line.heartbeat && line.heartbeat->revision == chain.last) {
+    chain.until = std::max(chain.until, line.heartbeat->at);
+    chain.auth_revision = line.heartbeat->auth_revision;
   }
-  return run;
+  return chain;
 }
 
 std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
@@ -287,9 +289,9 @@ std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
         continue;
       }
     }
-    const SegmentChain run = ChainOf(entry, line);
+    const SegmentChain chain = ChainOf(entry, line);
     ranges.push_back({snapshot::FolderAbove(entry.location), manifest.cluster_id, entry.timeline,
-                      manifest.revision, run.last, snapshot::CreatedAt(entry), run.until, 1,
+                      manifest.revision, chain.last, snapshot::CreatedAt(entry), chain.until, 1,
                       entry.location});
     if (line == nullptr) continue;
     newest[line] = ranges.size() - 1;
@@ -311,7 +313,7 @@ Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const Resto
       continue;
     }
     if (history.reaches) reached_in.insert(history.folder);
-    if (chosen == nullptr || IsMeant(history, *chosen, target)) chosen = &history;
+    if (chosen == nullptr || IsBetterHistory(history, *chosen, target)) chosen = &history;
   }
   if (chosen == nullptr) return NoBase(contents, histories, target);
   if (reached_in.size() > 1) return Several(reached_in, " with " + DescribeTarget(target));

@@ -55,7 +55,7 @@ struct RestoreTarget {
 
 struct RestorePlan {
   snapshot::Entry backup;
-  SegmentChain run;
+  SegmentChain chain;
 };
 // Chooses the newest backup at or before the target, and the segments that follow it. A time is
 // looked up on the timeline that was live then. Errors: kNotFound, with what is missing and what is

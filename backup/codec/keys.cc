@@ -65,7 +65,7 @@ Result<SealKey> Keys::ReadFromFolder(const std::string& name) const {
 Result<SealKey> Keys::ReadFromCommand(const std::string& name) const {
   const auto known = source_.answers->find(name);
   if (known != source_.answers->end()) return known->second;
-  const std::string output = TRY(RunKeyCommand(source_.command, name, source_.patience));
+  const std::string output = TRY(RunKeyCommand(source_.command, name, source_.timeout));
   auto key = KeyIn(output);
   if (!key.has_value()) {
     return NoKey("the output of --encryption-key-command for \"" + name + "\"", output.size());
@@ -89,10 +89,10 @@ Result<SealKey> Keys::Find(const std::string& name, std::string_view id) const {
   if (named.ok() && named->Id() == id) return named;
   if (auto found = SearchFolder(id)) return *std::move(found);
   if (!named.ok()) return named;
-  const std::string place =
+  const std::string source =
       source_.command.empty() ? "in " + source_.folder : "from --encryption-key-command";
   return Error{Code::kFailedPrecondition,
-               "key \"" + name + "\" " + place + " is a different key: its id is " + named->Id() +
+               "key \"" + name + "\" " + source + " is a different key: its id is " + named->Id() +
                    ", but the required key has the id " + std::string(id)};
 }
 

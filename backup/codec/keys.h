@@ -30,10 +30,10 @@ namespace quorate::backup::codec {
 
 // KeySource: where keys come from. Without folder and command there are none.
 struct KeySource {
-  std::string folder{};                                          // --encryption-keys
-  std::string command{};                                         // --encryption-key-command
-  bool allow_unencrypted = false;                                // also restore unencrypted data
-  std::chrono::milliseconds patience = std::chrono::minutes(1);  // for the command
+  std::string folder{};                                         // --encryption-keys
+  std::string command{};                                        // --encryption-key-command
+  bool allow_unencrypted = false;                               // also restore unencrypted data
+  std::chrono::milliseconds timeout = std::chrono::minutes(1);  // for the command
   // The keys that the command has returned, by name. Copies share this cache.
   std::shared_ptr<std::map<std::string, SealKey>> answers =
       std::make_shared<std::map<std::string, SealKey>>();

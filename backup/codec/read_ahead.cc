@@ -20,8 +20,8 @@ ReadAhead::~ReadAhead() {
 }
 
 Status ReadAhead::Write(std::string_view bytes) {
-  const auto patience = std::chrono::milliseconds(1000 * bytes.size() / limits_.bytes_per_second);
-  const auto end = std::chrono::steady_clock::now() + patience;
+  const auto wait = std::chrono::milliseconds(1000 * bytes.size() / limits_.bytes_per_second);
+  const auto end = std::chrono::steady_clock::now() + wait;
   const MutexLock lock(mutex_);
   while (status_.ok() && bytes_ >= limits_.bytes) {
     if (changed_.wait_until(mutex_, end) == std::cv_status::timeout) break;

@@ -14,11 +14,11 @@ namespace quorate::backup::objectstore {
 Result<std::unique_ptr<ObjectStore>> OpenGcs(const StoreFlags& flags, io::Disk& disk,
                                              const Environment& environment) {
   static const io::RealClock clock;
-  const std::string place = flags.store.substr(kGcsScheme.size());
-  const std::size_t slash = std::min(place.find('/'), place.size());
+  const std::string address = flags.store.substr(kGcsScheme.size());
+  const std::size_t slash = std::min(address.find('/'), address.size());
   GcsOptions options;
-  options.bucket = place.substr(0, slash);
-  options.prefix = place.substr(slash);
+  options.bucket = address.substr(0, slash);
+  options.prefix = address.substr(slash);
   options.endpoint = flags.gcs_endpoint;
   std::string emulator(Trim(environment("STORAGE_EMULATOR_HOST").value_or("")));
   if (!emulator.empty()) {

@@ -47,11 +47,11 @@ Status FindKeys(S3Options& options, const AwsIdentityContext& context) {
 Result<std::unique_ptr<ObjectStore>> OpenS3(const StoreFlags& flags, io::Disk& disk,
                                             const Environment& environment) {
   static const io::RealClock clock;
-  const std::string place = flags.store.substr(kS3Scheme.size());
-  const auto slash = place.find('/');
+  const std::string address = flags.store.substr(kS3Scheme.size());
+  const auto slash = address.find('/');
   S3Options options;
-  options.bucket = place.substr(0, slash);
-  if (slash != std::string::npos) options.prefix = place.substr(slash + 1);
+  options.bucket = address.substr(0, slash);
+  if (slash != std::string::npos) options.prefix = address.substr(slash + 1);
   options.anonymous = environment("QUORATE_S3_ANONYMOUS").value_or("") == "true";
   AwsSettings aws = options.anonymous ? AwsSettings() : FindAwsSettings(disk, environment);
   aws.region = FirstOf(FirstOf(flags.s3_region, aws.region), "us-east-1");

@@ -21,9 +21,9 @@ class PartBuffer {
   // upload must be aborted.
   Status Add(std::string_view bytes, const Sink& send) {
     while (!bytes.empty()) {
-      const std::size_t room = part_bytes_ - part_.size();
-      part_ += bytes.substr(0, room);
-      bytes.remove_prefix(std::min(room, bytes.size()));
+      const std::size_t space = part_bytes_ - part_.size();
+      part_ += bytes.substr(0, space);
+      bytes.remove_prefix(std::min(space, bytes.size()));
       if (part_.size() < part_bytes_) return {};
       TRY(send(part_));
       part_.clear();

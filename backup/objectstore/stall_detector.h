@@ -16,7 +16,7 @@
 namespace quorate::backup::objectstore {
 
 struct StallLimits {
-  std::chrono::seconds hang{30};
+  std::chrono::seconds stall{30};
   std::uint64_t bytes_per_second_min = 16384;
 };
 
@@ -33,13 +33,13 @@ class StallDetector {
       moved_ = moved;
       moved_at_ = now;
     }
-    if (now - moved_at_ >= limits_.hang) {
-      problem_ = "no data was transferred for " + std::to_string(limits_.hang.count()) + " s";
+    if (now - moved_at_ >= limits_.stall) {
+      problem_ = "no data was transferred for " + std::to_string(limits_.stall.count()) + " s";
     }
-    const std::chrono::seconds stretch = 2 * limits_.hang;
-    if (more && now - since_ < stretch) return problem_.empty();
+    const std::chrono::seconds window = 2 * limits_.stall;
+    if (more && now - since_ < window) return problem_.empty();
     const auto bytes_min =
-        limits_.bytes_per_second_min * static_cast<std::uint64_t>(stretch.count());
+        limits_.bytes_per_second_min * static_cast<std::uint64_t>(window.count());
     if (more && moved - moved_before_ < bytes_min && problem_.empty()) {
       problem_ = "it transfers less than " + std::to_string(limits_.bytes_per_second_min) +
                  " bytes per second";

@@ -20,18 +20,18 @@ constexpr std::chrono::minutes kClockTolerance{5};
 constexpr int kWaitMs = 250;
 
 // Whether a failure with this status may be transient.
-bool Passing(long status) {
+bool IsTransient(long status) {
   return status == 408 || status == 425 || status == 429 || status == 500 || status == 502 ||
          status == 503 || status == 504;
 }
 
 // The same for the providers' own error codes, which may come with other statuses too.
-constexpr std::array<std::string_view, 9> kPassingCodes = {
+constexpr std::array<std::string_view, 9> kTransientCodes = {
     "RequestTimeout", "InternalError", "SlowDown",          "ServiceUnavailable",   "ServerBusy",
     "Throttling",     "backendError",  "rateLimitExceeded", "IDPCommunicationError"};
 
-bool Passing(std::string_view code) {
-  return std::ranges::find(kPassingCodes, code) != kPassingCodes.end();
+bool IsTransient(std::string_view code) {
+  return std::ranges::find(kTransientCodes, code) != kTransientCodes.end();
 }
 
 constexpr std::array<std::string_view, 4> kThrottledCodes = {"SlowDown", "ServerBusy", "Throttling",
@@ -42,7 +42,7 @@ constexpr std::array<std::string_view, 4> kThrottledCodes = {"SlowDown", "Server
 constexpr std::array<std::string_view, 3> kExpiredCodes = {"ExpiredToken", "ExpiredTokenException",
                                                            "TokenRefreshRequired"};
 
-bool Passing(CURLcode code) {
+bool IsTransient(CURLcode code) {
   switch (code) {
     case CURLE_COULDNT_RESOLVE_HOST:
     case CURLE_COULDNT_RESOLVE_PROXY:
@@ -149,7 +149,7 @@ Error AsCredentialsError(Error error) {
 }
 
 // RetryState: the attempts made so far for one request.
-struct Effort {
+struct RetryState {
   int attempt = 1;                                // the current one
   int renewals = 0;                               // of the credentials
   std::optional<io::Clock::Instant> failed_at{};  // the first time; nullopt: not yet
@@ -182,37 +182,37 @@ class CurlHttp final : public StoreHttp {
   }
 
   Result<StoreResponse> Send(const StoreRequest& request) override {
-    for (Effort effort = Begin();; ++effort.attempt) {
+    for (RetryState retry = Begin();; ++retry.attempt) {
       Transfer transfer;
-      const Status done = Perform(request, transfer, effort);
+      const Status done = Perform(request, transfer, retry);
       if (done.ok()) return std::move(transfer.response);
-      if (effort.attempt > 1 && request.completes && transfer.response.status == 404) {
+      if (retry.attempt > 1 && request.completes && transfer.response.status == 404) {
         return Error{Code::kAborted, done.error().message};
       }
-      TRY(AwaitNext(effort, done));
+      TRY(AwaitNext(retry, done));
     }
   }
 
   Status Download(StoreRequest request, std::uint64_t offset, const Sink& sink) override {
     const std::uint64_t begin = offset;
-    for (Effort effort = Begin();; ++effort.attempt) {
+    for (RetryState retry = Begin();; ++retry.attempt) {
       if (offset > 0) request.headers["range"] = "bytes=" + std::to_string(offset) + "-";
       Transfer transfer;
       transfer.sink = &sink;
       transfer.from_middle = offset > 0;
-      const Status done = Perform(request, transfer, effort);
+      const Status done = Perform(request, transfer, retry);
       if (!transfer.sink_status.ok()) return transfer.sink_status;
       offset += transfer.delivered;
       if (done.ok()) return {};
       // There are no bytes after the offset.
       if (transfer.response.status == 416 && offset > 0) return {};
       if (transfer.delivered >= (slow_ ? kMuchBytes : 1)) {  // progress resets the attempts
-        effort.attempt = 1;
-        effort.failed_at.reset();
+        retry.attempt = 1;
+        retry.failed_at.reset();
         gave_up_ = false;
         if (offset - begin >= kMuchBytes) ExtendRetries();
       }
-      TRY(AwaitNext(effort, done));
+      TRY(AwaitNext(retry, done));
     }
   }
 
@@ -222,14 +222,14 @@ class CurlHttp final : public StoreHttp {
   std::optional<std::chrono::seconds> ClockAhead() const override { return ahead_; }
 
  private:
-  Effort Begin() const {
-    Effort effort;
-    effort.interrupted = wait_ && wait_(std::chrono::milliseconds(0));
-    return effort;
+  RetryState Begin() const {
+    RetryState retry;
+    retry.interrupted = wait_ && wait_(std::chrono::milliseconds(0));
+    return retry;
   }
 
   // Makes one attempt. Sets retry_ and expired_ to whether another attempt may succeed.
-  Status Perform(const StoreRequest& request, Transfer& transfer, const Effort& effort) {
+  Status Perform(const StoreRequest& request, Transfer& transfer, const RetryState& retry) {
     retry_ = false;
     expired_ = false;
     slow_ = false;
@@ -243,7 +243,7 @@ class CurlHttp final : public StoreHttp {
     const Outgoing outgoing = std::move(prepared).value();
     // A first attempt is never interrupted, because it may carry a stopping archiver's last
     // segment.
-    if (wait_ && effort.attempt > 1 && !effort.interrupted) transfer.wait = &wait_;
+    if (wait_ && retry.attempt > 1 && !retry.interrupted) transfer.wait = &wait_;
     transfer.curl = &curl_;
     transfer.handle = easy_;
     transfer.clock = &clock_;
@@ -252,7 +252,7 @@ class CurlHttp final : public StoreHttp {
     const CURLcode code = curl_.easy_perform(easy_);
     curl_.slist_free_all(headers);
     curl_.easy_getinfo(easy_, CURLINFO_RESPONSE_CODE, &transfer.response.status);
-    if (transfer.interrupted) return Interrupted(effort.problem);
+    if (transfer.interrupted) return Interrupted(retry.problem);
     if (transfer.stall_detector && !transfer.stall_detector->problem().empty()) {
       retry_ = true;
       slow_ = true;
@@ -260,7 +260,7 @@ class CurlHttp final : public StoreHttp {
                                            transfer.stall_detector->problem()};
     }
     if (code != CURLE_OK) {
-      retry_ = Passing(code);
+      retry_ = IsTransient(code);
       slow_ = code == CURLE_OPERATION_TIMEDOUT;
       std::string why = error_[0] != '\0' ? error_ : curl_.easy_strerror(code);
       if (why.find("wrong version number") != std::string::npos) {
@@ -282,12 +282,12 @@ class CurlHttp final : public StoreHttp {
     retry_ = failure.retryable;
     throttled_ = failure.throttled;
     expired_ = failure.expired;
-    if (failure.error.code == Code::kPermissionDenied) TellClock(failure.error.message);
+    if (failure.error.code == Code::kPermissionDenied) AppendClockSkew(failure.error.message);
     return std::move(failure.error);
   }
 
   // Signatures and tokens are valid for only a few minutes, so clock skew invalidates them.
-  void TellClock(std::string& message) const {
+  void AppendClockSkew(std::string& message) const {
     if (!ahead_ || std::chrono::abs(*ahead_) < kClockTolerance) return;
     message += "; this machine's clock is " + std::to_string(std::chrono::abs(*ahead_).count()) +
                " s " + (ahead_->count() > 0 ? "behind" : "ahead of") + " the store's";
@@ -301,25 +301,25 @@ class CurlHttp final : public StoreHttp {
   }
 
   // Backs off before the next attempt. Returns this attempt's error if it was the last.
-  Status AwaitNext(Effort& effort, const Status& failed) {
-    if (!effort.failed_at) effort.failed_at = clock_.Now();
-    effort.problem = failed.error().message;
+  Status AwaitNext(RetryState& retry, const Status& failed) {
+    if (!retry.failed_at) retry.failed_at = clock_.Now();
+    retry.problem = failed.error().message;
     // Expired credentials need no backoff, because the next attempt gets new ones.
-    if (expired_ && effort.renewals + 1 < options_.attempts && dialect_->ForgetCredentials()) {
-      ++effort.renewals;
+    if (expired_ && retry.renewals + 1 < options_.attempts && dialect_->ForgetCredentials()) {
+      ++retry.renewals;
       return {};
     }
-    if (IsLast(effort)) return failed;
-    return Pause(effort) ? Status(Interrupted(effort.problem)) : Status();
+    if (IsLast(retry)) return failed;
+    return Pause(retry) ? Status(Interrupted(retry.problem)) : Status();
   }
 
   // Whether this attempt was the last one. After a request has timed out on all attempts, later
   // requests get only one, so that the cleanup after a failed run does not take minutes.
-  bool IsLast(const Effort& effort) {
-    const bool extended_retries = extended_retries_ && !gave_up_ && !effort.interrupted &&
-                                  clock_.Now() - *effort.failed_at < options_.retry_window;
-    const int attempts = options_.attempts * (throttled_ && !effort.interrupted ? 2 : 1);
-    if (retry_ && (extended_retries || effort.attempt < (gave_up_ ? 1 : attempts))) return false;
+  bool IsLast(const RetryState& retry) {
+    const bool extended_retries = extended_retries_ && !gave_up_ && !retry.interrupted &&
+                                  clock_.Now() - *retry.failed_at < options_.retry_window;
+    const int attempts = options_.attempts * (throttled_ && !retry.interrupted ? 2 : 1);
+    if (retry_ && (extended_retries || retry.attempt < (gave_up_ ? 1 : attempts))) return false;
     gave_up_ = gave_up_ || slow_;
     if (retry_) extended_retries_ = false;
     return true;
@@ -385,9 +385,9 @@ class CurlHttp final : public StoreHttp {
   }
 
   // Returns whether the user has interrupted the program meanwhile.
-  bool Pause(const Effort& effort) {
-    int pause_ms = options_.pause_ms << std::min(effort.attempt - 1, 5);
-    if (wait_ && !effort.interrupted) {
+  bool Pause(const RetryState& retry) {
+    int pause_ms = options_.pause_ms << std::min(retry.attempt - 1, 5);
+    if (wait_ && !retry.interrupted) {
       // In steps, because another thread may get the signal.
       for (; pause_ms > 0; pause_ms -= kWaitMs) {
         if (wait_(std::chrono::milliseconds(std::min(pause_ms, kWaitMs)))) return true;
@@ -421,14 +421,14 @@ bool IsExpired(std::string_view code) {
 }
 
 Code CodeOf(long status, std::string_view code) {
-  if (Passing(code)) return Code::kUnavailable;
+  if (IsTransient(code)) return Code::kUnavailable;
   if (code == "NoSuchUpload") return Code::kUnknown;  // the upload is missing, not the bucket
   if (code == "XMinioStorageFull" || code == "QuotaExceeded" || status == 507) {
     return Code::kResourceExhausted;
   }
   if (status == 404) return Code::kNotFound;
   if (status == 401 || status == 403 || IsExpired(code)) return Code::kPermissionDenied;
-  if (Passing(status)) return Code::kUnavailable;
+  if (IsTransient(status)) return Code::kUnavailable;
   return status == 400 ? Code::kInvalidArgument : Code::kUnknown;
 }
 
@@ -459,7 +459,7 @@ StoreFailure MakeFailure(const StoreRequest& request, long status, const std::st
   if (!code.empty()) text += " " + code;
   if (!message.empty()) text += ": " + message;
   return {.error = {CodeOf(status, code), text},
-          .retryable = Passing(status) || Passing(code),
+          .retryable = IsTransient(status) || IsTransient(code),
           .expired = status == 401 || IsExpired(code),
           .throttled =
               status == 429 || std::ranges::find(kThrottledCodes, code) != kThrottledCodes.end(),

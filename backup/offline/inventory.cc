@@ -21,7 +21,7 @@ constexpr std::uint32_t kKindOfAlarm = 2;
 constexpr std::uint64_t kAlarmCorrupt = 2;
 
 // The maximum number of names in a message.
-constexpr std::size_t kToldMax = 10;
+constexpr std::size_t kListedNamesMax = 10;
 
 using VisitBucketRow = std::function<Status(std::string_view key, std::string_view value)>;
 
@@ -41,14 +41,14 @@ std::string LeaseRow(std::int64_t lease) {
 }
 
 // BucketSearch: the result of searching a bucket for expected rows.
-struct Survivors {
+struct BucketSearch {
   std::uint64_t rows = 0;
   std::set<std::string, std::less<>> missing;
 };
 
-Result<Survivors> LookFor(server::bolt::Reader& reader, std::string_view bucket,
-                          std::set<std::string, std::less<>> wanted) {
-  Survivors found{0, std::move(wanted)};
+Result<BucketSearch> LookFor(server::bolt::Reader& reader, std::string_view bucket,
+                             std::set<std::string, std::less<>> wanted) {
+  BucketSearch found{0, std::move(wanted)};
   TRY(ForEachRow(reader, bucket, [&](std::string_view key, std::string_view) -> Status {
     ++found.rows;
     const auto row = found.missing.find(key);
@@ -101,12 +101,12 @@ class InventoryComparison {
   void NoteMissing(const std::string& what, const std::vector<std::string>& names) {
     if (names.size() == 1) return Differ(what + " " + names.front() + " is missing");
     std::string text = what + "s";
-    for (std::size_t i = 0; i < std::min(names.size(), kToldMax); ++i) {
+    for (std::size_t i = 0; i < std::min(names.size(), kListedNamesMax); ++i) {
       const bool last = i + 1 == names.size();
       text += (i == 0 ? " " : last ? " and " : ", ") + names[i];
     }
-    if (names.size() > kToldMax)
-      text += " and " + std::to_string(names.size() - kToldMax) + " more";
+    if (names.size() > kListedNamesMax)
+      text += " and " + std::to_string(names.size() - kListedNamesMax) + " more";
     Differ(text + " are missing");
   }
 
@@ -118,7 +118,7 @@ class InventoryComparison {
   Status CompareLeases(const LeaseInventory& had) {
     std::set<std::string, std::less<>> wanted;
     for (const std::int64_t lease : had.named) wanted.insert(LeaseRow(lease));
-    Survivors found = TRY(LookFor(reader_, "lease", std::move(wanted)));
+    BucketSearch found = TRY(LookFor(reader_, "lease", std::move(wanted)));
     const std::uint64_t same = had.count.value_or(had.named.size() - found.missing.size());
     if (!had.count && !found.missing.empty()) found.missing = TRY(WithKeys(reader_, found.missing));
     std::vector<std::string> missing;
@@ -134,7 +134,7 @@ class InventoryComparison {
   }
 
   Status CompareNames(const std::string& what, std::string_view bucket, const NameInventory& had) {
-    const Survivors found = TRY(LookFor(reader_, bucket, {had.named.begin(), had.named.end()}));
+    const BucketSearch found = TRY(LookFor(reader_, bucket, {had.named.begin(), had.named.end()}));
     if (!found.missing.empty()) {
       NoteMissing(what, {found.missing.begin(), found.missing.end()});
     } else if (found.rows != had.count) {

@@ -8,7 +8,7 @@
 namespace quorate::backup::restore {
 namespace {
 
-Error Unclear(std::int64_t revision, snapshot::ArchiveTime from, snapshot::ArchiveTime until) {
+Error UntimedError(std::int64_t revision, snapshot::ArchiveTime from, snapshot::ArchiveTime until) {
   return {Code::kOutOfRange, "the archiver was not running from " + snapshot::ToText(from) +
                                  " to " + snapshot::ToText(until) +
                                  ", so the changes in between have no exact times; restore to one "
@@ -28,7 +28,7 @@ ArchivedHistory::ArchivedHistory(objectstore::ObjectStore& store, archive::Resto
                                  std::unique_ptr<archive::StorePool> pool)
     : store_(store),
       plan_(std::move(plan)),
-      fetcher_(store, plan_.run.segments, std::move(pool)),
+      fetcher_(store, plan_.chain.segments, std::move(pool)),
       find_key_(std::move(find_key)),
       stage_(stage),
       created_(snapshot::CreatedAt(plan_.backup)) {}
@@ -40,9 +40,9 @@ Result<std::unique_ptr<ArchivedHistory>> ArchivedHistory::Open(
   CHECK(target.given());
   std::unique_ptr<ArchivedHistory> history(
       new ArchivedHistory(store, std::move(plan), std::move(find_key), stage, std::move(pool)));
-  const archive::SegmentChain& run = history->plan_.run;
-  if (target.time && (run.segments.empty() || run.segments.back().until < *target.time)) {
-    history->newest_auth_revision_ = run.auth_revision;
+  const archive::SegmentChain& chain = history->plan_.chain;
+  if (target.time && (chain.segments.empty() || chain.segments.back().until < *target.time)) {
+    history->newest_auth_revision_ = chain.auth_revision;
   }
   history->last_ = target.revision;
   if (target.revision == 0) TRY(history->FindRevisionAt(*target.time));
@@ -54,7 +54,7 @@ Result<std::unique_ptr<ArchivedHistory>> ArchivedHistory::Open(
 Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
   const std::int64_t base = plan_.backup.manifest.revision;
   last_ = base;
-  for (std::size_t i = plan_.run.segments.size(); i-- > 0;) {
+  for (std::size_t i = plan_.chain.segments.size(); i-- > 0;) {
     const std::optional<archive::Segment> read = TRY(Read(i));
     if (!read) break;
     const archive::Segment& segment = *read;
@@ -73,7 +73,7 @@ Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
       const snapshot::ArchiveTime from = std::max(head.from, created_);
       if (from < time && next->at - from > archive::kTimeTolerance) {
         stage_ = snapshot::Stage::kArguments;
-        return Unclear(next->revision - 1, from, next->at);
+        return UntimedError(next->revision - 1, from, next->at);
       }
     }
     if (last_ >= head.first) return {};
@@ -82,7 +82,7 @@ Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
 }
 
 Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index) {
-  const archive::StoredSegment& stored = plan_.run.segments[index];
+  const archive::StoredSegment& stored = plan_.chain.segments[index];
   const auto object = fetcher_.Fetch(index);
   if (!object.ok()) {
     stage_ =
@@ -108,8 +108,8 @@ Status ArchivedHistory::Replay(std::int64_t revision,
   // The backup has everything up to its own revision.
   const std::int64_t begin = plan_.backup.manifest.revision + 1;
   std::int64_t next = revision;
-  for (std::size_t i = 0; i < plan_.run.segments.size(); ++i) {
-    const archive::StoredSegment& stored = plan_.run.segments[i];
+  for (std::size_t i = 0; i < plan_.chain.segments.size(); ++i) {
+    const archive::StoredSegment& stored = plan_.chain.segments[i];
     if (stored.last < next || stored.first > last_) continue;
     const std::optional<archive::Segment> read = TRY(Read(i));
     if (!read) continue;

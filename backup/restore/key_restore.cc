@@ -40,10 +40,10 @@ struct Operation {
   std::int64_t lease = 0;
 };
 
-bool IsAsWanted(const Operation& wanted, const etcdserverpb::RangeResponse& present) {
-  if (wanted.change.action == KeyAction::kDeleted) return present.kvs().empty();
-  return !present.kvs().empty() && present.kvs(0).value() == wanted.value &&
-         present.kvs(0).lease() == wanted.lease;
+bool IsAsWanted(const Operation& wanted, const etcdserverpb::RangeResponse& current) {
+  if (wanted.change.action == KeyAction::kDeleted) return current.kvs().empty();
+  return !current.kvs().empty() && current.kvs(0).value() == wanted.value &&
+         current.kvs(0).lease() == wanted.lease;
 }
 
 etcdserverpb::TxnRequest TransactionOf(const std::vector<Operation>& operations) {
@@ -71,7 +71,7 @@ bool IsRefusedForSize(const Error& error) {
   return error.message == errors::kTooManyOperations || error.message == errors::kRequestTooLarge;
 }
 
-bool MayPass(const Error& error) {
+bool IsTransient(const Error& error) {
   return error.code == Code::kUnavailable || error.code == Code::kDeadlineExceeded;
 }
 
@@ -109,7 +109,7 @@ class KeyWriter {
     for (auto it = changes_.begin(); it != changes_.end();) {
       const auto past = past_.keys().find(it->first);
       const bool over = it->second.action != KeyAction::kDeleted && past != past_.keys().end() &&
-                        !TRY(Lives(past->second.lease));
+                        !TRY(LeaseExists(past->second.lease));
       result_.leased += over ? 1 : 0;
       it = over ? changes_.erase(it) : std::next(it);
     }
@@ -125,7 +125,7 @@ class KeyWriter {
       request.set_limit(keys);
       const auto page = client_.Range(request);
       if (!page.ok()) return Explain(page.error());
-      for (const auto& living : page->kvs()) Judge(living);
+      for (const auto& current : page->kvs()) Classify(current);
       if (!page->more() || page->kvs().empty()) return {};
       request.set_key(page->kvs().rbegin()->key() + std::string(1, '\0'));
       const bool small = page->ByteSizeLong() < kPageBytes;
@@ -142,23 +142,23 @@ class KeyWriter {
                 ", at which the plan was made (" + error.message + "); make a new plan"};
   }
 
-  void Judge(const mvccpb::KeyValue& living) {
-    const auto past = past_.keys().find(living.key());
+  void Classify(const mvccpb::KeyValue& current) {
+    const auto past = past_.keys().find(current.key());
     const bool existed = past != past_.keys().end();
     const std::int64_t lease = existed ? past->second.lease : 0;
-    if (living.lease() != 0 && living.lease() != lease) {
+    if (current.lease() != 0 && current.lease() != lease) {
       ++result_.leased;
-      changes_.erase(living.key());
+      changes_.erase(current.key());
     } else if (!existed) {
-      changes_[living.key()] = {KeyAction::kDeleted, living.mod_revision()};
-    } else if (living.lease() == lease && Sha256::Of(living.value()) == past->second.digest) {
-      changes_.erase(living.key());
+      changes_[current.key()] = {KeyAction::kDeleted, current.mod_revision()};
+    } else if (current.lease() == lease && Sha256::Of(current.value()) == past->second.digest) {
+      changes_.erase(current.key());
     } else {
-      changes_[living.key()] = {KeyAction::kChanged, living.mod_revision()};
+      changes_[current.key()] = {KeyAction::kChanged, current.mod_revision()};
     }
   }
 
-  Result<bool> Lives(std::int64_t lease) {
+  Result<bool> LeaseExists(std::int64_t lease) {
     if (lease == 0) return true;
     const auto known = leases_.find(lease);
     if (known != leases_.end()) return known->second;
@@ -207,12 +207,12 @@ class KeyWriter {
           for (const Operation& done : operations) Count(done.change.action, done.key);
           return {};
         }
-        SortOut(*answer, operations);
+        RemoveChangedKeys(*answer, operations);
       } else if (IsRefusedForSize(answer.error()) && operations.size() > 1) {
         return CommitHalves(std::move(operations));
       } else if (answer.error().message == errors::kLeaseNotFound) {
-        TRY(LeaveEndedLeases(operations));
-      } else if (MayPass(answer.error()) && attempt < kAttempts) {
+        TRY(SkipExpiredLeases(operations));
+      } else if (IsTransient(answer.error()) && attempt < kAttempts) {
         // If the transaction was applied anyway, the next attempt finds its changes.
         ++attempt;
         if (options_.interrupted && options_.interrupted(kAttemptPause)) return Interrupted();
@@ -241,27 +241,28 @@ class KeyWriter {
 
   // Handles a failed comparison: removes the keys that have changed since the plan. They either
   // have the wanted value already or are conflicts.
-  void SortOut(const etcdserverpb::TxnResponse& answer, std::vector<Operation>& operations) {
+  void RemoveChangedKeys(const etcdserverpb::TxnResponse& answer,
+                         std::vector<Operation>& operations) {
     std::vector<Operation> rest;
     for (std::size_t i = 0; i < operations.size(); ++i) {
-      const auto& present = answer.responses(static_cast<int>(i)).response_range();
-      const std::int64_t revision = present.kvs().empty() ? 0 : present.kvs(0).mod_revision();
+      const auto& current = answer.responses(static_cast<int>(i)).response_range();
+      const std::int64_t revision = current.kvs().empty() ? 0 : current.kvs(0).mod_revision();
       if (revision == operations[i].change.mod_revision) {
         rest.push_back(std::move(operations[i]));
       } else {
-        const bool done = IsAsWanted(operations[i], present);
+        const bool done = IsAsWanted(operations[i], current);
         Count(done ? operations[i].change.action : KeyAction::kConflict, operations[i].key);
       }
     }
     operations = std::move(rest);
   }
 
-  Status LeaveEndedLeases(std::vector<Operation>& operations) {
+  Status SkipExpiredLeases(std::vector<Operation>& operations) {
     const std::size_t before = operations.size();
     for (const Operation& operation : operations) leases_.erase(operation.lease);
     std::vector<Operation> rest;
     for (Operation& operation : operations) {
-      if (TRY(Lives(operation.lease))) rest.push_back(std::move(operation));
+      if (TRY(LeaseExists(operation.lease))) rest.push_back(std::move(operation));
     }
     operations = std::move(rest);
     result_.leased += static_cast<std::int64_t>(before - operations.size());

@@ -7,7 +7,7 @@
 namespace quorate::backup::snapshot {
 namespace {
 
-constexpr std::chrono::seconds kAnswerPatience{5};
+constexpr std::chrono::seconds kInventoryQueryTimeout{5};
 constexpr std::size_t kNameBytesMax = 100;
 
 // Both responses are sampled by lowest hash, so the samples overlap as much as possible.
@@ -50,8 +50,8 @@ void InventoryCollector::CollectAfter() {
   if (std::exchange(finished_, true)) return;
   if (leases_) CompareLeases();
   if (auth_) {
-    const auto later = Ask<etcdserverpb::AuthStatusResponse>(etcdclient::kAuthStatus,
-                                                             etcdserverpb::AuthStatusRequest());
+    const auto later = Query<etcdserverpb::AuthStatusResponse>(etcdclient::kAuthStatus,
+                                                               etcdserverpb::AuthStatusRequest());
     if (later && later->authrevision() == auth_->revision && later->enabled() == auth_->enabled) {
       known_.auth = std::move(auth_);
     }
@@ -80,12 +80,12 @@ void InventoryCollector::CompareLeases() {
 }
 
 template <typename Response, typename Request>
-std::optional<Response> InventoryCollector::Ask(const etcdclient::Method& method,
-                                                const Request& request) {
-  if (silent_) return std::nullopt;
+std::optional<Response> InventoryCollector::Query(const etcdclient::Method& method,
+                                                  const Request& request) {
+  if (unresponsive_) return std::nullopt;
   auto answer = client_.Call<Response>(method, request,
                                        {.endpoint = endpoint_,
-                                        .timeout = kAnswerPatience,
+                                        .timeout = kInventoryQueryTimeout,
                                         .one_round = true,
                                         .require_leader = true});
   if (answer.ok()) {
@@ -95,21 +95,21 @@ std::optional<Response> InventoryCollector::Ask(const etcdclient::Method& method
     return std::move(answer).value();
   }
   const Code code = answer.error().code;
-  silent_ = code == Code::kDeadlineExceeded || code == Code::kUnavailable;
+  unresponsive_ = code == Code::kDeadlineExceeded || code == Code::kUnavailable;
   return std::nullopt;
 }
 
 std::optional<std::uint64_t> InventoryCollector::FetchAppliedIndex() {
   const auto status =
-      Ask<etcdserverpb::StatusResponse>(etcdclient::kStatus, etcdserverpb::StatusRequest());
+      Query<etcdserverpb::StatusResponse>(etcdclient::kStatus, etcdserverpb::StatusRequest());
   // A server that does not report its applied index returns 0.
   if (!status || status->raftappliedindex() == 0) return std::nullopt;
   return status->raftappliedindex();
 }
 
 std::optional<InventoryCollector::Leases> InventoryCollector::FetchLeases() {
-  const auto answer = Ask<etcdserverpb::LeaseLeasesResponse>(etcdclient::kLeaseLeases,
-                                                             etcdserverpb::LeaseLeasesRequest());
+  const auto answer = Query<etcdserverpb::LeaseLeasesResponse>(etcdclient::kLeaseLeases,
+                                                               etcdserverpb::LeaseLeasesRequest());
   if (!answer) return std::nullopt;
   Leases leases;
   leases.count = static_cast<std::uint64_t>(answer->leases_size());
@@ -122,13 +122,13 @@ std::optional<InventoryCollector::Leases> InventoryCollector::FetchLeases() {
 }
 
 std::optional<offline::AuthInventory> InventoryCollector::FetchAuth() {
-  const auto status = Ask<etcdserverpb::AuthStatusResponse>(etcdclient::kAuthStatus,
-                                                            etcdserverpb::AuthStatusRequest());
+  const auto status = Query<etcdserverpb::AuthStatusResponse>(etcdclient::kAuthStatus,
+                                                              etcdserverpb::AuthStatusRequest());
   if (!status) return std::nullopt;
-  const auto users = Ask<etcdserverpb::AuthUserListResponse>(etcdclient::kUserList,
-                                                             etcdserverpb::AuthUserListRequest());
-  const auto roles = Ask<etcdserverpb::AuthRoleListResponse>(etcdclient::kRoleList,
-                                                             etcdserverpb::AuthRoleListRequest());
+  const auto users = Query<etcdserverpb::AuthUserListResponse>(etcdclient::kUserList,
+                                                               etcdserverpb::AuthUserListRequest());
+  const auto roles = Query<etcdserverpb::AuthRoleListResponse>(etcdclient::kRoleList,
+                                                               etcdserverpb::AuthRoleListRequest());
   if (!users || !roles) return std::nullopt;
   return offline::AuthInventory{status->authrevision(), status->enabled(),
                                 InventoryOf(users->users()), InventoryOf(roles->roles())};
@@ -137,7 +137,7 @@ std::optional<offline::AuthInventory> InventoryCollector::FetchAuth() {
 std::optional<std::vector<std::uint64_t>> InventoryCollector::FetchCorruptMembers() {
   etcdserverpb::AlarmRequest request;
   request.set_action(etcdserverpb::AlarmRequest::GET);
-  const auto answer = Ask<etcdserverpb::AlarmResponse>(etcdclient::kAlarm, request);
+  const auto answer = Query<etcdserverpb::AlarmResponse>(etcdclient::kAlarm, request);
   if (!answer) return std::nullopt;
   std::vector<std::uint64_t> members;
   for (const auto& alarm : answer->alarms()) {

@@ -49,7 +49,7 @@ class InventoryCollector {
   };
 
   template <typename Response, typename Request>
-  std::optional<Response> Ask(const etcdclient::Method& method, const Request& request);
+  std::optional<Response> Query(const etcdclient::Method& method, const Request& request);
   std::optional<std::uint64_t> FetchAppliedIndex();
   std::optional<Leases> FetchLeases();
   std::optional<offline::AuthInventory> FetchAuth();
@@ -58,7 +58,7 @@ class InventoryCollector {
 
   etcdclient::Client& client_;
   const std::string endpoint_;
-  bool silent_ = false;  // a query went unanswered, so no more are sent
+  bool unresponsive_ = false;  // a query went unanswered, so no more are sent
   bool finished_ = false;
   std::uint64_t member_ = 0;              // the responding member; 0: not known yet
   bool several_ = false;                  // another member has answered too

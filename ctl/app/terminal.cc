@@ -10,45 +10,45 @@
 namespace quorate {
 namespace {
 
-constexpr std::array<int, 4> kEnding = {SIGHUP, SIGINT, SIGQUIT, SIGTERM};
+constexpr std::array<int, 4> kTerminatingSignals = {SIGHUP, SIGINT, SIGQUIT, SIGTERM};
 
 termios visible{};  // the terminal's settings before echo was turned off
 
 // With SA_RESETHAND, the raised signal terminates the program when this function returns.
-void ShowAndEnd(int signal) {
+void RestoreEchoAndRaise(int signal) {
   tcsetattr(STDIN_FILENO, TCSANOW, &visible);
   raise(signal);
 }
 
 // EchoOff: turns terminal echo off for its lifetime. Does nothing if standard input is not a
 // terminal.
-class Silence {
+class EchoOff {
  public:
-  Silence() : terminal_(tcgetattr(STDIN_FILENO, &visible) == 0) {
+  EchoOff() : terminal_(tcgetattr(STDIN_FILENO, &visible) == 0) {
     if (!terminal_) return;
     struct sigaction action {};
-    action.sa_handler = ShowAndEnd;
+    action.sa_handler = RestoreEchoAndRaise;
     action.sa_flags = static_cast<int>(SA_RESETHAND);
-    for (std::size_t i = 0; i < kEnding.size(); ++i) {
-      sigaction(kEnding.at(i), &action, &former_.at(i));
+    for (std::size_t i = 0; i < kTerminatingSignals.size(); ++i) {
+      sigaction(kTerminatingSignals.at(i), &action, &previous_.at(i));
     }
     termios silent = visible;
     silent.c_lflag &= ~static_cast<tcflag_t>(ECHO);
     tcsetattr(STDIN_FILENO, TCSAFLUSH, &silent);
   }
-  ~Silence() {
+  ~EchoOff() {
     if (!terminal_) return;
     tcsetattr(STDIN_FILENO, TCSANOW, &visible);
-    for (std::size_t i = 0; i < kEnding.size(); ++i) {
-      sigaction(kEnding.at(i), &former_.at(i), nullptr);
+    for (std::size_t i = 0; i < kTerminatingSignals.size(); ++i) {
+      sigaction(kTerminatingSignals.at(i), &previous_.at(i), nullptr);
     }
   }
-  Silence(const Silence&) = delete;
-  Silence& operator=(const Silence&) = delete;
+  EchoOff(const EchoOff&) = delete;
+  EchoOff& operator=(const EchoOff&) = delete;
 
  private:
   const bool terminal_;
-  std::array<struct sigaction, kEnding.size()> former_{};
+  std::array<struct sigaction, kTerminatingSignals.size()> previous_{};
 };
 
 }  // namespace
@@ -57,7 +57,7 @@ std::string ReadWithoutEcho(std::istream& in, std::ostream& out, const std::stri
   out << prompt << std::flush;
   std::string line;
   {
-    const Silence silence;
+    const EchoOff echo_off;
     std::getline(in, line);
   }
   out << "\n" << std::flush;

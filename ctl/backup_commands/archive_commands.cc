@@ -98,11 +98,11 @@ class SecondArchive {
     return second;
   }
 
-  void Note(const std::string& key, ArchiveTime until) {
-    if (copier_ != nullptr) copier_->Note(key, until);
+  void Enqueue(const std::string& key, ArchiveTime until) {
+    if (copier_ != nullptr) copier_->Enqueue(key, until);
   }
-  void NoteMarker() {
-    if (copier_ != nullptr) copier_->NoteMarker();
+  void RequestComparison() {
+    if (copier_ != nullptr) copier_->RequestComparison();
   }
   // nullopt: there is no second store.
   std::optional<backup::archive::CopyProgress> progress() const {
@@ -151,11 +151,11 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
   if (!survey_store.ok()) return run.Failed(survey_store.error());
   const auto client = session.Client();
   if (!client.ok()) return run.Failed(client.error());
-  std::unique_ptr<ArchiveStatusServer> page;
+  std::unique_ptr<ArchiveStatusServer> status_server;
   if (!own.listen.empty()) {
     auto started = ArchiveStatusServer::Start(own.listen, session.clock());
     if (!started.ok()) return run.Failed(started.error());
-    page = std::move(started).value();
+    status_server = std::move(started).value();
   }
   auto second = SecondArchive::Open(run, session, flags, options.keep_for);
   if (!second.ok()) return run.Failed(second.error());
@@ -167,20 +167,21 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
   const auto note = [&](const std::string& text) {
     session.err() << backup::snapshot::ToText(WallTime(session)) << " " << text << "\n";
   };
-  std::string told;  // the last logged problem of the copy
-  const auto tell = [&](const backup::archive::ArchiveProgress& progress) {
+  std::string logged;  // the last logged problem of the copy
+  const auto on_progress = [&](const backup::archive::ArchiveProgress& progress) {
     const auto copy = second->progress();
-    if (page != nullptr) page->Show(progress, copy);
-    const std::string wrong = !copy ? "" : copy->problem.empty() ? copy->damaged : copy->problem;
-    if (wrong != told) {
-      note(wrong.empty() ? "copying to the second store has resumed" : "second store: " + wrong);
+    if (status_server != nullptr) status_server->Show(progress, copy);
+    const std::string problem = !copy ? "" : copy->problem.empty() ? copy->damaged : copy->problem;
+    if (problem != logged) {
+      note(problem.empty() ? "copying to the second store has resumed"
+                           : "second store: " + problem);
     }
-    told = wrong;
+    logged = problem;
   };
   const backup::archive::ArchiverHooks doors{
-      session.doors().interrupted, tell, note,
-      [&](const std::string& object, ArchiveTime until) { second->Note(object, until); },
-      [&] { second->NoteMarker(); }};
+      session.doors().interrupted, on_progress, note,
+      [&](const std::string& object, ArchiveTime until) { second->Enqueue(object, until); },
+      [&] { second->RequestComparison(); }};
   backup::archive::Archiver archiver(**client, **store, session.clock(), std::move(options), doors);
   run.stage = Stage::kStore;
   const Status done = archiver.Run();

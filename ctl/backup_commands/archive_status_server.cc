@@ -8,7 +8,7 @@
 namespace quorate::ctl::backup_commands {
 namespace {
 
-http::HttpServerOptions PageOptions() {
+http::HttpServerOptions StatusServerOptions() {
   http::HttpServerOptions options;
   options.header_bytes_max = 16 << 10;
   options.header_timeout = std::chrono::seconds(10);
@@ -21,8 +21,8 @@ http::HttpServerOptions PageOptions() {
 ArchiveStatusServer::ArchiveStatusServer(const io::Clock& clock)
     : clock_(clock),
       loop_("archive-page"),
-      server_(PageOptions(), [this](const std::shared_ptr<http::HttpExchange>& exchange) {
-        exchange->Respond(Answer(exchange->request()));
+      server_(StatusServerOptions(), [this](const std::shared_ptr<http::HttpExchange>& exchange) {
+        exchange->Respond(Handle(exchange->request()));
       }) {}
 
 ArchiveStatusServer::~ArchiveStatusServer() {
@@ -56,7 +56,7 @@ std::string ArchiveStatusServer::address() const {
   return net::ToHostPort(listener_->local());
 }
 
-http::HttpResponse ArchiveStatusServer::Answer(const http::HttpRequest& request) {
+http::HttpResponse ArchiveStatusServer::Handle(const http::HttpRequest& request) {
   if (request.method != "GET" && request.method != "HEAD") {
     return http::HttpResponse::Text(405, "method not allowed; use GET");
   }

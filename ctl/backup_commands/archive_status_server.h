@@ -36,7 +36,7 @@ class ArchiveStatusServer {
 
  private:
   explicit ArchiveStatusServer(const io::Clock& clock);
-  http::HttpResponse Answer(const http::HttpRequest& request);
+  http::HttpResponse Handle(const http::HttpRequest& request);
 
   const io::Clock& clock_;
   Mutex mutex_;

@@ -90,15 +90,15 @@ Result<backup::codec::RateLimiter> BackupRun::UploadLimiter() {
 
 cli::Exit BackupRun::Failed(const Error& error) {
   std::string text = backup::snapshot::ReasonOf(stage, error.code) + ": " + error.message;
-  const Status told = WriteReport(backup::snapshot::FailureReport(stage, error));
-  if (!told.ok()) text += " (and " + told.error().message + ")";
+  const Status written = WriteReport(backup::snapshot::FailureReport(stage, error));
+  if (!written.ok()) text += " (and " + written.error().message + ")";
   return cli::Exit::Fail(stage == Stage::kArguments ? cli::kExitBadArguments : cli::kExitError,
                          text);
 }
 
 cli::Exit BackupRun::Done(const std::string& report) {
-  const Status told = WriteReport(report);
-  return told.ok() ? cli::Exit::Ok() : cli::Exit::Fail(cli::kExitIo, told.error().message);
+  const Status written = WriteReport(report);
+  return written.ok() ? cli::Exit::Ok() : cli::Exit::Fail(cli::kExitIo, written.error().message);
 }
 
 // Writes into the existing file, because Kubernetes has mounted it: it cannot be replaced by

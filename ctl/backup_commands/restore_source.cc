@@ -36,7 +36,7 @@ Result<backup::archive::RestoreTarget> ParseRestoreTarget(const cli::Session& se
 
 Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(
     const FoundStore& found, const backup::archive::RestorePlan& plan) {
-  if (plan.run.segments.size() <= kFetchThreads)
+  if (plan.chain.segments.size() <= kFetchThreads)
     return std::unique_ptr<backup::archive::StorePool>();
   std::vector<std::unique_ptr<backup::objectstore::ObjectStore>> handles;
   while (handles.size() < kFetchThreads) handles.push_back(TRY(found.reopen()));

@@ -52,7 +52,7 @@ Status ReadManifest(ObjectStore& store, const std::string& location) {
 }
 
 // Whether it is time to fall back from an unreachable first store to the second one.
-bool IsLate(const cli::Session& session) {
+bool IsFallbackDue(const cli::Session& session) {
   const auto text = session.doors().environment(kSecondStoreAfterVariable);
   const auto after = backup::snapshot::ParseArchiveTime(text.value_or(""));
   return after.ok() && session.clock().WallNow() >= *after;
@@ -86,7 +86,7 @@ Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const Back
   const Status asked = first.ok() ? ReadManifest(**first, *location) : Status(first.error());
   if (asked.ok()) return use_first();
   const bool missing = first.ok() && asked.error().code == Code::kNotFound;
-  if (!missing && !IsLate(session)) {
+  if (!missing && !IsFallbackDue(session)) {
     run.stage = first.ok() ? Stage::kStore : run.stage;
     return Error{asked.error().code,
                  asked.error().message + "; from " +

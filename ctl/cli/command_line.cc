@@ -16,7 +16,7 @@ namespace {
 using Path = std::vector<const Command*>;
 using Words = std::vector<std::string>;
 
-Error Mistake(std::string text) {
+Error UsageError(std::string text) {
   return {Code::kInvalidArgument, std::move(text)};
 }
 
@@ -98,7 +98,7 @@ Error UnknownCommand(const Path& path, const std::string& typed) {
     if (close || command.name.starts_with(Lower(typed))) meant += "\t" + command.name + "\n";
   }
   if (!meant.empty()) text += "\nDid you mean this?\n" + meant + "\n";
-  return Mistake(text + "Run '" + NameOf(path) + " --help' for usage.");
+  return UsageError(text + "Run '" + NameOf(path) + " --help' for usage.");
 }
 
 Result<bool> ParseBool(const std::string& text) {
@@ -107,7 +107,7 @@ Result<bool> ParseBool(const std::string& text) {
                                                              "FALSE", "false", "False"};
   if (std::find(kTrue.begin(), kTrue.end(), text) != kTrue.end()) return true;
   if (std::find(kFalse.begin(), kFalse.end(), text) != kFalse.end()) return false;
-  return Mistake("strconv.ParseBool: parsing " + output::Quote(text) + ": invalid syntax");
+  return UsageError("strconv.ParseBool: parsing " + output::Quote(text) + ": invalid syntax");
 }
 
 // Setter: parses a text into the variable of a flag.
@@ -151,8 +151,8 @@ Status Set(const Flag& flag, const std::string& text, bool again) {
   const Status done = std::visit(Setter{text, again}, flag.target);
   if (done.ok()) return {};
   const std::string shown = (flag.letter == 0 ? "" : std::string("-") + flag.letter + ", ") + "--";
-  return Mistake("invalid argument " + output::Quote(text) + " for \"" + shown + flag.name +
-                 "\" flag: " + done.error().message);
+  return UsageError("invalid argument " + output::Quote(text) + " for \"" + shown + flag.name +
+                    "\" flag: " + done.error().message);
 }
 
 // Reader: parses the flags and words of a command.
@@ -193,16 +193,16 @@ class Reader {
   Status TakeLong(const std::string& word, const Words& words) {
     const std::size_t equals = word.find('=', 2);
     const std::string name = word.substr(2, equals == std::string::npos ? equals : equals - 2);
-    if (name.empty() || name[0] == '-') return Mistake("bad flag syntax: " + word);
+    if (name.empty() || name[0] == '-') return UsageError("bad flag syntax: " + word);
     const Flag* flag = FindFlag(parsed_.path, name);
     if (flag == nullptr && name == kHelp) {
       parsed_.help = true;
       return {};
     }
-    if (flag == nullptr) return Mistake("unknown flag: --" + name);
+    if (flag == nullptr) return UsageError("unknown flag: --" + name);
     if (equals != std::string::npos) return Take(*flag, word.substr(equals + 1));
     if (IsSwitch(*flag)) return Take(*flag, "true");
-    if (next_ == words.size()) return Mistake("flag needs an argument: --" + name);
+    if (next_ == words.size()) return UsageError("flag needs an argument: --" + name);
     return Take(*flag, words[next_++]);
   }
 
@@ -216,14 +216,14 @@ class Reader {
         parsed_.help = true;
         return {};
       }
-      if (flag == nullptr) return Mistake("unknown shorthand flag: " + where);
+      if (flag == nullptr) return UsageError("unknown shorthand flag: " + where);
       if (rest.size() > 1 && rest[0] == '=') return Take(*flag, rest.substr(1));
       if (IsSwitch(*flag)) {
         TRY(Take(*flag, "true"));
         continue;
       }
       if (!rest.empty()) return Take(*flag, rest);
-      if (next_ == words.size()) return Mistake("flag needs an argument: " + where);
+      if (next_ == words.size()) return UsageError("flag needs an argument: " + where);
       return Take(*flag, words[next_++]);
     }
     return {};
@@ -259,7 +259,8 @@ Result<ParsedCommandLine> ParseCommandLine(const Command& program,
   if (parsed.help) return parsed;
   const Status read = Reader(parsed).Read(rest);
   if (!read.ok()) {
-    return Mistake(read.error().message + "\nRun '" + NameOf(parsed.path) + " --help' for usage.");
+    return UsageError(read.error().message + "\nRun '" + NameOf(parsed.path) +
+                      " --help' for usage.");
   }
   // Report a wrong flag of the group before the unknown command, because the flag may have taken
   // the command's name as its value.

@@ -14,8 +14,8 @@ namespace {
 using Path = std::vector<const Command*>;
 using Words = std::vector<std::string>;
 
-constexpr const char* kQuestion = "__complete";
-constexpr const char* kShortQuestion = "__completeNoDesc";  // omits the descriptions
+constexpr const char* kCompleteCommand = "__complete";
+constexpr const char* kCompleteNoDescCommand = "__completeNoDesc";  // omits the descriptions
 
 // CursorContext: the parser state after the words that precede the cursor.
 struct CursorContext {
@@ -116,13 +116,13 @@ Completion Complete(const Command& program, Words words) {
 
 std::optional<Exit> HandleCompletionRequest(const Command& program, const Words& words,
                                             Session& session) {
-  const auto question = std::find_if(words.begin(), words.end(),
-                                     [](const auto& word) { return !word.starts_with('-'); });
-  if (question == words.end()) return std::nullopt;
-  const bool brief = *question == kShortQuestion;
-  if (!brief && *question != kQuestion) return std::nullopt;
-  Words rest(words.begin(), question);
-  rest.insert(rest.end(), question + 1, words.end());
+  const auto request = std::find_if(words.begin(), words.end(),
+                                    [](const auto& word) { return !word.starts_with('-'); });
+  if (request == words.end()) return std::nullopt;
+  const bool brief = *request == kCompleteNoDescCommand;
+  if (!brief && *request != kCompleteCommand) return std::nullopt;
+  Words rest(words.begin(), request);
+  rest.insert(rest.end(), request + 1, words.end());
   const Completion completion = Complete(program, std::move(rest));
   std::string answer;
   for (const auto& [text, meaning] : completion.choices) {

@@ -30,8 +30,8 @@ struct AuthFlags {
 
 // Sends one request and shows the text that `print` makes from the response.
 template <typename Response, typename Request, typename Print>
-cli::Exit Ask(cli::Session& session, const etcdclient::Method& method, const Request& request,
-              Print print) {
+cli::Exit CallAndPrint(cli::Session& session, const etcdclient::Method& method,
+                       const Request& request, Print print) {
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
   const auto response = (*client)->Call<Response>(method, request);
@@ -43,7 +43,7 @@ cli::Exit Ask(cli::Session& session, const etcdclient::Method& method, const Req
 template <typename Response, typename Request>
 cli::Exit Do(cli::Session& session, const etcdclient::Method& method, const Request& request,
              const std::string& done) {
-  return Ask<Response>(session, method, request, [&](const Response& response) {
+  return CallAndPrint<Response>(session, method, request, [&](const Response& response) {
     return output::PrintDone(session.style(), done, response.header(), response);
   });
 }
@@ -77,7 +77,7 @@ cli::Exit Disable(cli::Session& session, const AuthFlags& flags) {
   if (!flags.words.empty()) {
     return cli::Exit::BadArguments("auth disable command does not accept any arguments");
   }
-  return Ask<AuthDisableResponse>(
+  return CallAndPrint<AuthDisableResponse>(
       session, etcdclient::kAuthDisable, AuthDisableRequest(),
       [](const auto&) { return Result<std::string>("Authentication Disabled\n"); });
 }
@@ -86,7 +86,7 @@ cli::Exit AuthStatus(cli::Session& session, const AuthFlags& flags) {
   if (!flags.words.empty()) {
     return cli::Exit::BadArguments("auth status command does not accept any arguments");
   }
-  return Ask<AuthStatusResponse>(
+  return CallAndPrint<AuthStatusResponse>(
       session, etcdclient::kAuthStatus, AuthStatusRequest(), [&](const auto& response) {
         const std::string simple =
             std::string("Authentication Status: ") + (response.enabled() ? "true" : "false") +
@@ -154,9 +154,9 @@ cli::Exit UserDelete(cli::Session& session, const AuthFlags& flags) {
 cli::Exit ShowRole(cli::Session& session, const std::string& name) {
   AuthRoleGetRequest request;
   request.set_role(name);
-  return Ask<AuthRoleGetResponse>(session, etcdclient::kRoleGet, request, [&](const auto& role) {
-    return output::PrintRole(session.style(), name, role);
-  });
+  return CallAndPrint<AuthRoleGetResponse>(
+      session, etcdclient::kRoleGet, request,
+      [&](const auto& role) { return output::PrintRole(session.style(), name, role); });
 }
 
 cli::Exit UserGet(cli::Session& session, const AuthFlags& flags) {
@@ -166,7 +166,7 @@ cli::Exit UserGet(cli::Session& session, const AuthFlags& flags) {
   AuthUserGetRequest request;
   request.set_name(flags.words[0]);
   Words roles;
-  cli::Exit shown = Ask<AuthUserGetResponse>(
+  cli::Exit shown = CallAndPrint<AuthUserGetResponse>(
       session, etcdclient::kUserGet, request, [&](const auto& user) -> Result<std::string> {
         roles.assign(user.roles().begin(), user.roles().end());
         const std::string name = "User: " + flags.words[0] + "\n";
@@ -186,12 +186,12 @@ cli::Exit UserGet(cli::Session& session, const AuthFlags& flags) {
 cli::Exit UserList(cli::Session& session, const AuthFlags& flags) {
   if (!flags.words.empty())
     return cli::Exit::BadArguments("user list command requires no arguments");
-  return Ask<AuthUserListResponse>(session, etcdclient::kUserList, AuthUserListRequest(),
-                                   [&](const auto& response) {
-                                     std::string lines;
-                                     for (const auto& user : response.users()) lines += user + "\n";
-                                     return output::PrintAnswer(session.style(), lines, response);
-                                   });
+  return CallAndPrint<AuthUserListResponse>(
+      session, etcdclient::kUserList, AuthUserListRequest(), [&](const auto& response) {
+        std::string lines;
+        for (const auto& user : response.users()) lines += user + "\n";
+        return output::PrintAnswer(session.style(), lines, response);
+      });
 }
 
 cli::Exit UserPassword(cli::Session& session, const AuthFlags& flags) {
@@ -263,7 +263,7 @@ cli::Exit RoleGet(cli::Session& session, const AuthFlags& flags) {
 cli::Exit RoleList(cli::Session& session, const AuthFlags& flags) {
   if (!flags.words.empty())
     return cli::Exit::BadArguments("role list command requires no arguments");
-  return Ask<AuthRoleListResponse>(
+  return CallAndPrint<AuthRoleListResponse>(
       session, etcdclient::kRoleList, AuthRoleListRequest(),
       [&](const auto& response) { return output::PrintRoles(session.style(), response); });
 }
@@ -344,7 +344,7 @@ cli::Exit Downgrade(cli::Session& session, const AuthFlags& flags, const std::st
   DowngradeRequest request;
   request.set_action(action);
   if (!cancel) request.set_version(flags.words[0]);
-  return Ask<DowngradeResponse>(
+  return CallAndPrint<DowngradeResponse>(
       session, etcdclient::kDowngrade, request, [&](const auto& response) {
         const std::string done =
             "Downgrade " + verb + " success, cluster version " + response.version() + "\n";

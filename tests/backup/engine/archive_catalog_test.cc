@@ -57,7 +57,7 @@ std::vector<std::int64_t> Firsts(const archive::SegmentChain& run) {
   return firsts;
 }
 
-TEST(ArchiveRunTest, GoesOnUntilTheFirstGap) {
+TEST(SegmentChainTest, EndsAtTheFirstGap) {
   const archive::ArchiveLine line =
       Line({Stored(5, 9, 0, 10), Stored(10, 20, 10, 20), Stored(22, 30, 20, 30)});
   const auto run = archive::ChainFrom(line, 7, AtSecond(5));
@@ -70,7 +70,7 @@ TEST(ArchiveRunTest, GoesOnUntilTheFirstGap) {
 }
 
 // Two archivers were running.
-TEST(ArchiveRunTest, ChoosesAmongSegmentsThatOverlap) {
+TEST(SegmentChainTest, ChoosesAmongSegmentsThatOverlap) {
   const archive::ArchiveLine line =
       Line({Stored(5, 9, 0, 10), Stored(5, 12, 0, 12), Stored(8, 11, 2, 11), Stored(10, 14, 10, 14),
             Stored(13, 30, 12, 30)});
@@ -79,7 +79,7 @@ TEST(ArchiveRunTest, ChoosesAmongSegmentsThatOverlap) {
   EXPECT_EQ(run.last, 30);
 }
 
-TEST(ArchiveRouteTest, TakesTheNewestBackupBeforeTheMoment) {
+TEST(RestorePlanTest, ChoosesTheNewestBackupBeforeTheTarget) {
   const std::vector<snapshot::Entry> entries = {Backup(5, 0), Backup(15, 12), Backup(40, 100)};
   const std::vector<archive::ArchiveLine> lines = {
       Line({Stored(5, 9, 0, 10), Stored(10, 30, 10, 30)})};
@@ -99,7 +99,7 @@ TEST(ArchiveRouteTest, TakesTheNewestBackupBeforeTheMoment) {
 }
 
 // Regression: the backup with the latest time was chosen, regardless of its cluster.
-TEST(ArchiveRouteTest, ARevisionIsLookedForInOneHistory) {
+TEST(RestorePlanTest, LooksUpARevisionInOneHistory) {
   const std::vector<archive::ArchiveLine> lines = {Line({Stored(5, 60, 0, 60)}),
                                                    Line({Stored(31, 50, 100, 110)}, 2)};
   // The cluster was recovered at 100 from a member that ended at revision 30.
@@ -114,7 +114,7 @@ TEST(ArchiveRouteTest, ARevisionIsLookedForInOneHistory) {
   EXPECT_EQ(RouteIn(wrong_clock, {lines[0]}, {.revision = 30})->backup.manifest.revision, 20);
 }
 
-TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
+TEST(RestorePlanTest, RefusesToChooseAmongSeveralClusters) {
   snapshot::Entry other = Backup(9, 10);
   other.location = "shop/u/backup-9";
   for (const archive::RestoreTarget& target :
@@ -132,22 +132,22 @@ TEST(ArchiveRouteTest, OfSeveralClustersOneMustBeNamed) {
       "there are several clusters with revision 9: db/u, db/u2; specify the folder of one of them");
 }
 
-TEST(ArchiveRouteTest, AClockThatWasSetBackLeavesNoGap) {
+TEST(RestorePlanTest, AClockThatWasSetBackLeavesNoGap) {
   const std::vector<archive::ArchiveLine> lines = {
       Line({Stored(5, 9, 0, 50), Stored(10, 20, 50, 60), Stored(21, 30, 12, 20)})};
   const auto plan = RouteIn({Backup(5, 0)}, lines, {.time = AtSecond(15)});
   ASSERT_TRUE(plan.ok()) << plan.error().message;
-  EXPECT_THAT(Firsts(plan->run), testing::ElementsAre(5, 10, 21));
+  EXPECT_THAT(Firsts(plan->chain), testing::ElementsAre(5, 10, 21));
 }
 
-TEST(ArchiveRouteTest, AQuietClusterCanReturnToTheMomentThatWasConfirmed) {
+TEST(RestorePlanTest, AnIdleClusterCanBeRestoredUpToItsHeartbeat) {
   archive::ArchiveLine line = Line({Stored(5, 9, 0, 10)});
   line.heartbeat = archive::Heartbeat{9, AtSecond(500)};
   EXPECT_TRUE(RouteIn({Backup(5, 0)}, {line}, {.time = AtSecond(500)}).ok());
   EXPECT_FALSE(RouteIn({Backup(5, 0)}, {line}, {.time = AtSecond(501)}).ok());
 }
 
-TEST(ArchiveRouteTest, ABackupDoesNotContinueInAnotherLine) {
+TEST(RestorePlanTest, ABackupDoesNotContinueInAnotherLine) {
   const std::vector<archive::ArchiveLine> lines = {Line({Stored(5, 9, 0, 10)}),
                                                    Line({Stored(8, 20, 100, 120)}, 2)};
   EXPECT_FALSE(RouteIn({Backup(7, 5)}, lines, {.revision = 15}).ok());
@@ -155,17 +155,17 @@ TEST(ArchiveRouteTest, ABackupDoesNotContinueInAnotherLine) {
 }
 
 // The cluster was rolled back to revision 90 at 200, and was idle until 400.
-TEST(ArchiveRouteTest, ABackupBeforeTheFirstChangeOfALineBelongsToIt) {
+TEST(RestorePlanTest, ABackupBeforeTheFirstChangeOfALineBelongsToIt) {
   archive::ArchiveLine next = Line({Stored(91, 95, 400, 410)}, 2);
   next.heartbeat = archive::Heartbeat{95, AtSecond(500), AtSecond(200)};
   const std::vector<archive::ArchiveLine> lines = {Line({Stored(5, 100, 0, 100)}), next};
   const auto plan = RouteIn({Backup(90, 300)}, lines, {.time = AtSecond(410)});
   ASSERT_TRUE(plan.ok()) << plan.error().message;
-  EXPECT_THAT(Firsts(plan->run), testing::ElementsAre(91));
+  EXPECT_THAT(Firsts(plan->chain), testing::ElementsAre(91));
   EXPECT_EQ(archive::LineOf(lines, Backup(90, 95)), &lines[0]);
 }
 
-TEST(RecoverableTest, JoinsBackupsThatTheArchiveConnects) {
+TEST(RecoveryRangesTest, JoinsBackupsThatTheArchiveConnects) {
   const std::vector<snapshot::Entry> entries = {Backup(5, 0), Backup(8, 5), Backup(40, 50),
                                                 Backup(60, 90)};
   const std::vector<archive::ArchiveLine> lines = {
@@ -191,7 +191,7 @@ std::vector<std::string> UselessKeys(const std::vector<snapshot::Entry>& entries
   return keys;
 }
 
-TEST(UselessTest, KeepsWhatARestoreCouldNeed) {
+TEST(ExpiredSegmentsTest, KeepsWhatARestoreCouldNeed) {
   const snapshot::ArchiveTime later = AtSecond(0) + std::chrono::hours(48);
   const std::vector<archive::ArchiveLine> lines = {
       Line({Stored(5, 9, 0, 10), Stored(10, 30, 10, 30)})};
@@ -237,7 +237,7 @@ std::vector<archive::ArchiveLine> Without(const std::vector<std::string>& keys,
 }
 
 // Regression: monthly backups were kept for years, and with them every change since the first one.
-TEST(UselessTest, OldChangesGoAlthoughOlderBackupsStay) {
+TEST(ExpiredSegmentsTest, OldChangesExpireAlthoughOlderBackupsAreKept) {
   const std::vector<snapshot::Entry> entries = {BackupOfDay(5), BackupOfDay(35), BackupOfDay(65)};
   const std::vector<archive::ArchiveLine> lines = {Days(0, 100)};
   const snapshot::ArchiveTime now = AtSecond(100 * kDay);
@@ -257,7 +257,7 @@ TEST(UselessTest, OldChangesGoAlthoughOlderBackupsStay) {
 }
 
 // Without its first segment, backups of the line would seem to belong to the one before.
-TEST(UselessTest, ALineKeepsTheSegmentThatTellsWhenItBegan) {
+TEST(ExpiredSegmentsTest, ALineKeepsTheSegmentWithItsStartTime) {
   archive::ArchiveLine line = Days(0, 100);
   line.heartbeat.reset();
   EXPECT_THAT(
@@ -266,7 +266,7 @@ TEST(UselessTest, ALineKeepsTheSegmentThatTellsWhenItBegan) {
 }
 
 // The cluster was recovered on day 40, without its revisions 41 to 45.
-TEST(UselessTest, EveryYoungMomentKeepsItsRoute) {
+TEST(ExpiredSegmentsTest, EveryPointInTheRecoveryWindowStaysRestorable) {
   archive::ArchiveLine lost = Days(0, 40);
   lost.segments.push_back(Stored(41, 45, 39 * kDay, 40 * kDay, "1"));
   lost.heartbeat->revision = 45;
@@ -280,7 +280,7 @@ TEST(UselessTest, EveryYoungMomentKeepsItsRoute) {
       const auto after = RouteIn(entries, left, {.time = AtSecond(day * kDay)});
       ASSERT_EQ(after.ok(), before.ok()) << "on day " << today << ", to day " << day;
       if (!before.ok()) continue;
-      EXPECT_EQ(Firsts(after->run), Firsts(before->run));
+      EXPECT_EQ(Firsts(after->chain), Firsts(before->chain));
     }
   }
   EXPECT_THAT(UselessKeys(entries, lines, AtSecond(60 * kDay), kTenDays),

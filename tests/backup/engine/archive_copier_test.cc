@@ -106,15 +106,15 @@ class ArchiveCopierTest : public StoredBackups {
 };
 
 // Regression: the second store had the backups, but none of the changes between them.
-TEST_F(ArchiveCopierTest, BringsOverWhatWasThereAndWhatComes) {
+TEST_F(ArchiveCopierTest, CopiesExistingAndNewSegments) {
   std::vector<std::string> keys = {PutSegment(5, now_ - seconds(30))};
   archive::ArchiveCopier copier(store_, far_, options_, clock_);
   EXPECT_EQ(copier.progress(), archive::CopyProgress());
-  copier.Note(PutHeartbeat(5, now_ - seconds(20)), now_ - seconds(20));
+  copier.Enqueue(PutHeartbeat(5, now_ - seconds(20)), now_ - seconds(20));
   ASSERT_TRUE(test::WaitFor([&] { return copier.progress().complete_until.has_value(); }));
   EXPECT_EQ(Segments(other_), keys);
   keys.push_back(PutSegment(6, now_));
-  copier.Note(keys.back(), now_);
+  copier.Enqueue(keys.back(), now_);
   copier.Finish(seconds(5));
   EXPECT_EQ(copier.progress().complete_until, now_);
   EXPECT_EQ(copier.progress().segments, 2U);
@@ -122,13 +122,13 @@ TEST_F(ArchiveCopierTest, BringsOverWhatWasThereAndWhatComes) {
   EXPECT_EQ(archive::ListArchive(other_, kFolder)->front().heartbeat->at, now_ - seconds(20));
 }
 
-TEST_F(ArchiveCopierTest, GoesOnWhenTheSecondStoreAnswersAgain) {
+TEST_F(ArchiveCopierTest, ResumesWhenTheSecondStoreIsBack) {
   far_.off = true;
   archive::ArchiveCopier copier(store_, far_, options_, clock_);
   std::vector<std::string> keys;
   for (int revision = 5; revision < 12; ++revision) {  // more than its queue holds
     keys.push_back(PutSegment(revision, now_ + milliseconds(revision)));
-    copier.Note(keys.back(), now_ + milliseconds(revision));
+    copier.Enqueue(keys.back(), now_ + milliseconds(revision));
   }
   ASSERT_TRUE(test::WaitFor([&] { return copier.progress().problem == "no route"; }));
   EXPECT_EQ(copier.progress().complete_until, std::nullopt);
@@ -139,10 +139,10 @@ TEST_F(ArchiveCopierTest, GoesOnWhenTheSecondStoreAnswersAgain) {
   EXPECT_EQ(Segments(other_), keys);
 }
 
-TEST_F(ArchiveCopierTest, AStoreThatIsGoneDoesNotHoldUpTheEnd) {
+TEST_F(ArchiveCopierTest, AnUnavailableStoreDoesNotDelayShutdown) {
   far_.off = true;
   archive::ArchiveCopier copier(store_, far_, {.pause_min = hours(1)}, clock_);
-  copier.Note(PutSegment(5, now_), now_);
+  copier.Enqueue(PutSegment(5, now_), now_);
   ASSERT_TRUE(test::WaitFor([&] { return !copier.progress().problem.empty(); }));
   const auto begin = clock_.Now();
   copier.Finish(hours(1));

@@ -66,7 +66,7 @@ TEST_F(ArchivedHistoryTest, FindsTheLastRevisionBeforeATime) {
   EXPECT_EQ(At(minutes(11)), "revision 9");
 }
 
-TEST_F(ArchivedHistoryTest, ATimeAtWhichTheArchiverWasAwayIsRefused) {
+TEST_F(ArchivedHistoryTest, RefusesATimeDuringAnArchiverOutage) {
   Archive(5, 7, minutes(0), minutes(0));
   Archive(8, 20, minutes(2), minutes(60), true);
   EXPECT_EQ(At(minutes(2)), "revision 7");
@@ -95,7 +95,7 @@ TEST_F(ArchivedHistoryTest, AGapBetweenSegmentsIsRefused) {
   Archive(10, 12, minutes(20), minutes(20));
   archive::RestorePlan plan;
   plan.backup.manifest.revision = 5;
-  plan.run.segments = archive::ListArchive(store_, "db")->at(0).segments;
+  plan.chain.segments = archive::ListArchive(store_, "db")->at(0).segments;
   const auto replay = [&] {
     snapshot::Stage stage = snapshot::Stage::kArguments;
     const auto history = restore::ArchivedHistory::Open(store_, plan, {.revision = 12}, {}, stage);
@@ -103,7 +103,7 @@ TEST_F(ArchivedHistoryTest, AGapBetweenSegmentsIsRefused) {
     return done.ok() ? "" : done.error().message;
   };
   EXPECT_EQ(replay(), "");
-  plan.run.segments.erase(plan.run.segments.begin() + 1);
+  plan.chain.segments.erase(plan.chain.segments.begin() + 1);
   EXPECT_EQ(replay(), "the archive has a gap: revision 10 follows where 8 is expected");
 }
 

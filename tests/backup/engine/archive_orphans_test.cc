@@ -42,7 +42,7 @@ class ArchiveOrphansTest : public StoredBackups {
   const snapshot::ArchiveTime begun_ = std::chrono::floor<std::chrono::milliseconds>(begin_);
 };
 
-TEST_F(ArchiveOrphansTest, OnlyWhatABackupStillLeadsToStays) {
+TEST_F(ArchiveOrphansTest, KeepsOnlySegmentsThatHaveABaseBackup) {
   const std::string first = SaveOne(false, 7);
   Archive(8, hours(1));
   Archive(9, hours(2));

@@ -73,7 +73,7 @@ TEST(SegmentTest, KeepsEveryChangeInItsOrder) {
                                          "8 put " + Put("", 8)));
 }
 
-TEST(SegmentTest, ARevisionThatDidNotComeAsAWholeCanBeTakenBack) {
+TEST(SegmentTest, CanDropAPartlyReceivedRevision) {
   archive::SegmentWriter writer = ExampleSegment();
   writer.DropLast();
   archive::SegmentHead head = ExampleHead();

@@ -317,7 +317,7 @@ class ElectingClient final : public etcdclient::Client {
 };
 
 // Regression: the key of such a lease expired a minute after the restore.
-TEST_F(ArchiveTest, ALeaseIsAskedForAgainWhenNobodyHasAnswered) {
+TEST_F(ArchiveTest, RetriesAnUnansweredLeaseQuery) {
   SaveBackup();
   const std::int64_t lease = client_->LeaseGrant(std::chrono::seconds(1234))->id();
   const std::int64_t last = Put("leased", "1", lease);
@@ -497,7 +497,7 @@ TEST_F(ArchiveTest, ATimeBetweenTwoRevisionsGivesTheEarlierOne) {
 
 // An idle cluster produces no segments. The reported progress must still be recorded in the store,
 // because the archiver may be lost together with the cluster.
-TEST_F(ArchiveTest, EveryMomentThatItReportsCanBeReturnedTo) {
+TEST_F(ArchiveTest, EveryReportedPointCanBeRestored) {
   Put("k", "begin");
   SaveBackup();
   const std::int64_t last = Put("k", "1");
@@ -511,7 +511,7 @@ TEST_F(ArchiveTest, EveryMomentThatItReportsCanBeReturnedTo) {
   });
 }
 
-TEST_F(ArchiveTest, WhenTheClusterIsLostTheLastQuietMomentIsStored) {
+TEST_F(ArchiveTest, StoresALastHeartbeatWhenTheClusterIsLost) {
   Put("k", "begin");
   SaveBackup();
   const std::int64_t last = Put("k", "1");
@@ -557,7 +557,7 @@ TEST_F(ArchiveTest, AnotherHistoryBeginsANewLine) {
   ExpectSame(last, Record(last));
 }
 
-TEST_F(ArchiveTest, ALeaseThatHadEndedIsNotRestored) {
+TEST_F(ArchiveTest, AnExpiredLeaseIsNotRestored) {
   SaveBackup();
   const std::int64_t ended = client_->LeaseGrant(std::chrono::seconds(1234))->id();
   const std::int64_t alive = client_->LeaseGrant(std::chrono::seconds(1234))->id();

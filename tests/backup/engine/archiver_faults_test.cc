@@ -32,7 +32,7 @@ TEST_F(ArchiverFaultsTest, LeavesAMemberThatIsCutOff) {
   EXPECT_EQ(world_.Restore({.revision = 8}).state, world_.cluster.current().StateAt(8));
 }
 
-TEST_F(ArchiverFaultsTest, GoesOnInAWriteOnceBucket) {
+TEST_F(ArchiverFaultsTest, KeepsArchivingInAWriteOnceBucket) {
   world_.bucket.write_once = true;
   int lost_answers = 1;
   world_.bucket.fault = [&](Request request, const std::string& key) -> Status {
@@ -46,7 +46,7 @@ TEST_F(ArchiverFaultsTest, GoesOnInAWriteOnceBucket) {
   EXPECT_EQ(world_.Restore({.time = world_.Now() - seconds(45)}).revision, 5);
 }
 
-TEST_F(ArchiverFaultsTest, EndsWhenTheStoreRefusesItsCredentialsForMinutes) {
+TEST_F(ArchiverFaultsTest, ExitsWhenTheStoreRejectsItsCredentialsForMinutes) {
   std::optional<snapshot::ArchiveTime> ended;
   const snapshot::ArchiveTime begin = world_.Now();
   std::vector<BackupWorld::Step> steps(100, [&] {
@@ -92,7 +92,7 @@ TEST_F(ArchiverFaultsTest, ARestoreSaysAtOnceThatUsersHaveChanged) {
   EXPECT_TRUE(world_.Restore({.revision = 4}).users_changed);
 }
 
-TEST_F(ArchiverFaultsTest, ATimeAtWhichItWasAwayIsNeitherAdvertisedNorRestored) {
+TEST_F(ArchiverFaultsTest, ATimeDuringAnOutageIsNeitherAdvertisedNorRestored) {
   world_.archiver_off = true;
   snapshot::ArchiveTime away;
   PlayAndWait({[&] { world_.Write(1); }, [&] { away = world_.Now(); }}, seconds(20));

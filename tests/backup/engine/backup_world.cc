@@ -56,13 +56,13 @@ void BackupWorld::RunArchiver() {
     if (wait.count() > 0 && !is_over()) Advance();
     return is_over();
   };
-  const auto tell = [this](const archive::ArchiveProgress& now) {
+  const auto on_progress = [this](const archive::ArchiveProgress& now) {
     progress = now;
     reported_at = Now();
   };
   const auto note = [this](const std::string& text) { notes += text + "\n"; };
   const Status result =
-      archive::Archiver(cluster, store, clock, own, {interrupted, tell, note}).Run();
+      archive::Archiver(cluster, store, clock, own, {interrupted, on_progress, note}).Run();
   archiver_result = interrupted({}) ? Status() : result;
 }
 

@@ -39,7 +39,7 @@ TEST_F(CopyTest, ACopyCanBeRestoredAndIsNotSentTwice) {
   }
 }
 
-TEST_F(CopyTest, AnInterruptedCopyGoesOnWhereItWas) {
+TEST_F(CopyTest, AnInterruptedCopyResumes) {
   const std::string location = SaveOne(false);
   interrupted_ = true;
   EXPECT_EQ(Run(location).error().code, Code::kCancelled);
@@ -52,7 +52,7 @@ TEST_F(CopyTest, AnInterruptedCopyGoesOnWhereItWas) {
   EXPECT_TRUE(FetchFrom(other_, location).ok());
 }
 
-TEST_F(CopyTest, WhatIsThereAndWrongIsReplaced) {
+TEST_F(CopyTest, ReplacesADamagedCopy) {
   const std::string location = SaveOne(false);
   const std::string key = location + "/snapshot.db.zst";
   const std::string wrong(Read(key).size(), 'x');

@@ -39,7 +39,7 @@ class DowngradeTest : public StoredBackups {
   }
 };
 
-TEST_F(DowngradeTest, APlainBackupInThePlaceOfAnEncryptedOne) {
+TEST_F(DowngradeTest, RefusesAPlainBackupThatReplacedAnEncryptedOne) {
   const std::string location = SaveOne(true);
   member_.content = 'x';
   const std::string other = SaveOne(false);
@@ -51,7 +51,7 @@ TEST_F(DowngradeTest, APlainBackupInThePlaceOfAnEncryptedOne) {
   EXPECT_TRUE(FetchFrom(store_, location).ok());
 }
 
-TEST_F(DowngradeTest, ASnapshotFileInThePlaceOfTheWholeFolder) {
+TEST_F(DowngradeTest, RefusesASnapshotFileThatReplacedTheFolder) {
   const std::string location = SaveOne(true);
   ASSERT_TRUE(snapshot::Delete(store_, location).ok());
   const std::string database(1024, 'x');
@@ -59,7 +59,7 @@ TEST_F(DowngradeTest, ASnapshotFileInThePlaceOfTheWholeFolder) {
   ExpectNotEncrypted(FetchFrom(store_, location), "snapshot file dir://");
 }
 
-TEST_F(DowngradeTest, WithoutKeysPlainBackupsAreTakenAsEver) {
+TEST_F(DowngradeTest, AcceptsPlainBackupsWithoutKeys) {
   const std::string location = SaveOne(false);
   snapshot::Entry entry = snapshot::Find(store_, location).value();
   EXPECT_TRUE(snapshot::Unlock(store_, codec::Keys(disk_, ""), entry).ok());

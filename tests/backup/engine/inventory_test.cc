@@ -203,7 +203,7 @@ class InventoryTest : public testing::Test {
   snapshot::Stage stage_ = snapshot::Stage::kArguments;
 };
 
-TEST_F(InventoryTest, ATrialRestoreTellsWhatItHasCompared) {
+TEST_F(InventoryTest, ATestRestoreReportsWhatItCompared) {
   for (const bool sealed : {false, true}) {
     if (sealed) options_.key = codec::SealKey{"k", std::string(codec::kSealKeyBytes, 'k')};
     const auto verified = SaveAndVerify();
@@ -243,7 +243,7 @@ TEST_F(InventoryTest, OnABusyClusterALeaseWithKeysIsStillMissed) {
 }
 
 // A restarting application revokes its lease and grants it again with the same ID.
-TEST_F(InventoryTest, WhatComesAndGoesMeanwhileIsNoDamage) {
+TEST_F(InventoryTest, ConcurrentChangesAreNotDamage) {
   const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
   std::size_t absent = 0;  // leases in both responses, but not in the snapshot
@@ -262,7 +262,7 @@ TEST_F(InventoryTest, WhatComesAndGoesMeanwhileIsNoDamage) {
   EXPECT_GT(absent, runs / 50);
 }
 
-TEST_F(InventoryTest, ARefusedQuestionLeavesOutOnlyItsAnswer) {
+TEST_F(InventoryTest, ARefusedQueryOmitsOnlyItsPart) {
   const auto same_without = [&](const etcdclient::Method& method) {
     client_.refused = method.path;
     const auto verified = SaveAndVerify();

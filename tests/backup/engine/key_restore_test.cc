@@ -97,7 +97,7 @@ class KeyRestoreTest : public testing::Test {
 std::unique_ptr<test::EtcdServer> KeyRestoreTest::server_;
 std::unique_ptr<etcdclient::Client> KeyRestoreTest::client_;
 
-TEST_F(KeyRestoreTest, ThePlanIsCarriedOutAndWhatChangedSinceIsLeft) {
+TEST_F(KeyRestoreTest, AppliesThePlanAndSkipsKeysThatChangedSince) {
   Put("/a/changed", "old");
   Put("/a/deleted", "old");
   Put("/a/busy", "old");
@@ -139,7 +139,7 @@ TEST_F(KeyRestoreTest, ThePlanIsCarriedOutAndWhatChangedSinceIsLeft) {
   EXPECT_EQ(first["conflicts"], 1);
 }
 
-TEST_F(KeyRestoreTest, SingleKeysRangesAndKeysThatAreNoTextAreSelected) {
+TEST_F(KeyRestoreTest, SelectsSingleKeysRangesAndBinaryKeys) {
   const std::string binary("/r/\0\xff", 5);
   for (const std::string& key : {std::string("/r/1"), std::string("/r/2"), std::string("/r/3"),
                                  std::string("/r/4"), binary}) {
@@ -165,7 +165,7 @@ TEST_F(KeyRestoreTest, SingleKeysRangesAndKeysThatAreNoTextAreSelected) {
               HasSubstr("make a new plan"));
 }
 
-TEST_F(KeyRestoreTest, KeysWithLeasesAreLeftToTheirPrograms) {
+TEST_F(KeyRestoreTest, SkipsKeysWhoseLeaseExpiredOrChanged) {
   const std::int64_t living = client_->LeaseGrant(std::chrono::seconds(600))->id();
   const std::int64_t ended = client_->LeaseGrant(std::chrono::seconds(600))->id();
   const std::int64_t later = client_->LeaseGrant(std::chrono::seconds(600))->id();
@@ -225,7 +225,7 @@ TEST_F(KeyRestoreTest, SmallTransactionsAndLostAnswersGiveTheSameResult) {
   }
 }
 
-TEST_F(KeyRestoreTest, TheArchiveLeadsToAnyRevision) {
+TEST_F(KeyRestoreTest, RestoresKeysFromAnyArchivedRevision) {
   const std::vector<std::string> cluster = {"--cluster-name=db", "--cluster-uid=u"};
   Put("/t", "1");
   ASSERT_EQ(Backup({"save", cluster[0], cluster[1]}).exit, 0);

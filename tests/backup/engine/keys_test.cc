@@ -79,7 +79,7 @@ class KeyCommandTest : public KeysTest {
   std::string Folder() const { return scratch_.path() + "/"; }
   // The error when the command is run for the key k.
   std::string MistakeOf(const std::string& command) {
-    codec::KeySource source{.command = command, .patience = std::chrono::milliseconds(200)};
+    codec::KeySource source{.command = command, .timeout = std::chrono::milliseconds(200)};
     const auto key = codec::Keys(disk_, source).Read("k");
     return key.ok() ? "" : key.error().message;
   }
@@ -134,7 +134,7 @@ TEST_F(KeyCommandTest, GetsOnlyHarmlessNames) {
   EXPECT_FALSE(io::Exists(disk_, Folder() + "ran").value());
 }
 
-TEST(SplitCommandTest, KnowsTheQuotesOfAShellAndNothingElseOfIt) {
+TEST(SplitCommandTest, SupportsShellQuotingButNoExpansion) {
   using Words = std::vector<std::string>;
   EXPECT_EQ(codec::SplitCommand("  vault  kv get -field='a b' \"c\\\"\\d\" e\\ f '' $X|*;").value(),
             (Words{"vault", "kv", "get", "-field=a b", "c\"\\d", "e f", "", "$X|*;"}));

@@ -68,7 +68,7 @@ class LiveInventoryTest : public testing::TestWithParam<const char*> {
 INSTANTIATE_TEST_SUITE_P(Of, LiveInventoryTest, testing::Values("quorate", "etcd"),
                          [](const auto& server) { return std::string(server.param); });
 
-TEST_P(LiveInventoryTest, ATrialRestoreHasThemAllAlsoWithAuthentication) {
+TEST_P(LiveInventoryTest, ATestRestoreMatchesAlsoWithAuthentication) {
   for (int i = 0; i < 3; ++i) {
     ASSERT_TRUE(client_->LeaseGrant(std::chrono::seconds(600)).ok());
   }
@@ -80,7 +80,7 @@ TEST_P(LiveInventoryTest, ATrialRestoreHasThemAllAlsoWithAuthentication) {
 }
 
 // Each lease has the id of one that was revoked just before.
-TEST_P(LiveInventoryTest, LeasesThatComeAndGoMeanwhileAreNoDamage) {
+TEST_P(LiveInventoryTest, ConcurrentLeaseChangesAreNotDamage) {
   ASSERT_TRUE(client_->LeaseGrant(std::chrono::seconds(600), LeaseId{99}).ok());
   std::atomic<bool> done = false;
   std::atomic<int> rounds = 0;

@@ -211,7 +211,7 @@ class RandomStore {
   std::map<std::int64_t, Seen> seen_;
 };
 
-TEST(RandomStoresTest, ARestoredBackupIsTheStoreThatItWasMadeOf) {
+TEST(RandomStoresTest, ARestoredBackupEqualsItsSource) {
   const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {

@@ -31,7 +31,7 @@ class RateLimiterTest : public testing::Test {
   bool interrupted_ = false;
 };
 
-TEST_F(RateLimiterTest, BytesTakeTheirTime) {
+TEST_F(RateLimiterTest, LimitsTheRate) {
   codec::RateLimiter limiter = Make(1000);
   for (int i = 0; i < 10; ++i) ASSERT_TRUE(limiter.Acquire(500).ok());
   EXPECT_EQ(Passed(), milliseconds(5000));

@@ -48,7 +48,7 @@ TEST(ReadAheadTest, AnErrorOfTheSinkEndsTheReading) {
   EXPECT_EQ(calls, 1);
 }
 
-TEST(ReadAheadTest, WhatIsGivenUpIsDropped) {
+TEST(ReadAheadTest, DropsTheBufferWhenDestroyed) {
   std::atomic<int> calls = 0;
   {
     codec::ReadAhead ahead([&](std::string_view) -> Status {

@@ -274,7 +274,7 @@ TEST_F(StoredBackupTest, AStoreThatDidNotStoreAllBytesIsNoticed) {
 }
 
 // At its deadline a backup's pod gets SIGTERM, and half a minute later it is gone.
-TEST_F(StoredBackupTest, AnInterruptedBackupTakesBackWhatItSent) {
+TEST_F(StoredBackupTest, AnInterruptedBackupDiscardsItsUpload) {
   snapshot::Stage stage = snapshot::Stage::kArguments;
   const auto saved = snapshot::Save(
       member_, store_, {.interrupted = [] { return true; }}, now_,

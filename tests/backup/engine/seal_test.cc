@@ -28,7 +28,7 @@ std::string ErrorOf(const std::string& sealed, const std::string& context = "c")
   return opened.error().message;
 }
 
-TEST(SealTest, GivesBackWhatWentInWhateverThePieces) {
+TEST(SealTest, RoundTripsWithAnyWriteSize) {
   for (const std::size_t size : {0UL, 1UL, 65535UL, 65536UL, 65537UL, 200'000UL}) {
     const std::string text = Text(size);
     std::string sealed;
@@ -101,14 +101,14 @@ TEST(SealTest, ACutOrLengthenedStreamIsNoticed) {
   EXPECT_EQ(ErrorOf(sealed + "x"), "there are bytes after the end of the encrypted object");
 }
 
-TEST(SealTest, AnObjectInThePlaceOfAnotherIsNoticed) {
+TEST(SealTest, DetectsASubstitutedObject) {
   const std::string sealed = codec::Seal(Key('a'), "segment 1", "text");
   EXPECT_EQ(ErrorOf(sealed, "segment 1"), "");
   EXPECT_THAT(ErrorOf(sealed, "segment 2"), testing::EndsWith("or belong to a different object"));
   EXPECT_EQ(ErrorOf(std::string(100, 'x')), "it is not an encrypted object");
 }
 
-TEST(SealTest, ASinksErrorComesBack) {
+TEST(SealTest, ReturnsTheSinksError) {
   codec::Sealer sealer(Key('a'), "c", [](std::string_view) -> Status {
     return Error{Code::kAborted, "full"};
   });

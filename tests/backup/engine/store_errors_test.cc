@@ -57,13 +57,13 @@ TEST_F(StoreErrorsTest, LatestFailsIfTheNewestManifestCannotBeRead) {
 }
 
 // A lifecycle rule has moved it to an archive tier.
-TEST_F(StoreErrorsTest, AnOlderManifestThatCannotBeReadIsNotInTheWay) {
+TEST_F(StoreErrorsTest, IgnoresAnOlderUnreadableManifest) {
   FailReads(older_, Code::kPermissionDenied);
   EXPECT_EQ(Found("latest"), newer_);
   EXPECT_EQ(world_.Restore({.revision = 5}).reason, "");
 }
 
-TEST_F(StoreErrorsTest, LatestSaysThatItPassesOverADamagedManifest) {
+TEST_F(StoreErrorsTest, LatestReportsThatItSkipsADamagedManifest) {
   world_.bucket.objects[newer_ + "/manifest.json"] = "{";
   EXPECT_EQ(Found(newer_), "BackupDamaged");
   EXPECT_THAT(snapshot::Find(world_.store, "latest")->doubt, HasSubstr(newer_ + " is damaged"));

@@ -31,7 +31,7 @@ Result<std::string> Decompressed(std::string_view bytes, std::size_t step) {
   return out;
 }
 
-TEST(ZstdStreamTest, GivesBackWhatWentInWhateverThePieces) {
+TEST(ZstdStreamTest, RoundTripsWithAnyWriteSize) {
   const std::string zeros(3'000'000, '\0');
   std::string expected;
   std::vector<std::string> pieces = {"", "abc", zeros, "xyz"};
@@ -65,7 +65,7 @@ TEST(ZstdStreamTest, AHeaderThatWantsMuchMemoryIsRefused) {
   EXPECT_EQ(Decompressed(frame(27), 100).error().code, Code::kDataLoss);
 }
 
-TEST(ZstdStreamTest, ASinksErrorComesBack) {
+TEST(ZstdStreamTest, ReturnsTheSinksError) {
   codec::Compressor compressor([](std::string_view) -> Status {
     return Error{Code::kAborted, "full"};
   });

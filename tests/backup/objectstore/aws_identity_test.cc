@@ -59,7 +59,7 @@ class AwsIdentityTest : public testing::Test {
 };
 
 // The store refuses the first keys as expired, as it does when an upload lasts longer than they.
-TEST_F(AwsIdentityTest, AWebIdentityIsExchangedAndExchangedAnewWhenItsKeysExpire) {
+TEST_F(AwsIdentityTest, AWebIdentityIsExchangedAgainWhenItsKeysExpire) {
   int exchanged = 0;
   FakeCloud cloud([&](const HttpRequest& request) {
     HttpResponse response;
@@ -85,7 +85,7 @@ TEST_F(AwsIdentityTest, AWebIdentityIsExchangedAndExchangedAnewWhenItsKeysExpire
   EXPECT_EQ(requests[3].headers.Get("x-amz-security-token"), "session-WEB2");
 }
 
-TEST_F(AwsIdentityTest, ARefusedIdentityIsToldInTheServicesWords) {
+TEST_F(AwsIdentityTest, ARefusedIdentityReportsTheServicesError) {
   FakeCloud cloud([](const HttpRequest&) {
     return HttpResponse{403,
                         {},
@@ -176,7 +176,7 @@ class SetClock final : public io::Clock {
   std::chrono::system_clock::time_point wall{std::chrono::hours(1000)};
 };
 
-TEST(RenewedTest, ANewOneIsFetchedInTimeAndTheOldOneServesUntilItExpires) {
+TEST(CredentialCacheTest, ANewOneIsFetchedInTimeAndTheOldOneServesUntilItExpires) {
   SetClock clock;
   int fetched = 0;
   bool down = false;

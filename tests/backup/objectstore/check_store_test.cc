@@ -61,7 +61,7 @@ TEST_F(CheckStoreTest, ARefusalNamesTheStepAndTheRightThatIsMissing) {
 }
 
 // Such a store protects backups from an attacker who obtains the credentials.
-TEST_F(CheckStoreTest, AStoreThatKeepsAllTakesBackups) {
+TEST_F(CheckStoreTest, AStoreThatForbidsDeletionIsUsable) {
   refused_ = "DELETE";
   const auto findings = Check();
   ASSERT_TRUE(findings.ok()) << findings.error().message;

@@ -264,7 +264,7 @@ TEST_P(ObjectStoreContract, ACheckFindsAGoodStoreGoodAndLeavesNothing) {
   EXPECT_TRUE(store_->List("").value().empty());
 }
 
-TEST_P(ObjectStoreContract, ASinksErrorComesBack) {
+TEST_P(ObjectStoreContract, ReturnsTheSinksError) {
   ASSERT_TRUE(Ok(store_->Put("k", "x")));
   const auto stop = [](std::string_view) -> Status { return Error{Code::kAborted, "enough"}; };
   EXPECT_EQ(store_->Read("k", 0, stop).error(), (Error{Code::kAborted, "enough"}));

@@ -60,7 +60,7 @@ class DrippingStore {
 };
 
 // Regression: a store that sent an occasional byte kept a restore waiting for weeks.
-TEST(SlowStoreTest, AStoreThatCrawlsIsGivenUp) {
+TEST(SlowStoreTest, AbortsAVerySlowTransfer) {
   const auto read = DrippingStore(10).Read();
   ASSERT_FALSE(read.ok());
   EXPECT_EQ(read.error().message,
@@ -111,7 +111,7 @@ TEST(SlowStoreTest, AStoreThatHangsIsAskedOnlyOnceMoreForEachRequest) {
 
 // Regression: the restore of a large backup started over whenever the store was down for more than
 // three seconds.
-TEST(SlowStoreTest, ALongDownloadWaitsForAStoreThatIsAwayForAMinute) {
+TEST(SlowStoreTest, ALongDownloadSurvivesAOneMinuteOutage) {
   constexpr std::size_t kBytes = 17UL << 20U;
   sim::Clock clock;
   const auto up_at = clock.Now() + std::chrono::seconds(60);

@@ -124,7 +124,7 @@ Status UploadWithALostAnswer(std::size_t stored) {
   return store.Upload();
 }
 
-TEST(S3UploadTest, ACompletionWhoseAnswerWasLostIsLookedUp) {
+TEST(S3UploadTest, ChecksACompletionWhoseResponseWasLost) {
   const Status done = UploadWithALostAnswer(kPartBytes + 7);
   EXPECT_TRUE(done.ok()) << done.error().message;
   const Status other = UploadWithALostAnswer(7);
@@ -144,7 +144,7 @@ TEST(S3UploadTest, ACompletionThatSays200AndFailsIsRepeated) {
   EXPECT_EQ(store.Count("DELETE"), 0);
 }
 
-TEST(S3UploadTest, AnUploadThatCannotBeCompletedIsGivenUp) {
+TEST(S3UploadTest, AbortsAnUploadThatCannotBeCompleted) {
   PlayedStore store([](const auto& exchange, const std::string& kind, int) {
     if (kind != "complete") return false;
     RespondTo(exchange, StoreFailure(200, "InvalidPart"));
@@ -155,12 +155,12 @@ TEST(S3UploadTest, AnUploadThatCannotBeCompletedIsGivenUp) {
   EXPECT_EQ(store.Count("DELETE"), 1);
 }
 
-// PatientUpload: a large upload in simulated time, to a store that refuses some requests for a
+// LongUpload: a large upload in simulated time, to a store that refuses some requests for a
 // while.
-class PatientUpload {
+class LongUpload {
  public:
   // Refuses requests of this kind from the first one on for so long.
-  PatientUpload(std::string kind, std::chrono::seconds down) : kind_(std::move(kind)), down_(down) {
+  LongUpload(std::string kind, std::chrono::seconds down) : kind_(std::move(kind)), down_(down) {
     S3Options options = played_.Options();
     options.clock = &clock_;
     store_ = MakeS3Store(options).value();
@@ -202,17 +202,17 @@ class PatientUpload {
 
 // A store that restarted for six seconds ended the upload of a large backup, and the next run began
 // at its first byte.
-TEST(PatientUploadTest, AStoreThatIsAwayForAMinuteIsWaitedFor) {
+TEST(LongUploadTest, SurvivesAOneMinuteOutage) {
   for (const std::string kind : {"part", "complete", "PUT"}) {
-    PatientUpload upload(kind, std::chrono::seconds(60));
+    LongUpload upload(kind, std::chrono::seconds(60));
     const Status done = upload.Run();
     EXPECT_TRUE(done.ok()) << kind << ": " << done.error().message;
     EXPECT_LE(upload.Count(kind), 20) << "the pauses grow";
   }
 }
 
-TEST(PatientUploadTest, AStoreThatRefusesFromTheBeginningIsSoonGivenUp) {
-  PatientUpload upload("begin", std::chrono::hours(1));
+TEST(LongUploadTest, FailsQuicklyIfTheStoreIsDownFromTheStart) {
+  LongUpload upload("begin", std::chrono::hours(1));
   upload.code = "ServiceUnavailable";
   const Status done = upload.Run();
   ASSERT_FALSE(done.ok());
@@ -221,22 +221,22 @@ TEST(PatientUploadTest, AStoreThatRefusesFromTheBeginningIsSoonGivenUp) {
   EXPECT_EQ(upload.waited(), std::chrono::seconds(3));
 }
 
-TEST(PatientUploadTest, AStoreThatThrottlesIsWaitedForHalfAMinute) {
-  EXPECT_TRUE(PatientUpload("begin", std::chrono::seconds(25)).Run().ok());
-  PatientUpload upload("begin", std::chrono::hours(1));
+TEST(LongUploadTest, AStoreThatThrottlesIsWaitedForHalfAMinute) {
+  EXPECT_TRUE(LongUpload("begin", std::chrono::seconds(25)).Run().ok());
+  LongUpload upload("begin", std::chrono::hours(1));
   EXPECT_EQ(upload.Run().error().code, Code::kUnavailable);
   EXPECT_LT(upload.waited(), std::chrono::seconds(40));
 }
 
-TEST(PatientUploadTest, AStoreThatStaysAwayIsGivenUpInTheEnd) {
-  PatientUpload upload("part", std::chrono::hours(1));
+TEST(LongUploadTest, FailsAfterTheRetryWindow) {
+  LongUpload upload("part", std::chrono::hours(1));
   EXPECT_EQ(upload.Run().error().code, Code::kUnavailable);
   EXPECT_LT(upload.waited(), std::chrono::minutes(3));
   EXPECT_EQ(upload.Count("DELETE"), 1) << "the parts are discarded";
 }
 
-TEST(PatientUploadTest, AnInterruptionEndsTheWaitAndTheUploadIsDiscarded) {
-  PatientUpload upload("part", std::chrono::hours(1));
+TEST(LongUploadTest, AnInterruptionEndsTheWaitAndTheUploadIsDiscarded) {
+  LongUpload upload("part", std::chrono::hours(1));
   upload.interrupted_after = std::chrono::seconds(10);
   const Status done = upload.Run();
   ASSERT_FALSE(done.ok());
@@ -369,7 +369,7 @@ TEST(S3HttpTest, DeletingAMissingObjectSucceedsButNotInAMissingBucket) {
   EXPECT_FALSE(store.Open()->Delete("NoSuchKey").ok());
 }
 
-TEST(S3HttpTest, PlainHttpBehindAnHttpsEndpointIsSaid) {
+TEST(S3HttpTest, ReportsPlainHttpBehindAnHttpsEndpoint) {
   PlayedStore store(nullptr);
   S3Options options = store.Options();
   options.endpoint.replace(0, 4, "https");
@@ -381,7 +381,7 @@ TEST(S3HttpTest, PlainHttpBehindAnHttpsEndpointIsSaid) {
 }
 
 // A signature is valid for some minutes only.
-TEST(S3HttpTest, AWrongClockIsToldWithTheRefusal) {
+TEST(S3HttpTest, ReportsClockSkewWithAccessDenied) {
   HttpResponse failure = StoreFailure(403, "RequestTimeTooSkewed");
   failure.headers.Add("Date", "Wed, 24 Dec 2098 00:00:00 GMT");
   PlayedStore store([&](const auto& exchange, const std::string&, int) {

@@ -76,7 +76,7 @@ TEST_F(EtcdDirectoryTest, DefragmentingKeepsEveryRow) {
   EXPECT_EQ(disk_.List("data/member/snap").value(), std::vector<std::string>{"db"});
 }
 
-TEST_F(EtcdDirectoryTest, MigratingNamesOrForgetsTheVersion) {
+TEST_F(EtcdDirectoryTest, MigratingSetsOrRemovesTheVersion) {
   Make({{"storageVersion", "3.6.0"}, {"term", Number(1)}});
   EXPECT_EQ(Migrate({3, 6, 0}), "3.6.0 -> 3.6.0");
   EXPECT_EQ(Migrate({3, 5, 0}), "3.6.0 -> ");

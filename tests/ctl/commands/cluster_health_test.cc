@@ -85,7 +85,7 @@ TEST(ClusterHealthAloneTest, WithoutAnAnswerTheMembersAreUnknown) {
   EXPECT_THAT(result.err, testing::StartsWith("Error: "));
 }
 
-TEST(ClusterHealthAloneTest, ForeverEndsWithCtrlC) {
+TEST(ClusterHealthAloneTest, ForeverStopsOnCtrlC) {
   EtcdServer server(test::Program("quorate-server"));
   ASSERT_TRUE(server.AwaitHealthy()) << server.Log();
   const test::ScratchDirectory scratch;

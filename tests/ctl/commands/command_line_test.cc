@@ -52,7 +52,7 @@ class CommandLineTest : public testing::Test {
 };
 
 // etcdctl del '[a,z]' deleted every key from a up to z: the parser took words in brackets apart.
-TEST_F(CommandLineTest, NoWordIsEverTakenApartOrUnquoted) {
+TEST_F(CommandLineTest, ArgumentsAreNeverSplitOrUnquoted) {
   const Words odd = {"[a,z]",    "[]",      "[a",    "{}",      "\"a b\"", "'x'",  "a,b",
                      "%%",       "@file",   "/flag", "a=b",     "\\n",     "a\nb", "",
                      " ",        "-",       "$HOME", "~",       "*",       "#",    ";",
@@ -110,7 +110,7 @@ TEST_F(CommandLineTest, AFlagGivenTwiceHasItsLastValueAndAListHasAll) {
   EXPECT_EQ(list_, (Words{"a", "b", "c"}));
 }
 
-TEST_F(CommandLineTest, AnUnsharedBeginningNamesACommand) {
+TEST_F(CommandLineTest, AUniquePrefixSelectsACommand) {
   EXPECT_EQ(Read({"w", "k"}), " ctl watch <k>");
   EXPECT_EQ(Read({"le", "gr", "60"}), " ctl lease grant <60>");
   EXPECT_EQ(Read({"put", "k"}), " ctl put <k>");
@@ -127,7 +127,7 @@ TEST_F(CommandLineTest, WordsAfterDashesMayBeAProgramsOwn) {
   EXPECT_EQ(after_, (Words{"sh", "-c", "x"}));
 }
 
-TEST_F(CommandLineTest, MistakesAreToldInEtcdctlsWords) {
+TEST_F(CommandLineTest, ErrorsMatchEtcdctl) {
   EXPECT_EQ(Read({"put", "--nosuch"}), "unknown flag: --nosuch");
   EXPECT_EQ(Read({"put", "k", "-v"}), "unknown shorthand flag: 'v' in -v");
   EXPECT_EQ(Read({"lease", "--ttl", "grant", "60"}), "unknown flag: --ttl");

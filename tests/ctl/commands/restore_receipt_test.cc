@@ -56,7 +56,7 @@ class RestoreReceiptTest : public testing::Test {
       "quoratectl"};
 };
 
-TEST_F(RestoreReceiptTest, OnlyACopyOfAnApprovedRestoreIsToldOfIt) {
+TEST_F(RestoreReceiptTest, OnlyARecreatedRestoreSeesTheReceipt) {
   EXPECT_EQ(ReportFor("never-approved", false), kPlainReport);
   EXPECT_EQ(ReportFor("first", true), kPlainReport);
   EXPECT_EQ(ReportFor("first", true), kPlainReport) << "its own receipt";

@@ -65,7 +65,7 @@ TEST_F(SecondStoreTest, ABackupThatNoStoreHasIsLookedForInTheFirst) {
 }
 
 // It may be back soon.
-TEST_F(SecondStoreTest, AStoreThatCannotBeAskedIsWaitedFor) {
+TEST_F(SecondStoreTest, WaitsForAnUnreachableStore) {
   PutBackup("/second");
   flags_.store.store = "azure://account/container";  // without credentials
   const auto after =

@@ -76,7 +76,7 @@ TEST_F(SessionTest, NobodyLogsInWithoutANameAndAPassword) {
   EXPECT_EQ(asked_, "Password: ");
 }
 
-TEST_F(SessionTest, ATokenCountsMoreThanAUser) {
+TEST_F(SessionTest, ATokenTakesPrecedenceOverAUser) {
   session_.flags().auth_jwt_token = "a.b.c";
   session_.flags().user = "ann";
   EXPECT_EQ(Credentials(), "  a.b.c");
@@ -84,7 +84,7 @@ TEST_F(SessionTest, ATokenCountsMoreThanAUser) {
 }
 
 // A mistyped --store looked like one without backups, and that one printed nothing.
-TEST_F(SessionTest, AStoreWithoutABackupIsToldOf) {
+TEST_F(SessionTest, ReportsAStoreWithoutBackups) {
   cli::Command program{.name = "quoratectl"};
   program.commands = {backup_commands::BackupCommands()};
   const auto asked = cli::ParseCommandLine(program, {"backup", "list", "--store=dir:///bakcups"});
@@ -96,7 +96,7 @@ TEST_F(SessionTest, AStoreWithoutABackupIsToldOf) {
 
 // The node of a restored member restarted after the backup had been deleted, and the member did
 // not.
-TEST_F(SessionTest, ARestoreThatIsDoneNeedsItsBackupNoMore) {
+TEST_F(SessionTest, AFinishedRestoreNoLongerNeedsItsBackup) {
   ASSERT_TRUE(disk_.MakeDirectories("data/member").ok());
   ASSERT_TRUE(io::WriteFile(disk_, "data/backup.fetched", {}).ok());  // it was killed at its end
   cli::Command program{.name = "quoratectl"};
