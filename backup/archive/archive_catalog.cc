@@ -17,6 +17,7 @@ constexpr const char* kArchiveFolder = "archive";
 constexpr const char* kHeartbeatName = "current.json";
 constexpr std::string_view kMarkPrefix = "current-";
 constexpr std::string_view kUntimedPrefix = "untimed-";
+constexpr std::string_view kKeyChangePrefix = "key-";
 constexpr std::string_view kLabelPrefix = "timeline-";
 constexpr std::uint64_t kHeartbeatBytesMax = 4096;
 
@@ -84,6 +85,11 @@ void AppendAll(std::vector<T>& to, const std::vector<T>& more) {
 
 std::string StoredSegment::key() const {
   return *line_folder + "/" + SegmentName(first, last, from, until);
+}
+
+bool StoredSegment::HasSameKey(const StoredSegment& other) const {
+  if (encryption_key == other.encryption_key) return true;
+  return encryption_key && other.encryption_key && *encryption_key == *other.encryption_key;
 }
 
 std::string ArchiveLine::path() const {
@@ -157,6 +163,10 @@ std::string KeyOfUntimed(const std::string& path, const UntimedSpan& span) {
          snapshot::TimeText(span.from) + "-" + snapshot::TimeText(span.until);
 }
 
+std::string KeyOfKeyChange(const std::string& path, std::int64_t revision) {
+  return path + "/" + std::string(kKeyChangePrefix) + snapshot::RevisionText(revision);
+}
+
 std::string KeyOfLabel(const std::string& path, const std::string& timeline) {
   return path + "/" + std::string(kLabelPrefix) + timeline;
 }
@@ -224,6 +234,8 @@ void LineCollector::Add(const objectstore::ObjectInfo& object) {
   } else if (const auto span = NumbersAfter(kUntimedPrefix, name, 3)) {
     line.untimed.push_back(
         {span->at(0), snapshot::TimeOfNumber(span->at(1)), snapshot::TimeOfNumber(span->at(2))});
+  } else if (const auto revision = NumbersAfter(kKeyChangePrefix, name, 1)) {
+    line.key_changes.push_back(revision->front());
   } else if (name.starts_with(kLabelPrefix)) {
     const std::string_view id = name.substr(kLabelPrefix.size());
     if (backup_contract::IsTimelineId(id)) line.label = id;
@@ -276,6 +288,7 @@ std::vector<ArchiveLine> MergeLines(std::vector<ArchiveLine> lines) {
     AppendAll(into.segments, line.segments);
     AppendAll(into.marks, line.marks);
     AppendAll(into.untimed, line.untimed);
+    AppendAll(into.key_changes, line.key_changes);
     KeepNewer(into.heartbeat, line.heartbeat);
   }
   for (ArchiveLine& line : merged) {
@@ -284,6 +297,7 @@ std::vector<ArchiveLine> MergeLines(std::vector<ArchiveLine> lines) {
     });
     SortUnique(line.marks, [](const Heartbeat& mark) { return std::pair(mark.revision, mark.at); });
     SortUnique(line.untimed, std::identity());
+    SortUnique(line.key_changes, std::identity());
   }
   return merged;
 }

@@ -33,6 +33,14 @@ namespace quorate::backup::archive {
 // for longer, that period is an UntimedSpan.
 inline constexpr std::chrono::seconds kTimeTolerance{10};
 
+// KeyRef: the encryption key that a backup or segment names. An empty id means "not encrypted".
+struct KeyRef {
+  std::string name{};
+  std::string id{};
+
+  auto operator<=>(const KeyRef&) const = default;
+};
+
 // StoredSegment: a segment in a listing. The object key is computed on demand, because an archive
 // can have hundreds of thousands of segments.
 struct StoredSegment {
@@ -42,10 +50,13 @@ struct StoredSegment {
   snapshot::ArchiveTime from;  // as in SegmentHead
   snapshot::ArchiveTime until;
   std::uint64_t bytes = 0;
+  std::shared_ptr<const KeyRef> encryption_key{};  // null: unknown; see segment_keys.h
+  bool key_missing = false;                        // set by ExcludeKeys
 
   std::string key() const;
   // True if the archiver was catching up, and the backlog continues in the next segment.
   bool partial() const { return until - from == std::chrono::milliseconds(1); }
+  bool HasSameKey(const StoredSegment& other) const;  // also true if both keys are unknown
 };
 
 // Heartbeat: records that the cluster had no revision newer than `revision` at the time `at`. The
@@ -79,6 +90,7 @@ struct ArchiveLine {
   std::optional<Heartbeat> heartbeat;                        // the newest
   std::vector<Heartbeat> marks;  // heartbeats stored as markers (see PutHeartbeat), oldest first
   std::vector<UntimedSpan> untimed;
+  std::vector<std::int64_t> key_changes;  // first revisions of segments with a new encryption key
 
   std::string path() const;  // the folder of the line's objects
   // The time from which the line has all changes; nullopt: the line is empty.
@@ -97,6 +109,7 @@ std::string KeyOf(const std::string& folder, const SegmentHead& head);
 std::string KeyOfHeartbeat(const std::string& path);
 std::string KeyOfMark(const std::string& path, const Heartbeat& mark);
 std::string KeyOfUntimed(const std::string& path, const UntimedSpan& span);
+std::string KeyOfKeyChange(const std::string& path, std::int64_t revision);
 std::string KeyOfLabel(const std::string& path, const std::string& timeline);
 // nullopt: the object is not a segment.
 std::optional<StoredSegment> ParseSegmentName(std::string_view name);

@@ -13,6 +13,7 @@ constexpr std::string_view kSealedMagic = "quorate sealed archive 1 ";
 // Larger than any segment: the archiver closes one after a few megabytes, and the members limit the
 // size of a transaction.
 constexpr std::uint64_t kObjectBytesMax = 1ULL << 30U;
+constexpr std::size_t kKeyLineBytesMax = 1024;
 
 // The part of an object's name that does not change when a folder is copied elsewhere.
 std::string_view ContextOf(std::string_view name) {
@@ -20,22 +21,16 @@ std::string_view ContextOf(std::string_view name) {
   return at == std::string_view::npos ? name : name.substr(at);
 }
 
-// "quorate sealed archive 1 KEY-ID KEY-NAME\n", then the sealed stream.
+// REQUIRES: the object starts with kSealedMagic.
 Result<std::string> OpenSegment(std::string_view object, std::string_view name,
                                 const FindKey& find_key) {
-  const std::size_t line = object.find('\n');
-  const std::string_view head = object.substr(kSealedMagic.size(), line - kSealedMagic.size());
-  const std::size_t space = head.find(' ');
-  if (line == std::string_view::npos || space == std::string_view::npos) {
-    return Error{Code::kDataLoss, "the segment is damaged: it does not name its key"};
-  }
-  const std::string key_name(head.substr(space + 1));
+  const KeyRef needed = TRY(ParseSegmentKey(object));
   if (!find_key) {
     return Error{Code::kFailedPrecondition,
-                 "the segment is encrypted with key " + key_name + ": pass --encryption-keys"};
+                 "the segment is encrypted with key " + needed.name + ": pass --encryption-keys"};
   }
-  const codec::SealKey key = TRY(find_key(key_name, head.substr(0, space)));
-  return codec::Open(key, ContextOf(name), object.substr(line + 1));
+  const codec::SealKey key = TRY(find_key(needed.name, needed.id));
+  return codec::Open(key, ContextOf(name), object.substr(object.find('\n') + 1));
 }
 
 Result<Segment> ParseObject(std::string_view object, std::string_view name,
@@ -57,6 +52,43 @@ Result<Segment> ParseNamed(objectstore::ObjectStore& store, std::string_view obj
 }
 
 }  // namespace
+
+KeyCheck MakeKeyCheck(FindKey find_key, bool sealed_only) {
+  return [find_key = std::move(find_key), sealed_only](const KeyRef& key) {
+    return key.id.empty() ? !sealed_only : find_key && find_key(key.name, key.id).ok();
+  };
+}
+
+KeyRef KeyRefOf(const snapshot::Entry& backup) {
+  return {backup.manifest.key, backup.manifest.key_id};
+}
+
+KeyRef KeyRefOf(const std::optional<codec::SealKey>& key) {
+  return key ? KeyRef{key->name, key->Id()} : KeyRef();
+}
+
+// "quorate sealed archive 1 KEY-ID KEY-NAME\n", then the sealed stream.
+Result<KeyRef> ParseSegmentKey(std::string_view object) {
+  if (!object.starts_with(kSealedMagic)) return KeyRef();
+  const std::size_t line = object.find('\n');
+  const std::string_view head = object.substr(kSealedMagic.size(), line - kSealedMagic.size());
+  const std::size_t space = head.find(' ');
+  if (line == std::string_view::npos || space == std::string_view::npos) {
+    return Error{Code::kDataLoss, "the segment is damaged: it does not name its key"};
+  }
+  return KeyRef{std::string(head.substr(space + 1)), std::string(head.substr(0, space))};
+}
+
+Result<KeyRef> ReadSegmentKey(objectstore::ObjectStore& store, const std::string& key) {
+  std::string start;
+  const Status read = store.Read(key, 0, [&](std::string_view bytes) -> Status {
+    start += bytes.substr(0, kKeyLineBytesMax);
+    if (start.size() < kKeyLineBytesMax) return {};
+    return Error{Code::kCancelled, "the rest of the segment is not needed"};
+  });
+  if (!read.ok() && start.size() < kKeyLineBytesMax) return read.error();
+  return ParseSegmentKey(start);
+}
 
 std::string SealSegment(std::string segment, std::string_view name,
                         const std::optional<codec::SealKey>& key) {

@@ -11,6 +11,7 @@
 #include <string>
 #include <string_view>
 
+#include "backup/archive/archive_catalog.h"
 #include "backup/archive/archive_segment.h"
 #include "backup/codec/seal.h"
 #include "backup/objectstore/object_store.h"
@@ -19,6 +20,18 @@ namespace quorate::backup::archive {
 
 // Looks up the encryption key that an object names. `id` is the key's SealKey::Id.
 using FindKey = std::function<Result<codec::SealKey>(const std::string& name, std::string_view id)>;
+
+// Tells whether a restore can use data that needs this key.
+using KeyCheck = std::function<bool(const KeyRef& key)>;
+// With sealed_only, unencrypted data is not usable.
+KeyCheck MakeKeyCheck(FindKey find_key, bool sealed_only);
+
+KeyRef KeyRefOf(const snapshot::Entry& backup);
+KeyRef KeyRefOf(const std::optional<codec::SealKey>& key);
+// The key that a stored segment names in its first bytes. Errors: kDataLoss.
+Result<KeyRef> ParseSegmentKey(std::string_view object);
+// The same, downloading only those bytes. Errors: also the store's.
+Result<KeyRef> ReadSegmentKey(objectstore::ObjectStore& store, const std::string& key);
 
 // Encrypts the segment for an object with this name. Without a key, returns it unchanged.
 std::string SealSegment(std::string segment, std::string_view name,

@@ -65,6 +65,7 @@ Result<Resumed> ResumeAt(objectstore::ObjectStore& store, const ArchiveLine& lin
   if (newest != line.segments.end()) {
     position.known_until = std::max(position.known_until, newest->until);
     const std::string object = TRY(GetSegment(store, newest->key()));
+    if (const auto key = ParseSegmentKey(object); key.ok()) position.last_key = *key;
     const auto segment = ParseStoredSegment(store, newest->key(), object, find_key);
     const auto keep_tail = [&](const RevisionChanges& changes) -> Status {
       if (changes.revision != position.last) return {};

@@ -35,6 +35,7 @@ struct ArchivePosition {
   // A new line tries to read the history up to this revision, from before its start. It is not a
   // gap if that part has been compacted.
   std::int64_t optional_until = 0;
+  std::optional<KeyRef> last_key{};  // of the line's last segment; nullopt: none, or unknown
 };
 
 // Resumed: the end of the newest line.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/archive/archive_trim.h"
+#include "backup/archive/segment_keys.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -12,13 +13,13 @@ constexpr std::chrono::hours kWholeListingInterval{1};
 constexpr std::chrono::seconds kBackupListingInterval{60};
 constexpr std::chrono::seconds kUrgentListingInterval{10};
 
-// Joins segments that follow each other, so that a month of them takes no memory. Partial ones
-// stay, because SplitByTimeline needs them.
+// Merges consecutive segments with the same key, so that a month of them takes little memory.
+// Partial ones stay separate, because SplitByTimeline needs them.
 void JoinSegments(ArchiveLine& line) {
   std::vector<StoredSegment> joined;
   for (const StoredSegment& segment : line.segments) {
     if (joined.empty() || joined.back().last + 1 != segment.first || joined.back().partial() ||
-        segment.partial()) {
+        segment.partial() || !joined.back().HasSameKey(segment)) {
       joined.push_back(segment);
       continue;
     }
@@ -57,11 +58,10 @@ void ArchiveSurvey::Start(bool whole) {
   }
   if (whole) added_.clear();
   const auto now = std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow());
-  auto job = [whole, now, folder = folder_, keep_for = options_.keep_for, pool = options_.pool,
+  auto job = [whole, now, folder = folder_, options = options_,
               known = listed_ ? listed_->entries
                               : std::vector<snapshot::Entry>()](objectstore::ObjectStore& store) {
-    return whole ? ListWhole(store, folder, now, keep_for, pool)
-                 : ListBackups(store, folder, known);
+    return whole ? ListWhole(store, folder, now, options) : ListBackups(store, folder, known);
   };
   if (options_.pool == nullptr) return Take(job(store_));
   pending_ = options_.pool->Submit(std::move(job));
@@ -70,20 +70,22 @@ void ArchiveSurvey::Start(bool whole) {
 ArchiveSurvey::Listing ArchiveSurvey::ListWhole(objectstore::ObjectStore& store,
                                                 const std::string& folder,
                                                 snapshot::ArchiveTime now,
-                                                std::chrono::milliseconds keep_for,
-                                                const StorePool* pool) {
+                                                const SurveyOptions& options) {
+  const StorePool* const pool = options.pool;
   const std::function<bool()> cancelled = [pool] { return pool != nullptr && pool->stopping(); };
   // The credentials may not allow this.
   static_cast<void>(store.DiscardUnfinished(FolderOfArchive(folder) + "/", now).ok());
   auto contents = ReadContents(store, folder, {.cancelled = cancelled});
   if (!contents.ok()) return {contents.error()};
   Listing listing{.whole = true};
-  const auto deleted = TrimArchive(store, *contents, now, keep_for, cancelled);
+  const auto deleted = TrimArchive(store, *contents, now, options.keep_for, cancelled);
   if (!deleted.ok()) {  // a store that does not allow deletions keeps everything
     listing.log = "old segments were not deleted: " + deleted.error().message;
   } else if (*deleted > 0) {
     listing.log = std::to_string(*deleted) + " old segments were deleted: no restore needs them";
   }
+  if (options.is_usable) listing.status = ReadSegmentKeys(store, contents->lines);
+  if (!listing.status.ok()) return listing;
   for (ArchiveLine& line : contents->lines) JoinSegments(line);
   listing.contents = std::move(contents).value();
   return listing;
@@ -107,7 +109,7 @@ void ArchiveSurvey::Take(Listing listing) {
   if (!listing.contents) return;
   if (listing.whole) {
     whole_at_ = clock_.Now() + kWholeListingInterval;
-    keys_.clear();
+    missing_keys_.clear();
   } else if (listing.contents->timelines != listed_->timelines) {
     // Joined segments may span the start of the new timeline.
     listed_.reset();
@@ -132,23 +134,28 @@ void ArchiveSurvey::Add(ArchiveLine stored) {
   *known = std::move(MergeLines(std::move(both)).front());
 }
 
-void ArchiveSurvey::CheckKeysAgain() {
-  keys_.clear();
+void ArchiveSurvey::ChangeKey(KeyRef key) {
+  key_ = std::move(key);
+  missing_keys_.clear();
   keys_since_.reset();
   CheckKeys();
 }
 
-// A key that was missing is not asked for again until the next whole listing, because a key command
-// may take long to fail.
+// A missing key is not looked up again until the next full listing, because a key command may take
+// a long time to fail.
 void ArchiveSurvey::CheckKeys() {
-  if (!options_.find_key || !listed_) return;
+  if (!options_.is_usable || !listed_) return;
   if (!keys_since_) keys_since_ = std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow());
-  std::erase_if(keys_, [](const auto& key) { return key.second; });
+  std::set<KeyRef> keys = KeysOf({.lines = listed_->lines});
+  keys.merge(KeysOf({.lines = added_}));
+  keys.insert(key_);
   for (const snapshot::Entry& entry : listed_->entries) {
-    const snapshot::Manifest& manifest = entry.manifest;
-    if (!manifest.encrypted() || keys_.contains(manifest.key_id)) continue;
-    if (snapshot::CreatedAt(entry) > *keys_since_) continue;
-    keys_[manifest.key_id] = options_.find_key(manifest.key, manifest.key_id).ok();
+    if (entry.problem.empty() && snapshot::CreatedAt(entry) <= *keys_since_) {
+      keys.insert(KeyRefOf(entry));
+    }
+  }
+  for (const KeyRef& key : keys) {
+    if (!missing_keys_.contains(key) && !options_.is_usable(key)) missing_keys_.insert(key);
   }
 }
 
@@ -170,38 +177,36 @@ std::optional<StoreContents> ArchiveSurvey::View() const {
     for (StoredSegment& kept : line.segments) kept.first = std::max(kept.first, revision + 1);
   }
   view.lines = SplitByTimeline(std::move(view.lines), view.timelines);
-  std::erase_if(view.entries, [&](const snapshot::Entry& entry) {
-    const auto key = keys_.find(entry.manifest.key_id);
-    return key != keys_.end() && !key->second;
-  });
+  ExcludeKeys(missing_keys_, view);
   AssignTimelines(view.entries, view.timelines);
   return view;
 }
 
 LineCoverage ArchiveSurvey::CoverageOf(const StoreContents& view, const std::string& path,
-                                       const std::string& timeline, std::int64_t last,
-                                       const std::string& key_id) const {
-  LineCoverage reach;
+                                       const std::string& timeline, std::int64_t last) const {
+  LineCoverage coverage;
   const auto line = std::ranges::find_if(view.lines, [&](const ArchiveLine& part) {
     return part.timeline == timeline && part.path() == path;
   });
-  if (line == view.lines.end()) return reach;
+  if (line == view.lines.end()) return coverage;
   std::int64_t reached = 0;
   for (const StoredSegment& segment : line->segments) {
-    if (reached == 0 || segment.first > reached + 1) reach.first_revision = segment.first;
+    if (segment.key_missing) continue;
+    if (reached == 0 || segment.first > reached + 1) coverage.first_revision = segment.first;
     reached = std::max(reached, segment.last);
   }
-  if (reached < last) reach.first_revision = 0;
-  const std::int64_t oldest_base = reach.first_revision == 0 ? last : reach.first_revision - 1;
-  reach.has_base = std::ranges::any_of(view.entries, [&](const snapshot::Entry& entry) {
-    // A listing does not tell which keys the segments since an earlier key's backup need.
-    const bool before_key_change = keys_since_ && entry.manifest.key_id != key_id &&
+  if (reached < last) coverage.first_revision = 0;
+  const std::int64_t oldest_base =
+      coverage.first_revision == 0 ? last : coverage.first_revision - 1;
+  coverage.has_base = std::ranges::any_of(view.entries, [&](const snapshot::Entry& entry) {
+    // After a key change, a new base backup is needed so that the old key can be retired.
+    const bool before_key_change = keys_since_ && entry.manifest.key_id != key_.id &&
                                    snapshot::CreatedAt(entry) <= *keys_since_;
     if (before_key_change) return false;
     return entry.problem.empty() && entry.manifest.revision >= oldest_base &&
            LineOf(view.lines, entry) == &*line;
   });
-  return reach;
+  return coverage;
 }
 
 }  // namespace quorate::backup::archive

@@ -1,9 +1,10 @@
-// ArchiveSurvey: an archiver's view of its store: which ranges can be restored. It also deletes old
+// ArchiveSurvey: tracks which ranges of an archiver's store can be restored, and deletes expired
 // segments.
 //
 // Every hour it lists the cluster's whole folder and trims the archive. In between it lists only
-// backups and timelines, and is told what the archiver stores. With a pool, all of that happens on
-// another thread, because listing a large archive takes minutes.
+// backups and timelines, and the archiver reports what it stores. With a pool, listings run on
+// another thread, because listing a large archive takes minutes. After each listing it checks that
+// the encryption keys are still available.
 //
 // Ownership: borrows store, pool and clock.
 // Thread: one.
@@ -15,6 +16,7 @@
 #include <future>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -28,43 +30,43 @@ namespace quorate::backup::archive {
 struct SurveyOptions {
   std::chrono::milliseconds keep_for{0};  // as for ExpiredSegments
   StorePool* pool = nullptr;              // null: Tick does the work itself
-  FindKey find_key{};                     // empty: backups count whatever their key
+  KeyCheck is_usable{};                   // empty: keys are not checked
   std::function<void(const std::string&)> log{};
 };
 
 // LineCoverage: how much of the line that an archiver writes can be used.
 struct LineCoverage {
-  std::int64_t first_revision = 0;  // from here on it has no gap; 0: it has no segment
-  bool has_base = false;            // a backup leads to its end
+  std::int64_t first_revision = 0;  // start of its gap-free end; 0: it has no segment
+  bool has_base = false;            // its end has a base backup
 };
 
 class ArchiveSurvey {
  public:
-  ArchiveSurvey(objectstore::ObjectStore& store, const io::Clock& clock, SurveyOptions options)
-      : store_(store), clock_(clock), options_(std::move(options)) {}
+  // `key` is the archiver's own encryption key.
+  ArchiveSurvey(objectstore::ObjectStore& store, const io::Clock& clock, KeyRef key,
+                SurveyOptions options)
+      : store_(store), clock_(clock), options_(std::move(options)), key_(std::move(key)) {}
 
-  // Takes the result of a listing, and starts the next one if it is due. urgent: a backup is
-  // awaited, so backups are listed more often.
+  // Collects a finished listing, and starts the next one if it is due. With `urgent`, a base backup
+  // is expected, so backups are listed more often.
   void Tick(const std::string& folder, bool urgent);
   // Makes the next Tick list backups and timelines.
   void Expire() { started_at_.reset(); }
   // The archiver has stored the objects of this line.
   void Add(ArchiveLine stored);
-  // The archiver's key has changed, and backups that need another one may be lost.
-  void CheckKeysAgain();
-  // The key of the line's segments up to this revision is gone.
+  // The archiver's key has changed, and the old one may be gone.
+  void ChangeKey(KeyRef key);
+  // The line's segments up to this revision end with a damaged one.
   void DiscardUpTo(const std::string& path, std::int64_t revision) { lost_[path] = revision; }
 
   // Whether the store has the record of a later timeline than this one.
   bool HasTimelineAfter(const std::string& timeline) const;
-  // What the store has, as far as it can be restored; nullopt: it has not been listed yet. Segments
-  // that follow each other may be joined into one that does not exist under that key.
+  // The restorable content of the store; nullopt: it has not been listed yet. Consecutive segments
+  // may be merged into one, for which no object exists.
   std::optional<StoreContents> View() const;
-  // last: the revision up to which the archiver has stored, or skipped, the changes. key_id: of its
-  // key; empty: it has none.
+  // `last` is the revision up to which the archiver has stored, or skipped, the changes.
   LineCoverage CoverageOf(const StoreContents& view, const std::string& path,
-                          const std::string& timeline, std::int64_t last,
-                          const std::string& key_id) const;
+                          const std::string& timeline, std::int64_t last) const;
 
  private:
   struct Listing {
@@ -75,8 +77,7 @@ class ArchiveSurvey {
   };
 
   static Listing ListWhole(objectstore::ObjectStore& store, const std::string& folder,
-                           snapshot::ArchiveTime now, std::chrono::milliseconds keep_for,
-                           const StorePool* pool);
+                           snapshot::ArchiveTime now, const SurveyOptions& options);
   static Listing ListBackups(objectstore::ObjectStore& store, const std::string& folder,
                              const std::vector<snapshot::Entry>& known);
   void Start(bool whole);
@@ -93,9 +94,10 @@ class ArchiveSurvey {
   std::string problem_;  // of the last listing
   io::Clock::Instant whole_at_;
   std::optional<io::Clock::Instant> started_at_;  // of the last listing
-  // Whether each key is available, by id. Only for backups from before `keys_since_`: a later one
-  // may have a key that has not reached the archiver yet.
-  std::map<std::string, bool> keys_;
+  KeyRef key_;
+  std::set<KeyRef> missing_keys_;
+  // When key_ was first checked. A later backup may have a newer key that has not reached the
+  // archiver yet, so its key is not checked.
   std::optional<snapshot::ArchiveTime> keys_since_;
   std::map<std::string, std::int64_t> lost_;  // see DiscardUpTo
 };

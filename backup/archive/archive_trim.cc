@@ -110,6 +110,10 @@ Status DeleteOutdatedMarkers(objectstore::ObjectStore& store, const std::vector<
       if (line.segments.empty() || span.revision >= line.segments.front().first) break;
       TRY(store.Delete(KeyOfUntimed(line.path(), span)));
     }
+    for (const std::int64_t revision : line.key_changes) {
+      if (line.segments.empty() || revision >= line.segments.front().first) break;
+      TRY(store.Delete(KeyOfKeyChange(line.path(), revision)));
+    }
   }
   return {};
 }

@@ -41,9 +41,11 @@ Archiver::Archiver(etcdclient::Client& client, objectstore::ObjectStore& store,
       options_(std::move(options)),
       hooks_(std::move(hooks)),
       folder_(options_.cluster_uid.empty() ? "" : ClusterFolder(options_, "")),
-      survey_(store, clock,
-              {options_.keep_for, options_.pool, options_.key ? options_.find_key : FindKey(),
-               hooks_.log}) {}
+      survey_(
+          store, clock, KeyRefOf(options_.key),
+          {options_.keep_for, options_.pool,
+           options_.find_key ? MakeKeyCheck(options_.find_key, options_.sealed_only) : KeyCheck(),
+           hooks_.log}) {}
 
 Status Archiver::Run() {
   milliseconds pause = kPauseMin;
@@ -112,7 +114,9 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
     if (resumed.last_segment.ok()) return {};
     hooks_.log(resumed.last_segment.error().message +
                "; restoring to a later point needs a new base backup");
-    survey_.DiscardUpTo(LinePath(), position_->last);
+    if (resumed.last_segment.error().code != Code::kFailedPrecondition) {
+      survey_.DiscardUpTo(LinePath(), position_->last);  // the survey finds missing keys itself
+    }
     return {};
   }
   const snapshot::StoredTimeline timeline = snapshot::LiveTimeline(timelines, folder_);
@@ -342,8 +346,7 @@ void Archiver::ReloadKey() {
   const bool kept = options_.find_key(old.name, old.Id()).ok();
   hooks_.log("key " + old.name + " was replaced, and its id is now " + options_.key->Id() +
              (kept ? "" : "; earlier backups and segments need the key with the id " + old.Id()));
-  if (!kept) survey_.DiscardUpTo(LinePath(), progress_.revision);
-  survey_.CheckKeysAgain();
+  survey_.ChangeKey(KeyRefOf(options_.key));
 }
 
 ArchiveLine Archiver::EmptyLine() const {
@@ -362,6 +365,17 @@ Status Archiver::PutLabel() {
   stored.label = position_->timeline;
   survey_.Add(std::move(stored));
   if (hooks_.on_marker) hooks_.on_marker();
+  return {};
+}
+
+Status Archiver::PutMarkers(const ArchiveLine& markers) {
+  TRY(PutLabel());
+  for (const UntimedSpan& span : markers.untimed) {
+    TRY(PutMarker(store_, KeyOfUntimed(LinePath(), span)));
+  }
+  for (const std::int64_t revision : markers.key_changes) {
+    TRY(PutMarker(store_, KeyOfKeyChange(LinePath(), revision)));
+  }
   return {};
 }
 
@@ -408,29 +422,33 @@ Status Archiver::Store() {
       stored.untimed.push_back({opened_.revision, head.from, opened_.at});
     }
   }
+  const auto encryption_key = std::make_shared<const KeyRef>(KeyRefOf(options_.key));
+  if (position_->last_key && *position_->last_key != *encryption_key) {
+    stored.key_changes.push_back(writer_.first());
+  }
   std::string object = writer_.Finish(head, options_.compression_level);
   const std::string key = KeyOf(folder_, head);
   object = SealSegment(std::move(object), key, options_.key);
   // An interruption ends the wait, but the segment is still stored.
   if (options_.limiter != nullptr) static_cast<void>(options_.limiter->Acquire(object.size()).ok());
   const auto put = [&]() -> Status {
-    TRY(PutLabel());
-    for (const UntimedSpan& span : stored.untimed)
-      TRY(PutMarker(store_, KeyOfUntimed(LinePath(), span)));
+    TRY(PutMarkers(stored));
     return snapshot::PutOnce(store_, key, object);
   };
   TRY(Retry(put));
   writer_.Clear();
+  position_->last_key = *encryption_key;
   position_->known_until = std::max(position_->known_until, head.until);
   known_is_stored_ = true;
   ++progress_.segments;
   progress_.stored_bytes += object.size();
   progress_.revision = head.last;
   progress_.complete_until = position_->known_until;
-  if (!stored.untimed.empty() && hooks_.on_marker) hooks_.on_marker();
+  const bool marked = !stored.untimed.empty() || !stored.key_changes.empty();
+  if (marked && hooks_.on_marker) hooks_.on_marker();
   if (hooks_.stored) hooks_.stored(key, position_->known_until);
   stored.segments.push_back({std::make_shared<std::string>(LinePath()), head.first, head.last,
-                             head.from, head.until, object.size()});
+                             head.from, head.until, object.size(), encryption_key});
   survey_.Add(std::move(stored));
   Report();
   return {};
@@ -475,8 +493,7 @@ void Archiver::Report() {
     progress_.ranges = FindRecoveryRanges(*view);
     if (position_ && !position_->is_new) {
       const std::int64_t last = writer_.empty() ? position_->last : writer_.first() - 1;
-      const LineCoverage reach = survey_.CoverageOf(*view, LinePath(), position_->timeline, last,
-                                                    options_.key ? options_.key->Id() : "");
+      const LineCoverage reach = survey_.CoverageOf(*view, LinePath(), position_->timeline, last);
       progress_.first_revision = reach.first_revision;
       progress_.needs_base_backup = !reach.has_base;
     }

@@ -55,6 +55,7 @@ struct ArchiveOptions {
   // Reloads `key`, which may have been replaced under the same name. Empty: it never changes.
   std::function<Result<codec::SealKey>()> reload_key{};
   StorePool* pool = nullptr;  // borrowed; as in SurveyOptions
+  bool sealed_only = false;   // restores refuse unencrypted data, so it is not advertised
 };
 
 struct ArchiveProgress {
@@ -146,6 +147,8 @@ class Archiver {
   // The line without any objects.
   ArchiveLine EmptyLine() const;
   Status PutLabel();
+  // Stores the markers that must exist before the next segment does.
+  Status PutMarkers(const ArchiveLine& markers);
   void StoreHeartbeat();
   Status Store();
   // Retries until `put` succeeds or the archiver stops.

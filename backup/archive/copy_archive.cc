@@ -68,6 +68,11 @@ Status CopyLine(objectstore::ObjectStore& from, const ArchiveLine& line,
     if (!std::ranges::binary_search(copy.untimed, span))
       TRY(PutMarker(to, KeyOfUntimed(path, span)));
   }
+  for (const std::int64_t revision : line.key_changes) {
+    if (!std::ranges::binary_search(copy.key_changes, revision)) {
+      TRY(PutMarker(to, KeyOfKeyChange(path, revision)));
+    }
+  }
   const SegmentSet there(copy.segments);
   for (const StoredSegment& segment : line.segments) {
     const StoredSegment* const known = there.Find(segment);

@@ -231,16 +231,38 @@ Result<RestorePlan> PlanFromBackup(objectstore::ObjectStore& store, const snapsh
   return ChooseRestorePlan(contents, target);
 }
 
+// If no backup of the history has a usable key, returns `first`, whose restore names that key.
+RestorePlan AvoidMissingKeys(StoreContents contents, const RestorePlan& first,
+                             const RestoreTarget& target, const KeyCheck& is_usable) {
+  const auto history_of = [&](const snapshot::Entry& entry) {
+    return std::tuple(snapshot::FolderAbove(entry.location), entry.manifest.cluster_id,
+                      entry.timeline, LineOf(contents.lines, entry));
+  };
+  RestorePlan plan = first;
+  while (!is_usable(KeyRefOf(plan.backup))) {
+    std::erase_if(contents.entries, [&](const snapshot::Entry& entry) {
+      return entry.problem.empty() && KeyRefOf(entry) == KeyRefOf(plan.backup) &&
+             history_of(entry) == history_of(first.backup);
+    });
+    Result<RestorePlan> older = ChooseRestorePlan(contents, target);
+    if (!older.ok() || history_of(older->backup) != history_of(first.backup)) return first;
+    plan = std::move(older).value();
+  }
+  return plan;
+}
+
 Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
-                                 const RestoreTarget& target, snapshot::Stage& stage) {
-  const StoreContents contents = TRY(ReadContents(store, folder));
+                                 const RestoreTarget& target, snapshot::Stage& stage,
+                                 const KeyCheck& is_usable) {
+  StoreContents contents = TRY(ReadContents(store, folder));
   Result<RestorePlan> plan = ChooseRestorePlan(contents, target);
   for (const snapshot::Entry& entry : contents.entries) {
     if (entry.unreadable() && CouldBeBase(entry, plan, target)) return snapshot::ErrorOf(entry);
   }
   stage = snapshot::Stage::kBackup;
   if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
-  return plan;
+  if (!plan.ok() || !is_usable) return plan;
+  return AvoidMissingKeys(std::move(contents), *plan, target, is_usable);
 }
 
 }  // namespace
@@ -250,6 +272,7 @@ SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot:
   const StoredSegment* best = nullptr;
   const auto take_best = [&] {
     if (best == nullptr || best->last <= chain.last) return false;
+    if (best->key_missing && best->last > revision) return false;
     chain.segments.push_back(*best);
     chain.last = best->last;
     chain.until = std::max(chain.until, best->until);
@@ -323,7 +346,8 @@ Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const Resto
 }
 
 Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
-                                const RestoreTarget& target, snapshot::Stage& stage) {
+                                const RestoreTarget& target, snapshot::Stage& stage,
+                                const KeyCheck& is_usable) {
   stage = snapshot::Stage::kStore;
   std::optional<snapshot::Entry> named;
   if (!location.empty()) {
@@ -342,7 +366,7 @@ Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::stri
                      " is a snapshot file, which has no archive: omit --time and --revision"};
   }
   return named ? PlanFromBackup(store, *named, target, stage)
-               : PlanInFolder(store, location, target, stage);
+               : PlanInFolder(store, location, target, stage, is_usable);
 }
 
 std::optional<RecoveryRange> NewerThan(const RestorePoint& point,

@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/archive/archive_object.h"
 #include "backup/archive/store_contents.h"
 #include "backup/snapshot/report.h"
 
@@ -23,8 +24,8 @@ struct SegmentChain {
   snapshot::ArchiveTime until;     // all changes up to this time are included
   std::int64_t auth_revision = 0;  // from a heartbeat after the last segment; 0: unknown
 };
-// The changes of the line since `revision`, at the time `at`. The first segment contains that
-// revision too, if any does.
+// Returns the changes of the line after a backup with this revision and time. The first segment
+// also contains that revision, if any does. The chain ends before a segment whose key is missing.
 SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot::ArchiveTime at);
 
 // RecoveryRange: every revision from first to last can be restored, and every time from `from` to
@@ -63,11 +64,13 @@ struct RestorePlan {
 // clusters match.
 Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const RestoreTarget& target);
 
-// Finds the route in a store. location: one backup, or a folder ("": the whole store). Errors:
-// those of ChooseRestorePlan; kAborted if the named backup is on another timeline; the store's,
-// also for a manifest that could change the result and cannot be read now.
+// Lists the store and chooses a plan. `location` is one backup, or a folder ("": the whole store).
+// In a folder, a backup whose key fails `is_usable` is replaced by an older one of the same
+// history, if there is one. Errors: those of ChooseRestorePlan; kAborted if the specified backup is
+// on another timeline; the store's, also for an unreadable manifest that could change the result.
 Result<RestorePlan> PlanRestore(objectstore::ObjectStore& store, const std::string& location,
-                                const RestoreTarget& target, snapshot::Stage& stage);
+                                const RestoreTarget& target, snapshot::Stage& stage,
+                                const KeyCheck& is_usable = {});
 
 // RestorePoint: the state that a restore produces.
 struct RestorePoint {

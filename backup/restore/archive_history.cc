@@ -55,8 +55,11 @@ Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
   const std::int64_t base = plan_.backup.manifest.revision;
   last_ = base;
   for (std::size_t i = plan_.chain.segments.size(); i-- > 0;) {
-    const std::optional<archive::Segment> read = TRY(Read(i));
-    if (!read) break;
+    const archive::StoredSegment& stored = plan_.chain.segments[i];
+    const bool needed = stored.last > base && time > std::max(stored.from, created_);
+    const std::optional<archive::Segment> read = TRY(Read(i, needed));
+    if (!read && stored.last <= base) break;
+    if (!read) continue;
     const archive::Segment& segment = *read;
     const archive::SegmentHead& head = segment.head();
     std::optional<archive::RevisionChanges> next;  // the first one after `time`
@@ -81,7 +84,7 @@ Status ArchivedHistory::FindRevisionAt(snapshot::ArchiveTime time) {
   return {};
 }
 
-Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index) {
+Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index, bool needed) {
   const archive::StoredSegment& stored = plan_.chain.segments[index];
   const auto object = fetcher_.Fetch(index);
   if (!object.ok()) {
@@ -95,10 +98,9 @@ Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index)
     newest_auth_revision_ = std::max(newest_auth_revision_, segment->head().auth_revision);
     return std::optional(std::move(segment).value());
   }
-  const bool key_is_gone = segment.error().code == Code::kFailedPrecondition;
-  if (key_is_gone && stored.last <= plan_.backup.manifest.revision) {
-    return std::optional<archive::Segment>();
-  }
+  const Code code = segment.error().code;
+  const bool lacks_key = code == Code::kFailedPrecondition || code == Code::kUnauthenticated;
+  if (lacks_key && !needed) return std::optional<archive::Segment>();
   stage_ = snapshot::Stage::kBackup;
   return std::move(segment).error();
 }
@@ -111,7 +113,8 @@ Status ArchivedHistory::Replay(std::int64_t revision,
   for (std::size_t i = 0; i < plan_.chain.segments.size(); ++i) {
     const archive::StoredSegment& stored = plan_.chain.segments[i];
     if (stored.last < next || stored.first > last_) continue;
-    const std::optional<archive::Segment> read = TRY(Read(i));
+    const std::optional<archive::Segment> read =
+        TRY(Read(i, std::min(stored.last, last_) >= begin));
     if (!read) continue;
     const archive::Segment& segment = *read;
     for (const auto& [id, ttl] : segment.leases()) {

@@ -54,8 +54,8 @@ class ArchivedHistory final : public offline::LaterHistory {
                   archive::FindKey find_key, snapshot::Stage& stage,
                   std::unique_ptr<archive::StorePool> pool);
 
-  // nullopt: the backup has all of this segment, and its key is gone.
-  Result<std::optional<archive::Segment>> Read(std::size_t index);
+  // Returns nullopt if the segment cannot be decrypted and the restore does not need it.
+  Result<std::optional<archive::Segment>> Read(std::size_t index, bool needed);
   Status FindRevisionAt(snapshot::ArchiveTime time);
 
   objectstore::ObjectStore& store_;

@@ -7,6 +7,7 @@
 #include "backup/archive/archive_report.h"
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/archiver.h"
+#include "backup/archive/segment_keys.h"
 #include "ctl/backup_commands/archive_status_server.h"
 #include "ctl/backup_commands/second_store.h"
 #include "ctl/output/format.h"
@@ -125,6 +126,7 @@ Status CompleteOptions(BackupRun& run, cli::Session& session, const BackupFlags&
   options.timelines = TRY(run.Timelines());
   options.key = TRY(run.NewKey());
   options.find_key = KeysOf(session, flags);
+  options.sealed_only = run.Keys().sealed_only();
   options.reload_key = [keys = run.Keys(), name = flags.encryption_key] { return keys.Read(name); };
   return {};
 }
@@ -209,13 +211,34 @@ Result<std::string> PrintRanges(const output::Style& style,
       rows, backup::archive::ToJson(ranges));
 }
 
+// Removes what the given keys cannot restore, and reports the keys that are missing.
+Status ExcludeMissingKeys(cli::Session& session, BackupRun& run, const BackupFlags& flags,
+                          backup::objectstore::ObjectStore& store,
+                          backup::archive::StoreContents& contents) {
+  if (!flags.keys.given()) return {};
+  const auto is_usable =
+      backup::archive::MakeKeyCheck(KeysOf(session, flags), run.Keys().sealed_only());
+  const auto missing = TRY(backup::archive::ExcludeUnusableKeys(store, is_usable, contents));
+  for (const backup::archive::KeyRef& key : missing) {
+    if (key.id.empty()) {
+      session.err() << "unencrypted backups and segments are not listed; see --allow-unencrypted\n";
+    } else {
+      session.err() << "key \"" << key.name << "\" with the id " << key.id
+                    << " is missing; the backups and segments that need it are not listed\n";
+    }
+  }
+  return {};
+}
+
 cli::Exit ListMoments(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   const auto store = run.OpenStore();
   if (!store.ok()) return run.Failed(store.error());
   run.stage = Stage::kStore;
-  const auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
+  auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
   if (!contents.ok()) return run.Failed(contents.error());
+  const Status checked = ExcludeMissingKeys(session, run, flags, **store, *contents);
+  if (!checked.ok()) return run.Failed(checked.error());
   for (const backup::snapshot::Entry& entry : contents->entries) {
     if (!entry.problem.empty()) session.err() << backup::snapshot::ErrorOf(entry).message << "\n";
   }

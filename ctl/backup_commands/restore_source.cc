@@ -66,8 +66,10 @@ Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStor
   const std::string location = TRY(run.Location());
   const std::string folder =
       backup::snapshot::FolderContaining(location, "latest").value_or(location);
+  const auto is_usable =
+      backup::archive::MakeKeyCheck(KeysOf(session, flags), run.Keys().sealed_only());
   backup::archive::RestorePlan plan =
-      TRY(backup::archive::PlanRestore(store, folder, target, run.stage));
+      TRY(backup::archive::PlanRestore(store, folder, target, run.stage, is_usable));
   TRY(run.Unlock(store, plan.backup));
   Source source{plan.backup, nullptr};
   auto pool = TRY(OpenFetchPool(found, plan));

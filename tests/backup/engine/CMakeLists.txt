@@ -3,7 +3,7 @@ quorate_test(ctl_backup SOURCES archive_catalog_test.cc archive_copier_test.cc a
 quorate_test(ctl_backup_stores SOURCES inventory_test.cc random_stores_test.cc disk_space_test.cc samples_test.cc stopped_test.cc tampered_test.cc in_process_member.cc
   USES backup_snapshot apply snapshot storage mvcc wal sim test_peers backup_restore LABELS unit)
 quorate_test(ctl_backup_histories SOURCES archiver_faults_test.cc backup_world.cc histories_test.cc model_cluster.cc
-    store_errors_test.cc timelines_test.cc
+    missing_keys_test.cc store_errors_test.cc timelines_test.cc
   USES backup_snapshot bolt mvcc sim backup_restore LABELS unit)
 quorate_test(ctl_backup_faults APART SOURCES store_faults_test.cc in_process_member.cc
   USES backup_snapshot apply snapshot storage mvcc wal sim test_peers backup_restore LABELS conformance TIMEOUT 120)

@@ -102,6 +102,12 @@ TEST_F(ArchiverFaultsTest, ATimeDuringAnOutageIsNeitherAdvertisedNorRestored) {
               HasSubstr("the archiver was not running from"));
   const archive::UntimedSpan span = world_.Ranges().at(0).untimed.at(0);
   EXPECT_TRUE(span.from < away && away < span.until);
+  // The refusal names the outage, and the alternatives that it offers can be restored.
+  EXPECT_THAT(world_.Restore({.time = away}).message,
+              HasSubstr(snapshot::ToText(span.from) + " to " + snapshot::ToText(span.until)));
+  EXPECT_EQ(world_.Restore({.time = span.from}).revision, 3);
+  EXPECT_EQ(world_.Restore({.time = span.until}).revision, 4);
+  EXPECT_EQ(world_.Restore({.revision = 4}).reason, "");
 }
 
 TEST_F(ArchiverFaultsTest, ResumesWithoutListingTheWholeArchive) {

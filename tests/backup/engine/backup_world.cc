@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "backup/archive/segment_keys.h"
 #include "backup/offline/hash_kv.h"
 #include "backup/offline/history_rows.h"
 #include "backup/restore/archive_history.h"
@@ -45,6 +46,7 @@ void BackupWorld::RunArchiver() {
   restart_ = false;
   archive::ArchiveOptions own = options;
   own.timelines = announced;
+  own.sealed_only = MakeKeys().sealed_only();
   if (!key_name_.empty()) {
     own.key = MakeKeys().Read(key_name_).value();
     own.reload_key = [this, name = key_name_] { return MakeKeys().Read(name); };
@@ -94,9 +96,13 @@ void BackupWorld::Announce() {
   RestartArchiver();
 }
 
-void BackupWorld::SetKey(const std::string& name) {
+void BackupWorld::UseKey(const std::string& name) {
   if (name != key_name_) RestartArchiver();
   key_name_ = name;
+}
+
+void BackupWorld::SetKey(const std::string& name) {
+  UseKey(name);
   std::string bytes = std::to_string(++counter_);
   bytes.resize(codec::kSealKeyBytes, 'k');
   CHECK(keys_disk.MakeDirectories("keys").ok());
@@ -104,7 +110,11 @@ void BackupWorld::SetKey(const std::string& name) {
 }
 
 codec::Keys BackupWorld::MakeKeys() {
-  return {keys_disk, key_name_.empty() ? "" : "keys", /*allow_unencrypted=*/true};
+  return {keys_disk, key_name_.empty() ? "" : "keys", allow_unencrypted};
+}
+
+archive::KeyCheck BackupWorld::MakeKeyCheck() {
+  return archive::MakeKeyCheck(options.find_key, MakeKeys().sealed_only());
 }
 
 Outcome BackupWorld::Restore(const archive::RestoreTarget& target, const std::string& location,
@@ -119,7 +129,8 @@ Outcome BackupWorld::Restore(const archive::RestoreTarget& target, const std::st
 Status BackupWorld::RestoreInto(const archive::RestoreTarget& target, const std::string& location,
                                 std::unique_ptr<archive::StorePool> pool, Outcome& outcome,
                                 snapshot::Stage& stage) {
-  archive::RestorePlan plan = TRY(archive::PlanRestore(store, location, target, stage));
+  archive::RestorePlan plan =
+      TRY(archive::PlanRestore(store, location, target, stage, MakeKeyCheck()));
   TRY(snapshot::Unlock(store, MakeKeys(), plan.backup));
   const snapshot::Entry entry = plan.backup;
   const auto later = TRY(restore::ArchivedHistory::Open(store, std::move(plan), target,
@@ -145,7 +156,9 @@ Status BackupWorld::RestoreInto(const archive::RestoreTarget& target, const std:
 }
 
 std::vector<archive::RecoveryRange> BackupWorld::Ranges() {
-  return archive::FindRecoveryRanges(archive::ReadContents(store, kFolder).value());
+  archive::StoreContents contents = archive::ReadContents(store, kFolder).value();
+  CHECK(archive::ExcludeUnusableKeys(store, MakeKeyCheck(), contents).ok());
+  return archive::FindRecoveryRanges(contents);
 }
 
 }  // namespace quorate::backup

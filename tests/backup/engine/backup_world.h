@@ -53,10 +53,13 @@ class BackupWorld {
   void RestartArchiver() { restart_ = true; }
   // Puts a new key under this name, and encrypts with it from now on.
   void SetKey(const std::string& name);
+  // Encrypts with an existing key from now on.
+  void UseKey(const std::string& name);
 
   // As `backup restore` does it. pool: as for ArchivedHistory.
   Outcome Restore(const archive::RestoreTarget& target, const std::string& location = kFolder,
                   std::unique_ptr<archive::StorePool> pool = nullptr);
+  // As `backup moments` lists them when it is given the keys.
   std::vector<archive::RecoveryRange> Ranges();
 
   sim::Clock clock;
@@ -66,6 +69,7 @@ class BackupWorld {
   ModelCluster cluster{clock};
   std::chrono::seconds pause{4};  // at least 2
   bool archiver_off = false;
+  bool allow_unencrypted = true;
   archive::ArchiveOptions options{.name_space = "ns", .cluster_name = "db", .cluster_uid = "u"};
   std::vector<backup_contract::Timeline> announced;
   archive::ArchiveProgress progress;  // as last reported
@@ -77,6 +81,7 @@ class BackupWorld {
   void Advance();
   void RunArchiver();
   codec::Keys MakeKeys();
+  archive::KeyCheck MakeKeyCheck();
   Status RestoreInto(const archive::RestoreTarget& target, const std::string& location,
                      std::unique_ptr<archive::StorePool> pool, Outcome& outcome,
                      snapshot::Stage& stage);

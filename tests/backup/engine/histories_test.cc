@@ -58,7 +58,7 @@ class RandomHistory {
     });
     steps.insert(steps.end(), 2, [] {});
     world_.Play(steps);
-    if (with_operator_) Check({.time = written}, /*advertised=*/true, /*needs_keys=*/false);
+    if (with_operator_) Check({.time = written}, /*advertised=*/true);
     CheckStore();
   }
 
@@ -168,6 +168,7 @@ class RandomHistory {
       const std::string aside = "keys/old-" + std::to_string(random_.Next());
       const bool kept = random_.Chance(500) && world_.keys_disk.Rename(path, aside).ok();
       key_is_lost_ = key_is_lost_ || !kept;
+      if (!kept) store_changed_at_ = world_.Now();
     }
     world_.SetKey(name);
     Log("key " + name + (key_is_lost_ ? ", one is lost" : ""));
@@ -216,7 +217,7 @@ class RandomHistory {
   void CheckRange(const archive::RecoveryRange& range) {
     switch (random_.Below(5)) {
       case 0:
-        return Check({.revision = range.last}, true, true, range.last_backup);
+        return Check({.revision = range.last}, true, range.last_backup);
       case 1:
         return Check({Between(range.first, range.last), std::nullopt, range.timeline}, true);
       case 2:
@@ -227,7 +228,8 @@ class RandomHistory {
     }
   }
 
-  // The archiver's ranges may be a minute behind a deletion, and need a store that answers.
+  // The archiver's ranges may lag a minute behind the deletion of a backup or key, and need a store
+  // that answers.
   void CheckSomething() {
     const auto& ranges = world_.progress.ranges;
     const bool fresh = world_.reported_at > store_changed_at_ + seconds(72) &&
@@ -243,8 +245,7 @@ class RandomHistory {
     for (int i = 0; i < 6; ++i) Check(RandomPoint(), false);
   }
 
-  // needs_keys: the point may be one that only a lost key opens.
-  void Check(const archive::RestoreTarget& target, bool advertised, bool needs_keys = true,
+  void Check(const archive::RestoreTarget& target, bool advertised,
              const std::string& location = BackupWorld::kFolder) {
     const Outcome outcome = world_.Restore(target, location);
     SCOPED_TRACE("restore " + location + " to " +
@@ -257,7 +258,9 @@ class RandomHistory {
     if (outcome.reason == "StoreUnreachable") {
       EXPECT_NE(failures_per_mille_, 0U);
     } else if (outcome.reason == "KeyMissing") {
-      EXPECT_TRUE(key_is_lost_ && needs_keys);
+      EXPECT_TRUE(key_is_lost_);
+      EXPECT_FALSE(advertised);
+      if (IsAnnounced()) ExpectNotInRanges(target);
     } else if (IsAnnounced()) {
       EXPECT_FALSE(advertised);
       CheckRefusal(target, outcome);
@@ -274,6 +277,10 @@ class RandomHistory {
     }
     // InvalidArguments is for a time at which the archiver was down.
     EXPECT_THAT(outcome.reason, testing::AnyOf("BackupNotFound", "InvalidArguments"));
+    ExpectNotInRanges(target);
+  }
+
+  void ExpectNotInRanges(const archive::RestoreTarget& target) {
     if (failures_per_mille_ != 0) return;
     for (const archive::RecoveryRange& range : world_.Ranges()) EXPECT_FALSE(Covers(range, target));
   }
