@@ -10,6 +10,7 @@
 #include "backup/objectstore/instant.h"
 #include "backup/objectstore/json_fields.h"
 #include "backup/objectstore/s3_text.h"
+#include "backup/objectstore/xml_element.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -79,7 +80,8 @@ struct WebIdentity {
                                                    .body = form,
                                                    .address = "role " + role + " at " + endpoint},
                                                   http, clock));
-    const auto text = [&](const char* name) { return XmlText(response.body, name).value_or(""); };
+    const XmlElement xml = XmlElement::Parse(response.body);
+    const auto text = [&](const char* name) { return xml.Text(name).value_or(""); };
     return Complete({.access_key_id = text("AccessKeyId"),
                      .secret_access_key = text("SecretAccessKey"),
                      .session_token = text("SessionToken")},

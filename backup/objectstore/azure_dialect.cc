@@ -4,6 +4,7 @@
 
 #include "backup/objectstore/instant.h"
 #include "backup/objectstore/s3_text.h"
+#include "backup/objectstore/xml_element.h"
 #include "foundation/base/content_md5.h"
 #include "foundation/base/signature.h"
 
@@ -43,10 +44,11 @@ class AzureDialect final : public Dialect {
   }
 
   StoreFailure Classify(const StoreRequest& request, const StoreResponse& response) const override {
-    std::string code = XmlText(response.body, "Code").value_or("");
+    const XmlElement xml = XmlElement::Parse(response.body);
+    std::string code = xml.Text("Code").value_or("");
     const auto header = response.headers.find("x-ms-error-code");  // a HEAD response has no body
     if (code.empty() && header != response.headers.end()) code = header->second;
-    std::string message = XmlText(response.body, "Message").value_or("");
+    std::string message = xml.Text("Message").value_or("");
     // Lines with the request's id and time follow the message.
     message = message.substr(0, message.find('\n'));
     return MakeFailure(request, response.status, code, message);

@@ -9,6 +9,7 @@
 #include "backup/objectstore/paged_store.h"
 #include "backup/objectstore/part_buffer.h"
 #include "backup/objectstore/s3_text.h"
+#include "backup/objectstore/xml_element.h"
 #include "foundation/base/signature.h"
 #include "foundation/io/real_clock.h"
 
@@ -142,19 +143,20 @@ class AzureStore final : public PagedStore {
     if (query.by_folder) request.query["delimiter"] = "/";
     if (!query.token.empty()) request.query["marker"] = query.token;
     const auto response = TRY(http_->Send(request));
-    if (response.body.find("</EnumerationResults>") == std::string::npos) {
+    const XmlElement xml = XmlElement::Parse(response.body);
+    if (!xml.well_formed() || xml.root_name() != "EnumerationResults") {
       return Error{Code::kUnavailable,
                    request.address + ": the store's object listing is truncated"};
     }
     Page page;
-    page.next = XmlText(response.body, "NextMarker").value_or("");
-    for (const auto element : XmlElements(response.body, "Blob")) {
-      if (XmlText(element, "ResourceType") == kDirectory) continue;
-      page.objects.push_back({XmlText(element, "Name").value_or(""),
-                              SizeOf(XmlText(element, "Content-Length").value_or(""))});
+    page.next = xml.Text("NextMarker").value_or("");
+    for (const XmlElement& element : xml.FindAll("Blob")) {
+      if (element.Text("ResourceType") == kDirectory) continue;
+      page.objects.push_back(
+          {element.Text("Name").value_or(""), SizeOf(element.Text("Content-Length").value_or(""))});
     }
-    for (const auto element : XmlElements(response.body, "BlobPrefix")) {
-      page.folders.push_back(XmlText(element, "Name").value_or(""));
+    for (const XmlElement& element : xml.FindAll("BlobPrefix")) {
+      page.folders.push_back(element.Text("Name").value_or(""));
     }
     return page;
   }

@@ -5,6 +5,7 @@
 
 #include "backup/objectstore/json_fields.h"
 #include "backup/objectstore/s3_text.h"
+#include "backup/objectstore/xml_element.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -27,8 +28,9 @@ class PlainDialect final : public Dialect {
 
   StoreFailure Classify(const StoreRequest& request, const StoreResponse& response) const override {
     const std::string& body = response.body;
-    std::string code = XmlText(body, "Code").value_or("");
-    std::string message = XmlText(body, "Message").value_or("");
+    const XmlElement xml = XmlElement::Parse(body);
+    std::string code = xml.Text("Code").value_or("");
+    std::string message = xml.Text("Message").value_or("");
     if (const auto json = JsonFields::Parse(body); json.ok()) {
       code = FirstText(*json, {"code", "Code", "error", "error.status"});
       message = FirstText(*json, {"message", "Message", "error_description", "error.message"});

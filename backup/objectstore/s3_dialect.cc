@@ -7,6 +7,7 @@
 #include "backup/objectstore/aws_endpoint.h"
 #include "backup/objectstore/aws_signature.h"
 #include "backup/objectstore/s3_text.h"
+#include "backup/objectstore/xml_element.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/content_md5.h"
 #include "foundation/base/digest.h"
@@ -17,17 +18,17 @@ namespace {
 
 // Finds the region of the bucket if an answer contains it: in a header, in an element, or (MinIO)
 // in the message.
-std::string RegionOf(const StoreResponse& response) {
-  const std::string code = XmlText(response.body, "Code").value_or("");
+std::string RegionOf(const StoreResponse& response, const XmlElement& xml) {
+  const std::string code = xml.Text("Code").value_or("");
   const bool elsewhere = response.status == 301 || response.status == 307 ||
                          code == "AuthorizationHeaderMalformed" || code == "PermanentRedirect";
   if (!elsewhere && response.status != 400) return {};
   const auto header = response.headers.find("x-amz-bucket-region");
   if (header != response.headers.end()) return header->second;
   if (!elsewhere) return {};
-  std::string element = XmlText(response.body, "Region").value_or("");
+  std::string element = xml.Text("Region").value_or("");
   if (!element.empty()) return element;
-  const std::string message = XmlText(response.body, "Message").value_or("");
+  const std::string message = xml.Text("Message").value_or("");
   const std::string expecting = "expecting '";
   const std::size_t begin = message.find(expecting);
   if (begin == std::string::npos) return {};
@@ -88,15 +89,16 @@ class S3Dialect final : public Dialect {
   }
 
   StoreFailure Classify(const StoreRequest& request, const StoreResponse& response) const override {
-    const std::string region = RegionOf(response);
+    const XmlElement xml = XmlElement::Parse(response.body);
+    const std::string region = RegionOf(response, xml);
     if (!region.empty() && region != region_) {
       return {.error = {Code::kInvalidArgument, request.address + ": the bucket is in region " +
                                                     region + ", and the request was signed for " +
                                                     region_ + "; set --s3-region=" + region +
                                                     " (spec.s3.region of an EtcdBackupStore)"}};
     }
-    return MakeFailure(request, response.status, XmlText(response.body, "Code").value_or(""),
-                       XmlText(response.body, "Message").value_or(""));
+    return MakeFailure(request, response.status, xml.Text("Code").value_or(""),
+                       xml.Text("Message").value_or(""));
   }
 
   bool ForgetCredentials() override {

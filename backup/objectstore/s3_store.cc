@@ -10,6 +10,7 @@
 #include "backup/objectstore/s3_dialect.h"
 #include "backup/objectstore/s3_text.h"
 #include "backup/objectstore/store_http.h"
+#include "backup/objectstore/xml_element.h"
 #include "foundation/base/content_md5.h"
 #include "foundation/io/real_clock.h"
 
@@ -85,7 +86,7 @@ class S3Upload final : public Upload {
       begin.headers = creation_;
       if (!md5_) begin.headers["x-amz-checksum-algorithm"] = "SHA256";
       const auto response = TRY(http_.Send(begin));
-      const auto id = XmlText(response.body, "UploadId");
+      const auto id = XmlElement::Parse(response.body).Text("UploadId");
       if (!id.has_value() || id->empty()) {
         return Error{Code::kUnknown,
                      base_.address + ": the store did not start a multipart upload"};
@@ -189,14 +190,14 @@ class S3Store final : public PagedStore {
     list.address = AddressOf(prefix);
     list.query = {{"uploads", ""}, {"prefix", KeyBelow(options_.prefix, prefix)}};
     const auto response = TRY(http_->Send(list));
-    for (const auto element : XmlElements(response.body, "Upload")) {
-      const auto begun = ParseInstant(XmlText(element, "Initiated").value_or(""));
-      const std::string key = XmlText(element, "Key").value_or("");
+    for (const XmlElement& element : XmlElement::Parse(response.body).FindAll("Upload")) {
+      const auto begun = ParseInstant(element.Text("Initiated").value_or(""));
+      const std::string key = element.Text("Key").value_or("");
       if (!begun || *begun + kAbandonedAfter >= now || !CheckKey(key).ok()) continue;
       StoreRequest abort;
       abort.method = "DELETE";
       abort.path = "/" + UriEncode(key, true);
-      abort.query = {{"uploadId", XmlText(element, "UploadId").value_or("")}};
+      abort.query = {{"uploadId", element.Text("UploadId").value_or("")}};
       abort.address = "s3://" + options_.bucket + "/" + key;
       TRY(http_->Send(abort));
     }
@@ -218,27 +219,28 @@ class S3Store final : public PagedStore {
       request.query["start-after"] = query.start_after;
     }
     const auto response = TRY(http_->Send(request));
+    const XmlElement xml = XmlElement::Parse(response.body);
     Page page;
-    page.next = TRY(NextPage(response.body, request));
-    for (const auto element : XmlElements(response.body, "Contents")) {
-      page.objects.push_back({XmlText(element, "Key").value_or(""),
-                              ParseSize(XmlText(element, "Size").value_or("0"))});
+    page.next = TRY(NextPage(xml, request));
+    for (const XmlElement& element : xml.FindAll("Contents")) {
+      page.objects.push_back(
+          {element.Text("Key").value_or(""), ParseSize(element.Text("Size").value_or("0"))});
     }
-    for (const auto element : XmlElements(response.body, "CommonPrefixes")) {
-      page.folders.push_back(XmlText(element, "Prefix").value_or(""));
+    for (const XmlElement& element : xml.FindAll("CommonPrefixes")) {
+      page.folders.push_back(element.Text("Prefix").value_or(""));
     }
     return page;
   }
 
   // Where the list goes on; empty: it is complete. If only a part of a list were taken for the
   // whole one, a deletion or a restore would go by backups that are missing in it.
-  static Result<std::string> NextPage(std::string_view answer, const StoreRequest& request) {
-    if (answer.find("</ListBucketResult>") == std::string_view::npos) {
+  static Result<std::string> NextPage(const XmlElement& xml, const StoreRequest& request) {
+    if (!xml.well_formed() || xml.root_name() != "ListBucketResult") {
       return Error{Code::kUnavailable,
                    request.address + ": the store's object listing is truncated"};
     }
-    if (XmlText(answer, "IsTruncated").value_or("false") != "true") return std::string();
-    std::string next = XmlText(answer, "NextContinuationToken").value_or("");
+    if (xml.Text("IsTruncated").value_or("false") != "true") return std::string();
+    std::string next = xml.Text("NextContinuationToken").value_or("");
     const auto present = request.query.find("continuation-token");
     if (!next.empty() && (present == request.query.end() || present->second != next)) return next;
     return Error{

@@ -1,11 +1,9 @@
-// S3Text: encodes paths and queries for stores, and reads elements of their XML answers.
+// S3Text: encodes paths and queries for stores.
 #pragma once
 
 #include <map>
-#include <optional>
 #include <string>
 #include <string_view>
-#include <vector>
 
 namespace quorate::backup::objectstore {
 
@@ -13,14 +11,6 @@ namespace quorate::backup::objectstore {
 std::string UriEncode(std::string_view text, bool keep_slash);
 // "a=1&b=x%2Fy": sorted by name, always with an equals sign. The signature covers this form.
 std::string CanonicalQuery(const std::map<std::string, std::string>& parameters);
-
-// The text of the first <name> element, with its entities decoded; nullopt when there is none.
-std::optional<std::string> XmlText(std::string_view xml, std::string_view name);
-// The text between each <name> and its </name>. In S3's answers, elements with the same name are
-// never nested.
-std::vector<std::string_view> XmlElements(std::string_view xml, std::string_view name);
-
-std::string XmlEscape(std::string_view text);
 
 // Removes the blanks and line ends around the text.
 std::string_view Trim(std::string_view text);

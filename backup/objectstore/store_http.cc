@@ -6,6 +6,7 @@
 
 #include "backup/objectstore/curl_library.h"
 #include "backup/objectstore/stall_detector.h"
+#include "backup/objectstore/xml_element.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -274,7 +275,7 @@ class CurlHttp final : public StoreHttp {
     gave_up_ = false;
     ReadClock(response);
     const bool failed_late =
-        request.completes && response.body.find("<Error>") != std::string::npos;
+        request.completes && XmlElement::Parse(response.body).root_name() == "Error";
     const bool fine = response.status < 300 || response.status == request.accepted_status;
     if (fine && !failed_late) return {};
     StoreFailure failure = dialect_->Classify(request, response);

@@ -1,7 +1,7 @@
 // FUZZ_TARGET: one function that takes whatever bytes there are, and must survive them.
 //
 //   FUZZ_TARGET(s3_text) {
-//     (void)objectstore::XmlText(input, "Key");
+//     (void)objectstore::XmlElement::Parse(input).Text("Key");
 //   }
 //
 // Each file of targets/ holds one. In the fuzz preset it becomes a program of its own,

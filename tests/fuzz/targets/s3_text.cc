@@ -2,6 +2,7 @@
 #include "backup/objectstore/s3_text.h"
 
 #include "backup/objectstore/aws_settings.h"
+#include "backup/objectstore/xml_element.h"
 #include "foundation/base/check.h"
 #include "tests/fuzz/feed.h"
 #include "tests/fuzz/target.h"
@@ -14,8 +15,8 @@ FUZZ_TARGET(s3_text) {
   const std::uint64_t choice = feed.Below(4);
   const std::string_view text = feed.Rest();
   if (choice == 0) {
-    const std::string element = "<K>" + XmlEscape(text) + "</K>";
-    CHECK(XmlText(element, "K") == text);
+    if (text.find('\0') != std::string_view::npos) return;  // XML cannot represent it
+    CHECK(XmlElement::Parse("<K>" + XmlEscape(text) + "</K>").Text("K") == text);
     return;
   }
   if (choice == 1) {
@@ -29,12 +30,14 @@ FUZZ_TARGET(s3_text) {
     }
     return;
   }
-  for (const std::string_view object : XmlElements(text, "Contents")) {
-    (void)XmlText(object, "Key");
-    (void)XmlText(object, "Size");
+  const XmlElement xml = XmlElement::Parse(text);
+  for (const XmlElement& object : xml.FindAll("Contents")) {
+    (void)object.Text("Key");
+    (void)object.Text("Size");
   }
-  (void)XmlText(text, "NextContinuationToken");
-  (void)XmlText(text, "Code");
+  (void)xml.root_name();
+  (void)xml.Text("NextContinuationToken");
+  (void)xml.Text("Code");
 }
 
 }  // namespace
