@@ -26,8 +26,8 @@ std::optional<double> LagOf(const std::optional<snapshot::ArchiveTime>& complete
 void AddReach(Json& json, const std::optional<snapshot::ArchiveTime>& complete_until,
               snapshot::ArchiveTime now) {
   if (!complete_until) return;
-  json["completeUntil"] = snapshot::ToText(*complete_until);
-  json["lagSeconds"] = *LagOf(complete_until, now);
+  json[backup_contract::kCompleteUntilField] = snapshot::ToText(*complete_until);
+  json[backup_contract::kLagSecondsField] = *LagOf(complete_until, now);
 }
 
 // The newest `count` ranges, each with its newest `count` untimed spans.
@@ -35,18 +35,19 @@ Json RangesOf(const std::vector<RecoveryRange>& ranges, std::size_t count) {
   Json json = Json::array();
   for (const RecoveryRange& range : std::span(ranges).last(std::min(count, ranges.size()))) {
     json.push_back({{"folder", range.folder},
-                    {"clusterId", range.cluster_id},
-                    {"timeline", range.timeline},
-                    {"firstRevision", range.first},
-                    {"lastRevision", range.last},
-                    {"from", snapshot::ToText(range.from)},
-                    {"until", snapshot::ToText(range.until)},
+                    {backup_contract::kClusterIdField, range.cluster_id},
+                    {backup_contract::kTimelineField, range.timeline},
+                    {backup_contract::kFirstRevisionField, range.first},
+                    {backup_contract::kLastRevisionField, range.last},
+                    {backup_contract::kFromField, snapshot::ToText(range.from)},
+                    {backup_contract::kUntilField, snapshot::ToText(range.until)},
                     {"backups", range.backups},
-                    {"lastBackup", range.last_backup}});
+                    {backup_contract::kLastBackupField, range.last_backup}});
     const std::span<const UntimedSpan> spans(range.untimed);
     for (const UntimedSpan& span : spans.last(std::min(count, spans.size()))) {
       json.back()["untimed"].push_back(
-          Json{{"from", snapshot::ToText(span.from)}, {"until", snapshot::ToText(span.until)}});
+          Json{{backup_contract::kFromField, snapshot::ToText(span.from)},
+               {backup_contract::kUntilField, snapshot::ToText(span.until)}});
     }
   }
   return json;
@@ -66,10 +67,10 @@ void AddMetric(std::string& text, const std::string& name, const std::string& ty
 
 std::string ToJson(const ArchiveProgress& progress, snapshot::ArchiveTime now,
                    const std::optional<CopyProgress>& copy) {
-  Json json = {{"clusterId", progress.cluster_id},
-               {"revision", progress.revision},
-               {"clusterRevision", progress.cluster_revision},
-               {"firstRevision", progress.first_revision}};
+  Json json = {{backup_contract::kClusterIdField, progress.cluster_id},
+               {backup_contract::kRevisionField, progress.revision},
+               {backup_contract::kClusterRevisionField, progress.cluster_revision},
+               {backup_contract::kFirstRevisionField, progress.first_revision}};
   AddReach(json, progress.complete_until, now);
   if (!progress.timeline.empty()) json[backup_contract::kTimelineField] = progress.timeline;
   if (progress.needs_base_backup) {
@@ -78,16 +79,16 @@ std::string ToJson(const ArchiveProgress& progress, snapshot::ArchiveTime now,
   if (progress.ranges) {
     json[backup_contract::kRangesField] = RangesOf(*progress.ranges, kReportedRangesMax);
   }
-  json["gap"] = progress.gap;
-  json["problem"] = progress.problem;
+  json[backup_contract::kGapField] = progress.gap;
+  json[backup_contract::kProblemField] = progress.problem;
   json["segments"] = progress.segments;
-  json["storedBytes"] = progress.stored_bytes;
+  json[backup_contract::kStoredBytesField] = progress.stored_bytes;
   json["failures"] = progress.failures;
   if (copy) {
-    Json& second = json["copy"] = Json::object();
+    Json& second = json[backup_contract::kCopyField] = Json::object();
     AddReach(second, copy->complete_until, now);
-    second["problem"] = copy->problem;
-    second["damaged"] = copy->damaged;
+    second[backup_contract::kProblemField] = copy->problem;
+    second[backup_contract::kDamagedField] = copy->damaged;
     second["segments"] = copy->segments;
   }
   return PrintReport(json);
@@ -125,8 +126,8 @@ std::string ToJson(const std::vector<RecoveryRange>& ranges) {
 
 std::string RangesReport(const std::vector<RecoveryRange>& ranges) {
   for (std::size_t count = kReportedRangesMax;; --count) {
-    std::string report =
-        PrintReport({{"ok", true}, {backup_contract::kRangesField, RangesOf(ranges, count)}});
+    std::string report = PrintReport({{backup_contract::kOkField, true},
+                                      {backup_contract::kRangesField, RangesOf(ranges, count)}});
     if (report.size() <= kReportBytesMax) return report;
   }
 }

@@ -3,14 +3,13 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/replace.h"
 #include "foundation/io/program.h"
 
 namespace quorate::backup::codec {
 namespace {
 
-constexpr std::string_view kPlaceholder = "{key}";
-constexpr const char* kNameVariable = "QUORATE_KEY_NAME";
 constexpr std::size_t kKeyOutputBytesMax = 1024;
 constexpr std::string_view kBlanksBetweenWords = " \t\r\n";
 
@@ -35,10 +34,11 @@ Result<std::string> RunKeyCommand(std::string_view command, const std::string& n
                      "digits, dots, hyphens and underscores"};
   }
   io::ProgramOptions call{.argv = TRY(SplitCommand(command)),
-                          .variables = {{kNameVariable, name}},
+                          .variables = {{backup_contract::kKeyNameVariable, name}},
                           .timeout = timeout,
                           .bytes_max = kKeyOutputBytesMax};
-  for (std::string& word : call.argv) word = ReplaceAll(std::move(word), kPlaceholder, name);
+  for (std::string& word : call.argv)
+    word = ReplaceAll(std::move(word), backup_contract::kKeyPlaceholder, name);
   auto output = io::RunProgram(call);
   if (output.ok()) return output;
   return Error{Code::kFailedPrecondition, "--encryption-key-command has no key \"" + name +

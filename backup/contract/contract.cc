@@ -83,4 +83,20 @@ bool IsTimelineId(std::string_view text) {
          std::ranges::all_of(text, is_allowed);
 }
 
+std::string Argument(std::string_view flag) {
+  return std::string("--").append(flag);
+}
+
+std::string Argument(std::string_view flag, std::string_view value) {
+  return Argument(flag).append("=").append(value);
+}
+
+std::string Pointer(std::string_view field) {
+  return std::string("/").append(field);
+}
+
+std::string Pointer(std::string_view object, std::string_view field) {
+  return Pointer(object) + Pointer(field);
+}
+
 }  // namespace quorate::backup_contract

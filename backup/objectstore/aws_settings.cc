@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "backup/contract/contract.h"
 #include "backup/objectstore/s3_text.h"
 
 namespace quorate::backup::objectstore {
@@ -127,9 +128,9 @@ void FillKeys(AwsSettings& settings, std::map<std::string, std::string>& section
 AwsSettings FindAwsSettings(io::Disk& disk, const Environment& environment) {
   Search search(disk, environment);
   AwsSettings settings;
-  settings.access_key_id = search.Variable("AWS_ACCESS_KEY_ID");
-  settings.secret_access_key = search.Variable("AWS_SECRET_ACCESS_KEY");
-  settings.session_token = search.Variable("AWS_SESSION_TOKEN");
+  settings.access_key_id = search.Variable(backup_contract::kAwsAccessKeyIdVariable);
+  settings.secret_access_key = search.Variable(backup_contract::kAwsSecretAccessKeyVariable);
+  settings.session_token = search.Variable(backup_contract::kAwsSessionTokenVariable);
   for (const char* name : {"AWS_REGION", "AWS_DEFAULT_REGION"}) {
     Fill(settings.region, search.Variable(name));
   }

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/objectstore/identity_http.h"
 #include "backup/objectstore/instant.h"
 #include "backup/objectstore/json_fields.h"
@@ -137,7 +138,7 @@ Result<TokenSource> FindGoogleIdentity(io::Disk& disk, const io::Clock& clock,
   const auto variable = [&](const char* name) {
     return std::string(Trim(environment(name).value_or("")));
   };
-  std::string path = variable("GOOGLE_APPLICATION_CREDENTIALS");
+  std::string path = variable(backup_contract::kGoogleCredentialsVariable);
   if (!path.empty()) {
     const std::string type = TRY(ReadJson(disk, path)).Text("type");
     if (type != "service_account" && type != "external_account") {
@@ -145,8 +146,8 @@ Result<TokenSource> FindGoogleIdentity(io::Disk& disk, const io::Clock& clock,
                                                "\" is neither service_account nor "
                                                "external_account"};
     }
-    return TokenSource(
-        FileIdentity{disk, clock, std::move(path), variable("QUORATE_GCS_TOKEN_FILE")});
+    return TokenSource(FileIdentity{disk, clock, std::move(path),
+                                    variable(backup_contract::kGcsTokenFileVariable)});
   }
   std::string host = variable("GCE_METADATA_HOST");
   if (host.empty() && instance_metadata) host = kMetadataHost;

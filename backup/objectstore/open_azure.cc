@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/objectstore/azure_store.h"
 #include "backup/objectstore/identity_http.h"
 #include "backup/objectstore/s3_text.h"
@@ -68,15 +69,17 @@ Result<std::unique_ptr<ObjectStore>> OpenAzure(const StoreFlags& flags, io::Disk
   options.container = address.substr(0, container);
   options.prefix = address.substr(container);
   options.endpoint = flags.azure_endpoint;
-  options.key = variable("AZURE_STORAGE_KEY");
-  if (options.key.empty()) options.sas_token = variable("AZURE_STORAGE_SAS_TOKEN");
+  options.key = variable(backup_contract::kAzureStorageKeyVariable);
+  if (options.key.empty())
+    options.sas_token = variable(backup_contract::kAzureStorageSasTokenVariable);
   if (!options.key.empty() || !options.sas_token.empty()) return MakeAzureStore(options);
-  WorkloadIdentity identity{.disk = disk,
-                            .clock = clock,
-                            .authority = variable("AZURE_AUTHORITY_HOST"),
-                            .tenant = variable("AZURE_TENANT_ID"),
-                            .client = variable("AZURE_CLIENT_ID"),
-                            .token_file = variable("AZURE_FEDERATED_TOKEN_FILE")};
+  WorkloadIdentity identity{
+      .disk = disk,
+      .clock = clock,
+      .authority = variable("AZURE_AUTHORITY_HOST"),
+      .tenant = variable(backup_contract::kAzureTenantIdVariable),
+      .client = variable(backup_contract::kAzureClientIdVariable),
+      .token_file = variable(backup_contract::kAzureFederatedTokenFileVariable)};
   if (identity.tenant.empty() || identity.client.empty() || identity.token_file.empty()) {
     return Error{Code::kInvalidArgument,
                  "no Azure credentials: set AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, or for a "

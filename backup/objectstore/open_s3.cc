@@ -3,6 +3,7 @@
 #include <string>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/objectstore/aws_identity.h"
 #include "backup/objectstore/s3_store.h"
 #include "foundation/io/real_clock.h"
@@ -52,7 +53,7 @@ Result<std::unique_ptr<ObjectStore>> OpenS3(const StoreFlags& flags, io::Disk& d
   S3Options options;
   options.bucket = address.substr(0, slash);
   if (slash != std::string::npos) options.prefix = address.substr(slash + 1);
-  options.anonymous = environment("QUORATE_S3_ANONYMOUS").value_or("") == "true";
+  options.anonymous = environment(backup_contract::kS3AnonymousVariable).value_or("") == "true";
   AwsSettings aws = options.anonymous ? AwsSettings() : FindAwsSettings(disk, environment);
   aws.region = FirstOf(FirstOf(flags.s3_region, aws.region), "us-east-1");
   aws.fips = aws.fips || flags.s3_fips;

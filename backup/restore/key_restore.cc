@@ -5,6 +5,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/snapshot/report.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/etcd_errors.h"
@@ -342,10 +343,14 @@ std::string ToReport(const std::string& location, const snapshot::Manifest& mani
     if (bytes > kNamesBytesMax) break;
     names.push_back(std::move(text));
   }
-  json["keys"] = {{"plannedAt", result.planned_at}, {"created", result.created},
-                  {"changed", result.changed},      {"deleted", result.deleted},
-                  {"leased", result.leased},        {"conflicts", result.conflicts},
-                  {"revision", result.revision},    {"names", std::move(names)}};
+  json[backup_contract::kKeysField] = {{backup_contract::kPlannedAtField, result.planned_at},
+                                       {backup_contract::kCreatedField, result.created},
+                                       {backup_contract::kChangedField, result.changed},
+                                       {backup_contract::kDeletedField, result.deleted},
+                                       {backup_contract::kLeasedField, result.leased},
+                                       {backup_contract::kConflictsField, result.conflicts},
+                                       {backup_contract::kRevisionField, result.revision},
+                                       {backup_contract::kNamesField, std::move(names)}};
   return DumpJson(json) + "\n";
 }
 

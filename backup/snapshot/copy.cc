@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "backup/contract/contract.h"
 #include "backup/snapshot/timeline.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
@@ -111,12 +112,16 @@ objectstore::Environment EnvironmentOfCopies(objectstore::Environment environmen
   // Each entry lists one provider's credentials. They are hidden together, because some take
   // precedence over others.
   static const std::vector<std::vector<std::string>> kCredentials = {
-      {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_PROFILE",
-       "AWS_DEFAULT_PROFILE", "AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE"},
-      {"AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN", "AZURE_TENANT_ID", "AZURE_CLIENT_ID",
-       "AZURE_FEDERATED_TOKEN_FILE"}};
+      {backup_contract::kAwsAccessKeyIdVariable, backup_contract::kAwsSecretAccessKeyVariable,
+       backup_contract::kAwsSessionTokenVariable, "AWS_PROFILE", "AWS_DEFAULT_PROFILE",
+       "AWS_ROLE_ARN", "AWS_WEB_IDENTITY_TOKEN_FILE"},
+      {backup_contract::kAzureStorageKeyVariable, backup_contract::kAzureStorageSasTokenVariable,
+       backup_contract::kAzureTenantIdVariable, backup_contract::kAzureClientIdVariable,
+       backup_contract::kAzureFederatedTokenFileVariable}};
   return [environment = std::move(environment)](const std::string& name) {
-    const auto own = [&](const std::string& other) { return environment("QUORATE_TO_" + other); };
+    const auto own = [&](const std::string& other) {
+      return environment(backup_contract::kToVariablePrefix + other);
+    };
     const auto is_own = [&](const std::string& other) { return !own(other).value_or("").empty(); };
     const bool hidden = std::ranges::any_of(kCredentials, [&](const auto& credentials) {
       return std::ranges::find(credentials, name) != credentials.end() &&

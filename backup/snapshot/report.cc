@@ -47,9 +47,9 @@ std::string BackupReason(Code code) {
     case Code::kFailedPrecondition:
       return backup_contract::kReasonKeyMissing;
     case Code::kUnauthenticated:
-      return "NotEncrypted";
+      return backup_contract::kReasonNotEncrypted;
     case Code::kUnimplemented:
-      return "UnsupportedFormat";
+      return backup_contract::kReasonUnsupportedFormat;
     case Code::kAlreadyExists:
       return backup_contract::kReasonAmbiguousSource;
     case Code::kAborted:
@@ -66,14 +66,14 @@ std::string ClusterReason(Code code) {
   switch (code) {
     case Code::kPermissionDenied:
     case Code::kUnauthenticated:
-      return "ClusterAccessDenied";
+      return backup_contract::kReasonClusterAccessDenied;
     case Code::kUnavailable:
     case Code::kDeadlineExceeded:
-      return "ClusterUnreachable";
+      return backup_contract::kReasonClusterUnreachable;
     case Code::kDataLoss:
-      return "SnapshotInterrupted";
+      return backup_contract::kReasonSnapshotInterrupted;
     default:
-      return "ClusterFailed";
+      return backup_contract::kReasonClusterFailed;
   }
 }
 
@@ -92,24 +92,25 @@ std::string ReasonOf(Stage stage, Code code) {
     case Stage::kDisk:
       break;
   }
-  if (code == Code::kFailedPrecondition) return "DirectoryInUse";
-  return code == Code::kResourceExhausted ? "DiskFull" : "DiskFailed";
+  if (code == Code::kFailedPrecondition) return backup_contract::kReasonDirectoryInUse;
+  return code == Code::kResourceExhausted ? backup_contract::kReasonDiskFull
+                                          : backup_contract::kReasonDiskFailed;
 }
 
 std::string SuccessReport(const std::string& location, const Manifest& manifest,
                           const std::vector<std::pair<std::string, std::string>>& more) {
-  Json json = {{"ok", true}};
+  Json json = {{backup_contract::kOkField, true}};
   if (!location.empty()) {
-    json["location"] = location;
-    json["revision"] = manifest.revision;
-    json["sizeBytes"] = manifest.size_bytes;
-    json["storedBytes"] = manifest.stored_bytes;
-    json["sha256"] = manifest.sha256;
-    json["clusterId"] = manifest.cluster_id;
+    json[backup_contract::kLocationField] = location;
+    json[backup_contract::kRevisionField] = manifest.revision;
+    json[backup_contract::kSizeBytesField] = manifest.size_bytes;
+    json[backup_contract::kStoredBytesField] = manifest.stored_bytes;
+    json[backup_contract::kSha256Field] = manifest.sha256;
+    json[backup_contract::kClusterIdField] = manifest.cluster_id;
     json["clusterUid"] = manifest.cluster_uid;
-    json["member"] = manifest.member;
+    json[backup_contract::kMemberField] = manifest.member;
     json["memberId"] = manifest.member_id;
-    json["serverVersion"] = manifest.server_version;
+    json[backup_contract::kServerVersionField] = manifest.server_version;
     if (!manifest.timeline.empty()) json[backup_contract::kTimelineField] = manifest.timeline;
     if (manifest.encrypted()) json["encryptionKey"] = manifest.key;
   }
@@ -118,9 +119,9 @@ std::string SuccessReport(const std::string& location, const Manifest& manifest,
 }
 
 std::string FailureReport(Stage stage, const Error& error) {
-  return Line({{"ok", false},
-               {"reason", ReasonOf(stage, error.code)},
-               {"message", error.message.substr(0, kMessageBytesMax)}});
+  return Line({{backup_contract::kOkField, false},
+               {backup_contract::kReasonField, ReasonOf(stage, error.code)},
+               {backup_contract::kMessageField, error.message.substr(0, kMessageBytesMax)}});
 }
 
 std::string ListOf(const std::vector<std::pair<std::string, std::uint64_t>>& counts) {

@@ -1,6 +1,6 @@
 quorate_library(ctl_app
   SOURCES program.cc terminal.cc
-  USES ctl_cli ctl_backup_commands ctl_etcd_commands)
+  USES backup_contract ctl_cli ctl_backup_commands ctl_etcd_commands)
 
 quorate_program(quoratectl SOURCES main.cc USES base io ctl_output ctl_app)
 # Called by one of these names, quoratectl behaves like that tool.

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "ctl/backup_commands/commands.h"
 #include "ctl/cli/command_line.h"
 #include "ctl/cli/completion.h"
@@ -26,7 +27,8 @@ std::string VariableOf(const std::string& flag) {
 
 std::vector<cli::Flag> GlobalFlagList(cli::GlobalFlags& flags) {
   return {
-      {"endpoints", &flags.endpoints, "comma-separated client endpoints (127.0.0.1:2379)"},
+      {backup_contract::kEndpointsFlag, &flags.endpoints,
+       "comma-separated client endpoints (127.0.0.1:2379)"},
       {"write-out",
        &flags.write_out,
        "output: simple, json, fields, table or protobuf",

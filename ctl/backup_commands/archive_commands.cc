@@ -8,6 +8,7 @@
 #include "backup/archive/archive_trim.h"
 #include "backup/archive/archiver.h"
 #include "backup/archive/segment_keys.h"
+#include "backup/contract/contract.h"
 #include "ctl/backup_commands/archive_status_server.h"
 #include "ctl/backup_commands/second_store.h"
 #include "ctl/output/format.h"
@@ -161,7 +162,7 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
   }
   auto second = SecondArchive::Open(run, session, flags, options.keep_for);
   if (!second.ok()) return run.Failed(second.error());
-  session.Interrupted();  // from here on a signal ends the archiver in order
+  session.CatchSignals();  // from here on a signal ends the archiver in order
   std::vector<std::unique_ptr<backup::objectstore::ObjectStore>> handles;
   handles.push_back(std::move(survey_store).value());
   backup::archive::StorePool pool(std::move(handles));
@@ -265,22 +266,24 @@ backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags)
 
 cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags) {
   auto own = std::make_shared<ArchiveFlags>();
-  cli::Command archive{.name = "archive",
+  cli::Command archive{.name = backup_contract::kArchiveCommand,
                        .summary = "Archives every change continuously, for point-in-time recovery"};
   archive.flags = {
-      {"cluster-namespace", &flags->save.name_space,
+      {backup_contract::kClusterNamespaceFlag, &flags->save.name_space,
        "first part of the location, as for backup save"},
-      {"cluster-name", &flags->save.cluster_name, "second part of the location"},
-      {"cluster-uid", &flags->save.cluster_uid,
+      {backup_contract::kClusterNameFlag, &flags->save.cluster_name, "second part of the location"},
+      {backup_contract::kClusterUidFlag, &flags->save.cluster_uid,
        "third part of the location (default: the cluster ID)"},
-      {"interval", &own->interval, "maximum delay before a change is uploaded (10s)"},
+      {backup_contract::kIntervalFlag, &own->interval,
+       "maximum delay before a change is uploaded (10s)"},
       {"segment-bytes", &own->segment_bytes,
        "upload earlier when this many bytes are buffered (16777216)"},
-      {"keep-for", &own->keep_for,
+      {backup_contract::kKeepForFlag, &own->keep_for,
        "length of the recovery window (default: back to the oldest backup)"},
-      {"listen", &own->listen, "HOST:PORT for /status and /metrics (none)"},
+      {backup_contract::kListenFlag, &own->listen, "HOST:PORT for /status and /metrics (none)"},
       {"trim", &own->trim, "delete expired segments and exit"},
-      {"to-upload-limit", &flags->to_upload_limit, "like --upload-limit, for the second store"},
+      {SecondUploadLimitFlag(), &flags->to_upload_limit,
+       "like --upload-limit, for the second store"},
   };
   for (cli::Flag& flag : SecondStoreFlags(flags->to)) archive.flags.push_back(std::move(flag));
   archive.details =

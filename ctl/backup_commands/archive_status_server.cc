@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "backup/archive/archive_report.h"
+#include "backup/contract/contract.h"
 #include "foundation/net/endpoint.h"
 
 namespace quorate::ctl::backup_commands {
@@ -62,7 +63,7 @@ http::HttpResponse ArchiveStatusServer::Handle(const http::HttpRequest& request)
   }
   const auto now = std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow());
   const MutexLock lock(mutex_);
-  if (request.path() == "/status") {
+  if (request.path() == backup_contract::kArchiverStatusPath) {
     return http::HttpResponse::Json(200, backup::archive::ToJson(progress_, now, copy_));
   }
   if (request.path() == "/metrics") {

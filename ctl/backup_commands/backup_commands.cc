@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "backup/archive/archive_orphans.h"
+#include "backup/contract/contract.h"
 #include "backup/snapshot/archive_time.h"
 #include "backup/snapshot/catalog.h"
 #include "backup/snapshot/cluster_lineage.h"
@@ -21,10 +22,6 @@ namespace quorate::ctl::backup_commands {
 namespace {
 
 using backup::snapshot::Stage;
-
-// A variable, because an older quoratectl would refuse a flag. The operator sets it for the backup
-// that it makes before a cluster returns to an earlier state.
-constexpr const char* kReturnsTo = "QUORATE_RETURNS_TO";
 
 // A recovery starts a timeline, whose record cannot be changed. So a mistyped date is refused.
 Result<backup::snapshot::ArchiveTime> ReadRecoveredAt(const cli::Session& session,
@@ -53,7 +50,8 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   BackupRun run(session, flags);
   backup::snapshot::SaveOptions options = flags.save;
   options.tool = std::string("quoratectl ") + QUORATE_VERSION;
-  options.returns_to = session.doors().environment(kReturnsTo).value_or("");
+  options.returns_to =
+      session.doors().environment(backup_contract::kReturnsToVariable).value_or("");
   if (options.compression_level < 1 ||
       options.compression_level > backup::codec::kCompressionLevelMax) {
     return run.Failed(
@@ -78,7 +76,7 @@ cli::Exit SaveBackup(cli::Session& session, const BackupFlags& flags) {
   const auto client = session.Client();
   if (!client.ok()) return run.Failed(client.error());
   // From here on a signal ends the backup, and the bytes already sent are discarded.
-  session.Interrupted();
+  session.CatchSignals();
   options.interrupted = [&session] { return session.Interrupted(); };
   (*store)->WaitBy(session.doors().interrupted);
   const auto saved = [&] {
@@ -141,15 +139,12 @@ cli::Exit ListBackups(cli::Session& session, const BackupFlags& flags) {
   return session.Show(PrintEntries(session.style(), *entries));
 }
 
-// A variable, because an older quoratectl would refuse a flag: the operator sets it once the
-// cluster does not exist any more.
-constexpr const char* kClusterGone = "QUORATE_CLUSTER_GONE";
-
 // What it cannot delete now goes with the next backup.
 void DeleteArchiveBeside(cli::Session& session, backup::objectstore::ObjectStore& store,
                          const std::string& location) {
   const auto now = std::chrono::floor<std::chrono::milliseconds>(session.clock().WallNow());
-  const bool gone = session.doors().environment(kClusterGone).value_or("") == "true";
+  const bool gone =
+      session.doors().environment(backup_contract::kClusterGoneVariable).value_or("") == "true";
   const auto deleted = backup::archive::DeleteOrphans(store, location, now, gone);
   if (!deleted.ok()) {
     session.err() << "cannot delete archive segments without a base backup: "
@@ -213,35 +208,38 @@ cli::Exit RetainBackups(cli::Session& session, const BackupFlags& flags) {
 std::vector<cli::Flag> SharedFlags(BackupFlags& flags) {
   std::vector<cli::Flag> shared = AllStoreFlags(flags.store);
   const std::vector<cli::Flag> more = {
-      {"encryption-keys", &flags.keys.folder,
+      {backup_contract::kEncryptionKeysFlag, &flags.keys.folder,
        "directory of encryption keys, with one 32-byte key per file"},
       {"encryption-key-command", &flags.keys.command,
        "command that prints the key named {key}; replaces --encryption-keys"},
-      {"encryption-key", &flags.encryption_key, "name of the key for new backups"},
-      {"allow-unencrypted", &flags.keys.allow_unencrypted,
+      {backup_contract::kEncryptionKeyFlag, &flags.encryption_key,
+       "name of the key for new backups"},
+      {backup_contract::kAllowUnencryptedFlag, &flags.keys.allow_unencrypted,
        "allow restoring unencrypted data although keys are configured"},
-      {"upload-limit", &flags.upload_limit,
+      {backup_contract::kUploadLimitFlag, &flags.upload_limit,
        "upload rate limit in bytes per second, e.g. 10Mi (no limit)"},
-      {"compression-level", &flags.save.compression_level,
+      {backup_contract::kCompressionLevelFlag, &flags.save.compression_level,
        "zstd level, from 1 (fastest) to 19 (smallest) (3)"},
-      {"termination-log", &flags.report, "write the outcome to this file as one line of JSON"},
+      {backup_contract::kTerminationLogFlag, &flags.report,
+       "write the outcome to this file as one line of JSON"},
   };
   shared.insert(shared.end(), more.begin(), more.end());
   return shared;
 }
 
 cli::Command SaveCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command save{.name = "save",
+  cli::Command save{.name = backup_contract::kSaveCommand,
                     .summary = "Takes a backup: streams a snapshot from a follower to the store"};
   save.flags = {
-      {"cluster-namespace", &flags->save.name_space, "first part of the location"},
-      {"cluster-name", &flags->save.cluster_name, "second part of the location"},
-      {"cluster-uid", &flags->save.cluster_uid,
+      {backup_contract::kClusterNamespaceFlag, &flags->save.name_space,
+       "first part of the location"},
+      {backup_contract::kClusterNameFlag, &flags->save.cluster_name, "second part of the location"},
+      {backup_contract::kClusterUidFlag, &flags->save.cluster_uid,
        "third part of the location (default: the cluster ID)"},
       {"from-leader", &flags->save.from_leader, "read from the leader"},
       {"allow-lower-revision", &flags->save.allow_lower_revision,
        "save even if the cluster's newest backup has a higher revision"},
-      {"recovered-at", &flags->recovered_at,
+      {backup_contract::kRecoveredAtFlag, &flags->recovered_at,
        "time of the last recovery that lost changes; starts a new timeline"},
   };
   save.details =
@@ -273,7 +271,7 @@ cli::Command ListCommand(const std::shared_ptr<BackupFlags>& flags) {
 }
 
 cli::Command DeleteBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command remove{.name = "delete",
+  cli::Command remove{.name = backup_contract::kDeleteCommand,
                       .arguments = "<location>",
                       .summary = "Deletes one backup",
                       .words = &flags->words};
@@ -290,7 +288,7 @@ cli::Command RetainCommand(const std::shared_ptr<BackupFlags>& flags) {
   retain.flags = {
       {"keep-last", &flags->keep_last, "number of newest backups to keep per cluster"},
       {"max-age", &flags->max_age, "keep backups younger than this, e.g. 720h"},
-      {"dry-run", &flags->dry_run, "only print what would be deleted"},
+      {backup_contract::kDryRunFlag, &flags->dry_run, "only print what would be deleted"},
   };
   retain.details =
       "The rules apply to each cluster below the folder separately: with --keep-last=7, each "
@@ -309,11 +307,12 @@ cli::Command RetainCommand(const std::shared_ptr<BackupFlags>& flags) {
 
 std::vector<cli::Flag> AllStoreFlags(backup::objectstore::StoreFlags& flags) {
   std::vector<cli::Flag> all = {
-      {"store", &flags.store,
+      {backup_contract::kStoreFlag, &flags.store,
        "backup store: s3://BUCKET[/PREFIX], gs://.., azure://.. or dir:///PATH"},
-      {"s3-endpoint", &flags.s3_endpoint, "S3 endpoint, https://HOST[:PORT] (default: AWS)"},
-      {"s3-region", &flags.s3_region, "S3 region (AWS_REGION or us-east-1)"},
-      {"s3-ca", &flags.s3_ca, "file with the CA certificates of the endpoint"},
+      {backup_contract::kS3EndpointFlag, &flags.s3_endpoint,
+       "S3 endpoint, https://HOST[:PORT] (default: AWS)"},
+      {backup_contract::kS3RegionFlag, &flags.s3_region, "S3 region (AWS_REGION or us-east-1)"},
+      {backup_contract::kS3CaFlag, &flags.s3_ca, "file with the CA certificates of the endpoint"},
   };
   for (cli::Flag& flag : MoreStoreFlags(flags)) all.push_back(std::move(flag));
   return all;
@@ -322,7 +321,7 @@ std::vector<cli::Flag> AllStoreFlags(backup::objectstore::StoreFlags& flags) {
 cli::Command BackupCommands() {
   auto flags = std::make_shared<BackupFlags>();
   cli::Command group{
-      .name = "backup",
+      .name = backup_contract::kBackupCommand,
       .summary = "Backup, restore and point-in-time recovery with object stores and directories"};
   group.flags = SharedFlags(*flags);
   group.commands = {

@@ -3,6 +3,7 @@
 #include <ostream>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/objectstore/check_store.h"
 #include "ctl/backup_commands/backup_run.h"
 
@@ -27,13 +28,13 @@ cli::Exit CheckStore(cli::Session& session, const BackupFlags& flags) {
     session.out() << "Objects can be deleted\n";
   } else {
     session.out() << "Backups can be saved, but not deleted: " << findings->delete_error << "\n";
-    more.emplace_back("keepsAll", findings->delete_error);
+    more.emplace_back(backup_contract::kKeepsAllField, findings->delete_error);
   }
   if (findings->clock_ahead) {
     const auto ahead = findings->clock_ahead->count();
     session.out() << "The store's clock is " << std::abs(ahead) << " s "
                   << (ahead < 0 ? "behind" : "ahead of") << " this machine's\n";
-    more.emplace_back("clockAheadSeconds", std::to_string(ahead));
+    more.emplace_back(backup_contract::kClockAheadSecondsField, std::to_string(ahead));
   }
   if (!flags.encryption_key.empty()) {
     run.stage = backup::snapshot::Stage::kArguments;
@@ -47,7 +48,7 @@ cli::Exit CheckStore(cli::Session& session, const BackupFlags& flags) {
 }  // namespace
 
 cli::Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command check{.name = "check",
+  cli::Command check{.name = backup_contract::kCheckCommand,
                      .arguments = "[object]",
                      .summary = "Checks that a backup store is usable",
                      .words = &flags->words};
@@ -61,23 +62,24 @@ cli::Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags) {
 
 std::vector<cli::Flag> MoreStoreFlags(backup::objectstore::StoreFlags& flags) {
   return {
-      {.name = "s3-addressing",
+      {.name = backup_contract::kS3AddressingFlag,
        .target = &flags.s3_addressing,
        .help = "S3 addressing style: auto, path or virtual (auto)",
        .choices = {"auto", "path", "virtual"}},
-      {"s3-fips", &flags.s3_fips, "use AWS's endpoints with FIPS 140 cryptography"},
-      {"s3-dualstack", &flags.s3_dual_stack, "use AWS's endpoints with IPv6"},
-      {.name = "s3-sse",
+      {backup_contract::kS3FipsFlag, &flags.s3_fips,
+       "use AWS's endpoints with FIPS 140 cryptography"},
+      {backup_contract::kS3DualstackFlag, &flags.s3_dual_stack, "use AWS's endpoints with IPv6"},
+      {.name = backup_contract::kS3SseFlag,
        .target = &flags.s3_encryption,
        .help = "S3 server-side encryption (default: the bucket's setting)",
        .choices = {"AES256", "aws:kms", "aws:kms:dsse"}},
-      {"s3-sse-kms-key-id", &flags.s3_kms_key,
+      {backup_contract::kS3SseKmsKeyIdFlag, &flags.s3_kms_key,
        "KMS key for aws:kms (default: the AWS managed key)"},
-      {"gcs-endpoint", &flags.gcs_endpoint,
+      {backup_contract::kGcsEndpointFlag, &flags.gcs_endpoint,
        "Cloud Storage endpoint, https://HOST[:PORT] (default: Google's)"},
-      {"azure-endpoint", &flags.azure_endpoint,
+      {backup_contract::kAzureEndpointFlag, &flags.azure_endpoint,
        "Blob Storage endpoint, https://HOST[:PORT][/PATH] (default: Azure's)"},
-      {"instance-metadata", &flags.instance_metadata,
+      {backup_contract::kInstanceMetadataFlag, &flags.instance_metadata,
        "allow credentials from the cloud's instance metadata service"},
   };
 }

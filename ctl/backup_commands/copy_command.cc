@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/archive/copy_archive.h"
+#include "backup/contract/contract.h"
 #include "backup/snapshot/copy.h"
 #include "backup/snapshot/incomplete_backups.h"
 #include "ctl/backup_commands/backup_run.h"
@@ -110,7 +111,8 @@ cli::Exit CopyBackups(cli::Session& session, const BackupFlags& flags) {
   if (!from.ok()) return run.Failed(from.error());
   const auto to = OpenTarget(session, flags);
   if (!to.ok()) return run.Failed(to.error());
-  session.Interrupted();  // from here on a signal ends the copy, and unfinished uploads are removed
+  session
+      .CatchSignals();  // from here on a signal ends the copy, and unfinished uploads are removed
   (*from)->WaitBy(session.doors().interrupted);
   (*to)->WaitBy(session.doors().interrupted);
   Copying copying(session, run, **from, **to, *limiter);
@@ -141,7 +143,7 @@ cli::Exit CopyBackups(cli::Session& session, const BackupFlags& flags) {
 }  // namespace
 
 cli::Command CopyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
-  cli::Command copy{.name = "copy",
+  cli::Command copy{.name = backup_contract::kCopyCommand,
                     .arguments = "<location>",
                     .summary = "Copies a backup to another store",
                     .words = &flags->words};

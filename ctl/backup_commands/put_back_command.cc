@@ -2,6 +2,7 @@
 #include <ostream>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/restore/key_restore.h"
 #include "backup/snapshot/fetch.h"
 #include "ctl/backup_commands/backup_run.h"
@@ -145,7 +146,7 @@ cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const Pu
                                                     source->later.get());
   if (!past.ok()) return run.Failed(past.error());
   run.stage = Stage::kCluster;
-  session.Interrupted();  // from here on a signal ends the run between two transactions
+  session.CatchSignals();  // from here on a signal ends the run between two transactions
   options.interrupted = session.doors().interrupted;
   const auto result = backup::restore::RestoreKeys(**client, *past, options);
   if (!result.ok()) {
@@ -163,18 +164,18 @@ cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const Pu
 
 cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags) {
   auto own = std::make_shared<PutBackFlags>();
-  cli::Command put{.name = "put-back",
+  cli::Command put{.name = backup_contract::kPutBackCommand,
                    .arguments = "<location> <key>...",
                    .summary = "Restores selected keys from a backup into a running cluster",
                    .words = &flags->words};
   put.flags = FlagsOf(own->target);
   const std::vector<cli::Flag> more = {
       {"prefix", &own->prefix, "treat the keys as prefixes"},
-      {"range", &own->range,
+      {backup_contract::kRangeFlag, &own->range,
        "treat the keys as pairs: range start (inclusive) and range end (exclusive)"},
-      {"base64", &own->base64, "the keys are base64-encoded"},
-      {"dry-run", &own->dry_run, "only print what would change"},
-      {"planned-at", &own->planned_at,
+      {backup_contract::kBase64Flag, &own->base64, "the keys are base64-encoded"},
+      {backup_contract::kDryRunFlag, &own->dry_run, "only print what would change"},
+      {backup_contract::kPlannedAtFlag, &own->planned_at,
        "skip keys that changed after this revision, as printed by --dry-run"},
       {"names", &own->names, "maximum number of keys to list in the output (50)"},
       {"scratch", &flags->scratch, "directory for the snapshot (TMPDIR or /tmp)"},

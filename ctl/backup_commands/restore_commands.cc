@@ -2,6 +2,7 @@
 #include <ostream>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/restore/restore.h"
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/restore_receipt.h"
@@ -58,16 +59,18 @@ cli::Exit VerifyBackup(cli::Session& session, const BackupFlags& flags,
   session.out() << "Backup " << source->Describe()
                 << " is good: " << HowVerified(*source, *verified) << "\n";
   std::vector<std::pair<std::string, std::string>> more = {
-      {"verified", verified->hash.has_value() ? "hashkv"
-                   : verified->restored       ? "restore"
-                                              : "checksum"},
-      {"hash", verified->hash.has_value() ? std::to_string(*verified->hash) : ""}};
+      {backup_contract::kVerifiedField, verified->hash.has_value()
+                                            ? backup_contract::kVerifiedByHashKv
+                                        : verified->restored ? "restore"
+                                                             : "checksum"},
+      {backup_contract::kHashField,
+       verified->hash.has_value() ? std::to_string(*verified->hash) : ""}};
   if (verified->content_hash) {
-    more.emplace_back("contentHash", std::to_string(*verified->content_hash));
+    more.emplace_back(backup_contract::kContentHashField, std::to_string(*verified->content_hash));
   }
   for (const auto& [what, count] : verified->same) more.emplace_back(what, std::to_string(count));
   more.insert(more.end(), newer->begin(), newer->end());
-  if (!found->copy.empty()) more.emplace_back("copy", found->copy);
+  if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
   return DoneWithReceipt(run, session, store,
                          backup::snapshot::SuccessReport(source->entry.location, manifest, more));
 }
@@ -112,7 +115,7 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
       {"newClusterId", ToHex(result->restored.cluster.value)},
       {"newMemberId", ToHex(result->restored.self.value)}};
   more.insert(more.end(), newer->begin(), newer->end());
-  if (!found->copy.empty()) more.emplace_back("copy", found->copy);
+  if (!found->copy.empty()) more.emplace_back(backup_contract::kCopyField, found->copy);
   return run.Done(backup::snapshot::SuccessReport(location, manifest, more));
 }
 
@@ -120,13 +123,13 @@ cli::Exit RestoreBackup(cli::Session& session, const BackupFlags& flags,
 
 cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
   const auto target = std::make_shared<RestoreTargetFlags>();
-  cli::Command verify{.name = "verify",
+  cli::Command verify{.name = backup_contract::kVerifyCommand,
                       .arguments = "<location>",
                       .summary = "Verifies a backup with a test restore",
                       .flags = FlagsOf(*target),
                       .words = &flags->words};
-  verify.flags.push_back(
-      {"checksum-only", &flags->checksum_only, "only compare checksums; skip the test restore"});
+  verify.flags.push_back({backup_contract::kChecksumOnlyFlag, &flags->checksum_only,
+                          "only compare checksums; skip the test restore"});
   verify.flags.push_back(
       {"scratch", &flags->scratch, "directory to restore into (TMPDIR or /tmp)"});
   verify.details =
@@ -141,13 +144,13 @@ cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
 
 cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
   const auto target = std::make_shared<RestoreTargetFlags>();
-  cli::Command restore{.name = "restore",
+  cli::Command restore{.name = backup_contract::kRestoreCommand,
                        .arguments = "<location>",
                        .summary = "Restores a backup into the data directory of a new member",
                        .flags = cli::RestoreFlags(flags->restore),
                        .words = &flags->words};
   for (cli::Flag& flag : FlagsOf(*target)) restore.flags.push_back(std::move(flag));
-  restore.flags.push_back({"skip-existing", &flags->skip_existing,
+  restore.flags.push_back({backup_contract::kSkipExistingFlag, &flags->skip_existing,
                            "succeed without changes if the data directory already holds a member"});
   restore.details =
       std::string(kLocation) +

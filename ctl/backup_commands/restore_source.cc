@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/archive/restore_plan.h"
+#include "backup/contract/contract.h"
 #include "backup/snapshot/cluster_lineage.h"
 #include "backup/snapshot/object_names.h"
 #include "ctl/backup_commands/archive_commands.h"
@@ -47,8 +48,10 @@ Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(
 
 std::vector<cli::Flag> FlagsOf(RestoreTargetFlags& target) {
   return {
-      {"revision", &target.revision, "restore to this revision, using the cluster's archive"},
-      {"time", &target.time, "restore to this point in time, e.g. 2026-12-24T02:30:00Z"},
+      {backup_contract::kRevisionFlag, &target.revision,
+       "restore to this revision, using the cluster's archive"},
+      {backup_contract::kTimeFlag, &target.time,
+       "restore to this point in time, e.g. 2026-12-24T02:30:00Z"},
       {"timeline", &target.timeline, "timeline of --revision, as printed by \"backup moments\""},
   };
 }

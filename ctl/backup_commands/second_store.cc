@@ -4,6 +4,7 @@
 #include <ostream>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "backup/snapshot/archive_time.h"
 #include "backup/snapshot/copy.h"
 
@@ -14,8 +15,6 @@ using backup::objectstore::ObjectStore;
 using backup::objectstore::StoreFlags;
 using backup::snapshot::Stage;
 
-constexpr char kBetweenWords = '|';
-
 struct NamedStore {
   StoreFlags store;
   std::string upload_limit;
@@ -23,18 +22,21 @@ struct NamedStore {
 
 Result<NamedStore> ReadVariable(const cli::Session& session) {
   NamedStore named;
-  const std::string text = session.doors().environment(kSecondStoreVariable).value_or("");
+  const std::string text =
+      session.doors().environment(backup_contract::kSecondStoreVariable).value_or("");
   if (text.empty()) return named;
   std::vector<std::string> words;
   for (std::size_t begin = 0; begin <= text.size();) {
-    const std::size_t end = std::min(text.find(kBetweenWords, begin), text.size());
+    const std::size_t end =
+        std::min(text.find(backup_contract::kSecondStoreSeparator, begin), text.size());
     words.push_back(text.substr(begin, end - begin));
     begin = end + 1;
   }
-  cli::Command variable{.name = kSecondStoreVariable, .flags = SecondStoreFlags(named.store)};
-  variable.flags.push_back({"to-upload-limit", &named.upload_limit, ""});
+  cli::Command variable{.name = backup_contract::kSecondStoreVariable,
+                        .flags = SecondStoreFlags(named.store)};
+  variable.flags.push_back({SecondUploadLimitFlag(), &named.upload_limit, ""});
   const auto read = cli::ParseCommandLine(variable, words);
-  if (!read.ok()) return Annotate(read.error(), kSecondStoreVariable);
+  if (!read.ok()) return Annotate(read.error(), backup_contract::kSecondStoreVariable);
   return named;
 }
 
@@ -53,16 +55,23 @@ Status ReadManifest(ObjectStore& store, const std::string& location) {
 
 // Whether it is time to fall back from an unreachable first store to the second one.
 bool IsFallbackDue(const cli::Session& session) {
-  const auto text = session.doors().environment(kSecondStoreAfterVariable);
+  const auto text = session.doors().environment(backup_contract::kSecondStoreAfterVariable);
   const auto after = backup::snapshot::ParseArchiveTime(text.value_or(""));
   return after.ok() && session.clock().WallNow() >= *after;
 }
 
 }  // namespace
 
+std::string SecondUploadLimitFlag() {
+  return std::string(backup_contract::kToFlagPrefix) + backup_contract::kUploadLimitFlag;
+}
+
 std::vector<cli::Flag> SecondStoreFlags(StoreFlags& flags) {
   std::vector<cli::Flag> named = AllStoreFlags(flags);
-  for (cli::Flag& flag : named) flag.name = flag.name == "store" ? "to" : "to-" + flag.name;
+  for (cli::Flag& flag : named)
+    flag.name = flag.name == backup_contract::kStoreFlag
+                    ? backup_contract::kToFlag
+                    : backup_contract::kToFlagPrefix + flag.name;
   return named;
 }
 
@@ -88,10 +97,11 @@ Result<FoundStore> FindStoreOf(BackupRun& run, cli::Session& session, const Back
   const bool missing = first.ok() && asked.error().code == Code::kNotFound;
   if (!missing && !IsFallbackDue(session)) {
     run.stage = first.ok() ? Stage::kStore : run.stage;
-    return Error{asked.error().code,
-                 asked.error().message + "; from " +
-                     session.doors().environment(kSecondStoreAfterVariable).value_or("") +
-                     " on, the copy in " + named->store.store + " is used"};
+    return Error{
+        asked.error().code,
+        asked.error().message + "; from " +
+            session.doors().environment(backup_contract::kSecondStoreAfterVariable).value_or("") +
+            " on, the copy in " + named->store.store + " is used"};
   }
   auto second = OpenAs(session, named->store);
   if (!second.ok() || !ReadManifest(**second, *location).ok()) {

@@ -21,11 +21,10 @@
 
 namespace quorate::ctl::backup_commands {
 
-inline constexpr const char* kSecondStoreVariable = "QUORATE_SECOND_STORE";
-inline constexpr const char* kSecondStoreAfterVariable = "QUORATE_SECOND_STORE_AFTER";
-
 // --to, --to-s3-region and so on.
 std::vector<cli::Flag> SecondStoreFlags(backup::objectstore::StoreFlags& flags);
+// The name of --to-upload-limit.
+std::string SecondUploadLimitFlag();
 
 struct SecondStore {
   std::unique_ptr<backup::objectstore::ObjectStore> store;  // null: not configured

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "backup/contract/contract.h"
 #include "backup/offline/restore.h"
 #include "ctl/cli/command_line.h"
 #include "foundation/base/bytes.h"
@@ -12,18 +13,19 @@ namespace quorate::ctl::cli {
 
 inline std::vector<Flag> RestoreFlags(backup::offline::RestoreOptions& options) {
   return {
-      {"data-dir", &options.data_directory, "data directory to create (NAME.etcd)"},
+      {backup_contract::kDataDirFlag, &options.data_directory,
+       "data directory to create (NAME.etcd)"},
       {"wal-dir", &options.wal_directory, "directory for the write-ahead log (DATA/member/wal)"},
-      {"name", &options.name, "human-readable name of the member (default)"},
-      {"initial-cluster", &options.initial_cluster,
+      {backup_contract::kNameFlag, &options.name, "human-readable name of the member (default)"},
+      {backup_contract::kInitialClusterFlag, &options.initial_cluster,
        "all members of the new cluster: name=peerURL,... (default=http://localhost:2380)"},
-      {"initial-cluster-token", &options.initial_cluster_token,
+      {backup_contract::kInitialClusterTokenFlag, &options.initial_cluster_token,
        "token that makes the new cluster's IDs unique (etcd-cluster)"},
-      {"initial-advertise-peer-urls", &options.initial_advertise_peer_urls,
+      {backup_contract::kInitialAdvertisePeerUrlsFlag, &options.initial_advertise_peer_urls,
        "this member's peer URLs (http://localhost:2380)"},
-      {"bump-revision", &options.bump_revision,
+      {backup_contract::kBumpRevisionFlag, &options.bump_revision,
        "increase the revision by this amount, so that caching clients resynchronize"},
-      {"mark-compacted", &options.mark_compacted,
+      {backup_contract::kMarkCompactedFlag, &options.mark_compacted,
        "mark older revisions as compacted; required with --bump-revision"},
   };
 }

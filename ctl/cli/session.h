@@ -90,6 +90,9 @@ class Session {
   GlobalFlags& flags() { return flags_; }
   output::Style& style() { return style_; }
 
+  // From now on, SIGINT and SIGTERM only make Interrupted() true instead of killing the program.
+  void CatchSignals() const { Interrupted(); }
+  // Implies CatchSignals().
   bool Interrupted() const { return doors_.interrupted(std::chrono::milliseconds(0)); }
 
   std::vector<std::string> Endpoints() const;  // without surrounding blanks

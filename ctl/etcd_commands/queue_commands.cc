@@ -76,7 +76,7 @@ cli::Exit Lock(cli::Session& session, const QueueFlags& flags) {
   if (flags.ttl <= 0) return cli::Exit::BadArguments("--ttl must be a number of seconds above 0");
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
-  session.Interrupted();  // from here on a signal gives up the lock
+  session.CatchSignals();  // from here on a signal gives up the lock
   auto turn = AwaitTurn(session, **client, flags.words[0], "", std::chrono::seconds(flags.ttl));
   if (!turn.ok()) return cli::Exit::Failed(turn.error());
   const std::vector<std::string> command(flags.words.begin() + 1, flags.words.end());
@@ -112,7 +112,7 @@ cli::Exit Elect(cli::Session& session, const QueueFlags& flags) {
   if (words == 2 && flags.listen) return cli::Exit::BadArguments("proposal given but -l is set");
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
-  session.Interrupted();
+  session.CatchSignals();
   if (flags.listen) return Observe(session, **client, flags.words[0]);
   auto turn = AwaitTurn(session, **client, flags.words[0], flags.words[1], kElectionTtl);
   if (!turn.ok()) return cli::Exit::Failed(turn.error());

@@ -20,7 +20,7 @@ class SecondStoreTest : public testing::Test {
     flags_.store.store = "dir:///first";
     flags_.words = {"db/b"};
     variables_ = {
-        {backup_commands::kSecondStoreVariable, "--to=dir:///second|--to-upload-limit=10"}};
+        {backup_contract::kSecondStoreVariable, "--to=dir:///second|--to-upload-limit=10"}};
   }
   void PutBackup(const std::string& store) {
     ASSERT_TRUE(disk_.MakeDirectories(store + "/db/b").ok());
@@ -70,7 +70,7 @@ TEST_F(SecondStoreTest, WaitsForAnUnreachableStore) {
   flags_.store.store = "azure://account/container";  // without credentials
   const auto after =
       std::chrono::floor<std::chrono::milliseconds>(clock_.WallNow()) + std::chrono::minutes(5);
-  variables_[backup_commands::kSecondStoreAfterVariable] = backup::snapshot::ToText(after);
+  variables_[backup_contract::kSecondStoreAfterVariable] = backup::snapshot::ToText(after);
   EXPECT_THAT(Found(), testing::HasSubstr("; from " + backup::snapshot::ToText(after) +
                                           " on, the copy in dir:///second is used"));
   clock_.Advance(std::chrono::minutes(6));
@@ -85,7 +85,7 @@ TEST_F(SecondStoreTest, TheCopyIsReadIfTheFirstStoreOnlyDescribesTheBackup) {
                 .path_part = "/first/",
                 .code = Code::kPermissionDenied,
                 .forever = true});
-  variables_[backup_commands::kSecondStoreAfterVariable] = "2020-01-01T00:00:00Z";
+  variables_[backup_contract::kSecondStoreAfterVariable] = "2020-01-01T00:00:00Z";
   EXPECT_EQ(Found(), "dir:///second");
 }
 
