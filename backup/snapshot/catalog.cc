@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include <charconv>
+#include <iterator>
 #include <map>
 #include <tuple>
 #include <utility>
 
 #include "backup/objectstore/instant.h"
+#include "backup/retention/retention.h"
 #include "backup/snapshot/cluster_lineage.h"
 #include "backup/snapshot/object_names.h"
 #include "backup/snapshot/write_once.h"
@@ -16,8 +18,6 @@ namespace quorate::backup::snapshot {
 namespace {
 
 using Time = std::chrono::system_clock::time_point;
-
-constexpr std::chrono::minutes kClockTolerance{5};
 
 std::string ManifestKey(const std::string& location) {
   return location + "/" + std::string(kManifestName);
@@ -59,7 +59,8 @@ std::string WithoutMarks(std::string time) {
 
 // A backup with a later date than this has it from a wrong clock, or our own clock is wrong.
 std::string LatestTime(std::optional<Time> now) {
-  return objectstore::FormatInstant(now.value_or(io::RealClock().WallNow()) + kClockTolerance);
+  return objectstore::FormatInstant(now.value_or(io::RealClock().WallNow()) +
+                                    retention::kClockTolerance);
 }
 
 // The name of a backup begins with the year. The archive beside them may have millions of objects.
@@ -112,44 +113,14 @@ bool OfOneCluster(const Entry& a, const Entry& b) {
   return a.manifest.cluster_id == b.manifest.cluster_id && ClusterOf(a) == ClusterOf(b);
 }
 
-// Whether at least `count` of one cluster's backups, which are sorted by time, are surely newer.
-//
-// The clock that dated a backup may have been wrong. Within one cluster id, a newer backup has a
-// later time and no lower revision. A restore in place gives the cluster another id, and then only
-// the time is left: the newest backup of an id goes when two other ids have later ones, so no
-// single clock decides. A time that is still to come tells nothing.
-bool HasNewer(const Entry& entry, const std::vector<Entry>& sorted, std::size_t count,
-              const std::string& latest_time) {
-  std::size_t newer = 0;
-  bool sure = false;
-  const Entry* witness = nullptr;  // of another id
-  for (auto other = sorted.rbegin(); other != sorted.rend() && Older(entry, *other); ++other) {
-    if (other->manifest.created > latest_time) continue;
-    if (other->manifest.cluster_id == entry.manifest.cluster_id) {
-      if (other->manifest.revision < entry.manifest.revision) continue;
-      sure = true;
-    } else if (witness == nullptr) {
-      witness = &*other;
-    } else if (witness->manifest.cluster_id != other->manifest.cluster_id) {
-      sure = true;
-    }
-    if (++newer >= count && sure) return true;
-  }
-  return false;
-}
-
-// Adds the backups of one cluster that no rule keeps. `good`: all of them that can be read.
-void AddExpired(std::vector<Entry> good, const Retention& retention, Time now,
-                std::vector<std::string>& expired) {
-  if (retention.keep_last == 0 && !retention.max_age.has_value()) return;
-  std::ranges::sort(good, Older);
-  const std::size_t count = std::max<std::size_t>(retention.keep_last, 1);
-  const std::string young_since =
-      retention.max_age.has_value() ? objectstore::FormatInstant(now - *retention.max_age) : "";
-  for (const Entry& entry : good) {
-    const bool young = retention.max_age.has_value() && entry.manifest.created >= young_since;
-    if (!young && HasNewer(entry, good, count, LatestTime(now))) expired.push_back(entry.location);
-  }
+// A manifest without a valid time counts as one from the future: it is kept, and replaces nothing.
+retention::Backup ToRetentionBackup(const Entry& entry) {
+  const auto created = ParseArchiveTime(entry.manifest.created);
+  return {.name = entry.location,
+          .revision = entry.manifest.revision,
+          .time = created.ok() ? std::chrono::floor<std::chrono::seconds>(*created)
+                               : retention::Time::max(),
+          .cluster_id = entry.manifest.cluster_id};
 }
 
 std::string Describe(const Entry& entry) {
@@ -437,14 +408,22 @@ Status Delete(objectstore::ObjectStore& store, const std::string& location, Stag
   return store.Delete(snapshot);
 }
 
-std::vector<std::string> Expired(const std::vector<Entry>& entries, const Retention& retention,
+std::vector<std::string> Expired(const std::vector<Entry>& entries, const Retention& rules,
                                  std::chrono::system_clock::time_point now) {
-  std::map<std::pair<std::string, std::string>, std::vector<Entry>> clusters;
-  for (const auto& entry : entries) {
-    if (entry.problem.empty()) clusters[ClusterOf(entry)].push_back(entry);
+  retention::Policy policy{.ordering = retention::Ordering::kByTimeAndRevision,
+                           .keep_last = rules.keep_last};
+  // --max-age also keeps a backup of exactly that age.
+  if (rules.max_age) policy.max_age = *rules.max_age + std::chrono::seconds(1);
+  std::map<std::pair<std::string, std::string>, std::vector<retention::Backup>> clusters;
+  for (const Entry& entry : entries) {
+    if (entry.problem.empty()) clusters[ClusterOf(entry)].push_back(ToRetentionBackup(entry));
   }
   std::vector<std::string> expired;
-  for (auto& [cluster, good] : clusters) AddExpired(std::move(good), retention, now, expired);
+  for (auto& [cluster, backups] : clusters) {
+    std::ranges::move(retention::Expired(policy, std::move(backups),
+                                         std::chrono::floor<std::chrono::seconds>(now)),
+                      std::back_inserter(expired));
+  }
   return expired;
 }
 

@@ -131,11 +131,9 @@ struct Retention {
   std::optional<std::chrono::seconds> max_age;  // keeps younger ones
 };
 
-// Which backups may be deleted: those that no rule keeps. Never chosen are entries with a problem,
-// and whatever could be the newest good backup of a cluster. Where times and revisions disagree, a
-// clock was wrong or the cluster has gone back, and more backups stay than the rules say. A cluster
-// is what has a folder of its own, so one that was deleted and made anew counts as another. Pure.
-std::vector<std::string> Expired(const std::vector<Entry>& entries, const Retention& retention,
+// Which backups may be deleted, according to backup/retention. Entries with a problem are never
+// chosen. A cluster is what has its own folder, so a re-created one counts as another. Pure.
+std::vector<std::string> Expired(const std::vector<Entry>& entries, const Retention& rules,
                                  std::chrono::system_clock::time_point now);
 
 }  // namespace quorate::backup::snapshot

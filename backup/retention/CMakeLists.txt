@@ -1,0 +1,1 @@
+quorate_library(backup_retention SOURCES retention.cc)
