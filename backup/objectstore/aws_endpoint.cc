@@ -58,7 +58,7 @@ Result<std::string> EndpointOf(const S3Options& options) {
 }
 
 std::string StsEndpoint(const std::string& region, bool fips) {
-  // GovCloud's regular endpoints are FIPS
+  // those are FIPS by default
   const bool own_name = fips && !region.starts_with("us-gov-");
   return std::string("https://sts") + (own_name ? "-fips" : "") + "." + region + "." +
          DomainOf(region);
