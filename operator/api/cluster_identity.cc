@@ -38,7 +38,8 @@ IdentityState IdentityStateOf(const EtcdCluster& cluster) {
     return IdentityState::kUnrecorded;
   }
   const auto uids = RecordedUids(cluster);
-  // On a cluster that already runs, a foreign annotation says nothing about its other records.
+  // If the cluster is already running, a foreign annotation does not imply that its other
+  // annotations were copied too.
   const bool runs = !cluster.status.cluster_id.empty();
   if (uids.empty()) return runs ? IdentityState::kUnrecorded : IdentityState::kCopied;
   return uids.back() == cluster.meta.uid ? IdentityState::kCurrent : IdentityState::kRecreated;

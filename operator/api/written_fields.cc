@@ -13,7 +13,7 @@ using Json = nlohmann::json;
 
 constexpr const char* kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
-// The member of an object; null if there is none.
+// Returns the value of a key in a JSON object, or null if there is none.
 const Json& MemberAt(const Json& object, const char* key) {
   static const Json kAbsent;
   const auto found = object.find(key);

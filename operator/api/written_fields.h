@@ -1,9 +1,9 @@
 // WrittenFieldsOf: which fields of an EtcdCluster's spec a user wrote.
 //
-// The API server fills in defaults, so the spec itself does not tell. Two records in the metadata
-// do: the manifest that `kubectl apply` keeps in an annotation, and managedFields. A server-side
-// apply or a patch owns only what it sent. A create, as `kubectl create` and Helm 3 send it, also
-// owns the defaults, so it tells nothing.
+// The API server fills in defaults, so the spec itself does not show that. Two records in the
+// metadata do: the manifest that `kubectl apply` keeps in an annotation, and managedFields. A
+// server-side apply or a patch owns only what it sent. A create, as `kubectl create` and Helm 3
+// send it, also owns the defaults, so it gives no information.
 //
 // Thread: pure.
 // Source: Kubernetes' documentation, "Server-Side Apply", section "Field management".

@@ -11,7 +11,7 @@
 namespace quorate::op::controllers {
 namespace {
 
-// A fleet that its controller has not seen yet has no checked defaults.
+// A fleet that its controller has not seen yet has no validated defaults.
 const api::RawObject& DefaultsOfFleet(const api::EtcdFleet& fleet) {
   return fleet.status.observed_generation < 0 ? fleet.spec.defaults : fleet.status.defaults;
 }
@@ -35,7 +35,7 @@ const api::EtcdFleet* FleetOf(const std::vector<api::EtcdFleet>& fleets,
 
 Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster cluster) {
   const std::string before = cluster.status.fleet.name;
-  // An operator may be newer than its CustomResourceDefinitions. Then there are no fleets.
+  // The operator may be newer than its CRDs. In that case there are no fleets.
   auto listed = ListObjects<api::EtcdFleet>(cached, kube::resources::kEtcdFleets,
                                             cluster.meta.namespace_name);
   if (!listed.ok() && !kube::IsNotFound(listed.error())) return std::move(listed).error();
@@ -55,8 +55,8 @@ Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster c
                     std::move(completed.problem)};
   if (lost) {
     out.fleet.part.problem =
-        "it is gone, and the cluster keeps what it had from there; make a fleet that selects the "
-        "cluster, or write the values into its spec";
+        "it no longer exists, and the cluster keeps its last defaults; create a fleet that selects "
+        "the cluster, or set the values in the cluster's spec";
   } else {
     out.fleet.budget_exhausted = !HasTurn(*fleet, out.cluster.meta.name);
     out.fleet.max_updating = fleet->spec.max_updating;

@@ -1,10 +1,11 @@
 // ReadCluster: an EtcdCluster as the operator acts on it, with the defaults of its EtcdFleet.
 //
-// Every controller reads the spec of a cluster with this function, so that its members, backups and
-// users agree. What is written back to Kubernetes comes from the object itself.
+// Every controller reads a cluster's spec through this function, so that members, backups and users
+// see the same spec. What is written back to Kubernetes comes from the object itself.
 //
-// A cluster keeps its present defaults if its fleet is deleted, or cannot be read: a name deleted
-// by mistake must not restart a hundred clusters. It gives them up when its labels leave the fleet.
+// A cluster keeps its current defaults if its fleet is deleted or cannot be read, because an
+// accidental deletion must not restart a hundred clusters. It loses them when its labels stop
+// matching the fleet.
 //
 // Thread: any.
 #pragma once
@@ -28,7 +29,7 @@ struct FleetCluster {
 Result<FleetCluster> ReadClusterOfFleet(kube::Reader& cached, api::EtcdCluster cluster);
 Result<api::EtcdCluster> ReadCluster(kube::Reader& cached, const kube::Json& object);
 
-// The one of these fleets, all of the cluster's namespace, that it belongs to; nullptr: none.
+// Returns the fleet that the cluster belongs to, or nullptr. All `fleets` are in its namespace.
 const api::EtcdFleet* FleetOf(const std::vector<api::EtcdFleet>& fleets,
                               const api::EtcdCluster& cluster);
 

@@ -23,7 +23,7 @@ AbandonedBackups::AbandonedBackups(const api::EtcdCluster& cluster,
   if (taken != backups.end()) {
     line_ = taken->status.cluster_id;
     if (!time_ && revision_ == 0) time_ = taken->status.completion_time;
-  } else if (time_ || revision_ != 0) {  // a moment in the archive
+  } else if (time_ || revision_ != 0) {  // a point in time in the archive
     line_ = incarnation_.past.back();
   }
 }

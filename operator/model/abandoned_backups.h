@@ -1,14 +1,13 @@
-// AbandonedBackups: which backups hold a state that the cluster gave up when it returned to an
-// earlier one.
+// AbandonedBackups: which backups hold a state that the cluster abandoned in an in-place restore.
 //
-// A person returns a cluster in place because something went wrong. So the backups from between the
-// state that it returned to and the return have the mistake, and the newest of them was made just
-// before the return. They stay, because the return may have been the mistake, but nobody who wants
-// the cluster back means them. The backup that the cluster returned to, and older ones of the same
-// time, are as good as ever.
+// A user restores a cluster in place because something went wrong. So the backups taken between the
+// restore point and the restore contain the mistake, and the newest of them was taken just before
+// the restore. They are kept, because the restore itself may have been a mistake, but they are not
+// what a user means by the latest backup. The backup that was restored, and older ones of the same
+// cluster, remain valid.
 //
-// Only the last return says how far it went back. Of clusters that gave way before it nothing
-// more is known, so all their backups count as given up.
+// Only the last restore records its restore point. Nothing is known about clusters that earlier
+// restores replaced, so all their backups count as abandoned.
 //
 // Thread: pure.
 #pragma once
@@ -27,16 +26,16 @@ bool IsSource(const api::EtcdBackup& backup, const api::RestoreSpec& source);
 
 class AbandonedBackups {
  public:
-  // `backups` has at least the complete ones of this cluster.
+  // `backups` must include all completed backups of this cluster.
   AbandonedBackups(const api::EtcdCluster& cluster, const std::vector<api::EtcdBackup>& backups);
 
   bool Has(const api::EtcdBackup& backup) const;
 
  private:
   Incarnation incarnation_;
-  std::string line_;  // id of the cluster that had the state returned to; "": none
-  std::optional<api::PreciseTime> time_;  // of that state; nullopt: not known
-  std::int64_t revision_ = 0;             // the same; 0: not known
+  std::string line_;  // ID of the cluster that the restore point belongs to, or empty
+  std::optional<api::PreciseTime> time_;  // of the restore point; nullopt if unknown
+  std::int64_t revision_ = 0;             // of the restore point; 0 if unknown
 };
 
 }  // namespace quorate::op::model

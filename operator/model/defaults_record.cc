@@ -18,7 +18,7 @@ std::string RecordedDefaults(const api::EtcdCluster& cluster) {
   return annotated ? found->second : cluster.status.defaults;
 }
 
-// A text that a newer operator has written counts as the newest one that is known here.
+// An unknown value, written by a newer operator, counts as the newest one that is known here.
 Defaults DefaultsOf(const api::EtcdCluster& cluster) {
   const std::string recorded = RecordedDefaults(cluster);
   if (recorded == kFirstText) return Defaults::kFirst;

@@ -1,12 +1,13 @@
-// DefaultsOf: which defaults of the spec count for a cluster.
+// DefaultsOf: which generation of spec defaults applies to a cluster.
 //
-// A new default that would change running clusters counts only for those that are formed from then
-// on. So the annotation quorate.dev/defaults is written together with the cluster's id. The status
-// has a copy, because `kubectl replace` takes annotations away.
+// Existing clusters keep their old defaults: a new default that would change running clusters
+// applies only to clusters that are bootstrapped later. So the annotation quorate.dev/defaults is
+// written together with the cluster ID. The status has a copy, because `kubectl replace` removes
+// annotations.
 //
-// Such a field has no default in crds/, because the API server would write it into the clusters
-// that exist. plan::MakeDesired fills it in. A test asks of every new default in crds/ whether it
-// is harmless (later_defaults_test.cc).
+// Such a field has no default in crds/, because the API server would apply it to existing clusters.
+// plan::MakeDesired fills it in. later_defaults_test.cc checks that every new default in crds/ is
+// harmless.
 //
 // Thread: pure functions.
 #pragma once
@@ -19,25 +20,25 @@
 namespace quorate::op::model {
 
 enum class Defaults : std::uint8_t {
-  // Members keep all history, also when the store has reached its quota. No healthy member moves to
-  // another node, and the disruption budget holds every drain that would end the quorum, also that
-  // of a single member.
+  // Members keep all history, even when the database has reached its quota. No healthy member moves
+  // to another node, and the PodDisruptionBudget blocks every drain that would cause a loss of
+  // quorum, even for a single member.
   kFirst,
-  // Members keep all history, because they went on with data that somebody has relied on.
+  // Members keep all history, because the cluster took over existing data that users may rely on.
   // scheduling.rebalance is Auto.
   kSecondWithHistory,
-  // Members keep the history of a day. scheduling.rebalance and maintenance.noSpace are Auto.
+  // Members keep one day of history. scheduling.rebalance and maintenance.noSpace are Auto.
   kSecond,
 };
 
-// They count where the spec is silent. A cluster that is not formed yet has the newest ones.
+// The defaults apply to unset fields. A cluster that is not bootstrapped yet has the newest ones.
 Defaults DefaultsOf(const api::EtcdCluster& cluster);
 
-// The annotation to write together with the cluster's id. newborn: the cluster was formed just now,
-// and does not go on with data that somebody has relied on.
+// The annotation to write together with the cluster ID. `newborn` says that the cluster was just
+// bootstrapped, and did not take over existing data.
 std::string DefaultsRecord(const api::EtcdCluster& cluster, bool newborn);
 
-// What is on record; "": nothing, as for clusters that an older operator has formed.
+// Returns the recorded value; "" if there is none, as for clusters that an older operator created.
 std::string RecordedDefaults(const api::EtcdCluster& cluster);
 
 }  // namespace quorate::op::model

@@ -16,28 +16,29 @@ namespace {
 
 using Json = nlohmann::json;
 
-// Maps from names to texts. Everything else that the kind's defaults lack is one value: a cluster
-// has all of it, or the fleet's.
+// Whether the field is a map, whose entries are merged. Any other field that the CRD's defaults
+// lack is a single value: it comes entirely from the cluster or entirely from the fleet.
 bool IsMap(const std::string& field) {
   static const std::set<std::string> kMaps = {"labels",    "annotations", "nodeSelector",
                                               "extraArgs", "requests",    "limits"};
   return kMaps.contains(field);
 }
 
-// Whether the value at `path` is the cluster's own even if it equals the CRD's default. Where it is
-// not known what the user wrote, a Retain is taken as written, because the other guess loses data.
+// Whether the value at `path` is the cluster's own even if it equals the CRD's default. If it is
+// unknown what the user wrote, Retain is assumed to be written, because the other guess loses data.
 bool IsOwnChoice(const api::WrittenFields& written, const std::string& path, const Json& value) {
   if (std::ranges::binary_search(written.paths, path)) return true;
   return !written.complete && path.starts_with("storage.reclaim.") &&
          value == std::string(api::Word(api::Reclaim::kRetain));
 }
 
-// Fills `own` from `more` where it is as `usual` and was not written, and returns what was taken.
-Json Take(Json& own, const Json& usual, const Json& more, const api::WrittenFields& written,
+// Fills in `own` from `fleet` wherever it equals `crd_default` and the user did not write it.
+// Returns the values that were taken.
+Json Take(Json& own, const Json& crd_default, const Json& fleet, const api::WrittenFields& written,
           const std::string& prefix) {
   Json taken = Json::object();
-  for (const auto& [field, value] : more.items()) {
-    const Json normal = usual.is_object() ? usual.value(field, Json()) : Json();
+  for (const auto& [field, value] : fleet.items()) {
+    const Json normal = crd_default.is_object() ? crd_default.value(field, Json()) : Json();
     const std::string path = prefix + field;
     if (!value.is_object() && IsOwnChoice(written, path, normal)) continue;
     const auto mine = own.find(field);
@@ -55,7 +56,8 @@ Json Take(Json& own, const Json& usual, const Json& more, const api::WrittenFiel
   return taken;
 }
 
-// Leaves the fields that the fleet still overrides out of `written`, and says which they are.
+// Removes the fields that the fleet still overrides from `written`, and returns a message that
+// lists them.
 std::string KeepOverrides(const api::EtcdCluster& cluster, api::WrittenFields& written) {
   std::string fields;
   for (const std::string& path : api::OverriddenFields(cluster)) {
@@ -69,19 +71,18 @@ std::string KeepOverrides(const api::EtcdCluster& cluster, api::WrittenFields& w
          std::string(api::kAnnotationFleetOverrides);
 }
 
-// The piece of a pod's spec is merged by Kubernetes' rules, and the cluster's own has the last
-// word.
-Json TakePod(Json& own, Json& more) {
+// pod.spec is merged by Kubernetes' rules, and the cluster's own values take precedence.
+Json TakePod(Json& own, Json& fleet) {
   const Json* theirs =
-      more.contains("pod") && more["pod"].is_object() && more["pod"].contains("spec")
-          ? &more["pod"]["spec"]
+      fleet.contains("pod") && fleet["pod"].is_object() && fleet["pod"].contains("spec")
+          ? &fleet["pod"]["spec"]
           : nullptr;
   if (theirs == nullptr || !own["pod"].contains("spec")) return Json();
   Json merged = *theirs;
   api::MergePodSpec(merged, own["pod"]["spec"]);
   own["pod"]["spec"] = std::move(merged);
   Json taken = *theirs;
-  more["pod"].erase("spec");
+  fleet["pod"].erase("spec");
   return taken;
 }
 
@@ -89,8 +90,9 @@ bool IsOlderVersion(const std::string& a, const std::string& b) {
   return api::ReleaseOf(a) < api::ReleaseOf(b);
 }
 
-// Raises the cluster's version to the fleet's, and never below one that its members have run. The
-// rules of the CRD, which keep a person from a step that is too large, do not see the fleet.
+// Raises the cluster's version to the fleet's, and never lowers it below one that its members have
+// run. The CRD's validation rules, which reject an unsupported version change, do not see the
+// fleet.
 std::string TakeVersion(const api::EtcdCluster& cluster, const std::string& theirs, Json& own,
                         Json& taken) {
   const std::string& ran = cluster.status.newest_version;
@@ -102,8 +104,8 @@ std::string TakeVersion(const api::EtcdCluster& cluster, const std::string& thei
     api::EtcdCluster after = before;
     after.spec.version = wanted;
     if (!api::ValidateChange(before, after).empty()) {
-      problem = "members have run version " + ran + " and cannot go to " + wanted +
-                " at once; bring the fleet there one minor version at a time, and never back";
+      problem = "members have run version " + ran + " and cannot change to " + wanted +
+                " directly; upgrade the fleet one minor version at a time, and do not downgrade";
       wanted = IsOlderVersion(cluster.spec.version, ran) ? ran : cluster.spec.version;
     }
   }
@@ -111,7 +113,7 @@ std::string TakeVersion(const api::EtcdCluster& cluster, const std::string& thei
   return problem;
 }
 
-// The first field of `written` that the kind does not have; "": it has all.
+// Returns the first field of `written` that the CRD does not have, or "" if there is none.
 std::string UnknownField(const Json& written, const Json& known, const std::string& path) {
   for (const auto& [field, value] : written.items()) {
     std::string name = path;
@@ -139,23 +141,23 @@ Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
                                             const api::RawObject& defaults) {
   DefaultedCluster out{cluster, {}, ""};
   if (defaults.json.empty()) return out;
-  static const Json kUsual = api::ToJson(api::EtcdCluster())["spec"];
-  Json more = ParseJson(defaults.json);
+  static const Json kCrdDefaults = api::ToJson(api::EtcdCluster())["spec"];
+  Json fleet = ParseJson(defaults.json);
   Json object = api::ToJson(cluster);
   Json& own = object["spec"];
-  // What belongs to one mode of TLS says nothing to a cluster that has chosen another one.
-  if (cluster.spec.tls.mode != api::TlsSpec().mode && more.contains("tls") &&
-      more["tls"].is_object()) {
-    more["tls"].erase("secrets");
-    more["tls"].erase("issuerRef");
+  // TLS settings for one mode do not apply to a cluster that has chosen another mode.
+  if (cluster.spec.tls.mode != api::TlsSpec().mode && fleet.contains("tls") &&
+      fleet["tls"].is_object()) {
+    fleet["tls"].erase("secrets");
+    fleet["tls"].erase("issuerRef");
   }
   const std::string version =
-      more.value("version", Json("")).is_string() ? more.value("version", "") : std::string();
-  more.erase("version");
-  const Json pod = TakePod(own, more);
+      fleet.value("version", Json("")).is_string() ? fleet.value("version", "") : std::string();
+  fleet.erase("version");
+  const Json pod = TakePod(own, fleet);
   api::WrittenFields written = cluster.written;
   const std::string overrides = KeepOverrides(cluster, written);
-  Json taken = Take(own, kUsual, more, written, "");
+  Json taken = Take(own, kCrdDefaults, fleet, written, "");
   if (!pod.is_null()) taken["pod"]["spec"] = pod;
   if (!version.empty()) out.problem = TakeVersion(cluster, version, own, taken);
   if (out.problem.empty()) out.problem = overrides;
@@ -184,7 +186,7 @@ std::vector<api::Violation> Validate(const api::EtcdFleet& fleet) {
   for (const char* field : {"replicas", "server", "bootstrap", "deletionProtection"}) {
     if (!defaults.contains(field)) continue;
     violations.push_back({std::string("spec.defaults.") + field,
-                          "belongs to each cluster alone; set it there", false});
+                          "cannot be a fleet default; set it on each cluster", false});
   }
   api::EtcdCluster sample;
   sample.meta.name = "sample";
@@ -199,7 +201,7 @@ std::vector<api::Violation> Validate(const api::EtcdFleet& fleet) {
       UnknownField(defaults, api::ToJson(completed->cluster)["spec"], "spec.defaults");
   if (!unknown.empty()) {
     violations.push_back(
-        {unknown, "is no field of an EtcdCluster; see kubectl explain etcdcluster.spec", false});
+        {unknown, "is not a field of an EtcdCluster; see kubectl explain etcdcluster.spec", false});
   }
   for (api::Violation& one : Validate(completed->cluster)) {
     if (one.path.starts_with("spec.")) one.path.insert(5, "defaults.");

@@ -1,12 +1,11 @@
 // ApplyFleetDefaults: an EtcdCluster with the defaults of its EtcdFleet.
 //
 // A value that the user wrote wins, even if it is the CRD's default (written_fields.h). The fleet's
-// value counts for a field that has the CRD's default and is not known to be written. Maps such as
-// labels are merged, and spec.pod.spec as Kubernetes would.
-// The version is different, because every cluster names one: the fleet's is the lowest that the
-// cluster runs.
+// value applies to a field that has the CRD's default and is not known to be written. Maps such as
+// labels are merged, and spec.pod.spec is merged as Kubernetes would. The version is special,
+// because every cluster sets one: the fleet's version is the minimum that the cluster runs.
 //
-// Nothing of this is ever written into a spec.
+// The result is never written back to a spec.
 //
 // Thread: pure functions.
 #pragma once
@@ -26,19 +25,19 @@ bool Selects(const api::ClusterSelector& selector, const api::EtcdCluster& clust
 
 struct DefaultedCluster {
   api::EtcdCluster cluster;
-  api::RawObject defaults;  // what of its spec comes from the fleet
-  std::string problem;      // sentence: what it cannot take; "": nothing
+  api::RawObject defaults;  // the parts of its spec that come from the fleet
+  std::string problem;      // which default could not be applied; empty if all were
 };
 
-// Errors: kInvalidArgument, if the defaults are no part of a cluster's spec.
+// Errors: kInvalidArgument if the defaults are not a valid part of a cluster spec.
 Result<DefaultedCluster> ApplyFleetDefaults(const api::EtcdCluster& cluster,
                                             const api::RawObject& defaults);
 
-// What a cluster keeps of `defaults` when their fleet is deleted: all but a reclaim policy Delete.
+// What a cluster keeps of `defaults` when its fleet is deleted: all but a Delete reclaim policy.
 api::RawObject DefaultsOfDeletedFleet(const api::RawObject& defaults);
 
-// What is wrong with spec.defaults: fields that do not exist, wrong values, and fields that each
-// cluster has to set itself.
+// Validates spec.defaults: unknown fields, invalid values, and fields that each cluster must set
+// itself.
 std::vector<api::Violation> Validate(const api::EtcdFleet& fleet);
 
 }  // namespace quorate::op::model

@@ -50,7 +50,7 @@ FormerMembers FormerMembersOf(const api::EtcdCluster& cluster) {
   if (!json.is_object()) return {};
   try {
     return ReadFormerMembers(json);
-  } catch (const FormerJson::exception&) {  // a field has another type than it was written with
+  } catch (const FormerJson::exception&) {  // a field has an unexpected type
     return {};
   }
 }

@@ -1,13 +1,13 @@
-// FormerMembers: the members that a cluster has left behind, and the record of their volumes.
+// FormerMembers: the members that a quorum recovery left behind, and the record of their volumes.
 //
-// After its quorum was lost for good, a cluster goes on from one member (plan/rules/recover.cc).
-// Two states of it exist from then on, with the same cluster id: the present one, and the one on
-// the volumes that were left behind. Servers of both must never run at the same time. So the
-// EtcdCluster has the volumes of the other state on record, and nothing starts a member on one of
-// them.
+// After a permanent loss of quorum, a cluster is recovered from one member
+// (operator/cluster/plan/rules/recover.cc). From then on it has two sets of members with the same
+// cluster ID: the current one, and the one on the volumes that were left behind. The two sets must
+// never run at the same time. So the EtcdCluster records the volumes of the inactive set, and no
+// member is ever started on one of them.
 //
-// A person can take the recovery back. Then both states change places in a single write, and the
-// present volumes become those that are left behind (plan/rules/undo_recovery.cc).
+// The user can undo the recovery. A single write then swaps the two sets, and the current volumes
+// become the ones that are left behind (operator/cluster/plan/rules/undo_recovery.cc).
 //
 // Thread: pure.
 #pragma once
@@ -25,30 +25,29 @@ namespace quorate::op::model {
 
 // On the EtcdCluster: the record.
 inline constexpr std::string_view kAnnotationFormerMembers = "quorate.dev/former-members";
-// On the EtcdCluster, from a person: the cluster's own UID. It may go on with its former members.
-// Counts once.
+// Set by the user on the EtcdCluster, to the cluster's own UID, to approve one undo.
 inline constexpr std::string_view kAnnotationUndoRecovery = "quorate.dev/undo-recovery";
 
 struct FormerVolume {
-  std::string uid;  // of the volume claim; "": the member had lost it
+  std::string uid;  // of the PVC; empty if the member had lost it
   std::string member;
-  bool votes = false;  // it holds the data of a voter, and nothing says that this data is damaged
+  bool votes = false;  // it holds the data of a voter, and that data is not known to be damaged
 
   bool operator==(const FormerVolume&) const = default;
 };
 
 struct FormerMembers {
-  std::int32_t voters = 0;  // that the other state has; 0: there is none on record
+  std::int32_t voters = 0;  // of the inactive set; 0 if none is recorded
   std::vector<FormerVolume> volumes;
   std::optional<api::Time> since;  // when the cluster left them behind
-  // Whether the present state is one that the cluster came back to.
+  // Whether the current set of members was reinstated by an undo.
   bool undone = false;
-  // The volumes that serve again; empty once their members are a quorum.
+  // The volumes that an undo is restarting; empty once their members have a quorum.
   std::vector<FormerVolume> returning;
 
   bool operator==(const FormerMembers&) const = default;
 
-  // Whether no member may run on the volume claim with this UID.
+  // Whether no member may run on the PVC with this UID.
   bool Has(std::string_view uid) const;
 };
 

@@ -33,7 +33,7 @@ std::vector<std::string> TextsOf(const Json& json, const char* key) {
   return texts;
 }
 
-// The parsed annotation; null: it is absent or no JSON object.
+// Returns the parsed annotation, or null if it is absent or not a JSON object.
 Json RecordOf(const api::EtcdCluster& cluster, std::string_view annotation) {
   const auto found = cluster.meta.annotations.find(std::string(annotation));
   if (found == cluster.meta.annotations.end()) return {};
@@ -146,8 +146,8 @@ std::string RecordedClusterId(const api::EtcdCluster& cluster) {
   const auto found = cluster.meta.annotations.find(std::string(api::kAnnotationClusterId));
   const bool latched = found != cluster.meta.annotations.end() && !found->second.empty();
   if (latched && !IsPast(incarnation, found->second)) return found->second;
-  const std::string& told = cluster.status.cluster_id;
-  return IsPast(incarnation, told) ? "" : told;
+  const std::string& in_status = cluster.status.cluster_id;
+  return IsPast(incarnation, in_status) ? "" : in_status;
 }
 
 std::optional<api::Time> RecoveredAt(const api::EtcdCluster& cluster) {
@@ -186,10 +186,10 @@ Result<AnnotationChanges> BeginIncarnation(const api::EtcdCluster& cluster,
   const auto order = OrderOf(cluster);
   if (!order || order->restore != restore) {
     return Error{Code::kFailedPrecondition,
-                 "the cluster has no order of EtcdRestore " + restore + " to carry out"};
+                 "the cluster has no pending order from EtcdRestore " + restore};
   }
   Incarnation before = IncarnationOf(cluster);
-  // If the cluster began with a backup, its revisions are above the first floor already.
+  // If the cluster was bootstrapped from a backup, its revisions are already above the first floor.
   const auto& bootstrap = cluster.spec.bootstrap;
   const auto timelines = TimelinesOf(cluster);  // spec.bootstrap may have been removed since
   const bool restored =
@@ -208,18 +208,19 @@ Result<AnnotationChanges> BeginIncarnation(const api::EtcdCluster& cluster,
   after.restores.push_back(order->restore);
   after.content_hash = order->content_hash;
   after.difference.clear();
-  std::optional<std::string> present;  // the id of the cluster that goes on
+  std::optional<std::string> current;  // the ID of the cluster that an undo restarts
   if (!order->source) {
     const bool gone = !before.past.empty() &&
                       std::ranges::find(before.gone, before.past.back()) != before.gone.end();
     if (before.past.empty() || gone) {
-      return Error{Code::kFailedPrecondition, "the cluster has no earlier state on its volumes"};
+      return Error{Code::kFailedPrecondition,
+                   "the cluster has no retained volumes with an earlier state"};
     }
-    present = before.past.back();
+    current = before.past.back();
     after.past.pop_back();
   }
-  // A cluster that is formed anew begins as spec.tls asks. Members that come back know each other
-  // by the addresses of their time, so all accept both kinds until these are right again.
+  // A newly bootstrapped cluster starts in the TLS mode of spec.tls. Members that an undo restarts
+  // still have their old peer URLs, so they accept both TLS and plaintext until those are updated.
   std::optional<std::string> encryption;
   const bool switched = cluster.meta.annotations.contains(std::string(api::kAnnotationEncryption));
   if (switched && !order->source) {
@@ -228,7 +229,7 @@ Result<AnnotationChanges> BeginIncarnation(const api::EtcdCluster& cluster,
         std::nullopt);
   }
   if (!ended.empty()) after.past.push_back(ended);
-  return AnnotationChanges{{std::string(api::kAnnotationClusterId), present},
+  return AnnotationChanges{{std::string(api::kAnnotationClusterId), current},
                            {std::string(api::kAnnotationIncarnation), Write(after)},
                            {std::string(api::kAnnotationEncryption), encryption},
                            {std::string(api::kAnnotationRestore), std::nullopt},

@@ -1,12 +1,12 @@
-// RestoreOrder, Incarnation: what an EtcdCluster has on record about its returns to earlier states.
+// RestoreOrder, Incarnation: what an EtcdCluster records about its in-place restores.
 //
-// RestoreController writes an order onto the EtcdCluster once a person has approved an EtcdRestore.
-// The planner stops all members and then carries the order out in a single write, for which
-// BeginIncarnation() makes the annotations. That write moves the id of the cluster so far to the
-// past and uses the order up. From then on one seed may form a cluster, until its id is on record.
+// RestoreController writes an order to the EtcdCluster once the user has approved an EtcdRestore.
+// The planner stops all members and then carries out the order in a single write, whose annotations
+// BeginIncarnation() computes. That write moves the current cluster ID to the list of past IDs and
+// consumes the order. From then on one seed may bootstrap a cluster, until its ID is recorded.
 //
-// Invariants: an order is carried out at most once. The id of a past cluster never counts as the
-// id of the present one, wherever it is still written.
+// Invariants: an order is carried out at most once. The ID of a past cluster never counts as the
+// current ID, wherever it is still written.
 // Thread: pure.
 #pragma once
 
@@ -24,34 +24,35 @@ namespace quorate::op::model {
 struct RestoreOrder {
   std::string restore;  // UID of the EtcdRestore
   std::string name;     // its name
-  // The backup to return to; nullopt: the cluster as it was before its last return.
+  // The backup to restore; nullopt for an undo of the last restore.
   std::optional<api::RestoreSpec> source;
-  std::int64_t revision = 0;   // the newest one that clients may know; 0: not known
-  std::string content_hash{};  // of the keys that a trial of the source restored; "": not known
-  // For the record of the timeline that it starts: the backup's location and the restored revision.
+  std::int64_t revision = 0;   // the newest one that clients may have seen; 0 if unknown
+  std::string content_hash{};  // of the keys in a test restore of the source; empty if unknown
+  // For the record of the new timeline: the backup's location and the restored revision.
   std::string source_path{};
-  std::int64_t source_revision = 0;  // 0: not known
+  std::int64_t source_revision = 0;  // 0 if unknown
 
   bool operator==(const RestoreOrder&) const = default;
 };
 
-// The data that the cluster has since its last return. Without a return, all fields are empty.
+// The data that the cluster has had since its last restore. Without a restore, all fields are
+// empty.
 struct Incarnation {
-  std::string restore;  // UID of the EtcdRestore that began it
+  std::string restore;  // UID of the EtcdRestore that started it
   std::string name;
-  std::optional<api::RestoreSpec> source;  // nullopt: kept volumes serve again
+  std::optional<api::RestoreSpec> source;  // nullopt after an undo, which uses retained volumes
   std::int64_t floor = 0;  // no client has seen this revision; restored data starts at or above it
-  std::vector<std::string> past;      // ids (hex) of clusters that gave way; the newest last
-  std::vector<std::string> gone;      // those of them whose kept volumes are deleted
-  std::vector<std::string> restores;  // UIDs of all that were carried out
-  std::string content_hash{};  // that the first member must have before it serves; "": not known
-  std::string difference{};    // why it may not serve, as a sentence; "": nothing was found
+  std::vector<std::string> past;      // IDs (hex) of replaced clusters, newest last
+  std::vector<std::string> gone;      // those of them whose retained volumes are deleted
+  std::vector<std::string> restores;  // UIDs of all restores that were carried out
+  std::string content_hash{};  // required of the first member before it serves; empty if unknown
+  std::string difference{};    // why that member must not serve; empty if nothing was found
   std::int64_t source_revision = 0;  // of the restored data before the bump; 0: unknown
 
   bool operator==(const Incarnation&) const = default;
 };
 
-// The order that waits to be carried out; nullopt: there is none, or it was carried out before.
+// Returns the pending order, or nullopt if there is none or it was already carried out.
 std::optional<RestoreOrder> OrderOf(const api::EtcdCluster& cluster);
 Incarnation IncarnationOf(const api::EtcdCluster& cluster);
 bool IsPast(const Incarnation& incarnation, const std::string& cluster_id);
@@ -64,28 +65,28 @@ inline constexpr std::int64_t kRevisionBumpMin = 1'000'000'000;
 // record, so every attempt to restore starts at the same revision.
 std::int64_t RevisionBumpOf(const Incarnation& incarnation);
 
-// The id (hex) of the cluster that was formed last, by its annotation or status; "": none is.
+// Returns the ID (hex) of the most recently bootstrapped cluster, from the annotation or the
+// status; "" if there is none.
 std::string RecordedClusterId(const api::EtcdCluster& cluster);
 
-// When the cluster last went on from the member that was left. Changes that only the others had are
-// gone, so backups made before may have a higher revision than the cluster. nullopt: never.
+// Returns the time of the last quorum recovery, or nullopt. Writes that only the lost members had
+// are gone, so earlier backups may have a higher revision than the cluster.
 std::optional<api::Time> RecoveredAt(const api::EtcdCluster& cluster);
 
-// New values of annotations; nullopt: the annotation goes.
+// New values of annotations; nullopt removes the annotation.
 using AnnotationChanges = std::map<std::string, std::optional<std::string>>;
 
-// The annotations by which the planner gets an order.
+// The annotations that hand an order to the planner.
 AnnotationChanges MakeOrder(const RestoreOrder& order);
-// The annotations after which no return can be taken back to this past cluster, so that its volumes
-// may be deleted.
+// The annotations that rule out an undo to this past cluster, so that its volumes may be deleted.
 AnnotationChanges ReleasePastCluster(const api::EtcdCluster& cluster,
                                      const std::string& cluster_id);
-// The annotations after which the first member that was restored never serves: it has other data
-// than the trial had. A person takes the return back, or returns to another backup.
+// The annotations that keep the first restored member from ever serving, because its data differs
+// from the test restore. The user must undo the restore, or restore another backup.
 AnnotationChanges RejectRestoredData(const api::EtcdCluster& cluster,
                                      const std::string& difference);
-// The annotations that end the present cluster and use up the order of this EtcdRestore.
-// Errors: kFailedPrecondition if the cluster has no such order, or nothing to go back to.
+// The annotations that end the current cluster and consume the order of this EtcdRestore.
+// Errors: kFailedPrecondition if the cluster has no such order, or there is nothing to undo.
 Result<AnnotationChanges> BeginIncarnation(const api::EtcdCluster& cluster,
                                            const std::string& restore);
 

@@ -20,8 +20,8 @@ constexpr std::array kParts = {"server",    "version",    "image", "config",
 
 }  // namespace
 
-// Some defaults follow from fields that are not among these parts, or from the age of the cluster.
-// So they are written out.
+// Some defaults depend on fields outside these parts, or on the release that created the cluster,
+// so they are written explicitly.
 std::string WritePodParts(const api::ClusterSpec& spec) {
   api::EtcdCluster cluster;
   cluster.spec = spec;
@@ -45,7 +45,7 @@ bool ReadPodParts(const std::string& text, api::ClusterSpec& spec) {
   object["spec"] = std::move(parts);
   auto cluster = api::FromJson<api::EtcdCluster>(object);
   if (!cluster.ok() || cluster->spec.version.empty()) return false;
-  const auto rebalance = spec.scheduling.rebalance;  // of no pod
+  const auto rebalance = spec.scheduling.rebalance;  // does not affect pods
   api::ClusterSpec& before = cluster->spec;
   spec.server = before.server;
   spec.version = std::move(before.version);

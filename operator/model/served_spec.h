@@ -1,8 +1,9 @@
-// WritePodParts, ReadPodParts: the parts of a cluster's spec that its pods are made from, as text.
+// WritePodParts, ReadPodParts: serialise the parts of a cluster's spec that its pods are created
+// from.
 //
-// status.update keeps this text of the spec with which all members served last, so that a member
-// that fails with a later one can go back (plan/rollback.h). Certificates are not among these
-// parts, because a change of them goes through phases that cannot be left in the middle.
+// status.update stores this text for the last spec with which all members were serving, so that a
+// member that fails with a later one can be rolled back (operator/cluster/plan/rollback.h). TLS
+// settings are not included, because they change in phases that cannot be abandoned halfway.
 //
 // Thread: pure functions.
 #pragma once
@@ -13,11 +14,11 @@
 
 namespace quorate::op::model {
 
-// "": the text would be too long for a status.
+// Returns "" if the text would be too long for a status.
 std::string WritePodParts(const api::ClusterSpec& spec);
 
-// Puts these parts into the spec; the others stay. False: the text cannot be read, and the spec is
-// unchanged.
+// Replaces these parts of `spec` and keeps the others. Returns false, and leaves `spec` unchanged,
+// if the text cannot be parsed.
 bool ReadPodParts(const std::string& text, api::ClusterSpec& spec);
 
 }  // namespace quorate::op::model

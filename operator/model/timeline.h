@@ -4,7 +4,7 @@
 // it survives when the EtcdCluster is re-created from a saved manifest. Backup and archive pods
 // copy it into the backup store.
 //
-// Invariants: an entry is written before the new members take a write, and never changes.
+// Invariants: an entry is written before the new members accept a write, and never changes.
 // Thread: pure.
 #pragma once
 
@@ -21,7 +21,7 @@ namespace quorate::op::model {
 
 inline constexpr std::string_view kAnnotationTimelines = "quorate.dev/timelines";
 
-// On a base backup, an EtcdBackup that the operator took by itself: the name of the cluster.
+// On a base backup, which the operator takes automatically: the name of the cluster.
 inline constexpr std::string_view kLabelBaseBackup = "quorate.dev/base-backup";
 
 inline bool IsBaseBackup(const api::EtcdBackup& backup) {

@@ -17,7 +17,7 @@ namespace resources = kube::resources;
 
 using Amounts = std::map<std::string, double>;
 
-// The number that "250m", "1Gi" or "3" stands for; 0 if the text is no amount.
+// Returns the value of a quantity such as "250m", "1Gi" or "3"; 0 if the text is not a quantity.
 double AmountOf(const std::string& text) {
   static const std::map<std::string, double> kUnits = {
       {"", 1},        {"n", 1e-9},    {"u", 1e-6},    {"m", 1e-3},   {"k", 1e3},     {"M", 1e6},
@@ -29,8 +29,8 @@ double AmountOf(const std::string& text) {
   return unit == kUnits.end() ? 0 : number * unit->second;
 }
 
-// The list "limits.cpu=2,pods=3" after `title` in the text of a quota; empty if there is none.
-Amounts ListBehind(std::string_view text, std::string_view title) {
+// Parses the list "limits.cpu=2,pods=3" after `title` in a quota error; empty if there is none.
+Amounts ListAfter(std::string_view text, std::string_view title) {
   Amounts amounts;
   const std::size_t at = text.find(title);
   if (at == std::string_view::npos) return amounts;
@@ -74,9 +74,9 @@ double UsageOf(const Json& pod, const std::string& resource) {
 
 bool FitsInQuotaWithout(const Json& present, const std::string& refusal) {
   if (refusal.find("exceeded quota: ") == std::string::npos) return false;
-  const Amounts requested = ListBehind(refusal, ", requested: ");
-  const Amounts used = ListBehind(refusal, ", used: ");
-  const Amounts limited = ListBehind(refusal, ", limited: ");
+  const Amounts requested = ListAfter(refusal, ", requested: ");
+  const Amounts used = ListAfter(refusal, ", used: ");
+  const Amounts limited = ListAfter(refusal, ", limited: ");
   if (requested.empty()) return false;
   return std::ranges::all_of(requested, [&](const auto& entry) {
     const auto& [name, amount] = entry;
@@ -94,7 +94,7 @@ Status DryRunNextPod(const Context& context, const plan::CreatePod& successor,
   const auto present = context.kube.Get(resources::kPods, context.Ref(successor.slot));
   if (!present.ok()) return kube::IsNotFound(present.error()) ? Status() : present.error();
   if (kube::Uid(*present) != present_uid)
-    return OutOfDate("pod " + successor.slot + " is another one");
+    return OutOfDate("pod " + successor.slot + " has been re-created");
   if (FitsInQuotaWithout(*present, asked.error().message)) return {};
   return asked.error();
 }

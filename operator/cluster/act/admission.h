@@ -1,13 +1,12 @@
-// DryRunNextPod: asks whether Kubernetes would accept a member's next pod, while the present one
-// still runs.
+// DryRunNextPod: checks whether Kubernetes would admit a member's next pod, while the current one
+// is still running.
 //
 // The next pod is sent as a dry run under its real name. The API server validates it and runs all
 // admission plugins (defaults, quotas, Pod Security, webhooks) before it checks whether the name is
-// free. So the answer "already exists" means that everything else is accepted. A quota still counts
-// the present pod; DryRunNextPod subtracts what that pod uses before it believes the quota's
-// refusal.
+// free. So AlreadyExists means that everything else is accepted. A resource quota still counts the
+// current pod, so its usage is subtracted before a quota error is accepted.
 //
-// Errors: the API server's refusal, with its text; never kNotFound.
+// Errors: the API server's rejection, with its message; never kNotFound.
 // Source: k8s.io/apiserver, registry/generic/registry/store.go (create);
 // admission/plugin/resourcequota (checkRequest and its text).
 #pragma once
@@ -22,9 +21,9 @@ namespace quorate::op::act {
 Status DryRunNextPod(const Context& context, const plan::CreatePod& successor,
                      const std::string& present_uid);
 
-// Whether `refusal` is only that of a quota which has room once the `present` pod is gone: "pods
-// "a" is forbidden: exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3". False for
-// every other text. Public for its test.
+// Whether `refusal` is only a quota error that goes away with the `present` pod: "pods "a" is
+// forbidden: exceeded quota: q, requested: pods=1, used: pods=3, limited: pods=3". False for any
+// other message. Public for its test.
 bool FitsInQuotaWithout(const kube::Json& present, const std::string& refusal);
 
 }  // namespace quorate::op::act

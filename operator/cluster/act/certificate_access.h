@@ -1,7 +1,7 @@
 // AddCertificates: gives a pod the cluster's CA, and certificates for its own use.
 //
-// The files come from the Secret <cluster>-tls (operator/pki/cert_bundle.h). Kubernetes brings
-// changes of the Secret into the running pod.
+// The files come from the Secret <cluster>-tls. Kubernetes propagates changes of the Secret to the
+// running pod.
 //
 // Thread: pure functions.
 #pragma once

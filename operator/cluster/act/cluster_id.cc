@@ -53,7 +53,7 @@ Result<std::string> FindDifference(const Context& context, const std::string& co
   const auto content = static_cast<std::uint32_t>(std::strtoul(content_hash.c_str(), nullptr, 10));
   const std::uint32_t expected = HashKvOfRestored(content, hash.compact_revision());
   if (hash.hash() == expected) return std::string();
-  return "the restored member does not have the keys that the trial restored: its HashKV at "
+  return "the restored member's keys differ from those of the test restore: its HashKV at "
          "revision " +
          std::to_string(hash.hash_revision()) + " is " + std::to_string(hash.hash()) + ", not " +
          std::to_string(expected);
@@ -102,12 +102,12 @@ Status Do(const Context& context, const plan::LatchClusterId& step) {
   // A cluster that returned before its id was on record has no past: the id is that of before.
   const bool returned = incarnation.restore != context.desired.incarnation.restore;
   if (returned || model::IsPast(incarnation, id)) {
-    return OutOfDate("cluster " + id + " gave way to an earlier state");
+    return OutOfDate("cluster " + id + " was replaced by a restore");
   }
   const auto present = cluster.meta.annotations.find(key);
   if (present != cluster.meta.annotations.end() && !model::IsPast(incarnation, present->second)) {
     if (present->second == id) return {};
-    return OutOfDate("the cluster is on record as " + present->second + ", not " + id);
+    return OutOfDate("the cluster ID is recorded as " + present->second + ", not " + id);
   }
   if (step.newborn && !incarnation.content_hash.empty()) {
     const std::string difference = TRY(FindDifference(context, incarnation.content_hash));
@@ -142,7 +142,8 @@ Status Do(const Context& context, const plan::BeginAnew& step) {
     const auto left = TRY(context.kube.List(*resource, context.desired.ns(),
                                             api::MemberSelector(context.desired.identity())));
     if (!left.empty()) {
-      return OutOfDate(std::string(resource->kind) + " " + kube::Name(*left.front()) + " is left");
+      return OutOfDate(std::string(resource->kind) + " " + kube::Name(*left.front()) +
+                       " still exists");
     }
   }
   model::AnnotationChanges changes = TRY(model::BeginIncarnation(cluster, step.restore));
@@ -162,7 +163,7 @@ Status Do(const Context& context, const plan::RecordFormerMembers& step) {
   if (step.takes_over) {
     const auto left = TRY(context.kube.List(kube::resources::kPods, context.desired.ns(),
                                             api::MemberSelector(context.desired.identity())));
-    if (!left.empty()) return OutOfDate("pod " + kube::Name(*left.front()) + " is left");
+    if (!left.empty()) return OutOfDate("pod " + kube::Name(*left.front()) + " still exists");
     const api::Time now = WallSeconds(context);
     changes.merge(model::BranchForUndoOfRecovery(context.desired.cluster, now));
     changes[std::string(api::kAnnotationRecovered)] = api::FormatTime(now);

@@ -14,7 +14,8 @@ namespace resources = kube::resources;
 
 Result<api::EtcdCluster> Context::LiveCluster() const {
   const Json object = TRY(kube.Get(resources::kEtcdClusters, ClusterRef()));
-  if (kube::Uid(object) != desired.uid()) return OutOfDate("another cluster has taken this name");
+  if (kube::Uid(object) != desired.uid())
+    return OutOfDate("another EtcdCluster has been created with this name");
   const api::EtcdCluster cluster = TRY(api::FromJson<api::EtcdCluster>(object));
   // As the plan saw it: with what it has from its fleet.
   model::DefaultedCluster completed =
@@ -49,7 +50,7 @@ Result<std::unique_ptr<etcdclient::Client>> Context::Etcd() const {
   if (!outside.empty() && (endpoints.empty() || desired.deleted())) {
     return Outside(std::move(outside));
   }
-  if (endpoints.empty()) return Error{Code::kUnavailable, "no member answers"};
+  if (endpoints.empty()) return Error{Code::kUnavailable, "no member is responding"};
   return connect({.endpoints = std::move(endpoints), .tls = cert_store.Access(desired.cluster)});
 }
 
@@ -98,8 +99,9 @@ Status Context::CreateOnce(const kube::Resource& resource, const Json& object) c
   if (!kube::IsAlreadyExists(created.error())) return created.error();
   const Json present = TRY(kube.Get(resource, kube::RefOf(object)));
   if (kube::Label(present, api::kLabelClusterUid) == desired.identity()) return {};
-  return Error{Code::kFailedPrecondition, std::string(resource.kind) + " " + kube::Name(object) +
-                                              " belongs to somebody else; remove it"};
+  return Error{Code::kFailedPrecondition,
+               std::string(resource.kind) + " " + kube::Name(object) +
+                   " exists and does not belong to this cluster; delete it"};
 }
 
 Status Context::DeleteOnce(const kube::Resource& resource, const std::string& name,

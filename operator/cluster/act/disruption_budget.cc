@@ -14,7 +14,8 @@ Status Do(const Context& context, const plan::SetDisruptionBudget& step) {
   const bool ours =
       present.ok() && kube::Label(*present, api::kLabelClusterUid) == context.desired.identity();
   if (present.ok() && !ours) {
-    return OutOfDate("pod disruption budget " + name + " belongs to somebody else; remove it");
+    return OutOfDate("PodDisruptionBudget " + name +
+                     " exists and does not belong to this cluster; delete it");
   }
   if (step.min_available == 0) {
     if (!ours) return {};

@@ -18,8 +18,8 @@ constexpr api::Release kTakesHostLists{3, 5, 15};  // --peer-cert-allowed-hostna
 constexpr api::Release kHasPlainNames{3, 6,
                                       0};  // --X instead of --experimental-X, and feature gates
 
-// Flags that were on trial in 3.5.
-constexpr std::array kTrialFlags = {
+// Flags that had the prefix experimental- in 3.5.
+constexpr std::array kExperimentalFlags = {
     "bootstrap-defrag-threshold-megabytes",
     "compact-hash-check-time",
     "compaction-batch-limit",
@@ -40,7 +40,7 @@ constexpr std::array kTrialFlags = {
 };
 
 struct Gate {
-  std::string_view flag;  // in 3.5, where it was on trial
+  std::string_view flag;  // its experimental flag in 3.5
   std::string_view name;
 };
 constexpr std::array kGates = {
@@ -58,7 +58,7 @@ class FlagWriter {
   explicit FlagWriter(api::Release release) : release_(release) {}
 
   void Add(const std::string& argument) {
-    constexpr std::string_view kTrial = "experimental-";
+    constexpr std::string_view kExperimental = "experimental-";
     const std::size_t equals = argument.find('=');
     std::string name = argument.substr(2, equals - 2);
     std::string value = equals == std::string::npos ? "" : argument.substr(equals + 1);
@@ -67,18 +67,19 @@ class FlagWriter {
     if (name == "peer-cert-allowed-hostname" && release_ < kTakesHostLists) {
       value = value.substr(0, value.find(','));
     }
-    const std::string plain = name.starts_with(kTrial) ? name.substr(kTrial.size()) : name;
+    const std::string plain =
+        name.starts_with(kExperimental) ? name.substr(kExperimental.size()) : name;
     const auto gate = std::ranges::find(kGates, plain, &Gate::flag);
     if (release_ >= kHasPlainNames && gate != kGates.end()) {
       return AddGate(std::string(gate->name) + "=" + value);
     }
-    if (gate != kGates.end() || std::ranges::count(kTrialFlags, plain) > 0) {
-      name = release_ < kHasPlainNames ? std::string(kTrial) + plain : plain;
+    if (gate != kGates.end() || std::ranges::count(kExperimentalFlags, plain) > 0) {
+      name = release_ < kHasPlainNames ? std::string(kExperimental) + plain : plain;
     }
     args_.push_back(Flag(name, value));
   }
 
-  // Gates of 3.6 say nothing to 3.5.
+  // etcd 3.5 has no feature gates, so they are dropped.
   std::vector<std::string> Take() {
     if (!gates_.empty() && release_ >= kHasPlainNames) {
       args_.push_back(Flag("feature-gates", gates_));
@@ -94,11 +95,12 @@ class FlagWriter {
   std::string gates_;
 };
 
-// A defragmentation can take minutes, and etcd answers nothing meanwhile. Its older releases have
-// no page that tells a member without quorum from one that hangs, so there an open port is enough.
+// A defragmentation can take minutes, and etcd does not respond meanwhile. Older releases have no
+// endpoint that distinguishes a member without quorum from a hung one, so an open port is enough
+// there.
 void SetProbes(api::Release release, Json& server) {
-  constexpr int kDefragmentsFor = 60;  // periods of 10 s
-  server["livenessProbe"]["failureThreshold"] = kDefragmentsFor;
+  constexpr int kDefragmentPeriods = 60;  // periods of 10 s
+  server["livenessProbe"]["failureThreshold"] = kDefragmentPeriods;
   if (release >= kHasProbes) return;
   server["readinessProbe"]["httpGet"]["path"] = "/health?exclude=NOSPACE";
   for (const char* probe : {"startupProbe", "livenessProbe"}) {
@@ -107,7 +109,7 @@ void SetProbes(api::Release release, Json& server) {
   }
 }
 
-// The flags of the spec are for etcd, and Quorate's server may not know them.
+// The spec's extra flags are meant for etcd, and Quorate's server may not know them.
 std::vector<std::string> GuardArguments(const plan::Desired& desired, const plan::CreatePod& step) {
   plan::Desired plain = desired;
   plain.cluster.spec.config.extra_args.clear();
@@ -137,11 +139,12 @@ void RunEtcd(const plan::Desired& desired, const plan::CreatePod& step, Json& po
   guard["args"] = GuardArguments(desired, step);
   pod_spec["initContainers"].push_back(std::move(guard));
 
-  // A member that differs from the others must not serve. Quorate's server looks by itself.
+  // A member whose data differs from the others must not serve. Quorate's server checks that by
+  // default.
   std::vector<std::string> args = {Flag("initial-corrupt-check", "true")};
   for (std::string& arg : ServerArguments(desired, step)) args.push_back(std::move(arg));
   const std::string& version = desired.spec().version;
-  server["command"] = Json::array({"etcd"});  // images have it in several folders
+  server["command"] = Json::array({"etcd"});  // its path differs between images
   server["args"] = EtcdArguments(args, version);
   Json env = Json::array();
   for (const Json& variable : server["env"]) {

@@ -1,10 +1,10 @@
-// RunEtcd: makes a pod that runs etcd itself out of that of a Quorate member.
+// RunEtcd: converts the pod of a Quorate member into one that runs etcd.
 //
-// Both take the same flags, so etcd gets those of the member, with the names that its release has
-// for them. What a Quorate member refuses by itself, etcd does not know: to begin anew after its
-// data is lost, or to join another cluster. So the member's own command, as the init container
-// `guard`, checks that first (quorate-server --quorate-guard-etcd), and etcd does not start until
-// it may. Its exit codes count as those of the member.
+// Both servers take the same flags, so etcd gets the member's flags under the names that its
+// release uses. Unlike Quorate's server, etcd does not refuse to bootstrap again after its data is
+// lost, or to join another cluster. So the member's own command checks that first, in the init
+// container `guard` (quorate-server --quorate-guard-etcd), and etcd starts only if the check
+// passes. The guard's exit codes count as the member's.
 //
 // Thread: pure functions.
 // Source: etcd server/etcdmain/config.go and server/features/etcd_features.go of 3.5 to 3.7.
@@ -22,10 +22,10 @@ namespace quorate::op::act {
 
 inline constexpr const char* kGuardContainer = "guard";
 
-// REQUIRES: pod_spec is complete except for what its spec adds; desired.spec().server is kEtcd.
+// REQUIRES: pod_spec is complete except for spec.pod.spec; desired.spec().server is kEtcd.
 void RunEtcd(const plan::Desired& desired, const plan::CreatePod& step, kube::Json& pod_spec);
 
-// The same flags for etcd of this version. Public for its test.
+// Translates the flags for this version of etcd. Public for its test.
 std::vector<std::string> EtcdArguments(const std::vector<std::string>& arguments,
                                        std::string_view version);
 

@@ -40,7 +40,8 @@ Status Do(const Context& context, const plan::RemoveFinalizer&) {
   Status cleaned = pki::DeleteSecretsWithoutData(context.kube, *cluster);
   if (!cleaned.ok()) {
     if (kube::ReasonOf(cleaned.error()) != kube::Reason::kForbidden) return cleaned;
-    log::Warn("Secrets of a deleted cluster are left", {{"error", cleaned.error().message}});
+    log::Warn("failed to delete the Secrets of a deleted cluster",
+              {{"error", cleaned.error().message}});
   }
   std::vector<std::string> finalizers = cluster->meta.finalizers;
   std::erase(finalizers, api::kFinalizer);

@@ -28,8 +28,8 @@ const kube::Resource& ResourceOf(plan::ObjectKind kind) {
 
 }  // namespace
 
-// A copy loses all records of its original. A re-created cluster loses only the approvals that
-// name one of its earlier UIDs.
+// A copied cluster loses all annotations of its original. A re-created cluster loses only the
+// approvals that name one of its earlier UIDs.
 Status Do(const Context& context, const plan::RecordIdentity& step) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   const api::IdentityState state = api::IdentityStateOf(cluster);
@@ -47,8 +47,7 @@ Status Do(const Context& context, const plan::RecordIdentity& step) {
   if (!overridden.empty() && state == api::IdentityState::kUnrecorded) {
     annotations[std::string(api::kAnnotationFleetOverrides)] = overridden;
   }
-  context.cert_store.Forget(
-      cluster.meta.uid);  // it may have taken the cluster's Secrets for foreign
+  context.cert_store.Forget(cluster.meta.uid);  // it may have cached the Secrets as foreign
   annotations[std::string(api::kAnnotationIdentity)] =
       api::MakeIdentityRecord(cluster, step.identity);
   return context.Merge(

@@ -42,7 +42,7 @@ Error Refused(const Error& error, const std::string& what) {
 Status MayRemoveStranger(const Context& context, const std::string& peer_url) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   if (cluster.meta.deleted || cluster.spec.repair.foreign_members != api::ForeignMembers::kRemove) {
-    return OutOfDate("the member at " + peer_url + " is to stay");
+    return OutOfDate("the member at " + peer_url + " is no longer to be removed");
   }
   for (const plan::Slot& slot : context.observed.slots) {
     if (!api::HasPeerUrl({peer_url}, cluster, slot.object.meta.name)) continue;
@@ -53,7 +53,7 @@ Status MayRemoveStranger(const Context& context, const std::string& peer_url) {
 
 Status IsLeaving(const Context& context, const std::string& name) {
   const auto slot = TRY(context.LiveSlot(name));
-  if (!slot || !slot->spec.leave) return OutOfDate("member " + name + " is not leaving");
+  if (!slot || !slot->spec.leave) return OutOfDate("member " + name + " is not marked for removal");
   return {};
 }
 
@@ -66,7 +66,7 @@ Status MoveLeaderFromOutside(const Context& context, const plan::MoveLeader& ste
     if (!moved.ok()) return Refused(moved.error(), "move leadership to " + step.to);
     return {};
   }
-  return OutOfDate("member " + step.from + " does not run");
+  return OutOfDate("member " + step.from + " is not running");
 }
 
 }  // namespace
@@ -75,12 +75,13 @@ Status MoveLeaderFromOutside(const Context& context, const plan::MoveLeader& ste
 // lost, the list already has the member's address.
 Status Do(const Context& context, const plan::MemberAdd& step) {
   const auto slot = TRY(context.LiveSlot(step.slot));
-  if (!slot || slot->spec.leave) return OutOfDate("member " + step.slot + " is not to be");
+  if (!slot || slot->spec.leave)
+    return OutOfDate("member " + step.slot + " has no EtcdMember or is being removed");
   const auto etcd = TRY(context.Etcd());
   const MemberListResponse list = TRY(context.LiveMembers(*etcd));
   if (FindByUrl(list, step.peer_url)) return {};
   if (!slot->status.member_id.empty()) {
-    return OutOfDate("member " + step.slot + " was in the member list once and is not any more");
+    return OutOfDate("member " + step.slot + " was already removed from the member list");
   }
   const bool learner = std::any_of(list.members().begin(), list.members().end(),
                                    [](const Member& member) { return member.islearner(); });
@@ -107,7 +108,8 @@ Status Do(const Context& context, const plan::MemberRemove& step) {
 
 Status Do(const Context& context, const plan::MemberPromote& step) {
   const auto slot = TRY(context.LiveSlot(step.slot));
-  if (!slot || slot->spec.leave) return OutOfDate("member " + step.slot + " is not to be");
+  if (!slot || slot->spec.leave)
+    return OutOfDate("member " + step.slot + " has no EtcdMember or is being removed");
   const auto etcd = TRY(context.Etcd());
   const MemberListResponse list = TRY(context.LiveMembers(*etcd));
   const Member* member = FindById(list, step.id);
@@ -122,9 +124,10 @@ Status Do(const Context& context, const plan::MemberPromote& step) {
 // each other. It is written again if this step is repeated.
 Status Do(const Context& context, const plan::MemberUpdate& step) {
   const auto slot = TRY(context.LiveSlot(step.slot));
-  if (!slot || slot->spec.leave) return OutOfDate("member " + step.slot + " is not to be");
+  if (!slot || slot->spec.leave)
+    return OutOfDate("member " + step.slot + " has no EtcdMember or is being removed");
   if (model::PeerUrl(TRY(context.LiveCluster()), step.slot) != step.peer_url) {
-    return OutOfDate("the members are to have other addresses by now");
+    return OutOfDate("the desired peer URLs have changed");
   }
   const auto etcd = TRY(context.Etcd());
   const MemberListResponse list = TRY(context.LiveMembers(*etcd));
@@ -139,11 +142,11 @@ Status Do(const Context& context, const plan::MemberUpdate& step) {
       },
       step.peer_url);
   if (std::ranges::find(urls, step.peer_url) == urls.end()) {
-    return OutOfDate("member " + ToHex(step.id.value) + " is not the one of " + step.slot);
+    return OutOfDate("member " + ToHex(step.id.value) + " does not belong to " + step.slot);
   }
   if (urls != before) {
     const auto updated = etcd->MemberUpdate(step.id, urls, context.Call());
-    if (!updated.ok()) return Refused(updated.error(), "change the address of " + step.slot);
+    if (!updated.ok()) return Refused(updated.error(), "change the peer URL of " + step.slot);
   }
   const char* encrypted = step.peer_url.starts_with("https://") ? "true" : "false";
   return context.Merge(

@@ -9,7 +9,7 @@ namespace {
 using kube::Json;
 namespace resources = kube::resources;
 
-// The EtcdCluster's record that there is, or may be, a policy to delete one day.
+// Records on the EtcdCluster that a policy exists or may exist, so that it is deleted later.
 Status RecordPolicy(const Context& context, const Json& value) {
   return context.MergeOnce(
       resources::kEtcdClusters, context.desired.name(), context.desired.uid(),
@@ -30,7 +30,7 @@ Status Do(const Context& context, const plan::EnsureNetworkPolicy&) {
     return RecordPolicy(context, nullptr);
   }
   if (present.ok() && !ours)
-    return OutOfDate("networkpolicy " + name + " belongs to somebody else");
+    return OutOfDate("NetworkPolicy " + name + " exists and does not belong to this cluster");
   TRY(RecordPolicy(context, "true"));
   Json policy = context.MakeOwned(resources::kNetworkPolicies, name);
   policy["spec"] = ParseJson(asked);

@@ -24,12 +24,12 @@ namespace resources = kube::resources;
 Status MayForm(const Context& context) {
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   if (!model::RecordedClusterId(cluster).empty())
-    return OutOfDate("the cluster was formed already");
+    return OutOfDate("the cluster is already bootstrapped");
   // A return to an earlier state begins with a backup, however the cluster began.
   const bool returns = !model::IncarnationOf(cluster).restore.empty();
   const auto& bootstrap = cluster.spec.bootstrap;
   const bool joins = bootstrap && bootstrap->migrate_from && !returns;
-  return joins ? Status(OutOfDate("the cluster joins another one")) : Status();
+  return joins ? Status(OutOfDate("the cluster joins an existing one")) : Status();
 }
 
 // A member of a cluster that gave way to an earlier state must not run again, and neither must one
@@ -38,7 +38,7 @@ Status BelongsToThePresent(const Context& context, const plan::CreatePod& step) 
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   const std::string id = ToHex(step.cluster_id.value);
   if (model::IsPast(model::IncarnationOf(cluster), id)) {
-    return OutOfDate("cluster " + id + " gave way to an earlier state");
+    return OutOfDate("cluster " + id + " was replaced by a restore");
   }
   const model::FormerMembers former = model::FormerMembersOf(cluster);
   if (former.volumes.empty()) return {};
@@ -46,7 +46,7 @@ Status BelongsToThePresent(const Context& context, const plan::CreatePod& step) 
   const auto claim = context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(name));
   if (!claim.ok()) return kube::IsNotFound(claim.error()) ? Status() : claim.error();
   if (!former.Has(kube::Uid(*claim))) return {};
-  return OutOfDate("the cluster has left volume claim " + name + " behind");
+  return OutOfDate("PVC " + name + " belongs to a former member");
 }
 
 // Refuses if the member's claim is being deleted: Kubernetes deletes it with the last scheduled pod
@@ -61,8 +61,8 @@ Status KeepsItsData(const Context& context, const std::string& member) {
   if (!slot || slot->spec.leave) return {};
   const auto cluster = TRY(context.LiveCluster());
   if (cluster.meta.deleted) return {};
-  return OutOfDate("the volume claim of " + member +
-                   " is being deleted: its data would go with its pod");
+  return OutOfDate("the PVC of " + member +
+                   " is being deleted, and its data would be lost with its pod");
 }
 
 // Revisions that were lost are given again from now on. Backups must know that before any is made.
@@ -132,7 +132,7 @@ plan::CreatePod ChooseSource(const Context& context, plan::CreatePod step) {
 
 Status Do(const Context& context, const plan::CreatePod& step) {
   const auto slot = TRY(context.LiveSlot(step.slot));
-  if (!slot) return OutOfDate("member " + step.slot + " is not to be");
+  if (!slot) return OutOfDate("member " + step.slot + " has no EtcdMember or is being removed");
   const bool forms = step.start == plan::Start::kNew || step.start == plan::Start::kRestore;
   TRY(forms ? MayForm(context) : BelongsToThePresent(context, step));
   std::optional<api::EtcdBackupStore> store;

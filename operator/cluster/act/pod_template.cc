@@ -55,7 +55,8 @@ void AddPodTemplate(const api::BackupStoreSpec& store, Json& pod) {
   Json more = ParseJson(piece.usable.json);
   const auto containers = more.find("containers");
   if (containers != more.end() && containers->is_array() && !containers->empty()) {
-    containers->front()["name"] = pod["spec"]["containers"][0]["name"];  // only quoratectl is left
+    // Only the quoratectl container remains.
+    containers->front()["name"] = pod["spec"]["containers"][0]["name"];
   }
   MergeInto(pod["spec"], more);
 }

@@ -1,4 +1,4 @@
-// AddPodTemplate: merges what a spec adds to its pods into a pod that the operator has made.
+// AddPodTemplate: merges the user's pod settings into a pod that the operator has built.
 //
 // api/pod_overrides.h says what can be merged. Init containers of the spec come before the
 // operator's own, because the download of a backup may need a proxy or an agent that runs as a

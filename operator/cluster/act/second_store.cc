@@ -18,7 +18,7 @@ constexpr std::string_view kFirstStore = "--store=";
 constexpr std::string_view kUploadLimit = "--upload-limit=";
 constexpr std::string_view kCompression = "--compression-level=";  // a copy stays compressed
 
-// Moves the paths in a text that are those of mounted files.
+// Rewrites the path of a mounted file in `text` to the second store's mount point.
 std::string Moved(std::string text, const std::vector<std::string>& paths) {
   for (const std::string& path : paths) {
     const std::size_t at = text.find(path);
@@ -42,8 +42,8 @@ std::vector<std::string> SecondArguments(const api::BackupStoreSpec& store,
   return words;
 }
 
-// Adds the second store's variables under names of its own. Where it has none, an empty one hides
-// that of the first store, whose credentials would go to the second one otherwise.
+// Adds the second store's variables under their own names. Where it has none, an empty variable
+// masks that of the first store, whose credentials would otherwise be sent to the second one.
 void AddVariables(const Json& variables, const std::vector<std::string>& paths, Json& container) {
   Json added = Json::array();
   const auto add = [&](Json variable) {
@@ -120,10 +120,10 @@ bool OfferSecondStore(const api::BackupStoreSpec& store, std::optional<api::Time
 
 Result<std::string> FindObstacle(const api::EtcdBackupStore& first,
                                  const api::EtcdBackupStore& second, kube::Reader& reader) {
-  const std::string what =
-      "EtcdBackupStore " + second.meta.name + " cannot be used beside " + first.meta.name + ": ";
+  const std::string what = "EtcdBackupStore " + second.meta.name +
+                           " cannot be used together with " + first.meta.name + ": ";
   if (first.spec.service_account_name != second.spec.service_account_name) {
-    return what + "it needs another service account; use the same";
+    return what + "it uses a different service account; use the same one for both";
   }
   if (!second.spec.pvc) return std::string();
   const std::string& name = second.spec.pvc->claim_name;
@@ -133,7 +133,7 @@ Result<std::string> FindObstacle(const api::EtcdBackupStore& first,
   const bool shared =
       modes != nullptr && std::ranges::find(*modes, "ReadWriteMany") != modes->end();
   if (shared) return std::string();
-  return what + "volume claim " + name +
+  return what + "PVC " + name +
          (claim ? " needs the access mode ReadWriteMany" : " does not exist; create it");
 }
 

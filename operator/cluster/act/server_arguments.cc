@@ -22,7 +22,7 @@ std::string LogLevelWord(api::LogLevel level) {
   return word;
 }
 
-// 0.0.0.0 means all addresses of both kinds, IPv6 too (net/listener.h), and to etcd as well.
+// 0.0.0.0 means all IPv4 and IPv6 addresses, both to Quorate's server and to etcd.
 std::string ListenOn(const char* scheme, int port) {
   return std::string(scheme) + "://0.0.0.0:" + std::to_string(port);
 }
@@ -31,7 +31,7 @@ std::string HttpOf(const std::string& https) {
   return "http" + https.substr(std::string_view("https").size());
 }
 
-// The URLs for clients, with both schemes while the members accept both.
+// The client URLs, with both schemes while the members accept both TLS and plaintext.
 struct ClientUrls {
   std::string listen;
   std::string advertise;
@@ -49,8 +49,8 @@ ClientUrls ClientUrlsOf(const plan::Desired& desired, const std::string& slot) {
   return urls;
 }
 
-// The hosts whose certificates a peer may have: the member's own, which those of its siblings name
-// too, and those of members that the operator did not add.
+// The hosts that a peer certificate may name: the member's own, which the certificates of the other
+// managed members also include, and those of members that the operator did not add.
 std::string PeerHosts(const plan::Desired& desired, const plan::CreatePod& step) {
   std::string hosts = api::MemberHost(desired.cluster, step.slot);
   const std::string siblings = api::MemberHost(desired.cluster, "");
@@ -77,8 +77,8 @@ void AddTlsFlags(const std::string& hosts, std::vector<std::string>& args) {
   };
   add("", "server");
   add("peer-", "peer");
-  // Clients have certificates of the same CA, but none of them names a member's host. The addresses
-  // of pods change, and DNS learns them late, so they are not checked.
+  // Client certificates come from the same CA, but none of them names a member's host. Pod IPs
+  // change and DNS lags behind, so they are not checked.
   args.push_back(Flag("peer-cert-allowed-hostname", hosts));
   args.push_back(Flag("peer-skip-client-san-verification", "true"));
 }
@@ -92,14 +92,14 @@ std::string Flag(const std::string& name, std::int64_t value) {
   return Flag(name, std::to_string(value));
 }
 
-// A cluster that returned to an earlier state is another one for its members.
+// A cluster that was restored in place gets a new token, so that it has new IDs.
 std::string TokenOf(const plan::Desired& desired) {
   const std::string& restore = desired.incarnation.restore;
   return restore.empty() ? desired.uid() : desired.uid() + "-" + restore;
 }
 
-// After the restore the server starts as an "existing" member. If the restore has left no data, the
-// server must refuse to start instead of forming an empty cluster.
+// After a restore, the server starts as an "existing" member. If the restore left no data, the
+// server must refuse to start instead of bootstrapping an empty cluster.
 std::vector<std::string> ServerArguments(const plan::Desired& desired,
                                          const plan::CreatePod& step) {
   const api::ConfigSpec& config = desired.spec().config;

@@ -12,7 +12,7 @@
 
 namespace quorate::op::act {
 
-// Where the data is in the volume, beside lost+found.
+// The data directory in the volume, next to lost+found.
 inline constexpr const char* kDataFolder = "/var/lib/quorate/data";
 
 std::vector<std::string> ServerArguments(const plan::Desired& desired, const plan::CreatePod& step);
@@ -21,8 +21,7 @@ std::vector<std::string> ServerArguments(const plan::Desired& desired, const pla
 std::string Flag(const std::string& name, const std::string& value);
 std::string Flag(const std::string& name, std::int64_t value);
 
-// --initial-cluster-token. A cluster that returned to an earlier state is another one for its
-// members.
+// --initial-cluster-token. A cluster that was restored in place gets a new one.
 std::string TokenOf(const plan::Desired& desired);
 
 }  // namespace quorate::op::act

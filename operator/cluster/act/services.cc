@@ -55,7 +55,8 @@ Status Ensure(const Context& context, Json service) {
   const auto present = context.kube.Get(resources::kServices, kube::RefOf(service));
   if (!present.ok() && !kube::IsNotFound(present.error())) return present.error();
   if (present.ok() && kube::Label(*present, api::kLabelClusterUid) != context.desired.identity()) {
-    return OutOfDate("service " + kube::Name(service) + " belongs to somebody else");
+    return OutOfDate("Service " + kube::Name(service) +
+                     " exists and does not belong to this cluster");
   }
   // Addresses that clients may use already stay, whichever members answer now.
   const std::string policy = present.ok() ? kube::Text(*present, "/spec/ipFamilyPolicy") : "";

@@ -43,7 +43,7 @@ Status Do(const Context& context, const plan::CreateSlot& step) {
   if (may_form) {
     const api::EtcdCluster cluster = TRY(context.LiveCluster());
     if (!model::RecordedClusterId(cluster).empty()) {
-      return OutOfDate("the cluster was formed already");
+      return OutOfDate("the cluster is already bootstrapped");
     }
   }
   return context.CreateOnce(resources::kEtcdMembers, slot);
@@ -67,7 +67,8 @@ Status Do(const Context& context, const plan::DeleteSlot& step) {
   if (!slot) return {};
   if (!slot->spec.leave) {
     const api::EtcdCluster cluster = TRY(context.LiveCluster());
-    if (!cluster.meta.deleted) return OutOfDate("member " + step.slot + " is not leaving");
+    if (!cluster.meta.deleted)
+      return OutOfDate("member " + step.slot + " is not marked for removal");
   }
   return context.DeleteOnce(resources::kEtcdMembers, step.slot, slot->meta.uid);
 }

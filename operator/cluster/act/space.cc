@@ -1,9 +1,10 @@
-// Steps that make room in a full store; plan/rules/reclaim_space.cc decides when.
+// Steps that reclaim space in a full database. operator/cluster/plan/rules/reclaim_space.cc decides
+// when to take them.
 #include "operator/cluster/act/steps.h"
 
 namespace quorate::op::act {
 
-// Ok also if the history is gone already, because somebody else compacted it.
+// Also succeeds if the history was already compacted by another client.
 Status Do(const Context& context, const plan::CompactHistory& step) {
   const auto etcd = TRY(context.Etcd());
   const auto compacted = etcd->Compact(Revision{step.revision}, /*physical=*/false, context.Call());
@@ -11,7 +12,7 @@ Status Do(const Context& context, const plan::CompactHistory& step) {
   return Annotate(compacted.error(), "compact the history");
 }
 
-// Other alarms stay.
+// Other alarms stay raised.
 Status Do(const Context& context, const plan::DisarmSpaceAlarm&) {
   const auto etcd = TRY(context.Etcd());
   const auto alarms = etcd->AlarmList(context.Call());

@@ -5,8 +5,8 @@
 
 namespace quorate::op::act {
 
-// RestoreController carries it out, as if a person had made and approved it. There is nothing left
-// to back up before. Like every EtcdRestore, it stays as a record.
+// RestoreController carries the EtcdRestore out as if the user had created and approved it. There
+// is nothing left for a safety backup. Like every EtcdRestore, it is kept as a record.
 Status Do(const Context& context, const plan::StartRestore& step) {
   kube::Json restore = context.MakeLabelled(kube::resources::kEtcdRestores, step.restore);
   restore["metadata"]["annotations"] = {

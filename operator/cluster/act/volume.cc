@@ -27,7 +27,7 @@ Status IsOfThePast(const Context& context, const std::string& volume) {
   const std::string id = kube::Annotation(*claim, api::kAnnotationClusterId);
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   if (id.empty() || id != model::RecordedClusterId(cluster)) return {};
-  return OutOfDate("volume claim " + volume + " belongs to the present cluster");
+  return OutOfDate("PVC " + volume + " belongs to the current cluster");
 }
 
 // Whether the PVC is retained only because its cluster is deleted, and not because a restore or a
@@ -54,7 +54,8 @@ bool IsMemberListed(const etcdserverpb::MemberListResponse& list, const Json& cl
 // The claim has no owner reference, so that Kubernetes' garbage collector never deletes data.
 Status Do(const Context& context, const plan::CreateVolume& step) {
   const auto slot = TRY(context.LiveSlot(step.slot));
-  if (!slot || slot->spec.leave) return OutOfDate("member " + step.slot + " is not to be");
+  if (!slot || slot->spec.leave)
+    return OutOfDate("member " + step.slot + " has no EtcdMember or is being removed");
   Json claim = context.MakeLabelled(resources::kPersistentVolumeClaims, api::VolumeName(step.slot));
   claim["metadata"]["labels"][std::string(api::kLabelMember)] = step.slot;
   claim["metadata"]["labels"][std::string(api::kLabelComponent)] = "member";
@@ -104,7 +105,7 @@ Status Do(const Context& context, const plan::AdoptVolume& step) {
   const auto claim = context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(step.volume));
   if (!claim.ok()) return claim.error();
   if (kube::Uid(*claim) != step.uid) {
-    return OutOfDate("volume claim " + step.volume + " is another one");
+    return OutOfDate("PVC " + step.volume + " has been re-created");
   }
   std::string since = kube::Annotation(*claim, api::kAnnotationRetained);
   if (since.empty()) {
@@ -130,7 +131,7 @@ Status Do(const Context& context, const plan::DeleteVolume& step) {
   if (!claim.ok()) return claim.error();
   if (kube::Uid(*claim) != step.uid) return {};
   if (kube::Label(*claim, api::kLabelClusterUid) != context.desired.identity()) {
-    return OutOfDate("volume claim " + step.volume + " belongs to somebody else");
+    return OutOfDate("PVC " + step.volume + " exists and does not belong to this cluster");
   }
   const api::EtcdCluster cluster = TRY(context.LiveCluster());
   const bool by_word =
@@ -140,7 +141,7 @@ Status Do(const Context& context, const plan::DeleteVolume& step) {
     const auto etcd = TRY(context.Etcd());
     const auto list = TRY(context.LiveMembers(*etcd));
     if (IsMemberListed(list, *claim, context.desired.cluster)) {
-      return OutOfDate("volume claim " + step.volume + " holds the data of a member");
+      return OutOfDate("PVC " + step.volume + " holds the data of a member");
     }
   }
   return context.DeleteOnce(resources::kPersistentVolumeClaims, step.volume, step.uid);

@@ -44,10 +44,11 @@ std::string AuthenticationCheck::Look(const plan::Desired& desired, etcdclient::
   }
   if (!status.ok()) {
     if (was_on) return "";
-    return "the members have not confirmed that authentication is on: " + status.error().message;
+    return "the members have not confirmed that authentication is enabled: " +
+           status.error().message;
   }
   Forget(desired.uid());
-  return "spec.auth.enabled is true, but authentication is off: " +
+  return "spec.auth.enabled is true, but authentication is disabled: " +
          WhyAuthenticationIsOff(desired.cluster, certificate, reader);
 }
 

@@ -1,6 +1,7 @@
 // AuthenticationCheck: whether the members enforce the authentication that the spec asks for.
 //
-// The question is an entry in the Raft log, so a yes counts for a minute.
+// An AuthStatus request writes an entry to the Raft log, so a positive result is cached for a
+// minute.
 //
 // Thread: several workers, never two for one cluster.
 #pragma once
@@ -20,7 +21,7 @@ namespace quorate::op::observe {
 class AuthenticationCheck {
  public:
   // The value for Observed::auth_problem. `certificate` is the operator's, which `etcd` uses.
-  // REQUIRES: the members have answered with their list.
+  // REQUIRES: the members have returned the member list.
   std::string Look(const plan::Desired& desired, etcdclient::Client& etcd,
                    const etcdclient::CallOptions& options, const std::string& certificate,
                    kube::Reader& reader, plan::Time now);
@@ -28,7 +29,7 @@ class AuthenticationCheck {
 
  private:
   struct Confirmation {
-    std::string cluster_id;  // a restore brings other data, and with it another answer
+    std::string cluster_id;  // a restore brings other data, which may change the result
     plan::Time when;
   };
 

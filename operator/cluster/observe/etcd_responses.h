@@ -1,5 +1,5 @@
-// ServerFactsOf, ListedMemberOf: turn answers of etcd into the planner's types, without
-// conclusions.
+// ServerFactsOf, ListedMemberOf: convert etcd responses to the planner's types, without
+// interpreting them.
 //
 // Thread: pure functions.
 #pragma once
@@ -9,7 +9,7 @@
 
 namespace quorate::op::observe {
 
-// All facts except those that only Quorate's own servers tell: version, log and free space.
+// All facts except those that only Quorate's server reports: version, log position and free space.
 plan::ServerFacts ServerFactsOf(const etcdserverpb::StatusResponse& status);
 plan::ListedMember ListedMemberOf(const etcdserverpb::Member& member);
 

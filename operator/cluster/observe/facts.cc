@@ -101,7 +101,7 @@ std::string ImageProblem(const std::string& image, const std::string& message) {
   const bool is_etcds_version = image.find("quorate:3.") != std::string::npos;
   return "image " + image + " cannot be pulled" + (why.empty() ? "" : ": " + why) +
          (is_etcds_version ? "; to run etcd itself, set spec.server to Etcd"
-                           : "; correct spec.version or spec.image, or bring the image there");
+                           : "; correct spec.version or spec.image, or make the image available");
 }
 
 // Why a container has not started; "": a normal stage of its start.

@@ -29,25 +29,25 @@ ClusterId RecordedId(const plan::Desired& desired, const plan::Observed& observe
   return id.value != 0 ? id : plan::ParseClusterId(desired.cluster.status.cluster_id);
 }
 
-class OutsideLook {
+class ForeignMemberProbe {
  public:
-  OutsideLook(const plan::Desired& desired, plan::Observed& observed,
-              std::unique_ptr<etcdclient::Client> client, std::chrono::milliseconds patience)
+  ForeignMemberProbe(const plan::Desired& desired, plan::Observed& observed,
+                     std::unique_ptr<etcdclient::Client> client, std::chrono::milliseconds patience)
       : desired_(desired), observed_(observed), client_(std::move(client)) {
     options_.timeout = patience;
     options_.one_round = true;
   }
 
-  void Look() {
+  void Run() {
     Urls urls;
     if (MovesIn(desired_)) urls = desired_.spec().bootstrap->migrate_from->endpoints;
     const std::string error = Ask(urls);
     if (!observed_.members && !urls.empty()) FindMembers(error);
-    if (observed_.members) Ask(UrlsOfTheSilent(urls));
+    if (observed_.members) Ask(UnqueriedUrls(urls));
   }
 
  private:
-  // Asks these endpoints for their status. Returns the last error; "": there was none.
+  // Requests the status of these endpoints. Returns the last error, or "" if there was none.
   std::string Ask(const Urls& urls) {
     std::string error;
     if (urls.empty()) return error;
@@ -62,13 +62,13 @@ class OutsideLook {
     return error;
   }
 
-  // An address may have been given to another cluster since.
+  // Checks the cluster ID, because the address may now belong to another cluster.
   std::string Take(const std::string& url, const etcdserverpb::StatusResponse& status) {
     plan::OutsideServer server{url, status.version(), ServerFactsOf(status)};
     const ClusterId expected = RecordedId(desired_, observed_);
     if (expected.value != 0 && server.facts.cluster_id != expected) {
-      return url + " belongs to cluster " + ToHex(server.facts.cluster_id.value) + ", this is " +
-             ToHex(expected.value);
+      return url + " belongs to cluster " + ToHex(server.facts.cluster_id.value) +
+             ", but this is cluster " + ToHex(expected.value);
     }
     const auto known = std::ranges::any_of(Servers(), [&](const plan::OutsideServer& other) {
       return other.facts.id == server.facts.id;
@@ -84,15 +84,14 @@ class OutsideLook {
     });
     if (leading == Servers().end()) {
       outside.problem =
-          Servers().empty() ? "no member answers: " + error : "its members know no leader";
+          Servers().empty() ? "no member is responding: " + error : "its members have no leader";
       return;
     }
     etcdclient::CallOptions options = options_;
     options.endpoint = leading->endpoint;
     if (RecordedId(desired_, observed_).value == 0 && UsesAuthentication(options)) {
       outside.problem =
-          "it uses authentication; turn that off while the data moves "
-          "(etcdctl auth disable)";
+          "it has authentication enabled; disable it during the migration (etcdctl auth disable)";
       return;
     }
     const auto list = client_->MemberList(/*linearizable=*/true, options);
@@ -104,13 +103,13 @@ class OutsideLook {
     std::vector<plan::ListedMember> members;
     for (const auto& member : list->members()) members.push_back(ListedMemberOf(member));
     if (LacksMemberOfOurs(members)) {
-      outside.problem = "it does not know the members of this one";
+      outside.problem = "its member list lacks the members of this cluster";
       return;
     }
     observed_.members = std::move(members);
   }
 
-  // Only the user root may ask while authentication is on.
+  // While authentication is enabled, only the root user may call AuthStatus.
   bool UsesAuthentication(const etcdclient::CallOptions& options) {
     const auto status = client_->Call<etcdserverpb::AuthStatusResponse>(
         etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(), options);
@@ -119,8 +118,8 @@ class OutsideLook {
            status.error().message.find("user name is empty") != std::string::npos;
   }
 
-  // etcd derives the ids of a new cluster from its members' URLs. So an etcd that was installed
-  // anew in the old one's place has the same id, and knows nothing of the members that moved.
+  // etcd derives the IDs of a new cluster from its members' URLs. So an etcd that was reinstalled
+  // in place of the source cluster has the same ID, but does not know the members that have joined.
   bool LacksMemberOfOurs(const std::vector<plan::ListedMember>& members) const {
     return std::ranges::any_of(observed_.slots, [&](const plan::Slot& slot) {
       const std::string& id = slot.volume && !slot.volume->member_id.empty()
@@ -132,8 +131,9 @@ class OutsideLook {
     });
   }
 
-  // The client URLs of listed members that no endpoint of the spec has led to.
-  Urls UrlsOfTheSilent(const Urls& asked) const {
+  // Returns the client URLs of the listed members that have not responded at any endpoint of the
+  // spec.
+  Urls UnqueriedUrls(const Urls& asked) const {
     Urls urls;
     for (const plan::ListedMember& member : *observed_.members) {
       const bool answered = std::ranges::any_of(
@@ -155,11 +155,12 @@ class OutsideLook {
   etcdclient::CallOptions options_;
 };
 
-// Whether a member of ours has members on record that are not ours; nullopt: none answers.
-std::optional<bool> RemembersStrangers(const plan::Desired& desired, const Connector& connect,
-                                       pki::CertificateStore& cert_store,
-                                       std::chrono::milliseconds patience,
-                                       const plan::Observed& observed) {
+// Whether one of our members has foreign members in its local member list; nullopt if none
+// responds.
+std::optional<bool> ListsForeignMembers(const plan::Desired& desired, const Connector& connect,
+                                        pki::CertificateStore& cert_store,
+                                        std::chrono::milliseconds patience,
+                                        const plan::Observed& observed) {
   for (const plan::Slot& slot : observed.slots) {
     if (!slot.server || !slot.pod) continue;
     const std::string& endpoint = slot.pod->endpoint;
@@ -176,7 +177,7 @@ std::optional<bool> RemembersStrangers(const plan::Desired& desired, const Conne
   return std::nullopt;
 }
 
-// The endpoints of the spec, or the advertised ones of members that somebody has added.
+// Returns the endpoints of the spec, or the advertised URLs of members that were added manually.
 Urls FirstUrls(const plan::Desired& desired, const plan::Observed& observed) {
   if (MovesIn(desired)) return desired.spec().bootstrap->migrate_from->endpoints;
   Urls urls;
@@ -202,7 +203,7 @@ void ObserveForeignMembers(const plan::Desired& desired, const Connector& connec
   if (!MovesIn(desired) && !removes) return;
   if (!observed.members) {
     observed.outside.remembered =
-        RemembersStrangers(desired, connect, cert_store, patience, observed);
+        ListsForeignMembers(desired, connect, cert_store, patience, observed);
   }
   const bool only_ours =
       observed.members &&
@@ -221,7 +222,7 @@ void ObserveForeignMembers(const plan::Desired& desired, const Connector& connec
     observed.outside.problem = client.error().message;
     return;
   }
-  OutsideLook(desired, observed, *std::move(client), patience).Look();
+  ForeignMemberProbe(desired, observed, *std::move(client), patience).Run();
 }
 
 }  // namespace quorate::op::observe

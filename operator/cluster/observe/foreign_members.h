@@ -1,10 +1,9 @@
-// ObserveForeignMembers: asks the members that the operator did not add.
+// ObserveForeignMembers: queries the members that the operator did not add.
 //
-// Such members are asked for two reasons. While a cluster moves in from a running etcd
-// (spec.bootstrap.migrateFrom), that one's members are part of the quorum, and before any member of
-// ours serves they alone know the member list. And where spec.repair.foreignMembers is Remove,
-// their health says whether one can be spared. Once the member list has only members of ours,
-// nobody is asked any more.
+// They are queried for two reasons. During a migration (spec.bootstrap.migrateFrom), the source
+// cluster's members are part of the quorum, and only they know the member list until one of ours
+// serves. And with spec.repair.foreignMembers Remove, their health determines whether one can be
+// removed. Once the member list has only our members, no queries are sent.
 //
 // Thread: as for Observer.
 #pragma once
@@ -21,8 +20,8 @@ namespace quorate::op::observe {
 // Whether spec.bootstrap.migrateFrom is set.
 bool MovesIn(const plan::Desired& desired);
 
-// Fills observed.outside. If no member of ours has given the member list, it comes from there. What
-// goes wrong is told in OutsideFacts::problem, for the user.
+// Fills observed.outside, and also the member list if none of our members returned it. Errors are
+// reported to the user through OutsideFacts::problem.
 void ObserveForeignMembers(const plan::Desired& desired, const Connector& connect,
                            pki::CertificateStore& cert_store, std::chrono::milliseconds patience,
                            plan::Observed& observed);

@@ -1,6 +1,7 @@
-// FindFormerClients: who still speaks the way that is to end while TLS is switched on or off.
+// FindFormerClients: which clients still use the old protocol while TLS is switched on or off.
 //
-// Asked only while the members accept both, and everybody was told to speak the other way.
+// The members are queried only while they accept both protocols, and clients have been told to use
+// the new one.
 //
 // Thread: any.
 #pragma once

@@ -20,7 +20,7 @@ std::string FindTlsProblem(const plan::Desired& desired, const plan::Observed& o
     if (rejects) names += (names.empty() ? "" : ", ") + member.name;
     if (view.IsVoter(member) && (rejects || member.server() != nullptr)) ++running;
   }
-  // Too few run, whatever the handshakes hide.
+  // Too few members are running for a quorum, regardless of the handshakes.
   if (view.formed() && running < plan::View::Quorum(view.voters())) return "";
   return "the operator's TLS handshake with " + names + " fails (" + first->tls_error + ")";
 }

@@ -1,6 +1,6 @@
-// FindTlsProblem: whether failed TLS handshakes hide from the operator that there is a quorum.
+// FindTlsProblem: whether failed TLS handshakes may be hiding a quorum from the operator.
 //
-// A member that fails the handshake runs, and probably serves its peers and other clients.
+// A member that fails the handshake is running, and probably serves its peers and other clients.
 //
 // Thread: pure.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace quorate::op::observe {
 
-// The value for Observed::tls_problem, once the members were asked.
+// The value for Observed::tls_problem, after the members were queried.
 std::string FindTlsProblem(const plan::Desired& desired, const plan::Observed& observed,
                            plan::Time now);
 

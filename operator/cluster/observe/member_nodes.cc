@@ -12,9 +12,9 @@ namespace {
 
 using kube::Json;
 
-// "node.kubernetes.io/not-ready" and its like.
-constexpr const char* kPassingTaints = "node.kubernetes.io/";
-// Karpenter since 1.0 and before it, and Cluster Autoscaler. They do not cordon.
+// Taints such as "node.kubernetes.io/not-ready", which are temporary.
+constexpr const char* kTransientTaintPrefix = "node.kubernetes.io/";
+// Set by Karpenter (since and before 1.0) and by Cluster Autoscaler, which do not cordon nodes.
 constexpr std::array<std::string_view, 3> kDrainTaints = {
     "karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"};
 
@@ -31,13 +31,13 @@ bool AnnouncesDrain(const Json& taint) {
   return std::ranges::count(kDrainTaints, kube::Text(taint, "/key")) > 0;
 }
 
-bool IsPassing(const Json& taint) {
-  return kube::Text(taint, "/key").starts_with(kPassingTaints) || AnnouncesDrain(taint);
+bool IsTransient(const Json& taint) {
+  return kube::Text(taint, "/key").starts_with(kTransientTaintPrefix) || AnnouncesDrain(taint);
 }
 
-bool KeepsMembersAway(const api::SchedulingSpec& scheduling, const Json& taint) {
+bool RepelsMembers(const api::SchedulingSpec& scheduling, const Json& taint) {
   if (kube::Text(taint, "/effect") == "PreferNoSchedule") return false;
-  if (IsPassing(taint)) return false;
+  if (IsTransient(taint)) return false;
   return std::ranges::none_of(scheduling.tolerations, [&](const api::Toleration& toleration) {
     return Tolerates(toleration, taint);
   });
@@ -59,15 +59,15 @@ bool MayRunMembers(const api::SchedulingSpec& scheduling, const Json& node) {
   });
   const Json* taints = kube::Find(node, "/spec/taints");
   if (!selected || taints == nullptr || !taints->is_array()) return selected;
-  return std::ranges::none_of(
-      *taints, [&](const Json& taint) { return KeepsMembersAway(scheduling, taint); });
+  return std::ranges::none_of(*taints,
+                              [&](const Json& taint) { return RepelsMembers(scheduling, taint); });
 }
 
 bool AcceptsMemberPods(const api::SchedulingSpec& scheduling, const Json& node) {
   if (!MayRunMembers(scheduling, node) || IsCordoned(node)) return false;
   if (NodeSilentSince(node) || !NodeProblem(node).empty()) return false;
   const Json* taints = kube::Find(node, "/spec/taints");
-  return taints == nullptr || !taints->is_array() || std::ranges::none_of(*taints, IsPassing);
+  return taints == nullptr || !taints->is_array() || std::ranges::none_of(*taints, IsTransient);
 }
 
 }  // namespace quorate::op::observe

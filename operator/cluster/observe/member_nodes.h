@@ -1,8 +1,8 @@
-// MayRunMembers, AcceptsMemberPods: tell which nodes of Kubernetes could run members of a cluster,
-// and which of them take new pods now.
+// MayRunMembers, AcceptsMemberPods: which Kubernetes nodes could run members of a cluster, and
+// which of them accept new pods now.
 //
-// A drain and the taints that Kubernetes itself sets while a node is unwell pass. So they keep a
-// node from taking pods now, but it still counts among those that could run members.
+// A drain, and the taints that Kubernetes sets on an unhealthy node, are temporary. They keep a
+// node from accepting pods now, but it still counts among those that could run members.
 //
 // Thread: pure.
 #pragma once
@@ -13,13 +13,13 @@
 namespace quorate::op::observe {
 
 // Whether the node is cordoned, is being deleted, or has the taint with which Karpenter or Cluster
-// Autoscaler announce that they drain it.
+// Autoscaler announce a drain.
 bool IsCordoned(const kube::Json& node);
 
 // Whether the node has the labels of scheduling.nodeSelector, and scheduling.tolerations cover its
 // taints.
 bool MayRunMembers(const api::SchedulingSpec& scheduling, const kube::Json& node);
-// Whether the node also is ready, not cordoned, and without such a taint.
+// Whether the node is also ready, not cordoned, and free of temporary taints.
 bool AcceptsMemberPods(const api::SchedulingSpec& scheduling, const kube::Json& node);
 
 }  // namespace quorate::op::observe

@@ -15,7 +15,7 @@ namespace {
 
 using kube::Json;
 
-constexpr auto kLookAgain = std::chrono::minutes(1);
+constexpr auto kPolicyCacheTime = std::chrono::minutes(1);
 
 Json PodsWith(const api::Labels& labels) {
   if (labels.empty()) return Json::object();  // every pod
@@ -29,11 +29,11 @@ Json MembersOf(const api::EtcdCluster& cluster) {
 
 Json PortRule(int port, Json from) {
   Json rule{{"ports", Json::array({{{"protocol", "TCP"}, {"port", port}}})}};
-  if (!from.empty()) rule["from"] = std::move(from);  // absent: everybody
+  if (!from.empty()) rule["from"] = std::move(from);  // absent: any source
   return rule;
 }
 
-// Absent labels of namespaces mean the cluster's own; absent labels of pods mean all pods there.
+// No namespace labels means the cluster's own namespace; no pod labels means all pods there.
 Json PeerOf(const api::NetworkPeerSpec& client) {
   if (!client.cidr.empty()) return {{"ipBlock", {{"cidr", client.cidr}}}};
   Json peer{{"podSelector", PodsWith(client.pods)}};
@@ -63,8 +63,8 @@ bool IsPolicyRecorded(const plan::Desired& desired) {
   return desired.cluster.meta.annotations.contains(std::string(api::kAnnotationNetworkPolicy));
 }
 
-// Whether members that the operator did not make have to reach the peer port. While the member list
-// is not known, only a migration says so.
+// Whether members that the operator did not add need to reach the peer port. While the member list
+// is unknown, that is assumed only for a migration.
 bool HasForeignPeers(const plan::Desired& desired, const plan::Observed& observed,
                      const plan::View& view) {
   const bool migrates = desired.spec().bootstrap && desired.spec().bootstrap->migrate_from;
@@ -98,8 +98,8 @@ Result<plan::NetworkPolicyFacts> NetworkPolicies::Look(const plan::Desired& desi
   if (operator_namespace_.empty()) {
     facts.right = false;
     facts.problem =
-        "spec.networkPolicy has no effect: the operator does not know its own namespace, and the "
-        "policy would keep it out; set POD_NAMESPACE for it, as the chart does";
+        "spec.networkPolicy has no effect: the operator does not know its own namespace, so the "
+        "policy would block it; set POD_NAMESPACE on the operator, as the chart does";
     return facts;
   }
   const plan::View view(desired, observed, Now());
@@ -111,7 +111,7 @@ Result<plan::NetworkPolicyFacts> NetworkPolicies::Look(const plan::Desired& desi
   facts.asked = DumpJson(asked);
   const auto is_right = [&](const Seen& seen) {
     if (!IsPolicyRecorded(desired)) return false;
-    // As long as nobody can tell who is a member, either one stays.
+    // While the member list is unknown, either form of the policy is accepted.
     return seen.spec == asked || (!observed.members && seen.spec == spec_if(!open_peers));
   };
   std::optional<Seen> seen = Remembered(desired.uid());
@@ -128,7 +128,7 @@ Result<plan::NetworkPolicyFacts> NetworkPolicies::Look(const plan::Desired& desi
 std::optional<NetworkPolicies::Seen> NetworkPolicies::Remembered(const std::string& cluster_uid) {
   MutexLock lock(mutex_);
   const auto seen = seen_.find(cluster_uid);
-  if (seen == seen_.end() || Now() - seen->second.at >= kLookAgain) return std::nullopt;
+  if (seen == seen_.end() || Now() - seen->second.at >= kPolicyCacheTime) return std::nullopt;
   return seen->second;
 }
 
@@ -141,18 +141,19 @@ Result<NetworkPolicies::Seen> NetworkPolicies::Read(const plan::Desired& desired
       kube::FindObject(reader, kube::resources::kNetworkPolicies, {desired.ns(), name});
   if (!policy.ok() && kube::ReasonOf(policy.error()) == kube::Reason::kForbidden) {
     seen.problem =
-        "spec.networkPolicy has no effect: the operator has no right to networkpolicies; upgrade "
-        "its chart, or set networkPolicy.enabled to false";
+        "spec.networkPolicy has no effect: the operator has no RBAC permission for "
+        "networkpolicies; upgrade its chart, or set networkPolicy.enabled to false";
     return seen;
   }
   if (!policy.ok()) return policy.error();
   if (!*policy || kube::IsDeleting(**policy)) return seen;
   if (!IsOurs(desired, **policy)) {
-    seen.problem = "spec.networkPolicy has no effect: networkpolicy " + name +
-                   " belongs to somebody else; remove it, or set networkPolicy.enabled to false";
+    seen.problem = "spec.networkPolicy has no effect: NetworkPolicy " + name +
+                   " exists and does not belong to this cluster; delete it, or set "
+                   "networkPolicy.enabled to false";
     return seen;
   }
-  if (kube::ControllerUid(**policy) != desired.uid()) return seen;  // applied again, with its owner
+  if (kube::ControllerUid(**policy) != desired.uid()) return seen;  // reapplied to set its owner
   if (const Json* spec = kube::Find(**policy, "/spec")) seen.spec = *spec;
   return seen;
 }

@@ -1,13 +1,14 @@
-// NetworkPolicies: whether the NetworkPolicy of each cluster is as spec.networkPolicy asks.
+// NetworkPolicies: whether the NetworkPolicy of each cluster matches spec.networkPolicy.
 //
-// No watch reports these objects, because the operator needs no right to list them. So a policy
-// that was right is looked at again after a minute. A cluster without networkPolicy costs no
-// request: an annotation of the EtcdCluster tells whether a policy was ever made and has to go.
+// These objects are not watched, so that the operator needs no permission to list them. Instead, a
+// correct policy is read again after a minute. A cluster without networkPolicy costs no request: an
+// annotation on the EtcdCluster records whether a policy was ever created and must be deleted.
 //
-// The peer port is open to the members of the cluster, and to everybody while the member list has a
-// member that the operator did not make, because nothing tells its address for sure. The client
-// port is open to the operator, to everything that the operator runs in the cluster's namespace,
-// and to the clients. Everybody may read metrics; they have no keys or values.
+// The peer port is open to the cluster's members. It is open to all sources while the member list
+// has a member that the operator did not add, because that member's address is not reliably known.
+// The client port is open to the operator, to all pods that the operator runs in the cluster's
+// namespace, and to the configured clients. Metrics are open to all; they contain no keys or
+// values.
 //
 // Ownership: borrows the Clock.
 // Thread: several workers, never two for one cluster.
@@ -30,7 +31,7 @@ namespace quorate::op::observe {
 
 class NetworkPolicies {
  public:
-  // `operator_namespace` is where this operator's pod runs; "": not known.
+  // `operator_namespace` is the namespace of this operator's pod, or empty if unknown.
   NetworkPolicies(io::Clock& clock, std::string operator_namespace);
 
   // REQUIRES: the slots and the member list in `observed` are read.
@@ -41,11 +42,11 @@ class NetworkPolicies {
  private:
   struct Seen {
     plan::Time at;
-    kube::Json spec;      // of the policy; null: there is none
+    kube::Json spec;      // of the policy; null if there is none
     std::string problem;  // as in NetworkPolicyFacts
   };
 
-  // What was read within the last minutes; nullopt: nothing.
+  // Returns the cached policy if it is recent enough, otherwise nullopt.
   std::optional<Seen> Remembered(const std::string& cluster_uid);
   Result<Seen> Read(const plan::Desired& desired, kube::Reader& reader);
   plan::Time Now() const;
@@ -56,7 +57,7 @@ class NetworkPolicies {
   std::map<std::string, Seen> seen_ QUORATE_GUARDED_BY(mutex_);  // by cluster UID
 };
 
-// The spec of the policy. open_peers: everybody may connect to the peer port.
+// The spec of the policy. With `open_peers`, any source may connect to the peer port.
 kube::Json NetworkPolicySpecOf(const api::EtcdCluster& cluster,
                                const std::string& operator_namespace, bool open_peers);
 

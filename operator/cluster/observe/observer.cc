@@ -209,7 +209,7 @@ Status ReadServices(const plan::Desired& desired, kube::Reader& reader, plan::Ob
     if (IsOurs(desired, *service)) {
       NoteOwner(desired, plan::ObjectKind::kService, *service, observed.identity);
     } else {
-      observed.service_problem = "service " + name + " belongs to somebody else";
+      observed.service_problem = "Service " + name + " exists and does not belong to this cluster";
     }
     right = is_right(desired, *service) && !kube::IsDeleting(*service);
     return {};
@@ -331,13 +331,13 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
     if (slot.pod && !slot.pod->endpoint.empty()) endpoints.push_back(slot.pod->endpoint);
   }
   if (endpoints.empty()) {
-    observed.members_error = "no member's pod runs";
+    observed.members_error = "no member pod is running";
     return;
   }
   const auto access = cert_store_.Access(desired.cluster);
   const auto client = ClientFor(desired.cluster, endpoints, access);
   if (!client) {
-    observed.members_error = "no member can be asked";
+    observed.members_error = "cannot create a client for the members";
     return;
   }
   etcdclient::CallOptions options;
@@ -363,7 +363,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
     }
   }
   if (options.endpoint.empty()) {
-    observed.members_error = "no member knows a leader";
+    observed.members_error = "no member has a leader";
     return;
   }
   if (ends_tls) {

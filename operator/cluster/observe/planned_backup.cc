@@ -16,12 +16,12 @@
 namespace quorate::op::observe {
 namespace {
 
-// A complete backup may be older than this only if the change it belongs to has begun since.
+// A completed backup may be older than this only if its change has already started.
 constexpr auto kFreshForUpdate = std::chrono::hours(24);
-constexpr auto kFreshForSleep = std::chrono::minutes(10);
+constexpr auto kFreshForHibernation = std::chrono::minutes(10);
 
-// The first backup of that name, or of that name and a number, that belongs to the change. If there
-// is none, the result has the name that it will get.
+// Finds the first backup with this name, or this name and a number, that belongs to the change. If
+// there is none, the result has the name that the backup will get.
 Result<plan::PlannedBackup> FindByName(const std::string& name, const plan::Desired& desired,
                                        const api::LocalRef& store, kube::Reader& reader,
                                        const std::function<bool(const api::EtcdBackup&)>& belongs) {
@@ -41,7 +41,7 @@ Result<plan::PlannedBackup> FindByName(const std::string& name, const plan::Desi
 }
 
 struct UpdateProgress {
-  std::optional<plan::Time> newest_old;  // when the last pod that waits for the change was made
+  std::optional<plan::Time> newest_old;  // when the newest outdated pod was created
   bool begun = false;                    // a member has the new image and volume
 };
 
@@ -63,7 +63,7 @@ UpdateProgress ProgressOf(const plan::View& view) {
 
 }  // namespace
 
-// Pods that wait for the change are older than the change of the spec, and its backup is newer.
+// Outdated pods are older than the spec change, and the backup for that change is newer.
 Result<plan::PlannedBackup> FindUpdateBackup(const plan::Desired& desired,
                                              const plan::Observed& observed, kube::Reader& reader,
                                              plan::Time now) {
@@ -97,8 +97,8 @@ Result<std::optional<plan::UnneededBackup>> FindUnneededBackup(const plan::Desir
   return unneeded;
 }
 
-// The last backup of a deleted cluster is newer than the deletion. One before the cluster sleeps is
-// newer than all pods that still run, and few changes came after it, unless the pods stop already.
+// The final backup of a deleted cluster must be newer than the deletion. The backup before
+// hibernation must be newer than all running pods, and recent unless the pods are already stopping.
 Result<plan::PlannedBackup> FindLastBackup(const plan::Desired& desired,
                                            const plan::Observed& observed, kube::Reader& reader,
                                            plan::Time now) {
@@ -119,12 +119,12 @@ Result<plan::PlannedBackup> FindLastBackup(const plan::Desired& desired,
     stops |= !runs;
     if (runs) newest = std::max(newest, slot.pod->created);
   }
-  if (!newest) return plan::PlannedBackup();  // it sleeps
+  if (!newest) return plan::PlannedBackup();  // already hibernated
   return FindByName(desired.name() + "-sleep", desired, *store, reader,
                     [&](const api::EtcdBackup& backup) {
                       if (backup.meta.created.value_or(now) < *newest) return false;
                       const auto& done = backup.status.completion_time;
-                      return !done || stops || now - *done < kFreshForSleep;
+                      return !done || stops || now - *done < kFreshForHibernation;
                     });
 }
 

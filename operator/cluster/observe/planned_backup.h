@@ -1,8 +1,8 @@
-// FindUpdateBackup, FindLastBackup: the EtcdBackups that the operator makes by itself: before
-// members get another image or new volumes, and before a cluster ends or is going to sleep.
+// FindUpdateBackup, FindLastBackup: the EtcdBackups that the operator creates automatically, before
+// members get another image or new volumes, and before a cluster is deleted or hibernated.
 //
-// Their names are made from the cluster's name, so an operator that starts one twice makes one. If
-// an older backup has the name, the next one gets a number: "a-update-0123456789-2".
+// Their names are derived from the cluster's name, so starting one twice creates only one. If an
+// older backup has the name, the next one gets a number: "a-update-0123456789-2".
 //
 // Thread: any.
 // Errors: those of the Reader.

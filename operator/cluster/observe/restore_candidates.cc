@@ -22,7 +22,7 @@ namespace {
 
 namespace resources = kube::resources;
 
-constexpr std::size_t kBackupsMax = 5;  // a person chooses among these
+constexpr std::size_t kBackupsMax = 5;  // the user chooses among these
 
 bool MayHaveData(const plan::Slot& slot) {
   const auto& volume = slot.volume;
@@ -41,10 +41,10 @@ bool IsUsable(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
          !backup.status.location.empty();
 }
 
-// Whether the archive goes on from the backup. After a backup of a cluster that gave way, it would
-// lead through what went wrong then. The archive leads on from the backups that are not older than
-// its first restore point, which is rounded up to a second.
-bool LeadsOn(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
+// Whether the archive continues from this backup. After a backup of a cluster that a restore has
+// replaced, it would replay whatever made that restore necessary. The archive continues from
+// backups that are not older than its first restore point, which is rounded up to a second.
+bool ArchiveContinuesFrom(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
   const auto& archive = cluster.spec.archive;
   const auto& first = cluster.status.backup.first_recoverable_time;
   return !model::IsPast(model::IncarnationOf(cluster), backup.status.cluster_id) && archive &&
@@ -53,28 +53,28 @@ bool LeadsOn(const api::EtcdBackup& backup, const api::EtcdCluster& cluster) {
          *backup.status.completion_time + std::chrono::seconds(1) >= *first;
 }
 
-enum class StoreState { kWell, kSilent, kGone };
+enum class StoreState { kAvailable, kUnreachable, kGone };
 
-// Silent: it may come back, and has all that it had. A bucket that is not there is gone.
+// kUnreachable: the store may recover with all of its data. A bucket that does not exist is kGone.
 Result<StoreState> StateOfStore(const std::string& name, const std::string& ns,
                                 kube::Reader& reader) {
   const auto object = TRY(kube::FindObject(reader, resources::kEtcdBackupStores, {ns, name}));
   if (!object) return StoreState::kGone;
   const auto store = api::FromJson<api::EtcdBackupStore>(*object);
-  if (!store.ok()) return StoreState::kSilent;
+  if (!store.ok()) return StoreState::kUnreachable;
   for (const api::Condition& condition : store->status.conditions) {
     if (condition.type != "Ready" || condition.status != api::ConditionStatus::kFalse) continue;
-    return condition.reason == "BucketNotFound" ? StoreState::kGone : StoreState::kSilent;
+    return condition.reason == "BucketNotFound" ? StoreState::kGone : StoreState::kUnreachable;
   }
-  return StoreState::kWell;
+  return StoreState::kAvailable;
 }
 
-// Sets to which moment the archive leads on from the backup. Without the first store, that is the
-// end of the copy in the second one. If the first one may come back with later changes, only a
-// person may do without them.
-void LookAhead(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, StoreState state,
-               plan::RestoreCandidate& usable) {
-  if (!LeadsOn(backup, cluster)) return;
+// Sets how far the archive continues from the backup. If the first store is unavailable, that is
+// the end of the copy in the second store. If the first store may recover with later changes, only
+// the user may decide to give them up.
+void SetArchiveEnd(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, StoreState state,
+                   plan::RestoreCandidate& usable) {
+  if (!ArchiveContinuesFrom(backup, cluster)) return;
   const api::LastBackupStatus& known = cluster.status.backup;
   const auto after_backup = [&](const std::optional<api::Time>& end) {
     return end && *backup.status.completion_time < *end ? end : std::nullopt;
@@ -82,7 +82,7 @@ void LookAhead(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, S
   usable.leads_on_to = after_backup(known.latest_recoverable_time);
   const auto& copy = backup.status.copy;
   const bool copied = copy && copy->phase == api::BackupPhase::kCompleted;
-  if (state == StoreState::kWell || !copied) {
+  if (state == StoreState::kAvailable || !copied) {
     const bool later = known.latest_recoverable_time >= backup.status.completion_time &&
                        known.archived_revision > backup.status.revision;
     if (later) usable.leads_on_to_revision = known.archived_revision;
@@ -90,15 +90,15 @@ void LookAhead(const api::EtcdBackup& backup, const api::EtcdCluster& cluster, S
   }
   const bool has_archive = cluster.spec.archive->copy_store_ref == backup.spec.copy_store_ref;
   const auto end = has_archive ? after_backup(known.latest_copied_time) : std::nullopt;
-  if (state == StoreState::kSilent && usable.leads_on_to && usable.leads_on_to != end) {
+  if (state == StoreState::kUnreachable && usable.leads_on_to && usable.leads_on_to != end) {
     usable.doubt = "EtcdBackupStore " + backup.spec.store_ref.name +
-                   " does not answer; it has all changes up to " +
+                   " is unreachable; it has all changes up to " +
                    api::FormatPreciseTime(*usable.leads_on_to);
   }
   usable.leads_on_to = end;
 }
 
-// A backup that can be offered, and what the order of the offer depends on.
+// A backup that can be offered, and the facts that determine its rank.
 struct Candidate {
   plan::RestoreCandidate usable;
   bool is_base = false;
@@ -106,7 +106,8 @@ struct Candidate {
   bool is_past = false;    // of an etcd cluster that a restore has replaced
   bool is_source = false;  // of the last restore
 
-  // One that loses less is greater. Of the past, only the source has all that was restored.
+  // A backup that loses less data ranks higher. Among the backups of replaced clusters, only the
+  // source of the last restore has everything that was restored.
   auto Rank() const {
     return std::tuple(!usable.given_up, !is_damaged, !is_past, is_source,
                       usable.leads_on_to.value_or(usable.time), usable.time, usable.name);
@@ -115,33 +116,33 @@ struct Candidate {
 
 Candidate MakeCandidate(const api::EtcdBackup& backup, const api::EtcdCluster& cluster,
                         StoreState store, bool given_up) {
-  const auto& proof = backup.status.verification;
+  const auto& verification = backup.status.verification;
   Candidate candidate;
   plan::RestoreCandidate& usable = candidate.usable;
   usable.name = backup.meta.name;
   usable.time = *backup.status.completion_time;
   usable.revision = backup.status.revision;
-  usable.proven = proof && proof->mode == api::VerifyMode::kRestore &&
-                  proof->phase == api::VerificationPhase::kPassed;
+  usable.proven = verification && verification->mode == api::VerifyMode::kRestore &&
+                  verification->phase == api::VerificationPhase::kPassed;
   usable.given_up = given_up;
-  LookAhead(backup, cluster, store, usable);
+  SetArchiveEnd(backup, cluster, store, usable);
   const model::Incarnation incarnation = model::IncarnationOf(cluster);
-  candidate.is_damaged = proof && proof->phase == api::VerificationPhase::kFailed;
+  candidate.is_damaged = verification && verification->phase == api::VerificationPhase::kFailed;
   if (candidate.is_damaged) usable.doubt = "its verification failed";
   candidate.is_base = model::IsBaseBackup(backup);
   candidate.is_past = model::IsPast(incarnation, backup.status.cluster_id);
   candidate.is_source =
       candidate.is_past && incarnation.source && model::IsSource(backup, *incarnation.source);
-  if (candidate.is_source) {  // the archive still leads from it to the point that was restored
+  if (candidate.is_source) {  // the archive still covers it up to the restore point
     usable.leads_on_to = incarnation.source->time;
     usable.leads_on_to_revision = incarnation.source->revision;
   }
   return candidate;
 }
 
-// The policy Auto prefers a verified backup to a newer one. That must not take it back across a
-// restore or a recovery, or to a base backup that no schedule renews.
-void DoubtOutdated(const api::EtcdCluster& cluster, std::vector<Candidate>& best_first) {
+// The Auto policy prefers a verified backup to a newer one. That must not select a backup from
+// before a restore or a recovery, or a base backup that no schedule renews.
+void FlagOutdated(const api::EtcdCluster& cluster, std::vector<Candidate>& best_first) {
   if (best_first.empty()) return;
   const plan::RestoreCandidate best = best_first.front().usable;
   const auto branched = model::BranchTimeOf(cluster);
@@ -149,33 +150,33 @@ void DoubtOutdated(const api::EtcdCluster& cluster, std::vector<Candidate>& best
     plan::RestoreCandidate& usable = other.usable;
     if (usable.time >= best.time || usable.given_up || !usable.doubt.empty()) continue;
     if (usable.time < branched && best.time >= branched) {
-      usable.doubt = "it is of an earlier timeline than " + best.name;
+      usable.doubt = "it is from an earlier timeline than " + best.name;
     } else if (other.is_base && !usable.leads_on_to) {
       usable.doubt = best.name + " is newer";
     }
   }
 }
 
-// The name of the EtcdRestore. One that the user has asked for names the backup, so that another
-// backup can follow if the first one is no good. It also counts the cluster's restores, so that it
-// is not the finished EtcdRestore of an earlier loss.
+// Returns the name of the EtcdRestore. If the user requested the restore, the name includes the
+// backup, so that another backup can be tried if the first one is unusable. It also includes the
+// number of earlier restores, so that it differs from the finished EtcdRestore of an earlier loss.
 std::string RestoreName(const plan::Desired& desired) {
   const api::Labels& annotations = desired.cluster.meta.annotations;
   const auto chosen = annotations.find(std::string(api::kAnnotationRecover));
-  const bool by_person = chosen != annotations.end() && chosen->second != desired.uid();
-  if (!by_person) return api::TruncatedRestoreName(desired.name() + "-total-loss");
+  const bool by_user = chosen != annotations.end() && chosen->second != desired.uid();
+  if (!by_user) return api::TruncatedRestoreName(desired.name() + "-total-loss");
   const std::size_t earlier = model::IncarnationOf(desired.cluster).restores.size();
   return api::TruncatedRestoreName(desired.name() +
                                    (earlier == 0 ? "" : "-" + std::to_string(earlier + 1)) +
                                    "-from-" + chosen->second);
 }
 
-// Those that a person can choose from, the best first. The newest proven one stays in the list,
-// however old it is, and so does the one that a person has named.
-std::vector<plan::RestoreCandidate> Offer(std::vector<Candidate> candidates,
-                                          const api::EtcdCluster& cluster) {
+// Returns the backups that the user can choose from, the best first. The newest verified backup
+// stays in the list however old it is, and so does the one that the user has named.
+std::vector<plan::RestoreCandidate> BestCandidates(std::vector<Candidate> candidates,
+                                                   const api::EtcdCluster& cluster) {
   std::ranges::sort(candidates, [](const auto& a, const auto& b) { return a.Rank() > b.Rank(); });
-  DoubtOutdated(cluster, candidates);
+  FlagOutdated(cluster, candidates);
   std::vector<plan::RestoreCandidate> all;
   all.reserve(candidates.size());
   for (Candidate& candidate : candidates) all.push_back(std::move(candidate.usable));
@@ -212,7 +213,7 @@ Result<plan::RestoreCandidateFacts> FindRestoreCandidates(const plan::Desired& d
     if (backup.ok() && IsUsable(*backup, desired.cluster)) usable.push_back(*std::move(backup));
   }
   const model::AbandonedBackups given_up(desired.cluster, usable);
-  StoreState store = StoreState::kWell;  // the one that has the archive
+  StoreState store = StoreState::kAvailable;  // the one that has the archive
   if (const auto& archive = desired.spec().archive; archive && !usable.empty()) {
     store = TRY(StateOfStore(archive->store_ref.name, desired.ns(), reader));
   }
@@ -221,7 +222,7 @@ Result<plan::RestoreCandidateFacts> FindRestoreCandidates(const plan::Desired& d
   for (const api::EtcdBackup& backup : usable) {
     candidates.push_back(MakeCandidate(backup, desired.cluster, store, given_up.Has(backup)));
   }
-  found.backups = Offer(std::move(candidates), desired.cluster);
+  found.backups = BestCandidates(std::move(candidates), desired.cluster);
   found.restore = RestoreName(desired);
   const auto restore =
       TRY(kube::FindObject(reader, resources::kEtcdRestores, {desired.ns(), found.restore}));

@@ -11,7 +11,7 @@
 
 namespace quorate::op::observe {
 
-// Reads nothing unless the cluster was formed, and has lost its quorum or every volume.
+// Reads nothing unless the cluster was bootstrapped, and has lost its quorum or every volume.
 // REQUIRES: the slots, pods and volumes in `observed` are read.
 Result<plan::RestoreCandidateFacts> FindRestoreCandidates(const plan::Desired& desired,
                                                           const plan::Observed& observed,

@@ -16,7 +16,7 @@ namespace resources = kube::resources;
 
 std::string Missing(const char* kind, const std::string& name, const std::string& ns) {
   return std::string(kind) + " " + name + " does not exist in namespace " + ns +
-         "; create it or name another one";
+         "; create it or choose another one";
 }
 
 // Sets store_name, copy_store and path, or problem.
@@ -59,7 +59,7 @@ Result<std::string> FindStoreProblem(const std::string& name, const std::string&
   const auto found = reader.Get(resources::kPersistentVolumeClaims, {ns, claim});
   if (found.ok()) return std::string();
   if (!kube::IsNotFound(found.error())) return found.error();
-  return Missing("volume claim", claim, ns);
+  return Missing("PVC", claim, ns);
 }
 
 // The copy has the same bytes, so it takes the place of a backup whose store is gone.

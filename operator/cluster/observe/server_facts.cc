@@ -15,7 +15,8 @@ namespace {
 using kube::Json;
 
 constexpr std::string_view kQuotaFlag = "--quota-backend-bytes=";
-constexpr std::string_view kWrongFlags = "failed to verify flags";  // etcd only warns of it
+// Etcd logs this only as a warning.
+constexpr std::string_view kWrongFlags = "failed to verify flags";
 
 std::int64_t QuotaIn(const Json& container) {
   const Json* args = kube::Find(container, "/args");
@@ -47,29 +48,29 @@ void ReadServer(const Json& pod, plan::PodFacts& facts) {
 }
 
 std::string EtcdFatalError(std::string_view log) {
-  std::string words;
+  std::string message_text;
   while (!log.empty()) {
     const std::string_view line = log.substr(0, log.find('\n'));
     log.remove_prefix(std::min(line.size() + 1, log.size()));
-    if (line.starts_with("panic: ") || line.starts_with("flag provided")) words = line;
+    if (line.starts_with("panic: ") || line.starts_with("flag provided")) message_text = line;
     const Json entry = ParseJson(line);
     const std::string level = entry.is_object() ? kube::Text(entry, "/level") : "";
     const std::string message = entry.is_object() ? kube::Text(entry, "/msg") : "";
     if (level != "fatal" && level != "panic" && message != kWrongFlags) continue;
     const std::string error = kube::Text(entry, "/error");
-    words = message;
-    if (!error.empty()) words.append(": ").append(error);
+    message_text = message;
+    if (!error.empty()) message_text.append(": ").append(error);
   }
-  return words;
+  return message_text;
 }
 
 plan::Exit ExplainExit(plan::Exit exit) {
-  const auto says = [&](std::string_view words) {
-    return exit.message.find(words) != std::string::npos;
+  const auto mentions = [&](std::string_view message_text) {
+    return exit.message.find(message_text) != std::string::npos;
   };
   if (exit.code != 1 && exit.code != 2) return exit;
-  if (says("no space left on device")) exit.code = static_cast<int>(ExitCode::kDiskFull);
-  if (says("flag provided but not defined") || says(kWrongFlags)) {
+  if (mentions("no space left on device")) exit.code = static_cast<int>(ExitCode::kDiskFull);
+  if (mentions("flag provided but not defined") || mentions(kWrongFlags)) {
     exit.code = static_cast<int>(ExitCode::kBadConfiguration);
   }
   return exit;
@@ -81,10 +82,11 @@ void AddEtcdFacts(const etcdserverpb::StatusResponse& status, const plan::PodFac
   const bool changes = status.downgradeinfo().enabled() &&
                        status.storageversion() != status.downgradeinfo().targetversion();
   if (!changes) facts.storage_version = status.storageversion();
-  if (facts.quota_bytes == 0) facts.quota_bytes = pod.quota_bytes;  // etcd 3.5 does not tell
+  if (facts.quota_bytes == 0) facts.quota_bytes = pod.quota_bytes;  // etcd 3.5 does not report it
 }
 
-// Its image counts as another one, because an update has to bring the member to the spec's.
+// Such a pod counts as having another image, because an update must still give the member the
+// spec's.
 void CompareServerPods(const plan::Desired& desired, plan::Observed& observed) {
   for (plan::Slot& slot : observed.slots) {
     if (!slot.pod || plan::ServerOf(desired, slot) == desired.spec().server) continue;
@@ -95,12 +97,12 @@ void CompareServerPods(const plan::Desired& desired, plan::Observed& observed) {
 }
 
 void CompareTrustedCas(const plan::Desired& desired, plan::Observed& observed) {
-  const std::string& present = observed.certificates.authorities;
-  if (present.empty()) return;
+  const std::string& current = observed.certificates.authorities;
+  if (current.empty()) return;
   for (plan::Slot& slot : observed.slots) {
     if (!slot.pod || slot.pod->server != api::ServerKind::kEtcd) continue;
-    const bool former = !slot.pod->authorities.empty() && slot.pod->authorities != present;
-    if (former && slot.pod->revision == desired.revision) slot.pod->revision = "former-ca";
+    const bool outdated = !slot.pod->authorities.empty() && slot.pod->authorities != current;
+    if (outdated && slot.pod->revision == desired.revision) slot.pod->revision = "former-ca";
   }
 }
 

@@ -1,9 +1,9 @@
-// ReadServer, CompareServerPods: which program the members run, and whether their pods are as the
-// spec asks.
+// ReadServer, CompareServerPods: which server the members run, and whether their pods match the
+// spec.
 //
-// A pod of etcd's own has fewer sources of facts than one of Quorate: what its server does not tell
-// is read from the pod. etcd reads its CAs only once, when it starts. So its pod counts as outdated
-// when the trusted CAs have changed since, and Roll makes it again.
+// etcd reports less than Quorate's server, so the missing facts are read from its pod. etcd also
+// reads its CAs only at startup. So its pod counts as outdated when the trusted CAs have changed
+// since, and Roll recreates it.
 //
 // Thread: pure functions.
 #pragma once
@@ -21,17 +21,17 @@ namespace quorate::op::observe {
 // Fills PodFacts::server and the facts below it.
 void ReadServer(const kube::Json& pod, plan::PodFacts& facts);
 
-// Why etcd ended, as its log says in the last lines; "": it does not.
+// Returns why etcd exited, according to the last lines of its log; "" if they do not say.
 std::string EtcdFatalError(std::string_view log);
-// etcd ends with 1 or 2 for every reason. Where its last words tell one that a Quorate member has a
-// code for, the result has that code.
+// etcd exits with 1 or 2 for every failure. If its last log lines show a cause for which Quorate's
+// server has an exit code, the result has that code.
 plan::Exit ExplainExit(plan::Exit exit);
 
-// What etcd itself answers more than Quorate's server does.
+// Adds the fields of a status response that only etcd needs.
 void AddEtcdFacts(const etcdserverpb::StatusResponse& status, const plan::PodFacts& pod,
                   plan::ServerFacts& facts);
 
-// Compares the pods of members that still run another program than the spec asks for.
+// Compares the pods of members that still run a different server than the spec requests.
 // REQUIRES: pods and volumes are read.
 void CompareServerPods(const plan::Desired& desired, plan::Observed& observed);
 // REQUIRES: the certificates are read.

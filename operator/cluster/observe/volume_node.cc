@@ -23,7 +23,7 @@ const Json& TermsOf(const Json& volume) {
   return ListAt(volume, "/spec/nodeAffinity/required/nodeSelectorTerms");
 }
 
-// Whether each value of this label names a single node, as with "kubernetes.io/hostname" and
+// Whether each value of this label identifies a single node, as with "kubernetes.io/hostname" and
 // "topology.topolvm.io/node".
 bool NamesANode(const std::string& key) {
   constexpr std::array<std::string_view, 3> kNames = {"hostname", "node", "nodename"};

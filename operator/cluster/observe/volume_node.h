@@ -1,9 +1,9 @@
-// IsNodeLocal, MayBeUsedOn: tell whether the node that holds a volume's data still exists.
+// IsNodeLocal, MayBeUsedOn: whether the node that holds a volume's data still exists.
 //
-// The node affinity of a volume says where it can be used. A node is recognised by all of its
-// labels, because the value of kubernetes.io/hostname need not be the node's name, and a volume may
-// name its node by any label. A volume that belongs to a zone or region stays when the nodes there
-// are gone; only a volume on a node itself is lost with that node.
+// A volume's node affinity says where it can be used. A node is matched by all of its labels,
+// because the value of kubernetes.io/hostname need not be the node's name, and a volume may select
+// its node by any label. A zonal or regional volume survives when the nodes there are gone; only a
+// node-local volume is lost with its node.
 //
 // Thread: pure functions.
 // Source: Kubernetes' reference of well-known labels; PersistentVolumeSpec.nodeAffinity.

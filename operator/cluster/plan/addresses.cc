@@ -29,7 +29,8 @@ std::string InitialCluster(const View& view, std::string_view joining) {
       entries.push_back(member.name + "=" + url);
   }
   if (!seen) entries.push_back(std::string(joining) + "=" + PeerUrl(view.desired(), joining));
-  std::sort(entries.begin(), entries.end());  // so that the same members give the same text
+  // So that the same members always produce the same string.
+  std::sort(entries.begin(), entries.end());
   std::string text;
   for (const std::string& entry : entries) text += (text.empty() ? "" : ",") + entry;
   return text;

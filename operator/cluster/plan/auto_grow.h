@@ -1,12 +1,12 @@
-// NextGrowth: when volumes grow by themselves, and to which size (spec.storage.autoGrow).
+// NextGrowth: when volumes are expanded automatically, and to which size (spec.storage.autoGrow).
 //
-// The size is written into status.growth, and MakeDesired() takes it for spec.storage.size where
-// that is smaller. So GrowVolumes brings every volume there, fresh members get volumes that are as
-// large, and the spec is never written. A volume never shrinks.
+// The size is written to status.growth, and MakeDesired() uses it in place of a smaller
+// spec.storage.size. So GrowVolumes expands every volume to it, new members get volumes of that
+// size, and the operator never writes the spec. A volume never shrinks.
 //
-// What counts is how full the file system with a member's data is, and whether enough of it is free
-// for writes. Where no member tells that, as etcd does not, it is the size of the store against
-// what a volume of that size may hold.
+// The decision uses the usage of the file system that holds a member's data, and whether enough of
+// it is free for writes. If the member does not report that (etcd does not), it compares the
+// database size with what a volume of that size may hold.
 //
 // Thread: pure.
 #pragma once
@@ -17,11 +17,11 @@
 
 namespace quorate::op::plan {
 
-// The record after a pass.
+// Returns status.growth after this pass.
 api::GrowthStatus NextGrowth(const View& view);
 
-// The members whose volumes are nearly full although they have reached the limit, separated by
-// commas; "": none, or the spec lets no volume grow by itself.
+// Returns the members whose volumes are nearly full and at the limit, separated by commas. Empty if
+// there are none, or autoGrow is not configured.
 std::string FullAtLimit(const View& view);
 
 }  // namespace quorate::op::plan

@@ -38,7 +38,7 @@ std::string DetailOf(const Step& step) {
           [](const LatchClusterId& s) { return ToHex(s.cluster_id.value); },
           [](const CreateSlot& s) {
             std::string text(api::Word(s.join_mode));
-            return s.replaces.empty() ? text : text + ", in place of " + s.replaces;
+            return s.replaces.empty() ? text : text + ", replacing " + s.replaces;
           },
           [](const MarkLeaving& s) { return std::string(api::Word(s.reason)); },
           [](const GrowVolume& s) { return "to " + s.size; },
@@ -102,9 +102,9 @@ std::string Describe(const Plan& plan) {
   }
   if (!plan.reason.empty()) text += "reason: " + plan.reason + "\n";
   if (!plan.waiting_for.empty()) text += "waiting for: " + plan.waiting_for + "\n";
-  if (plan.stopped) text += "stopped: a person must act\n";
-  if (plan.refused || plan.hopeless) text += "needs a person: yes\n";
-  if (plan.look_again) text += "look again: " + api::FormatTime(*plan.look_again) + "\n";
+  if (plan.stopped) text += "stopped: user action is required\n";
+  if (plan.refused || plan.hopeless) text += "needs user action: yes\n";
+  if (plan.look_again) text += "requeue at: " + api::FormatTime(*plan.look_again) + "\n";
   return text;
 }
 

@@ -1,7 +1,7 @@
-// FindBlockedDrain: the member that keeps its node from being drained.
+// FindBlockedDrain: the member that blocks the drain of its node.
 //
-// `kubectl drain` cordons a node and evicts its pods. The cluster's disruption budget refuses an
-// eviction while the cluster can spare no member; the drain then waits, and says only that the
+// `kubectl drain` cordons a node and evicts its pods. The cluster's PodDisruptionBudget rejects an
+// eviction while the cluster cannot lose a member. The drain then waits, and reports only that the
 // budget would be violated.
 //
 // Thread: pure.
@@ -16,12 +16,12 @@ namespace quorate::op::plan {
 
 struct BlockedDrain {
   std::string member;
-  std::string reason;       // sentence: which node, which member, and why
-  std::string waiting_for;  // sentence: what lets the drain go on
+  std::string reason;       // which node, which member, and why
+  std::string waiting_for;  // what would unblock the drain
 };
 
-// nullopt: no node with a member is cordoned, or its member can be evicted sooner or later without
-// anybody's help.
+// Returns nullopt if no node with a member is cordoned, or its member will become evictable without
+// user action.
 std::optional<BlockedDrain> FindBlockedDrain(const View& view);
 
 }  // namespace quorate::op::plan

@@ -23,11 +23,11 @@ std::string_view MeaningOf(std::int32_t code) {
     case ExitCode::kDiskFull:
       return "its disk is full";
     case ExitCode::kBadConfiguration:
-      return "its configuration is refused";
+      return "its configuration is invalid";
     case ExitCode::kBootstrapForbidden:
       return "its data directory is empty";
     case ExitCode::kDataRolledBack:
-      return "its data went back in time";
+      return "its data is older than what it had acknowledged";
     case ExitCode::kOk:
     case ExitCode::kStartFailed:
     case ExitCode::kBadCommandLine:
@@ -61,11 +61,11 @@ bool HoldsItsClaim(const PodFacts* pod) {
 }
 
 std::string VolumeEvidence(const Slot& slot) {
-  if (!slot.volume) return "its volume claim is gone";
-  if (slot.volume->lost) return "the volume behind its claim is lost";
+  if (!slot.volume) return "its PVC no longer exists";
+  if (slot.volume->lost) return "the PersistentVolume of its PVC is lost";
   const std::string& recorded = slot.object.status.pvc_uid;
   if (slot.volume->member_id.empty() && !recorded.empty() && recorded != slot.volume->uid) {
-    return "its volume claim was replaced by another one";
+    return "its PVC was replaced by another one";
   }
   return "";
 }
@@ -107,7 +107,7 @@ Evidence FindEvidence(const View& view, const MemberView& member) {
   const bool grace_over =
       member.unhealthy_since && view.now() - *member.unhealthy_since >= repair.grace_period;
   if (member.volume()->terminating && (grace_over || !HoldsItsClaim(member.pod()))) {
-    return {Cause::kDataGone, "its volume claim is being deleted"};
+    return {Cause::kDataGone, "its PVC is being deleted"};
   }
   if (member.volume()->node_gone && grace_over) {
     return {Cause::kNodeGone, "its volume is on a node that no longer exists"};
@@ -117,7 +117,7 @@ Evidence FindEvidence(const View& view, const MemberView& member) {
   if (const auto due = NodeLossDue(view, member); due && *due <= view.now()) {
     return {Cause::kNodeSilent,
             (pod->node.empty() ? "no ready node has been able to attach its volume for "
-                               : "its node " + pod->node + " has been silent for ") +
+                               : "its node " + pod->node + " has been unreachable for ") +
                 api::FormatDuration(view.now() - *WithoutNodeSince(member))};
   }
   if (!pod->last_exit || pod->ready || member.server() != nullptr) return {};
@@ -141,7 +141,7 @@ std::string PendingDataLoss(const MemberView& member) {
   if (member.slot == nullptr || member.leaving || !member.joined) return "";
   const VolumeFacts* volume = member.volume();
   if (volume != nullptr && volume->terminating) {
-    return "its volume claim is being deleted, and its data will go with its pod";
+    return "its PVC is being deleted, so its data will be lost when its pod stops";
   }
   const std::string lost = VolumeEvidence(*member.slot);
   return lost.empty() ? "" : lost + ", and only its running pod still has the data";
@@ -172,16 +172,16 @@ std::string Symptom(const MemberView& member) {
   const VolumeFacts* volume = member.volume();
   const PodFacts* pod = member.pod();
   if (volume == nullptr) return "it has no volume";
-  if (volume->terminating) return "its volume claim is being deleted";
-  if (volume->lost) return "the volume behind its claim is lost";
+  if (volume->terminating) return "its PVC is being deleted";
+  if (volume->lost) return "the PersistentVolume of its PVC is lost";
   if (pod == nullptr) return "it has no pod";
-  if (pod->terminating) return "its pod is stopping";
-  if (pod->node_silent_since) return "its node " + pod->node + " is silent";
+  if (pod->terminating) return "its pod is terminating";
+  if (pod->node_silent_since) return "its node " + pod->node + " is unreachable";
   if (pod->node.empty()) {
     if (volume->no_usable_node) return "no ready node can attach its volume";
     if (!volume->problem.empty()) return volume->problem;  // the cause of the pod's problem
     if (!pod->problem.empty()) return "its pod is not scheduled: " + pod->problem;
-    return volume->bound ? "its pod is not scheduled yet" : "its volume claim is not bound yet";
+    return volume->bound ? "its pod is not scheduled yet" : "its PVC is not bound yet";
   }
   if (!member.slot->tls_error.empty()) {
     return "the operator's TLS handshake with it fails: " + member.slot->tls_error;
@@ -190,8 +190,8 @@ std::string Symptom(const MemberView& member) {
     return ExitText(*pod->last_exit);
   }
   if (!pod->problem.empty()) return pod->problem;
-  if (member.server() == nullptr) return "its server does not answer";
-  return member.server()->leader.value == 0 ? "it knows no leader" : "it is not in the member list";
+  if (member.server() == nullptr) return "its server is not responding";
+  return member.server()->leader.value == 0 ? "it has no leader" : "it is not in the member list";
 }
 
 }  // namespace quorate::op::plan

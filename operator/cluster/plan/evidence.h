@@ -1,8 +1,8 @@
-// FailureEvidence, Symptom: what is wrong with a member, and whether it can come back by itself.
+// FailureEvidence, Symptom: what is wrong with a member, and whether it can recover by itself.
 //
-// Evidence proves that the member's server or data will not come back by itself; only then may a
-// rule replace the member. A symptom says why a member is not healthy and proves nothing. A doomed
-// member still runs, but its data will end with its pod.
+// Evidence proves that the member's server or data will not recover by itself; only then may a rule
+// replace the member. A symptom says why a member is not healthy, and proves nothing. A doomed
+// member is still running, but its data will be lost when its pod stops.
 //
 // Thread: pure.
 #pragma once
@@ -17,35 +17,35 @@ namespace quorate::op::plan {
 
 enum class Cause : std::uint8_t {
   kNone,
-  kDataGone,      // its volume
-  kNodeGone,      // the node that has its volume; a machine without a Node object may still run
-  kNodeSilent,    // or no ready node can attach its volume, for long; the data may be whole
-  kWrongData,     // its server says that this data can never serve here
-  kDataUnusable,  // its server cannot read the data; another version of it may
-  kCrashes,       // again and again; the data may be whole
+  kDataGone,    // its volume is gone
+  kNodeGone,    // its volume's Node object is gone; the machine may still be running
+  kNodeSilent,  // long unreachable, or no ready node can attach its volume; the data may be intact
+  kWrongData,   // its server reports that this data can never be used here
+  kDataUnusable,  // its server cannot read the data; another version might
+  kCrashes,       // a crash loop; the data may be intact
 };
 
 struct Evidence {
   Cause cause = Cause::kNone;
-  std::string text;  // "": there is none (yet)
+  std::string text;  // empty if there is no evidence (yet)
 };
 
-// Whether a server that ends with this exit code says that its data can never be used again.
+// Whether this exit code of a server means that its data can never be used again.
 bool MeansDataIsUnusable(std::int32_t code);
 
 // There is never evidence against a healthy member, even if it is doomed.
 Evidence FindEvidence(const View& view, const MemberView& member);
-// Its text.
+// Returns the text of FindEvidence().
 std::string FailureEvidence(const View& view, const MemberView& member);
-// When the member's node, or all nodes of its volume's zone, will have been away for
-// repair.nodeLossAfter; nullopt: they are not away, or never count as lost.
+// Returns when the member's node, or all nodes in its volume's zone, will have been unreachable for
+// repair.nodeLossAfter; nullopt if they are reachable or never count as lost.
 std::optional<Time> NodeLossDue(const View& view, const MemberView& member);
-// When FailureEvidence() may change only because time passes; nullopt: it will not.
+// Returns when FailureEvidence() may change just because time passes; nullopt if it will not.
 std::optional<Time> EvidenceDue(const View& view, const MemberView& member);
-// Why the member is not healthy, as far as it is known; for a healthy member, its
+// Returns why the member is not healthy, as far as known; for a healthy member, its
 // PendingDataLoss().
 std::string Symptom(const MemberView& member);
-// What is wrong with the volume of a doomed member; "": the member is not doomed.
+// Returns what is wrong with the volume of a doomed member, or "" if the member is not doomed.
 std::string PendingDataLoss(const MemberView& member);
 
 }  // namespace quorate::op::plan

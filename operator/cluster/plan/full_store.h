@@ -1,8 +1,8 @@
-// NextFullStore: what the operator remembers about a full store from one pass to the next.
+// NextFullStore: the state that the operator keeps about a full database between passes.
 //
-// The record is status.fullStore of the cluster, and rules/reclaim_space.cc reads it: since when
-// the alarm NOSPACE is raised, up to which revision the history goes, and when it was compacted. If
-// the record is lost, the rule begins again, which does no harm.
+// The state is the cluster's status.fullStore, and operator/cluster/plan/rules/reclaim_space.cc
+// reads it: when the NOSPACE alarm was raised, up to which revision the history is compacted, and
+// when that happened. If the status is lost, the rule starts over, which is harmless.
 //
 // Thread: pure.
 #pragma once
@@ -14,11 +14,11 @@
 
 namespace quorate::op::plan {
 
-// From one compaction to the next, if the first one did not help. Keys that were deleted in the
-// meantime are history by then.
+// The delay before another compaction if the first one did not help. Keys that were deleted in the
+// meantime have become history by then.
 inline constexpr auto kBetweenCompactions = std::chrono::minutes(5);
 
-// The record after a pass. done: the plan's step succeeded.
+// Returns status.fullStore after this pass. `done` says whether the plan's step succeeded.
 api::FullStoreStatus NextFullStore(const View& view, const Plan& plan, bool done);
 
 }  // namespace quorate::op::plan

@@ -14,8 +14,8 @@ namespace {
 
 using api::WaitReason;
 
-// Whether writes are refused until the member gets a larger quota or volume. No other image passes
-// the gate in this way.
+// Whether writes are rejected until the member gets a larger quota or volume. An image change never
+// bypasses the gate for this reason.
 bool RelievesFullDatabase(const View& view, Disruption disruption, const MemberView& member) {
   const ServerFacts* server = member.server();
   if (server == nullptr || !HasSpaceAlarm(view)) return false;
@@ -25,7 +25,7 @@ bool RelievesFullDatabase(const View& view, Disruption disruption, const MemberV
          (server->quota_bytes > 0 && server->quota_bytes < api::QuotaBytesOf(view.spec()));
 }
 
-// Whether the operator has given the update up, or the user has reverted it while only this member
+// Whether the operator has rolled the update back, or the user reverted it while only this member
 // had it.
 bool IsRollback(const View& view, const MemberView& member) {
   if (!view.desired().given_up.empty()) return true;
@@ -52,17 +52,18 @@ std::optional<Hold> CheckWindows(const View& view) {
   return Hold{WaitReason::kMaintenanceWindow,
               window.opens
                   ? "a maintenance window; the next one opens at " + api::FormatTime(*window.opens)
-                  : "a maintenance window, and none ever opens: " + window.problem,
+                  : "a maintenance window, but none will ever open: " + window.problem,
               window.opens};
 }
 
-// The EtcdFleet's controller hands out the turns. A budget of 0 also stops a cluster that has one.
+// The fleet controller decides which clusters may update. A budget of 0 also stops a cluster that
+// has already been admitted.
 std::optional<Hold> CheckFleet(const View& view) {
   const FleetFacts& fleet = view.observed().fleet;
   if (!fleet.budget_exhausted && fleet.max_updating > 0) return std::nullopt;
   const std::string name = "EtcdFleet " + fleet.part.name;
   if (fleet.max_updating == 0) {
-    return Hold{WaitReason::kFleet, name + ", whose maxUpdating of 0 holds all updates", {}};
+    return Hold{WaitReason::kFleet, name + ", whose maxUpdating of 0 blocks all updates", {}};
   }
   return Hold{WaitReason::kFleet,
               "a turn in " + name + ", which updates " + std::to_string(fleet.max_updating) +
@@ -103,7 +104,7 @@ std::optional<Hold> CheckBackup(const View& view, Disruption disruption, const M
   if (!view.spec().update.backup_store_ref || backup.name.empty()) return std::nullopt;
   if (disruption == Disruption::kUpdate && !member.pod()->other_image) return std::nullopt;
   if (backup.phase == api::BackupPhase::kCompleted) return std::nullopt;
-  return Hold{WaitReason::kBackup, "backup " + backup.name + " to be complete", {}};
+  return Hold{WaitReason::kBackup, "backup " + backup.name + " to complete", {}};
 }
 
 }  // namespace

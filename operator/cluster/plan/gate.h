@@ -11,9 +11,9 @@
 //   kTask                          x       x
 //   kDrain, kRepair
 //
-// A task and a rebalancing keep the spec that is being served (member_spec.h), so there is nothing
-// for spec.update to approve, watch or back up. Two changes count as repairs: more space for a
-// database that refuses writes, and the rollback of the first updated member.
+// A task and a rebalancing keep the spec that is being served (member_spec.h), so spec.update has
+// nothing to approve, watch or back up. Two changes count as repairs: more space for a database
+// that rejects writes, and the rollback of the first updated member.
 //
 // Thread: pure.
 #pragma once
@@ -28,10 +28,10 @@ namespace quorate::op::plan {
 
 // Why a member is restarted or replaced.
 enum class Disruption : std::uint8_t {
-  kUpdate,            // its pod was made from another spec
+  kUpdate,            // its pod has an outdated spec
   kServerChange,      // spec.server
   kVolumeChange,      // another storage class, or a larger volume that cannot be expanded
-  kFileSystemGrowth,  // its file system grows only with a new pod
+  kFileSystemGrowth,  // resizing its file system requires a pod restart
   kRebalance,         // its node runs a quorum
   kTask,              // an EtcdTask
   kDrain,             // its node is being drained, and the drain would wait too
@@ -41,16 +41,18 @@ enum class Disruption : std::uint8_t {
 // What a disruption waits for.
 struct Hold {
   api::WaitReason wait_reason = api::WaitReason::kUpdateApproval;
-  std::string waiting_for;    // sentence
+  std::string waiting_for;    // for the status message
   std::optional<Time> until;  // nullopt: no time is known
 
-  // Whether the wait is part of the change. Otherwise the change is paused, and the cluster Ready.
+  // Whether the wait is part of the change. Otherwise the change is paused, and the cluster is
+  // Ready.
   bool in_progress() const {
     return wait_reason == api::WaitReason::kCanary || wait_reason == api::WaitReason::kBackup;
   }
 };
 
-// `member` is the one to be disrupted; nullptr only for kTask. nullopt: the gate is open.
+// Returns nullopt if the gate is open. `member` is the one to be disrupted, and is nullptr only for
+// kTask.
 std::optional<Hold> CheckGate(const View& view, Disruption disruption, const MemberView* member);
 
 // The reason of the condition UpdateWaits for a hold that is not in progress.

@@ -13,14 +13,15 @@ namespace quorate::op::plan {
 
 // Whether a maintenance window of the spec is open.
 struct WindowFacts {
-  bool closed = false;             // the spec has windows, and none is open
-  std::optional<api::Time> opens;  // the next one, while they are closed; nullopt: none ever opens
-  std::string problem;             // sentence: what is wrong with a window of the spec; "": nothing
+  bool closed = false;  // the spec has windows, and none is open
+  // The next opening while they are closed; nullopt if there is none.
+  std::optional<api::Time> opens;
+  std::string problem;  // what is wrong with a window in the spec; empty if nothing is
 
   bool operator==(const WindowFacts&) const = default;
 };
 
-// The EtcdFleet that selects the cluster. The spec has its defaults already.
+// The EtcdFleet that selects the cluster. Its defaults are already applied to the spec.
 struct FleetFacts {
   api::ClusterFleetStatus part;
   bool budget_exhausted = false;  // other clusters of the fleet are being updated
@@ -29,11 +30,11 @@ struct FleetFacts {
   bool operator==(const FleetFacts&) const = default;
 };
 
-// An EtcdBackup that the operator makes by itself before it changes something.
+// An EtcdBackup that the operator creates automatically before a change.
 struct PlannedBackup {
-  std::string name;                       // that it has, or will get; "": not read
-  std::optional<api::BackupPhase> phase;  // nullopt: there is none yet
-  std::string problem;                    // why it failed or does not begin; "": none known
+  std::string name;                       // current or future name; empty if not read
+  std::optional<api::BackupPhase> phase;  // nullopt if it does not exist yet
+  std::string problem;                    // why it failed or has not started; empty if unknown
 
   bool operator==(const PlannedBackup&) const = default;
 };

@@ -11,8 +11,8 @@ std::int64_t Bytes(const api::Quantity& quantity) {
   return quantity.Units().value_or(0);
 }
 
-// Absent, the spec leaves the class open: volumes keep the one they have. "" asks for no class, but
-// meant the default class to the operator that recorded a slot without any.
+// If the spec has no storage class, volumes keep the one they have. "" means no class, except to
+// the older operator that recorded slots without one: there it meant the default class.
 bool HasOtherClass(const View& view, const VolumeFacts& volume) {
   const auto& wanted = view.spec().storage.storage_class_name;
   if (!wanted || volume.storage_class == *wanted) return false;
@@ -32,7 +32,7 @@ VolumeChange NeededVolumeChange(const View& view, const MemberView& member) {
   if (IsTooSmall(view, *volume)) {
     return volume->can_grow.value_or(true) ? VolumeChange::kSize : VolumeChange::kNewVolume;
   }
-  // Kubernetes lets a request that was not granted be lowered, to any size above the capacity.
+  // Kubernetes allows a request that was not granted to be lowered to any size above the capacity.
   const bool lowered = Bytes(volume->asked) > Bytes(view.spec().storage.size) &&
                        IsGrowing(view, *volume) && !volume->resize_pending_since;
   return lowered ? VolumeChange::kSize : VolumeChange::kNothing;
@@ -47,8 +47,8 @@ bool IsGrowing(const View& view, const VolumeFacts& volume) {
          Bytes(volume.present) < std::min(Bytes(volume.asked), Bytes(view.spec().storage.size));
 }
 
-// A volume whose file system is pending has grown already. A volume may also be larger than
-// requested, and the spec need not follow that.
+// A volume whose file system resize is pending has already been expanded. A volume may also be
+// larger than requested, and the spec does not have to match that.
 api::Quantity GrantedSize(const VolumeFacts& volume) {
   if (!volume.bound) return {};
   const bool granted = volume.present.empty() || volume.resize_pending_since ||
@@ -71,7 +71,7 @@ bool QuotaOutgrowsVolume(const View& view, const MemberView& member) {
   const api::Quantity size = GrantedSize(*member.volume());
   if (size.empty() || Bytes(size) >= Bytes(view.spec().storage.size)) return false;
   const std::int64_t quota = api::QuotaBytesOf(view.spec());
-  if (member.server() && member.server()->quota_bytes >= quota) return false;  // it has it already
+  if (member.server() && member.server()->quota_bytes >= quota) return false;  // already applied
   api::ClusterSpec granted = view.spec();
   granted.storage.size = size;
   return api::QuotaBytesOf(granted) < quota;

@@ -1,9 +1,9 @@
-// Growth: what the members' volumes lack, compared with spec.storage.
+// Growth: how the members' volumes differ from spec.storage.
 //
-// The claim itself says how large a volume is to be and is, because the slot's record never
-// changes: spec.storageSize of an EtcdMember is the size that its volume was made with. A volume
-// grows in place if its storage class allows that. If not, and for another class, the member gets a
-// successor on a new volume (rules/grow_volumes.cc).
+// The requested and the actual size come from the PVC, because spec.storageSize of an EtcdMember
+// never changes: it is the size that the volume was created with. A volume is expanded in place if
+// its storage class allows that. Otherwise, and when the class changes, the member is replaced by
+// one with a new volume (operator/cluster/plan/rules/grow_volumes.cc).
 //
 // Thread: pure.
 #pragma once
@@ -16,31 +16,31 @@ namespace quorate::op::plan {
 
 enum class VolumeChange {
   kNothing,
-  kSize,       // its PVC can request more, or less while the volume has not grown yet
-  kNewVolume,  // it cannot, or it has another storage class
+  kSize,       // its PVC can request more, or less while the expansion is still pending
+  kNewVolume,  // it cannot be expanded, or has another storage class
 };
 
-// Compares the member's volume with spec.storage. A member that leaves lacks nothing.
+// Compares the member's volume with spec.storage. A leaving member needs no change.
 VolumeChange NeededVolumeChange(const View& view, const MemberView& member);
 
 // Whether the PVC requests less than spec.storage.size.
 bool IsTooSmall(const View& view, const VolumeFacts& volume);
 
-// Whether the volume has less than both its PVC and spec.storage.size ask for.
+// Whether the volume is smaller than what both its PVC and spec.storage.size request.
 bool IsGrowing(const View& view, const VolumeFacts& volume);
 
-// As much of the PVC's request as the volume has reached; empty: it is not bound.
+// Returns the part of the PVC's request that the volume has reached; empty if it is not bound.
 api::Quantity GrantedSize(const VolumeFacts& volume);
-// The largest one of the members that stay; empty: none is known.
+// Returns the largest granted size among the members that are not leaving; empty if none is known.
 api::Quantity LargestGrantedSize(const View& view);
 
-// Whether the quota follows from spec.storage.size, and the member's volume is too small for it.
+// Whether the quota is derived from spec.storage.size, and the member's volume is too small for it.
 bool QuotaOutgrowsVolume(const View& view, const MemberView& member);
 
-// Within this time a kubelet lets the file system of a running pod grow, if it can.
+// The time in which a kubelet resizes the file system of a running pod, if it can.
 inline constexpr auto kOnlineResizeTimeout = std::chrono::minutes(5);
 
-// Whether the volume has grown, but its file system does not grow before the pod is made again.
+// Whether the volume was expanded, but its file system is resized only when the pod is recreated.
 bool NeedsNewPod(const View& view, const MemberView& member);
 
 }  // namespace quorate::op::plan

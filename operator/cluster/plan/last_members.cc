@@ -7,7 +7,7 @@
 namespace quorate::op::plan {
 namespace {
 
-// The PVCs that one deletion retains are marked within this time.
+// All PVCs that one cluster deletion retains are marked within this time.
 constexpr auto kOneDeletion = std::chrono::minutes(10);
 
 // Removes the PVCs of clusters that an EtcdRestore replaced, unless there are no others.
@@ -38,8 +38,8 @@ Volumes KeptVolumes(const View& view) {
   return volumes;
 }
 
-// Releases before 0.3.0 did not mark the last members. Their PVCs are told apart by the time at
-// which they were retained, and by the EtcdRestore that set some of them aside.
+// Releases before 0.3.0 did not mark the last members. Their PVCs are distinguished by the time at
+// which they were retained, and by the EtcdRestore that retained some of them.
 Volumes VolumesOfLastMembers(Volumes candidates) {
   std::erase_if(candidates, [](const VolumeFacts* volume) {
     return volume->member_id.empty() || volume->terminating || volume->lost;

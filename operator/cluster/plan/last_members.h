@@ -1,4 +1,4 @@
-// VolumesOfLastMembers: among the PVCs of a cluster's name, those with its newest data.
+// VolumesOfLastMembers: finds the PVCs with the newest data among those with a cluster's name.
 //
 // PVCs outlive their members. Some were retained when a member was replaced, some when a restore or
 // a quorum recovery set them aside, and some when the cluster was deleted. Only the last group, or
@@ -21,7 +21,7 @@ Volumes OwnVolumes(const View& view);
 // The PVCs of other clusters with the same name.
 Volumes KeptVolumes(const View& view);
 
-// The candidates whose members the cluster had last, including those that are already adopted.
+// Returns the PVCs of the cluster's most recent members, including those that are already adopted.
 Volumes VolumesOfLastMembers(Volumes candidates);
 
 // "a-1-data, a-2-data"

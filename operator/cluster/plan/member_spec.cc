@@ -10,7 +10,7 @@
 namespace quorate::op::plan {
 namespace {
 
-// A pod of the served spec is known to work, so it gets this long to start.
+// The served spec is known to work, so its pod gets this much time to start.
 constexpr auto kServedSpecStartsWithin = std::chrono::minutes(1);
 
 const Slot* SlotNamed(const Observed& observed, const std::string& name) {
@@ -29,8 +29,8 @@ bool HoldsMemberData(const Slot& slot) {
   return slot.volume && !slot.volume->member_id.empty();
 }
 
-// A member that has run the current image keeps it, even if its record is missing or stale: the
-// older image may not be able to read its data.
+// A member that has run the current image keeps it, even if its record is missing or stale, because
+// the older image may not be able to read its data.
 std::string PartsOfMember(const Desired& desired, const Slot& slot) {
   const std::string* recorded = RecordedParts(slot);
   const std::string& parts = recorded ? *recorded : desired.cluster.status.update.served_spec;
@@ -44,9 +44,9 @@ bool IsServing(const Slot& slot) {
   return HoldsMemberData(slot) && !slot.object.spec.leave && slot.pod && slot.server;
 }
 
-// The member whose spec a new one takes; nullptr: none serves.
-const Slot* ModelFor(const Desired& desired, const Observed& observed, const Slot& fresh) {
-  const Slot* replaced = SlotNamed(observed, fresh.object.spec.replaces);
+// Returns the member whose spec a new member inherits, or nullptr if none is serving.
+const Slot* ModelFor(const Desired& desired, const Observed& observed, const Slot& added) {
+  const Slot* replaced = SlotNamed(observed, added.object.spec.replaces);
   if (replaced != nullptr && IsServing(*replaced)) return replaced;
   // During a server change the new server ranks first, because the old one may be unable to join
   // it.
@@ -62,7 +62,8 @@ const Slot* ModelFor(const Desired& desired, const Observed& observed, const Slo
   return best;
 }
 
-// Since when the member has not run with its current pod, or has had none; nullopt: not known.
+// Returns since when the member has been down with its current pod, or has had no pod; nullopt if
+// that is unknown.
 std::optional<Time> DownSince(const MemberView& member) {
   const PodFacts* pod = member.pod();
   if (pod == nullptr) {
@@ -100,7 +101,7 @@ Desired DesiredForPod(const Desired& desired, const Observed& observed, const Cr
 bool MayRepairByUpdate(const View& view, const MemberView& member) {
   if (!view.formed()) return true;
   const PodFacts& pod = *member.pod();
-  // Its volume may hold data that the other server cannot read, and does not say so yet.
+  // Its volume may hold data that the other server cannot read, and is not annotated yet.
   if (member.listed && !HoldsMemberData(*member.slot) && pod.server != view.spec().server) {
     return false;
   }

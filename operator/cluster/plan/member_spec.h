@@ -1,11 +1,11 @@
-// PodPartsFor, DesiredForPod: which spec a member's next pod is made from.
+// PodPartsFor, DesiredForPod: which spec a member's next pod is created from.
 //
-// A pod that is created again after an eviction, a deletion or a task must not apply a pending
-// update, and must not undo one that the member already has. So every EtcdMember records the pod
-// parts (operator/model/served_spec.h) of its last pod in the annotation quorate.dev/pod-spec, and
-// only a restart that has passed the gate (gate.h) changes them. A new member takes the spec of the
-// member that it replaces, or else the one that is being served. A member from an older operator
-// has no record, and takes status.update.servedSpec.
+// A pod that is recreated after an eviction, a deletion or a task must not apply a pending update,
+// and must not undo one that the member already has. So every EtcdMember records the pod-related
+// spec fields (served_spec.h) of its last pod in the annotation quorate.dev/pod-spec, and only a
+// restart that has passed the gate (gate.h) changes them. A new member inherits the spec of the
+// member that it replaces, or else the one that is being served. A member created by an older
+// operator has no record, and uses status.update.servedSpec.
 //
 // Thread: pure.
 #pragma once
@@ -20,16 +20,16 @@ namespace quorate::op::plan {
 
 inline constexpr std::string_view kAnnotationPodSpec = "quorate.dev/pod-spec";
 
-// "": the pod is made from the current spec.
+// Returns "" if the pod is created from the current spec.
 std::string PodPartsFor(const Desired& desired, const Observed& observed, const CreatePod& step);
 // The same as a Desired, with the server that can read the member's data (server_kind.h).
 Desired DesiredForPod(const Desired& desired, const Observed& observed, const CreatePod& step);
 
-// Whether a member that does not run gets the current spec, which may be its fix. It does if the
-// gate is open, and after repair.gracePeriod in any case.
+// Whether a member that is not running gets the current spec, which may fix it. It does if the gate
+// is open, and in any case after repair.gracePeriod.
 bool MayRepairByUpdate(const View& view, const MemberView& member);
 
-// For a member without a pod: its recorded spec, and whether the current one may stand in.
+// For a member without a pod: its recorded spec, and whether the current one may be used instead.
 PodSource SourceForMissingPod(const View& view, const MemberView& member);
 
 }  // namespace quorate::op::plan

@@ -188,6 +188,16 @@ struct OutsideFacts {
   bool operator==(const OutsideFacts&) const = default;
 };
 
+// What speaks against the source of a cluster's initial data. Read only while it has no slots.
+struct DataSourceFacts {
+  // The applied manifest has spec.bootstrap.migrateFrom, but the stored object does not.
+  bool migrate_from_pruned = false;
+  // "EtcdCluster a in namespace db", if that object already manages the cluster at migrateFrom.
+  std::optional<std::string> managed_by;
+
+  bool operator==(const DataSourceFacts&) const = default;
+};
+
 // The cluster's Secrets with certificates. Their content never comes here.
 struct CertificateFacts {
   std::string due;          // sentence: what has to be made now; "": nothing
@@ -268,6 +278,7 @@ struct Observed {
   std::int32_t free_nodes = 0;
   RestoreSource restore;  // read only before the cluster is formed, or if it returns
   OutsideFacts outside;
+  DataSourceFacts data_source;
   std::string fresh_name;         // an unused name for the next slot
   std::vector<Refusal> refusals;  // in this pass
 

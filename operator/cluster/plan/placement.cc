@@ -9,31 +9,32 @@
 namespace quorate::op::plan {
 namespace {
 
-// From the last pod that became ready to a rebalancing, so that a drain can go on first.
+// The delay between the last pod becoming ready and a rebalancing, so that a drain can continue
+// first.
 constexpr auto kStableFor = std::chrono::seconds(30);
 // Bounds the churn if something else, such as a descheduler, keeps packing the members together.
 constexpr auto kBetweenMoves = std::chrono::minutes(5);
 constexpr auto kRetryUnplaced = std::chrono::hours(1);
 constexpr auto kRetryFailed = std::chrono::minutes(2);
 
-bool IsForHealthyMember(const api::EtcdMember& fresh) {
-  return fresh.spec.reason == api::SlotReason::kMove ||
-         fresh.spec.reason == api::SlotReason::kNewVolume ||
-         fresh.spec.reason == api::SlotReason::kNewServer;
+bool IsForHealthyMember(const api::EtcdMember& replacement) {
+  return replacement.spec.reason == api::SlotReason::kMove ||
+         replacement.spec.reason == api::SlotReason::kNewVolume ||
+         replacement.spec.reason == api::SlotReason::kNewServer;
 }
 
 bool IsSmall(const View& view) {
   return view.spec().replicas == 1 || view.spec().replicas == 2;
 }
 
-// Whether the slot was made for a storage class that the spec no longer asks for.
-bool HasFormerClass(const View& view, const api::EtcdMember& slot) {
+// Whether the slot was created for a storage class that the spec no longer requests.
+bool HasOutdatedClass(const View& view, const api::EtcdMember& slot) {
   const auto& tried = slot.spec.storage_class_name;
   return tried && tried != view.spec().storage.storage_class_name;
 }
 
-// How many voters the cluster can lose at once.
-int Spare(const View& view) {
+// The number of voter failures that the cluster tolerates.
+int FaultTolerance(const View& view) {
   return view.voters() - View::Quorum(view.voters());
 }
 
@@ -47,8 +48,8 @@ std::map<std::string, std::vector<const MemberView*>> VotersByNode(const View& v
   return nodes;
 }
 
-// Whether another member's node takes pods, and the anti-affinity allows a second member there.
-bool HasRoomBesideOthers(const View& view, const MemberView& member) {
+// Whether another member's node is schedulable, and the anti-affinity allows a second member there.
+bool CanShareNode(const View& view, const MemberView& member) {
   if (view.spec().scheduling.anti_affinity == api::AntiAffinity::kRequired) return false;
   return std::ranges::any_of(view.members(), [&](const MemberView& other) {
     const PodFacts* pod = other.pod();
@@ -82,7 +83,7 @@ bool MovesMembers(const View& view) {
 std::vector<const MemberView*> QuorumOnOneNode(const View& view) {
   if (view.spec().replicas < 3) return {};
   for (const auto& [node, voters] : VotersByNode(view)) {
-    if (static_cast<int>(voters.size()) > Spare(view)) return voters;
+    if (static_cast<int>(voters.size()) > FaultTolerance(view)) return voters;
   }
   return {};
 }
@@ -91,7 +92,8 @@ bool HasBetterNode(const View& view) {
   if (view.observed().free_nodes > 0) return true;
   return std::ranges::any_of(VotersByNode(view), [&](const auto& entry) {
     const auto& voters = entry.second;
-    return !voters.front()->pod()->node_cordoned && static_cast<int>(voters.size()) < Spare(view);
+    return !voters.front()->pod()->node_cordoned &&
+           static_cast<int>(voters.size()) < FaultTolerance(view);
   });
 }
 
@@ -115,8 +117,8 @@ std::optional<Rebalance> FindRebalance(const View& view) {
   return Rebalance{moved,
                    "Rebalancing: node " + moved->pod()->node + " runs " +
                        std::to_string(neighbours.size()) + " of " + std::to_string(view.voters()) +
-                       " members, so its loss would end the quorum; " + moved->name +
-                       " moves to another node",
+                       " members, so the cluster loses quorum if it fails; " + moved->name +
+                       " will move to another node",
                    RebalanceDue(view)};
 }
 
@@ -135,48 +137,50 @@ bool CanMoveAway(const View& view, const MemberView& member) {
   if (member.successor != nullptr) return true;
   if (!MovesMembers(view) || member.pod() == nullptr) return false;
   return FindFailedMove(view) == nullptr &&
-         (view.observed().free_nodes > 0 || HasRoomBesideOthers(view, member));
+         (view.observed().free_nodes > 0 || CanShareNode(view, member));
 }
 
-std::string WhyUnschedulable(const View& view, const MemberView& fresh) {
+std::string WhyUnschedulable(const View& view, const MemberView& replacement) {
   const auto is_over = [&](const std::optional<Time>& since) {
     return since && view.now() - *since >= view.spec().repair.grace_period;
   };
-  const VolumeFacts* volume = fresh.volume();
-  std::string cause = volume ? volume->problem : "";  // of the pod's problem, too
-  const PodFacts* pod = fresh.pod();
+  const VolumeFacts* volume = replacement.volume();
+  std::string cause = volume ? volume->problem : "";  // also the cause of the pod's problem
+  const PodFacts* pod = replacement.pod();
   if (pod == nullptr) {
     const bool waits = volume != nullptr && !volume->bound;
-    if (!waits || !is_over(fresh.slot->object.meta.created)) return "";
-    return cause.empty() ? "its volume claim is not bound" : cause;
+    if (!waits || !is_over(replacement.slot->object.meta.created)) return "";
+    return cause.empty() ? "its PVC is not bound" : cause;
   }
   if (!pod->node.empty() || !is_over(pod->created)) return "";
   if (!cause.empty()) return cause;
   return pod->problem.empty() ? "" : "its pod cannot be scheduled: " + pod->problem;
 }
 
-std::string WhyMoveFailed(const View& view, const MemberView& fresh) {
+std::string WhyMoveFailed(const View& view, const MemberView& replacement) {
   const bool moves = std::ranges::any_of(
-      view.members(), [&](const MemberView& member) { return member.successor == &fresh; });
-  if (!moves || !IsForHealthyMember(fresh.slot->object)) return "";
-  const bool has_volume = fresh.volume() != nullptr && fresh.volume()->bound;
-  if (!has_volume && HasFormerClass(view, fresh.slot->object)) {
-    return "the spec asks for another storage class now";
+      view.members(), [&](const MemberView& member) { return member.successor == &replacement; });
+  if (!moves || !IsForHealthyMember(replacement.slot->object)) return "";
+  const bool has_volume = replacement.volume() != nullptr && replacement.volume()->bound;
+  if (!has_volume && HasOutdatedClass(view, replacement.slot->object)) {
+    return "the spec now requests a different storage class";
   }
-  const PodFacts* pod = fresh.pod();
-  if (pod == nullptr || pod->node.empty()) return WhyUnschedulable(view, fresh);
-  if (fresh.slot->object.spec.reason != api::SlotReason::kMove) return "";  // any node will do
-  if (pod->node_cordoned) return "its node " + pod->node + " is cordoned, too";
+  const PodFacts* pod = replacement.pod();
+  if (pod == nullptr || pod->node.empty()) return WhyUnschedulable(view, replacement);
+  if (replacement.slot->object.spec.reason != api::SlotReason::kMove)
+    return "";  // any node will do
+  if (pod->node_cordoned) return "its node " + pod->node + " is cordoned too";
   if (IsSmall(view) || view.voters() != view.spec().replicas) return "";
   const auto nodes = VotersByNode(view);
   const auto there = nodes.find(pod->node);
   int neighbours = there == nodes.end() ? 0 : static_cast<int>(there->second.size());
   for (const MemberView& member : view.members()) {
-    const bool goes = member.successor == &fresh && member.pod();
+    const bool goes = member.successor == &replacement && member.pod();
     if (goes && member.pod()->node == pod->node) --neighbours;
   }
-  if (neighbours + 1 <= Spare(view)) return "";
-  return "it was placed on node " + pod->node + ", which would still carry the quorum";
+  if (neighbours + 1 <= FaultTolerance(view)) return "";
+  return "it was scheduled on node " + pod->node +
+         ", whose failure would still cause a loss of quorum";
 }
 
 bool WasNotPlaced(const api::EtcdMember& slot) {
@@ -190,7 +194,7 @@ Time RetryTime(const api::EtcdMember& slot) {
 
 bool IsFailedMove(const View& view, const api::EtcdMember& slot) {
   const auto& leave = slot.spec.leave;
-  return IsForHealthyMember(slot) && !HasFormerClass(view, slot) && leave &&
+  return IsForHealthyMember(slot) && !HasOutdatedClass(view, slot) && leave &&
          leave->reason == api::SlotReason::kStuck && view.now() < RetryTime(slot);
 }
 

@@ -1,9 +1,9 @@
-// Placement: whether members run on the right nodes, and whether Kubernetes has better ones.
+// Placement: whether members run on suitable nodes, and whether better nodes are available.
 //
-// Members avoid each other's nodes when they are placed. Later drains bring them together, because
-// an evicted pod starts where there is room. And a cluster of one or two members cannot spare any
-// during a drain. In both cases the operator moves a member: a fresh one on another node takes its
-// place (rules/move.cc).
+// Anti-affinity spreads members when they are scheduled. Later drains can bring them together,
+// because an evicted pod starts wherever there is capacity. And a cluster of one or two members
+// cannot lose any during a drain. In both cases the operator moves a member by replacing it with a
+// new one on another node (operator/cluster/plan/rules/move.cc).
 //
 // Thread: pure.
 #pragma once
@@ -16,48 +16,49 @@
 
 namespace quorate::op::plan {
 
-// Whether the operator may move the members of this cluster by itself.
+// Whether the operator may move the members of this cluster automatically.
 bool MovesMembers(const View& view);
 
-// The voters of a node whose loss would end the quorum; empty: there is no such node. Always empty
-// for one or two members, because their quorum ends with any of them.
+// Returns the voters on a node whose failure would cause a loss of quorum; empty if there is no
+// such node. Always empty for one or two members, because they cannot tolerate any failure.
 std::vector<const MemberView*> QuorumOnOneNode(const View& view);
-// Whether a member could go to a node that would not carry the quorum then.
+// Whether a member could move to a node whose failure would not cause a loss of quorum.
 bool HasBetterNode(const View& view);
 
-// Whether no change is under way and every pod serves. A pending restart counts as a change, unless
-// the gate holds it.
+// Whether no change is in progress and every pod is ready. A pending restart counts as a change,
+// unless the gate holds it.
 bool IsStable(const View& view);
 
 struct Rebalance {
   const MemberView* member = nullptr;  // a follower on the node that runs a quorum
-  std::string reason;                  // sentence
-  Time due;                            // not before then
+  std::string reason;                  // for the status message
+  Time due;                            // the earliest time for the move
 };
-// The move that would spread the quorum of a stable cluster; nullopt: none is needed or possible.
+// Returns the move that would spread the quorum of a stable cluster; nullopt if none is needed or
+// possible.
 std::optional<Rebalance> FindRebalance(const View& view);
 
-// The member of a cluster of one or two whose node is cordoned, a follower if there is one;
-// nullptr: none. Larger clusters can spare a member during a drain.
+// Returns a member of a one- or two-member cluster whose node is cordoned, preferring a follower,
+// or nullptr. Larger clusters can lose a member during a drain.
 const MemberView* OnCordonedNode(const View& view);
-// Whether the member goes to another node, or would do so if its node were cordoned.
+// Whether the member is moving to another node, or would do so if its node were cordoned.
 bool CanMoveAway(const View& view, const MemberView& member);
 
-// Why a fresh member has had no place to run for repair.gracePeriod; "": it has one, or not so
-// long.
-std::string WhyUnschedulable(const View& view, const MemberView& fresh);
-// Why a fresh member that was to take the place of a healthy one is of no use: it finds no room, or
-// its node is no better; "": it is of use, or it is not placed yet.
-std::string WhyMoveFailed(const View& view, const MemberView& fresh);
-// When the next attempt follows such a slot that was dropped. REQUIRES: it is leaving.
+// Returns why a new member has been unschedulable for repair.gracePeriod; "" if it is scheduled, or
+// has not waited that long.
+std::string WhyUnschedulable(const View& view, const MemberView& replacement);
+// Returns why the replacement of a healthy member is useless: it cannot be scheduled, or its node
+// is no better. Returns "" if it is useful, or not scheduled yet.
+std::string WhyMoveFailed(const View& view, const MemberView& replacement);
+// Returns when the move is retried after such a slot was dropped. REQUIRES: it is leaving.
 Time RetryTime(const api::EtcdMember& slot);
 // Whether the slot was dropped because it found no suitable node or volume. Otherwise it failed as
 // a learner. REQUIRES: it is leaving.
 bool WasNotPlaced(const api::EtcdMember& slot);
-// Whether the slot was such a fresh member, and its RetryTime() has not come. Its record stays that
-// long, and the operator moves no other member.
+// Whether the slot was such a replacement, and its RetryTime() has not come. Its EtcdMember is kept
+// until then, and the operator moves no other member.
 bool IsFailedMove(const View& view, const api::EtcdMember& slot);
-// Such a slot; nullptr: none.
+// Returns a slot for which IsFailedMove() is true, or nullptr.
 const api::EtcdMember* FindFailedMove(const View& view);
 
 }  // namespace quorate::op::plan

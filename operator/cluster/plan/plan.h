@@ -24,7 +24,7 @@
 namespace quorate::op::plan {
 
 struct Plan {
-  std::string rule;  // "10 replace"
+  std::string rule;  // its name, for logs and transcripts
   api::Operation operation = api::Operation::kNone;
   std::optional<Step> next;                    // nullopt: wait, or nothing to do
   std::vector<std::string> then;               // the steps after this one, for people to read

@@ -46,12 +46,13 @@ Time SinceWhen(const Plan& plan, const api::PlanStatus& before, Time now) {
 }  // namespace
 
 std::span<const Rule> RulesInOrder() {
-  static constexpr std::array<Rule, 28> kRules = {
-      Finalize,     Paused,       Reattach,     RestoreInPlace, Adopt,       IdentityConflict,
-      UndoRecovery, Surroundings, Hibernate,    FinishInFlight, Recover,     TotalLoss,
-      MigrateIn,    Bootstrap,    RecreatePod,  ChangeServer,   GrowVolumes, ReplaceFailed,
-      TlsHandshake, QuorumLost,   ReclaimSpace, Learner,        Encrypt,     Roll,
-      ScaleDown,    ScaleUp,      Move,         Nothing};
+  static constexpr std::array<Rule, 29> kRules = {
+      Finalize,         Paused,       Reattach,     RestoreInPlace, Adopt,
+      IdentityConflict, UndoRecovery, Surroundings, Hibernate,      CheckDataSource,
+      FinishInFlight,   Recover,      TotalLoss,    MigrateIn,      Bootstrap,
+      RecreatePod,      ChangeServer, GrowVolumes,  ReplaceFailed,  TlsHandshake,
+      QuorumLost,       ReclaimSpace, Learner,      Encrypt,        Roll,
+      ScaleDown,        ScaleUp,      Move,         Nothing};
   return kRules;
 }
 

@@ -14,28 +14,27 @@
 
 namespace quorate::op::plan {
 
-// A complete backup of this cluster.
+// A completed backup of this cluster.
 struct RestoreCandidate {
   std::string name;
   api::Time time;
   std::int64_t revision = 0;
-  bool proven = false;  // it was restored in a trial
-  bool given_up =
-      false;  // its state gave way to an earlier one (operator/model/abandoned_backups.h)
-  // How far the archive continues the backup. The revision is exact; 0: only the time is known.
+  bool proven = false;    // it passed a test restore
+  bool given_up = false;  // a restore abandoned its state (abandoned_backups.h)
+  // How far the archive continues the backup. The revision is exact, or 0 if only the time is
+  // known.
   std::optional<api::PreciseTime> leads_on_to;
   std::int64_t leads_on_to_revision = 0;
-  std::string
-      doubt{};  // why only a person may choose it, as a sentence; "": nothing speaks against
+  std::string doubt{};  // why only the user may choose it; empty if there is no such reason
 
   bool operator==(const RestoreCandidate&) const = default;
 };
 
-// Read only while the quorum is lost or no volume has data.
+// Read only while quorum is lost or no volume has data.
 struct RestoreCandidateFacts {
-  std::vector<RestoreCandidate> backups;  // the one that loses the least first
-  std::string restore;  // name of the EtcdRestore that brings it back; "": not read
-  std::optional<api::RestorePhase> phase;  // nullopt: there is none yet
+  std::vector<RestoreCandidate> backups;  // ordered by data loss, least first
+  std::string restore;  // name of the EtcdRestore for the cluster; empty if not read
+  std::optional<api::RestorePhase> phase;  // nullopt if it does not exist yet
   std::string message;                     // of that EtcdRestore
 
   bool operator==(const RestoreCandidateFacts&) const = default;

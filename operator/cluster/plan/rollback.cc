@@ -15,19 +15,18 @@ namespace {
 using std::chrono::minutes;
 
 constexpr std::int32_t kCrashes = 3;
-constexpr auto kImagePulledWithin =
-    minutes(2);                              // and whatever else a kubelet does before the start
-constexpr auto kPlacedWithin = minutes(5);   // a cluster may get a new node first
-constexpr auto kServesWithin = minutes(10);  // a long log is replayed first
-// A single member has no others that still run with the former spec. So that one is remembered
-// until the new one has proved itself.
-constexpr auto kProvenAlone = minutes(10);
+constexpr auto kImagePulledWithin = minutes(2);  // including the kubelet's other setup
+constexpr auto kScheduledWithin = minutes(5);    // an autoscaler may add a node first
+constexpr auto kServesWithin = minutes(10);      // a long WAL is replayed first
+// A single-member cluster has no other members that still run the previous spec. So the previous
+// spec is kept until the new one has run for this long.
+constexpr auto kSingleMemberSoakTime = minutes(10);
 
 bool Counts(const View& view, const MemberView& member) {
   return member.slot != nullptr && !member.leaving && view.IsVoter(member);
 }
 
-// Whether every member serves with the spec that the operator goes by.
+// Whether every member is serving with the spec that the operator currently applies.
 bool IsServed(const View& view) {
   if (!view.AllQuiet() || view.voters() != view.spec().replicas) return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
@@ -36,21 +35,22 @@ bool IsServed(const View& view) {
     if (pod == nullptr || !pod->ready || pod->terminating || pod->starts_new) return false;
     if (pod->revision != view.desired().revision) return false;
     return view.voters() > 1 || !pod->ready_changed ||
-           view.now() - *pod->ready_changed >= kProvenAlone ||
+           view.now() - *pod->ready_changed >= kSingleMemberSoakTime ||
            view.desired().cluster.status.update.served.empty();
   });
 }
 
-// Whether the data may not be what the former spec's server can read.
-bool CannotReturnTo(const View& view, const api::ClusterSpec& former) {
-  if (former.server != view.spec().server) return true;
+// Whether the previous spec's server may be unable to read the data.
+bool CannotRollBackTo(const View& view, const api::ClusterSpec& previous) {
+  if (previous.server != view.spec().server) return true;
   const std::string& newest = view.desired().cluster.status.newest_version;
-  return !newest.empty() && IsOlderMinor(former.version, newest);
+  return !newest.empty() && IsOlderMinor(previous.version, newest);
 }
 
-// Whether another spec can help against the symptom. A node that has no room for the pod of the
-// former spec has none for this one either.
-bool MayBeTheSpecs(const View& view, const MemberView& member, const api::ClusterSpec& former) {
+// Whether a rollback could fix the symptom. If both specs have the same placement, a pod that
+// cannot be scheduled with one cannot be scheduled with the other either.
+bool MayBeCausedBySpec(const View& view, const MemberView& member,
+                       const api::ClusterSpec& previous) {
   const Cause cause = FindEvidence(view, member).cause;
   if (cause != Cause::kNone && cause != Cause::kCrashes && cause != Cause::kDataUnusable) {
     return false;
@@ -62,25 +62,26 @@ bool MayBeTheSpecs(const View& view, const MemberView& member, const api::Cluste
   }
   const auto full = static_cast<std::int32_t>(ExitCode::kDiskFull);
   if (pod.last_exit && pod.last_exit->code == full) return false;
-  const api::ClusterSpec& present = view.spec();
-  const bool same_place = former.resources == present.resources &&
-                          former.scheduling == present.scheduling && former.pod == present.pod;
-  return !pod.node.empty() || !same_place;
+  const api::ClusterSpec& current = view.spec();
+  const bool same_placement = previous.resources == current.resources &&
+                              previous.scheduling == current.scheduling &&
+                              previous.pod == current.pod;
+  return !pod.node.empty() || !same_placement;
 }
 
-// An unneeded backup stays on record until it is deleted.
+// An unneeded backup stays in the status until it is deleted.
 std::string PendingBackup(const Observed& observed) {
   if (observed.unneeded_backup) return observed.unneeded_backup->name;
   const PlannedBackup& backup = observed.update_backup;
   return backup.phase == api::BackupPhase::kPending ? backup.name : "";
 }
 
-// Whether it has had its chance.
+// Whether the pod has had enough time or attempts to start.
 bool HasFailed(const PodFacts& pod, Time now) {
   if (pod.last_exit && pod.restarts >= kCrashes) return true;
   if (!pod.created) return false;
   const auto age = now - *pod.created;
-  if (pod.node.empty()) return age >= kPlacedWithin;
+  if (pod.node.empty()) return age >= kScheduledWithin;
   if (!pod.problem.empty() && !pod.last_exit) return age >= kImagePulledWithin;
   return age >= kServesWithin;
 }
@@ -89,30 +90,30 @@ bool HasFailed(const PodFacts& pod, Time now) {
 
 const MemberView* FindFailedCanary(const View& view) {
   const api::UpdateStatus& record = view.desired().cluster.status.update;
-  const std::string& present = view.desired().revision;
-  const bool may_go_back = view.spec().update.rollback == api::Automation::kAuto &&
-                           !record.served_spec.empty() && record.served != present &&
-                           view.desired().given_up.empty();
-  if (!may_go_back || !view.formed() || view.desired().deleted()) return nullptr;
+  const std::string& current = view.desired().revision;
+  const bool may_roll_back = view.spec().update.rollback == api::Automation::kAuto &&
+                             !record.served_spec.empty() && record.served != current &&
+                             view.desired().given_up.empty();
+  if (!may_roll_back || !view.formed() || view.desired().deleted()) return nullptr;
   const MemberView* first = nullptr;
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
     if (!Counts(view, member) || pod == nullptr) continue;
     if (pod->revision == record.served) continue;
-    if (pod->revision != present || pod->terminating || first != nullptr) return nullptr;
+    if (pod->revision != current || pod->terminating || first != nullptr) return nullptr;
     first = &member;
   }
   if (first == nullptr || first->server() != nullptr || first->pod()->ready) return nullptr;
-  api::ClusterSpec former = view.spec();
-  if (!model::ReadPodParts(record.served_spec, former) || CannotReturnTo(view, former))
+  api::ClusterSpec previous = view.spec();
+  if (!model::ReadPodParts(record.served_spec, previous) || CannotRollBackTo(view, previous))
     return nullptr;
-  return MayBeTheSpecs(view, *first, former) ? first : nullptr;
+  return MayBeCausedBySpec(view, *first, previous) ? first : nullptr;
 }
 
 api::UpdateStatus NextUpdate(const View& view) {
   api::UpdateStatus record = view.desired().cluster.status.update;
   const bool given_up = !view.desired().given_up.empty();
-  if (!given_up) {  // the user has changed the spec since, or wants it to be tried again
+  if (!given_up) {  // the user has changed the spec, or asked for a retry
     record = {.served = record.served, .served_spec = record.served_spec};
   }
   record.expired_approval = NextExpiredApproval(view);
@@ -134,7 +135,7 @@ api::UpdateStatus NextUpdate(const View& view) {
 }
 
 std::string RollbackAdvice(const View& view) {
-  return "the spec to be corrected. To try the same once more: kubectl -n " + view.desired().ns() +
+  return "the spec to be corrected. To retry the same spec: kubectl -n " + view.desired().ns() +
          " patch etcdcluster " + view.desired().name() +
          R"( --type=merge -p '{"spec":{"update":{"rollback":"Manual"}}}')";
 }

@@ -1,14 +1,14 @@
-// NextUpdate: what the operator remembers about changed specs, so that a member that fails with a
-// new one can go back to the one before.
+// NextUpdate: the state that the operator keeps about spec changes, so that a member that fails
+// with a new spec can be rolled back.
 //
-// While all members serve, status.update keeps the parts of the spec that their pods were made
-// from. If the first member that gets a changed spec fails, that spec is given up: from then on
-// MakeDesired() goes by the former one, until the user changes the spec. So Roll makes the member's
-// pod again on its own volume, and nothing asks anything of the others. spec.update.rollback can
-// forbid it, and then the given-up spec is tried again.
+// While all members are serving, status.update stores the parts of the spec that their pods were
+// created from. If the first member that gets a changed spec fails, that spec is marked as failed,
+// and MakeDesired() uses the previous one until the user changes the spec again. So Roll recreates
+// the member's pod on its own volume, and the other members are not touched. spec.update.rollback
+// can disable this; the failed spec is then tried again.
 //
-// A member never goes back below a minor version that any member has run, because its data may have
-// changed. If the status is lost, a failed update waits for a person, as with rollback Manual.
+// A member is never rolled back below a minor version that any member has run, because its data may
+// have changed. If the status is lost, a failed update waits for the user, as with rollback Manual.
 //
 // Thread: pure.
 #pragma once
@@ -19,13 +19,14 @@
 
 namespace quorate::op::plan {
 
-// The record after a pass.
+// Returns status.update after this pass.
 api::UpdateStatus NextUpdate(const View& view);
 
-// The first member with the present spec, if it does not serve and can go back; nullptr: none.
+// Returns the first member with the current spec if it is not serving and can be rolled back,
+// otherwise nullptr.
 const MemberView* FindFailedCanary(const View& view);
 
-// "; correct the spec ..." is what a person can do about a spec that was given up.
+// Says what the user can do after a rollback: "the spec to be corrected. To retry ...".
 std::string RollbackAdvice(const View& view);
 
 }  // namespace quorate::op::plan

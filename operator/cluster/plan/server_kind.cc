@@ -5,21 +5,21 @@
 namespace quorate::op::plan {
 namespace {
 
-// The etcd whose behaviour Quorate's server has, so one that can join its members.
-constexpr const char* kUsualEtcd = "3.6.14";
+// The etcd version that Quorate's server is compatible with, so it can join Quorate members.
+constexpr const char* kCompatibleEtcdVersion = "3.6.14";
 
-// What the member ran last. Its record can be lost with its slot; then any image that can read the
-// data will do.
+// Returns the server that the member ran last. That record can be lost with the slot; then any
+// image that can read the data will do.
 api::MemberServer RecordOf(const Desired& desired, const Slot& slot, api::ServerKind kind) {
   const auto& known = slot.object.status.server;
   if (known && known->kind == kind && !known->image.empty()) return *known;
-  api::ClusterSpec usual;
-  usual.server = kind;
-  usual.version = kUsualEtcd;
+  api::ClusterSpec fallback;
+  fallback.server = kind;
+  fallback.version = kCompatibleEtcdVersion;
   const bool in_pod = slot.pod && slot.pod->server == kind && !slot.pod->image.empty();
-  if (in_pod) return {kind, usual.version, slot.pod->image};
+  if (in_pod) return {kind, fallback.version, slot.pod->image};
   if (kind == api::ServerKind::kQuorate) return {kind, "", desired.tools_image};
-  return {kind, usual.version, api::ImageOf(usual, "")};
+  return {kind, fallback.version, api::ImageOf(fallback, "")};
 }
 
 }  // namespace

@@ -1,9 +1,9 @@
-// ServerOf, DesiredFor: which program a member runs, Quorate's server or etcd itself.
+// ServerOf, DesiredFor: which server a member runs, Quorate's or etcd.
 //
-// A member stays with the program that wrote its data, so that its pod can be made again at any
-// time. If spec.server asks for the other one, a fresh member takes its place
-// (rules/change_server.cc). Until then DesiredFor() says how its pod is made: as the spec asks, but
-// with its own program, from the image that it ran last.
+// A member keeps the server that wrote its data, so that its pod can be recreated at any time. If
+// spec.server requests the other one, a new member replaces it
+// (operator/cluster/plan/rules/change_server.cc). Until then, DesiredFor() gives the spec for its
+// pod: the current one, but with the member's own server and the image that it ran last.
 //
 // Thread: pure.
 #pragma once
@@ -13,9 +13,9 @@
 
 namespace quorate::op::plan {
 
-// A slot whose volume has no member's data yet gets the program that the spec asks for.
+// A slot whose volume holds no member data yet gets the server that the spec requests.
 api::ServerKind ServerOf(const Desired& desired, const Slot& slot);
-// Whether the member has a slot and runs another program than the spec asks for.
+// Whether the member has a slot and runs a different server than the spec requests.
 bool HasOtherServer(const View& view, const MemberView& member);
 
 Desired DesiredFor(const Desired& desired, const Slot& slot);

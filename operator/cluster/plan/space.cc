@@ -5,7 +5,7 @@
 namespace quorate::op::plan {
 namespace {
 
-// A server refuses writes when less than --quorate-disk-reserve-bytes (64 MiB) is free, and accepts
+// A server rejects writes when less than --quorate-disk-reserve-bytes (64 MiB) is free, and accepts
 // them again only when twice as much is free.
 constexpr std::int64_t kFreeBytesMin = std::int64_t{128} << 20;
 
@@ -35,7 +35,7 @@ std::string FullVolumes(const View& view) {
   return full;
 }
 
-// etcd itself raises the alarm only for its quota, so the space on its disk does not matter.
+// etcd raises the alarm only for its quota, so the free space on its disk does not matter.
 bool KnowsFreeSpace(const View& view) {
   return std::ranges::all_of(view.members(), [](const MemberView& member) {
     const bool has_etcd = member.pod() && member.pod()->server == api::ServerKind::kEtcd;
@@ -43,7 +43,7 @@ bool KnowsFreeSpace(const View& view) {
   });
 }
 
-// A twentieth of the quota is left for the next writes.
+// Leaves 5% of the quota for the next writes.
 bool IsStoreFull(const View& view) {
   return std::ranges::any_of(view.members(), [](const MemberView& member) {
     const ServerFacts* server = member.server();

@@ -1,7 +1,7 @@
-// Space: why a cluster takes no writes, when the alarm NOSPACE is raised.
+// Space: why a cluster with a NOSPACE alarm rejects writes.
 //
-// A member raises the alarm when a write would exceed the store's quota, or when its volume is
-// nearly full. The alarm stays until somebody disarms it.
+// A member raises the alarm when a write would exceed the database quota, or when its volume is
+// nearly full. The alarm stays until it is disarmed.
 //
 // Thread: pure.
 #pragma once
@@ -19,14 +19,14 @@ bool HasAlarm(const ServerFacts& server, std::string_view alarm);
 bool HasAlarm(const View& view, std::string_view alarm);
 bool HasSpaceAlarm(const View& view);
 
-// The volume claims with too little free space for writes, separated by commas; "": none is known.
+// Returns the PVCs that are known to have too little free space for writes, separated by commas.
 std::string FullVolumes(const View& view);
-// Whether every member has told how much free space its volume has.
+// Whether every member has reported the free space on its volume.
 bool KnowsFreeSpace(const View& view);
 
-// Whether the store is so near its quota that the next writes would raise the alarm again.
+// Whether the database is so close to its quota that the next writes would raise the alarm again.
 bool IsStoreFull(const View& view);
-// The revision of the store; 0: no member answers.
+// Returns the current revision, or 0 if no member responds.
 std::int64_t RevisionOf(const View& view);
 
 }  // namespace quorate::op::plan

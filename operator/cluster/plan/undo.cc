@@ -8,7 +8,7 @@
 namespace quorate::op::plan {
 namespace {
 
-// The volume claim with this UID; nullptr: it is gone.
+// Returns the PVC with this UID, or nullptr if it no longer exists.
 const VolumeFacts* FindVolume(const View& view, const std::string& uid) {
   if (uid.empty()) return nullptr;
   for (const MemberView& member : view.members()) {
@@ -24,47 +24,47 @@ bool CanBeUsed(const View& view, const VolumeFacts& volume) {
          ParseClusterId(volume.cluster_id) == view.cluster_id();
 }
 
-// The members know each other by the addresses of their time.
-bool SpeaksAsBefore(const View& view, const VolumeFacts& volume) {
+// The former members still have the peer URLs (http or https) from before the recovery.
+bool HasCompatibleTlsMode(const View& view, const VolumeFacts& volume) {
   const api::Encryption phase = model::EncryptionOf(view.desired().cluster);
   return model::AcceptsBoth(phase) || volume.encrypted == model::Prefers(phase, true);
 }
 
-struct Comeback {
+struct FormerQuorum {
   int votes = 0;
-  std::string names;    // "b, c": those whose volumes can be used
+  std::string names;    // "b, c": the members whose volumes are usable
   std::string missing;  // the others
-  std::string changed;  // sentence: what the spec has to be for them; "": as it is
+  std::string changed;  // the spec change that these members need; empty if none
 };
 
-Comeback FindComebackOf(const View& view) {
-  Comeback comeback;
+FormerQuorum FindFormerQuorum(const View& view) {
+  FormerQuorum quorum;
   const auto add = [](std::string& names, const std::string& name) {
     names += (names.empty() ? "" : ", ") + name;
   };
   for (const model::FormerVolume& former : view.desired().former.volumes) {
     const VolumeFacts* volume = FindVolume(view, former.uid);
     if (!former.votes || volume == nullptr || !CanBeUsed(view, *volume)) {
-      add(comeback.missing, former.member);
+      add(quorum.missing, former.member);
       continue;
     }
-    ++comeback.votes;
-    add(comeback.names, former.member);
+    ++quorum.votes;
+    add(quorum.names, former.member);
     if (volume->server != view.spec().server) {
-      comeback.changed = "spec.server to be " + std::string(api::Word(volume->server)) + " again";
-    } else if (!SpeaksAsBefore(view, *volume)) {
-      comeback.changed = "spec.tls.mode to be as it was then";
+      quorum.changed = "spec.server to be " + std::string(api::Word(volume->server)) + " again";
+    } else if (!HasCompatibleTlsMode(view, *volume)) {
+      quorum.changed = "spec.tls.mode to be set back to its value before the recovery";
     }
   }
-  return comeback;
+  return quorum;
 }
 
-// A member whose data would go with its pod; nullptr: none.
+// Returns a member whose data would be lost if its pod stopped, or nullptr.
 const MemberView* RunsOnLostVolume(const View& view) {
   const auto found = std::ranges::find_if(view.members(), [](const MemberView& member) {
     const VolumeFacts* volume = member.volume();
-    const bool goes = member.doomed || (volume != nullptr && volume->terminating);
-    return goes && member.pod() != nullptr && !member.pod()->terminating;
+    const bool is_lost = member.doomed || (volume != nullptr && volume->terminating);
+    return is_lost && member.pod() != nullptr && !member.pod()->terminating;
   });
   return found == view.members().end() ? nullptr : &*found;
 }
@@ -72,19 +72,19 @@ const MemberView* RunsOnLostVolume(const View& view) {
 }  // namespace
 
 std::string UndoBlocker(const View& view) {
-  if (view.spec().replicas == 0) return "spec.replicas to rise";
-  if (view.MovesIn()) return "the members of the old etcd cluster to have left";
+  if (view.spec().replicas == 0) return "spec.replicas to be raised above 0";
+  if (view.MovesIn()) return "the members of the source cluster to be removed";
   const int needed = View::Quorum(view.desired().former.voters);
-  const Comeback comeback = FindComebackOf(view);
-  if (comeback.votes < needed) {
+  const FormerQuorum quorum = FindFormerQuorum(view);
+  if (quorum.votes < needed) {
     return "the volumes of " + std::to_string(needed) + " former members; those of " +
-           comeback.missing + " are gone, damaged or on machines that are gone";
+           quorum.missing + " are missing, damaged or on nodes that no longer exist";
   }
-  if (!comeback.changed.empty()) return comeback.changed;
+  if (!quorum.changed.empty()) return quorum.changed;
   const MemberView* risky = RunsOnLostVolume(view);
   if (risky == nullptr) return "";
-  return "a fresh member to take the place of " + risky->name +
-         ", because its volume claim is being deleted and its data would go with its pod";
+  return "a new member to replace " + risky->name +
+         ", because its PVC is being deleted and its data would be lost with its pod";
 }
 
 std::string DescribeUndo(const View& view) {
@@ -94,12 +94,12 @@ std::string DescribeUndo(const View& view) {
                        !IsUndoApproved(view);
   if (!may_ask || !UndoBlocker(view).empty()) return "";
   const std::string since = former.since ? " at " + api::FormatTime(*former.since) : "";
-  return "the cluster left members behind" + since + ", and the volumes of " +
-         FindComebackOf(view).names + " are a quorum of the " + std::to_string(former.voters) +
-         " voters of that time. It can go back to them. Everything that was written" +
-         (former.since ? " since " + api::FormatTime(*former.since) : " since") +
-         " is then lost to its clients; the volumes of the present members are kept. To agree: " +
-         UndoCommand(view);
+  return "a quorum recovery or its undo set members aside" + since + ", and the volumes of " +
+         FindFormerQuorum(view).names + " form a quorum of the " + std::to_string(former.voters) +
+         " voters at that time. The cluster can revert to them. Clients then lose everything "
+         "written" +
+         (former.since ? " since " + api::FormatTime(*former.since) : " since then") +
+         "; the volumes of the current members are retained. To approve: " + UndoCommand(view);
 }
 
 std::string UndoCommand(const View& view) {

@@ -1,8 +1,8 @@
-// UndoBlocker, DescribeUndo: whether a cluster can go back to the members that it left
-// behind when it recovered from a lost quorum (operator/model/former_members.h).
+// UndoBlocker, DescribeUndo: whether a cluster can revert to the members that a quorum recovery
+// left behind (former_members.h).
 //
-// It can if their volumes are there and belong to a quorum of them: then every write that was
-// acknowledged before the recovery is on one of these volumes.
+// It can if the volumes of a quorum of them still exist, because every write that was acknowledged
+// before the recovery is then on one of these volumes.
 //
 // Thread: pure.
 #pragma once
@@ -13,16 +13,17 @@
 
 namespace quorate::op::plan {
 
-// What the cluster has to wait for before it can go back, as "the volumes of b to ..."; "": it can.
-// REQUIRES: the cluster has left members behind.
+// Returns what the undo has to wait for ("the volumes of 2 former members ..."), or "" if nothing
+// blocks it.
+// REQUIRES: the cluster has former members.
 std::string UndoBlocker(const View& view);
 
-// What going back costs, and how a person agrees to it; "": the cluster cannot go back now.
+// Describes what an undo loses and how to approve it; "" if an undo is not possible now.
 std::string DescribeUndo(const View& view);
 
-// A person agrees with this command.
+// The kubectl command that approves the undo.
 std::string UndoCommand(const View& view);
-// Whether a person has agreed.
+// Whether the user has approved the undo.
 bool IsUndoApproved(const View& view);
 
 }  // namespace quorate::op::plan

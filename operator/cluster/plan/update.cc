@@ -14,7 +14,7 @@ std::string Kubectl(const View& view, const std::string& verb) {
   return "kubectl -n " + view.desired().ns() + " " + verb + " etcdcluster " + view.desired().name();
 }
 
-// "1 of 3". A member and its replacement count as one.
+// Returns "1 of 3". A member and its replacement count as one.
 template <typename Predicate>
 std::string DoneOfAll(const View& view, const Predicate& is_done) {
   int done = 0;
@@ -27,7 +27,7 @@ std::string DoneOfAll(const View& view, const Predicate& is_done) {
   return std::to_string(done) + " of " + std::to_string(all);
 }
 
-// The hold of the first voter for which `pending` gives a disruption that the gate has paused.
+// Returns the hold of the first voter whose `pending` disruption the gate has paused.
 template <typename Pending>
 std::optional<Hold> FirstPause(const View& view, const Pending& pending) {
   for (const MemberView& member : view.members()) {
@@ -43,8 +43,8 @@ std::optional<Disruption> OnlyIf(bool pending, Disruption disruption) {
   return pending ? std::optional(disruption) : std::nullopt;
 }
 
-// The version of the members that still have another image; "": not known.
-std::string FormerVersion(const View& view) {
+// Returns the version of the members that still run the old image, or "" if it is unknown.
+std::string PreviousVersion(const View& view) {
   for (const MemberView& member : view.members()) {
     if (member.voter() && member.pod() && member.pod()->other_image && member.server()) {
       return member.server()->version;
@@ -137,13 +137,14 @@ bool IsOlderMinor(const std::string& version, const std::string& other) {
 std::string VersionRollbackCommand(const View& view, const MemberView& updated) {
   const api::ClusterSpec& spec = view.spec();
   if (updated.pod() == nullptr || updated.pod()->other_image) return "";
-  const std::string former = FormerVersion(view);
+  const std::string previous = PreviousVersion(view);
   const std::string& newest = view.desired().cluster.status.newest_version;
-  const bool named_otherwise = !spec.image.tag.empty() || !spec.image.digest.empty();
-  if (former.empty() || former == spec.version || named_otherwise) return "";
-  // api::ValidateChange refuses a version below a minor one that a member has run.
-  if (!newest.empty() && IsOlderMinor(former, newest)) return "";
-  return Kubectl(view, "patch") + R"( --type=merge -p '{"spec":{"version":")" + former + R"("}}')";
+  const bool pinned_image = !spec.image.tag.empty() || !spec.image.digest.empty();
+  if (previous.empty() || previous == spec.version || pinned_image) return "";
+  // api::ValidateChange rejects a downgrade below a minor version that a member has run.
+  if (!newest.empty() && IsOlderMinor(previous, newest)) return "";
+  return Kubectl(view, "patch") + R"( --type=merge -p '{"spec":{"version":")" + previous +
+         R"("}}')";
 }
 
 }  // namespace quorate::op::plan

@@ -1,4 +1,4 @@
-// Update: which disruptions are pending, how far they are, and which of them the gate holds.
+// Update: which disruptions are pending, their progress, and which of them the gate holds.
 //
 // Thread: pure.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace quorate::op::plan {
 
-// Why the pod of this voter has to be created again; nullopt: it does not. A pod that formed the
+// Returns why the pod of this voter must be recreated, or nullopt. A pod that bootstrapped the
 // cluster is restarted as a repair.
 std::optional<Disruption> PendingRestart(const View& view, const MemberView& member);
 // Whether the gate holds the restart of any member.
@@ -24,7 +24,7 @@ std::string ServerChangeProgress(const View& view);
 std::string VolumeUpdateProgress(const View& view);
 
 struct PausedDisruption {
-  std::string what;  // sentence, with its progress
+  std::string what;  // the change and its progress
   Hold hold;
 };
 // The pending disruptions that wait for approval, a maintenance window or the fleet.
@@ -33,11 +33,11 @@ std::vector<PausedDisruption> PausedDisruptions(const View& view);
 // status.update.tasks after a pass.
 std::vector<api::TaskAdmission> AdmitTasks(const View& view);
 
-// Whether 0.2.9 is of a lower minor version than 0.3.0.
+// Whether `version` has a lower minor version than `other`, as 0.2.9 does compared with 0.3.0.
 bool IsOlderMinor(const std::string& version, const std::string& other);
 
-// The command that takes the change of version back on which this updated member fails; "": the
-// version did not change, or the data cannot go back.
+// Returns the command that reverts the version change with which this updated member fails; "" if
+// the version did not change, or the data cannot be downgraded.
 std::string VersionRollbackCommand(const View& view, const MemberView& updated);
 
 }  // namespace quorate::op::plan

@@ -17,7 +17,7 @@ std::string DigestId(const std::string& text) {
   return ToHex(Sha256::Of(text)).substr(0, kUpdateIdDigits);
 }
 
-// A rollback by the operator is no edit, so the ID stays that of the spec which the user asks for.
+// A rollback by the operator is not an edit, so the ID remains that of the spec the user requested.
 std::string FirstId(const View& view, UpdateScope scope) {
   const Desired& desired = view.desired();
   const std::string& revision = desired.given_up.empty() ? desired.revision : desired.given_up;
@@ -64,7 +64,7 @@ std::string UpdateApprovalCommand(const View& view) {
 
 std::string NextExpiredApproval(const View& view) {
   const std::string value = AnnotatedId(view);
-  if (value.empty() || value.size() > kUpdateIdDigits) return "";  // it never names a change
+  if (value.empty() || value.size() > kUpdateIdDigits) return "";  // it cannot be an update ID
   const bool valid = value != ExpiredId(view) && NamesUpdate(view, value, UpdateScope::kPods);
   return valid ? "" : value;
 }

@@ -1,11 +1,11 @@
 // IsUpdateApproved: the approval that spec.update.policy Manual asks for.
 //
 // The annotation quorate.dev/update names one change by its ID. The ID of a rolling update is the
-// pod revision. A change of volumes has an ID that also covers the storage class and size; it
-// approves the rolling update too.
+// pod revision. The ID of a volume change also covers the storage class and size, and approves the
+// rolling update too.
 //
 // An approval expires when the operator sees a spec that it does not name, and
-// status.update.expiredApproval remembers that. If the edit is reverted, the same change gets a
+// status.update.expiredApproval records that. If the edit is reverted, the same change gets a
 // second ID, so that it can be approved again. The operator never removes the annotation, because a
 // GitOps tool would put it back.
 //

@@ -159,7 +159,7 @@ void ShowAsPlanned(const MemberView& member, const PlannedDowntime& downtime,
   if (member.healthy || member.leaving) return;
   const bool restarts = std::ranges::count(downtime.members(), member.name) > 0;
   summary.phase = restarts ? api::MemberPhase::kRecreating : api::MemberPhase::kReady;
-  summary.reason = restarts ? "it is restarting as planned" : "it waits for the other members";
+  summary.reason = restarts ? "it is restarting as planned" : "it is waiting for the other members";
 }
 
 // Sets the counts and lists of members.
@@ -357,9 +357,11 @@ const char* WhyNotReady(const View& view, const plan::Plan& plan, const Findings
 
 void SetServing(const View& view, const plan::Plan& plan, const Findings& found, Conditions& out) {
   if (found.ready) {
-    out.Set("Ready", true, found.hibernating ? "Hibernated" : "AllMembersReady",
-            found.hibernating ? "spec.replicas is 0: pods are stopped, members and data are kept"
-                              : "every member is a voter and answers");
+    out.Set(
+        "Ready", true, found.hibernating ? "Hibernated" : "AllMembersReady",
+        found.hibernating
+            ? "spec.replicas is 0: the pods are stopped, and the members and their data are kept"
+            : "all members are voters and are responding");
   } else {
     out.Set("Ready", false, WhyNotReady(view, plan, found), found.sentence);
   }
@@ -370,13 +372,14 @@ void SetServing(const View& view, const plan::Plan& plan, const Findings& found,
     return;
   }
   out.Set("Available", found.available, found.available ? "QuorumAnswers" : "NoQuorum",
-          found.available ? "a quorum of the members agreed on who is a member"
-          : view.formed() ? "no quorum of the members answers"
-                          : "the cluster is not formed yet");
+          found.available ? "a quorum of members is responding"
+          : view.formed() ? "fewer than a quorum of members are responding"
+                          : "the cluster has not been bootstrapped yet");
   if (found.quorum_lost) {
     out.Set("QuorumLost", true, "TooFewMembersAnswer",
-            plan.operation == Operation::kBlocked ? found.sentence
-                                                  : "too few members answer; " + found.sentence);
+            plan.operation == Operation::kBlocked
+                ? found.sentence
+                : "too few members are responding; " + found.sentence);
   } else {
     const bool deleted = view.desired().deleted();
     out.Set("QuorumLost", false, deleted ? "Deleted" : "QuorumHolds",
@@ -390,10 +393,10 @@ void SetBackup(const BackupSummary& backups, Conditions& out) {
     return out.Set("BackupHealthy", false, backups.reason, backups.problem);
   if (backups.last.last_successful_name.empty()) {
     return out.Set("BackupHealthy", api::ConditionStatus::kUnknown, "NoBackupYet",
-                   "no backup was made yet");
+                   "no backup has completed yet");
   }
   out.Set("BackupHealthy", true, "LastRunSucceeded",
-          "the newest good backup is " + backups.last.last_successful_name);
+          "the latest successful backup is " + backups.last.last_successful_name);
 }
 
 void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
@@ -402,10 +405,10 @@ void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
   const std::string_view work =
       found.planned ? ReasonOf(found.operation->status.type) : api::Word(plan.operation);
   out.Set("Progressing", found.progressing, found.progressing ? work : std::string_view("Idle"),
-          found.progressing ? found.sentence : "nothing is being changed");
+          found.progressing ? found.sentence : "no change is in progress");
   out.Set("Degraded", !found.complaint.empty(),
           found.complaint.empty() ? "AllMembersWell" : "MembersUnwell",
-          found.complaint.empty() ? "nothing is wrong with any member" : found.complaint);
+          found.complaint.empty() ? "all members are healthy" : found.complaint);
   SetBackup(backups, out);
   SetWarnings(view, out);
   // kstatus expects that Reconciling and Stalled exist only while they are true.
@@ -486,7 +489,7 @@ api::ClusterStatus MakeInvalidStatus(const api::EtcdCluster& cluster, const Erro
 api::ClusterStatus MakeUnknownStatus(const api::EtcdCluster& cluster, const Error& error,
                                      api::Time now) {
   api::ClusterStatus status = cluster.status;
-  status.message = "the cluster could not be looked at: " + error.message;
+  status.message = "cannot read the state of the cluster: " + error.message;
   Conditions conditions(cluster.status.conditions, cluster.meta.generation, now);
   for (const char* type : {"Ready", "Available"}) {
     conditions.Set(type, api::ConditionStatus::kUnknown, "NotObserved", status.message);

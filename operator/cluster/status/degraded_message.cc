@@ -14,33 +14,31 @@ using plan::View;
 
 namespace {
 
-// "410Mi": bytes in the form that the spec uses.
+// Formats bytes as the spec does: "410Mi".
 std::string Mebibytes(std::int64_t bytes) {
   return std::to_string(bytes >> 20) + "Mi";
 }
 
-// Why the alarm NOSPACE was raised, and what to do. Either the store's quota is reached or a volume
-// is full. If no member reported its free space, the text names both.
+// Explains a NOSPACE alarm and what to do about it. Either the database has reached its quota or a
+// volume is full. If no member reported its free space, the text names both causes.
 std::string SpaceText(const View& view) {
   const bool automatic = view.spec().maintenance.no_space == api::Automation::kAuto;
   if (const std::string full = plan::FullVolumes(view); !full.empty()) {
-    return "no room is left on the volume of " + full +
+    return "no disk space is left on PVC " + full +
            "; raise storage.size, or compact and defragment" +
-           (automatic ? "" : ", then etcdctl alarm disarm");
+           (automatic ? "" : ", then run etcdctl alarm disarm");
   }
-  return "the store has reached its quota of " + Mebibytes(api::QuotaBytesOf(view.spec())) +
+  return "the database has reached its quota of " + Mebibytes(api::QuotaBytesOf(view.spec())) +
          (plan::KnowsFreeSpace(view) ? "" : ", or its volume is full") +
-         (automatic
-              ? "; the operator compacts the history, and if the keys themselves need the room, "
-                "delete some, or"
-              : "; compact, then etcdctl alarm disarm, or") +
+         (automatic ? "; the operator compacts the history; if that is not enough, delete keys, or"
+                    : "; compact the history and run etcdctl alarm disarm, or") +
          " raise storage.size or config.quotaBackend";
 }
 
-// An alarm concerns the whole cluster; `members` are those that report it.
+// An alarm affects the whole cluster. `members` are the ones that report it.
 std::string AlarmText(const View& view, const std::string& alarm, const std::string& members) {
   if (alarm != "NOSPACE") return members + " raised the alarm " + alarm;
-  return "no writes are taken (alarm NOSPACE): " + SpaceText(view);
+  return "writes are rejected (alarm NOSPACE): " + SpaceText(view);
 }
 
 }  // namespace
@@ -48,8 +46,8 @@ std::string AlarmText(const View& view, const std::string& alarm, const std::str
 std::string DegradedMessage(const View& view, const PlannedDowntime& downtime, bool adopts) {
   std::string text;
   std::map<std::string, std::string> alarms;
-  const auto add = [&](const std::string& complaint) {
-    text += (text.empty() ? "" : "; ") + complaint;
+  const auto add = [&](const std::string& problem) {
+    text += (text.empty() ? "" : "; ") + problem;
   };
   for (const MemberView& member : view.members()) {
     if (view.IsVoter(member) && member.slot && !downtime.Explains(member)) {
@@ -61,7 +59,7 @@ std::string DegradedMessage(const View& view, const PlannedDowntime& downtime, b
       }
     }
     if (member.slot == nullptr && !view.MovesIn() && !adopts) {
-      add(member.name + ": this operator did not add this member");
+      add(member.name + ": this member was not added by the operator");
     }
     if (member.server() == nullptr) continue;
     for (const std::string& alarm : member.server()->alarms) {

@@ -1,4 +1,4 @@
-// DegradedMessage: what is wrong with a cluster's members; the message of the condition Degraded.
+// DegradedMessage: what is wrong with a cluster's members, for the Degraded condition.
 //
 // Thread: pure.
 #pragma once
@@ -10,7 +10,8 @@
 
 namespace quorate::op::status {
 
-// A sentence; "": nothing is wrong. `adopts`: members without an EtcdMember are about to get one.
+// Returns "" if nothing is wrong. `adopts` says that members without an EtcdMember are about to get
+// one.
 std::string DegradedMessage(const plan::View& view, const PlannedDowntime& downtime, bool adopts);
 
 }  // namespace quorate::op::status

@@ -13,7 +13,8 @@ constexpr std::size_t kAddressesMax = 10;
 
 }  // namespace
 
-// The plan may be about something more urgent, so the rule is asked what it waits for.
+// The plan may be about something more urgent, so this asks the Encrypt rule directly what it is
+// waiting for.
 api::EncryptionStatus EncryptionStatusOf(const plan::View& view) {
   api::EncryptionStatus status;
   status.phase = model::EncryptionOf(view.desired().cluster);

@@ -1,4 +1,4 @@
-// EncryptionStatusOf: how far TLS is switched on, for the status of a formed cluster.
+// EncryptionStatusOf: the progress of a TLS transition, for the status of a bootstrapped cluster.
 //
 // Thread: pure.
 #pragma once

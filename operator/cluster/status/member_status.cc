@@ -90,9 +90,9 @@ api::MemberSummary SummaryOf(const View& view, const MemberView& member) {
   if (member.slot == nullptr) {
     summary.phase = MemberPhase::kReady;
     const bool goes = view.spec().repair.foreign_members == api::ForeignMembers::kRemove;
-    summary.reason = view.MovesIn() ? "a member of the old cluster"
-                     : goes         ? "this operator did not add this member and removes it"
-                                    : "this operator did not add this member and leaves it alone";
+    summary.reason = view.MovesIn() ? "it is a member of the source cluster"
+                     : goes         ? "it was not added by the operator and will be removed"
+                                    : "it was not added by the operator and is not managed";
     return summary;
   }
   summary.phase = PhaseOf(view, member);

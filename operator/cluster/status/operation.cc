@@ -28,9 +28,9 @@ using plan::View;
 
 struct OperationWords {
   std::string_view phase;
-  std::string_view reason;  // that of the planner's operation, where there is one
+  std::string_view reason;  // the name of the planner's operation, if there is one
   std::string_view title;
-  std::string_view unit;  // of the progress; "": it has none
+  std::string_view unit;  // of the progress; empty if there is none to count
 };
 
 // In the order of api::OperationType.
@@ -64,8 +64,8 @@ struct Progress {
   int total = 0;
 };
 
-// The member whose pod or PVC the task has deleted for its current step; "": none. The task records
-// that after the deletion, so the object itself is checked too.
+// Returns the member whose pod or PVC the task has deleted in its current step, or "". The task
+// records the step after the deletion, so the object itself is checked too.
 std::string DisruptedByTask(const View& view, const api::EtcdTask& task) {
   for (const api::TaskStep& step : task.status.steps) {
     if (step.outcome == api::TaskOutcome::kRunning) return step.member;
@@ -99,7 +99,7 @@ class OperationFinder {
 
   std::optional<CurrentOperation> Find() const {
     if (const auto type = FindRunning()) return Describe(*type, /*running=*/true);
-    // Without a quorum the rules cannot tell what is left to do.
+    // Without a quorum, the rules cannot determine what is left to do.
     if (before_ && !view_.list_known() && view_.spec().replicas > 0) {
       return CurrentOperation{*before_, /*running=*/false};
     }
@@ -127,7 +127,8 @@ class OperationFinder {
     return plan_.next && std::holds_alternative<Step>(*plan_.next);
   }
 
-  // The member that was healthy when its pod was deleted as planned, until it is ready again.
+  // Returns the member that was healthy when its pod was deleted as planned, until it is ready
+  // again.
   std::string FindRestarting() const {
     const bool deletes_pod = plan_.operation == Operation::kRoll && TakesStep<plan::DeletePod>();
     for (const MemberView& member : view_.members()) {
@@ -166,7 +167,7 @@ class OperationFinder {
     return std::nullopt;
   }
 
-  // The operations that begin without a running member, and end when all are ready.
+  // Finds the operations that start without a running member and end when all members are ready.
   std::optional<OperationType> FindStartup() const {
     if (plan_.operation == Operation::kRestore) return OperationType::kRestore;
     if (view_.MovesIn()) return OperationType::kMigrate;
@@ -259,7 +260,7 @@ class OperationFinder {
 
   bool RotatesCa() const { return view_.observed().certificates.ca_phases_done.has_value(); }
 
-  // The position of the cluster on the way that spec.tls asks for: 0 at its start, 3 at its end.
+  // The progress of the TLS transition that spec.tls asks for: 0 at its start, 3 at its end.
   int TlsPhase() const {
     const int phase = static_cast<int>(model::EncryptionOf(view_.desired().cluster));
     return api::IsEncrypted(view_.spec()) ? phase : static_cast<int>(api::Encryption::kTls) - phase;
@@ -307,7 +308,8 @@ class OperationFinder {
     });
   }
 
-  // For work whose finished parts leave no trace: the total is the most that ever remained.
+  // For work whose finished parts leave no trace. The total is the highest count that ever
+  // remained.
   Progress CountDown(OperationType type, int remaining) const {
     const int total = std::max({1, remaining, Was(type) ? before_->total : 0});
     const bool begins = !Was(type) && remaining == 0;
@@ -350,7 +352,7 @@ class OperationFinder {
         if (task_ == nullptr) return {before_->done, before_->total};
         return {StepsDone(), static_cast<int>(task_->status.steps.size())};
       case OperationType::kSwitchTls:
-        // A phase is recorded first, and is complete when the members have followed.
+        // A phase is recorded first, and is complete once the members have applied it.
         return {std::clamp(TlsPhase() - (running && !rolling_ && TlsPhase() == TlsGoal() ? 0 : 1),
                            0, TlsGoal()),
                 TlsGoal()};

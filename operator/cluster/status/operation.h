@@ -1,9 +1,9 @@
-// FindOperation: the planned work that a cluster is in, and how far it has got.
+// FindOperation: the planned operation that a cluster is in, and its progress.
 //
-// The planner knows only its next step, and a rolling update consists of steps that also occur in
-// a repair. So an operation is recognised by what the rules still have to do, and it continues from
-// the previous status until its goal is reached. Nothing that is decided depends on the result: if
-// the status is lost, a planned restart is only reported as a failure for a moment.
+// The planner knows only its next step, and a rolling update consists of steps that also occur in a
+// repair. So an operation is recognised by what the rules still have to do, and it continues from
+// the previous status until its goal is reached. No decision depends on the result: if the status
+// is lost, a planned restart is only reported as a failure briefly.
 //
 // Thread: pure.
 #pragma once

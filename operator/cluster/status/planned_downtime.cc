@@ -11,7 +11,8 @@ namespace quorate::op::status {
 namespace {
 
 bool ShowsFailure(const plan::View& view, const plan::MemberView& member) {
-  if (api::AwaitsAdoption(view.desired().cluster)) return false;  // its PVC may still be on its way
+  // Its PVC may not have been restored yet.
+  if (api::AwaitsAdoption(view.desired().cluster)) return false;
   if (member.doomed || !plan::FailureEvidence(view, member).empty()) return true;
   const plan::PodFacts* pod = member.pod();
   if (pod == nullptr || member.healthy) return false;
@@ -20,8 +21,8 @@ bool ShowsFailure(const plan::View& view, const plan::MemberView& member) {
   return !pod->problem.empty() || (pod->last_exit && !pod->ready && member.server() == nullptr);
 }
 
-// Members of a hibernated cluster have been down for long when they are woken, so no time counts
-// from before the operation.
+// The members of a hibernated cluster have been down for a long time when it wakes, so downtime
+// counts only from the start of the operation.
 bool IsOverdue(const plan::View& view, const plan::MemberView& member,
                const api::OperationStatus& operation) {
   const auto since = member.healthy ? member.pod()->ready_changed : member.unhealthy_since;
@@ -60,7 +61,7 @@ bool IsRestartedBy(const plan::View& view, const plan::Plan& plan,
 PlannedDowntime::PlannedDowntime(const plan::View& view, const plan::Plan& plan,
                                  const std::optional<CurrentOperation>& operation) {
   if (!operation || !operation->running) return;
-  if (view.spec().replicas == 0 || view.desired().deleted()) return;  // no member comes back
+  if (view.spec().replicas == 0 || view.desired().deleted()) return;  // no member will restart
   bool others_answer = true;
   bool any_down = false;
   for (const plan::MemberView& member : view.members()) {

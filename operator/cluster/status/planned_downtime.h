@@ -1,7 +1,8 @@
 // PlannedDowntime: which members are down only because the running operation restarts them.
 //
 // Such a member is not reported as a fault. That ends as soon as it shows a failure of its own (a
-// crash, a pod that cannot start, a silent node, a lost volume), and after kPlannedDowntimeMax.
+// crash, a pod that cannot start, an unreachable node, a lost volume), or after
+// kPlannedDowntimeMax.
 //
 // Ownership: borrows the View.
 // Thread: pure.
@@ -26,7 +27,7 @@ class PlannedDowntime {
 
   // Whether the operation explains why the member is not ready, or why its PVC is being deleted.
   bool Explains(const plan::MemberView& member) const;
-  // Whether there is no quorum, and every voter that does not answer is down as planned.
+  // Whether there is no quorum, and every voter that is not responding is down as planned.
   bool explains_outage() const { return explains_outage_; }
   // The members that are stopping or starting.
   const std::vector<std::string>& members() const { return members_; }

@@ -33,13 +33,13 @@ constexpr const char* kUpdateWaits = "UpdateWaits";
 constexpr const char* kWindows = "MaintenanceWindowsInvalid";
 constexpr const char* kNetworkPolicy = "NetworkPolicyMissing";
 constexpr const char* kOtherData = "OtherDataExists";
-constexpr const char* kLeftOut = "SpecPartlyIgnored";
+constexpr const char* kSpecIgnored = "SpecPartlyIgnored";
 
-// A member refuses writes when less than 64 MiB of its volume are free, and the two newest segments
-// of its log take 122 MiB. What is left of this size holds a small store.
+// A member rejects writes when less than 64 MiB of its volume are free, and its two newest WAL
+// segments take 122 MiB. The rest of this size holds a small database.
 constexpr std::int64_t kUsefulBytesMin = std::int64_t{256} << 20;
 
-void WarnOfHeldDrain(const View& view, Conditions& out) {
+void WarnOfBlockedDrain(const View& view, Conditions& out) {
   const auto drain = plan::FindBlockedDrain(view);
   if (!drain) return out.Remove(kDrainHeld);
   out.Set(kDrainHeld, true, "NoMemberToSpare",
@@ -47,12 +47,12 @@ void WarnOfHeldDrain(const View& view, Conditions& out) {
 }
 
 std::string HowToSpread(const View& view) {
-  if (!plan::HasBetterNode(view)) return "add a node for members, or uncordon one";
-  if (plan::MovesMembers(view)) return "the operator moves a member to a free node";
-  return "set spec.scheduling.rebalance to Auto, and the operator moves a member";
+  if (!plan::HasBetterNode(view)) return "add or uncordon a node that can run members";
+  if (plan::MovesMembers(view)) return "the operator will move a member to a free node";
+  return "set spec.scheduling.rebalance to Auto to let the operator move a member";
 }
 
-// While members come, go or do not answer, the warning stays as it was.
+// The warning does not change while members are joining, leaving or not responding.
 void WarnOfSharedNode(const View& view, Conditions& out) {
   if (view.spec().scheduling.anti_affinity == api::AntiAffinity::kNone) {
     return out.Remove(kQuorumOnOneNode);
@@ -71,59 +71,58 @@ void WarnOfSharedNode(const View& view, Conditions& out) {
   out.Set(kQuorumOnOneNode, true, "MembersShareNode",
           "node " + members.back()->pod()->node + " runs " + std::to_string(members.size()) +
               " of " + std::to_string(view.voters()) + " members (" + names +
-              "), and its loss would end the quorum; " + HowToSpread(view));
+              "), so the cluster loses quorum if that node fails; " + HowToSpread(view));
 }
 
-// Smaller volumes are no error: where volumes are folders of a node, their size has no effect.
+// A small size is only a warning, because it has no effect on volumes that are directories on a
+// node.
 void WarnOfSmallVolume(const View& view, Conditions& out) {
   const api::Quantity& size = view.spec().storage.size;
   if (size.Units().value_or(0) >= kUsefulBytesMin) return out.Remove(kSmallVolume);
-  out.Set(
-      kSmallVolume, true, "LittleRoomForData",
-      "storage.size is " + size.text +
-          ", and a volume of less than 256Mi has little or no room for data: the log takes up "
-          "to 122Mi, and writes are refused when less than 64Mi are free; ask for 256Mi or more");
+  out.Set(kSmallVolume, true, "LittleRoomForData",
+          "storage.size is " + size.text +
+              ", and a volume below 256Mi has little or no space for data: the WAL takes up to "
+              "122Mi, and writes are rejected when less than 64Mi are free; request 256Mi or more");
 }
 
-// The volumes would grow by themselves, but have reached their limit.
+// Warns when autoGrow would expand the volumes, but they have reached its limit.
 void WarnOfFullVolumes(const View& view, Conditions& out) {
   const std::string full = plan::FullAtLimit(view);
   if (full.empty()) return out.Remove(kVolumesFull);
   const api::AutoGrowSpec& grow = *view.spec().storage.auto_grow;
   out.Set(kVolumesFull, true, "LimitReached",
-          "the volumes are nearly full (" + full +
-              "), and they have grown to storage.autoGrow.limit, " + grow.limit.text +
-              "; raise the limit, or delete keys");
+          "the volumes are nearly full (" + full + ") and have reached storage.autoGrow.limit (" +
+              grow.limit.text + "); raise the limit, or delete keys");
 }
 
 std::string HowToReplaceCa(const api::TlsSpec& tls) {
   switch (tls.mode) {
     case api::TlsMode::kSecrets:
-      return "put certificates of a new CA into the Secrets that spec.tls.secrets names";
+      return "put certificates from a new CA into the Secrets listed in spec.tls.secrets";
     case api::TlsMode::kCertManager:
-      return "renew the CA of the issuer that spec.tls.issuerRef names, and then the cluster's "
+      return "renew the CA of the issuer in spec.tls.issuerRef, and then the cluster's "
              "Certificates";
     case api::TlsMode::kSelfSigned:
     case api::TlsMode::kNone:
       break;
   }
-  return "raise spec.tls.caGeneration";
+  return "increment spec.tls.caGeneration";
 }
 
-// New certificates are made when a third of their life is left. So one that ends within a week has
-// a problem. A CA is replaced in passes that can take days, and perhaps by people.
+// Certificates are renewed when a third of their lifetime is left, so one that expires within a
+// week indicates a problem. A CA rotation has phases that can take days, and may need manual steps.
 void WarnOfCertificates(const View& view, Conditions& out) {
-  constexpr auto kSoon = std::chrono::hours(24 * 7);
-  constexpr auto kSoonForCa = std::chrono::hours(24 * 14);
+  constexpr auto kExpiryWarning = std::chrono::hours(24 * 7);
+  constexpr auto kCaExpiryWarning = std::chrono::hours(24 * 14);
   const plan::CertificateFacts& certificates = view.observed().certificates;
   const auto& expires = certificates.dates.expires;
   const bool soon =
-      expires &&
-      *expires - view.now() < std::min<api::Duration>(kSoon, view.spec().tls.cert_duration / 6);
+      expires && *expires - view.now() <
+                     std::min<api::Duration>(kExpiryWarning, view.spec().tls.cert_duration / 6);
   const auto& ca_expires = certificates.dates.ca_expires;
   const bool ca_soon =
       ca_expires && *ca_expires - view.now() <
-                        std::min<api::Duration>(kSoonForCa, view.spec().tls.ca_duration / 6);
+                        std::min<api::Duration>(kCaExpiryWarning, view.spec().tls.ca_duration / 6);
   if (!certificates.problem.empty()) {
     out.Set(kCertificates, true, "SecretsUnusable", certificates.problem);
   } else if (!certificates.defect.empty()) {
@@ -133,12 +132,12 @@ void WarnOfCertificates(const View& view, Conditions& out) {
   } else if (ca_soon && (!soon || *ca_expires <= *expires)) {
     out.Set(kCertificates, true, "CAExpiresSoon",
             "the CA of the certificates in use expires at " + api::FormatTime(*ca_expires) +
-                ", and clients and members will then refuse each other; " +
+                ", after which TLS handshakes between clients and members will fail; " +
                 HowToReplaceCa(view.spec().tls));
   } else if (soon) {
     out.Set(kCertificates, true, "ExpireSoon",
             "certificates expire at " + api::FormatTime(*expires) +
-                ", and clients and members will then refuse each other; renew them");
+                ", after which TLS handshakes between clients and members will fail; renew them");
   } else {
     out.Remove(kCertificates);
   }
@@ -146,7 +145,7 @@ void WarnOfCertificates(const View& view, Conditions& out) {
   out.Set(kNewCa, true, "InPasses", certificates.waiting);
 }
 
-// It shows until the pod is made again, as it is once its limit was raised.
+// The warning stays until the pod is recreated, which happens when its memory limit is raised.
 void WarnOfMemory(const View& view, Conditions& out) {
   std::string members;
   for (const MemberView& member : view.members()) {
@@ -157,7 +156,7 @@ void WarnOfMemory(const View& view, Conditions& out) {
   if (members.empty()) return out.Remove(kOutOfMemory);
   out.Set(
       kOutOfMemory, true, "MembersWereKilled",
-      "killed because they ran out of memory: " + members + "; raise spec.resources.limits.memory");
+      "members ran out of memory (OOMKilled): " + members + "; raise spec.resources.limits.memory");
 }
 
 void WarnOfEvenMembers(const View& view, Conditions& out) {
@@ -165,12 +164,12 @@ void WarnOfEvenMembers(const View& view, Conditions& out) {
   if (replicas % 2 == 1) return out.Remove(kEvenMembers);
   const std::string fewer = std::to_string(replicas - 1);
   out.Set(kEvenMembers, true, "OneMemberAddsNothing",
-          std::to_string(replicas) + " members bear the loss of no more members than " + fewer +
-              " do; ask for " + fewer + " or " + std::to_string(replicas + 1));
+          std::to_string(replicas) + " members tolerate no more failures than " + fewer +
+              "; set spec.replicas to " + fewer + " or " + std::to_string(replicas + 1));
 }
 
-// The plan says the same, unless it is about something more urgent. The fleet's controller reads
-// the reason, so a wait for the fleet takes precedence there.
+// The plan reports the same, unless something else is more urgent. The fleet controller reads the
+// condition's reason, so a wait for the fleet takes precedence there.
 void WarnOfHeldUpdate(const View& view, Conditions& out) {
   const auto paused = plan::PausedDisruptions(view);
   if (paused.empty()) return out.Remove(kUpdateWaits);
@@ -186,8 +185,8 @@ void WarnOfHeldUpdate(const View& view, Conditions& out) {
   out.Set(kUpdateWaits, true, plan::ConditionReasonOf(*decisive), message);
 }
 
-// A server that is older than the setting takes writes as ever. Members that are still to be made
-// again as the spec asks do not count.
+// A server that predates config.readOnly still accepts writes. Members that have not been restarted
+// with the current spec yet are ignored.
 void FindWriters(const View& view, std::vector<api::Violation>& refused) {
   if (!view.spec().config.read_only) return;
   for (const MemberView& member : view.members()) {
@@ -195,13 +194,13 @@ void FindWriters(const View& view, std::vector<api::Violation>& refused) {
     if (server == nullptr || server->version.empty() || server->read_only) continue;
     if (!member.pod() || member.pod()->revision != view.desired().revision) continue;
     refused.push_back({"spec.config.readOnly",
-                       member.name + " takes writes all the same, because its server " +
+                       member.name + " still accepts writes, because its server version " +
                            server->version + " is too old; raise spec.version",
                        false});
   }
 }
 
-// A mistake in these parts of the spec holds up nothing else.
+// An error in these parts of the spec does not block anything else.
 void WarnOfIgnoredSettings(const View& view, Conditions& out) {
   std::vector<api::Violation> refused = api::ExtraArgsOf(view.spec()).refused;
   FindWriters(view, refused);
@@ -211,8 +210,8 @@ void WarnOfIgnoredSettings(const View& view, Conditions& out) {
   if (!fleet.empty()) {
     refused.push_back({"EtcdFleet " + view.observed().fleet.part.name, fleet, false});
   }
-  if (refused.empty()) return out.Remove(kLeftOut);
-  out.Set(kLeftOut, true, "CannotBeUsed", api::Describe(refused));
+  if (refused.empty()) return out.Remove(kSpecIgnored);
+  out.Set(kSpecIgnored, true, "CannotBeUsed", api::Describe(refused));
 }
 
 void WarnOfSettings(const View& view, Conditions& out) {
@@ -224,8 +223,8 @@ void WarnOfSettings(const View& view, Conditions& out) {
   if (!policy.empty()) out.Set(kNetworkPolicy, true, "CannotBeKept", policy);
 }
 
-// The cluster runs, but data of its name exists that may be newer. PVCs that were retained are no
-// news: a user has decided about them.
+// Warns when the cluster runs although possibly newer data exists under its name. Retained PVCs are
+// not reported, because the user has already decided to keep them.
 void WarnOfOtherData(const View& view, Conditions& out) {
   plan::Volumes volumes = plan::KeptVolumes(view);
   std::erase_if(volumes, [](const plan::VolumeFacts* volume) { return volume->retained; });
@@ -233,9 +232,9 @@ void WarnOfOtherData(const View& view, Conditions& out) {
   if (view.formed() && !volumes.empty() && !declined) {
     return out.Set(kOtherData, true, "VolumesOfEarlierCluster",
                    "the PVCs " + plan::NamesOf(volumes) +
-                       " hold data of another cluster of this name; to use it, delete this "
-                       "EtcdCluster and its own PVCs, and create it with spec.bootstrap.adopt: "
-                       "true; otherwise set spec.bootstrap.adopt to false");
+                       " hold data of another cluster with this name; to use that data, delete "
+                       "this EtcdCluster and its own PVCs, and re-create it with "
+                       "spec.bootstrap.adopt: true; otherwise set spec.bootstrap.adopt to false");
   }
   const api::Labels& annotations = view.desired().cluster.meta.annotations;
   const auto newer = annotations.find(std::string(api::kAnnotationNewerBackup));
@@ -249,7 +248,7 @@ void WarnOfOtherData(const View& view, Conditions& out) {
               newer->first);
 }
 
-void OfferWayBack(const View& view, Conditions& out) {
+void ReportUndoOption(const View& view, Conditions& out) {
   const std::string offer = plan::DescribeUndo(view);
   if (offer.empty()) return out.Remove(kRecoveryCanBeUndone);
   out.Set(kRecoveryCanBeUndone, true, "FormerVolumesAreThere", offer);
@@ -261,13 +260,13 @@ void SetWarnings(const View& view, Conditions& out) {
   if (view.desired().deleted() || view.spec().replicas == 0) {
     for (const char* type :
          {kDrainHeld, kQuorumOnOneNode, kSmallVolume, kVolumesFull, kCertificates, kNewCa,
-          kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy, kLeftOut, kOtherData,
-          kRecoveryCanBeUndone}) {
+          kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy, kSpecIgnored,
+          kOtherData, kRecoveryCanBeUndone}) {
       out.Remove(type);
     }
     return;
   }
-  WarnOfHeldDrain(view, out);
+  WarnOfBlockedDrain(view, out);
   WarnOfSharedNode(view, out);
   WarnOfSmallVolume(view, out);
   WarnOfFullVolumes(view, out);
@@ -278,7 +277,7 @@ void SetWarnings(const View& view, Conditions& out) {
   WarnOfSettings(view, out);
   WarnOfIgnoredSettings(view, out);
   WarnOfOtherData(view, out);
-  OfferWayBack(view, out);
+  ReportUndoOption(view, out);
 }
 
 }  // namespace quorate::op::status

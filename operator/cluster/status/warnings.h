@@ -1,8 +1,8 @@
-// SetWarnings: conditions that ask a person to act although the cluster serves.
+// SetWarnings: conditions that ask the user to act although the cluster is serving.
 //
 // A warning is present only while it is true, and changes no other condition: the cluster stays
-// Ready. Each warning that appears is one event (operator/controllers/cluster/transitions.cc). So a
-// warning must not come and go while pods move or members do not answer for a moment.
+// Ready. Each new warning is an event (transitions.cc), so a warning must not flap while pods move
+// or members are briefly unresponsive.
 //
 // Thread: pure.
 #pragma once
@@ -12,7 +12,7 @@
 
 namespace quorate::op::status {
 
-// The cluster can go back to the members that it left behind when it recovered from a lost quorum.
+// The cluster can revert to the members that a quorum recovery left behind.
 inline constexpr const char* kRecoveryCanBeUndone = "RecoveryCanBeUndone";
 
 void SetWarnings(const plan::View& view, Conditions& out);

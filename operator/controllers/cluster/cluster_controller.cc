@@ -12,7 +12,7 @@
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
 #include "operator/controllers/backup/backup_summary.h"
-#include "operator/controllers/cluster/beginning.h"
+#include "operator/controllers/cluster/data_source.h"
 #include "operator/controllers/cluster/maintenance_windows.h"
 #include "operator/controllers/cluster/transitions.h"
 #include "operator/controllers/cluster/volume_protection.h"
@@ -87,7 +87,8 @@ ClusterController::ClusterController(kube::Client& live, kube::Reader& cached, C
 
 Result<Requeue> ClusterController::Reconcile(const ObjectRef& ref) {
   if (const Status done = ProtectVolumes(live_, cached_, ref); !done.ok()) {
-    log::Warn("PVCs not annotated", {{"cluster", ToString(ref)}, {"error", done.error().message}});
+    log::Warn("failed to annotate PVCs",
+              {{"cluster", ToString(ref)}, {"error", done.error().message}});
   }
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
   if (!object.ok() && kube::IsNotFound(object.error())) {
@@ -136,16 +137,18 @@ Status ClusterController::Look(Pass& pass, kube::Reader& reader) {
   observed.fleet = std::move(pass.observed.fleet);
   observed.window = FindWindow(pass.cluster, options_.zones, Now());
   observed.disruptive_tasks = TRY(task::ListDisruptiveTasks(cached_, pass.cluster));
+  observed.data_source = TRY(FindDataSourceFacts(cached_, pass.desired, observed));
   pass.observed = std::move(observed);
   pass.plan = plan::MakePlan(pass.desired, pass.observed, Now());
-  return HoldBeginning(cached_, pass.desired, pass.observed, Now(), pass.plan);
+  return {};
 }
 
 Status ClusterController::TakeStep(Pass& pass) {
   const ObjectRef ref{pass.cluster.meta.namespace_name, pass.cluster.meta.name};
   const Json object = TRY(live_.Get(resources::kEtcdClusters, ref));
   if (kube::Uid(object) != pass.cluster.meta.uid) {
-    return Error{Code::kNotFound, "another EtcdCluster has taken the name " + ToString(ref)};
+    return Error{Code::kNotFound,
+                 "another EtcdCluster has been created with the name " + ToString(ref)};
   }
   api::EtcdCluster fresh = TRY(api::FromJson<api::EtcdCluster>(object));
   pass = TRY(Begin(std::move(fresh)));
@@ -180,7 +183,6 @@ bool ClusterController::PlanAround(Pass& pass, const plan::Step& step, const Err
   const std::string subject = plan::SubjectOf(step);
   pass.observed.refusals.push_back({name, subject, refusal.message, IsNamespaceEnding(refusal)});
   plan::Plan other = plan::MakePlan(pass.desired, pass.observed, Now());
-  if (!HoldBeginning(cached_, pass.desired, pass.observed, Now(), other).ok()) return false;
   const bool same =
       other.next && plan::NameOf(*other.next) == name && plan::SubjectOf(*other.next) == subject;
   if (!same) pass.plan = std::move(other);
@@ -216,7 +218,7 @@ Result<Requeue> ClusterController::Refused(const api::EtcdCluster& cluster, cons
 Result<Requeue> ClusterController::Unreadable(const api::EtcdCluster& cluster, const Error& error) {
   const Status told = WriteClusterStatus(cluster, status::MakeUnknownStatus(cluster, error, Now()),
                                          /*from_cache=*/true);
-  if (!told.ok()) log::Debug("status not written", {{"error", told.error().message}});
+  if (!told.ok()) log::Debug("failed to write status", {{"error", told.error().message}});
   return error;
 }
 

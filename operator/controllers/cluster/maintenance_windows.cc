@@ -16,14 +16,15 @@ Result<schedule::TimeZone> WindowZone(const std::string& name, io::Disk* zones) 
   if (name.empty() || name == "UTC") return schedule::TimeZone::Utc();
   const Error unknown{
       Code::kInvalidArgument,
-      "timeZone '" + name + "' is no time zone; give a name such as Europe/Berlin, or UTC"};
+      "timeZone '" + name + "' is not a known time zone; use a name such as Europe/Berlin, or UTC"};
   if (zones == nullptr || !schedule::TimeZone::IsName(name)) return unknown;
   const auto bytes = io::ReadFile(*zones, io::JoinPath("/usr/share/zoneinfo", name));
   if (!bytes.ok()) return unknown;
   return schedule::TimeZone::Parse(*bytes);
 }
 
-// The first opening of the window that is not over now. One in the past: the window is open.
+// Returns the start of the first window that has not ended yet. If it is in the past, the window is
+// open.
 Result<api::Time> OpeningOf(const api::WindowSpec& window, api::Time anchor, io::Disk* zones,
                             api::Time now) {
   const schedule::Cron cron = TRY(schedule::Cron::Parse(window.schedule));
@@ -31,8 +32,7 @@ Result<api::Time> OpeningOf(const api::WindowSpec& window, api::Time anchor, io:
   const auto duration = std::chrono::floor<std::chrono::seconds>(window.duration);
   const std::optional<api::Time> opening = cron.Next(now - duration, anchor, zone);
   if (opening) return *opening;
-  return Error{Code::kInvalidArgument,
-               "there is no such date within ten years; correct the schedule"};
+  return Error{Code::kInvalidArgument, "the schedule matches no date within ten years; correct it"};
 }
 
 }  // namespace

@@ -1,6 +1,6 @@
 // FindWindow: whether a maintenance window of a cluster is open, and when the next one opens.
 //
-// A window that cannot be understood never opens; the others count all the same.
+// An invalid window never opens; the other windows still apply.
 //
 // Thread: any.
 #pragma once
@@ -14,7 +14,7 @@ class Disk;
 
 namespace quorate::op::controllers::cluster {
 
-// `zones` is the disk with /usr/share/zoneinfo; nullptr: only UTC is known.
+// `zones` is the disk with /usr/share/zoneinfo. With nullptr, only UTC is known.
 plan::WindowFacts FindWindow(const api::EtcdCluster& cluster, io::Disk* zones, api::Time now);
 
 }  // namespace quorate::op::controllers::cluster

@@ -22,7 +22,7 @@ Status ProtectVolumes(kube::Client& live, kube::Reader& cached, const kube::Obje
     patch["metadata"]["annotations"] = missing;
     const auto patched =
         live.Patch(claims, kube::RefOf(*claim), kube::PatchType::kMerge, patch, {});
-    // A PVC that has changed is reported by the watch, which leads here again.
+    // A change to the PVC triggers a watch event, which causes a retry.
     if (patched.ok() || kube::IsNotFound(patched.error()) || kube::IsConflict(patched.error())) {
       continue;
     }

@@ -1,7 +1,8 @@
 // ProtectVolumes: gives existing PVCs of members the annotations that new ones get.
 //
-// They keep Argo CD from pruning the PVCs. This is no step of a plan, because it must also reach
-// the PVCs of a cluster that is paused, invalid or deleted. A value that somebody else set stays.
+// The annotations keep Argo CD from pruning the PVCs. This is not a plan step, because it must also
+// reach the PVCs of a cluster that is paused, invalid or deleted. A value that another client has
+// set is kept.
 //
 // Thread: any.
 #pragma once

@@ -37,11 +37,11 @@ bool IsClusterReady(const api::EtcdCluster& cluster) {
   return status::IsTrue(cluster.status.conditions, "Ready");
 }
 
-// Whether the cluster still restarts or replaces members, or is not well afterwards. One that has
-// to wait for something else, such as its maintenance window, lets others go on.
+// Whether the cluster is still restarting or replacing members, or is unhealthy afterwards. A
+// cluster that is waiting for something else, such as its maintenance window, lets others update.
 bool NeedsTurn(const api::EtcdCluster& cluster) {
   if (cluster.meta.deleted || cluster.spec.replicas == 0) return false;
-  if (!cluster.status.update.failed.empty()) return true;  // it went back to the former spec
+  if (!cluster.status.update.failed.empty()) return true;  // it was rolled back
   if (cluster.status.plan.operation != api::Operation::kNone) return true;
   if (std::ranges::any_of(cluster.status.update.tasks, &api::TaskAdmission::admitted)) return true;
   if (HeldUpdate(cluster) != nullptr) return WantsTurn(cluster);
@@ -67,9 +67,9 @@ std::vector<std::string> NextTurns(const api::EtcdFleet& fleet,
   return turns;
 }
 
-// Whether the cluster acts on the defaults that apply now.
-bool HasTaken(const api::EtcdFleet& fleet, const api::RawObject& defaults,
-              const api::EtcdCluster& cluster) {
+// Whether the cluster has applied the current defaults.
+bool HasAppliedDefaults(const api::EtcdFleet& fleet, const api::RawObject& defaults,
+                        const api::EtcdCluster& cluster) {
   const api::ClusterFleetStatus& part = cluster.status.fleet;
   if (part.name != fleet.meta.name) return false;
   const auto completed = model::ApplyFleetDefaults(cluster, defaults);
@@ -90,27 +90,28 @@ Readiness ReadinessOf(const api::EtcdFleet& fleet, const api::FleetStatus& statu
                       const std::vector<api::EtcdCluster>& clusters,
                       const std::vector<std::string>& unready) {
   if (!status.updating.empty()) {
-    return {false, "Updating",
-            "being updated: " + NamesOf(status.updating) +
-                "; waiting: " + std::to_string(status.waiting)};
+    return {
+        false, "Updating",
+        "updating: " + NamesOf(status.updating) + "; waiting: " + std::to_string(status.waiting)};
   }
   if (status.waiting > 0) {
     return {false, "UpdatesHeld",
-            "clusters that wait for an update: " + std::to_string(status.waiting) +
+            "clusters waiting for an update: " + std::to_string(status.waiting) +
                 "; raise spec.maxUpdating"};
   }
   if (!unready.empty()) {
     return {false, "ClustersNotReady",
-            "not Ready: " + NamesOf(unready) + "; kubectl get etcdclusters says why"};
+            "not Ready: " + NamesOf(unready) + "; see kubectl get etcdclusters"};
   }
   std::vector<std::string> behind;
   for (const api::EtcdCluster& cluster : clusters) {
-    if (!HasTaken(fleet, status.defaults, cluster)) behind.push_back(cluster.meta.name);
+    if (!HasAppliedDefaults(fleet, status.defaults, cluster)) behind.push_back(cluster.meta.name);
   }
   if (!behind.empty()) {
-    return {false, "DefaultsNotTaken", "still with other defaults: " + NamesOf(behind)};
+    return {false, "DefaultsNotTaken",
+            "the current defaults are not applied yet to: " + NamesOf(behind)};
   }
-  return {true, "AllClustersReady", "every cluster is Ready with the present defaults"};
+  return {true, "AllClustersReady", "all clusters are Ready with the current defaults"};
 }
 
 }  // namespace
@@ -118,12 +119,12 @@ Readiness ReadinessOf(const api::EtcdFleet& fleet, const api::FleetStatus& statu
 FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdCluster>& clusters) {
   FleetReport report;
   api::FleetStatus& status = report.status;
-  std::string mistake;
+  std::string error;
   if (fleet.spec.defaults == fleet.status.defaults) {
     status.defaults = fleet.spec.defaults;
   } else {
-    mistake = api::Describe(model::Validate(fleet));
-    status.defaults = mistake.empty() ? fleet.spec.defaults : fleet.status.defaults;
+    error = api::Describe(model::Validate(fleet));
+    status.defaults = error.empty() ? fleet.spec.defaults : fleet.status.defaults;
   }
   status.updating = NextTurns(fleet, clusters);
   std::vector<std::string> unready;
@@ -141,9 +142,9 @@ FleetReport ReportOn(const api::EtcdFleet& fleet, const std::vector<api::EtcdClu
     if (WantsTurn(cluster) && !Has(status.updating, cluster.meta.name)) ++status.waiting;
   }
   report.readiness = ReadinessOf(fleet, status, clusters, unready);
-  if (!mistake.empty()) {
+  if (!error.empty()) {
     report.readiness = {false, "InvalidDefaults",
-                        mistake + "; the clusters keep the defaults that they have"};
+                        error + "; the clusters keep their current defaults"};
   }
   return report;
 }
@@ -153,7 +154,7 @@ FleetController::FleetController(kube::Client& live, kube::Reader& cached, io::C
     : live_(live), cached_(cached), clock_(clock), events_(events) {}
 
 Result<Requeue> FleetController::Reconcile(const kube::ObjectRef& ref) {
-  // Read from the API server: the status is the record of the turns, and an old one would give too
+  // Bypass the cache: the status records which clusters may update, and a stale one would admit too
   // many.
   const auto read = TRY(ReadObject<api::EtcdFleet>(live_, events_, resources::kEtcdFleets, ref));
   if (!read || read->meta.deleted) return Requeue{};

@@ -1,11 +1,11 @@
-// FleetController: checks the defaults of an EtcdFleet, gives its clusters their turn to restart
-// or replace healthy members (plan/gate.h), and counts them.
+// FleetController: validates the defaults of an EtcdFleet, limits how many of its clusters restart
+// or replace healthy members at a time (operator/cluster/plan/gate.h), and counts the clusters.
 //
-// A cluster asks for its turn by its condition UpdateWaits with the reason WaitsForFleet, and has
-// it while its name is in status.updating. It keeps the turn until it is Ready with the new spec.
-// So a spec that one cluster fails with does not reach the others.
+// A cluster requests a turn through its UpdateWaits condition with the reason WaitsForFleet, and
+// has the turn while its name is in status.updating. It keeps the turn until it is Ready with the
+// new spec, so a spec that breaks one cluster does not reach the others.
 //
-// Defaults with a mistake change no cluster: status.defaults keeps the newest ones without any.
+// Invalid defaults change no cluster: status.defaults keeps the newest valid ones.
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -38,8 +38,8 @@ class FleetController : public runtime::Reconciler {
   runtime::EventRecorder& events_;
 };
 
-// What the fleet's status is to say, apart from its conditions, and the condition Ready. `clusters`
-// are those that belong to the fleet, as their objects are. Pure.
+// The fleet's status without its conditions, and its Ready condition. `clusters` are the fleet's
+// clusters as stored, without the defaults applied. Pure.
 struct FleetReport {
   api::FleetStatus status;
   Readiness readiness;

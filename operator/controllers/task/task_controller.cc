@@ -21,46 +21,48 @@ using runtime::EventType;
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-constexpr std::chrono::seconds kTaskLook{5};  // while something else has to happen
+constexpr std::chrono::seconds kTaskPollPeriod{5};  // while the task is waiting
 constexpr std::chrono::milliseconds kNextStep{1};
-constexpr std::chrono::minutes kApprovalLook{1};  // the approval itself is an event
+constexpr std::chrono::minutes kApprovalPollPeriod{1};  // an approval also triggers a watch event
 
 std::string HowToApprove(const api::EtcdTask& task) {
-  return "read status.plan; to agree: " +
+  return "review status.plan; to approve: " +
          ApprovalCommand("etcdtask", task.meta, task.spec.cluster_ref.name);
 }
 
-// A call that failed ends no task.
+// A failed call never fails the task.
 TaskResult TryAgain(const Error& error) {
-  return TaskResult::Wait("it is tried again: " + error.message);
+  return TaskResult::Wait("retrying after an error: " + error.message);
 }
 
-void SetTaskConditions(api::TaskStatus& status, const api::ObjectMeta& meta, const TaskResult& turn,
-                       api::Time now) {
+void SetTaskConditions(api::TaskStatus& status, const api::ObjectMeta& meta,
+                       const TaskResult& result, api::Time now) {
   status::Conditions conditions(status.conditions, meta.generation, now);
   const bool done = status.phase == TaskPhase::kSucceeded;
   const bool failed = status.phase == TaskPhase::kFailed;
-  conditions.Set("Complete", done, api::Word(status.phase), turn.text);
+  conditions.Set("Complete", done, api::Word(status.phase), result.text);
   // kstatus expects that Reconciling and Stalled exist only while they are true.
   if (done || failed) {
     conditions.Remove("Reconciling");
   } else {
-    conditions.Set("Reconciling", true, api::Word(status.phase), turn.text);
+    conditions.Set("Reconciling", true, api::Word(status.phase), result.text);
   }
-  if (failed) conditions.Set("Stalled", true, "Failed", turn.text);
+  if (failed) conditions.Set("Stalled", true, "Failed", result.text);
   status.conditions = conditions.Take();
 }
 
-// The outcome on record while the task runs: a copy of it cannot know which steps were taken.
+// The outcome that is recorded while the task runs, because a re-created copy cannot know which
+// steps were taken.
 kube::Json AsInterrupted(api::EtcdTask task) {
-  const TaskResult turn = TaskResult::Failed(
-      "this task was re-created while it ran, and is not repeated; create another one if needed");
-  task.status = {.task = task.status.task, .phase = TaskPhase::kFailed, .result = turn.text};
-  SetTaskConditions(task.status, task.meta, turn, task.meta.created.value_or(api::Time()));
+  const TaskResult result = TaskResult::Failed(
+      "this task was re-created while it was running, and is not repeated; create a new one if "
+      "needed");
+  task.status = {.task = task.status.task, .phase = TaskPhase::kFailed, .result = result.text};
+  SetTaskConditions(task.status, task.meta, result, task.meta.created.value_or(api::Time()));
   return api::ToJson(task);
 }
 
-// Argo CD and Flux would create the task again after its deletion, and it would run again.
+// Argo CD and Flux would re-create the task after its deletion, and it would run again.
 bool IsSyncedFromGit(const api::ObjectMeta& meta) {
   return meta.annotations.contains("argocd.argoproj.io/tracking-id") ||
          meta.labels.contains("argocd.argoproj.io/instance") ||
@@ -93,9 +95,9 @@ TaskController::TaskController(kube::Client& live, kube::Reader& cached, MemberA
 Result<Requeue> TaskController::Reconcile(const kube::ObjectRef& ref) {
   auto task = TRY(ReadObject<api::EtcdTask>(cached_, events_, resources::kEtcdTasks, ref));
   if (!task || task->meta.deleted) return Requeue{};
-  // Each change of a cluster brings its old tasks back, and those cost no request.
+  // Every change to a cluster requeues its finished tasks, so those must not cost an API request.
   if (IsOver(*task)) return Retire(*task);
-  // The status records what was done, and an old one would repeat it.
+  // Bypass the cache: the status records what was done, and a stale one would repeat it.
   task = TRY(ReadObject<api::EtcdTask>(live_, events_, resources::kEtcdTasks, ref));
   if (!task || task->meta.deleted) return Requeue{};
   if (IsOver(*task)) return Retire(*task);
@@ -114,20 +116,21 @@ Result<Requeue> TaskController::Reconcile(const kube::ObjectRef& ref) {
   if (cluster && cluster->meta.deleted) cluster.reset();
 
   api::TaskStatus status = task->status;
-  TaskResult turn = TRY(Pass(*task, cluster, status));
-  const bool goes_on =
-      turn.kind == TaskResult::Kind::kWait || turn.kind == TaskResult::Kind::kAgain;
+  TaskResult result = TRY(Pass(*task, cluster, status));
+  const bool unfinished =
+      result.kind == TaskResult::Kind::kWait || result.kind == TaskResult::Kind::kAgain;
   const bool late =
-      goes_on && status.start_time && task->status.start_time && Now() >= DeadlineOf(*task);
+      unfinished && status.start_time && task->status.start_time && Now() >= DeadlineOf(*task);
   if (late) {
-    turn = TaskResult::Failed(
-        "it took longer than spec.deadline allows (" + api::FormatDuration(task->spec.deadline) +
-        "). At the end: " + turn.text + ". When that has changed, make the task again");
+    result = TaskResult::Failed(
+        "the task exceeded spec.deadline (" + api::FormatDuration(task->spec.deadline) +
+        "). Last status: " + result.text + ". Resolve that, then create the task again");
   }
   const bool awaits_approval = status.phase == TaskPhase::kAwaitingApproval;
-  TRY(WriteStatus(*task, std::move(status), turn, cluster));
-  if (turn.kind == TaskResult::Kind::kWait && awaits_approval) return Requeue{kApprovalLook};
-  if (turn.kind == TaskResult::Kind::kWait) return Requeue{kTaskLook};
+  TRY(WriteStatus(*task, std::move(status), result, cluster));
+  if (result.kind == TaskResult::Kind::kWait && awaits_approval)
+    return Requeue{kApprovalPollPeriod};
+  if (result.kind == TaskResult::Kind::kWait) return Requeue{kTaskPollPeriod};
   return Requeue{kNextStep};
 }
 
@@ -156,22 +159,22 @@ Result<TaskResult> TaskController::Pass(const api::EtcdTask& task,
     return other.status.phase != TaskPhase::kRunning && !HoldOf(other, *cluster).empty();
   });
   if (const std::string before = TaskBefore(task, all); !before.empty()) {
-    return TaskResult::Wait("first EtcdTask " + before + " must end");
+    return TaskResult::Wait("waiting for EtcdTask " + before + " to finish");
   }
   TRY(live_.MayWrite("work on a task"));
-  auto turn = Work(task, *cluster, status);
-  return turn.ok() ? turn : TryAgain(turn.error());
+  auto result = Work(task, *cluster, status);
+  return result.ok() ? result : TryAgain(result.error());
 }
 
 Result<TaskResult> TaskController::AwaitApproval(const api::EtcdTask& task,
                                                  const api::EtcdCluster& cluster,
                                                  api::TaskStatus& status) {
   if (status.plan.empty()) {
-    const auto turn = HandlerFor(task.spec).plan({live_, members_, task, cluster, Now()}, status);
-    if (!turn.ok() || turn->kind != TaskResult::Kind::kAgain) {
+    const auto result = HandlerFor(task.spec).plan({live_, members_, task, cluster, Now()}, status);
+    if (!result.ok() || result->kind != TaskResult::Kind::kAgain) {
       status.plan.clear();
       status.steps.clear();
-      return turn.ok() ? turn : TryAgain(turn.error());
+      return result.ok() ? result : TryAgain(result.error());
     }
   }
   status.phase = TaskPhase::kAwaitingApproval;
@@ -183,36 +186,35 @@ Result<TaskResult> TaskController::Work(const api::EtcdTask& task, const api::Et
   if (!status.start_time) {
     status.start_time = Now();
     status.phase = TaskPhase::kRunning;
-    if (!status.plan.empty()) return TaskResult::Again(status.plan);  // it was approved, or held
+    if (!status.plan.empty()) return TaskResult::Again(status.plan);  // already approved or held
   }
   const TaskContext scene{live_, members_, task, cluster, Now()};
-  const TaskHandler work = HandlerFor(task.spec);
-  if (!task.status.plan.empty()) return work.act(scene, status);
-  TaskResult turn = TRY(work.plan(scene, status));
-  if (turn.kind != TaskResult::Kind::kAgain) status.plan.clear();
-  if (turn.kind == TaskResult::Kind::kAgain && task.spec.dry_run) {
+  const TaskHandler handler = HandlerFor(task.spec);
+  if (!task.status.plan.empty()) return handler.act(scene, status);
+  TaskResult result = TRY(handler.plan(scene, status));
+  if (result.kind != TaskResult::Kind::kAgain) status.plan.clear();
+  if (result.kind == TaskResult::Kind::kAgain && task.spec.dry_run) {
     return TaskResult::Done("dry run, nothing was changed: " + status.plan);
   }
-  return turn;
+  return result;
 }
 
 Status TaskController::WriteStatus(const api::EtcdTask& before, api::TaskStatus status,
-                                   const TaskResult& turn,
+                                   const TaskResult& result,
                                    const std::optional<api::EtcdCluster>& cluster) {
-  const bool done = turn.kind == TaskResult::Kind::kDone;
-  const bool failed = turn.kind == TaskResult::Kind::kFailed;
+  const bool done = result.kind == TaskResult::Kind::kDone;
+  const bool failed = result.kind == TaskResult::Kind::kFailed;
   if (done || failed) {
     status.phase = done ? TaskPhase::kSucceeded : TaskPhase::kFailed;
     status.completion_time = Now();
-    status.result = turn.text;
+    status.result = result.text;
     if (before.spec.ttl_after_finished && IsSyncedFromGit(before.meta)) {
       status.result +=
-          "; spec.ttlAfterFinished does not apply, because a GitOps tool would create the task "
-          "again";
+          "; spec.ttlAfterFinished is ignored, because a GitOps tool would re-create the task";
     }
   }
   status.observed_generation = before.meta.generation;
-  SetTaskConditions(status, before.meta, turn, Now());
+  SetTaskConditions(status, before.meta, result, Now());
   if (status == before.status) return {};
   api::EtcdTask after = before;
   after.status = std::move(status);
@@ -221,7 +223,7 @@ Status TaskController::WriteStatus(const api::EtcdTask& before, api::TaskStatus 
   const std::string word(api::Word(after.status.phase));
   events_.Record(api::ToJson(*cluster), failed ? EventType::kWarning : EventType::kNormal,
                  "Task" + word, "Task",
-                 "EtcdTask " + after.meta.name + " (" + after.status.task + "): " + turn.text);
+                 "EtcdTask " + after.meta.name + " (" + after.status.task + "): " + result.text);
   return {};
 }
 

@@ -14,14 +14,14 @@ namespace {
 
 constexpr std::size_t kAdmissionsMax = 64;  // crds/etcdclusters.yaml: status.update.tasks
 
-// The alarm NOSPACE is no fault of a member, but CORRUPT is.
+// The NOSPACE alarm is not a fault of the member, but CORRUPT is.
 bool IsHealthyMember(const api::EtcdCluster& cluster, const std::string& name) {
   return std::ranges::any_of(cluster.status.members, [&](const api::MemberSummary& member) {
     return member.name == name && member.ready && std::ranges::count(member.alarms, "CORRUPT") == 0;
   });
 }
 
-// A step that has begun is finished, so only those that are left count.
+// A step that has started is always finished, so only pending steps count.
 bool WantsDisruption(const api::EtcdTask& task, const api::EtcdCluster& cluster) {
   if (IsOver(task) || task.meta.deleted || task.spec.dry_run || !IsApproved(task)) return false;
   const auto& steps = task.status.steps;
@@ -50,7 +50,7 @@ Result<std::vector<std::string>> ListDisruptiveTasks(kube::Reader& cached,
   auto listed = ListObjects<api::EtcdTask>(cached, kube::resources::kEtcdTasks,
                                            cluster.meta.namespace_name, may_disrupt);
   std::vector<std::string> names;
-  // An operator may be newer than its CRDs and RBAC rules. Then no task runs either.
+  // The operator may be newer than its CRDs and RBAC rules. In that case no task runs either.
   if (!listed.ok()) {
     const bool unknown = kube::IsNotFound(listed.error()) ||
                          kube::ReasonOf(listed.error()) == kube::Reason::kForbidden;

@@ -16,15 +16,15 @@
 
 namespace quorate::op::controllers::task {
 
-// Their names, the oldest first.
+// Returns their names, oldest first.
 Result<std::vector<std::string>> ListDisruptiveTasks(kube::Reader& cached,
                                                      const api::EtcdCluster& cluster);
 
-// What the gate makes the task wait for; "": nothing, or the gate has not answered yet.
+// Returns what the gate makes the task wait for; "" if nothing, or the gate has not answered yet.
 std::string HoldOf(const api::EtcdTask& task, const api::EtcdCluster& cluster);
 
-// Whether the task may take its next step. The replacement of a member that is not healthy is a
-// repair, and always may.
+// Whether the task may take its next step. Replacing an unhealthy member is a repair, which is
+// always allowed.
 bool IsAdmitted(const api::EtcdTask& task, const api::EtcdCluster& cluster);
 
 }  // namespace quorate::op::controllers::task

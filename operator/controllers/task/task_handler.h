@@ -1,12 +1,12 @@
 // TaskHandler: one kind of task, as two functions that the TaskController calls.
 //
-//   plan  looks, and sets status.plan and status.steps; changes nothing else
-//   act   takes the next step, and notes it in the status; called until the work ends
+// - `plan` reads the cluster, and sets status.plan and status.steps. It changes nothing else.
+// - `act` takes the next step and records it in the status. It is called until the task ends.
 //
 // Each call of `act` may be repeated, because the operator may stop between a step and its record.
-// An Error is shown to the user, and the call is made again later. A call ends the task as failed
-// only for what will not change by itself: a server that does not answer, or a status that is being
-// written, is something to wait for until spec.deadline.
+// An Error is shown to the user, and the call is retried later. A call fails the task only for a
+// permanent problem: for an unresponsive server, or a status that is being written, it waits until
+// spec.deadline.
 //
 // Thread: several workers, never two for one task.
 #pragma once
@@ -26,16 +26,16 @@
 
 namespace quorate::op::controllers::task {
 
-// Turn: the result of one call.
+// The result of one call.
 struct TaskResult {
   enum class Kind : std::uint8_t {
-    kAgain,   // go on at once
+    kAgain,   // continue immediately
     kWait,    // for something else to happen
     kDone,    // the task has succeeded
-    kFailed,  // for good
+    kFailed,  // permanently
   };
   Kind kind = Kind::kAgain;
-  std::string text;  // sentence: what comes next, what it waits for, the result, or what to do
+  std::string text;  // what comes next, what the task waits for, its result, or what to do
 
   static TaskResult Again(std::string text) { return {Kind::kAgain, std::move(text)}; }
   static TaskResult Wait(std::string text) { return {Kind::kWait, std::move(text)}; }
@@ -55,8 +55,8 @@ struct TaskContext {
 };
 
 struct TaskHandler {
-  Result<TaskResult> (*plan)(const TaskContext& scene, api::TaskStatus& status);
-  Result<TaskResult> (*act)(const TaskContext& scene, api::TaskStatus& status);
+  Result<TaskResult> (*plan)(const TaskContext& context, api::TaskStatus& status);
+  Result<TaskResult> (*act)(const TaskContext& context, api::TaskStatus& status);
 };
 
 // REQUIRES: the spec is valid.
@@ -81,15 +81,15 @@ extern const TaskHandler kRotateCertificatesHandler;
 extern const TaskHandler kRecoverQuorumHandler;
 extern const TaskHandler kUndoRecoveryHandler;
 
-// The members, each asked for its status.
+// The members and their statuses.
 struct TaskMembers {
   std::unique_ptr<etcdclient::Client> etcd;  // nullptr: see `obstacle`
-  std::string obstacle;                      // sentence
+  std::string obstacle;                      // why there is no client
   std::vector<TaskMember> all;               // in the order of the member list
 };
-Result<TaskMembers> AskMembers(const TaskContext& scene);
+Result<TaskMembers> AskMembers(const TaskContext& context);
 
-// Steps for these members, none done yet.
+// Returns one pending step for each of these members.
 std::vector<api::TaskStep> StepsFor(const std::vector<TaskMember>& members);
 
 }  // namespace quorate::op::controllers::task

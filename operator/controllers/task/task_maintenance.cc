@@ -1,5 +1,5 @@
-// Tasks that keep the stores of the members in order: compaction, defragmentation, alarms, and the
-// comparison of their data.
+// Tasks that maintain the members' databases: compaction, defragmentation, disarming alarms, and
+// consistency checks.
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
@@ -10,7 +10,7 @@ namespace {
 
 using api::TaskOutcome;
 
-constexpr std::chrono::minutes kLongWork{5};  // for one call that rewrites a store
+constexpr std::chrono::minutes kMaintenanceTimeout{5};  // for one call that rewrites a database
 
 std::string MebibytesOf(std::int64_t bytes) {
   return std::to_string(bytes >> 20) + "Mi";
@@ -24,103 +24,105 @@ std::int64_t NewestRevision(const TaskMembers& members) {
 
 // --- compact ---
 
-// When the revision that was the present one at the start is old enough.
-api::Time CompactionDue(const TaskContext& scene) {
-  const api::Duration keep = scene.spec().compact->keep.value_or(api::Duration(0));
-  return *scene.task.status.start_time + std::chrono::ceil<std::chrono::seconds>(keep);
+// When the revision that was current at the start of the task is old enough to be compacted.
+api::Time CompactionDue(const TaskContext& context) {
+  const api::Duration keep = context.spec().compact->keep.value_or(api::Duration(0));
+  return *context.task.status.start_time + std::chrono::ceil<std::chrono::seconds>(keep);
 }
 
-Result<TaskResult> PlanCompaction(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> PlanCompaction(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const std::int64_t present = NewestRevision(members);
-  if (present == 0) return TaskResult::Wait("no member tells the present revision");
-  const api::CompactTask& compact = *scene.spec().compact;
-  if (compact.revision && *compact.revision > present) {
-    // The members that answer may lag behind the others.
-    if (const std::string silent = UnreachableVoters(members.all); !silent.empty()) {
+  const std::int64_t current = NewestRevision(members);
+  if (current == 0) return TaskResult::Wait("no member reports the current revision");
+  const api::CompactTask& compact = *context.spec().compact;
+  if (compact.revision && *compact.revision > current) {
+    // The responding members may lag behind the others.
+    if (const std::string unreachable = UnreachableVoters(members.all); !unreachable.empty()) {
       return TaskResult::Wait("revision " + std::to_string(*compact.revision) +
-                              " is newer than those of the members that answer; first " + silent +
-                              " must answer");
+                              " is newer than those of the responding members; waiting for " +
+                              unreachable + " to respond");
     }
     return TaskResult::Failed("revision " + std::to_string(*compact.revision) +
-                              " does not exist yet; the present one is " + std::to_string(present) +
-                              ". Make a task with a lower one");
+                              " does not exist yet; the current revision is " +
+                              std::to_string(current) + ". Create a task with a lower revision");
   }
-  status.revision = compact.revision.value_or(present);
-  status.plan = "the history before revision " + std::to_string(status.revision) + " is removed";
+  status.revision = compact.revision.value_or(current);
+  status.plan =
+      "the history before revision " + std::to_string(status.revision) + " will be compacted";
   if (compact.keep && compact.keep->count() > 0) {
     status.plan += " when it is " + api::FormatDuration(*compact.keep) + " old";
   }
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActCompaction(const TaskContext& scene, api::TaskStatus& status) {
-  if (const api::Time due = CompactionDue(scene); due > scene.now) {
+Result<TaskResult> ActCompaction(const TaskContext& context, api::TaskStatus& status) {
+  if (const api::Time due = CompactionDue(context); due > context.now) {
     return TaskResult::Wait(status.plan + ", at " + api::FormatTime(due));
   }
-  const TaskMembers members = TRY(AskMembers(scene));
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const auto done =
-      members.etcd->Compact(Revision{status.revision}, /*physical=*/true, {.timeout = kLongWork});
-  // kOutOfRange: it was compacted already, also by a call whose answer was lost.
+  const auto done = members.etcd->Compact(Revision{status.revision}, /*physical=*/true,
+                                          {.timeout = kMaintenanceTimeout});
+  // kOutOfRange means that it is already compacted, possibly by a call whose response was lost.
   if (!done.ok() && done.error().code != Code::kOutOfRange) return done.error();
   return TaskResult::Done("the history before revision " + std::to_string(status.revision) +
-                          " is gone");
+                          " is compacted");
 }
 
 // --- defragment ---
 
-Result<TaskResult> PlanDefragmentation(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> PlanDefragmentation(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  if (const std::string silent = UnreachableVoters(members.all); !silent.empty()) {
-    return TaskResult::Wait("first " + silent + " must answer");
+  if (const std::string unreachable = UnreachableVoters(members.all); !unreachable.empty()) {
+    return TaskResult::Wait("waiting for " + unreachable + " to respond");
   }
   status.steps = StepsFor(members.all);
   const TaskMember* leader = LeaderOf(members.all);
-  status.plan = std::to_string(status.steps.size()) + " stores are defragmented, one at a time" +
-                (leader == nullptr ? "" : ", that of the leader " + leader->name + " last");
+  status.plan = std::to_string(status.steps.size()) +
+                " members will be defragmented one at a time" +
+                (leader == nullptr ? "" : ", the leader " + leader->name + " last");
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActDefragmentation(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> ActDefragmentation(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
   api::TaskStep* step = NextStep(status.steps, members.all);
   if (step == nullptr) {
-    return TaskResult::Done(std::to_string(status.steps.size()) + " stores are defragmented");
+    return TaskResult::Done(std::to_string(status.steps.size()) + " members were defragmented");
   }
-  // The one that works does not answer, so all others have to.
-  if (const std::string silent = UnreachableVoters(members.all); !silent.empty()) {
-    return TaskResult::Wait(step->member + " is next; first " + silent + " must answer");
+  // A member does not respond while it is defragmented, so all others must be healthy.
+  if (const std::string unreachable = UnreachableVoters(members.all); !unreachable.empty()) {
+    return TaskResult::Wait(step->member + " is next; waiting for " + unreachable + " to respond");
   }
   const TaskMember* member = FindMember(members.all, step->member);
   if (member == nullptr || !member->healthy) {
     step->outcome = TaskOutcome::kDone;
-    step->message = "left out, because it is no voting member that answers";
-    return TaskResult::Again("the next store follows");
+    step->message = "skipped, because it is not a responding voter";
+    return TaskResult::Again("continuing with the next member");
   }
-  TRY(members.etcd->Defragment(member->endpoint, {.timeout = kLongWork}));
+  TRY(members.etcd->Defragment(member->endpoint, {.timeout = kMaintenanceTimeout}));
   step->outcome = TaskOutcome::kDone;
   const auto after = members.etcd->StatusOf(member->endpoint);
   step->message = MebibytesOf(member->store_bytes) + " before, " +
                   (after.ok() ? MebibytesOf(after->dbsize()) : "an unknown size") + " after";
-  return TaskResult::Again(step->member + " is defragmented; the next store follows");
+  return TaskResult::Again(step->member + " was defragmented; continuing with the next member");
 }
 
 // --- checkConsistency ---
 
 struct HashReport {
-  std::string obstacle;  // sentence: why they cannot be compared now; "": see the rest
+  std::string obstacle;  // why the members cannot be compared now; empty if they can
   std::vector<std::string> differing;
 };
 
-// Compares all members at one revision, which every one of them has.
+// Compares all members at a revision that every one of them has.
 Result<HashReport> CompareMembers(const TaskMembers& members, api::TaskStatus& status) {
   std::int64_t revision = 0;
   for (const TaskMember& member : members.all) {
-    if (!member.healthy) return HashReport{"first " + member.name + " must answer", {}};
+    if (!member.healthy) return HashReport{"waiting for " + member.name + " to respond", {}};
     if (revision == 0 || member.revision < revision) revision = member.revision;
   }
   status.revision = revision;
@@ -128,14 +130,14 @@ Result<HashReport> CompareMembers(const TaskMembers& members, api::TaskStatus& s
   std::vector<MemberHash> hashes;
   for (std::size_t i = 0; i < members.all.size(); ++i) {
     const TaskMember& member = members.all[i];
-    const auto answer =
-        TRY(members.etcd->HashKv(member.endpoint, Revision{revision}, {.timeout = kLongWork}));
+    const auto answer = TRY(members.etcd->HashKv(member.endpoint, Revision{revision},
+                                                 {.timeout = kMaintenanceTimeout}));
     hashes.push_back({member.name, answer.hash(), answer.compact_revision()});
     status.steps[i].outcome = TaskOutcome::kDone;
     status.steps[i].message = "hash " + std::to_string(answer.hash());
   }
   const auto differing = Differing(hashes);
-  if (!differing) return HashReport{"a compaction ran in between; they are compared again", {}};
+  if (!differing) return HashReport{"a compaction ran during the check; comparing again", {}};
   for (api::TaskStep& step : status.steps) {
     if (std::ranges::find(*differing, step.member) == differing->end()) continue;
     step.outcome = TaskOutcome::kFailed;
@@ -147,22 +149,22 @@ std::string DifferenceText(const HashReport& report, const api::TaskStatus& stat
   const std::string at = " at revision " + std::to_string(status.revision);
   if (report.differing.size() == status.steps.size()) {
     return "no majority of the members holds the same data" + at +
-           "; stop writing, and restore a backup from before the difference";
+           "; stop all writes, and restore a backup from before the data diverged";
   }
-  return Listed(report.differing) + " holds other data than most members" + at +
-         "; let a fresh member take its place, with an EtcdTask that has replace";
+  return Listed(report.differing) + " holds different data than the majority" + at +
+         "; replace it with an EtcdTask (spec.replace)";
 }
 
-Result<TaskResult> PlanComparison(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> PlanComparison(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  status.plan =
-      "the data of " + std::to_string(members.all.size()) + " members is compared at one revision";
+  status.plan = "the data of " + std::to_string(members.all.size()) +
+                " members will be compared at one revision";
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActComparison(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> ActComparison(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
   const HashReport report = TRY(CompareMembers(members, status));
   if (!report.obstacle.empty()) return TaskResult::Wait(report.obstacle);
@@ -174,25 +176,25 @@ Result<TaskResult> ActComparison(const TaskContext& scene, api::TaskStatus& stat
 
 // --- disarmAlarm ---
 
-etcdserverpb::AlarmType AlarmOf(const TaskContext& scene) {
-  return scene.spec().disarm_alarm->type == api::AlarmKind::kNoSpace ? etcdserverpb::NOSPACE
-                                                                     : etcdserverpb::CORRUPT;
+etcdserverpb::AlarmType AlarmOf(const TaskContext& context) {
+  return context.spec().disarm_alarm->type == api::AlarmKind::kNoSpace ? etcdserverpb::NOSPACE
+                                                                       : etcdserverpb::CORRUPT;
 }
 
 // The members that raised the alarm.
-Result<std::vector<MemberId>> RaisedBy(const TaskContext& scene, const TaskMembers& members) {
+Result<std::vector<MemberId>> RaisedBy(const TaskContext& context, const TaskMembers& members) {
   std::vector<MemberId> ids;
   const auto raised = TRY(members.etcd->AlarmList());
   for (const auto& alarm : raised.alarms()) {
-    if (alarm.alarm() == AlarmOf(scene)) ids.emplace_back(alarm.memberid());
+    if (alarm.alarm() == AlarmOf(context)) ids.emplace_back(alarm.memberid());
   }
   return ids;
 }
 
-// kAgain: the cause of the alarm is gone.
-Result<TaskResult> CauseOfAlarm(const TaskContext& scene, const TaskMembers& members,
+// Returns kAgain if the cause of the alarm is resolved.
+Result<TaskResult> CauseOfAlarm(const TaskContext& context, const TaskMembers& members,
                                 api::TaskStatus& status) {
-  if (AlarmOf(scene) == etcdserverpb::CORRUPT) {
+  if (AlarmOf(context) == etcdserverpb::CORRUPT) {
     const HashReport report = TRY(CompareMembers(members, status));
     if (!report.obstacle.empty()) return TaskResult::Wait(report.obstacle);
     if (!report.differing.empty()) return TaskResult::Failed(DifferenceText(report, status));
@@ -200,31 +202,31 @@ Result<TaskResult> CauseOfAlarm(const TaskContext& scene, const TaskMembers& mem
   }
   for (const TaskMember& member : members.all) {
     if (member.quota_bytes <= 0 || member.store_bytes < member.quota_bytes) continue;
-    return TaskResult::Failed("the store of " + member.name + " is still at its quota of " +
-                              MebibytesOf(member.quota_bytes) +
-                              "; make tasks with compact and defragment first, or raise "
-                              "spec.config.quotaBackend of " +
-                              scene.ClusterName());
+    return TaskResult::Failed(
+        "the database of " + member.name + " is still at its quota of " +
+        MebibytesOf(member.quota_bytes) +
+        "; run compact and defragment tasks first, or raise spec.config.quotaBackend of " +
+        context.ClusterName());
   }
   return TaskResult::Again("");
 }
 
-Result<TaskResult> PlanDisarming(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> PlanDisarming(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const std::string alarm(api::Word(scene.spec().disarm_alarm->type));
+  const std::string alarm(api::Word(context.spec().disarm_alarm->type));
   status.plan = "no member has raised the alarm " + alarm;
-  if (TRY(RaisedBy(scene, members)).empty()) return TaskResult::Again(status.plan);
-  status.plan = "the alarm " + alarm + " is taken back";
-  const TaskResult cause = TRY(CauseOfAlarm(scene, members, status));
+  if (TRY(RaisedBy(context, members)).empty()) return TaskResult::Again(status.plan);
+  status.plan = "the alarm " + alarm + " is disarmed";
+  const TaskResult cause = TRY(CauseOfAlarm(context, members, status));
   return cause.kind == TaskResult::Kind::kAgain ? TaskResult::Again(status.plan) : cause;
 }
 
-Result<TaskResult> ActDisarming(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> ActDisarming(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  for (const MemberId id : TRY(RaisedBy(scene, members))) {
-    TRY(members.etcd->AlarmDisarm(id, AlarmOf(scene)));
+  for (const MemberId id : TRY(RaisedBy(context, members))) {
+    TRY(members.etcd->AlarmDisarm(id, AlarmOf(context)));
   }
   return TaskResult::Done(status.plan);
 }

@@ -1,4 +1,4 @@
-// Tasks about who is a member and who leads.
+// Tasks that change membership or leadership.
 #include <algorithm>
 #include <charconv>
 
@@ -11,7 +11,7 @@
 namespace quorate::op::controllers::task {
 namespace {
 
-constexpr std::chrono::seconds kStatusPatience{3};
+constexpr std::chrono::seconds kStatusTimeout{3};
 
 std::string NamesOfMembers(const std::vector<TaskMember>& members) {
   std::vector<std::string> names;
@@ -22,145 +22,143 @@ std::string NamesOfMembers(const std::vector<TaskMember>& members) {
   return Listed(names);
 }
 
-// A member that joins has no name in the list before its server has started.
-TaskResult NoSuchMember(const TaskContext& scene, const TaskMembers& members,
+// A joining member has no name in the member list until its server has started.
+TaskResult NoSuchMember(const TaskContext& context, const TaskMembers& members,
                         const std::string& name) {
-  if (IsOnRecord(scene.cluster, name)) return TaskResult::Wait(name + " has not joined yet");
-  return TaskResult::Failed(scene.ClusterName() + " has no member " + name + "; it has " +
-                            NamesOfMembers(members.all) + ". Make a task that names one of them");
+  if (IsOnRecord(context.cluster, name)) return TaskResult::Wait(name + " has not joined yet");
+  return TaskResult::Failed(context.ClusterName() + " has no member " + name +
+                            "; its members are " + NamesOfMembers(members.all) +
+                            ". Create a task that names one of them");
 }
 
 // --- moveLeader ---
 
-Result<TaskResult> PlanMove(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> PlanMove(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const std::string& to = scene.spec().move_leader->to;
+  const std::string& to = context.spec().move_leader->to;
   const TaskMember* target = FindMember(members.all, to);
-  if (target == nullptr) return NoSuchMember(scene, members, to);
-  if (target->learner) return TaskResult::Wait(to + " has no vote yet, because it catches up");
+  if (target == nullptr) return NoSuchMember(context, members, to);
+  if (target->learner) return TaskResult::Wait(to + " is still a learner");
   const TaskMember* leader = LeaderOf(members.all);
   status.plan = leader == nullptr || leader == target
-                    ? to + " leads"
-                    : "leadership moves from " + leader->name + " to " + to;
+                    ? to + " is the leader"
+                    : "leadership will move from " + leader->name + " to " + to;
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActMove(const TaskContext& scene, api::TaskStatus& /*status*/) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> ActMove(const TaskContext& context, api::TaskStatus& /*status*/) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const std::string& to = scene.spec().move_leader->to;
+  const std::string& to = context.spec().move_leader->to;
   const TaskMember* target = FindMember(members.all, to);
   const TaskMember* leader = LeaderOf(members.all);
   if (target == nullptr)
-    return TaskResult::Failed(to + " is no member any more; choose another one");
-  if (leader == target) return TaskResult::Done(to + " leads");
-  if (leader == nullptr) return TaskResult::Wait("the members elect a leader");
-  if (!target->healthy) return TaskResult::Wait(to + " does not answer");
+    return TaskResult::Failed(to + " is no longer a member; choose another one");
+  if (leader == target) return TaskResult::Done(to + " is the leader");
+  if (leader == nullptr) return TaskResult::Wait("waiting for the members to elect a leader");
+  if (!target->healthy) return TaskResult::Wait(to + " is not responding");
   TRY(members.etcd->MoveLeader(leader->endpoint, target->id));
-  return TaskResult::Again("leadership moves to " + to);
+  return TaskResult::Again("moving leadership to " + to);
 }
 
 // --- promote ---
 
-const TaskMember* NamedLearner(const TaskContext& scene, const TaskMembers& members) {
-  const std::string& word = scene.spec().promote->member;
+const TaskMember* NamedLearner(const TaskContext& context, const TaskMembers& members) {
+  const std::string& word = context.spec().promote->member;
   if (const TaskMember* named = FindMember(members.all, word)) return named;
   const auto found = std::ranges::find_if(
       members.all, [&](const TaskMember& member) { return ToHex(member.id.value) == word; });
   return found == members.all.end() ? nullptr : &*found;
 }
 
-Result<TaskResult> PlanPromotion(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> PlanPromotion(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const std::string& name = scene.spec().promote->member;
-  const TaskMember* learner = NamedLearner(scene, members);
-  if (learner == nullptr) return NoSuchMember(scene, members, name);
+  const std::string& name = context.spec().promote->member;
+  const TaskMember* learner = NamedLearner(context, members);
+  if (learner == nullptr) return NoSuchMember(context, members, name);
   status.steps = {{name, api::TaskOutcome::kPending, "", ""}};
-  status.plan = learner->learner
-                    ? "the learner " + name + " gets a vote once it has nearly all data"
-                    : name + " votes already";
+  status.plan = learner->learner ? "the learner " + name + " will be promoted once it has caught up"
+                                 : name + " is already a voter";
   return TaskResult::Again(status.plan);
 }
 
-// A voter that does not answer may cost the quorum, so a silent learner is not promoted. etcd
-// itself refuses one that lacks too much.
-Result<TaskResult> ActPromotion(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+// A voter that does not respond could cost the quorum, so an unresponsive learner is not promoted.
+// etcd itself rejects a learner that is too far behind.
+Result<TaskResult> ActPromotion(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const std::string& name = scene.spec().promote->member;
-  const TaskMember* learner = NamedLearner(scene, members);
+  const std::string& name = context.spec().promote->member;
+  const TaskMember* learner = NamedLearner(context, members);
   if (learner == nullptr) {
-    return TaskResult::Failed(name + " is no member any more, so it was not promoted");
+    return TaskResult::Failed(name + " is no longer a member, so it was not promoted");
   }
   if (!learner->learner) {
     status.steps.front().outcome = api::TaskOutcome::kDone;
-    return TaskResult::Done(name + " votes");
+    return TaskResult::Done(name + " is a voter");
   }
-  if (!learner->healthy) return TaskResult::Wait(name + " must answer before it gets a vote");
+  if (!learner->healthy) return TaskResult::Wait(name + " must respond before it can be promoted");
   TRY(members.etcd->MemberPromote(learner->id));
-  return TaskResult::Again(name + " gets a vote");
+  return TaskResult::Again(name + " is being promoted");
 }
 
 // --- removeUnknownMember ---
 
-MemberId UnknownId(const TaskContext& scene) {
+MemberId UnknownId(const TaskContext& context) {
   std::uint64_t id = 0;
-  const std::string& hex = scene.spec().remove_unknown_member->id;
+  const std::string& hex = context.spec().remove_unknown_member->id;
   std::from_chars(hex.data(), hex.data() + hex.size(), id, 16);
   return MemberId{id};
 }
 
-// The operator's own slot for this member; "": it has none, so somebody else has added the member.
-Result<std::string> SlotOf(const TaskContext& scene, const TaskMember& member) {
-  const auto slots = TRY(ListObjects<api::EtcdMember>(scene.live, kube::resources::kEtcdMembers,
-                                                      scene.cluster.meta.namespace_name));
+// Returns the operator's slot for this member, or "" if the operator did not add the member.
+Result<std::string> SlotOf(const TaskContext& context, const TaskMember& member) {
+  const auto slots = TRY(ListObjects<api::EtcdMember>(context.live, kube::resources::kEtcdMembers,
+                                                      context.cluster.meta.namespace_name));
   for (const api::EtcdMember& slot : slots) {
-    if (slot.spec.cluster_uid != api::IdentityOf(scene.cluster)) continue;
+    if (slot.spec.cluster_uid != api::IdentityOf(context.cluster)) continue;
     if (slot.status.member_id == ToHex(member.id.value) ||
-        api::HasPeerUrl(member.peer_urls, scene.cluster, slot.meta.name)) {
+        api::HasPeerUrl(member.peer_urls, context.cluster, slot.meta.name)) {
       return slot.meta.name;
     }
   }
   return std::string();
 }
 
-Result<TaskResult> PlanRemoval(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> PlanRemoval(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
-  const auto found = std::ranges::find(members.all, UnknownId(scene), &TaskMember::id);
-  const std::string& id = scene.spec().remove_unknown_member->id;
+  const auto found = std::ranges::find(members.all, UnknownId(context), &TaskMember::id);
+  const std::string& id = context.spec().remove_unknown_member->id;
   if (found == members.all.end()) {
     return TaskResult::Failed("etcd has no member " + id + "; status.members of " +
-                              scene.ClusterName() + " has the ids");
+                              context.ClusterName() + " lists the member IDs");
   }
-  if (const std::string slot = TRY(SlotOf(scene, *found)); !slot.empty()) {
-    return TaskResult::Failed(
-        "member " + id + " is " + slot +
-        ", which the operator added. To replace it, make a task with replace; to "
-        "have fewer members, lower spec.replicas of " +
-        scene.ClusterName());
+  if (const std::string slot = TRY(SlotOf(context, *found)); !slot.empty()) {
+    return TaskResult::Failed("member " + id + " is " + slot +
+                              ", which the operator manages. To replace it, create a replace task; "
+                              "to have fewer members, lower spec.replicas of " +
+                              context.ClusterName());
   }
   const std::string name = found->name.empty() ? id : found->name;
-  status.plan = "member " + name + " (" + id + ") is removed from the etcd cluster";
+  status.plan = "member " + name + " (" + id + ") will be removed from the etcd cluster";
   status.steps = {{name, api::TaskOutcome::kPending, "", ""}};
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActRemoval(const TaskContext& scene, api::TaskStatus& status) {
-  const TaskMembers members = TRY(AskMembers(scene));
+Result<TaskResult> ActRemoval(const TaskContext& context, api::TaskStatus& status) {
+  const TaskMembers members = TRY(AskMembers(context));
   if (!members.etcd) return TaskResult::Wait(members.obstacle);
   api::TaskStep& step = status.steps.front();
-  const auto found = std::ranges::find(members.all, UnknownId(scene), &TaskMember::id);
+  const auto found = std::ranges::find(members.all, UnknownId(context), &TaskMember::id);
   if (found == members.all.end()) {
     step.outcome = api::TaskOutcome::kDone;
-    return TaskResult::Done(step.member +
-                            " is no member any more; stop its server, wherever it runs");
+    return TaskResult::Done(step.member + " was removed from the cluster; stop its server");
   }
   if (!MayLeave(*found, members.all)) {
     return TaskResult::Wait("without " + step.member +
-                            " the other members are no quorum yet; more of them must answer");
+                            " the other members have no quorum yet; more of them must respond");
   }
   TRY(members.etcd->MemberRemove(found->id));
   return TaskResult::Again(step.member + " is being removed");
@@ -172,9 +170,9 @@ const TaskHandler kMoveLeaderHandler{PlanMove, ActMove};
 const TaskHandler kPromoteHandler{PlanPromotion, ActPromotion};
 const TaskHandler kRemoveUnknownMemberHandler{PlanRemoval, ActRemoval};
 
-Result<TaskMembers> AskMembers(const TaskContext& scene) {
+Result<TaskMembers> AskMembers(const TaskContext& context) {
   TaskMembers members;
-  AdminConnection admin = TRY(scene.access.Connect(scene.cluster));
+  AdminConnection admin = TRY(context.access.Connect(context.cluster));
   if (!admin.etcd) {
     members.obstacle = admin.obstacle.message;
     return members;
@@ -187,12 +185,12 @@ Result<TaskMembers> AskMembers(const TaskContext& scene) {
     member.id = MemberId{listed.id()};
     member.learner = listed.islearner();
     member.peer_urls = {listed.peerurls().begin(), listed.peerurls().end()};
-    // A member that is not ready, or that somebody else runs, has no endpoint there.
+    // The client has no endpoint for a member that is not ready, or that the operator does not run.
     for (const std::string& url : listed.clienturls()) {
       if (std::ranges::find(endpoints, url) == endpoints.end()) endpoints.push_back(url);
     }
   }
-  const auto answers = admin.etcd->StatusOfAll(endpoints, {.timeout = kStatusPatience});
+  const auto answers = admin.etcd->StatusOfAll(endpoints, {.timeout = kStatusTimeout});
   for (std::size_t i = 0; i < answers.size(); ++i) {
     if (!answers[i].ok()) continue;
     const etcdserverpb::StatusResponse& answer = *answers[i];

@@ -1,6 +1,5 @@
-// Tasks with which a person agrees that a cluster goes on from the member that is left after its
-// quorum was lost, or that it goes back to the members that were left behind then. The cluster's
-// own controller does the work (plan/rules/recover.cc and undo_recovery.cc).
+// Tasks with which the user approves a quorum recovery from the surviving member, or its undo. The
+// cluster controller does the work (operator/cluster/plan/rules/recover.cc and undo_recovery.cc).
 #include "operator/api/names.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/cluster/status/warnings.h"
@@ -13,131 +12,138 @@ namespace {
 using api::TaskOutcome;
 namespace resources = kube::resources;
 
-// How long a task waits for a status that no longer asks for consent. A member that does not answer
-// for a moment can cause that.
-constexpr std::chrono::minutes kPassingFault{1};
+// How long a task waits while the status does not ask for approval. A member that is briefly
+// unresponsive can cause that.
+constexpr std::chrono::minutes kTransientFaultTime{1};
 
-bool IsYoung(const TaskContext& scene) {
-  const auto& begun = scene.task.status.start_time;
-  return scene.now - begun.value_or(scene.task.meta.created.value_or(scene.now)) < kPassingFault;
+bool IsYoung(const TaskContext& context) {
+  const auto& begun = context.task.status.start_time;
+  return context.now - begun.value_or(context.task.meta.created.value_or(context.now)) <
+         kTransientFaultTime;
 }
 
-// The version makes Kubernetes refuse the consent if the cluster has changed since it was read.
-Status WriteConsent(const TaskContext& scene, std::string_view annotation) {
-  const api::ObjectMeta& meta = scene.cluster.meta;
+// The resourceVersion makes Kubernetes reject the approval if the cluster has changed since it was
+// read.
+Status WriteApproval(const TaskContext& context, std::string_view annotation) {
+  const api::ObjectMeta& meta = context.cluster.meta;
   const kube::Json patch{{"metadata",
                           {{"resourceVersion", meta.resource_version},
                            {"annotations", {{std::string(annotation), meta.uid}}}}}};
-  TRY(scene.live.Patch(resources::kEtcdClusters, {meta.namespace_name, meta.name},
-                       kube::PatchType::kMerge, patch, {}));
+  TRY(context.live.Patch(resources::kEtcdClusters, {meta.namespace_name, meta.name},
+                         kube::PatchType::kMerge, patch, {}));
   return {};
 }
 
-bool HasConsent(const TaskContext& scene, std::string_view annotation) {
-  return scene.cluster.meta.annotations.contains(std::string(annotation));
+bool HasApproval(const TaskContext& context, std::string_view annotation) {
+  return context.cluster.meta.annotations.contains(std::string(annotation));
 }
 
 // --- recoverQuorum ---
 
-// Whether the status says that the cluster could go on from one member, if a person agrees.
-bool AsksForConsent(const api::EtcdCluster& cluster) {
+// Whether the status says that the cluster could be recovered from one member, given approval.
+bool AsksForApproval(const api::EtcdCluster& cluster) {
   return cluster.status.plan.wait_reason == api::WaitReason::kRecoveryApproval;
 }
 
-std::string RecoveryPlan(const TaskContext& scene) {
-  return "the cluster goes on from one member: " + scene.cluster.status.plan.waiting_for;
+std::string RecoveryPlan(const TaskContext& context) {
+  return "the cluster will be recovered from one member: " +
+         context.cluster.status.plan.waiting_for;
 }
 
-// A loss that comes later may cost more than the person has read of. So the task waits no longer
-// than a passing fault can last.
-TaskResult NotAskedFor(const TaskContext& scene) {
-  const std::string& message = scene.cluster.status.message;
-  std::string text = "the status of " + scene.ClusterName() + " does not ask for a recovery: " +
-                     (message.empty() ? "its members are well" : message);
-  const bool may_ask = !IsAvailable(scene.cluster) && IsYoung(scene);
+// A later loss of quorum may lose more data than the user has reviewed, so the task waits only as
+// long as a transient fault can last.
+TaskResult NotAskedFor(const TaskContext& context) {
+  const std::string& message = context.cluster.status.message;
+  std::string text = "the status of " + context.ClusterName() + " does not ask for a recovery: " +
+                     (message.empty() ? "its members are healthy" : message);
+  const bool may_ask = !IsAvailable(context.cluster) && IsYoung(context);
   return may_ask ? TaskResult::Wait(std::move(text)) : TaskResult::Failed(std::move(text));
 }
 
-Result<TaskResult> PlanRecovery(const TaskContext& scene, api::TaskStatus& status) {
-  if (!AsksForConsent(scene.cluster)) return NotAskedFor(scene);
-  status.steps = {{"", TaskOutcome::kPending, "", scene.cluster.meta.uid}};
-  status.plan = RecoveryPlan(scene);
+Result<TaskResult> PlanRecovery(const TaskContext& context, api::TaskStatus& status) {
+  if (!AsksForApproval(context.cluster)) return NotAskedFor(context);
+  status.steps = {{"", TaskOutcome::kPending, "", context.cluster.meta.uid}};
+  status.plan = RecoveryPlan(context);
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActRecovery(const TaskContext& scene, api::TaskStatus& status) {
+Result<TaskResult> ActRecovery(const TaskContext& context, api::TaskStatus& status) {
   api::TaskStep& step = status.steps.front();
-  const bool agreed = HasConsent(scene, api::kAnnotationRecover);
-  if (IsAvailable(scene.cluster) && !agreed) {
+  const bool approved = HasApproval(context, api::kAnnotationRecover);
+  if (IsAvailable(context.cluster) && !approved) {
     step.outcome = TaskOutcome::kDone;
-    return TaskResult::Done("a quorum answers again; the operator adds the missing members");
+    return TaskResult::Done(
+        "the cluster has quorum again; the operator will add the missing members");
   }
-  if (agreed || step.outcome != TaskOutcome::kPending) {
+  if (approved || step.outcome != TaskOutcome::kPending) {
     step.outcome = TaskOutcome::kRunning;
-    return TaskResult::Wait("the operator recovers the cluster: " + scene.cluster.status.message);
+    return TaskResult::Wait("the operator is recovering the cluster: " +
+                            context.cluster.status.message);
   }
-  if (!AsksForConsent(scene.cluster)) return NotAskedFor(scene);
-  const bool was_read = scene.spec().approval == api::TaskApproval::kRequired;
-  if (was_read && status.plan != RecoveryPlan(scene)) {
+  if (!AsksForApproval(context.cluster)) return NotAskedFor(context);
+  const bool was_reviewed = context.spec().approval == api::TaskApproval::kRequired;
+  if (was_reviewed && status.plan != RecoveryPlan(context)) {
     return TaskResult::Failed(
-        "what would be lost has changed since the plan was approved. Read the status of " +
-        scene.ClusterName() + " and make another task");
+        "the data that would be lost has changed since the plan was approved. Review the status "
+        "of " +
+        context.ClusterName() + " and create a new task");
   }
-  TRY(WriteConsent(scene, api::kAnnotationRecover));
+  TRY(WriteApproval(context, api::kAnnotationRecover));
   step.outcome = TaskOutcome::kRunning;
-  step.message = "the consent is given";
-  return TaskResult::Wait("the operator recovers the cluster");
+  step.message = "the approval is recorded";
+  return TaskResult::Wait("the operator is recovering the cluster");
 }
 
 // --- undoRecovery ---
 
-// The offer of the cluster's status; nullptr: it makes none now.
+// Returns the RecoveryCanBeUndone condition, or nullptr if the cluster does not have it now.
 const api::Condition* FindOffer(const api::EtcdCluster& cluster) {
   return status::FindCondition(cluster.status.conditions, status::kRecoveryCanBeUndone);
 }
 
-Result<TaskResult> PlanUndo(const TaskContext& scene, api::TaskStatus& status) {
-  if (model::FormerMembersOf(scene.cluster).voters == 0) {
-    return TaskResult::Failed(scene.ClusterName() +
-                              " has left no members behind, so there is no recovery to undo");
+Result<TaskResult> PlanUndo(const TaskContext& context, api::TaskStatus& status) {
+  if (model::FormerMembersOf(context.cluster).voters == 0) {
+    return TaskResult::Failed(context.ClusterName() +
+                              " has no former members, so there is no recovery to undo");
   }
-  const api::Condition* offer = FindOffer(scene.cluster);
+  const api::Condition* offer = FindOffer(context.cluster);
   if (offer == nullptr) {
-    return TaskResult::Wait("too few of the volumes that " + scene.ClusterName() +
-                            " has left behind can be used; its former members need a quorum");
+    return TaskResult::Wait("too few volumes of the former members of " + context.ClusterName() +
+                            " are usable to form a quorum");
   }
-  status.steps = {{"", TaskOutcome::kPending, "", scene.cluster.meta.uid}};
+  status.steps = {{"", TaskOutcome::kPending, "", context.cluster.meta.uid}};
   status.plan = offer->message;
   return TaskResult::Again(status.plan);
 }
 
-Result<TaskResult> ActUndo(const TaskContext& scene, api::TaskStatus& status) {
+Result<TaskResult> ActUndo(const TaskContext& context, api::TaskStatus& status) {
   api::TaskStep& step = status.steps.front();
-  if (HasConsent(scene, model::kAnnotationUndoRecovery)) {
+  if (HasApproval(context, model::kAnnotationUndoRecovery)) {
     step.outcome = TaskOutcome::kRunning;
-    return TaskResult::Wait("the cluster goes back to its former members: " +
-                            scene.cluster.status.message);
+    return TaskResult::Wait("the cluster is reverting to its former members: " +
+                            context.cluster.status.message);
   }
-  const model::FormerMembers former = model::FormerMembersOf(scene.cluster);
-  const bool changed = former.undone && former.since >= scene.task.status.start_time;
+  const model::FormerMembers former = model::FormerMembersOf(context.cluster);
+  const bool changed = former.undone && former.since >= context.task.status.start_time;
   if (changed) {
     step.outcome = TaskOutcome::kRunning;
-    if (!former.returning.empty() || !IsAvailable(scene.cluster)) {
-      return TaskResult::Wait("the former members start: " + scene.cluster.status.message);
+    if (!former.returning.empty() || !IsAvailable(context.cluster)) {
+      return TaskResult::Wait("the former members are starting: " + context.cluster.status.message);
     }
     step.outcome = TaskOutcome::kDone;
-    return TaskResult::Done("the former members serve again; the operator adds the missing ones");
+    return TaskResult::Done(
+        "the former members are serving again; the operator will add the missing ones");
   }
   if (step.outcome != TaskOutcome::kPending) {
-    return TaskResult::Failed("the consent was taken back before the cluster had changed");
+    return TaskResult::Failed("the approval was withdrawn before the undo took effect");
   }
-  if (FindOffer(scene.cluster) == nullptr) {
-    return TaskResult::Wait("too few of the volumes that were left behind can be used");
+  if (FindOffer(context.cluster) == nullptr) {
+    return TaskResult::Wait("too few volumes of the former members are usable");
   }
-  TRY(WriteConsent(scene, model::kAnnotationUndoRecovery));
+  TRY(WriteApproval(context, model::kAnnotationUndoRecovery));
   step.outcome = TaskOutcome::kRunning;
-  step.message = "the consent is given";
-  return TaskResult::Wait("the cluster goes back to its former members");
+  step.message = "the approval is recorded";
+  return TaskResult::Wait("the cluster is reverting to its former members");
 }
 
 }  // namespace

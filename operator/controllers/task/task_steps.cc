@@ -11,16 +11,17 @@
 namespace quorate::op::controllers::task {
 namespace {
 
-constexpr auto kMemberSettles = std::chrono::seconds(10);  // from a ready pod to the next restart
+// Between a ready pod and the next restart.
+constexpr auto kMemberSettles = std::chrono::seconds(10);
 
-// Whether the task has to be the only one that works on its cluster.
-bool WorksAlone(const api::EtcdTask& task) {
+// Whether the task must be the only one that works on its cluster.
+bool IsExclusive(const api::EtcdTask& task) {
   const api::TaskSpec& spec = task.spec;
   return !spec.dry_run && !spec.compact && !spec.recover_quorum && !spec.undo_recovery;
 }
 
-// Tasks that have begun come first, then the older ones.
-auto TurnOf(const api::EtcdTask& task) {
+// Running tasks come first, then the oldest.
+auto QueuePosition(const api::EtcdTask& task) {
   return std::tuple(task.status.phase != api::TaskPhase::kRunning,
                     task.meta.created.value_or(api::Time::max()), task.meta.name);
 }
@@ -40,20 +41,20 @@ std::optional<api::Time> SettlesAt(const std::vector<TaskPod>& pods) {
   return latest;
 }
 
-// Notes which members run again. Returns the first one that has lost its former pod and does not
-// serve yet; "": none.
+// Records which members have restarted. Returns the first one that has lost its old pod and is not
+// serving yet, or "".
 std::string NoteRestarts(std::vector<api::TaskStep>& steps, const std::vector<TaskPod>& pods,
                          const std::vector<TaskMember>& members) {
   std::string away;
   for (api::TaskStep& step : steps) {
     if (step.outcome == api::TaskOutcome::kDone) continue;
     const TaskPod* pod = FindPod(pods, step.member);
-    const bool is_former = pod != nullptr && pod->uid == step.uid;
-    if (is_former && pod->ready) continue;
+    const bool is_old = pod != nullptr && pod->uid == step.uid;
+    if (is_old && pod->ready) continue;
     const TaskMember* member = FindMember(members, step.member);
     const bool serves = pod != nullptr && pod->ready && member != nullptr && member->healthy;
     step.outcome = serves ? api::TaskOutcome::kDone : api::TaskOutcome::kRunning;
-    step.message = serves ? "has a new pod and serves" : "its pod starts anew";
+    step.message = serves ? "has a new pod and is serving" : "its pod is restarting";
     if (!serves && away.empty()) away = step.member;
   }
   return away;
@@ -72,13 +73,13 @@ bool IsApproved(const api::EtcdTask& task) {
 }
 
 std::string TaskBefore(const api::EtcdTask& task, const std::vector<api::EtcdTask>& all) {
-  if (!WorksAlone(task)) return "";
+  if (!IsExclusive(task)) return "";
   const api::EtcdTask* first = &task;
   for (const api::EtcdTask& other : all) {
     if (other.meta.name == task.meta.name || other.meta.deleted || IsOver(other)) continue;
-    if (other.spec.cluster_ref != task.spec.cluster_ref || !WorksAlone(other)) continue;
+    if (other.spec.cluster_ref != task.spec.cluster_ref || !IsExclusive(other)) continue;
     if (!IsApproved(other)) continue;
-    if (TurnOf(other) < TurnOf(*first)) first = &other;
+    if (QueuePosition(other) < QueuePosition(*first)) first = &other;
   }
   return first == &task ? "" : first->meta.name;
 }
@@ -101,17 +102,17 @@ bool IsOnRecord(const api::EtcdCluster& cluster, const std::string& member) {
 
 std::string DisruptionBlocker(const api::EtcdCluster& cluster) {
   const std::string name = "EtcdCluster " + cluster.meta.name;
-  if (cluster.spec.paused) return name + " is paused; this goes on when spec.paused is false";
-  if (cluster.spec.replicas == 0) return name + " sleeps; raise spec.replicas";
+  if (cluster.spec.paused) return name + " is paused; the task continues when spec.paused is false";
+  if (cluster.spec.replicas == 0) return name + " is hibernated; raise spec.replicas";
   const auto* ready = status::FindCondition(cluster.status.conditions, "Ready");
   if (cluster.status.observed_generation != cluster.meta.generation || ready == nullptr) {
-    return "the operator has not looked at the present spec of " + name + " yet";
+    return "the operator has not observed the current spec of " + name + " yet";
   }
   if (ready->status != api::ConditionStatus::kTrue) {
     return name + " is not ready: " + ready->message;
   }
   if (cluster.status.plan.operation != api::Operation::kNone) {
-    return "the operator changes " + name + ": " + cluster.status.plan.reason;
+    return "the operator is changing " + name + ": " + cluster.status.plan.reason;
   }
   return "";
 }
@@ -164,23 +165,24 @@ api::TaskStep* NextStep(std::vector<api::TaskStep>& steps, const std::vector<Tas
 }
 
 RestartChoice ChooseRestart(std::vector<api::TaskStep>& steps, const std::vector<TaskPod>& pods,
-                            const std::vector<TaskMember>& members, const std::string& unrest,
+                            const std::vector<TaskMember>& members, const std::string& blocker,
                             api::Time now) {
   const auto wait = [](std::string why) {
     return RestartChoice{RestartMove::kWait, "", std::move(why)};
   };
   if (const std::string away = NoteRestarts(steps, pods, members); !away.empty()) {
-    return wait(away + " starts again");
+    return wait(away + " is restarting");
   }
   const api::TaskStep* next = NextStep(steps, members);
   if (next == nullptr) return {RestartMove::kDone, "", ""};
   const std::string before = next->member + " is next; ";
-  if (!unrest.empty()) return wait(before + unrest);
-  if (const std::string silent = UnreachableVoters(members); !silent.empty()) {
-    return wait(before + "first " + silent + " must answer");
+  if (!blocker.empty()) return wait(before + blocker);
+  if (const std::string unreachable = UnreachableVoters(members); !unreachable.empty()) {
+    return wait(before + "waiting for " + unreachable + " to respond");
   }
   if (const auto settles = SettlesAt(pods); settles && *settles > now) {
-    return wait(before + "the member before settles until " + api::FormatTime(*settles));
+    return wait(before + "waiting for the previous member to stay ready until " +
+                api::FormatTime(*settles));
   }
   const TaskMember* member = FindMember(members, next->member);
   if (member != nullptr && member->leads && NextLeaderOf(members) != nullptr) {

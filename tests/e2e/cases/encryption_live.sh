@@ -15,7 +15,7 @@ if kn get secret c-connection >/dev/null 2>&1; then fail "the connection Secret 
 encrypt '{"mode": "SelfSigned"}'
 wait_for "every member accepts both" 300 phase PreferTLS
 wait_for "the members' addresses are encrypted" 60 all_at https
-wait_for "the status names the client without TLS" 60 others_wait 'still seen'
+wait_for "the status names the client without TLS" 60 others_wait 'still connecting'
 expect_equal "the address in the Secret" "https://c-client.$NS.svc:2379" \
   "$(kn get secret c-connection -o jsonpath='{.data.endpoints}' | base64 -d)"
 stop_writer

@@ -36,7 +36,7 @@ keys=$(ectl orders get "" --from-key --count-only -w fields | sed -n 's/^"Count"
 destroy $(member_pods orders)
 kill $LOAD
 LOAD=""
-chosen() { status_of orders .status.message | grep 'a person to choose a backup .*full of.*archive up to'; }
+chosen() { status_of orders .status.message | grep 'you to choose a backup .*full from.*archive up to'; }
 wait_for "the status lists the backup" 180 chosen
 follow troubleshoot/total-data-loss
 report_loss orders

@@ -52,7 +52,7 @@ id=$(member_id c "$victim")
 "$CLUSTER" stop-node 3 --name "$STAGE" 2>/dev/null
 replaced() { ! live_members c | grep -q " $id$"; }
 wait_for "its member is removed" 90 replaced
-expect_match "the reason" "its node node3 has been silent" "$(look "etcdmembers/$victim" .spec.leave.message)"
+expect_match "the reason" "its node node3 has been unreachable" "$(look "etcdmembers/$victim" .spec.leave.message)"
 wait_ready c 3 60
 expect_equal "live members" 3 "$(live_members c | wc -l)"
 stop_writer_without_gap

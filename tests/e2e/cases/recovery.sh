@@ -36,7 +36,7 @@ members=$(live_members orders)
 object etcdclusters/orders | jq '{apiVersion, kind, metadata: {name: .metadata.name}, spec}' >"$LOGS/orders.yaml"
 kn delete etcdcluster orders --timeout=120s >/dev/null
 kn apply -f "$LOGS/orders.yaml" >/dev/null
-wait_for "the status asks what is meant" 180 says 'has left its data.*spec.bootstrap.adopt'
+wait_for "the status asks what is meant" 180 says 'an earlier cluster with this name still exists.*spec.bootstrap.adopt'
 expect_equal "member pods" "" "$(member_pods orders)"
 follow troubleshoot/deleted-cluster -e "s|orders.yaml|$LOGS/orders.yaml|"
 expect_equal "the members" "$members" "$(live_members orders)"
@@ -107,7 +107,7 @@ damage "${others[0]}"
 destroy "${others[1]}"
 kn delete pod "$survivor" >/dev/null  # it restarts and cannot serve clients, but its data can still be recovered
 pause false
-wait_for "the status offers to go on from the last one" 180 says "can go on from $survivor.*quorate.dev/recover="
+wait_for "the status offers to go on from the last one" 180 says "can be recovered from $survivor.*quorate.dev/recover="
 tell "it says: $(status_of orders .status.message)"
 expect_equal "QuorumLost" True "$(condition orders QuorumLost)"
 expect_equal "member slots" "$slots" "$(kn get etcdmembers -o jsonpath='{.items[*].metadata.uid}')"
@@ -125,7 +125,7 @@ start_clock orders
 wait_for "the archive goes on from it" 180 archive_reaches "$(date -u +%FT%TZ)"
 # shellcheck disable=SC2046  # one word for each pod
 destroy $(member_pods orders)
-wait_for "the status lists the backups" 180 says 'a person to choose a backup .*orders-tuesday of.*archive up to'
+wait_for "the status lists the backups" 180 says 'you to choose a backup .*orders-tuesday from.*archive up to'
 tell "it says: $(status_of orders .status.message)"
 follow troubleshoot/total-data-loss
 expect_equal "keys" 5 "$(keys)"

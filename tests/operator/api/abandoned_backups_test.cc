@@ -46,11 +46,11 @@ std::vector<std::string> GivenUpIn(const std::string& record) {
   return names;
 }
 
-TEST(GivenUpTest, WithoutAReturnNothingIs) {
+TEST(AbandonedBackupsTest, WithoutARestoreNoBackupIsAbandoned) {
   EXPECT_THAT(GivenUpIn(""), IsEmpty());
 }
 
-TEST(GivenUpTest, WhatIsNewerThanTheStateReturnedToIs) {
+TEST(AbandonedBackupsTest, BackupsAfterTheRestorePointAreAbandoned) {
   EXPECT_THAT(GivenUpIn(R"({"past": ["1"], "source": {"backupRef": "two"}})"),
               ElementsAre("mistake", "before"));
   for (const std::string store : {"s", "far"}) {  // the second one has the same backups
@@ -60,7 +60,7 @@ TEST(GivenUpTest, WhatIsNewerThanTheStateReturnedToIs) {
   }
 }
 
-TEST(GivenUpTest, AMomentInTheArchiveIsLaterThanItsBackup) {
+TEST(AbandonedBackupsTest, ARestorePointInTheArchiveIsLaterThanItsBackup) {
   EXPECT_THAT(GivenUpIn(R"({"past": ["1"],
                             "source": {"backupRef": "one", "time": "1970-01-01T02:30:00Z"}})"),
               ElementsAre("mistake", "before"));
@@ -69,11 +69,11 @@ TEST(GivenUpTest, AMomentInTheArchiveIsLaterThanItsBackup) {
               ElementsAre("before"));
 }
 
-TEST(GivenUpTest, AReturnThatWasTakenBackIsGivenUpItself) {
+TEST(AbandonedBackupsTest, TheBackupsOfAnUndoneRestoreAreAbandoned) {
   EXPECT_THAT(GivenUpIn(R"({"past": ["2"]})"), ElementsAre("fresh"));
 }
 
-TEST(GivenUpTest, IfTheStateReturnedToIsNotKnownEverythingBeforeIs) {
+TEST(AbandonedBackupsTest, IfTheRestorePointIsUnknownAllEarlierBackupsAreAbandoned) {
   EXPECT_THAT(GivenUpIn(R"({"past": ["1"], "source": {"backupRef": "deleted"}})"),
               ElementsAre("one", "two", "mistake", "before"));
 }

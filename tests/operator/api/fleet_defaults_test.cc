@@ -25,7 +25,7 @@ model::DefaultedCluster With(const EtcdCluster& cluster, const char* defaults) {
   return model::ApplyFleetDefaults(cluster, {Json::parse(defaults).dump()}).value();
 }
 
-TEST(FleetDefaultsTest, AClustersOwnValueWinsAndTheKindsDefaultDoesNot) {
+TEST(FleetDefaultsTest, AClustersOwnValueWinsAndTheCrdDefaultDoesNot) {
   EtcdCluster cluster = Cluster();
   cluster.spec.config.snapshot_count = 5000;
   const auto completed = With(
@@ -126,7 +126,7 @@ TEST(FleetDefaultsTest, MapsAreMergedAndValuesThatBelongTogetherAreNot) {
   EXPECT_EQ(Json::parse(spec.pod.spec.json)["containers"].size(), 2u);
 }
 
-TEST(FleetDefaultsTest, ACompletedClusterIsTheSameWhenCompletedAgain) {
+TEST(FleetDefaultsTest, ApplyingTheDefaultsTwiceChangesNothing) {
   const char* defaults = R"({"version":"0.2.0","storage":{"size":"20Gi"},
                              "resources":{"requests":{"cpu":"1"}},"paused":true})";
   const EtcdCluster once = With(Cluster(), defaults).cluster;
@@ -145,7 +145,7 @@ TEST(FleetDefaultsTest, TheFleetsVersionIsTheLowestThatAClusterRuns) {
   EXPECT_EQ(version("0.2.10"), "0.3.0") << "this cluster is ahead of its fleet";
 }
 
-TEST(FleetDefaultsTest, AClusterNeverTakesAStepThatIsTooLargeOrBack) {
+TEST(FleetDefaultsTest, AClusterNeverSkipsAMinorVersionOrDowngrades) {
   EtcdCluster cluster = Cluster();
   cluster.status.cluster_id = "cafe";
   cluster.status.newest_version = "0.2.1";
@@ -162,13 +162,13 @@ std::string Mistakes(const char* defaults) {
   return Describe(model::Validate(fleet));
 }
 
-TEST(FleetDefaultsTest, MistakesInDefaultsAreFoundBeforeAnyClusterTakesThem) {
+TEST(FleetDefaultsTest, InvalidDefaultsAreFoundBeforeAnyClusterAppliesThem) {
   EXPECT_EQ(Mistakes(R"({"storage":{"size":"20Gi"},"pod":{"spec":{"hostNetwork":true}}})"), "");
   EXPECT_EQ(Mistakes(R"({"storage":{"sise":"20Gi"}})"),
-            "spec.defaults.storage.sise: is no field of an EtcdCluster; see kubectl explain "
+            "spec.defaults.storage.sise: is not a field of an EtcdCluster; see kubectl explain "
             "etcdcluster.spec");
   EXPECT_EQ(Mistakes(R"({"replicas":5})"),
-            "spec.defaults.replicas: belongs to each cluster alone; set it there");
+            "spec.defaults.replicas: cannot be a fleet default; set it on each cluster");
   EXPECT_EQ(Mistakes(R"({"storage":{"size":[]}})"),
             "spec.defaults: spec.storage.size: want a quantity such as 8Gi, have a list");
   EXPECT_EQ(Mistakes(R"({"storage":{"size":"1Mi"}})"),

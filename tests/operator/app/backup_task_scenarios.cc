@@ -53,7 +53,7 @@ Ended BackupThatFailsOnce(Scene& scene) {
   return BackedUp(scene, "b");
 }
 
-Ended ProvenBackup(Scene& scene) {
+Ended VerifiedBackup(Scene& scene) {
   PutStore(scene);
   BackedUp(scene, "b", {{"verify", "Restore"}});
   return [&scene] { return scene.ConditionOf(resources::kEtcdBackups, "b", "Verified") == "True"; };
@@ -80,7 +80,7 @@ Ended Scheduled(Scene& scene) {
   return [&scene] { return scene.Condition("BackupHealthy") == "True"; };
 }
 
-// Of two backups the older one goes.
+// The older of two backups is deleted.
 Ended Retained(Scene& scene) {
   PutStore(scene);
   scene.Put(resources::kEtcdBackupSchedules, "often",
@@ -147,8 +147,8 @@ Ended FormedFromABackup(Scene& scene) {
   return [&scene] { return scene.Settled(1); };
 }
 
-// A return to an earlier state, approved once its plan is there.
-Ended Return(Scene& scene, const std::string& name, const Json& what) {
+// An in-place restore, approved once it has a plan.
+Ended Restore(Scene& scene, const std::string& name, const Json& what) {
   Json spec = {{"clusterRef", kCluster}};
   spec.update(what);
   scene.Put(resources::kEtcdRestores, name, spec);
@@ -162,14 +162,14 @@ Ended Return(Scene& scene, const std::string& name, const Json& what) {
   };
 }
 
-Ended ReturnedToABackup(Scene& scene) {
+Ended RestoredInPlace(Scene& scene) {
   scene.Until(Backup(scene));
-  return Return(scene, "back", {{"source", {{"backupRef", {{"name", "b"}}}}}});
+  return Restore(scene, "back", {{"source", {{"backupRef", {{"name", "b"}}}}}});
 }
 
-Ended ReturnTakenBack(Scene& scene) {
-  scene.Until(ReturnedToABackup(scene));
-  return Return(scene, "undo", {{"undo", true}});
+Ended RestoreUndone(Scene& scene) {
+  scene.Until(RestoredInPlace(scene));
+  return Restore(scene, "undo", {{"undo", true}});
 }
 
 std::function<Ended(Scene&)> Task(const std::string& name, const Json& how = Json::object()) {
@@ -224,7 +224,7 @@ std::vector<Scenario> BackupAndTaskScenarios() {
       {"a backup", 1, Backup},
       {"a backup before its store", 1, BackupBeforeItsStore},
       {"a backup whose first attempt fails", 1, BackupThatFailsOnce},
-      {"a proven backup", 1, ProvenBackup},
+      {"a verified backup", 1, VerifiedBackup},
       {"a copied backup", 1, CopiedBackup},
       {"a deleted backup", 1, DeletedBackup},
       {"a schedule", 1, Scheduled},
@@ -234,10 +234,10 @@ std::vector<Scenario> BackupAndTaskScenarios() {
       {"an archive", 1, Archived},
       {"no archive any more", 1, NotArchivedAnyMore},
       {"formed from a backup", 0, FormedFromABackup},
-      {"a return to a backup", 1, ReturnedToABackup},
-      {"a return that is taken back", 1, ReturnTakenBack},
+      {"an in-place restore", 1, RestoredInPlace},
+      {"an undone restore", 1, RestoreUndone},
       {"task: restart", 3, Task("restart")},
-      // The disruption budget of the only member used to hold this task for ever.
+      // The PodDisruptionBudget of the only member must not block this task.
       {"task: restart the only member", 1, Task("restart")},
       {"task: compact", 1, Task("compact", {{"revision", 5}})},
       {"task: backup", 1, Task("backup", {{"storeRef", kStore}})},

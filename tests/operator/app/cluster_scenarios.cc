@@ -23,7 +23,7 @@ std::string OnlyPod(const Scene& scene) {
   return names.empty() ? "" : names.front();
 }
 
-// The only member serves, and its pod is another one than now.
+// The only member is serving, with a different pod than it has now.
 Ended ServesWithAnotherPod(Scene& scene) {
   const std::string before = kube::Uid(scene.Get(resources::kPods, OnlyPod(scene)));
   return And(Serves(scene, 1), [&scene, before] {
@@ -31,7 +31,7 @@ Ended ServesWithAnotherPod(Scene& scene) {
   });
 }
 
-// A cluster of its own spec, which is formed now.
+// Bootstraps a cluster with its own spec.
 std::function<Ended(Scene&)> Made(Json spec) {
   return [spec = std::move(spec)](Scene& scene) {
     Json whole = {{"replicas", 1}, {"version", "0.1.0"}, {"tls", {{"mode", "None"}}}};
@@ -176,8 +176,8 @@ void TieVolume(Scene& scene, const std::string& member, const std::string& machi
   scene.api.Put(resources::kPersistentVolumes, volume);
 }
 
-// Two of three machines are gone, and the cluster goes on from the third. When they are back, a
-// person wants the members that were on them.
+// Two of three machines are lost, and the cluster is recovered from the third. When they are back,
+// the user undoes the recovery.
 Ended RecoveryTakenBack(Scene& scene) {
   const std::map<std::string, std::uint64_t> before = scene.Ids();
   std::vector<std::string> lost;
@@ -325,7 +325,7 @@ std::vector<Scenario> ClusterScenarios() {
        Rolled([](Json& spec) { spec["pod"]["terminationGracePeriodSeconds"] = 60; })},
       {"new heartbeat", 1,
        Rolled([](Json& spec) { spec["config"]["heartbeatInterval"] = "200ms"; })},
-      {"an update that a person agrees to", 1, UpdatedByConsent},
+      {"an approved update", 1, UpdatedByConsent},
       {"paused and resumed", 1, PausedAndResumed},
       {"new labels of the Service", 1,
        Changed([](Json& spec) { spec["services"]["client"]["labels"]["team"] = "shop"; })},
@@ -336,7 +336,7 @@ std::vector<Scenario> ClusterScenarios() {
       {"larger volumes", 1, Changed([](Json& spec) { spec["storage"]["size"] = "16Gi"; })},
       {"another storage class", 1,
        Changed([](Json& spec) { spec["storage"]["storageClassName"] = "fast"; })},
-      {"asleep", 1, Asleep},
+      {"hibernated", 1, Asleep},
       {"woken", 1, Woken},
       {"deleted", 1, Deleted},
       {"deleted with its volumes", 1, DeletedWithVolumes},
@@ -345,10 +345,10 @@ std::vector<Scenario> ClusterScenarios() {
       {"namespace restored with new UIDs", 1, NamespaceRestored},
       {"pod deleted", 1, PodDeleted},
       {"all pods deleted", 3, AllPodsDeleted},
-      {"claim deleted under a running pod", 1, ClaimDeleted},
+      {"PVC deleted under a running pod", 1, ClaimDeleted},
       {"volume lost", 3, VolumeLost},
-      {"two of three volumes lost, and a person agrees to go on", 3, TwoVolumesLost},
-      {"a recovery that is taken back", 3, RecoveryTakenBack},
+      {"two of three volumes lost, and an approved recovery", 3, TwoVolumesLost},
+      {"an undone recovery", 3, RecoveryTakenBack},
       {"removed by hand", 3, RemovedByHand},
       {"node cordoned", 1, NodeCordoned},
       {"node restarted", 1, NodeRestarted},
@@ -357,7 +357,7 @@ std::vector<Scenario> ClusterScenarios() {
       {"record lost", 1, RecordLost},
       {"Service lost", 1, Lost(resources::kServices, "a-client")},
       {"disruption budget lost", 1, Lost(resources::kPodDisruptionBudgets, "a")},
-      {"store full", 1, StoreFilled},
+      {"database full", 1, StoreFilled},
   };
 }
 

@@ -1,7 +1,7 @@
-// FaultInjector: everything that one operator asks of others, the API server and etcd.
+// FaultInjector: intercepts every call that one operator makes to the API server and etcd.
 //
-// A test may judge each call: it goes on, it fails, its answer is lost, or it is the last one that
-// this operator makes. After that every call fails, as for a process that has ended.
+// A test decides the fate of each call: it succeeds, it fails, its response is lost, or it is the
+// last one before this operator crashes. After a crash, every call fails.
 //
 // A site is a kind of call: "PATCH etcdclusters/status", "MemberAdd".
 //
@@ -22,7 +22,7 @@ namespace quorate::op::app {
 
 struct ExternalCall {
   std::string site;
-  bool changes = false;  // something, if it succeeds
+  bool changes = false;  // it modifies something if it succeeds
   bool to_etcd = false;
 };
 
@@ -38,9 +38,10 @@ class FaultInjector final : public kube::Http {
  public:
   FaultInjector(sim::KubeApi& api, sim::EtcdServers& etcd) : api_(api), etcd_(etcd) {}
 
-  // Asked before each call: why it fails; nullptr: it does not.
+  // Called before each call. Returns the failure to inject, or nullptr.
   std::function<const Failure*(const ExternalCall& call)> fails;
-  // Asked after each change that was made: whether the operator ends now, without the answer.
+  // Called after each successful write. Returns whether the operator crashes before it gets the
+  // response.
   std::function<bool(const ExternalCall& call)> ends;
 
   bool ended() const { return ended_; }

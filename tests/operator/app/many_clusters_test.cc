@@ -45,7 +45,7 @@ void Replace(std::string& text, const std::string& from, const std::string& to) 
   }
 }
 
-// What others do for the operator, and how long they take for it.
+// The API server and etcd as the operator calls them, with the time that they take.
 struct Others {
   double time = 0;
   std::size_t api_calls = 0;

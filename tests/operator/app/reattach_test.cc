@@ -300,7 +300,7 @@ TEST_F(ReattachTest, BootstrapRestoreAsksBeforeItSetsKeptPvcsAside) {
   DeleteCluster();
   ApplyFromGit(from_monday_);
   scene_.Pass(30);
-  EXPECT_THAT(Message(), HasSubstr("has left its data"));
+  EXPECT_THAT(Message(), HasSubstr("an earlier cluster with this name still exists"));
   EXPECT_THAT(scene_.Names(resources::kEtcdMembers), IsEmpty());
   scene_.ChangeSpec([](Json& spec) { spec["bootstrap"]["adopt"] = true; });
   ExpectSameMembers();

@@ -1,7 +1,7 @@
-// Stories: what happens to a cluster in its life, each as a beginning and an end.
+// Scenario: something that happens in a cluster's lifecycle, as a trigger and an end condition.
 //
-// A story says what a person does or what breaks, and how one knows that all has ended well. Tests
-// tell them with every mishap in between.
+// A scenario says what the user does or what fails, and how to recognise that the cluster has
+// converged. Tests run it with every possible fault in between.
 //
 // Thread: one.
 #pragma once
@@ -18,11 +18,11 @@ struct Scenario {
   using Ended = std::function<bool()>;
 
   std::string name;
-  int members = 1;  // that serve when it begins; 0: there is no cluster
+  int members = 1;  // serving at the start; 0: there is no cluster
   std::function<Ended(Scene& scene)> begin;
 };
 
 std::vector<Scenario> ClusterScenarios();        // members, pods, volumes, specs, nodes
-std::vector<Scenario> BackupAndTaskScenarios();  // backups, archives, returns, tasks, users
+std::vector<Scenario> BackupAndTaskScenarios();  // backups, archives, restores, tasks, users
 
 }  // namespace quorate::op::app

@@ -1,13 +1,14 @@
-// Every story of a cluster's life, with everything that can go wrong between the operator and
-// others.
+// Every scenario of a cluster's lifecycle, with every fault between the operator and the API server
+// or etcd.
 //
-// The operator ends after each change that it makes, before it has the answer, and another one goes
-// on. That is every crash that makes a difference: between two changes an operator only reads, so a
-// crash before or after a call of that kind leaves the same world. At each change another operator
-// may also begin to work beside the first one. And each kind of call fails in each way.
+// The operator crashes after each write, before it gets the response, and another one continues.
+// That covers every crash that matters: between two writes an operator only reads, so a crash
+// before or after a read leaves the same state. At each write, a second operator may also start
+// alongside the first. And each kind of call fails in each possible way.
 //
-// The moments of one story are tried in copies of the process (sim/copies.h), so what led to them
-// is done once. QUORATE_STORY=TEXT tells only the stories with this text in their names.
+// The fault points of one scenario are tried in forks of the process (tests/sim/copies.h), so the
+// steps that lead to them run only once. QUORATE_SCENARIO=TEXT runs only the scenarios whose names
+// contain this text.
 //
 // Source: reliability.md 6.3.
 #include "tests/operator/app/scenarios.h"
@@ -44,7 +45,7 @@ const std::array<Failure, 4> kOfEtcd = {{
     {.name = "too many requests", .code = Code::kResourceExhausted},
 }};
 
-// Sites that some copy has seen already. Copies share it.
+// Call sites that some fork has already seen. The forks share this set.
 class KnownSites {
  public:
   KnownSites()
@@ -63,10 +64,10 @@ class KnownSites {
   std::atomic<bool>* const known_;
 };
 
-// One story in one process, from the moment at which everything is as it begins.
-class Telling {
+// One scenario in one process, from its initial state.
+class ScenarioRun {
  public:
-  Telling(Scene& scene, const Scenario& scenario, sim::Copies& copies, KnownSites& sites)
+  ScenarioRun(Scene& scene, const Scenario& scenario, sim::Copies& copies, KnownSites& sites)
       : scene_(scene), story_(scenario), copies_(copies), sites_(sites) {}
 
   // What went wrong; "": nothing.
@@ -75,7 +76,7 @@ class Telling {
     scene_.faults().ends = [this](const ExternalCall& call) { return EndsAfter(call); };
     scene_.faults().fails = [this](const ExternalCall& call) { return FailureOf(call); };
     const bool well = scene_.Until(ended, 3600);
-    // In a copy the mishap is over by now, and in the first process there was none.
+    // In a fork the fault is over by now, and the parent process had none.
     scene_.faults().ends = {};
     scene_.faults().fails = {};
     const std::string crimes = scene_.Violations();
@@ -84,7 +85,7 @@ class Telling {
   }
 
  private:
-  // Events are for people only: no operator reads them.
+  // Events are only for users: no operator reads them.
   bool EndsAfter(const ExternalCall& call) {
     if (has_mishap_ || call.site.ends_with(" events")) return false;
     const std::string moment = "after change " + std::to_string(++changes_) + ", " + call.site;
@@ -130,8 +131,8 @@ class Telling {
   int left_ = 0;
 };
 
-void TellAll(const std::vector<Scenario>& scenarios) {
-  const char* only = std::getenv("QUORATE_STORY");
+void RunAll(const std::vector<Scenario>& scenarios) {
+  const char* only = std::getenv("QUORATE_SCENARIO");
   KnownSites sites;
   sim::Copies copies;
   std::size_t told = 0;
@@ -147,7 +148,8 @@ void TellAll(const std::vector<Scenario>& scenarios) {
       if (only != nullptr && scenario.name.find(only) == std::string::npos) continue;
       ++told;
       const std::size_t before = copies.count();
-      if (copies.Fork(scenario.name)) copies.End(Telling(scene, scenario, copies, sites).Tell());
+      if (copies.Fork(scenario.name))
+        copies.End(ScenarioRun(scene, scenario, copies, sites).Tell());
       std::cout << "story: " << scenario.name << ", told " << copies.count() - before << " times\n"
                 << std::flush;
     }
@@ -156,12 +158,12 @@ void TellAll(const std::vector<Scenario>& scenarios) {
   for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;
 }
 
-TEST(StoriesTest, OfClustersEndWellWhateverGoesWrong) {
-  TellAll(ClusterScenarios());
+TEST(ScenariosTest, ClusterScenariosConvergeAfterEveryFault) {
+  RunAll(ClusterScenarios());
 }
 
-TEST(StoriesTest, OfErrandsEndWellWhateverGoesWrong) {
-  TellAll(BackupAndTaskScenarios());
+TEST(ScenariosTest, BackupAndTaskScenariosConvergeAfterEveryFault) {
+  RunAll(BackupAndTaskScenarios());
 }
 
 }  // namespace

@@ -15,7 +15,7 @@ constexpr const char* kReport =
     R"("serverVersion":"3.6.0","sha256":"00","sizeBytes":100,"storedBytes":40,"ok":true,)"
     R"("verified":"hashkv","hash":"815","contentHash":"815"})";
 
-// What a member's own page would tell.
+// What a member's own status endpoint would report.
 MemberReport AnswerOf(sim::EtcdServers& etcd, const std::string& url) {
   const auto status = etcd.Connect({url}, "root")->StatusOfAll({url}, {}).front();
   if (!status.ok()) return {};

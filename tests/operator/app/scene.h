@@ -1,8 +1,8 @@
 // Scene: the whole operator in one thread, beside a simulated Kubernetes that runs simulated etcd.
 //
-// The wiring, the controllers, the planner, the steps and the status are those that ship. Time
-// passes a second a round. An operator that has ended is started again in the next round. The
-// cluster is EtcdCluster default/a.
+// The wiring, the controllers, the planner, the steps and the status are the production code. Each
+// round takes one simulated second. An operator that has crashed is restarted in the next round.
+// The cluster is EtcdCluster default/a.
 //
 // Thread: one.
 #pragma once
@@ -41,7 +41,7 @@ class Scene {
   bool Until(const std::function<bool()>& condition, int seconds = 900);
   void Pass(int seconds);
 
-  // The cluster with so many members, made or changed.
+  // Creates the cluster with this many members, or scales it.
   void Apply(int replicas);
   void Put(const kube::Resource& resource, const std::string& name, kube::Json spec);
   void ChangeSpec(const std::function<void(kube::Json& spec)>& change);
@@ -55,8 +55,8 @@ class Scene {
                           const std::string& type) const;
   // As many voters as asked for, all serving, and nothing left to do.
   bool Settled(std::size_t voters) const;
-  std::string Told() const;        // the status and the crimes, for a test's message
-  std::string Violations() const;  // against the data
+  std::string Told() const;        // the status and the violations, for a test's message
+  std::string Violations() const;  // of data safety
   std::vector<std::string> Names(const kube::Resource& resource) const;
   std::map<std::string, std::uint64_t> Ids() const;  // of the members, by name
   std::string Metrics() const { return operators_.front()->wiring->metrics().Render(); }
@@ -71,7 +71,7 @@ class Scene {
   std::function<void()> after_each_second;  // for invariants; may be empty
   bool leader_elect = false;
   int deaths = 0;
-  bool rests = true;  // no operator worked on and on without an end
+  bool rests = true;  // no operator has looped without ever becoming idle
 
  private:
   struct Process {

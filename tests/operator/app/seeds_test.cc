@@ -1,9 +1,9 @@
-// Whole lives of clusters, each from one seed: what people do and what breaks, in any order, while
-// operators end at any change, come in twos, and lose calls and answers.
+// Simulates the whole lifecycle of a cluster from a seed: user actions and failures in any order,
+// while operators crash after any write, run in pairs, and lose requests and responses.
 //
-// Each life begins with a cluster that serves, in a copy of the process (sim/copies.h). At the end
-// nothing breaks any more, and the cluster must get to what was asked for last.
-// QUORATE_SEED=N lives one life, and QUORATE_SEEDS=N as many as that.
+// Each run starts with a serving cluster, in a fork of the process (tests/sim/copies.h). At the end
+// the faults stop, and the cluster must reach the last requested state. QUORATE_SEED=N runs one
+// seed, and QUORATE_SEEDS=N that many.
 //
 // Source: reliability.md 6.3.
 #include <gtest/gtest.h>
@@ -27,9 +27,10 @@ const Failure kLostCall = {.name = "connection refused"};
 const Failure kLostAnswer = {.name = "the answer was lost", .after = true};
 const Failure kConflict = {.name = "conflict", .status = 409, .reason = "Conflict"};
 
-class Life {
+class Lifecycle {
  public:
-  Life(Scene& scene, std::uint64_t seed) : scene_(scene), dice_(seed), objects_(scene, dice_) {}
+  Lifecycle(Scene& scene, std::uint64_t seed)
+      : scene_(scene), dice_(seed), objects_(scene, dice_) {}
 
   // What went wrong; "": nothing.
   std::string Live() {
@@ -58,7 +59,7 @@ class Life {
  private:
   void Tell(const std::string& what) { told_ += what + "\n"; }
 
-  // The operator ends after one of its next changes, or some of its calls fail.
+  // The operator crashes after one of its next writes, or some of its calls fail.
   void Trouble() {
     auto left = 1 + dice_.Below(6);
     const Failure* const failure = std::array{&kLostCall, &kLostAnswer, &kConflict}[dice_.Below(3)];
@@ -150,7 +151,7 @@ std::uint64_t Number(const char* variable, std::uint64_t usual) {
   return text ? std::strtoull(text, nullptr, 10) : usual;
 }
 
-// The cluster that a share of the lives begins with.
+// The cluster that a share of the runs starts with.
 struct Start {
   int members = 1;
   bool secured = false;
@@ -160,11 +161,11 @@ struct Start {
 
 class SeedsTest : public testing::TestWithParam<std::uint64_t> {};
 
-TEST_P(SeedsTest, EveryLifeEndsWell) {
+TEST_P(SeedsTest, EveryRunConverges) {
   const std::uint64_t only = Number("QUORATE_SEED", 0);
   const std::uint64_t count = Number("QUORATE_SEEDS", 2000) / kShards;
   sim::Copies copies;
-  // Most lives begin small and without TLS, because they are the quicker ones.
+  // Most runs start small and without TLS, because that is faster.
   for (const Start& start : {Start{1, false, 0, 7}, Start{1, true, 7, 9}, Start{3, false, 9, 10}}) {
     Scene scene(GetParam() + 1);
     ASSERT_TRUE(CreateClusterWithHistory(scene, start.members, start.secured)) << scene.Told();
@@ -174,7 +175,7 @@ TEST_P(SeedsTest, EveryLifeEndsWell) {
       const std::uint64_t seed = 1 + GetParam() + i * kShards;
       if (only != 0 && seed != only) continue;
       if (copies.Fork("seed " + std::to_string(seed))) {
-        copies.End(Life(scene, seed).Live());
+        copies.End(Lifecycle(scene, seed).Live());
       }
     }
   }

@@ -1,6 +1,6 @@
 // The operator is upgraded: it finds the objects that a release has left in Kubernetes
-// (tests/samples/objects-*.jsonl), and the clusters serve on. In the first release's cluster of
-// three, two members share a node, which a new cluster would change by itself.
+// (tests/samples/objects-*.jsonl), and the clusters keep serving. In the first release's cluster of
+// three, two members share a node, which a new cluster would rebalance.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -173,15 +173,15 @@ void UpgradeUnder(const StoredRelease& release, const std::string& name, std::si
   })) << cluster.dump(1);
 }
 
-TEST(UpgradeTest, ASingleMemberOfTheFirstReleaseServesOnUntouched) {
+TEST(UpgradeTest, ASingleMemberOfTheFirstReleaseKeepsServingUntouched) {
   UpgradeUnder(kFirstRelease, "one", 1);
 }
 
-TEST(UpgradeTest, ThreeMembersOfTheFirstReleaseServeOnUntouched) {
+TEST(UpgradeTest, ThreeMembersOfTheFirstReleaseKeepServingUntouched) {
   UpgradeUnder(kFirstRelease, "three", 3);
 }
 
-TEST(UpgradeTest, ARestoredMemberOfTheSecondReleaseServesOnAndNothingRunsAgain) {
+TEST(UpgradeTest, ARestoredMemberOfTheSecondReleaseKeepsServingAndNothingRunsAgain) {
   UpgradeUnder(kSecondRelease, "one", 1);
 }
 

@@ -1,5 +1,4 @@
-// What many clusters and backups cost the API server, and what keeps a cluster from beginning with
-// the wrong data.
+// What many clusters and backups cost the API server.
 #include <gmock/gmock.h>
 
 #include "operator/controllers/backup/archive_controller.h"
@@ -7,7 +6,6 @@
 #include "operator/controllers/backup/archive_summary.h"
 #include "operator/controllers/backup/backup_index.h"
 #include "operator/controllers/backup/reconcile_throttle.h"
-#include "operator/controllers/cluster/beginning.h"
 #include "tests/operator/controllers/backup_fixture.h"
 
 namespace quorate::op::controllers {
@@ -153,48 +151,6 @@ TEST_F(FleetSizeTest, AFinishedBackupOfLastWeekCostsNoRequest) {
   const std::size_t before = api_.reads();
   EXPECT_TRUE(backups_.Reconcile({"default", "old"}).ok());
   EXPECT_EQ(api_.reads() - before, 1U) << "this client is the cache, too";
-}
-
-class BeginningTest : public FleetSizeTest {
- protected:
-  // The plan that is left of this step.
-  plan::Plan Hold(plan::Step step, const api::BootstrapSpec& bootstrap) {
-    api::EtcdCluster cluster;
-    cluster.meta.name = "new";
-    cluster.meta.namespace_name = "default";
-    cluster.meta.uid = "u-new";
-    cluster.meta.annotations["kubectl.kubernetes.io/last-applied-configuration"] = applied_;
-    cluster.spec.version = "3.6.0";
-    cluster.spec.bootstrap = bootstrap;
-    plan::Desired desired;
-    desired.cluster = cluster;
-    plan::Plan plan;
-    plan.next = std::move(step);
-    EXPECT_TRUE(cluster::HoldBeginning(client_, desired, {}, {}, plan).ok());
-    return plan;
-  }
-
-  std::string applied_;  // the manifest, as kubectl keeps it
-};
-
-// An older kind has dropped migrateFrom, and an empty cluster formed in its place.
-TEST_F(BeginningTest, ADroppedMigrateFromFormsNoEmptyCluster) {
-  EXPECT_TRUE(Hold(plan::CreateSlot{"new-a"}, {}).next) << "an empty bootstrap says nothing";
-  applied_ = R"({"spec":{"bootstrap":{"migrateFrom":{"endpoints":["http://old:2379"]}}}})";
-  const plan::Plan held = Hold(plan::CreateSlot{"new-a"}, {});
-  EXPECT_FALSE(held.next);
-  EXPECT_THAT(held.reason, HasSubstr("CustomResourceDefinitions are older"));
-  EXPECT_TRUE(Hold(plan::AddFinalizer{}, {}).next) << "only the beginning waits";
-}
-
-TEST_F(BeginningTest, AClusterDoesNotMoveInFromAnotherEtcdCluster) {
-  api::BootstrapSpec bootstrap;
-  bootstrap.migrate_from.emplace().endpoints = {"http://a-client.default.svc:2379"};
-  const plan::Plan held = Hold(plan::LatchClusterId{ClusterId{0xabc}}, bootstrap);
-  EXPECT_FALSE(held.next);
-  EXPECT_THAT(held.reason, HasSubstr("leads to EtcdCluster a in namespace default"));
-  EXPECT_THAT(held.waiting_for, HasSubstr("spec.bootstrap.restore"));
-  EXPECT_TRUE(Hold(plan::LatchClusterId{ClusterId{0xdef}}, bootstrap).next);
 }
 
 }  // namespace

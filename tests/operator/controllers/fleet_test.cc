@@ -1,4 +1,4 @@
-// Many clusters with one set of defaults: who takes them, and in whose turn.
+// Many clusters with one set of defaults: which clusters apply them, and in which order.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -54,7 +54,7 @@ api::EtcdFleet Fleet(std::int32_t most, std::vector<std::string> updating = {}) 
   return fleet;
 }
 
-TEST(FleetReportTest, SoManyClustersHaveTheirTurnAsTheFleetAllows) {
+TEST(FleetReportTest, NoMoreClustersUpdateAtOnceThanTheFleetAllows) {
   const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
                                                   ClusterThat("b", Doing::kAsking),
                                                   ClusterThat("c", Doing::kAsking)};
@@ -73,7 +73,7 @@ TEST(FleetReportTest, AClusterKeepsItsTurnUntilItIsReadyWithTheNewSpec) {
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), later).status.updating, ElementsAre("a"));
 }
 
-TEST(FleetReportTest, AClusterThatWaitsForItsWindowLetsOthersGoOn) {
+TEST(FleetReportTest, AClusterThatWaitsForItsWindowLetsOthersUpdate) {
   const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kWindow),
                                                   ClusterThat("b", Doing::kAsking)};
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"a"}), clusters).status.updating, ElementsAre("b"));
@@ -86,7 +86,7 @@ TEST(FleetReportTest, AClusterKeepsItsTurnWhileATaskDisruptsItsMembers) {
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
 }
 
-TEST(FleetReportTest, AMistakeInTheDefaultsLeavesTheClustersWithTheFormerOnes) {
+TEST(FleetReportTest, InvalidDefaultsLeaveTheClustersWithThePreviousOnes) {
   api::EtcdFleet fleet = Fleet(1);
   fleet.spec.defaults.json = R"({"storage":{"sise":"20Gi"}})";
   fleet.status.defaults.json = R"({"storage":{"size":"20Gi"}})";
@@ -183,7 +183,7 @@ TEST_F(FleetTest, AFleetThatWasDeletedRestartsNoMember) {
   for (int i = 0; i < 20; ++i) cluster_.Pass();
   EXPECT_EQ(MembersWith("--max-txn-ops=500"), 3);
   EXPECT_TRUE(cluster_.IsReady());
-  EXPECT_THAT(cluster_.Status().dump(), HasSubstr("the cluster keeps what it had from there"));
+  EXPECT_THAT(cluster_.Status().dump(), HasSubstr("the cluster keeps its last defaults"));
 }
 
 }  // namespace

@@ -53,7 +53,7 @@ TEST(MaintenanceWindowsTest, ATimeZoneMovesTheWindow) {
   EXPECT_EQ(Look({window}, "2026-07-01T12:00:00Z", &disk).opens, At("2026-07-02T00:00:00Z"));
   window.time_zone = "Europe/Atlantis";
   EXPECT_THAT(Look({window}, "2026-07-01T12:00:00Z", &disk).problem,
-              HasSubstr("'Europe/Atlantis' is no time zone"));
+              HasSubstr("'Europe/Atlantis' is not a known time zone"));
 }
 
 TEST(MaintenanceWindowsTest, AWrongWindowNeverOpensAndTheOthersDo) {

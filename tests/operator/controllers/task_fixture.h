@@ -18,7 +18,7 @@ namespace quorate::op::controllers {
 using kube::Json;
 namespace resources = kube::resources;
 
-// What the simulated members lack: stores that are defragmented and compared.
+// What the simulated members lack: databases that can be defragmented and compared.
 struct SimStores {
   std::vector<std::string> defragmented;  // names of members, in order
   std::int64_t compacted = 0;
@@ -94,7 +94,7 @@ class TaskTest : public testing::Test {
     const auto done = tasks_.Reconcile({"db", name});
     if (!done.ok()) errors_.push_back(done.error().message);
   }
-  // The cluster's own operator and the world go on until the task has ended. Returns its result.
+  // Runs the cluster controller and the simulation until the task has finished. Returns its result.
   std::string Run(const std::string& name, int passes = 300) {
     for (int i = 0; i < passes; ++i) {
       Look(name);

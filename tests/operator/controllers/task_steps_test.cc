@@ -41,7 +41,7 @@ TEST(TaskStepsTest, TasksOfAClusterComeInTheOrderOfTheirCreation) {
   EXPECT_EQ(task::TaskBefore(second, {elsewhere, second}), "");
 }
 
-TEST(TaskStepsTest, DryRunsAndCompactionsHoldNobodyUp) {
+TEST(TaskStepsTest, DryRunsAndCompactionsBlockNoOtherTask) {
   api::EtcdTask dry = TaskOf("dry", 1);
   dry.spec.dry_run = true;
   api::EtcdTask compaction = TaskOf("compaction", 1);
@@ -93,20 +93,20 @@ TEST(TaskStepsTest, FollowersAreRestartedFirstAndTheLeaderHandsOver) {
   EXPECT_EQ(scene.Choose().move, task::RestartMove::kDone);
 }
 
-TEST(TaskStepsTest, NoMemberIsRestartedBesideOneThatIsAway) {
+TEST(TaskStepsTest, NoMemberIsRestartedWhileAnotherIsDown) {
   Scene scene;
   scene.pods[1] = {"a", "new", false, std::nullopt};
-  EXPECT_EQ(scene.Choose().why, "a starts again");
+  EXPECT_EQ(scene.Choose().why, "a is restarting");
   scene.pods[1].ready = true;
   scene.members[1].healthy = false;
-  EXPECT_EQ(scene.Choose().why, "a starts again") << "its server must know a leader, too";
+  EXPECT_EQ(scene.Choose().why, "a is restarting") << "its server must know a leader, too";
   scene.members[1].healthy = true;
   scene.pods[1].ready_since = kNow - seconds(2);
   EXPECT_THAT(scene.Choose().why, HasSubstr("settles"));
   scene.pods[1].ready_since = kNow - seconds(10);
   EXPECT_EQ(scene.Choose("the operator rolls").why, "b is next; the operator rolls");
   scene.members[0].healthy = false;
-  EXPECT_EQ(scene.Choose().why, "b is next; first c must answer");
+  EXPECT_EQ(scene.Choose().why, "b is next; waiting for c to respond");
 }
 
 TEST(TaskStepsTest, AMemberLeavesOnlyIfTheOthersAreAQuorum) {
@@ -133,9 +133,9 @@ TEST(TaskStepsTest, AClusterThatChangesIsLeftAlone) {
   EXPECT_EQ(task::DisruptionBlocker(cluster), "");
   cluster.status.plan = {.operation = api::Operation::kRoll, .reason = "another version"};
   EXPECT_EQ(task::DisruptionBlocker(cluster),
-            "the operator changes EtcdCluster a: another version");
+            "the operator is changing EtcdCluster a: another version");
   cluster.meta.generation = 4;
-  EXPECT_THAT(task::DisruptionBlocker(cluster), HasSubstr("has not looked at the present spec"));
+  EXPECT_THAT(task::DisruptionBlocker(cluster), HasSubstr("has not observed the current spec"));
   cluster.spec.paused = true;
   EXPECT_THAT(task::DisruptionBlocker(cluster), HasSubstr("is paused"));
 }

@@ -23,18 +23,18 @@ TEST_F(TaskTest, LeadershipMovesToTheNamedMember) {
     if (name != Leader()) to = name;
   }
   Put("move", {{"moveLeader", {{"to", to}}}});
-  EXPECT_EQ(Run("move"), "Succeeded: " + to + " leads");
+  EXPECT_EQ(Run("move"), "Succeeded: " + to + " is the leader");
   cluster_.Pass();
   EXPECT_EQ(Leader(), to);
   Put("wrong", {{"moveLeader", {{"to", "nobody"}}}});
   EXPECT_THAT(Run("wrong"), AllOf(StartsWith("Failed: "), HasSubstr("has no member nobody"),
-                                  HasSubstr("it has a-")));
+                                  HasSubstr("its members are a-")));
 }
 
-TEST_F(TaskTest, StoresAreDefragmentedOneByOneAndTheLeadersLast) {
+TEST_F(TaskTest, MembersAreDefragmentedOneByOneAndTheLeaderLast) {
   const std::string leader = Leader();
   Put("defragment", {{"defragment", Json::object()}});
-  EXPECT_EQ(Run("defragment"), "Succeeded: 3 stores are defragmented");
+  EXPECT_EQ(Run("defragment"), "Succeeded: 3 members were defragmented");
   ASSERT_THAT(stores_.defragmented, SizeIs(3));
   EXPECT_EQ(stores_.defragmented.back(), leader);
   EXPECT_THAT(kube::Text(Task("defragment"), "/status/steps/0/message"), HasSubstr("1Mi before"));
@@ -60,11 +60,11 @@ TEST_F(TaskTest, AMemberWithOtherDataIsNamed) {
   EXPECT_THAT(Run("good"), StartsWith("Succeeded: all 3 members hold the same data"));
   stores_.damaged = cluster_.MemberNames()[1];
   Put("bad", {{"checkConsistency", Json::object()}});
-  EXPECT_THAT(Run("bad"), StartsWith("Failed: " + stores_.damaged + " holds other data"));
+  EXPECT_THAT(Run("bad"), StartsWith("Failed: " + stores_.damaged + " holds different data"));
   EXPECT_THAT(Task("bad")["status"]["steps"], SizeIs(3));
 }
 
-TEST_F(TaskTest, AnAlarmIsTakenBackOnlyWhenItsCauseIsGone) {
+TEST_F(TaskTest, AnAlarmIsDisarmedOnlyWhenItsCauseIsGone) {
   cluster_.etcd.FillStore();
   Put("early", {{"disarmAlarm", {{"type", "NoSpace"}}}});
   EXPECT_THAT(Run("early"), AllOf(StartsWith("Failed"), HasSubstr("still at its quota of 1024Mi")));
@@ -77,7 +77,7 @@ TEST_F(TaskTest, AnAlarmIsTakenBackOnlyWhenItsCauseIsGone) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
-TEST_F(TaskTest, OnlyAMemberOfSomebodyElseIsRemoved) {
+TEST_F(TaskTest, OnlyAForeignMemberIsRemoved) {
   const auto own = cluster_.etcd.members().front();
   const auto hex = [](std::uint64_t id) {
     std::array<char, 17> text{};
@@ -85,7 +85,7 @@ TEST_F(TaskTest, OnlyAMemberOfSomebodyElseIsRemoved) {
     return std::string(text.data());
   };
   Put("own", {{"removeUnknownMember", {{"id", hex(own.id)}}}});
-  EXPECT_THAT(Run("own"), AllOf(StartsWith("Failed"), HasSubstr("which the operator added")));
+  EXPECT_THAT(Run("own"), AllOf(StartsWith("Failed"), HasSubstr("which the operator manages")));
   const auto added = cluster_.etcd.Connect({"http://a-client.db.svc:2379"})
                          ->MemberAdd({"http://elsewhere:2380"}, /*learner=*/true);
   ASSERT_TRUE(added.ok());
@@ -98,15 +98,16 @@ TEST_F(TaskTest, ADryRunChangesNothingAndSaysWhatWouldHappen) {
   const auto before = PodUids();
   Put("dry", {{"restart", Json::object()}, {"dryRun", true}});
   EXPECT_THAT(Run("dry"), StartsWith("Succeeded: dry run, nothing was changed"));
-  EXPECT_THAT(kube::Text(Task("dry"), "/status/plan"),
-              AllOf(HasSubstr("are restarted one by one"), HasSubstr(Leader() + " leads")));
+  EXPECT_THAT(
+      kube::Text(Task("dry"), "/status/plan"),
+      AllOf(HasSubstr("will be restarted one at a time"), HasSubstr(Leader() + " is the leader")));
   EXPECT_EQ(PodUids(), before);
 }
 
 TEST_F(TaskTest, ARestartTakesOneMemberAtATimeThroughTheEvictionApi) {
   const auto before = PodUids();
   Put("restart", {{"restart", Json::object()}});
-  EXPECT_EQ(Run("restart"), "Succeeded: 3 members run again");
+  EXPECT_EQ(Run("restart"), "Succeeded: 3 members were restarted");
   for (const std::string& uid : before) EXPECT_THAT(PodUids(), Not(Contains(uid)));
   EXPECT_EQ(fewest_ready_, 2U);
   std::size_t evictions = 0;
@@ -119,7 +120,7 @@ TEST_F(TaskTest, ARestartTakesOneMemberAtATimeThroughTheEvictionApi) {
 }
 
 // The operator stops after each of its writes.
-TEST_F(TaskTest, ARestartGoesOnAfterAnyCrashAndRestartsNobodyTwice) {
+TEST_F(TaskTest, ARestartContinuesAfterAnyCrashAndRestartsNoMemberTwice) {
   Put("restart", {{"restart", Json::object()}});
   for (int i = 0; i < 400 && Phase("restart") != "Succeeded"; ++i) {
     cluster_.api.StopAfterWrites(1);
@@ -127,7 +128,7 @@ TEST_F(TaskTest, ARestartGoesOnAfterAnyCrashAndRestartsNobodyTwice) {
     cluster_.api.Resume();
     cluster_.Pass();
   }
-  EXPECT_EQ(ResultOf("restart"), "Succeeded: 3 members run again");
+  EXPECT_EQ(ResultOf("restart"), "Succeeded: 3 members were restarted");
   std::size_t evictions = 0;
   for (const auto& write : cluster_.api.writes()) {
     if (write.target.find("/eviction") != std::string::npos) ++evictions;
@@ -139,8 +140,9 @@ TEST_F(TaskTest, TheDisruptionBudgetGuardsARestart) {
   cluster_.api.Inject(
       {.target_part = "/eviction", .status = 429, .times = 1000, .reason = "TooManyRequests"});
   Put("restart", {{"restart", Json::object()}, {"deadline", "15s"}});
-  EXPECT_THAT(Run("restart"), AllOf(StartsWith("Failed: it took longer than spec.deadline"),
-                                    HasSubstr("its disruption budget does not allow that yet")));
+  EXPECT_THAT(Run("restart"),
+              AllOf(StartsWith("Failed: the task exceeded spec.deadline"),
+                    HasSubstr("the PodDisruptionBudget does not allow its eviction yet")));
   EXPECT_EQ(fewest_ready_, 3U);
 }
 
@@ -151,16 +153,15 @@ TEST_F(TaskTest, ASecondTaskWaitsForTheFirst) {
   Look("first");
   Look("second");
   EXPECT_EQ(Phase("second"), "Pending");
-  EXPECT_EQ(Message("second"), "first EtcdTask first must end");
+  EXPECT_EQ(Message("second"), "waiting for EtcdTask first to finish");
   EXPECT_THAT(Run("first"), StartsWith("Succeeded"));
   EXPECT_THAT(Run("second"), StartsWith("Succeeded"));
 }
 
-TEST_F(TaskTest, AFreshMemberTakesThePlaceOfTheNamedOne) {
+TEST_F(TaskTest, ANewMemberReplacesTheNamedOne) {
   const std::string old = cluster_.MemberNames()[0];
   Put("replace", {{"replace", {{"member", old}}}});
-  EXPECT_THAT(Run("replace"),
-              AllOf(StartsWith("Succeeded: a-"), HasSubstr("has taken the place of " + old)));
+  EXPECT_THAT(Run("replace"), AllOf(StartsWith("Succeeded: a-"), HasSubstr("has replaced " + old)));
   EXPECT_THAT(cluster_.MemberNames(), AllOf(SizeIs(3), Not(Contains(old))));
   EXPECT_GE(fewest_ready_, 3U) << "the old one serves until the fresh one has all data";
   Put("again", {{"replace", {{"member", old}}}});
@@ -170,8 +171,8 @@ TEST_F(TaskTest, AFreshMemberTakesThePlaceOfTheNamedOne) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
-// Two status calls that failed looked like a lost quorum, and the task used to fail for good.
-TEST_F(TaskTest, AReplacementWaitsWhileNoQuorumAnswersAndThenGoesOn) {
+// Two failed status calls look like a loss of quorum, which must not fail the task.
+TEST_F(TaskTest, AReplacementWaitsForQuorumAndThenContinues) {
   const std::string old = cluster_.MemberNames()[0];
   cluster_.api.Mutate(resources::kEtcdClusters, {"db", "a"}, [](Json& cluster) {
     for (Json& one : cluster["status"]["conditions"]) {
@@ -181,11 +182,11 @@ TEST_F(TaskTest, AReplacementWaitsWhileNoQuorumAnswersAndThenGoesOn) {
   Put("replace", {{"replace", {{"member", old}}}});
   Look("replace");
   EXPECT_EQ(Phase("replace"), "Running");
-  EXPECT_THAT(Message("replace"), HasSubstr("has no quorum, and a replacement needs one"));
+  EXPECT_THAT(Message("replace"), HasSubstr("has no quorum, which a replacement needs"));
   EXPECT_THAT(Run("replace"), StartsWith("Succeeded"));
 }
 
-// A pod that is just being made again used to end the task.
+// A pod that is being recreated must not fail the task.
 TEST_F(TaskTest, ARestartWaitsForAPodThatIsMissing) {
   const std::string name = cluster_.MemberNames()[0];
   cluster_.api.Remove(resources::kPods, {"db", name});
@@ -200,7 +201,8 @@ TEST_F(TaskTest, ATaskWaitsForItsApprovalWithoutADeadlineAndHoldsUpNoOther) {
   Put("careful", {{"restart", Json::object()}, {"approval", "Required"}, {"deadline", "10m"}});
   Look("careful");
   EXPECT_EQ(Phase("careful"), "AwaitingApproval");
-  EXPECT_THAT(kube::Text(Task("careful"), "/status/plan"), HasSubstr("are restarted one by one"));
+  EXPECT_THAT(kube::Text(Task("careful"), "/status/plan"),
+              HasSubstr("will be restarted one at a time"));
   EXPECT_THAT(Message("careful"),
               HasSubstr("annotate --overwrite etcdtask careful quorate.dev/approve=a"));
   Put("other", {{"defragment", Json::object()}});
@@ -212,20 +214,20 @@ TEST_F(TaskTest, ATaskWaitsForItsApprovalWithoutADeadlineAndHoldsUpNoOther) {
   cluster_.api.Mutate(resources::kEtcdTasks, {"db", "careful"}, [](Json& task) {
     task["metadata"]["annotations"]["quorate.dev/approve"] = "a";
   });
-  EXPECT_EQ(Run("careful"), "Succeeded: 3 members run again");
+  EXPECT_EQ(Run("careful"), "Succeeded: 3 members were restarted");
 }
 
-TEST_F(TaskTest, ALearnerOfSomebodyElseGetsAVote) {
+TEST_F(TaskTest, AForeignLearnerIsPromoted) {
   const auto added = cluster_.etcd.Connect({"http://a-client.db.svc:2379"})
                          ->MemberAdd({"http://elsewhere:2380"}, /*learner=*/true);
   ASSERT_TRUE(added.ok());
   const std::string id = ToHex(added->member().id());
   Put("silent", {{"promote", {{"member", id}}}, {"deadline", "15s"}});
-  EXPECT_THAT(Run("silent"), AllOf(StartsWith("Failed: it took longer than spec.deadline"),
-                                   HasSubstr(id + " must answer before it gets a vote")));
+  EXPECT_THAT(Run("silent"), AllOf(StartsWith("Failed: the task exceeded spec.deadline"),
+                                   HasSubstr(id + " must respond before it can be promoted")));
   const std::string voter = cluster_.MemberNames()[0];
   Put("voter", {{"promote", {{"member", voter}}}});
-  EXPECT_EQ(Run("voter"), "Succeeded: " + voter + " votes");
+  EXPECT_EQ(Run("voter"), "Succeeded: " + voter + " is a voter");
   Put("nobody", {{"promote", {{"member", "nobody"}}}});
   EXPECT_THAT(Run("nobody"), HasSubstr("has no member nobody"));
 }
@@ -250,16 +252,16 @@ TEST_F(TaskTest, ALostQuorumIsRecoveredOnlyWhenTheStatusAsksForIt) {
   for (int i = 0; i < 100; ++i) cluster_.Pass();
   Put("replace", {{"replace", {{"member", names[0]}}}});
   Look("replace");
-  EXPECT_THAT(Message("replace"), HasSubstr("has no quorum, and a replacement needs one"));
+  EXPECT_THAT(Message("replace"), HasSubstr("has no quorum, which a replacement needs"));
   Put("recover", {{"recoverQuorum", Json::object()}});
-  EXPECT_THAT(Run("recover"), StartsWith("Succeeded: a quorum answers again"));
+  EXPECT_THAT(Run("recover"), StartsWith("Succeeded: the cluster has quorum again"));
   ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
   EXPECT_THAT(cluster_.MemberNames(), Contains(names[2])) << "it kept its data";
 }
 
 TEST_F(TaskTest, OnlyARecoveryCanBeUndone) {
   Put("undo", {{"undoRecovery", Json::object()}});
-  EXPECT_THAT(Run("undo"), AllOf(StartsWith("Failed"), HasSubstr("has left no members behind")));
+  EXPECT_THAT(Run("undo"), AllOf(StartsWith("Failed"), HasSubstr("has no former members")));
 }
 
 TEST_F(TaskTest, ABackupIsMadeAndFollowed) {
@@ -275,7 +277,7 @@ TEST_F(TaskTest, ABackupIsMadeAndFollowed) {
   EXPECT_EQ(Run("nightly"), "Succeeded: EtcdBackup nightly holds revision 7");
 }
 
-TEST_F(TaskTest, AFinishedTaskGoesWhenItsTimeIsOver) {
+TEST_F(TaskTest, AFinishedTaskIsDeletedAfterItsTtl) {
   Put("check", {{"checkConsistency", Json::object()}, {"ttlAfterFinished", "10m"}});
   EXPECT_THAT(Run("check"), StartsWith("Succeeded"));
   cluster_.clock.Advance(std::chrono::minutes(9));
@@ -296,7 +298,7 @@ TEST_F(TaskTest, ATaskThatAGitOpsToolManagesOutlivesItsTtl) {
   cluster_.api.Mutate(resources::kEtcdTasks, {"db", "check"}, [](Json& task) {
     task["metadata"]["labels"]["kustomize.toolkit.fluxcd.io/name"] = "apps";
   });
-  EXPECT_THAT(Run("check"), HasSubstr("spec.ttlAfterFinished does not apply"));
+  EXPECT_THAT(Run("check"), HasSubstr("spec.ttlAfterFinished is ignored"));
   cluster_.clock.Advance(std::chrono::hours(1));
   Look("check");
   EXPECT_EQ(Phase("check"), "Succeeded");
@@ -319,8 +321,8 @@ TEST_F(TaskTest, ATaskThatIsRecreatedWithoutItsStatusDoesNotRunAgain) {
   const auto before = PodUids();
   recreate("done");
   recreate("running");
-  EXPECT_EQ(Run("done"), "Succeeded: 3 members run again");
-  EXPECT_THAT(Run("running"), StartsWith("Failed: this task was re-created while it ran"));
+  EXPECT_EQ(Run("done"), "Succeeded: 3 members were restarted");
+  EXPECT_THAT(Run("running"), StartsWith("Failed: this task was re-created while it was running"));
   EXPECT_EQ(PodUids(), before);
 }
 
@@ -330,7 +332,7 @@ TEST_F(TaskTest, RestartsAndReplacementsDoNotApplyAnUpdateThatWaitsForApproval) 
     spec["version"] = "0.1.1";
   });
   Put("restart", {{"restart", Json::object()}});
-  EXPECT_EQ(Run("restart"), "Succeeded: 3 members run again");
+  EXPECT_EQ(Run("restart"), "Succeeded: 3 members were restarted");
   EXPECT_THAT(kube::Text(Task("restart"), "/status/plan"), HasSubstr("update is not applied"));
   Put("replace", {{"replace", {{"member", cluster_.MemberNames()[0]}}}});
   EXPECT_THAT(Run("replace"), StartsWith("Succeeded"));
@@ -394,14 +396,14 @@ class EncryptedTaskTest : public TaskTest {
   EncryptedTaskTest() : TaskTest(1, api::TlsMode::kSelfSigned) {}
 };
 
-TEST_F(EncryptedTaskTest, CertificatesAreMadeAnewWithTheSameCaAndNames) {
+TEST_F(EncryptedTaskTest, CertificatesAreReissuedWithTheSameCaAndNames) {
   const auto secret = [&](const char* name) {
     return cluster_.api.Peek(resources::kSecrets, {"db", name});
   };
   const Json before = secret("a-tls");
   cluster_.clock.Advance(std::chrono::hours(1));
   Put("rotate", {{"rotateCertificates", Json::object()}});
-  EXPECT_THAT(Run("rotate"), StartsWith("Succeeded: there are new certificates"));
+  EXPECT_THAT(Run("rotate"), StartsWith("Succeeded: new certificates are issued"));
   const Json after = secret("a-tls");
   EXPECT_EQ(after["data"]["ca.crt"], before["data"]["ca.crt"]);
   for (const char* file : {"server.crt", "server.key", "peer.crt", "operator.crt"}) {

@@ -1,11 +1,11 @@
-// Everything from one seed: the operator, the API server, the kubelets, and in the pods real
-// members on simulated disks, while clients write, read and watch.
+// A deterministic simulation of everything from one seed: the operator, the API server, the
+// kubelets, and real members on simulated disks, while clients write, read and watch.
 //
-// Each life begins with a cluster of three that serves, in a copy of the process (sim/copies.h).
-// Then people change the cluster, pods end, nodes fall silent, a volume is lost, and the operator
-// ends at any change. At the end nothing breaks any more: the cluster must get to what was asked
-// for last, all members must hold the same data, and every answer that a client ever got must be
-// true. QUORATE_SEED=N lives one life, QUORATE_SEEDS=N as many as that, and QUORATE_TRACE=1 prints
+// Each run starts with a serving cluster of three, in a fork of the process (tests/sim/copies.h).
+// Then users change the cluster, pods are deleted, nodes become unreachable, a volume is lost, and
+// the operator crashes after any write. At the end the faults stop: the cluster must reach the last
+// requested state, all members must hold the same data, and every response that a client got must
+// be correct. QUORATE_SEED=N runs one seed, QUORATE_SEEDS=N that many, and QUORATE_TRACE=1 prints
 // what the members do.
 #include <gtest/gtest.h>
 
@@ -72,11 +72,11 @@ class Whole {
     servers->Judge();
     return scene.Violations();
   }
-  // If data was damaged while the spec was changed, the operator cannot tell which of the two keeps
-  // a member from starting. It asks a person, who deletes the claim that the status names.
+  // If data was damaged during a spec change, the operator cannot tell which of the two keeps a
+  // member from starting. It asks the user, who deletes the PVC that the status names.
   bool FollowAdvice() {
     const std::string status = scene.Cluster().dump();
-    const std::string_view before = "volume claim ";
+    const std::string_view before = "PVC ";
     const std::size_t end = status.find(" to be deleted if its data is damaged");
     const std::size_t begin = end == std::string::npos ? end : status.rfind(before, end);
     if (begin == std::string::npos) return false;
@@ -91,9 +91,9 @@ class Whole {
   Scene scene;
 };
 
-class Life {
+class Lifecycle {
  public:
-  Life(Whole& whole, std::uint64_t seed)
+  Lifecycle(Whole& whole, std::uint64_t seed)
       : whole_(whole), scene_(whole.scene), dice_(seed), objects_(scene_, dice_) {}
 
   // What went wrong; "": nothing.
@@ -117,7 +117,7 @@ class Life {
  private:
   void Tell(const std::string& what) { told_ += what + "\n"; }
 
-  // The operator ends after one of its next changes, or its calls fail for a while.
+  // The operator crashes after one of its next writes, or its calls fail for a while.
   void Trouble() {
     FaultInjector& faults = scene_.faults();
     faults.ends = {};
@@ -194,7 +194,7 @@ class Life {
     }
   }
 
-  // Only while all others are well, because a cluster bears the loss of a minority.
+  // Only while all others are healthy, because a cluster tolerates only the loss of a minority.
   void LoseVolume(const std::string& pod) {
     const std::size_t members = whole_.servers->members().size();
     if (!silent_.empty() || members < 3 || !scene_.Settled(members)) return;
@@ -250,8 +250,9 @@ TEST(WholeTest, ADeletedPodComesBackAndNothingIsLost) {
   EXPECT_GT(after.answered, before.answered + 20);
 }
 
-// All data is gone. A new cluster would be empty, and its clients would take that for the truth.
-TEST(WholeTest, NoEmptyClusterTakesThePlaceOfOneThatLostAllVolumes) {
+// All data is gone. A new cluster would be empty, and its clients would take that for the real
+// state.
+TEST(WholeTest, NoEmptyClusterReplacesOneThatLostAllVolumes) {
   Whole whole(2);
   whole.scene.Apply(kMembers);
   ASSERT_TRUE(whole.Settles(kMembers)) << whole.Told();
@@ -263,9 +264,9 @@ TEST(WholeTest, NoEmptyClusterTakesThePlaceOfOneThatLostAllVolumes) {
   EXPECT_EQ(whole.scene.Condition("Ready"), "False") << whole.Told();
 }
 
-class WholeLivesTest : public testing::TestWithParam<std::uint64_t> {};
+class WholeLifecycleTest : public testing::TestWithParam<std::uint64_t> {};
 
-TEST_P(WholeLivesTest, EndWellAndLoseNothing) {
+TEST_P(WholeLifecycleTest, ConvergeAndLoseNoData) {
   const std::uint64_t only = Number("QUORATE_SEED", 0);
   const std::uint64_t count = Number("QUORATE_SEEDS", kLives) / kShards;
   Whole whole(GetParam() + 1);
@@ -276,13 +277,13 @@ TEST_P(WholeLivesTest, EndWellAndLoseNothing) {
     const std::uint64_t seed = 1 + GetParam() + i * kShards;
     if (only != 0 && seed > only) break;
     if (only != 0 && seed != only) continue;
-    if (copies.Fork("seed " + std::to_string(seed))) copies.End(Life(whole, seed).Live());
+    if (copies.Fork("seed " + std::to_string(seed))) copies.End(Lifecycle(whole, seed).Live());
   }
   std::cout << "lives: " << copies.count() << "\n";
   for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;
 }
 
-INSTANTIATE_TEST_SUITE_P(Shard, WholeLivesTest, testing::Range<std::uint64_t>(0, kShards));
+INSTANTIATE_TEST_SUITE_P(Shard, WholeLifecycleTest, testing::Range<std::uint64_t>(0, kShards));
 
 }  // namespace
 }  // namespace quorate::op::app

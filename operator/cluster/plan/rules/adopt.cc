@@ -1,13 +1,13 @@
-// Asked before IdentityConflict: a new EtcdCluster finds PVCs that an earlier cluster of this name
-// has left. Starting empty or from a backup beside them would set newer data aside, so
-// spec.bootstrap.adopt has to say what is meant.
+// Adopt: a new EtcdCluster finds PVCs that an earlier cluster with this name left behind. Starting
+// empty or from a backup would ignore newer data, so spec.bootstrap.adopt must say what the user
+// wants. This rule runs before IdentityConflict.
 //
-// To adopt them, the cluster takes over their identity, so that the Secrets and Services that are
-// left become its own too. If it already has objects of its own, the PVCs are relabelled instead.
-// Then the old cluster ID is recorded, and the cluster counts as formed: RecordLostSlot
-// (FinishInFlight) and RecreatePod bring its members back under their old names.
+// To adopt the PVCs, the cluster takes over their identity, so that the remaining Secrets and
+// Services become its own too. If it already has objects of its own, the PVCs are relabelled
+// instead. Then the old cluster ID is recorded, and the cluster counts as bootstrapped:
+// RecordLostSlot (FinishInFlight) and RecreatePod restart its members under their old names.
 //
-// PVCs of members that had left before the cluster was deleted stay as they are.
+// PVCs of members that were removed before the cluster was deleted are not touched.
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
@@ -33,7 +33,7 @@ bool NeedsAdoption(const View& view, const VolumeFacts& volume) {
   return volume.retained || std::ranges::count(KeptVolumes(view), &volume) > 0;
 }
 
-// Why these volumes cannot become one cluster again; "": they can.
+// Returns why these volumes cannot be adopted as one cluster, or "" if they can.
 std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
   const bool encrypted = api::IsEncrypted(view.spec());
   for (const VolumeFacts* volume : volumes) {
@@ -43,12 +43,12 @@ std::string ObstacleToAdoption(const View& view, const Volumes& volumes) {
              " and its member would contact its peers there";
     }
     if (volume->cluster_id != volumes.front()->cluster_id) {
-      return "the volume claims of one cluster only to be left: " + NamesOf(volumes) +
-             " belong to several";
+      return "the PVCs of only one cluster to remain: " + NamesOf(volumes) +
+             " belong to several clusters";
     }
     if (volume->encrypted != encrypted) {
       return std::string("spec.tls.mode to be ") + (volume->encrypted ? "SelfSigned" : "None") +
-             ", as it was: the members know each other by such addresses";
+             ", as before, because the members' peer URLs depend on it";
     }
     if (volume->asked.Units() > view.spec().storage.size.Units()) {
       return "spec.storage.size to be at least " + volume->asked.text + ", the size of " +
@@ -63,7 +63,7 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
     return kAdopt.Stop("spec.bootstrap.adopt is true", obstacle);
   }
   const VolumeFacts& first = *volumes.front();
-  const std::string why = "the cluster continues with the data of its predecessor";
+  const std::string why = "the cluster is adopting the data of an earlier cluster with this name";
   const std::vector<std::string> then = {"LatchClusterId " + first.cluster_id};
   const IdentityFacts& identity = view.observed().identity;
   if (identity.state == api::IdentityState::kUnrecorded && !identity.has_objects) {
@@ -75,29 +75,29 @@ Verdict TakeOver(const View& view, const Volumes& volumes) {
   }
   const ClusterId id = ParseClusterId(first.cluster_id);
   return kAdopt.Act(LatchClusterId{id}, "",
-                    "the volumes are adopted: this is cluster " + ToHex(id.value) + " again");
+                    "the volumes are adopted; the cluster ID is " + ToHex(id.value) + " again");
 }
 
 }  // namespace
 
 Verdict Adopt(const View& view) {
-  const bool begins = !view.formed() && view.observed().slots.empty();
-  if (!begins || view.desired().deleted()) return std::nullopt;
+  const bool is_new = !view.formed() && view.observed().slots.empty();
+  if (!is_new || view.desired().deleted()) return std::nullopt;
   if (view.desired().incarnation.source) return std::nullopt;  // an approved EtcdRestore
   const api::BootstrapSpec bootstrap = view.spec().bootstrap.value_or(api::BootstrapSpec());
   if (bootstrap.migrate_from || bootstrap.adopt == false) return std::nullopt;
   const Volumes volumes = VolumesToAdopt(view);
   if (volumes.empty()) {
     if (!bootstrap.adopt || bootstrap.restore) return std::nullopt;
-    return kAdopt.Stop("spec.bootstrap.adopt is true, but no volume of an earlier cluster is here",
-                       "such a volume, or bootstrap.adopt to be false");
+    return kAdopt.Stop("spec.bootstrap.adopt is true, but no PVC of an earlier cluster exists",
+                       "such a PVC, or spec.bootstrap.adopt to be false");
   }
   if (bootstrap.adopt) return TakeOver(view, volumes);
   const auto is_left = [&](const VolumeFacts* volume) { return NeedsAdoption(view, *volume); };
-  if (std::ranges::none_of(volumes, is_left)) return std::nullopt;  // IdentityConflict stops
+  if (std::ranges::none_of(volumes, is_left)) return std::nullopt;  // left to IdentityConflict
   return kAdopt.Stop(
-      "an earlier cluster of this name has left its data (" + NamesOf(volumes) + ")",
-      std::string("spec.bootstrap.adopt to be true, to continue with it, or false, to ") +
+      "the data of an earlier cluster with this name still exists (" + NamesOf(volumes) + ")",
+      std::string("spec.bootstrap.adopt to be true, to use that data, or false, to ") +
           (bootstrap.restore ? "restore the backup, which may be older" : "start empty"));
 }
 

@@ -11,7 +11,7 @@
 
 namespace quorate::op::plan {
 
-// Waits, or starts the backup that the hold is about. `then` are the steps after that backup. The
+// Waits, or starts the backup that the gate requires. `then` lists the steps after that backup. The
 // plan has no operation while the change is paused.
 Plan AwaitGate(const View& view, const PlanMaker& plans, const Hold& hold, const MemberView& member,
                const std::string& why, std::vector<std::string> then);

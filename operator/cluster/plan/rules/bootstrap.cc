@@ -1,4 +1,4 @@
-// Rule 6: form the cluster, exactly once. A single seed starts alone with
+// Bootstrap: form the cluster, exactly once. A single seed starts alone with
 // --initial-cluster-state=new. As soon as it answers, its cluster id is recorded. Then its pod is
 // made again without that flag, so that it can never form a second cluster, not even on an emptied
 // volume. Only after that is the cluster opened to clients and scaled up.
@@ -26,7 +26,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kBootstrap{"6 bootstrap", api::Operation::kBootstrap};
+constexpr PlanMaker kBootstrap{"bootstrap", api::Operation::kBootstrap};
 
 bool Restores(const View& view) {
   return view.spec().bootstrap && view.spec().bootstrap->restore;
@@ -38,9 +38,9 @@ Verdict MakeSeed(const View& view) {
   const std::string& note = view.observed().restore.note;
   return kBootstrap.Act(
       CreateSlot{name, mode, api::SlotReason::kBootstrap, ""}, name,
-      std::string("the cluster begins with one member") +
+      std::string("the cluster is bootstrapped with one member") +
           (Restores(view) ? ", restored from a backup" : "") + (note.empty() ? "" : "; " + note),
-      {"CreateVolume " + name, "CreatePod " + name, "LatchClusterId once it answers"});
+      {"CreateVolume " + name, "CreatePod " + name, "LatchClusterId once the member responds"});
 }
 
 // Whether the member's pod could still form a cluster. One that recovers has to do so first.
@@ -58,10 +58,11 @@ Verdict Seal(const View& view) {
     const PodFacts* pod = member.pod();
     if (!IsUnsealed(view, member) || pod->terminating || member.doomed) continue;
     return WaitIfRefused(
-        view, kBootstrap.Act(DeletePod{pod->name, pod->uid, PodOf(view, member)}, member.name,
-                             "the cluster is formed: its pod is made again, without the "
-                             "right to form one",
-                             {"CreatePod " + member.name}));
+        view,
+        kBootstrap.Act(
+            DeletePod{pod->name, pod->uid, PodOf(view, member)}, member.name,
+            "the cluster is bootstrapped; its pod is recreated so that it cannot bootstrap again",
+            {"CreatePod " + member.name}));
   }
   return std::nullopt;
 }
@@ -73,12 +74,13 @@ Verdict ComeBackSealed(const View& view) {
   if (seed == nullptr || seed->volume() == nullptr) return std::nullopt;
   const std::string& name = seed->name;
   const PodFacts* pod = seed->pod();
-  const std::string why = "the cluster is formed: its pod is made again";
+  const std::string why = "the cluster is bootstrapped; its pod is being recreated";
   if (pod && pod->terminating) {
-    return kBootstrap.Wait(name, why, "pod " + pod->name + " to be gone");
+    return kBootstrap.Wait(name, why, "pod " + pod->name + " to terminate");
   }
   if (pod && (pod->phase == PodPhase::kPending || pod->phase == PodPhase::kRunning)) {
-    return kBootstrap.WaitBriefly(view, name, why, "it to serve: " + Symptom(*seed));
+    return kBootstrap.WaitBriefly(view, name, why,
+                                  "the member to become healthy: " + Symptom(*seed));
   }
   if (pod || seed->volume()->terminating) return std::nullopt;  // RecreatePod does it
   return WaitIfRefused(view, kBootstrap.Act(PodOf(view, *seed), name, why));
@@ -102,11 +104,11 @@ Verdict Discard(const MemberView& seed) {
   const std::string why = seed.slot->object.spec.leave->message;
   const VolumeFacts* volume = seed.volume();
   if (const PodFacts* pod = seed.pod()) {
-    if (pod->terminating) return kBootstrap.Wait(name, why, "pod " + name + " to be gone");
+    if (pod->terminating) return kBootstrap.Wait(name, why, "pod " + name + " to terminate");
     return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name, why, {"DeleteSlot " + name});
   }
   if (volume && volume->terminating) {
-    return kBootstrap.Wait(name, why, "volume claim " + volume->name + " to be gone");
+    return kBootstrap.Wait(name, why, "PVC " + volume->name + " to be deleted");
   }
   if (volume && !volume->bound && !volume->lost) {
     return kBootstrap.Act(DeleteVolume{volume->name, volume->uid}, name, why,
@@ -125,7 +127,7 @@ Verdict GiveRoom(const View& view, const MemberView& seed) {
   return WaitIfRefused(
       view,
       kBootstrap.Act(GrowVolume{volume.name, volume.uid, view.spec().storage.size.text}, seed.name,
-                     seed.name + " cannot start, and the spec asks for a larger volume"));
+                     seed.name + " cannot start, and the spec requests a larger volume"));
 }
 
 std::string SourceOfSeed(const PodFacts& pod) {
@@ -139,13 +141,12 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
   const std::string& name = seed.name;
   if (const std::string& difference = view.desired().incarnation.difference; !difference.empty()) {
     return kBootstrap.Stop(difference,
-                           "a person to take the return back (an EtcdRestore with undo: true), or "
-                           "to return to another backup");
+                           "the restore to be undone (an EtcdRestore with undo: true), or another "
+                           "backup to be restored");
   }
   if (IsToBeAnother(view, seed)) {
     const std::string why =
-        "the spec changed before the cluster was formed: its first member is "
-        "made anew";
+        "the spec changed before the cluster was bootstrapped, so its first member is recreated";
     return kBootstrap.Act(MarkLeaving{name, api::SlotReason::kScaleDown, why, {}}, name, why,
                           {"DeleteSlot " + name, "CreateSlot " + name});
   }
@@ -159,17 +160,17 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
   if (pod == nullptr) {
     if (volume->terminating) {
       return kBootstrap.Wait(name, name + " needs a volume",
-                             "volume claim " + volume->name + " to be gone");
+                             "PVC " + volume->name + " to be deleted");
     }
     if (WaitsForItsVolume(*volume)) {
       return kBootstrap.Wait(name, name + " needs a volume",
-                             "volume claim " + volume->name + " to be bound");
+                             "PVC " + volume->name + " to be bound");
     }
     const bool restore = seed.slot->object.spec.join_mode == api::JoinMode::kRestore;
     return kBootstrap.Act(
         CreatePod{name, restore ? Start::kRestore : Start::kNew,
                   name + "=" + PeerUrl(view.desired(), name), ClusterId{}, "learner"},
-        name, name + " forms the cluster", {"LatchClusterId once it answers"});
+        name, name + " is bootstrapping the cluster", {"LatchClusterId once the member responds"});
   }
   if (pod->phase == PodPhase::kFailed && !pod->terminating) {
     return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name, "its pod failed: " + pod->problem,
@@ -179,18 +180,18 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
   const bool outdated = pod->ready && pod->revision != view.desired().revision;
   if (outdated && seed.server() == nullptr && !pod->terminating) {
     return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name,
-                          "the spec changed before the cluster was formed, and " + name +
-                              " does not answer: its pod is made again",
+                          "the spec changed before the cluster was bootstrapped, and " + name +
+                              " is not responding, so its pod is recreated",
                           {"CreatePod " + name});
   }
   if (pod->terminating || seed.server() == nullptr || seed.server()->cluster_id.value == 0) {
-    return kBootstrap.WaitBriefly(view, name, name + " forms the cluster",
-                                  "it to serve: " + Symptom(seed));
+    return kBootstrap.WaitBriefly(view, name, name + " is bootstrapping the cluster",
+                                  "the member to become healthy: " + Symptom(seed));
   }
-  return kBootstrap.Act(
-      LatchClusterId{seed.server()->cluster_id, /*newborn=*/true}, name,
-      "the cluster was formed" + SourceOfSeed(*pod) + ": it must never be formed a second time",
-      {"DeletePod " + name, "CreatePod " + name});
+  return kBootstrap.Act(LatchClusterId{seed.server()->cluster_id, /*newborn=*/true}, name,
+                        "the cluster was bootstrapped" + SourceOfSeed(*pod) +
+                            "; recording its ID prevents a second bootstrap",
+                        {"DeletePod " + name, "CreatePod " + name});
 }
 
 }  // namespace
@@ -240,8 +241,8 @@ Verdict Bootstrap(const View& view) {
     if (member.leaving) return Discard(member);
     if (seed != nullptr || member.slot->object.spec.join_mode == api::JoinMode::kLearner) {
       return kBootstrap.Stop(
-          "more than one member is recorded although the cluster was never formed",
-          "a person to remove the member that does not belong here");
+          "more than one EtcdMember exists although the cluster was never bootstrapped",
+          "the EtcdMember that does not belong to this cluster to be deleted");
     }
     seed = &member;
   }

@@ -1,7 +1,8 @@
-// SeedName; IsToBeSealed, Sealing: whether a cluster that was just formed is still being sealed.
+// SeedName, IsToBeSealed, Sealing: the first member of a cluster, and whether it is still being
+// sealed.
 //
-// Sealing makes the pod of the first member again, so that it can no longer form a cluster, or make
-// itself the only member of one. Until that pod answers, a missing quorum is no fault.
+// Sealing recreates the first member's pod without the flags that bootstrap a cluster or force a
+// new one. Until that pod responds, a missing quorum is not a fault.
 //
 // Thread: pure.
 #pragma once
@@ -12,15 +13,14 @@
 
 namespace quorate::op::plan {
 
-// The name of the first member. It follows from the cluster and its last return to an earlier
-// state.
+// The name of the first member, derived from the cluster's UID and its last in-place restore.
 std::string SeedName(const View& view);
 
-// The cluster is formed, but the pod of its only member could still form another one. Rule 6 will
-// make that pod again.
+// Whether the cluster is bootstrapped, but the pod of its only member could still bootstrap another
+// one. The Bootstrap rule will recreate that pod.
 bool IsToBeSealed(const View& view);
-// The only member of a cluster that was just formed, while its first pod is being made again as
-// planned. nullptr: there is none, or something else is wrong with the member.
+// Returns the only member of a newly bootstrapped cluster while its first pod is being recreated as
+// planned; nullptr if there is none, or something else is wrong with the member.
 const MemberView* Sealing(const View& view);
 
 }  // namespace quorate::op::plan

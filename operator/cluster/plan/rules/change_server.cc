@@ -1,9 +1,9 @@
-// Asked before GrowVolumes: members run another program than spec.server asks for. One after the
-// other gets a successor that runs it (succession.h), the leader last. Etcd and Quorate's server
-// cannot read each other's data, but work in one cluster, so the fresh member gets everything from
-// the others while they serve.
+// ChangeServer: members run a different server than spec.server requests. They are replaced one at
+// a time (succession.h), the leader last. etcd and Quorate's server cannot read each other's data
+// directories, but they work together in one cluster, so each new member gets its data from the
+// others while they keep serving. This rule runs before GrowVolumes.
 //
-// It passes the gate (gate.h) like any other update.
+// The change passes the gate (gate.h) like any other update.
 #include <string>
 
 #include "operator/cluster/plan/rules/bootstrap.h"
@@ -17,17 +17,16 @@ namespace {
 
 constexpr const char* kServerRule = "change the server";
 constexpr PlanMaker kChange{kServerRule, api::Operation::kMove};
-constexpr PlanMaker kChangeLater{kServerRule, api::Operation::kNone};  // nothing is under way
+constexpr PlanMaker kChangeLater{kServerRule, api::Operation::kNone};  // not in progress
 
 Verdict Change(const View& view, const MemberView& member) {
   const std::string why = ServerChangeProgress(view) + "; " + member.name + " is replaced next";
   if (Verdict retry = AwaitRetry(view, kChange, member, why)) return retry;
   const bool to_etcd = view.spec().server == api::ServerKind::kEtcd;
   if (to_etcd && model::AcceptsBoth(model::EncryptionOf(view.desired().cluster))) {
-    Plan wait =
-        kChangeLater.Wait(member.name, why,
-                          "clients to speak TLS only, or plaintext only (status.encryption), "
-                          "because etcd cannot accept both");
+    Plan wait = kChangeLater.Wait(member.name, why,
+                                  "clients to use only TLS or only plaintext (status.encryption), "
+                                  "because etcd cannot accept both");
     wait.hopeless = view.spec().tls.plaintext_clients == api::PlaintextClients::kAllow;
     return wait;
   }

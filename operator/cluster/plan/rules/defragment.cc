@@ -6,14 +6,14 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr auto kCompactsFor = std::chrono::seconds(20);  // an earlier defragmentation gains little
+constexpr auto kCompactionTime = std::chrono::seconds(20);  // defragmenting earlier gains little
 
-bool RunsEtcdItself(const MemberView& member) {
+bool RunsUpstreamEtcd(const MemberView& member) {
   return member.voter() && member.pod() && member.pod()->server == api::ServerKind::kEtcd;
 }
 
-// At least a twentieth of the quota; less would not let many more writes in.
-bool HasMuchToGiveBack(const MemberView& member) {
+// At least 5% of the quota. Less would not make space for many more writes.
+bool IsWorthDefragmenting(const MemberView& member) {
   const ServerFacts* server = member.server();
   return server && server->quota_bytes > 0 && server->free_bytes > server->quota_bytes / 20;
 }
@@ -22,24 +22,24 @@ bool HasMuchToGiveBack(const MemberView& member) {
 
 Verdict DefragmentNextMember(const View& view, const PlanMaker& plans, const std::string& why,
                              Time compacted) {
-  if (std::ranges::none_of(view.members(), RunsEtcdItself)) return std::nullopt;
-  if (view.now() - compacted < kCompactsFor) {
-    return plans.WaitBriefly(view, "", why, "the history to be gone");
+  if (std::ranges::none_of(view.members(), RunsUpstreamEtcd)) return std::nullopt;
+  if (view.now() - compacted < kCompactionTime) {
+    return plans.WaitBriefly(view, "", why, "the compaction to finish");
   }
   const MemberView* next = nullptr;
   int left = 0;
   for (const MemberView& member : view.members()) {
-    if (!RunsEtcdItself(member) || !HasMuchToGiveBack(member)) continue;
+    if (!RunsUpstreamEtcd(member) || !IsWorthDefragmenting(member)) continue;
     ++left;
     if (next == nullptr || next->leader) next = &member;
   }
   if (next == nullptr) return std::nullopt;
-  const std::string reason = why + "; to be defragmented: " + Count(left, "store");
+  const std::string reason = why + "; left to defragment: " + Count(left, "member");
   if (view.healthy_voters() < view.voters()) {
-    return plans.WaitBriefly(view, next->name, reason, "every member to answer");
+    return plans.WaitBriefly(view, next->name, reason, "all members to respond");
   }
   return WaitIfRefused(view, plans.Act(Defragment{next->name}, next->name, reason,
-                                       {"DisarmSpaceAlarm once all stores are smaller"}));
+                                       {"DisarmSpaceAlarm once all databases have shrunk"}));
 }
 
 }  // namespace quorate::op::plan

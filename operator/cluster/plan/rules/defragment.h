@@ -1,8 +1,8 @@
-// DefragmentNextMember: after a compaction, where members do not give the space back by themselves.
+// DefragmentNextMember: shrinks the databases of etcd members after a compaction.
 //
-// The store of etcd's own server keeps its size when history is compacted, and the quota counts
-// that size. Only a defragmentation makes it smaller, and etcd answers nobody meanwhile. So one
-// member does it at a time, the leader last, and only while all others are healthy.
+// etcd's database file keeps its size when history is compacted, and the quota counts that size.
+// Only a defragmentation shrinks it, and etcd does not respond meanwhile. So members are
+// defragmented one at a time, the leader last, and only while all others are healthy.
 //
 // Thread: pure.
 #pragma once
@@ -13,7 +13,7 @@
 
 namespace quorate::op::plan {
 
-// compacted: when the history was told to go. nullopt: no member has much to give back.
+// `compacted` is when the compaction was requested. Returns nullopt if no member would shrink much.
 Verdict DefragmentNextMember(const View& view, const PlanMaker& plans, const std::string& why,
                              Time compacted);
 

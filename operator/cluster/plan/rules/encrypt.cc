@@ -1,19 +1,19 @@
-// Rule 14: switch TLS on or off while the cluster serves. operator/model/encryption.h has the
-// phases.
+// Encrypt: switches TLS on or off while the cluster is serving. operator/model/encryption.h defines
+// the phases.
 //
-// A phase is recorded first; then the pods that were made for the one before are rolled (Roll).
-// Three things decide when the next one begins:
+// A phase is recorded first, and then Roll restarts the pods of the previous phase. Three
+// conditions decide when the next phase starts:
 //
-//   1. Every member accepts both TLS and plaintext. Then everybody is told to speak the wanted way:
-//      the operator, backups, applications (Secret NAME-connection), and the members, whose
-//      addresses change one after the other.
-//   2. All addresses are changed, and no member is left that keeps its former one.
-//   3. No client has spoken the other way for tls.caOverlap, the time that applications get to
-//      follow. With plaintextClients Refuse they get none, and with Allow the last phase never
-//      comes; members refuse each other's plaintext even then.
+// 1. Every member accepts both TLS and plaintext. Then all clients are told to use the new
+//    protocol: the operator, backups, applications (Secret NAME-connection), and the members, whose
+//    peer URLs change one at a time.
+// 2. All peer URLs are changed, and no member with an old one remains.
+// 3. No client has used the old protocol for tls.caOverlap, the time that applications get to
+//    switch. With plaintextClients Refuse they get no time, and with Allow the last phase never
+//    starts; members reject plaintext from each other even then.
 //
-// All of this is read anew in each pass, so a spec that is changed back turns the cluster around
-// from wherever it is.
+// Every pass evaluates these conditions again, so reverting the spec reverses the transition from
+// any phase.
 #include "operator/cluster/plan/rules/encrypt.h"
 
 #include <algorithm>
@@ -29,24 +29,24 @@ namespace {
 
 using api::Encryption;
 
-constexpr const char* kEncryptRule = "14 encryption";
+constexpr const char* kEncryptRule = "encryption";
 constexpr PlanMaker kEncrypt{kEncryptRule, api::Operation::kEncrypt};
-// At least as long as Kubernetes may need to bring a changed Secret into a pod's folder.
-constexpr auto kReadAgain = std::chrono::minutes(2);
-constexpr PlanMaker kEncryptLater{kEncryptRule, api::Operation::kNone};  // nothing is under way
+// At least the time that Kubernetes may need to update a Secret that is mounted in a pod.
+constexpr auto kSecretPropagationTime = std::chrono::minutes(2);
+constexpr PlanMaker kEncryptLater{kEncryptRule, api::Operation::kNone};  // not in progress
 
-// A member of ours that is in the member list.
+// Whether the operator manages the member, and it is in the member list and not leaving.
 bool IsOurs(const MemberView& member) {
   return member.slot != nullptr && member.listed != nullptr && !member.leaving;
 }
 
 // Members that the operator did not add keep their own settings.
-Verdict AwaitStrangers(const View& view, const std::string& why) {
+Verdict AwaitForeignMembers(const View& view, const std::string& why) {
   if (view.strangers() == 0) return std::nullopt;
-  return kEncryptLater.Wait("", why, "the members that the operator did not add to leave");
+  return kEncryptLater.Wait("", why, "the members that the operator did not add to be removed");
 }
 
-// The address of a member has to begin with https://, or no longer.
+// Changes the scheme of one member's peer URL to https, or back to http.
 Verdict ChangeAddress(const View& view, const std::string& why) {
   for (const MemberView& member : view.members()) {
     if (!IsOurs(member)) continue;
@@ -55,16 +55,16 @@ Verdict ChangeAddress(const View& view, const std::string& why) {
     if (std::ranges::find(urls, url) != urls.end()) continue;
     if (!view.AllQuiet()) {
       return kEncrypt.WaitBriefly(view, member.name, why,
-                                  "every member to be healthy, before its address changes");
+                                  "all members to be healthy before the peer URL changes");
     }
     std::string reason = why;
-    reason.append("; the others reach ").append(member.name).append(" at ").append(url);
+    reason.append("; the peer URL of ").append(member.name).append(" changes to ").append(url);
     return kEncrypt.Act(MemberUpdate{member.name, member.listed->id, url}, member.name, reason);
   }
   return std::nullopt;
 }
 
-// A server that does not know how to accept both would not start.
+// A server that does not support accepting both protocols would not start.
 Verdict AwaitServers(const View& view, const std::string& why) {
   for (const MemberView& member : view.members()) {
     if (!IsOurs(member)) continue;
@@ -75,19 +75,19 @@ Verdict AwaitServers(const View& view, const std::string& why) {
         view, member.name, why,
         old ? member.name + " to run a server that accepts both TLS and plaintext; " +
                   server->version + " does not, so raise spec.version"
-            : member.name + " to tell which server it runs");
+            : member.name + " to report its server version");
   }
   return std::nullopt;
 }
 
 Verdict BeginPhase(const View& view, Encryption phase, const std::string& why) {
   if (view.spec().server == api::ServerKind::kEtcd) {
-    Plan wait = kEncryptLater.Wait(
-        "", why,
-        std::string("spec.tls.mode to be ") +
-            (phase == Encryption::kTls ? "one with TLS" : "None") +
-            " again: etcd cannot accept TLS and plaintext at once. To change it, restore a backup "
-            "into a new cluster");
+    Plan wait =
+        kEncryptLater.Wait("", why,
+                           std::string("spec.tls.mode to be ") +
+                               (phase == Encryption::kTls ? "a mode with TLS" : "None") +
+                               " again, because etcd cannot accept TLS and plaintext at once. To "
+                               "change the mode, restore a backup into a new cluster");
     wait.hopeless = true;
     return wait;
   }
@@ -98,38 +98,38 @@ Verdict BeginPhase(const View& view, Encryption phase, const std::string& why) {
         "certificates: " +
             (certificates.problem.empty() ? certificates.due : certificates.problem));
   }
-  if (Verdict wait = AwaitStrangers(view, why)) return wait;
+  if (Verdict wait = AwaitForeignMembers(view, why)) return wait;
   if (Verdict wait = AwaitServers(view, why)) return wait;
   const bool from_tls = phase == Encryption::kTls;
   return kEncrypt.Act(
       SetEncryption{from_tls ? Encryption::kPreferTls : Encryption::kPreferPlaintext}, "",
-      why + "; every member is made to accept both TLS and plaintext");
+      why + "; all members will first accept both TLS and plaintext");
 }
 
-// From here on everybody speaks the wanted way.
-Verdict TurnOver(const View& view, bool wanted, const std::string& why) {
+// Records the phase from which members and clients use the new protocol.
+Verdict SwitchProtocol(const View& view, bool wanted, const std::string& why) {
   for (const MemberView& member : view.members()) {
     if (!IsOurs(member)) continue;
     const PodFacts* pod = member.pod();
-    // Roll and RecreatePod bring it there, and say what they wait for.
+    // Roll and RecreatePod update the pod, and report what they are waiting for.
     if (pod == nullptr || pod->terminating || pod->revision != view.desired().revision) {
       return std::nullopt;
     }
   }
-  if (Verdict wait = AwaitStrangers(view, why)) return wait;
+  if (Verdict wait = AwaitForeignMembers(view, why)) return wait;
   if (!view.AllQuiet()) {
-    return kEncrypt.WaitBriefly(view, "", why, "every member to be healthy");
+    return kEncrypt.WaitBriefly(view, "", why, "all members to be healthy");
   }
   if (!wanted && view.observed().former_clients.authenticated) {
-    return kEncryptLater.Wait("", why,
-                              "authentication to be off, because passwords would cross the network "
-                              "readable; the operator does that if it switched it on, otherwise "
-                              "run: etcdctl auth disable");
+    return kEncryptLater.Wait(
+        "", why,
+        "authentication to be disabled, because passwords would be sent in plaintext; the operator "
+        "disables it if it enabled it, otherwise run: etcdctl auth disable");
   }
   return kEncrypt.Act(
       SetEncryption{wanted ? Encryption::kPreferTls : Encryption::kPreferPlaintext, view.now()}, "",
-      why + "; every member accepts both TLS and plaintext, so " + (wanted ? "TLS" : "plaintext") +
-          " is spoken from now on");
+      why + "; all members accept both TLS and plaintext, so " + (wanted ? "TLS" : "plaintext") +
+          " is used from now on");
 }
 
 std::string Listing(const std::vector<std::string>& words) {
@@ -148,24 +148,25 @@ Verdict AwaitFormerClients(const View& view, bool wanted, const std::string& why
   const FormerClients& clients = view.observed().former_clients;
   if (!clients.silent.empty()) {
     return kEncryptLater.Wait("", why,
-                              clients.silent + " to tell on its port " +
-                                  std::to_string(api::kMetricsPort) + " who connects");
+                              clients.silent + " to report on port " +
+                                  std::to_string(api::kMetricsPort) +
+                                  " which clients are connected");
   }
   const auto last = std::max(model::PreferredSince(view.desired().cluster), LastFormerClient(view));
   if (!last) return std::nullopt;
-  const auto overlap = std::max<api::Duration>(view.spec().tls.ca_overlap, kReadAgain);
+  const auto overlap = std::max<api::Duration>(view.spec().tls.ca_overlap, kSecretPropagationTime);
   const Time end = *last + std::chrono::ceil<std::chrono::seconds>(overlap);
   if (end <= view.now()) return std::nullopt;
   const std::string kind = wanted ? "without TLS" : "with TLS";
-  std::string text = "no client " + kind + " until " + api::FormatTime(end);
+  std::string text = "no client to connect " + kind + " until " + api::FormatTime(end);
   if (!clients.from.empty()) {
-    text += "; still seen: " + Listing(clients.from);
+    text += "; still connecting: " + Listing(clients.from);
   } else if (view.now() > FormerClientsNamedFrom(view.desired().cluster)) {
-    text += "; none is seen";
+    text += "; none is connecting now";
   }
   if (wanted) {
-    text += ". To refuse them now: spec.tls.plaintextClients=Refuse";
-  } else if (overlap > kReadAgain) {
+    text += ". To reject them now: spec.tls.plaintextClients=Refuse";
+  } else if (overlap > kSecretPropagationTime) {
     text += ". To wait only two minutes after the last one: spec.tls.caOverlap=0s";
   }
   Plan wait = kEncryptLater.Wait("", why + "; members still accept clients " + kind, text);
@@ -173,32 +174,32 @@ Verdict AwaitFormerClients(const View& view, bool wanted, const std::string& why
   return wait;
 }
 
-// A member that leaves keeps its address, and its pod may be made again because its vote is needed.
+// A leaving member keeps its peer URL, and its pod may be recreated if its vote is needed.
 Verdict AwaitLeaving(const View& view, const std::string& why) {
   for (const MemberView& member : view.members()) {
     if (!member.leaving || member.listed == nullptr) continue;
     const std::string url = ListedUrl(view.desired(), member);
     if (url == PeerUrl(view.desired(), member.name)) continue;
     return kEncrypt.WaitBriefly(view, member.name, why,
-                                member.name + " to be out of the member list, because the others " +
+                                member.name +
+                                    " to be removed from the member list, because the others " +
                                     "reach it at " + url + " until then");
   }
   return std::nullopt;
 }
 
-Verdict Close(const View& view, bool wanted, const std::string& why) {
-  if (Verdict wait = AwaitStrangers(view, why)) return wait;
+Verdict FinishTransition(const View& view, bool wanted, const std::string& why) {
+  if (Verdict wait = AwaitForeignMembers(view, why)) return wait;
   if (Verdict wait = AwaitLeaving(view, why)) return wait;
   if (Verdict wait = AwaitFormerClients(view, wanted, why)) return wait;
-  return kEncrypt.Act(
-      SetEncryption{wanted ? Encryption::kTls : Encryption::kPlaintext}, "",
-      why + "; from now on members accept " + (wanted ? "TLS" : "plaintext") + " alone");
+  return kEncrypt.Act(SetEncryption{wanted ? Encryption::kTls : Encryption::kPlaintext}, "",
+                      why + "; from now on members accept only " + (wanted ? "TLS" : "plaintext"));
 }
 
 }  // namespace
 
 std::optional<Time> FormerClientsNamedFrom(const api::EtcdCluster& cluster) {
-  // A member learns that a connection has closed when it is next asked, which takes two passes.
+  // A member notices a closed connection only when it is next polled, which takes two passes.
   constexpr auto kOwnConnectionsGone = std::chrono::seconds(20);
   const auto since = model::PreferredSince(cluster);
   return since ? std::optional(*since + kOwnConnectionsGone) : since;
@@ -209,8 +210,8 @@ std::optional<Time> LastFormerClient(const View& view) {
   const bool same = before && before->phase == model::EncryptionOf(view.desired().cluster);
   const auto last =
       std::max(same ? before->last_client : std::nullopt, view.observed().former_clients.last);
-  // Whole minutes, because the status has it: while clients are connected, each look tells another
-  // second.
+  // Round to minutes because the value goes into the status, which would otherwise change on every
+  // pass while clients are connected.
   return last ? std::optional<Time>(std::chrono::floor<std::chrono::minutes>(*last)) : last;
 }
 
@@ -226,7 +227,8 @@ Verdict Encrypt(const View& view) {
   if (Verdict address = ChangeAddress(view, why)) return WaitIfRefused(view, address);
   if (settled) return std::nullopt;
   if (!model::AcceptsBoth(phase)) return WaitIfRefused(view, BeginPhase(view, phase, why));
-  return WaitIfRefused(view, on_the_way ? Close(view, wanted, why) : TurnOver(view, wanted, why));
+  return WaitIfRefused(
+      view, on_the_way ? FinishTransition(view, wanted, why) : SwitchProtocol(view, wanted, why));
 }
 
 }  // namespace quorate::op::plan

@@ -1,4 +1,5 @@
-// LastFormerClient: what the status keeps of the clients that speak the way that is to end.
+// LastFormerClient: tracks the clients that still use the old protocol while TLS is switched on or
+// off.
 //
 // Thread: pure.
 #pragma once
@@ -9,11 +10,11 @@
 
 namespace quorate::op::plan {
 
-// When such a client was seen last, also by members that have been restarted since; nullopt: none
-// was seen in the present phase.
+// Returns when such a client was last seen, including by members that have restarted since; nullopt
+// if none was seen in the current phase.
 std::optional<Time> LastFormerClient(const View& view);
-// The status names only clients that were connected at this time or later. Earlier ones include
-// the operator itself, which spoke the old way until the phase began. nullopt: it names all.
+// The status lists only clients that were connected at this time or later. Earlier ones include the
+// operator itself, which used the old protocol until the phase began. With nullopt it lists all.
 std::optional<Time> FormerClientsNamedFrom(const api::EtcdCluster& cluster);
 
 }  // namespace quorate::op::plan

@@ -10,10 +10,11 @@
 namespace quorate::op::plan {
 namespace {
 
-// The oldest patch release from which the next minor version can be reached.
+// The oldest patch releases from which etcd supports an upgrade to the next minor version.
 constexpr std::array kUpgradesFrom = {api::Release{3, 5, 26}, api::Release{3, 6, 11}};
 
-// nullopt: the member runs no etcd, does not answer, or is to be replaced by another server.
+// Returns nullopt if the member does not run etcd, is not responding, or will be replaced by
+// another server.
 std::optional<api::Release> EtcdReleaseOf(const View& view, const MemberView& member) {
   const bool has_etcd = member.pod() && member.pod()->server == api::ServerKind::kEtcd;
   if (!has_etcd || HasOtherServer(view, member) || !member.server()) return std::nullopt;
@@ -25,7 +26,7 @@ std::string TextOfMinor(const api::Release& version) {
   return std::to_string(version.major) + "." + std::to_string(version.minor);
 }
 
-// The members change their data one after the other, some seconds after the cluster was told.
+// The members migrate their data one by one, a few seconds after the downgrade is enabled.
 Verdict PrepareDowngrade(const View& view, const MemberView& member, const PlanMaker& plans,
                          const std::string& why) {
   const api::Release target = api::ReleaseOf(view.spec().version).Minor();
@@ -36,7 +37,8 @@ Verdict PrepareDowngrade(const View& view, const MemberView& member, const PlanM
     const std::string reason =
         why + "; etcd " + TextOfMinor(target) + " must be able to read its data";
     if (server->storage_version.empty()) {
-      return plans.WaitBriefly(view, member.name, reason, other.name + " to change its data");
+      return plans.WaitBriefly(view, member.name, reason,
+                               other.name + " to downgrade its storage version");
     }
     if (api::ReleaseOf(server->storage_version).Minor() <= target) continue;
     return WaitIfRefused(view, plans.Act(AllowDowngrade{TextOfMinor(target)}, member.name, reason,
@@ -61,10 +63,10 @@ std::string UpgradePrerequisite(const View& view) {
   if (oldest->major != to.major || oldest->minor + 1 < to.minor) {
     return "spec.version to be a release of etcd " +
            TextOfMinor({oldest->major, oldest->minor + 1}) +
-           " first, because etcd goes up by one minor version at a time";
+           " first, because etcd can only be upgraded one minor version at a time";
   }
   const auto minimum = std::ranges::find(kUpgradesFrom, oldest->Minor(), &api::Release::Minor);
-  // An upgrade that has begun is finished, because its members cannot go back.
+  // An upgrade that has started is completed, because its members cannot be rolled back.
   if (minimum == kUpgradesFrom.end() || *oldest >= *minimum || newest >= to) return "";
   const std::string from = TextOfMinor(*oldest) + ".";
   return "spec.version to be " + from + std::to_string(minimum->patch) + " or a later " + from +

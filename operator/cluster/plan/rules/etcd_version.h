@@ -1,8 +1,8 @@
-// PrepareVersion: what etcd itself needs before one of its members gets another version.
+// PrepareVersion: what etcd requires before one of its members changes version.
 //
-// It goes up by one minor version at a time, from a recent enough patch release. It goes down by
-// one if the cluster was told so: then every member changes its data to what the older version can
-// read, and says so in its status.
+// etcd upgrades one minor version at a time, from a sufficiently recent patch release. It
+// downgrades by one minor version after the downgrade is enabled: every member then converts its
+// data for the older version, and reports that in its status.
 //
 // Thread: pure.
 // Source: etcd server/etcdserver/version (monitor.go, manager.go); the upgrade checklists of
@@ -15,11 +15,12 @@
 
 namespace quorate::op::plan {
 
-// What has to happen before any member may get spec.version; "": etcd supports this upgrade, or it
-// is none.
+// Returns what must happen before any member may get spec.version; "" if etcd supports this
+// upgrade, or it is not an upgrade.
 std::string UpgradePrerequisite(const View& view);
 
-// Asked before the member's pod ends for another image. nullopt: nothing is in the way.
+// Called before the member's pod is deleted for an image change. Returns nullopt if nothing blocks
+// it.
 Verdict PrepareVersion(const View& view, const MemberView& member, const PlanMaker& plans,
                        const std::string& why);
 

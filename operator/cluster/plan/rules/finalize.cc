@@ -1,4 +1,4 @@
-// Rule 1: clean up after a deleted cluster. If spec.deletion.backupStoreRef asks for it, the
+// Finalize: clean up after a deleted cluster. If spec.deletion.backupStoreRef asks for it, the
 // members serve on until a last backup is complete; a sleeping cluster wakes for it. Then pods go
 // first, then the volumes as the reclaim policy says (a claim that never had a volume always goes),
 // then the slots, then the finalizer. Members are not removed from the member list one by one:
@@ -14,7 +14,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kFinalize{"1 finalize", api::Operation::kDelete};
+constexpr PlanMaker kFinalize{"finalize", api::Operation::kDelete};
 
 const PodFacts* AnyPod(const View& view) {
   for (const MemberView& member : view.members()) {
@@ -37,18 +37,19 @@ Verdict DisposeOf(const View& view, const VolumeFacts& volume) {
   if (volume.terminating || volume.retained) return std::nullopt;
   if (volume.never_bound) {
     return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,
-                         "the cluster is deleted, and this claim never had a volume");
+                         "the cluster is being deleted, and this PVC was never bound");
   }
   if (view.observed().identity.state == api::IdentityState::kRecreated) {
-    return kFinalize.Act(RetainVolume{volume.name, volume.uid}, volume.member,
-                         "the re-created EtcdCluster is deleted before it has adopted this PVC");
+    return kFinalize.Act(
+        RetainVolume{volume.name, volume.uid}, volume.member,
+        "the re-created EtcdCluster is being deleted before it has adopted this PVC");
   }
   if (view.spec().storage.reclaim.on_delete == api::Reclaim::kRetain) {
     return kFinalize.Act(RetainVolume{volume.name, volume.uid}, volume.member,
-                         "the cluster is deleted; storage.reclaim.onDelete keeps its volumes");
+                         "the cluster is being deleted, and storage.reclaim.onDelete is Retain");
   }
   return kFinalize.Act(DeleteVolume{volume.name, volume.uid}, volume.member,
-                       "the cluster is deleted, and storage.reclaim.onDelete says Delete");
+                       "the cluster is being deleted, and storage.reclaim.onDelete is Delete");
 }
 
 Verdict DisposeOfVolumes(const View& view) {
@@ -67,27 +68,28 @@ Verdict DisposeOfVolumes(const View& view) {
 Verdict Finalize(const View& view) {
   if (!view.desired().deleted()) return std::nullopt;
   if (!view.observed().has_finalizer) {
-    return kFinalize.Wait("", "the cluster is deleted and everything is cleaned up",
+    return kFinalize.Wait("", "the cluster is being deleted, and cleanup is complete",
                           "the API server to remove the object");
   }
-  if (Verdict backup = AwaitFinalBackup(view, kFinalize, "the cluster is deleted")) return backup;
+  if (Verdict backup = AwaitFinalBackup(view, kFinalize, "the cluster is being deleted"))
+    return backup;
   if (Verdict out = LeaveSourceCluster(view)) return out;
   if (const PodFacts* pod = AnyRunningPod(view)) {
     return kFinalize.Act(DeletePod{pod->name, pod->uid}, pod->name,
-                         "the cluster is deleted: its pods stop first");
+                         "the cluster is being deleted; its pods are stopped first");
   }
   if (const PodFacts* pod = AnyPod(view)) {
-    return kFinalize.Wait(pod->name, "the cluster is deleted: its pods stop first",
-                          "pod " + pod->name + " to be gone");
+    return kFinalize.Wait(pod->name, "the cluster is being deleted; its pods are stopped first",
+                          "pod " + pod->name + " to terminate");
   }
   if (Verdict volumes = DisposeOfVolumes(view)) return volumes;
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr) continue;
     return kFinalize.Act(DeleteSlot{member.name}, member.name,
-                         "the cluster is deleted: nothing of this member is left to look after");
+                         "the cluster is being deleted, and this member is cleaned up");
   }
   return kFinalize.Act(RemoveFinalizer{}, "",
-                       "the cluster is deleted and everything is cleaned up");
+                       "the cluster is being deleted, and cleanup is complete");
 }
 
 }  // namespace quorate::op::plan

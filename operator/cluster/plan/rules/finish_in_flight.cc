@@ -1,5 +1,5 @@
-// Rule 4: finish changes that were begun. A leaving member is removed completely. A joining member
-// is brought up to the point where it catches up; then Learner promotes it. A member whose
+// FinishInFlight: finish changes that were begun. A leaving member is removed completely. A joining
+// member is brought up to the point where it catches up; then Learner promotes it. A member whose
 // successor has all its data begins to leave. Each stage is read from the present state, so the
 // operator can crash anywhere and go on here.
 //
@@ -24,7 +24,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr const char* kFinishRule = "4 finish the step in flight";
+constexpr const char* kFinishRule = "finish the step in flight";
 constexpr auto kReplacementMemory = std::chrono::hours(1);
 
 PlanMaker LeavingPlans(const MemberView& member) {
@@ -37,13 +37,14 @@ PlanMaker JoiningPlans(const MemberView& member) {
 
 Verdict TakeOutOfList(const View& view, const MemberView& member) {
   const PlanMaker plans = LeavingPlans(member);
-  const std::string why = member.name + " leaves: " + member.slot->object.spec.leave->message;
+  const std::string why =
+      member.name + " is being removed: " + member.slot->object.spec.leave->message;
   const std::string& decided = member.slot->object.spec.leave->member_id;
   if (!decided.empty() && decided != ToHex(member.listed->id.value)) {
     return plans.Stop(member.name + " was to be removed as member " + decided +
                           ", but the member list has " + ToHex(member.listed->id.value) +
-                          " at its address",
-                      "a person to say which member is meant");
+                          " at its peer URL",
+                      "the conflicting member IDs to be resolved manually");
   }
   if (!view.MayRemove(member)) {
     return plans.WaitBriefly(view, member.name, why,
@@ -52,9 +53,9 @@ Verdict TakeOutOfList(const View& view, const MemberView& member) {
   if (member.leader) {
     const MemberView* next_leader = view.BestVoterBut(member);
     if (next_leader == nullptr)
-      return plans.Wait(member.name, why, "another healthy member to lead");
+      return plans.Wait(member.name, why, "another healthy member that can become leader");
     return plans.Act(MoveLeader{member.name, next_leader->name, next_leader->listed->id},
-                     member.name, why + "; it leads, so leadership moves first",
+                     member.name, why + "; it is the leader, so leadership is transferred first",
                      {"MemberRemove " + member.name});
   }
   return plans.Act(MemberRemove{member.name, member.listed->id, ListedUrl(view.desired(), member)},
@@ -90,32 +91,36 @@ Plan WaitForSilentNode(const MemberView& member, const PodFacts& pod) {
   constexpr PlanMaker kIdle{kFinishRule, api::Operation::kNone};
   return kIdle.Wait(
       member.name,
-      member.name + " is out of the member list, but its pod cannot end, because node " + pod.node +
-          " is silent",
-      "node " + pod.node + " to come back; if it never will, kubectl delete node " + pod.node);
+      member.name +
+          " was removed from the member list, but its pod cannot terminate because node " +
+          pod.node + " is unreachable",
+      "node " + pod.node + " to recover; if it never will, run kubectl delete node " + pod.node);
 }
 
 Verdict CleanUp(const View& view, const MemberView& member) {
   const PlanMaker plans = LeavingPlans(member);
-  const std::string gone = member.name + " is out of the member list";
+  const std::string gone = member.name + " was removed from the member list";
   if (const PodFacts* pod = member.pod()) {
     if (!pod->terminating) {
-      return plans.Act(DeletePod{pod->name, pod->uid}, member.name, gone + ": its pod stops");
+      return plans.Act(DeletePod{pod->name, pod->uid}, member.name,
+                       gone + "; its pod is being stopped");
     }
     if (pod->node_silent_since) return WaitForSilentNode(member, *pod);
-    return plans.Wait(member.name, gone + ": its pod stops", "pod " + pod->name + " to be gone");
+    return plans.Wait(member.name, gone + "; its pod is being stopped",
+                      "pod " + pod->name + " to terminate");
   }
   const VolumeFacts* volume = member.volume();
   if (volume && !volume->terminating && !volume->retained) {
     if (MayDeleteVolume(view, member)) {
-      return plans.Act(DeleteVolume{volume->name, volume->uid}, member.name,
-                       gone + ", the others have all its data, and the reclaim policy says Delete");
+      return plans.Act(
+          DeleteVolume{volume->name, volume->uid}, member.name,
+          gone + ", the other members have all its data, and the reclaim policy is Delete");
     }
     return plans.Act(RetainVolume{volume->name, volume->uid}, member.name,
-                     gone + "; its volume is kept");
+                     gone + "; its volume is retained");
   }
   if (volume && !volume->retained) {
-    return plans.Wait(member.name, gone, "volume claim " + volume->name + " to be gone");
+    return plans.Wait(member.name, gone, "PVC " + volume->name + " to be deleted");
   }
   const api::LeaveSpec& leave = *member.slot->object.spec.leave;
   const bool remembered = leave.reason == api::SlotReason::kReplace && leave.time &&
@@ -123,7 +128,7 @@ Verdict CleanUp(const View& view, const MemberView& member) {
   if (remembered) return std::nullopt;  // it still counts for repair.maxReplacementsPerHour
   if (IsFailedMove(view, member.slot->object)) return std::nullopt;  // Move waits for its end
   if (IsFailedJoin(view, member.slot->object)) return std::nullopt;  // and ScaleUp for this one's
-  return plans.Act(DeleteSlot{member.name}, member.name, gone + " and nothing of it is left");
+  return plans.Act(DeleteSlot{member.name}, member.name, gone + " and is cleaned up");
 }
 
 Verdict FinishLeaving(const View& view) {
@@ -156,8 +161,8 @@ Verdict NoteRemovedByHand(const View& view) {
                                  "member " + recorded + " is no longer in the member list",
                                  {}},
                      member.name,
-                     "member " + recorded + " was removed from the cluster by somebody else",
-                     {"CreateSlot for a fresh member"});
+                     "member " + recorded + " was removed from the cluster outside of the operator",
+                     {"CreateSlot for a new member"});
   }
   return std::nullopt;
 }
@@ -182,7 +187,7 @@ Verdict RecordLostSlot(const View& view) {
     if (view.list_known() && !IsVolumeOfListed(view, volume)) continue;
     return plans.Act(
         CreateSlot{volume.member, api::JoinMode::kLearner, api::SlotReason::kScaleUp, ""},
-        volume.member, volume.member + " lost its record; its volume names it");
+        volume.member, volume.member + " has a PVC but no EtcdMember");
   }
   for (const PodFacts& pod : view.observed().stray_pods) {
     const bool listed =
@@ -190,7 +195,7 @@ Verdict RecordLostSlot(const View& view) {
                     [&](const MemberView& m) { return m.slot == nullptr && m.name == pod.name; });
     if (!view.list_known() || listed || pod.terminating) continue;
     return plans.Act(DeletePod{pod.name, pod.uid}, pod.name,
-                     "pod " + pod.name + " is no member and nothing records it");
+                     "pod " + pod.name + " is not a member and has no EtcdMember");
   }
   return std::nullopt;
 }
@@ -205,7 +210,8 @@ Verdict DropVain(const View& view, const MemberView& fresh, const PlanMaker& pla
   const std::string why = WhyMoveFailed(view, fresh);
   if (why.empty()) return std::nullopt;
   return plans.Act(MarkLeaving{fresh.name, api::SlotReason::kStuck, why, MemberId{}}, fresh.name,
-                   fresh.name + " does not help: " + why, {"DeletePod " + fresh.name});
+                   fresh.name + " is not a usable replacement: " + why,
+                   {"DeletePod " + fresh.name});
 }
 
 // A change of spec.server was reverted while this member joined. Its volume may already hold data
@@ -224,15 +230,15 @@ Verdict DropForOldServer(const View& view, const MemberView& fresh, const PlanMa
 }
 
 Verdict AddToList(const View& view, const MemberView& member, const PlanMaker& plans) {
-  const std::string why = member.name + " is placed: it joins as a learner";
+  const std::string why = member.name + " is scheduled and joins as a learner";
   const bool others_well = view.HasQuorum() && view.healthy_voters() == view.voters();
   if (!others_well) {
-    return plans.WaitBriefly(view, member.name, why, "every present member to be healthy");
+    return plans.WaitBriefly(view, member.name, why, "all current members to be healthy");
   }
   if (view.learners() > 0) return plans.Wait(member.name, why, "the other learner to be promoted");
   if (Verdict contact = AwaitContact(view, member, plans)) return contact;
   return plans.Act(MemberAdd{member.name, PeerUrl(view.desired(), member.name)}, member.name, why,
-                   {"MemberPromote " + member.name + " once it caught up"});
+                   {"MemberPromote " + member.name + " once it has caught up"});
 }
 
 Verdict FinishJoining(const View& view) {
@@ -242,8 +248,8 @@ Verdict FinishJoining(const View& view) {
   const PlanMaker plans = JoiningPlans(*member);
   if (Verdict dropped = DropForOldServer(view, *member, plans)) return dropped;
   if (member->joined) return std::nullopt;  // RecreatePod and Learner go on
-  const std::vector<std::string> then = {"MemberAdd " + member->name,
-                                         "MemberPromote " + member->name + " once it caught up"};
+  const std::vector<std::string> then = {
+      "MemberAdd " + member->name, "MemberPromote " + member->name + " once it has caught up"};
   const VolumeFacts* volume = member->volume();
   if (volume == nullptr) {
     return plans.Act(CreateVolume{member->name}, member->name, member->name + " needs a volume",
@@ -252,20 +258,21 @@ Verdict FinishJoining(const View& view) {
   const PodFacts* pod = member->pod();
   if (volume->terminating) {
     if (pod && !pod->terminating) {
-      return plans.Act(DeletePod{pod->name, pod->uid}, member->name,
-                       "the volume claim of " + member->name +
-                           " is being deleted, and holds no data yet: both are made again",
-                       {"CreateVolume " + member->name, "CreatePod " + member->name});
+      return plans.Act(
+          DeletePod{pod->name, pod->uid}, member->name,
+          "the PVC of " + member->name +
+              " is being deleted and holds no data yet, so the PVC and the pod are recreated",
+          {"CreateVolume " + member->name, "CreatePod " + member->name});
     }
     return plans.Wait(member->name, member->name + " needs a volume",
-                      "volume claim " + volume->name + " to be gone");
+                      "PVC " + volume->name + " to be deleted");
   }
   if (member->listed == nullptr) {
     if (Verdict vain = DropVain(view, *member, plans)) return vain;
   }
   if (pod == nullptr && WaitsForItsVolume(*volume)) {
     return plans.Wait(member->name, member->name + " needs a volume",
-                      "volume claim " + volume->name + " to be bound");
+                      "PVC " + volume->name + " to be bound");
   }
   if (pod == nullptr) {
     return plans.Act(JoiningPod(view, *member), member->name,
@@ -276,16 +283,18 @@ Verdict FinishJoining(const View& view) {
   }
   if (pod->initial_cluster != InitialCluster(view, member->name) && member->server() == nullptr) {
     return plans.Act(DeletePod{pod->name, pod->uid}, member->name,
-                     "the members changed since its pod was made: it must be told the present ones",
+                     "the member list changed after its pod was created, so the pod is recreated "
+                     "with the current list",
                      {"CreatePod " + member->name});
   }
   if (pod->node.empty() || !volume->bound) {
-    return plans.Wait(member->name, member->name + " is being placed",
-                      "it to run: " + Symptom(*member));
+    return plans.Wait(member->name, member->name + " is being scheduled",
+                      "the member to run: " + Symptom(*member));
   }
   if (member->listed == nullptr) return AddToList(view, *member, plans);
-  return plans.WaitBriefly(view, member->name, member->name + " is in the member list and starts",
-                           "it to serve: " + Symptom(*member));
+  return plans.WaitBriefly(view, member->name,
+                           member->name + " was added to the member list and is starting",
+                           "the member to become healthy: " + Symptom(*member));
 }
 
 // A doomed member belongs to ReplaceFailed. If there are too many members, ScaleDown chooses.
@@ -299,8 +308,9 @@ Verdict FinishSuccession(const View& view) {
                                              fresh.name + " replaces " + member.name,
                                              "pod " + fresh.name + " to be ready");
     }
-    const std::string why = fresh.name + " has all its data and takes its place";
-    return RetirePredecessor(JoiningPlans(fresh), member, why, member.name + " leaves: " + why);
+    const std::string why = fresh.name + " has caught up and replaces it";
+    return RetirePredecessor(JoiningPlans(fresh), member, why,
+                             member.name + " is being removed: " + why);
   }
   return std::nullopt;
 }

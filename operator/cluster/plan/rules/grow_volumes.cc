@@ -1,9 +1,9 @@
-// Rule 8: bring the members' volumes to spec.storage. One claim after the other asks for more,
-// while its member serves. Where the storage class lets no volume grow, and for another storage
-// class, one member after the other gets a successor on a new volume (succession.h), the leader
-// last; that passes the gate (gate.h).
+// GrowVolumes: makes the members' volumes match spec.storage. PVCs are expanded one at a time while
+// their members keep serving. If the storage class does not allow expansion, or the class changes,
+// the members are replaced one at a time by members with new volumes (succession.h), the leader
+// last. Those replacements pass the gate (gate.h).
 //
-// Some drivers let a file system grow only while no pod uses it. Roll then makes that pod again.
+// Some drivers resize a file system only while no pod uses it. Roll then recreates that pod.
 #include <string>
 
 #include "operator/cluster/plan/growth.h"
@@ -14,24 +14,24 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr const char* kGrowRule = "8 grow volumes";
+constexpr const char* kGrowRule = "grow volumes";
 constexpr PlanMaker kGrow{kGrowRule, api::Operation::kGrow};
-constexpr PlanMaker kRenew{kGrowRule, api::Operation::kMove};
+constexpr PlanMaker kReplaceVolume{kGrowRule, api::Operation::kMove};
 
-// Waits for a volume that grows; or, with `file_systems`, for one whose file system is the last
-// part of it. That part needs no room, so the next volume may grow meanwhile.
+// Waits for a volume expansion or, with `file_systems`, for the file system resize that completes
+// one. That last part needs no storage capacity, so the next volume may be expanded meanwhile.
 Verdict WaitForGrowth(const View& view, bool file_systems) {
   for (const MemberView& member : view.members()) {
     const VolumeFacts* volume = member.volume();
     if (member.leaving || member.doomed || volume == nullptr || !IsGrowing(view, *volume)) continue;
     if (NeededVolumeChange(view, member) == VolumeChange::kSize && !IsTooSmall(view, *volume))
-      continue;  // lowered
+      continue;  // the request is about to be lowered
     if (volume->resize_pending_since.has_value() != file_systems) continue;
-    if (NeedsNewPod(view, member)) continue;  // Roll says what that pod waits for
+    if (NeedsNewPod(view, member)) continue;  // Roll reports what that pod is waiting for
     const std::string& problem = volume->resize_problem;
     Plan wait = kGrow.Wait(member.name, VolumeUpdateProgress(view),
-                           (file_systems ? "the file system on volume claim " : "volume claim ") +
-                               volume->name + " to grow" + (problem.empty() ? "" : ": " + problem));
+                           (file_systems ? "the file system on PVC " : "PVC ") + volume->name +
+                               " to be expanded" + (problem.empty() ? "" : ": " + problem));
     if (file_systems) wait.look_again = *volume->resize_pending_since + kOnlineResizeTimeout;
     return wait;
   }
@@ -43,24 +43,25 @@ Verdict Grow(const View& view, const MemberView& member) {
   return WaitIfRefused(
       view,
       kGrow.Act(GrowVolume{volume.name, volume.uid, view.spec().storage.size.text}, member.name,
-                VolumeUpdateProgress(view) + "; " + member.name + " goes on serving"));
+                VolumeUpdateProgress(view) + "; " + member.name + " keeps serving"));
 }
 
 std::string WhyNewVolume(const View& view, const MemberView& member) {
-  const std::string& present = member.volume()->storage_class;
-  const std::string has = present.empty() ? "has no storage class" : "has storage class " + present;
+  const std::string& current = member.volume()->storage_class;
+  const std::string has = current.empty() ? "has no storage class" : "has storage class " + current;
   const auto& wanted = view.spec().storage.storage_class_name;
-  if (wanted && *wanted != present) {
-    return has + ", and the spec asks for " + (wanted->empty() ? "none" : *wanted);
+  if (wanted && *wanted != current) {
+    return has + ", but the spec requests " + (wanted->empty() ? "none" : *wanted);
   }
-  return has + (present.empty() ? " and cannot grow" : ", which has no allowVolumeExpansion");
+  return has + (current.empty() ? " and cannot be expanded"
+                                : ", which does not set allowVolumeExpansion");
 }
 
-Verdict Renew(const View& view, const MemberView& member) {
+Verdict ReplaceVolume(const View& view, const MemberView& member) {
   const std::string why = VolumeUpdateProgress(view) + "; the volume of " + member.name + " " +
                           WhyNewVolume(view, member) + ", so the member is replaced";
-  if (Verdict retry = AwaitRetry(view, kRenew, member, why)) return retry;
-  return CreateSuccessor(view, kRenew, member, Disruption::kVolumeChange, why);
+  if (Verdict retry = AwaitRetry(view, kReplaceVolume, member, why)) return retry;
+  return CreateSuccessor(view, kReplaceVolume, member, Disruption::kVolumeChange, why);
 }
 
 }  // namespace
@@ -70,15 +71,15 @@ Verdict GrowVolumes(const View& view) {
     return std::nullopt;
   }
   if (Verdict growing = WaitForGrowth(view, false)) return growing;
-  const MemberView* renewed = nullptr;
+  const MemberView* to_replace = nullptr;
   for (const MemberView& member : view.members()) {
-    const VolumeChange lack = NeededVolumeChange(view, member);
-    if (lack == VolumeChange::kSize) return Grow(view, member);
-    if (lack != VolumeChange::kNewVolume || !member.voter() || !member.healthy) continue;
-    if (renewed == nullptr || renewed->leader) renewed = &member;
+    const VolumeChange change = NeededVolumeChange(view, member);
+    if (change == VolumeChange::kSize) return Grow(view, member);
+    if (change != VolumeChange::kNewVolume || !member.voter() || !member.healthy) continue;
+    if (to_replace == nullptr || to_replace->leader) to_replace = &member;
   }
-  if (IsToBeSealed(view)) return std::nullopt;  // Bootstrap makes the pod of the only member again
-  return renewed ? Renew(view, *renewed) : WaitForGrowth(view, true);
+  if (IsToBeSealed(view)) return std::nullopt;  // Bootstrap recreates the only member's pod first
+  return to_replace ? ReplaceVolume(view, *to_replace) : WaitForGrowth(view, true);
 }
 
 }  // namespace quorate::op::plan

@@ -12,12 +12,13 @@ namespace quorate::op::plan {
 Verdict Hibernate(const View& view) {
   if (view.spec().replicas != 0) return std::nullopt;
   constexpr PlanMaker kPlans{"hibernate", api::Operation::kHibernate};
-  const std::string reason = "spec.replicas is 0: pods are stopped, members and data are kept";
+  const std::string reason =
+      "spec.replicas is 0: the pods are stopped, and the members and their data are kept";
   if (view.MovesIn() && view.active() > 0) {
-    return kPlans.Wait("",
-                       "spec.replicas is 0, but members of the old cluster would lose their quorum "
-                       "with ours: no pod is stopped",
-                       "spec.replicas to rise, or the EtcdCluster to be deleted");
+    return kPlans.Wait(
+        "",
+        "spec.replicas is 0, but no pod is stopped because the source cluster would lose quorum",
+        "spec.replicas to be raised above 0, or the EtcdCluster to be deleted");
   }
   if (Verdict wait = AwaitAnswer(view, kPlans, reason)) return wait;
   if (Verdict backup = AwaitFinalBackup(view, kPlans, "spec.replicas is 0")) return backup;
@@ -33,15 +34,16 @@ Verdict Hibernate(const View& view) {
     if (!pod->terminating) return kPlans.Act(DeletePod{pod->name, pod->uid}, member.name, reason);
     stopping = pod;
   }
-  if (stopping) return kPlans.Wait(stopping->name, reason, "pod " + stopping->name + " to be gone");
+  if (stopping)
+    return kPlans.Wait(stopping->name, reason, "pod " + stopping->name + " to terminate");
   if (doomed) {
     return kPlans.Wait(doomed->name,
                        reason + "; only " + doomed->name +
-                           " runs on, because its volume claim is being deleted and its data would "
-                           "go with its pod",
-                       "spec.replicas to rise, so that it can be replaced");
+                           " keeps running, because its PVC is being deleted and its data would be "
+                           "lost with its pod",
+                       "spec.replicas to be raised above 0, so that the member can be replaced");
   }
-  return kPlans.Wait("", reason, "spec.replicas to rise");
+  return kPlans.Wait("", reason, "spec.replicas to be raised above 0");
 }
 
 }  // namespace quorate::op::plan

@@ -1,6 +1,6 @@
-// Rule 3: the records of clusters and members contradict each other. Any further step could start a
-// member on another member's data or split the cluster in two, so nothing is done until a person
-// has looked.
+// IdentityConflict: the records of clusters and members contradict each other. Any further step
+// could start a member on another member's data or split the cluster in two, so nothing is done
+// until a person has looked.
 #include "foundation/base/bytes.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 
@@ -21,25 +21,25 @@ std::string ConflictOfCluster(const View& view) {
   const model::Incarnation& incarnation = view.desired().incarnation;
   std::string conflict;
   if (in_status.value != 0 && in_status != view.cluster_id() && !IsPast(incarnation, told)) {
-    conflict = "status.clusterID says " + ToHex(in_status.value) + ", the annotation says " +
+    conflict = "status.clusterID is " + ToHex(in_status.value) + ", but the annotation has " +
                ToHex(view.cluster_id().value);
   }
   for (const VolumeFacts& volume : view.observed().stray_volumes) {
     if (!view.formed() && !volume.cluster_id.empty() && !IsPast(incarnation, volume.cluster_id)) {
-      conflict = "volume claim " + volume.name + " holds data of cluster " + volume.cluster_id +
-                 ", but nothing records that this cluster was formed";
+      conflict = "PVC " + volume.name + " holds data of cluster " + volume.cluster_id +
+                 ", but there is no record that this cluster was bootstrapped";
     }
   }
   return conflict;
 }
 
 std::string ConflictOf(const View& view, const MemberView& member) {
-  const std::string ours = ", this is cluster " + ToHex(view.cluster_id().value);
+  const std::string ours = ", but this is cluster " + ToHex(view.cluster_id().value);
   if (member.slot && member.listed) {
     const MemberId recorded = RecordedId(*member.slot);
     if (recorded.value != 0 && recorded != member.listed->id) {
-      return member.name + " is on record as member " + ToHex(recorded.value) +
-             ", the member list has " + ToHex(member.listed->id.value) + " at its address";
+      return member.name + " is recorded as member " + ToHex(recorded.value) +
+             ", but the member list has " + ToHex(member.listed->id.value) + " at its peer URL";
     }
   }
   const ServerFacts* server = member.server();
@@ -49,7 +49,7 @@ std::string ConflictOf(const View& view, const MemberView& member) {
   const VolumeFacts* volume = member.volume();
   if (volume && !volume->cluster_id.empty() &&
       ParseClusterId(volume->cluster_id) != view.cluster_id()) {
-    return "volume claim " + volume->name + " holds data of cluster " + volume->cluster_id + ours;
+    return "PVC " + volume->name + " holds data of cluster " + volume->cluster_id + ours;
   }
   return "";
 }
@@ -68,10 +68,10 @@ std::string Conflict(const View& view) {
 Verdict IdentityConflict(const View& view) {
   const std::string conflict = Conflict(view);
   if (conflict.empty()) return std::nullopt;
-  constexpr PlanMaker kPlans{"3 identity conflict", api::Operation::kBlocked};
-  return kPlans.Stop("identities contradict each other: " + conflict,
-                     "a person to restore or remove the volume or member that does not belong "
-                     "here; nothing is touched until then");
+  constexpr PlanMaker kPlans{"identity conflict", api::Operation::kBlocked};
+  return kPlans.Stop("identity conflict: " + conflict,
+                     "the PVC or member that does not belong to this cluster to be restored or "
+                     "removed manually; the operator changes nothing until then");
 }
 
 }  // namespace quorate::op::plan

@@ -1,4 +1,4 @@
-// Rule 13: promote a learner that has caught up. Remove one that does not catch up in time, so that
+// Learner: promote a learner that has caught up. Remove one that does not catch up in time, so that
 // a fresh member can try.
 #include <algorithm>
 #include <chrono>
@@ -36,18 +36,18 @@ Verdict Promote(const View& view, const MemberView& learner, const PlanMaker& pl
   // etcd itself refuses a learner that has less than nine tenths of the leader's log.
   const bool caught_up = leader && own + kLagEntriesMax >= target && own * 10 >= target * 9;
   if (!caught_up) {
-    return plans.WaitBriefly(view, learner.name, learner.name + " is a learner and catches up",
-                             "it to be at most " + std::to_string(kLagEntriesMax) +
-                                 " entries and a tenth of the log behind the leader");
+    return plans.WaitBriefly(view, learner.name, learner.name + " is a learner and is catching up",
+                             "the learner to be at most " + std::to_string(kLagEntriesMax) +
+                                 " entries and 10% of the log behind the leader");
   }
   // The learner counts as a voter at once, so the healthy voters and it must form a quorum of the
   // larger cluster.
   if (!view.HasQuorum() || view.healthy_voters() + 1 < View::Quorum(view.voters() + 1)) {
-    return plans.WaitBriefly(view, learner.name, learner.name + " caught up",
+    return plans.WaitBriefly(view, learner.name, learner.name + " has caught up",
                              "enough healthy members to promote it");
   }
   return plans.Act(MemberPromote{learner.name, learner.listed->id}, learner.name,
-                   learner.name + " caught up with the leader: it becomes a voter");
+                   learner.name + " has caught up with the leader and is promoted to voter");
 }
 
 // While a cluster moves in, the pod may have waited long before its member was added
@@ -58,8 +58,8 @@ std::string WhyUnreached(const View& view, const MemberView& learner) {
   const bool waits = plan.operation == api::Operation::kMigrate && plan.step.empty() &&
                      plan.member == learner.name && plan.since;
   if (!waits || view.now() - *plan.since <= kLearnerContactTimeout) return "";
-  return "the old members did not reach it within " + api::FormatDuration(kLearnerContactTimeout) +
-         " (" + Symptom(learner) + ")";
+  return "the members of the source cluster did not reach it within " +
+         api::FormatDuration(kLearnerContactTimeout) + " (" + Symptom(learner) + ")";
 }
 
 // Why a learner that is not healthy gets no more time; "": it does.
@@ -77,18 +77,18 @@ Verdict Learner(const View& view) {
   for (const MemberView& member : view.members()) {
     if (!member.learner() || member.leaving || member.slot == nullptr) continue;
     if (view.active() > view.spec().replicas) return std::nullopt;  // ScaleDown removes it again
-    const PlanMaker plans{"13 promote or drop a learner",
+    const PlanMaker plans{"promote or drop a learner",
                           OperationOf(member.slot->object.spec.reason)};
     if (member.healthy && !member.doomed) return Promote(view, member, plans);
     std::string why = member.healthy ? PendingDataLoss(member) : FailureEvidence(view, member);
     if (why.empty()) why = WhyTooLate(view, member);
     if (!why.empty() && view.MayRemove(member)) {
       return plans.Act(MarkLeaving{member.name, api::SlotReason::kStuck, why, member.listed->id},
-                       member.name, member.name + " is dropped: " + why,
-                       {"MemberRemove " + member.name, "CreateSlot for a fresh member"});
+                       member.name, member.name + " is being removed: " + why,
+                       {"MemberRemove " + member.name, "CreateSlot for a new member"});
     }
-    return plans.WaitBriefly(view, member.name, member.name + " is a learner and does not answer",
-                             "it to serve: " + Symptom(member));
+    return plans.WaitBriefly(view, member.name, member.name + " is a learner and is not responding",
+                             "the member to become healthy: " + Symptom(member));
   }
   return std::nullopt;
 }

@@ -1,5 +1,5 @@
-// The EtcdCluster is deleted while its members still belong to an old cluster: they leave the
-// member list one by one, and the old members are never touched.
+// LeaveSourceCluster: the EtcdCluster is deleted during a migration. Its members are removed from
+// the member list one at a time, and the source cluster's members are never touched.
 #include <algorithm>
 
 #include "operator/cluster/plan/addresses.h"
@@ -8,16 +8,17 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kMoveOut{"1 finalize", api::Operation::kDelete};
-constexpr const char* kWhyMoveOut =
-    "the cluster is deleted: its members leave the old cluster first, which goes on as before";
+constexpr PlanMaker kLeaveSource{"finalize", api::Operation::kDelete};
+constexpr const char* kLeaveSourceReason =
+    "the cluster is being deleted; its members are first removed from the source cluster, which "
+    "keeps running";
 
 bool HasPod(const MemberView& member) {
   return member.slot == nullptr || (member.pod() != nullptr && !member.pod()->terminating);
 }
 
-// Without the member list nobody can be removed. A deletion must not hang for ever, and the old
-// cluster may be gone as well.
+// No member can be removed without the member list. The wait is limited, because a deletion must
+// not hang forever and the source cluster may no longer exist.
 Verdict AwaitList(const View& view) {
   const std::optional<bool>& remembered = view.observed().outside.remembered;
   const bool joined = std::ranges::any_of(
@@ -26,30 +27,30 @@ Verdict AwaitList(const View& view) {
   if (!joined || !remembered.value_or(!began)) return std::nullopt;
   const auto end = AnswerDue(view, api::Operation::kDelete, "");
   if (!end) return std::nullopt;
-  return kMoveOut.WaitBriefly(view, "", kWhyMoveOut,
-                              "its members to answer, until " + api::FormatTime(*end));
+  return kLeaveSource.WaitBriefly(view, "", kLeaveSourceReason,
+                                  "its members to respond, until " + api::FormatTime(*end));
 }
 
-Verdict TakeOut(const View& view, const MemberView& member) {
+Verdict RemoveFromSource(const View& view, const MemberView& member) {
   if (!member.leaving) {
-    return kMoveOut.Act(MarkLeaving{member.name, api::SlotReason::kScaleDown,
-                                    "the cluster is deleted", member.listed->id},
-                        member.name, kWhyMoveOut, {"MemberRemove " + member.name});
+    return kLeaveSource.Act(MarkLeaving{member.name, api::SlotReason::kScaleDown,
+                                        "the cluster is being deleted", member.listed->id},
+                            member.name, kLeaveSourceReason, {"MemberRemove " + member.name});
   }
   if (member.leader) {
     for (const MemberView& next : view.members()) {
       if (next.slot || !next.voter() || !next.healthy) continue;
-      return kMoveOut.Act(MoveLeader{member.name, next.name, next.listed->id}, member.name,
-                          kWhyMoveOut, {"MemberRemove " + member.name});
+      return kLeaveSource.Act(MoveLeader{member.name, next.name, next.listed->id}, member.name,
+                              kLeaveSourceReason, {"MemberRemove " + member.name});
     }
   }
   if (!view.MayRemove(member)) {
-    return kMoveOut.WaitBriefly(view, member.name, kWhyMoveOut,
-                                "enough healthy members to remove it without losing quorum");
+    return kLeaveSource.WaitBriefly(view, member.name, kLeaveSourceReason,
+                                    "enough healthy members to remove it without losing quorum");
   }
-  return kMoveOut.Act(
+  return kLeaveSource.Act(
       MemberRemove{member.name, member.listed->id, ListedUrl(view.desired(), member)}, member.name,
-      kWhyMoveOut, {"DeletePod " + member.name});
+      kLeaveSourceReason, {"DeletePod " + member.name});
 }
 
 }  // namespace
@@ -69,15 +70,16 @@ Verdict LeaveSourceCluster(const View& view) {
   if (next == nullptr) return std::nullopt;
   if (view.healthy_strangers() < View::Quorum(static_cast<int>(old_voters))) {
     const std::string& problem = view.observed().outside.problem;
-    Plan wait = kMoveOut.WaitBriefly(
-        view, next->name, "the cluster is deleted, but the old cluster has no quorum without it",
-        UnreachableSourceVoters(view) + " to answer" +
+    Plan wait = kLeaveSource.WaitBriefly(
+        view, next->name,
+        "the cluster is being deleted, but the source cluster has no quorum without its members",
+        UnreachableSourceVoters(view) + " to respond" +
             (problem.empty() ? "" : " (" + problem + ")") +
-            "; remove members that never will with etcdctl member remove");
+            "; use etcdctl member remove for members that never will");
     wait.hopeless = true;
     return wait;
   }
-  return TakeOut(view, *next);
+  return RemoveFromSource(view, *next);
 }
 
 }  // namespace quorate::op::plan

@@ -11,8 +11,8 @@
 namespace quorate::op::plan {
 namespace {
 
-// A server gives up on members that it cannot reach after ten seconds (server/boot/formation.cc).
-constexpr auto kTriesFor = std::chrono::seconds(12);
+// A joining server gives up after ten seconds if it cannot reach the other members.
+constexpr auto kJoinAttemptTime = std::chrono::seconds(12);
 
 std::string NameOfServer(const View& view, const OutsideServer& server) {
   for (const MemberView& member : view.members()) {
@@ -21,9 +21,9 @@ std::string NameOfServer(const View& view, const OutsideServer& server) {
   return server.endpoint;
 }
 
-// Quorate's server joins each of these. etcd itself joins members of its own minor version, or of
-// the one before.
-std::optional<MigrationBlocker> VersionHurdle(const View& view) {
+// Quorate's server can join etcd 3.5 to 3.7. etcd can only join members of its own minor version or
+// the previous one.
+std::optional<MigrationBlocker> VersionBlocker(const View& view) {
   const bool joins_as_etcd = view.spec().server == api::ServerKind::kEtcd;
   const auto own = api::ReleaseOf(view.spec().version).Minor();
   for (const OutsideServer& server : view.observed().outside.servers) {
@@ -39,22 +39,22 @@ std::optional<MigrationBlocker> VersionHurdle(const View& view) {
   return std::nullopt;
 }
 
-std::optional<MigrationBlocker> AddressHurdle(const View& view) {
+std::optional<MigrationBlocker> AddressBlocker(const View& view) {
   for (const MemberView& member : view.members()) {
     if (member.slot != nullptr) continue;
     for (const std::string& url : member.listed->peer_urls) {
       if (url.find("//localhost") != std::string::npos) {
-        return MigrationBlocker{
-            member.name + " has the peer URL " + url + ", which no other machine can reach",
-            "one that others can reach (etcdctl member update)"};
+        return MigrationBlocker{member.name + " has the peer URL " + url +
+                                    ", which is not reachable from other machines",
+                                "a peer URL that other members can reach (etcdctl member update)"};
       }
       const bool encrypted = url.starts_with("https://");
       if (encrypted && view.spec().tls.mode != api::TlsMode::kSecrets) {
-        return MigrationBlocker{"its members speak TLS with each other",
-                                "spec.tls.mode to be Secrets, with certificates of the same CA"};
+        return MigrationBlocker{"its members use TLS for peer traffic",
+                                "spec.tls.mode to be Secrets, with certificates from the same CA"};
       }
       if (!encrypted && model::UsesTls(view.desired().cluster)) {
-        return MigrationBlocker{"its members speak plaintext with each other",
+        return MigrationBlocker{"its members use plaintext for peer traffic",
                                 "spec.tls.mode to be None"};
       }
     }
@@ -62,8 +62,8 @@ std::optional<MigrationBlocker> AddressHurdle(const View& view) {
   return std::nullopt;
 }
 
-// An alarm stops the writes of the whole cluster, and a member raises one at its own quota.
-std::optional<MigrationBlocker> SpaceHurdle(const View& view) {
+// An alarm blocks writes in the whole cluster, and each member raises one at its own quota.
+std::optional<MigrationBlocker> SpaceBlocker(const View& view) {
   const std::int64_t quota = api::QuotaBytesOf(view.spec());
   for (const OutsideServer& server : view.observed().outside.servers) {
     if (!server.facts.alarms.empty()) {
@@ -71,24 +71,24 @@ std::optional<MigrationBlocker> SpaceHurdle(const View& view) {
                               "the alarm to be cleared"};
     }
     if (server.facts.store_bytes > quota / 10 * 9) {
-      return MigrationBlocker{"its store has " + std::to_string(server.facts.store_bytes >> 20) +
-                                  "Mi, and the members here may have " +
-                                  std::to_string(quota >> 20) + "Mi",
-                              "a larger storage.size or config.quotaBackend"};
+      return MigrationBlocker{
+          "its database size is " + std::to_string(server.facts.store_bytes >> 20) +
+              "Mi, and the quota of the new members is " + std::to_string(quota >> 20) + "Mi",
+          "a larger storage.size or config.quotaBackend"};
     }
   }
   return std::nullopt;
 }
 
-std::optional<MigrationBlocker> HealthHurdle(const View& view) {
-  if (const std::string silent = UnreachableSourceVoters(view); !silent.empty()) {
-    return MigrationBlocker{silent + " does not answer, or knows no leader",
-                            "every member of the old cluster to be healthy"};
+std::optional<MigrationBlocker> HealthBlocker(const View& view) {
+  if (const std::string unreachable = UnreachableSourceVoters(view); !unreachable.empty()) {
+    return MigrationBlocker{unreachable + " is not responding or has no leader",
+                            "all members of the source cluster to be healthy"};
   }
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr && member.learner()) {
       return MigrationBlocker{"it has the learner " + member.name,
-                              "that one to be promoted or removed"};
+                              "the learner to be promoted or removed"};
     }
   }
   return std::nullopt;
@@ -114,10 +114,10 @@ std::optional<MigrationBlocker> FindMigrationBlocker(const View& view) {
   const std::string& problem = view.observed().outside.problem;
   if (!problem.empty() || !view.list_known()) {
     return MigrationBlocker{problem.empty() ? "it has no quorum" : problem,
-                            "its members to answer at spec.bootstrap.migrateFrom.endpoints"};
+                            "its members to respond at spec.bootstrap.migrateFrom.endpoints"};
   }
-  for (const auto find : {VersionHurdle, AddressHurdle, HealthHurdle, SpaceHurdle}) {
-    if (auto hurdle = find(view)) return hurdle;
+  for (const auto find : {VersionBlocker, AddressBlocker, HealthBlocker, SpaceBlocker}) {
+    if (auto blocker = find(view)) return blocker;
   }
   return std::nullopt;
 }
@@ -127,8 +127,8 @@ std::string MigrationProgress(const View& view) {
     return member.slot && !member.leaving && member.voter() && member.healthy;
   });
   return std::to_string(serving) + " of " + Count(view.spec().replicas, "member") +
-         (serving == 1 ? " serves" : " serve") + " beside " + std::to_string(view.strangers()) +
-         " of the old cluster";
+         (serving == 1 ? " is serving" : " are serving") + " alongside " +
+         std::to_string(view.strangers()) + " of the source cluster";
 }
 
 bool IsComplete(const View& view) {
@@ -147,27 +147,29 @@ Verdict AwaitContact(const View& view, const MemberView& member, const PlanMaker
   if (failed) {
     Plan wait = plans.WaitBriefly(
         view, member.name,
-        member.name + " cannot reach the members of the old cluster, so it is not added there: " +
+        member.name + " cannot reach the members of the source cluster, so it is not added: " +
             Symptom(member),
-        "their peer ports to be open to it; with TLS, spec.tls.secrets.peer must have the same CA");
+        "their peer ports to be reachable from it; with TLS, spec.tls.secrets.peer must use the "
+        "same CA");
     wait.hopeless = true;
     return wait;
   }
-  if (pod.ready_changed && view.now() - *pod.ready_changed >= kTriesFor) return std::nullopt;
-  return plans.WaitBriefly(view, member.name,
-                           member.name + " is placed: it looks for the members of the old cluster",
-                           "it to reach them, before it is added there");
+  if (pod.ready_changed && view.now() - *pod.ready_changed >= kJoinAttemptTime) return std::nullopt;
+  return plans.WaitBriefly(
+      view, member.name,
+      member.name + " is scheduled and is contacting the members of the source cluster",
+      "the member to reach them before it is added");
 }
 
-// The operator may have been away, or may have lost its network for a moment.
+// The operator may have been down, or may have lost its network briefly.
 std::optional<Time> AnswerDue(const View& view, api::Operation operation,
                               const std::string& member) {
-  constexpr auto kPatience = std::chrono::minutes(2);
+  constexpr auto kResponseTimeout = std::chrono::minutes(2);
   const api::PlanStatus& before = view.desired().cluster.status.plan;
   const bool same = before.operation == operation;
-  if (same && before.step == DeletePod::kName) return std::nullopt;  // it has waited already
+  if (same && before.step == DeletePod::kName) return std::nullopt;  // the wait is already over
   const bool waits = same && before.step.empty() && before.member == member && before.since;
-  const Time end = (waits ? *before.since : view.now()) + kPatience;
+  const Time end = (waits ? *before.since : view.now()) + kResponseTimeout;
   return view.now() < end ? std::optional(end) : std::nullopt;
 }
 
@@ -181,10 +183,10 @@ Verdict AwaitAnswer(const View& view, const PlanMaker& plans, const std::string&
   if (!unknown || running == view.members().end()) return std::nullopt;
   const auto end = AnswerDue(view, plans.operation, running->name);
   if (!end) return std::nullopt;
-  Plan wait = plans.WaitBriefly(view, running->name, why,
-                                "a member to answer, because those of the old cluster may need "
-                                "its vote; until " +
-                                    api::FormatTime(*end));
+  Plan wait = plans.WaitBriefly(
+      view, running->name, why,
+      "a member to respond, because the source cluster may need its vote; until " +
+          api::FormatTime(*end));
   wait.exclusive = true;
   return wait;
 }

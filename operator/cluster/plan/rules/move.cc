@@ -1,20 +1,20 @@
-// Rule 18: move a healthy member to a better node. A fresh member there takes its place
-// (succession.h). spec.scheduling.rebalance can forbid it, and with antiAffinity None no member is
-// moved.
+// Move: moves a healthy member to a better node by replacing it with a new member there
+// (succession.h). spec.scheduling.rebalance can disable this, and with antiAffinity None no member
+// is moved.
 //
-// Two situations ask for it. A node runs so many members that its loss would end the quorum, while
-// another node is free: one follower moves, once the gate is open (gate.h). Or the node of a
-// cluster of one or two is cordoned: its member moves at once, and the PodDisruptionBudget holds
-// the drain until then.
+// There are two cases. If one node runs so many members that its failure would cause a loss of
+// quorum, and another node is free, one follower moves once the gate is open (gate.h). If a node of
+// a one- or two-member cluster is cordoned, its member moves at once, and the PodDisruptionBudget
+// blocks the drain until then.
 #include "operator/cluster/plan/placement.h"
 #include "operator/cluster/plan/rules/succession.h"
 
 namespace quorate::op::plan {
 namespace {
 
-constexpr const char* kMoveRule = "18 move a member";
+constexpr const char* kMoveRule = "move a member";
 constexpr PlanMaker kMove{kMoveRule, api::Operation::kMove};
-constexpr PlanMaker kMoveLater{kMoveRule, api::Operation::kNone};  // nothing is under way yet
+constexpr PlanMaker kMoveLater{kMoveRule, api::Operation::kNone};  // not in progress yet
 
 Verdict Spread(const View& view) {
   const auto move = FindRebalance(view);
@@ -35,11 +35,11 @@ Verdict Spread(const View& view) {
 Verdict MoveAheadOfDrain(const View& view) {
   const MemberView* member = OnCordonedNode(view);
   if (member == nullptr || !IsStable(view) || !CanMoveAway(view, *member)) return std::nullopt;
-  return CreateSuccessor(view, kMove, *member, Disruption::kDrain,
-                         "node " + member->pod()->node +
-                             " is cordoned, and this cluster can spare no "
-                             "member during a drain; " +
-                             member->name + " moves to another node");
+  return CreateSuccessor(
+      view, kMove, *member, Disruption::kDrain,
+      "node " + member->pod()->node +
+          " is cordoned, and this cluster is too small to lose a member during a drain; " +
+          member->name + " will move to another node");
 }
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Rule 19: nothing to do. Names what is still wrong, if no step of the operator could help.
+// Nothing: nothing to do. Names what is still wrong, if no step of the operator could help.
 #include "operator/cluster/plan/drain.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -6,18 +6,18 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kNothingToDo{"19 nothing to do", api::Operation::kNone};
+constexpr PlanMaker kNothingToDo{"nothing to do", api::Operation::kNone};
 
 }  // namespace
 
 Verdict Nothing(const View& view) {
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr) {
-      return kNothingToDo.Wait(member.name,
-                               "the member list has " + member.name +
-                                   ", which this operator did not add; it is "
-                                   "left alone and counts as a member",
-                               "");
+      return kNothingToDo.Wait(
+          member.name,
+          "the member list contains " + member.name +
+              ", which the operator did not add; it is not managed, but counts as a member",
+          "");
     }
   }
   if (const auto drain = FindBlockedDrain(view)) {

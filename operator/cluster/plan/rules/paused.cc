@@ -1,4 +1,4 @@
-// Rule 2: spec.paused stops everything, repairs included. Only deletion (Finalize) goes on, and
+// Paused: spec.paused stops everything, repairs included. Only deletion (Finalize) goes on, and
 // certificates are renewed (RenewMeanwhile in planner.cc).
 #include "operator/cluster/plan/rules/verdicts.h"
 
@@ -6,7 +6,7 @@ namespace quorate::op::plan {
 
 Verdict Paused(const View& view) {
   if (!view.spec().paused) return std::nullopt;
-  constexpr PlanMaker kPlans{"2 paused", api::Operation::kBlocked};
+  constexpr PlanMaker kPlans{"paused", api::Operation::kBlocked};
   return kPlans.Stop("spec.paused is true: nothing is changed or repaired",
                      "spec.paused to become false");
 }

@@ -8,30 +8,32 @@ namespace {
 
 constexpr const char* kForeground = "foregroundDeletion";  // metav1.FinalizerDeleteDependents
 
-// Kubernetes deletes the pods itself, and would do so with new ones. The slots go with them, and
-// then the mark of such a deletion.
-bool EndsInForeground(const View& view) {
+// In a foreground deletion, Kubernetes deletes the pods itself, including any new ones. It also
+// deletes the slots, and then removes the finalizer that marks such a deletion.
+bool IsForegroundDeletion(const View& view) {
   if (view.desired().deleted() && view.observed().slots.empty()) return true;
   const auto& finalizers = view.desired().cluster.meta.finalizers;
   return view.desired().deleted() && std::ranges::find(finalizers, kForeground) != finalizers.end();
 }
 
-bool EndsWithItsNamespace(const View& view) {
+bool IsNamespaceDeletion(const View& view) {
   return std::ranges::any_of(view.observed().refusals, &Refusal::namespace_terminating);
 }
 
-// Said of a backup that has a problem.
-std::string HowToGoWithout(const View& view) {
-  return "; to go on without it: kubectl -n " + view.desired().ns() + " patch etcdcluster " +
+// Appended to the message about a backup that has a problem.
+std::string HowToSkipBackup(const View& view) {
+  return "; to continue without it: kubectl -n " + view.desired().ns() + " patch etcdcluster " +
          view.desired().name() +
          R"( --type=merge -p '{"spec":{"deletion":{"backupStoreRef":null}}}')";
 }
 
-// A backup that waits for a store or a quorum may have what it needs in a moment.
+// Whether the wait has lasted too long. A backup that is waiting for its store or a quorum may
+// still start soon.
 bool IsLate(const View& view, const PlanMaker& plans) {
-  constexpr auto kFairTime = std::chrono::minutes(5);
+  constexpr auto kBackupGracePeriod = std::chrono::minutes(5);
   const api::PlanStatus& plan = view.desired().cluster.status.plan;
-  return plan.operation == plans.operation && plan.since && view.now() - *plan.since >= kFairTime;
+  return plan.operation == plans.operation && plan.since &&
+         view.now() - *plan.since >= kBackupGracePeriod;
 }
 
 }  // namespace
@@ -41,7 +43,7 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
   if (backup.name.empty()) return std::nullopt;
   if (!backup.phase) {
     return WaitIfRefused(view, plans.Act(StartBackup{backup.name, change.store}, change.member,
-                                         change.why + "; a backup comes first", change.then));
+                                         change.why + "; a backup is taken first", change.then));
   }
   const std::string problem = backup.problem.empty() ? "" : ": " + backup.problem;
   switch (*backup.phase) {
@@ -49,18 +51,17 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
       return std::nullopt;
     case api::BackupPhase::kPending:
     case api::BackupPhase::kRunning:
-      return plans.Wait(change.member, change.why + "; a backup comes first",
-                        "backup " + backup.name + " to be complete" + problem,
+      return plans.Wait(change.member, change.why + "; a backup is taken first",
+                        "backup " + backup.name + " to complete" + problem,
                         api::WaitReason::kBackup);
     case api::BackupPhase::kFailed:
       break;
   }
-  Plan wait = plans.Wait(
-      change.member,
-      change.why + "; the backup that comes first, " + backup.name + ", failed" + problem,
-      "another backup. Correct the cause, then: kubectl -n " + view.desired().ns() +
-          " delete etcdbackup " + backup.name,
-      api::WaitReason::kBackup);
+  Plan wait = plans.Wait(change.member,
+                         change.why + "; the required backup " + backup.name + " failed" + problem,
+                         "another backup. Fix the cause, then run: kubectl -n " +
+                             view.desired().ns() + " delete etcdbackup " + backup.name,
+                         api::WaitReason::kBackup);
   wait.hopeless = true;
   return wait;
 }
@@ -68,18 +69,19 @@ Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBacku
 Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why) {
   const auto& store = view.spec().deletion.backup_store_ref;
   const PlannedBackup& backup = view.observed().last_backup;
-  if (!store || backup.name.empty() || EndsWithItsNamespace(view)) return std::nullopt;
+  if (!store || backup.name.empty() || IsNamespaceDeletion(view)) return std::nullopt;
   Verdict wait = AwaitBackup(
       view, plans, backup,
       {.store = store->name, .member = "", .why = why, .then = {"DeletePod for each member"}});
   if (!wait || wait->next) return wait;
-  const bool foreground = EndsInForeground(view);
+  const bool foreground = IsForegroundDeletion(view);
   if (Verdict pod = foreground ? std::nullopt : RecreatePod(view); pod && pod->next) return pod;
   if (foreground) {
-    wait->reason += "; the deletion is in the foreground, so Kubernetes ends the members before it";
+    wait->reason +=
+        "; this is a foreground deletion, so Kubernetes stops the members before the backup";
   }
   const bool troubled = foreground || !backup.problem.empty() || !view.HasQuorum();
-  if (wait->hopeless || wait->refused || troubled) wait->waiting_for += HowToGoWithout(view);
+  if (wait->hopeless || wait->refused || troubled) wait->waiting_for += HowToSkipBackup(view);
   wait->hopeless = wait->hopeless || (troubled && IsLate(view, plans));
   return wait;
 }

@@ -1,4 +1,4 @@
-// AwaitBackup, AwaitFinalBackup: the backups that come before a change which could cost data.
+// AwaitBackup, AwaitFinalBackup: the backups that are taken before a change that could lose data.
 //
 // Thread: pure.
 #pragma once
@@ -12,19 +12,19 @@ namespace quorate::op::plan {
 
 struct BackupFirst {
   std::string store;
-  std::string member;             // "": the change is about the whole cluster
-  std::string why;                // sentence about the change
+  std::string member;             // empty if the change affects the whole cluster
+  std::string why;                // describes the change
   std::vector<std::string> then;  // the steps after the backup
 };
 
-// Makes the backup and waits for it; nullopt: it is complete, or none was found to be due. If it
-// has failed, the wait is hopeless.
+// Starts the backup and waits for it. Returns nullopt if it has completed or none is due. If it has
+// failed, the plan needs user action.
 Verdict AwaitBackup(const View& view, const PlanMaker& plans, const PlannedBackup& backup,
                     const BackupFirst& change);
 
-// The last backup of a cluster that ends or is going to sleep (spec.deletion.backupStoreRef). Until
-// it is complete, pods that are missing come back, because a backup needs a quorum. nullopt: it is
-// complete, none is asked for, or the namespace is being deleted with everything in it.
+// The final backup of a cluster that is being deleted or hibernated (spec.deletion.backupStoreRef).
+// Until it completes, missing pods are recreated, because a backup needs a quorum. Returns nullopt
+// if it has completed, none is configured, or the whole namespace is being deleted.
 Verdict AwaitFinalBackup(const View& view, const PlanMaker& plans, const std::string& why);
 
 }  // namespace quorate::op::plan

@@ -1,6 +1,7 @@
-// Rule 11: too few members answer. The operator removes no member and deletes no data. RecreatePod
-// keeps starting pods on their own volumes, and this rule waits. If the quorum is lost for good,
-// the status says how to go on from the member that is left (Recover), or how to save its data.
+// QuorumLost: too few members answer. The operator removes no member and deletes no data.
+// RecreatePod keeps starting pods on their own volumes, and this rule waits. If the quorum is lost
+// for good, the status says how to go on from the member that is left (Recover), or how to save its
+// data.
 #include <set>
 
 #include "operator/cluster/plan/evidence.h"
@@ -12,7 +13,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kQuorumLost{"11 quorum lost", api::Operation::kBlocked};
+constexpr PlanMaker kQuorumLost{"quorum lost", api::Operation::kBlocked};
 
 // The data of these members is not known to be lost.
 std::string HintFor(const View& view) {
@@ -26,7 +27,7 @@ std::string HintFor(const View& view) {
   }
   if (nodes.empty()) return "";
   return "; bring back " + nodes +
-         ", or switch it off and run kubectl delete node if a volume can move elsewhere";
+         ", or power it off and run kubectl delete node if its volume can attach elsewhere";
 }
 
 // The newest good backup; "": there is none.
@@ -34,24 +35,24 @@ std::string NewestBackup(const View& view) {
   const api::LastBackupStatus& backup = view.desired().cluster.status.backup;
   if (backup.last_successful_name.empty()) return "";
   const auto& time = backup.last_successful_time;
-  return "; the newest is EtcdBackup " + backup.last_successful_name + " with revision " +
+  return "; the latest is EtcdBackup " + backup.last_successful_name + " with revision " +
          std::to_string(backup.last_successful_revision) +
-         (time ? " of " + api::FormatTime(*time) : "");
+         (time ? " from " + api::FormatTime(*time) : "");
 }
 
 // The choice between the surviving member and the backups; the one that loses less comes first.
 std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
   const MemberView& survivor = *outlook.survivor;
-  const std::string recovery =
-      "the cluster can go on from " + survivor.name + ", which has revision " +
-      std::to_string(survivor.server()->revision) +
-      " (later writes are lost, all volumes are kept, and clients that watch or cache must be "
-      "restarted). ";
+  const std::string recovery = "the cluster can be recovered from " + survivor.name +
+                               ", which has revision " +
+                               std::to_string(survivor.server()->revision) +
+                               " (later writes are lost, all volumes are retained, and clients "
+                               "that watch or cache must be restarted). ";
   const std::string machines =
       outlook.machines.empty()
           ? std::string()
-          : "First make sure that the machines of " + outlook.machines + " are switched off. ";
-  const std::string approval = "To agree: " + RecoveryApprovalCommand(view);
+          : "First make sure that the machines of " + outlook.machines + " are powered off. ";
+  const std::string approval = "To approve: " + RecoveryApprovalCommand(view);
   const std::int64_t stored = RevisionOnlyInBackups(view, survivor);
   if (stored == 0) return recovery + machines + approval;
   const auto& backups = view.observed().comeback.backups;
@@ -66,31 +67,32 @@ std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
 // How the cluster comes back, beyond waiting.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
   if (!view.desired().former.returning.empty()) {
-    return HintFor(view) + "; to go back to the members that ran before them: " + UndoCommand(view);
+    return HintFor(view) + "; to revert to the members that ran before them: " + UndoCommand(view);
   }
   if (outlook.failed.empty() || view.list_known()) return HintFor(view);
   if (!outlook.IsPermanentlyLost()) {
-    return "; " + outlook.failed + " cannot, but the others are enough" + HintFor(view);
+    return "; " + outlook.failed + " cannot recover, but the others are enough for a quorum" +
+           HintFor(view);
   }
-  const std::string cannot = "; " + outlook.failed + " cannot, so ";
+  const std::string cannot = "; " + outlook.failed + " cannot recover, so ";
   const MemberView* survivor = outlook.survivor;
   if (!outlook.undecided.empty()) {
-    return cannot + "the cluster can only go on from one member. First bring back " +
+    return cannot + "the cluster can only be recovered from a single member. First bring back " +
            outlook.undecided +
-           ", which may have the newest data; only if that is impossible, switch its machine off "
+           ", which may have the newest data; only if that is impossible, power off its machine "
            "and run kubectl delete node";
   }
   if (survivor == nullptr) {
     return cannot +
-           "restore a backup into a new cluster (bootstrap.restore) unless you can bring that data "
-           "back" +
+           "restore a backup into a new cluster (bootstrap.restore) unless you can recover that "
+           "data" +
            NewestBackup(view);
   }
   if (outlook.AllowsRecovery()) return cannot + OfferRecovery(view, outlook);
-  return cannot + "save the data of each member that answers, and restore the backup with the " +
-         "highest revision into a new cluster (bootstrap.restore); the operator does not go on "
+  return cannot + "save the data of each responding member, and restore the backup with the " +
+         "highest revision into a new cluster (bootstrap.restore); the operator does not recover "
          "from " +
-         survivor->name + " by itself, because " + outlook.obstacle;
+         survivor->name + " automatically, because " + outlook.obstacle;
 }
 
 }  // namespace
@@ -101,14 +103,15 @@ Verdict QuorumLost(const View& view) {
   if (IsRecoveringFromSurvivor(view)) return std::nullopt;  // Recover tells what it does
   const QuorumAssessment outlook = AssessQuorum(view);
   const bool alone = outlook.voters == 1 && outlook.answering == 0;
-  std::string reason = alone ? "the only voter does not run"
+  std::string reason = alone ? "the only voter is not running"
                              : std::to_string(outlook.answering) + " of " +
-                                   Count(outlook.voters, "voter") + " run, " +
-                                   std::to_string(View::Quorum(outlook.voters)) + " are needed";
-  reason += "; nothing is removed";
+                                   Count(outlook.voters, "voter") + " are running, " +
+                                   std::to_string(View::Quorum(outlook.voters)) +
+                                   " are needed for quorum";
+  reason += "; no member is removed";
   if (!outlook.missing.empty()) reason += " (" + outlook.missing + ")";
   Plan wait =
-      kQuorumLost.Wait("", reason, "members to come back on their volumes" + WayOut(view, outlook));
+      kQuorumLost.Wait("", reason, "members to restart on their volumes" + WayOut(view, outlook));
   // Else enough members can come back, or they serve where the operator does not reach them.
   wait.hopeless = outlook.IsPermanentlyLost() && !view.list_known();
   if (outlook.AllowsRecovery()) {

@@ -1,11 +1,11 @@
-// Asked after Paused: the EtcdCluster or some of its objects were re-created with new UIDs, as
-// Velero and GitOps tools do (api/cluster_identity.h). The objects arrive in any order, without
-// status and owners, and some may never arrive.
+// Reattach: the EtcdCluster or some of its objects were re-created with new UIDs, as Velero and
+// GitOps tools do (operator/api/cluster_identity.h). The objects arrive in any order, without
+// status and owner references, and some may never arrive. This rule runs after Paused.
 //
-// The rule records the cluster's identity, waits a short time for the rest, and takes back the PVCs
-// that hold the cluster's data. Until then no other rule runs, because it would take a missing CA
-// or PVC for lost. The other rules then do what they always do: they create the EtcdMembers, pods
-// and Services that are missing.
+// It records the cluster's identity, waits briefly for the other objects, and adopts the PVCs that
+// hold the cluster's data. No other rule runs until then, because it would treat a missing CA or
+// PVC as lost. Afterwards the other rules create the missing EtcdMembers, pods and Services as
+// usual.
 #include <algorithm>
 #include <chrono>
 
@@ -21,8 +21,9 @@ constexpr PlanMaker kReattach{"reattach", api::Operation::kRecreate};
 constexpr PlanMaker kReattachRoutine{"reattach", api::Operation::kNone};
 constexpr PlanMaker kReattachBlocked{"reattach", api::Operation::kBlocked};
 
-// Counted from the creation of the EtcdCluster. The short time always passes: nothing shows that an
-// EtcdFleet is still to come, and pods must not be created without its defaults.
+// Counted from the creation of the EtcdCluster. The rule always waits for the shorter time, because
+// nothing indicates that an EtcdFleet is still to be restored, and pods must not be created without
+// its defaults.
 constexpr std::chrono::seconds kArrivalTime{10};
 constexpr std::chrono::seconds kArrivalTimeMax{60};
 
@@ -37,8 +38,8 @@ int CountVolumesInUse(const View& view) {
       OwnVolumes(view), [](const VolumeFacts* volume) { return !volume->retained; }));
 }
 
-// A PVC with the cluster's data that it does not use: one that was retained when the EtcdCluster
-// was deleted, or one with another identity. nullptr: none.
+// Returns a PVC that holds the cluster's data but is not in use: one that was retained when the
+// EtcdCluster was deleted, or one with another identity. Returns nullptr if there is none.
 const VolumeFacts* FindDetachedVolume(const View& view) {
   for (const VolumeFacts& volume : view.observed().kept_volumes) {
     if (HoldsOurData(view, volume) && (!volume.retained || volume.last_member)) return &volume;
@@ -80,11 +81,11 @@ Verdict StopAtNewerData(const View& view) {
   return kReattachBlocked.Stop(
       "the EtcdCluster records etcd cluster " + ToHex(view.cluster_id().value) + ", but the PVCs " +
           NamesOf(last) + " hold newer data of cluster " + last.front()->cluster_id,
-      "the EtcdCluster to be deleted, which keeps these PVCs, and created without its " +
+      "the EtcdCluster to be deleted, which retains these PVCs, and re-created without its " +
           std::string(api::kAnnotationPrefix) + " annotations and with spec.bootstrap.adopt: true");
 }
 
-Verdict TakeBackVolume(const View& view) {
+Verdict ReattachVolume(const View& view) {
   const VolumeFacts* volume = FindDetachedVolume(view);
   if (volume == nullptr) return std::nullopt;
   return kReattach.Act(AdoptVolume{volume->name, volume->uid}, volume->member,
@@ -103,24 +104,23 @@ Verdict RecordFirstIdentity(const View& view) {
     if (!view.formed()) return std::nullopt;
     if (Verdict wait = AwaitObjects(view)) return wait;
   }
-  return WaitIfRefused(view,
-                       kReattachRoutine.Act(RecordIdentity{view.desired().uid()}, "",
-                                            "the cluster records its identity, so that it finds "
-                                            "its objects if it is ever re-created"));
+  return WaitIfRefused(view, kReattachRoutine.Act(RecordIdentity{view.desired().uid()}, "",
+                                                  "the cluster records its identity, so that it "
+                                                  "can find its objects if it is ever re-created"));
 }
 
 Verdict RecordNewUid(const View& view) {
   if (view.formed()) {
     if (Verdict newer = StopAtNewerData(view)) return newer;
-    if (Verdict volume = TakeBackVolume(view)) return volume;
+    if (Verdict volume = ReattachVolume(view)) return volume;
     if (Verdict wait = AwaitObjects(view)) return wait;
   }
   return kReattach.Act(RecordIdentity{view.desired().identity()}, "",
                        "the EtcdCluster was re-created and continues with its earlier objects");
 }
 
-// The record of a quorum recovery names PVCs by UID. If it lost sight of a re-created one, a member
-// with the data from before the recovery could start beside the current members.
+// The record of a quorum recovery identifies PVCs by UID. If it lost track of a re-created PVC, a
+// member with pre-recovery data could start alongside the current members.
 Verdict RelinkFormerVolumes(const View& view) {
   const model::FormerMembers& before = view.desired().former;
   if (before.volumes.empty() && before.returning.empty()) return std::nullopt;
@@ -138,21 +138,22 @@ Verdict RelinkFormerVolumes(const View& view) {
                        "PVCs that a quorum recovery set aside were re-created with new UIDs");
 }
 
-// An EtcdMember that was restored from a backup although its member has left since.
+// Removes an EtcdMember that was restored from a backup although its member has left since.
 Verdict DropStaleMember(const View& view) {
   if (view.desired().cluster.meta.uid == view.desired().identity()) return std::nullopt;
   if (!view.formed() || CountVolumesInUse(view) == 0) return std::nullopt;
   for (const MemberView& member : view.members()) {
     const VolumeFacts* volume = member.volume();
     if (volume == nullptr || !volume->retained || member.leaving || member.listed) continue;
-    const std::string why = "its EtcdMember was restored, but its PVC shows that it has left";
+    const std::string why = "its EtcdMember was restored, but its PVC shows that it was removed";
     return kReattach.Act(MarkLeaving{member.name, api::SlotReason::kRemovedByHand, why, {}},
-                         member.name, member.name + " is no member: " + why);
+                         member.name, member.name + " is no longer a member: " + why);
   }
   return std::nullopt;
 }
 
-// A formed cluster never starts empty. If members are on record, QuorumLost or TotalLoss speaks.
+// A bootstrapped cluster never starts empty. If members are recorded, QuorumLost or TotalLoss
+// reports the problem instead.
 Verdict ReportMissingData(const View& view) {
   const bool migrates = view.spec().bootstrap && view.spec().bootstrap->migrate_from;
   if (!view.formed() || view.list_known() || view.voters() > 0 || migrates) return std::nullopt;
@@ -175,7 +176,7 @@ Verdict SettleIdentity(const View& view) {
     case api::IdentityState::kCopied:
       return kReattach.Act(RecordIdentity{view.desired().uid()}, "",
                            "the manifest was copied from a cluster with another name or namespace; "
-                           "this is a new cluster, so the annotations of that one are removed");
+                           "this is a new cluster, so the copied annotations are removed");
     case api::IdentityState::kCurrent:
       break;
   }
@@ -186,7 +187,7 @@ Verdict SettleIdentity(const View& view) {
 
 Verdict Reattach(const View& view) {
   for (const Rule part :
-       {SettleIdentity, TakeBackVolume, RelinkFormerVolumes, DropStaleMember, ReportMissingData}) {
+       {SettleIdentity, ReattachVolume, RelinkFormerVolumes, DropStaleMember, ReportMissingData}) {
     if (Verdict verdict = part(view)) return verdict;
   }
   return std::nullopt;

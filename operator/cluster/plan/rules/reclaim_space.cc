@@ -1,13 +1,14 @@
-// Rule 12: make room in a store that has reached its quota. The operator compacts the history,
-// waits until the store is smaller, and disarms the alarm, so that writes are taken again.
+// ReclaimSpace: frees space in a database that has reached its quota. The operator compacts the
+// history, waits for the database to shrink, and disarms the alarm so that writes are accepted
+// again.
 //
-// The history goes up to the revision that the store had when the operator saw the alarm. Clients
-// get a moment to read it (kKept); nothing but deletions is written in the meantime. What was done
-// is in status.fullStore (full_store.h). If the keys themselves need the room, a person has to act.
-// When keys were deleted, the operator compacts again, because they are history then.
+// It compacts up to the revision at which it first saw the alarm. Clients get some time to read
+// that history first (kCompactionDelay); only deletions are written in the meantime. Progress is
+// recorded in status.fullStore (full_store.h). If the live keys alone fill the quota, the user must
+// act. After keys are deleted, the operator compacts again, because they have become history.
 //
-// A volume that is full is another matter: nothing is compacted for it, but the alarm is disarmed
-// when it has room again.
+// A full volume is handled differently: nothing is compacted, but the alarm is disarmed once the
+// volume has free space again.
 #include <algorithm>
 #include <chrono>
 
@@ -19,12 +20,12 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr const char* kRoomRule = "12 make room";
-constexpr PlanMaker kRoom{kRoomRule, api::Operation::kMakeRoom};
-constexpr PlanMaker kHelpless{kRoomRule, api::Operation::kNone};
-constexpr auto kKept = std::chrono::minutes(1);
+constexpr const char* kReclaimRule = "reclaim space";
+constexpr PlanMaker kReclaim{kReclaimRule, api::Operation::kMakeRoom};
+constexpr PlanMaker kReclaimStalled{kReclaimRule, api::Operation::kNone};
+constexpr auto kCompactionDelay = std::chrono::minutes(1);
 constexpr auto kShrinksWithin = std::chrono::minutes(2);
-constexpr const char* kStoreIsFull = "the store has reached its quota and takes no writes";
+constexpr const char* kStoreIsFull = "the database has reached its quota and rejects writes";
 
 // Whether the next large write could exceed the quota, which is why the alarm was raised.
 bool IsNearQuota(const View& view) {
@@ -35,32 +36,32 @@ bool IsNearQuota(const View& view) {
   });
 }
 
-Verdict GiveBack(const View& view, const api::FullStoreStatus& record) {
+Verdict DefragmentAfterCompaction(const View& view, const api::FullStoreStatus& record) {
   return DefragmentNextMember(
-      view, kRoom, std::string(kStoreIsFull) + "; its history was compacted", *record.compacted);
+      view, kReclaim, std::string(kStoreIsFull) + "; its history was compacted", *record.compacted);
 }
 
 Verdict Shrink(const View& view, const api::FullStoreStatus& record) {
-  if (!record.since || *record.since + kKept > view.now()) {
-    Plan wait = kRoom.Wait("", std::string(kStoreIsFull) + "; its history will be compacted",
-                           "clients to read the last changes");
-    wait.look_again = record.since.value_or(view.now()) + kKept;
+  if (!record.since || *record.since + kCompactionDelay > view.now()) {
+    Plan wait = kReclaim.Wait("", std::string(kStoreIsFull) + "; its history will be compacted",
+                              "clients to read the latest changes");
+    wait.look_again = record.since.value_or(view.now()) + kCompactionDelay;
     return wait;
   }
   if (!record.compacted) {
     return WaitIfRefused(view,
-                         kRoom.Act(CompactHistory{record.revision}, "",
-                                   std::string(kStoreIsFull) + "; its history up to revision " +
-                                       std::to_string(record.revision) + " is compacted",
-                                   {"DisarmSpaceAlarm once the store is smaller"}));
+                         kReclaim.Act(CompactHistory{record.revision}, "",
+                                      std::string(kStoreIsFull) + "; its history up to revision " +
+                                          std::to_string(record.revision) + " is being compacted",
+                                      {"DisarmSpaceAlarm once the database has shrunk"}));
   }
-  if (Verdict smaller = GiveBack(view, record)) return smaller;
+  if (Verdict smaller = DefragmentAfterCompaction(view, record)) return smaller;
   if (view.now() - *record.compacted < kShrinksWithin) {
-    return kRoom.WaitBriefly(view, "", std::string(kStoreIsFull) + "; its history was compacted",
-                             "the store to become smaller");
+    return kReclaim.WaitBriefly(view, "", std::string(kStoreIsFull) + "; its history was compacted",
+                                "the database to shrink");
   }
-  Plan wait = kHelpless.Wait(
-      "", std::string(kStoreIsFull) + ", and without its history it is still too large",
+  Plan wait = kReclaimStalled.Wait(
+      "", std::string(kStoreIsFull) + ", and it is still too large after compaction",
       "keys to be deleted, or storage.size or config.quotaBackend to be raised");
   wait.hopeless = true;
   wait.look_again = *record.compacted + kBetweenCompactions;
@@ -75,10 +76,12 @@ Verdict ReclaimSpace(const View& view) {
   const api::FullStoreStatus& record = view.desired().cluster.status.full_store;
   const bool compacted = record.since && record.compacted;
   if (IsStoreFull(view) || (IsNearQuota(view) && !compacted)) return Shrink(view, record);
-  if (Verdict smaller = compacted ? GiveBack(view, record) : std::nullopt) return smaller;
-  if (!compacted && !KnowsFreeSpace(view)) return std::nullopt;  // perhaps a volume is full
-  return WaitIfRefused(view, kRoom.Act(DisarmSpaceAlarm{}, "",
-                                       "the store and the volumes have room for writes again"));
+  if (Verdict smaller = compacted ? DefragmentAfterCompaction(view, record) : std::nullopt)
+    return smaller;
+  if (!compacted && !KnowsFreeSpace(view)) return std::nullopt;  // a volume may be full
+  return WaitIfRefused(view,
+                       kReclaim.Act(DisarmSpaceAlarm{}, "",
+                                    "the database and the volumes have space for writes again"));
 }
 
 }  // namespace quorate::op::plan

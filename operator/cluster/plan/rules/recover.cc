@@ -1,12 +1,13 @@
-// Rule 5: the quorum is lost for good, and the cluster goes on from the member that has most of the
-// log. A person has to agree, because writes that only the lost members had are gone: by an
-// annotation with the cluster's UID, or beforehand by spec.repair.quorumLoss.
+// Recover: quorum is permanently lost, and the cluster is recovered from the member with the most
+// recent log (the survivor). Writes that only the lost members had are gone, so the user must
+// approve: with an annotation that holds the cluster's UID, or in advance with
+// spec.repair.quorumLoss.
 //
-// The order keeps two halves of a cluster from running at once. First every other member is
-// recorded as left behind. Then their pods end. Only then the survivor starts as the only member;
-// Bootstrap makes its pod once more without that right, and ScaleUp adds fresh members. No data is
-// deleted: the volumes of the others are kept. If a quorum comes back before the survivor starts
-// alone, those on record leave like any other member.
+// The order of steps prevents a split brain. First all other members are recorded as left behind.
+// Then their pods are stopped. Only then does the survivor start as the only member. Bootstrap
+// recreates its pod so that it cannot do that again, and ScaleUp adds new members. No data is
+// deleted: the other members' volumes are retained. If quorum returns before the survivor starts
+// alone, the members that were marked are removed like any other member.
 #include <algorithm>
 
 #include "operator/api/names.h"
@@ -18,26 +19,26 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr const char* kRule = "5 recover from a lost quorum";
+constexpr const char* kRule = "recover from a lost quorum";
 constexpr PlanMaker kRecover{kRule, api::Operation::kRecover};
 
-std::string Consent(const View& view) {
+std::string RecoveryApproval(const View& view) {
   const api::Labels& annotations = view.desired().cluster.meta.annotations;
   const auto found = annotations.find(std::string(api::kAnnotationRecover));
   return found == annotations.end() ? "" : found->second;
 }
 
-// Without a person, nothing counts as lost that has not been missing for spec.repair.gracePeriod,
-// or that somebody could bring back with another image or by switching a machine on.
-bool IsAgreed(const View& view, const MemberView& survivor) {
-  if (Consent(view) == view.desired().uid()) return true;
+// Automatic recovery requires that every lost member has been down for spec.repair.gracePeriod, and
+// that none could be brought back with another image or by powering on a machine.
+bool IsRecoveryApproved(const View& view, const MemberView& survivor) {
+  if (RecoveryApproval(view) == view.desired().uid()) return true;
   if (view.spec().repair.quorum_loss != api::Automation::kAuto) return false;
   // A restore would lose less, so the user has to choose.
   if (RevisionOnlyInBackups(view, survivor) != 0) return false;
-  // The members of an old cluster may serve without ours, and no member of ours can tell.
+  // The members of a source cluster may be serving without ours, and none of ours can tell.
   const auto& bootstrap = view.spec().bootstrap;
-  const bool moved_in = bootstrap && bootstrap->migrate_from;
-  if (moved_in && !view.observed().outside.remembered) return false;
+  const bool migrated = bootstrap && bootstrap->migrate_from;
+  if (migrated && !view.observed().outside.remembered) return false;
   for (const MemberView& member : view.members()) {
     if (!view.IsVoter(member) || member.server() != nullptr || IsLeftBehind(member)) continue;
     const Cause cause = FindEvidence(view, member).cause;
@@ -48,7 +49,7 @@ bool IsAgreed(const View& view, const MemberView& survivor) {
   return true;
 }
 
-// An election, or an operator that has just started, looks like a lost quorum for some seconds.
+// An election, or an operator that has just started, looks like a loss of quorum for a few seconds.
 bool IsLostForAWhile(const View& view) {
   constexpr auto kElections = std::chrono::seconds(30);
   if (std::ranges::any_of(view.members(), IsLeftBehind)) return true;
@@ -61,17 +62,17 @@ Verdict LeaveBehind(const View& view, const MemberView& survivor) {
   for (const MemberView& member : view.members()) {
     if (member.slot == nullptr || member.leaving || &member == &survivor) continue;
     std::string why = FailureEvidence(view, member);
-    if (why.empty()) why = survivor.name + " has at least as much of the log";
+    if (why.empty()) why = survivor.name + "'s log is at least as recent";
     return kRecover.Act(MarkLeaving{member.name, api::SlotReason::kRecovery, why, {}}, member.name,
-                        "the quorum is lost for good, and the cluster goes on from " +
+                        "quorum is permanently lost, so the cluster is recovered from " +
                             survivor.name + " without " + member.name + ": " + why,
                         {"CreatePod " + survivor.name + " as the only member"});
   }
   return std::nullopt;
 }
 
-Verdict EndOthers(const View& view, const MemberView& survivor) {
-  const std::string why = survivor.name + " must not start alone while other members run";
+Verdict StopOtherMembers(const View& view, const MemberView& survivor) {
+  const std::string why = survivor.name + " must not start alone while other members are running";
   Verdict wait;
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
@@ -85,14 +86,14 @@ Verdict EndOthers(const View& view, const MemberView& survivor) {
   return wait;
 }
 
-// Whether the member's server said that its data can never be used again.
+// Whether the member's server reported that its data is permanently unusable.
 bool IsDamaged(const MemberView& member) {
   const auto& report = member.slot->object.status.server_report;
   return report && MeansDataIsUnusable(report->exit_code);
 }
 
-// Puts the others on record before the survivor starts, so that no member is started on their
-// volumes while it serves, and so that a person can go back to them (undo_recovery.cc).
+// Records the other members before the survivor starts, so that no member is started on their
+// volumes while it serves, and so that the recovery can be undone (undo_recovery.cc).
 Verdict RecordOthers(const View& view, const MemberView& survivor) {
   model::FormerMembers others;
   others.voters = AssessQuorum(view).voters;
@@ -105,27 +106,28 @@ Verdict RecordOthers(const View& view, const MemberView& survivor) {
   others.since = view.desired().former.since;
   if (others == view.desired().former) return std::nullopt;
   others.since = view.now();
-  return kRecover.Act(RecordFormerMembers{others}, survivor.name,
-                      survivor.name + " goes on alone; the volumes of the others are kept",
-                      {"CreatePod " + survivor.name + " as the only member"});
+  return kRecover.Act(
+      RecordFormerMembers{others}, survivor.name,
+      survivor.name + " continues alone; the volumes of the other members are retained",
+      {"CreatePod " + survivor.name + " as the only member"});
 }
 
 Verdict StartAlone(const View& view, const MemberView& survivor) {
   const std::string& name = survivor.name;
-  const std::string why = name + " goes on as the only member, with all the data it has";
+  const std::string why = name + " restarts as the only member, with all of its data";
   const PodFacts* pod = survivor.pod();
   if (survivor.doomed && pod != nullptr) {
-    Plan wait =
-        kRecover.Wait(name, why, "a person to save its data, because " + PendingDataLoss(survivor));
+    Plan wait = kRecover.Wait(
+        name, why, "its data to be saved manually, because " + PendingDataLoss(survivor));
     wait.hopeless = true;
     return wait;
   }
   CreatePod alone = PodOf(view, survivor);
   alone.start = Start::kRecover;
-  alone.role = "learner";  // no client may use it before its pod is made once more
+  alone.role = "learner";  // clients must not use it until its pod is recreated
   if (pod == nullptr) {
     if (Verdict record = RecordOthers(view, survivor)) return record;
-    return WaitIfRefused(view, kRecover.Act(alone, name, why, {"CreateSlot for fresh members"}));
+    return WaitIfRefused(view, kRecover.Act(alone, name, why, {"CreateSlot for new members"}));
   }
   if (pod->terminating) return kRecover.Wait(name, why, PodDeletionWait(*pod));
   const bool ended = pod->phase == PodPhase::kFailed || pod->phase == PodPhase::kSucceeded;
@@ -133,13 +135,13 @@ Verdict StartAlone(const View& view, const MemberView& survivor) {
     return WaitIfRefused(view, kRecover.Act(DeletePod{pod->name, pod->uid, alone}, name, why,
                                             {"CreatePod " + name + " as the only member"}));
   }
-  Plan wait = kRecover.WaitBriefly(view, name, why, "it to serve: " + Symptom(survivor));
+  Plan wait =
+      kRecover.WaitBriefly(view, name, why, "the member to become healthy: " + Symptom(survivor));
   wait.hopeless = !FailureEvidence(view, survivor).empty();
   if (HasLostItsData(view, survivor)) {
-    wait.waiting_for +=
-        "; its data is lost too, so look at the volumes that are kept: kubectl -n " +
-        view.desired().ns() + " get pvc -l " + std::string(api::kLabelCluster) + "=" +
-        view.desired().name();
+    wait.waiting_for += "; its data is lost too, so inspect the retained volumes: kubectl -n " +
+                        view.desired().ns() + " get pvc -l " + std::string(api::kLabelCluster) +
+                        "=" + view.desired().name();
   }
   return wait;
 }
@@ -149,23 +151,24 @@ Verdict StartAlone(const View& view, const MemberView& survivor) {
 Verdict Recover(const View& view) {
   if (!view.formed() || Sealing(view) != nullptr) return std::nullopt;
   if (view.HasQuorum()) {
-    if (Consent(view).empty()) return std::nullopt;
+    if (RecoveryApproval(view).empty()) return std::nullopt;
     constexpr PlanMaker kIdle{kRule, api::Operation::kNone};
     return kIdle.Act(EndRecovery{}, "",
-                     "the cluster has a quorum: the consent to a recovery is taken back");
+                     "the cluster has quorum, so the recovery approval is removed");
   }
-  // The members of an earlier time are coming back. If they do not, the cluster can return to the
-  // ones that it had before.
+  // An undo is restarting the former members. If they do not start, the user can revert to the
+  // members that ran before them.
   if (!view.desired().former.returning.empty()) return std::nullopt;
   if (IsRecoveringFromSurvivor(view)) {
     const MemberView& survivor = *OnlyMember(view);
-    Verdict ended = EndOthers(view, survivor);
+    Verdict ended = StopOtherMembers(view, survivor);
     return ended ? std::move(ended) : StartAlone(view, survivor);
   }
-  const QuorumAssessment outlook = AssessQuorum(view);
-  if (!outlook.AllowsRecovery()) return std::nullopt;
-  if (!IsAgreed(view, *outlook.survivor) || !IsLostForAWhile(view)) return std::nullopt;
-  return LeaveBehind(view, *outlook.survivor);
+  const QuorumAssessment assessment = AssessQuorum(view);
+  if (!assessment.AllowsRecovery()) return std::nullopt;
+  if (!IsRecoveryApproved(view, *assessment.survivor) || !IsLostForAWhile(view))
+    return std::nullopt;
+  return LeaveBehind(view, *assessment.survivor);
 }
 
 }  // namespace quorate::op::plan

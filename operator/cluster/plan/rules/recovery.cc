@@ -16,7 +16,7 @@ void Append(std::string& list, const char* separator, const std::string& word) {
   list += (list.empty() ? "" : separator) + word;
 }
 
-// Its server has ended for good, although Kubernetes still calls its pod running.
+// Whether the server has failed permanently, although Kubernetes still reports its pod as running.
 bool HasUnusableData(const PodFacts& pod) {
   return !pod.ready && pod.last_exit &&
          pod.last_exit->code == static_cast<std::int32_t>(ExitCode::kDataUnusable);
@@ -32,7 +32,7 @@ bool IsLost(const MemberView& member, Cause cause) {
     case Cause::kWrongData:
     case Cause::kDataUnusable:
       return true;
-    case Cause::kNone:  // as for every member that leaves; this one has left
+    case Cause::kNone:  // always the case for a leaving member, so check its exit code
       return member.leaving && pod != nullptr && pod->last_exit &&
              pod->last_exit->code == static_cast<std::int32_t>(ExitCode::kRemoved);
     case Cause::kNodeSilent:
@@ -42,7 +42,7 @@ bool IsLost(const MemberView& member, Cause cause) {
   return false;
 }
 
-// A member with more of the log is greater. Of equal ones, one that can stay is.
+// A member with a more recent log ranks higher. On a tie, a member that can stay ranks higher.
 auto RankOf(const MemberView& member) {
   const ServerFacts& server = *member.server();
   return std::tuple(server.log_term, server.log_index, server.term, server.applied, !member.leaving,
@@ -53,26 +53,27 @@ bool IsNewer(const ServerFacts& log, const ServerFacts& other) {
   return std::tuple(log.log_term, log.log_index) > std::tuple(other.log_term, other.log_index);
 }
 
-// Why the cluster cannot go on from the survivor; "": it can.
-std::string ObstacleTo(const View& view, const QuorumAssessment& outlook) {
-  const MemberView& survivor = *outlook.survivor;
-  if (view.list_known()) return "a quorum still agrees on who is a member";
+// Returns why the cluster cannot be recovered from the survivor, or "" if it can.
+std::string RecoveryBlocker(const View& view, const QuorumAssessment& assessment) {
+  const MemberView& survivor = *assessment.survivor;
+  if (view.list_known()) return "a quorum still returns the member list";
   if (view.observed().outside.remembered.value_or(false)) {
-    return "members that the operator did not add may serve without it";
+    return "members that the operator did not add may be serving without it";
   }
   if (survivor.doomed || survivor.leaving) {
-    return survivor.name + " has the newest data and cannot stay";
+    return survivor.name + " has the newest data but cannot remain a member";
   }
   for (const MemberView& member : view.members()) {
     if (member.server() == nullptr || &member == &survivor || IsLeftBehind(member)) continue;
     const ServerFacts& server = *member.server();
     if (server.log_index.value == 0 || survivor.server()->log_index.value == 0) {
-      if (!server.learner) return "not every member says how new its data is";
+      if (!server.learner) return "not every member reports its last log index";
       continue;
     }
-    // Two voters agree on nothing that one of them lacks. Of more, the others may have done so.
-    const bool may_be_agreed = server.learner && outlook.voters > 2;
-    if (may_be_agreed && IsNewer(server, *survivor.server())) {
+    // With two voters, no entry is committed unless both have it. With more, the others may have
+    // committed entries that the survivor lacks.
+    const bool may_be_committed = server.learner && assessment.voters > 2;
+    if (may_be_committed && IsNewer(server, *survivor.server())) {
       return "the learner " + member.name + " has newer data";
     }
   }
@@ -90,34 +91,34 @@ bool HasLostItsData(const View& view, const MemberView& member) {
 }
 
 QuorumAssessment AssessQuorum(const View& view) {
-  QuorumAssessment outlook;
+  QuorumAssessment assessment;
   for (const MemberView& member : view.members()) {
     const bool left_behind = IsLeftBehind(member) && member.joined;
     if (!view.IsVoter(member) && !left_behind) continue;
     if (member.server() != nullptr && member.server()->learner) continue;
-    ++outlook.voters;
+    ++assessment.voters;
     if (member.server() != nullptr) {
-      ++outlook.answering;
-      const MemberView*& best = outlook.survivor;
+      ++assessment.answering;
+      const MemberView*& best = assessment.survivor;
       const bool counts = !left_behind && member.pod() != nullptr;
       if (counts && (best == nullptr || RankOf(member) > RankOf(*best))) best = &member;
       continue;
     }
     const auto [cause, evidence] = FindEvidence(view, member);
     const std::string symptom = cause == Cause::kNodeGone ? evidence : Symptom(member);
-    Append(outlook.missing, "; ",
-           member.name + ": " + (symptom.empty() ? "it does not answer" : symptom));
+    Append(assessment.missing, "; ",
+           member.name + ": " + (symptom.empty() ? "it is not responding" : symptom));
     const bool lost = left_behind || IsLost(member, cause);
-    if (lost) ++outlook.lost;
-    if (cause == Cause::kNodeGone) Append(outlook.machines, ", ", member.name);
-    Append(lost ? outlook.failed : outlook.undecided, ", ", member.name);
+    if (lost) ++assessment.lost;
+    if (cause == Cause::kNodeGone) Append(assessment.machines, ", ", member.name);
+    Append(lost ? assessment.failed : assessment.undecided, ", ", member.name);
   }
-  if (outlook.survivor != nullptr) outlook.obstacle = ObstacleTo(view, outlook);
-  return outlook;
+  if (assessment.survivor != nullptr) assessment.obstacle = RecoveryBlocker(view, assessment);
+  return assessment;
 }
 
-// A quorum has answered with the member list, even if no member knows a leader at this moment: then
-// the machines of those that were left behind have come back, or the survivor is alone already.
+// A known member list means that a quorum responded, even if no member has a leader right now. Then
+// either the members that were left behind are back, or the survivor is already alone.
 bool IsRecoveringFromSurvivor(const View& view) {
   if (!view.formed() || view.list_known() || Sealing(view) != nullptr) return false;
   return OnlyMember(view) != nullptr && std::ranges::any_of(view.members(), IsLeftBehind);
@@ -137,16 +138,16 @@ std::int64_t RevisionOnlyInBackups(const View& view, const MemberView& survivor)
 }
 
 std::string DescribeBackup(const RestoreCandidate& backup) {
-  std::string text = backup.name + " of " + api::FormatTime(backup.time) + ", revision " +
-                     std::to_string(backup.revision) + (backup.proven ? ", proven" : "");
+  std::string text = backup.name + " from " + api::FormatTime(backup.time) + ", revision " +
+                     std::to_string(backup.revision) + (backup.proven ? ", verified" : "");
   std::string end = backup.leads_on_to ? api::FormatPreciseTime(*backup.leads_on_to) : "";
   if (backup.leads_on_to_revision != 0) {
     end = "revision " + std::to_string(backup.leads_on_to_revision) +
-          (end.empty() ? "" : " of " + end);
+          (end.empty() ? "" : " at " + end);
   }
-  if (!end.empty()) text += ", and with the archive up to " + end;
+  if (!end.empty()) text += ", plus the archive up to " + end;
   if (!backup.doubt.empty()) text += ", but " + backup.doubt;
-  if (backup.given_up) text += ", of a state that gave way to an earlier one";
+  if (backup.given_up) text += ", from a timeline that a restore abandoned";
   return text;
 }
 
@@ -156,11 +157,11 @@ std::string RestoreCommand(const View& view, const RestoreCandidate& backup) {
 }
 
 std::string PodDeletionWait(const PodFacts& pod) {
-  std::string text = "pod " + pod.name + " to be gone";
+  std::string text = "pod " + pod.name + " to terminate";
   if (!pod.node_silent_since) return text;
   return text + "; its node " + pod.node +
-         " is silent: bring it back, or, if the volume can move, " +
-         "switch the machine off and run kubectl delete node " + pod.node;
+         " is unreachable: bring it back, or, if the volume can attach elsewhere, " +
+         "power off the machine and run kubectl delete node " + pod.node;
 }
 
 std::string RecoveryApprovalCommand(const View& view) {

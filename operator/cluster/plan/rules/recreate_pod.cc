@@ -1,7 +1,8 @@
-// Rule 7: give a member without a pod a new pod, on its own volume and with its own identity. That
-// is all that is needed after an eviction, a drain, or the deletion of one or all pods. Membership
-// does not change. The rule does not ask for a quorum, because this is how a quorum comes back.
-// The pod has the spec that the member had (member_spec.h), so it applies no pending update.
+// RecreatePod: give a member without a pod a new pod, on its own volume and with its own identity.
+// That is all that is needed after an eviction, a drain, or the deletion of one or all pods.
+// Membership does not change. The rule does not ask for a quorum, because this is how a quorum
+// comes back. The pod has the spec that the member had (member_spec.h), so it applies no pending
+// update.
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/rules/recovery.h"
@@ -10,7 +11,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kRecreate{"7 recreate a missing pod", api::Operation::kRecreate};
+constexpr PlanMaker kRecreate{"recreate a missing pod", api::Operation::kRecreate};
 
 Verdict ForMember(const View& view, const MemberView& member) {
   const PodFacts* pod = member.pod();
@@ -19,10 +20,10 @@ Verdict ForMember(const View& view, const MemberView& member) {
   const bool holds_data = member.volume() && member.volume()->terminating;
   if (pod && !pod->terminating && !holds_data &&
       (pod->phase == PodPhase::kFailed || pod->phase == PodPhase::kSucceeded)) {
-    return kRecreate.Act(
-        DeletePod{pod->name, pod->uid}, name,
-        "its pod ended for good" + (pod->problem.empty() ? std::string() : ": " + pod->problem),
-        {"CreatePod " + name});
+    return kRecreate.Act(DeletePod{pod->name, pod->uid}, name,
+                         "its pod has terminated and will not restart" +
+                             (pod->problem.empty() ? std::string() : ": " + pod->problem),
+                         {"CreatePod " + name});
   }
   // A voter is always on record, because its volume gets the member id before the promotion. If all
   // records are gone, any slot with a volume may be a member. Starting it does no harm: its server
@@ -31,16 +32,17 @@ Verdict ForMember(const View& view, const MemberView& member) {
   const bool may_be_member = member.joined || (no_records && member.volume() != nullptr);
   if (!may_be_member || !FailureEvidence(view, member).empty()) return std::nullopt;
   if (pod && pod->terminating) {
-    return kRecreate.Wait(name, name + " has no running pod", "pod " + pod->name + " to be gone");
+    return kRecreate.Wait(name, name + " has no running pod", "pod " + pod->name + " to terminate");
   }
   if (pod) return std::nullopt;
   if (member.volume()->terminating) {
-    return kRecreate.Wait(name, name + " has no pod and its volume claim is being deleted",
-                          "volume claim " + member.volume()->name + " to be gone");
+    return kRecreate.Wait(name, name + " has no pod, and its PVC is being deleted",
+                          "PVC " + member.volume()->name + " to be deleted");
   }
   CreatePod step = PodOf(view, member);
   step.source = SourceForMissingPod(view, member);
-  return kRecreate.Act(step, name, name + " has no pod: it gets one again on its own volume");
+  return kRecreate.Act(step, name,
+                       name + " has no pod; a new one is created on its existing volume");
 }
 
 }  // namespace

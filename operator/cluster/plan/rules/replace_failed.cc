@@ -1,7 +1,7 @@
-// Rule 10: replace a member that will not come back by itself. The failed member is removed first
-// (FinishInFlight completes the removal); then ScaleUp adds a fresh member with a new name and an
-// empty volume. A voter added beside a dead one would make the quorum larger, and so harder to
-// reach.
+// ReplaceFailed: replace a member that will not come back by itself. The failed member is removed
+// first (FinishInFlight completes the removal); then ScaleUp adds a fresh member with a new name
+// and an empty volume. A voter added beside a dead one would make the quorum larger, and so harder
+// to reach.
 //
 // Three things keep a replacement from coming too early. There must be evidence that the member
 // cannot come back (FailureEvidence): one that only does not answer may have lost its network. The
@@ -24,7 +24,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kReplace{"10 replace a failed member", api::Operation::kReplace};
+constexpr PlanMaker kReplace{"replace a failed member", api::Operation::kReplace};
 // After this time a new pod that does not answer counts as one that does not start.
 constexpr auto kStartsInTime = std::chrono::minutes(5);
 
@@ -41,10 +41,10 @@ int ReplacementsInLastHour(const View& view) {
 // What a new replacement has to wait for; "": it may begin now.
 std::string Hindrance(const View& view) {
   if (view.spec().repair.policy == api::Automation::kOff) {
-    return "a person to repair it, because repair.policy is Off";
+    return "a manual repair, because repair.policy is Off";
   }
   if (ReplacementsInLastHour(view) >= view.spec().repair.max_replacements_per_hour) {
-    return "an hour to pass: repair.maxReplacementsPerHour is used up";
+    return "an hour to pass, because repair.maxReplacementsPerHour is reached";
   }
   return "";
 }
@@ -104,34 +104,35 @@ bool IsOddOneOut(const View& view, const MemberView& member) {
 // What ends the wait of a member that does not start with the present spec.
 std::string WaysOut(const View& view, const MemberView& member, Cause cause) {
   if (FindFailedCanary(view) == &member) {
-    return "it to start; otherwise it goes back to the former spec by itself";
+    return "the member to start; otherwise it is rolled back to the previous spec automatically";
   }
   if (cause == Cause::kDataUnusable) {
-    return "the spec to be corrected, or volume claim " + member.volume()->name +
+    return "the spec to be corrected, or PVC " + member.volume()->name +
            " to be deleted if its data is damaged";
   }
   const std::string way = VersionRollbackCommand(view, member);
-  return "it to start, or the spec to be corrected" +
-         (way.empty() ? "" : ". To take the new version back: " + way);
+  return "the member to start, or the spec to be corrected" +
+         (way.empty() ? "" : ". To roll back the version: " + way);
 }
 
 // What an unhealthy member waits for while nothing proves that it has failed.
 std::string RecoveryOrReplacement(const View& view, const MemberView& member) {
   if (view.spec().repair.policy == api::Automation::kOff) {
-    return "it to recover; spec.repair.policy forbids a replacement";
+    return "the member to recover; spec.repair.policy does not allow a replacement";
   }
   if (const auto due = NodeLossDue(view, member)) {
-    return "it to recover; otherwise it is replaced at " + api::FormatTime(*due) +
+    return "the member to recover; otherwise it is replaced at " + api::FormatTime(*due) +
            " (spec.repair.nodeLossAfter)";
   }
   const bool node_is_away = (member.pod() && member.pod()->node_silent_since) ||
                             (member.volume() && member.volume()->no_usable_node);
   if (node_is_away && member.volume()) {
-    return "it to recover; with spec.repair.nodeLossAfter 0s it is not replaced. To replace it: "
-           "kubectl -n " +
+    return "the member to recover; it is not replaced because spec.repair.nodeLossAfter is 0s. To "
+           "replace it: kubectl -n " +
            view.desired().ns() + " delete pvc " + member.volume()->name + " --wait=false";
   }
-  return "it to recover; it is replaced only if it loses its data or node, or keeps crashing";
+  return "the member to recover; it is replaced only if it loses its data or node, or keeps "
+         "crashing";
 }
 
 Verdict ReplaceUnhealthy(const View& view, const MemberView& member) {
@@ -140,10 +141,10 @@ Verdict ReplaceUnhealthy(const View& view, const MemberView& member) {
   if (may_be_cured && IsOddOneOut(view, member)) return std::nullopt;
   const bool is_damage = cause == Cause::kDataUnusable && ServesElsewhere(view, member);
   if (SpecMayCause(cause) && !is_damage && StopsARoll(view, member)) {
-    constexpr PlanMaker kStoppedRoll{"10 replace a failed member", api::Operation::kRoll};
+    constexpr PlanMaker kStoppedRoll{"replace a failed member", api::Operation::kRoll};
     Plan wait = kStoppedRoll.Wait(member.name,
-                                  member.name + " does not start with the present spec: " +
-                                      Symptom(member) + "; the other members are left alone",
+                                  member.name + " does not start with the current spec: " +
+                                      Symptom(member) + "; the other members are not updated",
                                   WaysOut(view, member, cause));
     wait.look_again = EvidenceDue(view, member);
     return wait;
@@ -163,7 +164,7 @@ Verdict ReplaceUnhealthy(const View& view, const MemberView& member) {
                          "enough healthy members to replace it without losing quorum");
   }
   return Remove(member, evidence, reason,
-                {"MemberRemove " + member.name, "CreateSlot for a fresh member"});
+                {"MemberRemove " + member.name, "CreateSlot for a new member"});
 }
 
 // Whether the successor has found no room for repair.gracePeriod, and the members whose data
@@ -191,15 +192,15 @@ Verdict ReplaceDoomed(const View& view, const MemberView& doomed) {
   }
   if (IsSuccessorReady(view, doomed)) {
     return RetirePredecessor(kReplace, doomed, doom,
-                             reason + "; " + successor->name + " has all its data");
+                             reason + "; " + successor->name + " has caught up");
   }
   if (MustLeaveFirst(view, doomed, *successor)) {
     return RetirePredecessor(kReplace, doomed, doom,
-                             reason + "; " + successor->name + " finds no room beside it");
+                             reason + "; " + successor->name + " cannot be scheduled alongside it");
   }
   return kReplace.WaitBriefly(
       view, doomed.name, reason,
-      successor->name + " to take its place; do not delete pod " + doomed.name + " until then");
+      successor->name + " to replace it; do not delete pod " + doomed.name + " until then");
 }
 
 // The doomed member to replace next, the leader last. If there are too many members, ScaleDown

@@ -1,6 +1,6 @@
-// Rule 15: replace pods that were made from an older spec, for example from another spec.version.
-// Such a pod has another revision than the spec (desired.h). This rule ends it, and RecreatePod
-// makes the next one on the same volume.
+// Roll: replace pods that were made from an older spec, for example from another spec.version. Such
+// a pod has another revision than the spec (desired.h). This rule ends it, and RecreatePod makes
+// the next one on the same volume.
 //
 // A pod is also replaced if the file system of its volume grows only in this way (growth.h).
 //
@@ -39,7 +39,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr const char* kRollRule = "15 roll";
+constexpr const char* kRollRule = "roll";
 constexpr PlanMaker kRoll{kRollRule, api::Operation::kRoll};
 constexpr PlanMaker kRollLater{kRollRule, api::Operation::kNone};  // nothing is under way
 constexpr auto kSettle = std::chrono::seconds(10);       // from one ready pod to the next restart
@@ -84,7 +84,7 @@ Verdict EndPod(const View& view, const MemberView& member, PodSource source,
   Verdict verdict =
       WaitIfRefused(view, kRoll.Act(step, member.name, why, {"CreatePod " + member.name}));
   if (verdict->refused) {
-    verdict->reason += "; the present pod of " + member.name + " is left as it is";
+    verdict->reason += "; the current pod of " + member.name + " is not deleted";
   }
   return verdict;
 }
@@ -97,10 +97,12 @@ Verdict CureByNewSpec(const View& view) {
     if (member.doomed) continue;  // its data would end with the pod
     if (!MayRepairByUpdate(view, member) || !UpgradePrerequisite(view).empty()) continue;
     const bool goes_back = pod->revision == view.desired().given_up;
-    return EndPod(view, member, PodSource::kCurrent,
-                  member.name + " does not run (" + Symptom(member) + ") and its pod is from " +
-                      (goes_back ? "the changed spec: it goes back to the former one, with its data"
-                                 : "an older spec"));
+    return EndPod(
+        view, member, PodSource::kCurrent,
+        member.name + " is not running (" + Symptom(member) + ") and its pod has " +
+            (goes_back
+                 ? "the failed spec, so it is rolled back to the previous one and keeps its data"
+                 : "an outdated spec"));
   }
   return std::nullopt;
 }
@@ -110,22 +112,23 @@ std::string HowToTakeBack(const View& view, const MemberView& late) {
   const auto& created = late.pod()->created;
   if (!created || view.now() - *created < kFairTime) return "";
   const std::string way = VersionRollbackCommand(view, late);
-  return way.empty() ? "" : ". To take the new version back: " + way;
+  return way.empty() ? "" : ". To roll back the version: " + way;
 }
 
 // What has to happen before any member is restarted; nullopt: nothing.
 Verdict Obstacle(const View& view, const MemberView& member, const std::string& why) {
   if (!view.AllQuiet()) {
-    return kRoll.Wait(member.name, why, "every member to be healthy and no other change to run");
+    return kRoll.Wait(member.name, why, "all members to be healthy and other changes to finish");
   }
   if (view.healthy_voters() < view.spec().replicas) {
     return kRoll.Wait(member.name, why,
-                      Count(view.spec().replicas, "voter") + " to run, as spec.replicas asks; " +
-                          std::to_string(view.healthy_voters()) + " do");
+                      Count(view.spec().replicas, "voter") +
+                          " to be running, as spec.replicas requests (currently " +
+                          std::to_string(view.healthy_voters()) + ")");
   }
   if (HasAlarm(view, "CORRUPT")) {
     return kRoll.Wait(member.name, why,
-                      "the alarm CORRUPT to be cleared: members hold different data");
+                      "the alarm CORRUPT to be cleared, because members hold different data");
   }
   if (const MemberView* doomed = view.Doomed()) {
     return kRoll.Wait(member.name, why,
@@ -154,15 +157,15 @@ Verdict UpdateObstacle(const View& view, const MemberView& member, const std::st
   // GrowVolumes reports the operation, or that it is paused.
   return kRollLater.Wait(member.name, why,
                          "the volume of " + member.name +
-                             " to reach storage.size, from which the new quota follows; if it "
+                             " to reach storage.size, which determines the new quota; if it "
                              "cannot, lower storage.size or set config.quotaBackend");
 }
 
 Verdict Restart(const View& view, const MemberView& member, Disruption disruption) {
   std::string why = RollingUpdateProgress(view);
   if (NeedsNewPod(view, member)) {
-    why +=
-        "; the volume of " + member.name + " has grown, and its file system grows with a new pod";
+    why += "; the volume of " + member.name +
+           " was expanded, and resizing its file system requires a pod restart";
   }
   const bool updates = disruption == Disruption::kUpdate;
   if (Verdict wait = updates ? UpdateObstacle(view, member, why) : std::nullopt) return wait;
@@ -179,7 +182,7 @@ Verdict Restart(const View& view, const MemberView& member, Disruption disruptio
   if (member.leader) {
     if (const MemberView* next_leader = view.BestVoterBut(member)) {
       return kRoll.Act(MoveLeader{member.name, next_leader->name, next_leader->listed->id},
-                       member.name, why + "; " + member.name + " hands over its leadership first",
+                       member.name, why + "; " + member.name + " transfers its leadership first",
                        restart());
     }
   }
@@ -206,11 +209,11 @@ int EaseOfRestart(const View& view, const MemberView& member) {
 Verdict TellOfFailure(const View& view) {
   if (view.desired().given_up.empty()) return std::nullopt;
   const api::UpdateStatus& update = view.desired().cluster.status.update;
-  Plan wait = kRollLater.Wait(update.member,
-                              update.member + " failed with the changed spec (" + update.reason +
-                                  ") and went back to the former one; the other members were left "
-                                  "alone",
-                              RollbackAdvice(view));
+  Plan wait = kRollLater.Wait(
+      update.member,
+      update.member + " failed with the new spec (" + update.reason +
+          ") and was rolled back to the previous one; the other members were not updated",
+      RollbackAdvice(view));
   wait.hopeless = true;
   return wait;
 }

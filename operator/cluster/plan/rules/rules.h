@@ -2,8 +2,7 @@
 // they are asked.
 //
 // A rule answers nothing (it does not apply), a plan with a step, a plan that waits, or a plan that
-// stops all rules. Its comment has its number, which operator/README.md and the status use too.
-// Number 9 is free for a rule that does not exist yet: corruption.
+// stops all rules. operator/README.md lists what each rule does.
 //
 // Thread: pure.
 #pragma once
@@ -19,34 +18,35 @@ namespace quorate::op::plan {
 using Verdict = std::optional<Plan>;
 using Rule = Verdict (*)(const View&);
 
-Verdict Finalize(const View& view);          // 1
-Verdict Paused(const View& view);            // 2
-Verdict Reattach(const View& view);          // objects that were re-created with new UIDs
-Verdict RestoreInPlace(const View& view);    // the cluster returns to an earlier state
-Verdict Adopt(const View& view);             // volumes that an earlier cluster of this name left
-Verdict IdentityConflict(const View& view);  // 3
-Verdict UndoRecovery(const View& view);      // goes back to members that a recovery left behind
-Verdict Surroundings(const View& view);      // finalizer, Services, cluster id, budget, labels
-Verdict Hibernate(const View& view);         // replicas is 0: stops pods, keeps members and volumes
-Verdict FinishInFlight(const View& view);    // 4
-Verdict Recover(const View& view);           // 5
-Verdict TotalLoss(const View& view);         // no member has data left: returns to a backup
-Verdict MigrateIn(const View& view);         // joins the etcd cluster that the data comes from
-Verdict Bootstrap(const View& view);         // 6
-Verdict RecreatePod(const View& view);       // 7
-Verdict ChangeServer(const View& view);      // spec.server: the members run another program
-Verdict GrowVolumes(const View& view);       // 8
-Verdict ReplaceFailed(const View& view);     // 10
-Verdict TlsHandshake(const View& view);      // members run, but TLS handshakes with them fail
-Verdict QuorumLost(const View& view);        // 11
-Verdict ReclaimSpace(const View& view);      // 12
-Verdict Learner(const View& view);           // 13
-Verdict Encrypt(const View& view);           // 14
-Verdict Roll(const View& view);              // 15
-Verdict ScaleDown(const View& view);         // 16
-Verdict ScaleUp(const View& view);           // 17
-Verdict Move(const View& view);              // 18
-Verdict Nothing(const View& view);           // 19
+Verdict Finalize(const View& view);
+Verdict Paused(const View& view);
+Verdict Reattach(const View& view);
+Verdict RestoreInPlace(const View& view);
+Verdict Adopt(const View& view);
+Verdict IdentityConflict(const View& view);
+Verdict UndoRecovery(const View& view);
+Verdict Surroundings(const View& view);
+Verdict Hibernate(const View& view);
+Verdict CheckDataSource(const View& view);
+Verdict FinishInFlight(const View& view);
+Verdict Recover(const View& view);
+Verdict TotalLoss(const View& view);
+Verdict MigrateIn(const View& view);
+Verdict Bootstrap(const View& view);
+Verdict RecreatePod(const View& view);
+Verdict ChangeServer(const View& view);
+Verdict GrowVolumes(const View& view);
+Verdict ReplaceFailed(const View& view);
+Verdict TlsHandshake(const View& view);
+Verdict QuorumLost(const View& view);
+Verdict ReclaimSpace(const View& view);
+Verdict Learner(const View& view);
+Verdict Encrypt(const View& view);
+Verdict Roll(const View& view);
+Verdict ScaleDown(const View& view);
+Verdict ScaleUp(const View& view);
+Verdict Move(const View& view);
+Verdict Nothing(const View& view);
 
 std::span<const Rule> RulesInOrder();
 

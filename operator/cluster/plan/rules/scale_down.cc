@@ -1,4 +1,4 @@
-// Rule 16: there are too many members. One leaves at a time: first a member that is not a voter
+// ScaleDown: there are too many members. One leaves at a time: first a member that is not a voter
 // yet, then an unhealthy one or one that is being replaced, then the newest follower, and the
 // leader last.
 //
@@ -14,7 +14,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr PlanMaker kScaleDown{"16 scale down", api::Operation::kScaleDown};
+constexpr PlanMaker kScaleDown{"scale down", api::Operation::kScaleDown};
 
 // The order of removals: the member with the highest number goes first.
 int EaseOfRemoval(const MemberView& member) {
@@ -43,19 +43,20 @@ const MemberView* NextStranger(const View& view) {
 }
 
 Verdict RemoveStrangers(const View& view) {
-  const PlanMaker plans{"16 scale down",
+  const PlanMaker plans{"scale down",
                         view.MovesIn() ? api::Operation::kMigrate : api::Operation::kScaleDown};
   const MemberView* next = NextStranger(view);
   if (next == nullptr) return std::nullopt;
   const std::string why =
-      (view.MovesIn() ? MigrationProgress(view) : next->name + " was not added by this operator") +
+      (view.MovesIn() ? MigrationProgress(view) : next->name + " was not added by the operator") +
       "; spec.repair.foreignMembers is Remove";
   for (const MemberView& member : view.members()) {
     if (member.slot != nullptr || !member.leader) continue;
     const MemberView* ours = view.BestVoterBut(member);
     if (ours == nullptr || ours->slot == nullptr) continue;
     return plans.Act(MoveLeader{member.name, ours->name, ours->listed->id}, ours->name,
-                     why + "; one of ours leads from now on", {"MemberRemove " + next->name});
+                     why + "; leadership is transferred to a managed member",
+                     {"MemberRemove " + next->name});
   }
   if (!view.MayRemove(*next)) {
     return plans.WaitBriefly(view, next->name, why,
@@ -67,7 +68,7 @@ Verdict RemoveStrangers(const View& view) {
 
 // The old cluster's members stay until a person has moved the clients.
 Verdict AwaitClients(const View& view) {
-  constexpr PlanMaker kMovedIn{"16 scale down", api::Operation::kMigrate};
+  constexpr PlanMaker kMovedIn{"scale down", api::Operation::kMigrate};
   return kMovedIn.Wait("", MigrationProgress(view),
                        "your clients to use " + model::ServiceUrl(view.desired().cluster) +
                            "; then set spec.repair.foreignMembers to Remove");
@@ -87,8 +88,9 @@ Verdict ScaleDown(const View& view) {
   if (!view.formed()) return std::nullopt;
   if (view.active() <= view.spec().replicas) return DealWithStrangers(view);
   if (!view.list_known()) return std::nullopt;  // QuorumLost says so
-  const std::string why = "spec.replicas is " + std::to_string(view.spec().replicas) + ", there " +
-                          (view.active() == 1 ? "is " : "are ") + Count(view.active(), "member");
+  const std::string why = "spec.replicas is " + std::to_string(view.spec().replicas) +
+                          ", but there " + (view.active() == 1 ? "is " : "are ") +
+                          Count(view.active(), "member");
   const MemberView* victim = nullptr;
   bool leaving = false;
   for (const MemberView& member : view.members()) {
@@ -100,7 +102,7 @@ Verdict ScaleDown(const View& view) {
   if (leaving || (victim->listed && !view.MayRemove(*victim))) {
     return kScaleDown.WaitBriefly(
         view, victim->name, why,
-        leaving ? "the member before to be gone"
+        leaving ? "the previous member removal to finish"
                 : "enough healthy members to remove it without losing quorum");
   }
   return kScaleDown.Act(MarkLeaving{victim->name, api::SlotReason::kScaleDown, why,

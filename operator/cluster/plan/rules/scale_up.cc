@@ -1,4 +1,4 @@
-// Rule 17: there are too few members. Records a slot for one more, and FinishInFlight brings that
+// ScaleUp: there are too few members. Records a slot for one more, and FinishInFlight brings that
 // member up. One at a time, and only while every present member is healthy.
 //
 // A member that somebody else has added counts, unless it is to leave: the cluster moves in from
@@ -33,9 +33,9 @@ int PresentMembers(const View& view) {
 }
 
 std::string WhyGrow(const View& view, const std::string& vacant) {
-  if (!vacant.empty()) return vacant + " is gone: a fresh member takes its place";
+  if (!vacant.empty()) return vacant + " was removed; a new member replaces it";
   if (view.MovesIn()) return MigrationProgress(view);
-  return "spec.replicas is " + std::to_string(view.spec().replicas) + ", there " +
+  return "spec.replicas is " + std::to_string(view.spec().replicas) + ", but there " +
          (view.active() == 1 ? "is " : "are ") + Count(view.active(), "member");
 }
 
@@ -46,7 +46,7 @@ Verdict PauseAfterVainJoin(const View& view, const PlanMaker& plans) {
   const Time next = *vain->spec.leave->time + kFailedJoinBackoff;
   Plan wait = plans.Wait(vain->meta.name,
                          vain->meta.name + " was removed again: " + vain->spec.leave->message,
-                         "the machines of the old cluster to reach names such as " +
+                         "the machines of the source cluster to reach addresses such as " +
                              PeerUrl(view.desired(), vain->meta.name) +
                              "; the next attempt is at " + api::FormatTime(next));
   wait.hopeless = true;
@@ -59,7 +59,7 @@ Verdict PauseAfterVainJoin(const View& view, const PlanMaker& plans) {
 Verdict ScaleUp(const View& view) {
   if (!view.formed() || PresentMembers(view) >= view.spec().replicas) return std::nullopt;
   const std::string vacant = VacantPlace(view);
-  const PlanMaker plans{"17 scale up",
+  const PlanMaker plans{"scale up",
                         vacant.empty() ? api::Operation::kScaleUp : api::Operation::kReplace};
   const std::string why = WhyGrow(view, vacant);
   if (Verdict pause = PauseAfterVainJoin(view, plans)) return pause;
@@ -68,13 +68,13 @@ Verdict ScaleUp(const View& view) {
       [](const MemberView& member) { return member.pod() && member.pod()->starts_new; });
   if (!view.AllQuiet() || !sealed) {
     return plans.WaitBriefly(view, "", why,
-                             "every present member to be healthy and no other change to run");
+                             "all members to be healthy and other changes to finish");
   }
   const std::string& name = view.observed().fresh_name;
   const auto reason = vacant.empty() ? api::SlotReason::kScaleUp : api::SlotReason::kReplace;
   return plans.Act(CreateSlot{name, api::JoinMode::kLearner, reason, vacant}, name, why,
                    {"CreateVolume " + name, "CreatePod " + name, "MemberAdd " + name,
-                    "MemberPromote " + name + " once it caught up"});
+                    "MemberPromote " + name + " once it has caught up"});
 }
 
 }  // namespace quorate::op::plan

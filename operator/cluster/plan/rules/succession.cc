@@ -28,12 +28,12 @@ Plan CreateSuccessor(const View& view, const PlanMaker& plans, const MemberView&
   const bool paused = hold && !hold->in_progress();
   if (!paused && !view.AllQuiet()) {
     return plans.WaitBriefly(view, old.name, why,
-                             "every member to be healthy and no other change to run");
+                             "all members to be healthy and other changes to finish");
   }
-  if (hold) return AwaitGate(view, plans, *hold, old, why, {"CreateSlot for a fresh member"});
+  if (hold) return AwaitGate(view, plans, *hold, old, why, {"CreateSlot for a new member"});
   const std::string& name = view.observed().fresh_name;
   return plans.Act(CreateSlot{name, api::JoinMode::kLearner, SlotReasonOf(disruption), old.name},
-                   name, why + "; a fresh member comes first",
+                   name, why + "; the replacement is added first",
                    {"CreateVolume " + name, "CreatePod " + name, "MemberAdd " + name,
                     "MemberPromote " + name, "MemberRemove " + old.name});
 }
@@ -59,8 +59,8 @@ Verdict AwaitRetry(const View& view, const PlanMaker& plans, const MemberView& o
 }
 
 bool IsSuccessorReady(const View& view, const MemberView& old) {
-  const MemberView* fresh = old.successor;
-  return fresh && fresh->voter() && fresh->healthy && view.MayRemove(old);
+  const MemberView* successor = old.successor;
+  return successor && successor->voter() && successor->healthy && view.MayRemove(old);
 }
 
 Plan RetirePredecessor(const PlanMaker& plans, const MemberView& old, const std::string& evidence,

@@ -1,12 +1,11 @@
-// Succession: replaces a member that still runs. The fresh member comes first, and the old one
-// leaves last, so that there is always one copy of the data more, never one less.
+// Succession: replaces a member that is still running. The new member is added before the old one
+// is removed, so that the number of copies of the data never drops.
 //
-// A rule that wants another member in the place of an old one calls CreateSuccessor(). The fresh
-// slot names the old member in spec.replaces, which makes it MemberView::successor. FinishInFlight
-// brings the fresh member up, Learner promotes it, and then the old one is dismissed: by
-// FinishInFlight, or by ReplaceFailed if it is doomed. If the reason for the change ends in the
-// meantime, the change is finished all the same; only a learner with a server that is no longer
-// wanted is dropped.
+// A rule that wants to replace a member calls CreateSuccessor(). The new slot names the old member
+// in spec.replaces, which makes it MemberView::successor. FinishInFlight starts the new member,
+// Learner promotes it, and then the old one is removed: by FinishInFlight, or by ReplaceFailed if
+// it is doomed. If the reason for the change disappears in the meantime, the change is still
+// completed; only a learner whose server is no longer wanted is dropped.
 //
 // Thread: pure.
 #pragma once
@@ -18,19 +17,19 @@
 
 namespace quorate::op::plan {
 
-// Records the fresh member, once the gate (gate.h) is open for this disruption and no other change
-// is under way.
+// Creates the new member's slot, once the gate (gate.h) is open for this disruption and no other
+// change is in progress.
 Plan CreateSuccessor(const View& view, const PlanMaker& plans, const MemberView& old,
                      Disruption disruption, const std::string& why);
 
-// The wait after a fresh member was dropped (placement.h); nullopt: the next attempt may start.
+// The backoff after a new member was dropped (placement.h); nullopt if the next attempt may start.
 Verdict AwaitRetry(const View& view, const PlanMaker& plans, const MemberView& old,
                    const std::string& why);
 
-// Whether the old member's successor votes and serves, and the cluster can do without the old one.
+// Whether the old member's successor is a healthy voter, and the old member can be removed safely.
 bool IsSuccessorReady(const View& view, const MemberView& old);
 
-// Records that the old member leaves, because of `evidence`.
+// Marks the old member as leaving, with `evidence` as the reason.
 Plan RetirePredecessor(const PlanMaker& plans, const MemberView& old, const std::string& evidence,
                        const std::string& why);
 

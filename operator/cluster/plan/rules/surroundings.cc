@@ -45,16 +45,17 @@ std::int32_t BudgetWanted(const View& view) {
 
 std::string WhyBudget(const View& view, std::int32_t wanted) {
   if (!view.spec().disruption.pdb) return "disruption.pdb is false";
-  if (wanted == 0 && view.strangers() > 0) return "the members of the old cluster are a quorum";
-  if (wanted == 0) return "the only voter may be evicted: its pod comes back on its volume";
+  if (wanted == 0 && view.strangers() > 0)
+    return "the members of the source cluster form a quorum by themselves";
+  if (wanted == 0)
+    return "the only voter may be evicted, because its pod restarts on the same volume";
   if (view.Doomed()) {
-    return "no member may be evicted while the volume claim of " + view.Doomed()->name +
-           " is being deleted";
+    return "no member may be evicted while the PVC of " + view.Doomed()->name + " is being deleted";
   }
   if (wanted == 1 && view.strangers() == 0 && MovesMembers(view)) {
-    return "a drain waits until a fresh member on another node has taken the place of the only one";
+    return "a drain waits until the only member has been replaced by one on another node";
   }
-  return "evictions must leave at least " + Count(wanted, "voter") + " running, for the quorum";
+  return "evictions must leave at least " + Count(wanted, "voter") + " running to keep quorum";
 }
 
 Verdict NameVolume(const View& view) {
@@ -65,7 +66,7 @@ Verdict NameVolume(const View& view) {
     return kSurroundings.Act(
         BindVolume{member.name, volume->uid, view.cluster_id(), member.listed->id}, member.name,
         "its volume now holds the data of member " + ToHex(member.listed->id.value) +
-            " and must never serve another one");
+            " and must never be used by another member");
   }
   return std::nullopt;
 }
@@ -89,7 +90,8 @@ Verdict NamePod(const View& view) {
         LabelPod{pod->name, pod->uid, role}, member.name,
         serves && member.leaving
             ? "its vote is needed for its own removal, so its pod must not be evicted"
-            : "only voters that stay serve clients and count in the disruption budget");
+            : "only voters that are not being removed serve clients and count in the "
+              "PodDisruptionBudget");
   }
   return std::nullopt;
 }
@@ -109,7 +111,7 @@ Verdict EnsureServicesOf(const View& view) {
   const Observed& observed = view.observed();
   if (observed.peer_service && observed.client_service) return std::nullopt;
   return kSurroundings.Act(EnsureServices{}, "",
-                           "members and clients find each other through Services");
+                           "members and clients need Services to find each other");
 }
 
 Verdict EnsureOwners(const View& view) {
@@ -126,16 +128,17 @@ Verdict EnsureNetworkPolicyOf(const View& view) {
   if (policy.right || !policy.problem.empty()) return std::nullopt;
   return kSurroundings.Act(
       EnsureNetworkPolicy{}, "",
-      policy.asked.empty() ? "networkPolicy.enabled is false, so the policy of this cluster goes"
-                           : "only members, the operator, backups and the clients of this cluster "
-                             "may connect, as spec.networkPolicy asks");
+      policy.asked.empty()
+          ? "networkPolicy.enabled is false, so the cluster's NetworkPolicy is deleted"
+          : "spec.networkPolicy allows connections only from members, the operator, backups and "
+            "the cluster's clients");
 }
 
 // Before any pod is made, because a pod waits for the Secrets that it mounts.
 Verdict EnsureCertificatesOf(const View& view) {
   const CertificateFacts& certificates = view.observed().certificates;
   if (!certificates.problem.empty()) {
-    const char* what = "clients and members cannot be given certificates";
+    const char* what = "certificates for clients and members are not available";
     // Without them the first pod would never start. cert-manager issues them by itself, and nobody
     // tells the operator when it has.
     if (!view.formed() && view.spec().tls.mode == api::TlsMode::kCertManager) {
@@ -157,17 +160,17 @@ Verdict Identify(const View& view) {
   const Observed& observed = view.observed();
   if (!observed.has_finalizer) {
     return kSurroundings.Act(
-        AddFinalizer{}, "",
-        "the operator takes the cluster on, and will clean up when it is deleted");
+        AddFinalizer{}, "", "the finalizer lets the operator clean up when the cluster is deleted");
   }
   if (!observed.service_problem.empty()) {
     return kSurroundings.Stop(observed.service_problem,
-                              "that object to be removed, or the cluster to be named differently");
+                              "that object to be deleted, or the cluster to be given another name");
   }
   if (!view.formed()) return std::nullopt;
   if (ParseHex(observed.annotated_cluster_id).value_or(0) != view.cluster_id().value) {
-    return kSurroundings.Act(LatchClusterId{view.cluster_id()}, "",
-                             "the cluster was formed: it must never be formed a second time");
+    return kSurroundings.Act(
+        LatchClusterId{view.cluster_id()}, "",
+        "the cluster was bootstrapped; recording its ID prevents a second bootstrap");
   }
   return NameVolume(view);
 }
@@ -190,7 +193,7 @@ Verdict Find(const View& view) {
 
 Verdict Surroundings(const View& view) {
   Verdict verdict = Find(view);
-  // Rule 6 recognises by this operation that the seed's pod is being made again. So every status
+  // Bootstrap recognises by this operation that the seed's pod is being made again. So every status
   // written until then must have it.
   if (verdict && (IsToBeSealed(view) || Sealing(view) != nullptr)) {
     verdict->operation = api::Operation::kBootstrap;

@@ -1,9 +1,11 @@
-// Asked before QuorumLost: members run, but the operator's TLS handshakes with them fail. That says
-// nothing about their quorum, so the status names the handshake, and nothing is removed.
+// TlsHandshake: members are running, but the operator's TLS handshakes with them fail. That says
+// nothing about their quorum, so the status reports the handshake failure, and no member is
+// removed. This rule runs before QuorumLost.
 //
-// Quorate's server reads changed certificates by itself. etcd reads its CAs only when it starts: if
+// Quorate's server reloads changed certificates by itself. etcd reads its CAs only at startup: if
 // the CA and the members' Secret were lost together, it rejects the operator and its peers until it
-// is restarted. Roll would wait for a quorum that the operator cannot see, so this rule does it.
+// is restarted. Roll would wait for a quorum that the operator cannot see, so this rule restarts
+// it.
 #include <algorithm>
 
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -46,8 +48,8 @@ Verdict TlsHandshake(const View& view) {
   const std::string& cause =
       certificates.problem.empty() ? certificates.defect : certificates.problem;
   return kHandshake.Wait(
-      "", view.observed().tls_problem + "; the members may still serve, and nothing is removed",
-      cause.empty() ? "the members to read the current certificates, which takes up to two minutes"
+      "", view.observed().tls_problem + "; the members may still be serving, and none is removed",
+      cause.empty() ? "the members to reload their certificates, which takes up to two minutes"
                     : "usable certificates: " + cause);
 }
 

@@ -1,20 +1,20 @@
-// No member has data left: every voter's volume is gone. Nothing brings that data back, so the
-// cluster can only return to a backup. The status lists the backups, and a person names one of them
-// in an annotation. With spec.repair.totalLoss Auto the operator takes the newest that was proven,
-// and goes on to the end of the archive if there is one.
+// TotalLoss: the volume of every voter is gone, so the cluster can only be restored from a backup.
+// The status lists the backups, and the user names one of them in an annotation. With
+// spec.repair.totalLoss Auto, the operator takes the newest verified backup, and replays the
+// archive to its end if there is one.
 //
-// This rule makes an approved EtcdRestore, so that the return is on record and can be seen like any
-// other (RestoreInPlace). Without a person that happens once: as long as the EtcdRestore exists, or
-// the cluster lives on what it brought back.
+// This rule creates an approved EtcdRestore, so that the restore is recorded and visible like any
+// other (RestoreInPlace). The operator does that automatically only once: not again while the
+// EtcdRestore exists, or while the cluster runs on the data that it restored.
 //
-// The annotation also works when the quorum is lost for good and a member is left: the archive may
-// have writes that this member lacks (QuorumLost says so).
+// The annotation also works when quorum is permanently lost and a member survives, because the
+// archive may have writes that this member lacks (QuorumLost reports that).
 //
-// If the store that has the newest changes does not answer, the operator waits: it may come back. A
-// person may do without these changes, and take the copy in the second store.
+// If the backup store with the newest changes is unreachable, the operator waits, because it may
+// recover. The user may give up these changes and choose the copy in the second store.
 //
-// Silent members, unreadable data and volumes on nodes whose Node object is gone are no total loss
-// for which the operator acts by itself: another image or a machine that is switched on may bring
+// The operator does not restore automatically for members that are not responding, unreadable data,
+// or volumes on nodes whose Node object is gone: another image, or powering on a machine, may bring
 // the data back.
 #include <algorithm>
 #include <chrono>
@@ -31,7 +31,8 @@ namespace {
 constexpr const char* kLossRule = "total loss";
 constexpr PlanMaker kTotalLoss{kLossRule, api::Operation::kBlocked};
 
-// The backup that the user has named; nullptr: none. "latest" is the one that loses the least.
+// Returns the backup that the user has named, or nullptr. "latest" is the one that loses the least
+// data.
 const RestoreCandidate* NamedBackup(const View& view) {
   const api::Labels& annotations = view.desired().cluster.meta.annotations;
   const auto found = annotations.find(std::string(api::kAnnotationRecover));
@@ -42,7 +43,7 @@ const RestoreCandidate* NamedBackup(const View& view) {
   return found->second == "latest" ? &backups.front() : nullptr;
 }
 
-// Whether the volume of every voter is gone, and no other volume has data of the cluster as it was.
+// Whether the volume of every voter is gone, and no other volume holds the cluster's current data.
 bool IsTotal(const View& view) {
   int voters = 0;
   for (const MemberView& member : view.members()) {
@@ -58,23 +59,24 @@ bool IsTotal(const View& view) {
 }
 
 bool IsLastingLoss(const View& view) {
-  constexpr auto kElections = std::chrono::seconds(30);  // as Recover
+  constexpr auto kElections = std::chrono::seconds(30);  // as in Recover
   const api::PlanStatus& plan = view.desired().cluster.status.plan;
   return plan.operation == api::Operation::kBlocked && plan.since &&
          view.now() - *plan.since >= kElections;
 }
 
-// Whether the EtcdRestore has ended, well or not.
-bool IsOver(const RestoreCandidateFacts& comeback) {
+// Whether the EtcdRestore has completed or failed.
+bool HasRestoreFinished(const RestoreCandidateFacts& comeback) {
   return comeback.phase == api::RestorePhase::kCompleted ||
          comeback.phase == api::RestorePhase::kFailed;
 }
 
-// Whether the operator may choose a backup by itself, which it does once.
-bool AgreesToRestore(const View& view) {
+// Whether the operator may choose a backup automatically, which it does only once.
+bool MayRestoreAutomatically(const View& view) {
   if (view.spec().repair.total_loss != api::Automation::kAuto) return false;
   const RestoreCandidateFacts& comeback = view.observed().comeback;
-  if (IsOver(comeback) || view.desired().incarnation.name == comeback.restore) return false;
+  if (HasRestoreFinished(comeback) || view.desired().incarnation.name == comeback.restore)
+    return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
     if (!view.IsVoter(member)) return true;
     return FindEvidence(view, member).cause == Cause::kDataGone && member.unhealthy_since &&
@@ -82,11 +84,11 @@ bool AgreesToRestore(const View& view) {
   });
 }
 
-// nullptr: nobody has chosen one.
+// Returns nullptr if neither the user nor the operator has chosen a backup.
 const RestoreCandidate* Chosen(const View& view) {
   const auto& backups = view.observed().comeback.backups;
   if (const RestoreCandidate* named = NamedBackup(view)) return named;
-  if (!AgreesToRestore(view)) return nullptr;
+  if (!MayRestoreAutomatically(view)) return nullptr;
   const auto proven = std::ranges::find_if(
       backups, [](const RestoreCandidate& backup) { return backup.proven && !backup.given_up; });
   return proven == backups.end() || !proven->doubt.empty() ? nullptr : &*proven;
@@ -97,7 +99,7 @@ bool PrefersBackupToSurvivor(const View& view) {
          view.desired().former.returning.empty() && AssessQuorum(view).AllowsRecovery();
 }
 
-// The revision goes first, because the status has the archive's end only to the second.
+// The revision is preferred, because the status has the end of the archive only to the second.
 StartRestore MakeStartRestore(const RestoreCandidateFacts& comeback, const RestoreCandidate& backup,
                               bool total) {
   StartRestore step{.restore = comeback.restore, .backup = backup.name, .total_loss = total};
@@ -106,11 +108,11 @@ StartRestore MakeStartRestore(const RestoreCandidateFacts& comeback, const Resto
   return step;
 }
 
-// What a person can do.
-std::string WaysOutOf(const View& view) {
+// Describes the user's options.
+std::string DescribeRestoreOptions(const View& view) {
   const auto& backups = view.observed().comeback.backups;
   if (backups.empty()) {
-    return "a backup, and there is none; if volumes were kept, look at them: kubectl -n " +
+    return "a backup, but none exists; if volumes were retained, inspect them: kubectl -n " +
            view.desired().ns() + " get pvc -l " + std::string(api::kLabelCluster) + "=" +
            view.desired().name();
   }
@@ -118,11 +120,11 @@ std::string WaysOutOf(const View& view) {
   for (const RestoreCandidate& backup : backups)
     list += (list.empty() ? "" : "; ") + DescribeBackup(backup);
   const std::string machines = AssessQuorum(view).machines;
-  return "a person to choose a backup (" + list + "). " +
+  return "you to choose a backup (" + list + "). " +
          (machines.empty()
               ? ""
-              : "First make sure that the machines of " + machines + " are switched off. ") +
-         "To return to the first: " + RestoreCommand(view, backups.front());
+              : "First make sure that the machines of " + machines + " are powered off. ") +
+         "To restore the first one: " + RestoreCommand(view, backups.front());
 }
 
 }  // namespace
@@ -134,31 +136,33 @@ Verdict TotalLoss(const View& view) {
   if (comeback.restore.empty()) return std::nullopt;
   const bool total = IsTotal(view);
   if (!total && !PrefersBackupToSurvivor(view)) return std::nullopt;
-  const std::string why = total ? "the volumes of all members are gone, and their data with them"
-                                : "the quorum is lost for good, and a backup was chosen instead of "
-                                  "the surviving member";
+  const std::string why =
+      total ? "the volumes of all members are lost, including their data"
+            : "quorum is permanently lost, and a backup was chosen instead of the surviving member";
   const RestoreCandidate* backup = Chosen(view);
   if (backup != nullptr && !comeback.phase) {
     if (!IsLastingLoss(view)) {
-      Plan wait = kTotalLoss.WaitBriefly(view, "", why, "this to last for half a minute");
+      Plan wait = kTotalLoss.WaitBriefly(view, "", why, "30 seconds to confirm the loss");
       return wait;
     }
-    constexpr PlanMaker kReturn{kLossRule, api::Operation::kRestore};
+    constexpr PlanMaker kRestoreAfterLoss{kLossRule, api::Operation::kRestore};
     return WaitIfRefused(
-        view, kReturn.Act(MakeStartRestore(comeback, *backup, total), "",
-                          why + "; the cluster returns to EtcdBackup " + DescribeBackup(*backup),
-                          {"BeginAnew", "CreateSlot for the first member"}));
+        view, kRestoreAfterLoss.Act(
+                  MakeStartRestore(comeback, *backup, total), "",
+                  why + "; the cluster is restored from EtcdBackup " + DescribeBackup(*backup),
+                  {"BeginAnew", "CreateSlot for the first member"}));
   }
-  if (comeback.phase && !IsOver(comeback)) {
+  if (comeback.phase && !HasRestoreFinished(comeback)) {
     const std::string how = comeback.message.empty() ? "" : ": " + comeback.message;
     return kTotalLoss.WaitBriefly(view, "", why,
-                                  "EtcdRestore " + comeback.restore + " to be carried out" + how);
+                                  "EtcdRestore " + comeback.restore + " to complete" + how);
   }
-  Plan wait = kTotalLoss.Wait("", why, WaysOutOf(view));
+  Plan wait = kTotalLoss.Wait("", why, DescribeRestoreOptions(view));
   if (!comeback.backups.empty()) wait.wait_reason = api::WaitReason::kRestoreApproval;
   if (backup != nullptr) {
-    wait.waiting_for = "EtcdRestore " + comeback.restore + " to be deleted, because it is over (" +
-                       comeback.message + "); then the cluster returns to this backup";
+    wait.waiting_for = "EtcdRestore " + comeback.restore +
+                       " to be deleted, because it has already finished (" + comeback.message +
+                       "); the cluster is then restored from this backup";
   }
   wait.hopeless = true;
   return wait;

@@ -1,13 +1,13 @@
-// Asked after the rules about identity: keeps the members of two states of one cluster apart, and
-// changes from one state to the other if a person asks for it (operator/model/former_members.h,
-// plan/undo.h).
+// UndoRecovery: keeps the members from before and after a quorum recovery apart, and switches from
+// one set to the other when the user asks for it (operator/model/former_members.h,
+// operator/cluster/plan/undo.h). This rule runs after the identity rules.
 //
-// The order keeps both from running at once. First all pods end; up to here the members start again
-// if the person takes the word back. Then one write makes the former members those that serve, and
-// the present ones those that are left behind. The records of the latter go, and their volumes are
-// kept. The former volumes are adopted, and RecordLostSlot (FinishInFlight) and RecreatePod bring
-// their members back. Once these have a quorum, the members that cannot come back leave the list.
-// No data is deleted, and the person can change back in the same way.
+// The order of steps prevents both sets from running at once. First all pods are stopped; up to
+// this point, the members restart if the user withdraws the approval. Then a single write swaps the
+// former members and the current ones. The EtcdMembers of the latter are deleted, and their volumes
+// are retained. The former volumes are adopted, and RecordLostSlot (FinishInFlight) and RecreatePod
+// restart their members. Once these have a quorum, the members that cannot restart are removed from
+// the member list. No data is deleted, and the user can switch back in the same way.
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
@@ -21,10 +21,10 @@ namespace {
 
 constexpr const char* kUndoRule = "undo a recovery";
 constexpr PlanMaker kUndo{kUndoRule, api::Operation::kRecover};
-constexpr const char* kGoesBack = "the cluster goes back to the members that it had left behind";
+constexpr const char* kUndoReason = "the cluster is reverting to its former members";
 
 // Waits while no other rule may start or remove a member.
-Plan WaitForEndOf(const PodFacts& pod, const std::string& reason) {
+Plan WaitForTermination(const PodFacts& pod, const std::string& reason) {
   Plan wait = kUndo.Wait(pod.name, reason, PodDeletionWait(pod));
   wait.exclusive = true;
   return wait;
@@ -37,10 +37,10 @@ bool IsAmong(const std::vector<model::FormerVolume>& volumes, const VolumeFacts*
 
 // ---- the members that are left behind
 
-Verdict EndLeftBehind(const View& view, const MemberView& member) {
-  const std::string why = member.name + " belongs to a state that the cluster has left behind";
+Verdict RemoveLeftBehind(const View& view, const MemberView& member) {
+  const std::string why = member.name + " is a former member that the cluster no longer uses";
   if (const PodFacts* pod = member.pod()) {
-    if (pod->terminating) return WaitForEndOf(*pod, why);
+    if (pod->terminating) return WaitForTermination(*pod, why);
     return kUndo.Act(DeletePod{pod->name, pod->uid}, member.name, why);
   }
   if (!member.leaving) {
@@ -49,11 +49,11 @@ Verdict EndLeftBehind(const View& view, const MemberView& member) {
                      member.name, why, {"DeleteSlot " + member.name});
   }
   if (view.list_known()) return std::nullopt;  // FinishInFlight removes it
-  return kUndo.Act(DeleteSlot{member.name}, member.name, why + "; its volume is kept");
+  return kUndo.Act(DeleteSlot{member.name}, member.name, why + "; its volume is retained");
 }
 
-// Whether the record of a member is one of the state that was left a moment ago, and has no volume
-// that would say so.
+// Whether the EtcdMember belongs to the set that was just swapped out, and has no volume that would
+// show this.
 bool IsLeftOver(const View& view, const MemberView& member) {
   const model::FormerMembers& former = view.desired().former;
   if (former.returning.empty() || view.list_known() || member.volume() != nullptr) return false;
@@ -61,34 +61,35 @@ bool IsLeftOver(const View& view, const MemberView& member) {
          former.returning.end();
 }
 
-// During a recovery, Recover and FinishInFlight end those that are left behind.
+// During a recovery, Recover and FinishInFlight stop the members that are left behind.
 Verdict KeepApart(const View& view) {
   const model::FormerMembers& former = view.desired().former;
   for (const MemberView& member : view.members()) {
     if (!IsAmong(former.volumes, member.volume()) && !IsLeftOver(view, member)) continue;
     if (!former.undone && IsLeftBehind(member)) continue;
-    if (Verdict end = EndLeftBehind(view, member)) return end;
+    if (Verdict end = RemoveLeftBehind(view, member)) return end;
   }
   for (const PodFacts& pod : view.observed().stray_pods) {
     if (std::ranges::find(former.volumes, pod.name, &model::FormerVolume::member) ==
         former.volumes.end()) {
       continue;
     }
-    const std::string why = pod.name + " belongs to a state that the cluster has left behind";
-    if (pod.terminating) return WaitForEndOf(pod, why);
+    const std::string why = pod.name + " is a former member that the cluster no longer uses";
+    if (pod.terminating) return WaitForTermination(pod, why);
     return kUndo.Act(DeletePod{pod.name, pod.uid}, pod.name, why);
   }
   for (const VolumeFacts& volume : view.observed().stray_volumes) {
     if (volume.retained || volume.terminating || !IsAmong(former.volumes, &volume)) continue;
     return kUndo.Act(RetainVolume{volume.name, volume.uid}, volume.member,
-                     "the cluster goes on without " + volume.member + "; its volume is kept");
+                     "the cluster continues without " + volume.member + "; its volume is retained");
   }
   return std::nullopt;
 }
 
 // ---- the members that serve again
 
-// A listed member of that time without a record: its volume is gone, or was the present one's.
+// Creates a slot for a listed member that has none, because its volume is lost or belonged to the
+// set that was swapped out.
 Verdict RecordListed(const View& view) {
   const model::FormerMembers& former = view.desired().former;
   for (const MemberView& member : view.members()) {
@@ -99,7 +100,7 @@ Verdict RecordListed(const View& view) {
         if (!api::HasPeerUrl(urls, view.desired().cluster, volume.member)) continue;
         return kUndo.Act(
             CreateSlot{volume.member, api::JoinMode::kLearner, api::SlotReason::kScaleUp, ""},
-            volume.member, volume.member + " was a member then, and cannot come back",
+            volume.member, volume.member + " is a former member that cannot be restarted",
             {"MemberRemove " + volume.member});
       }
     }
@@ -107,19 +108,19 @@ Verdict RecordListed(const View& view) {
   return std::nullopt;
 }
 
-Verdict BringBack(const View& view) {
+Verdict RestartFormerMembers(const View& view) {
   const model::FormerMembers& former = view.desired().former;
   if (former.returning.empty()) return std::nullopt;
   for (const MemberView& member : view.members()) {
     if (!member.leaving || view.list_known() || !IsAmong(former.returning, member.volume()))
       continue;
     return kUndo.Act(DeleteSlot{member.name}, member.name,
-                     member.name + " serves again, with a new record",
+                     member.name + " rejoins, with a new EtcdMember",
                      {"CreateSlot " + member.name});
   }
   for (const VolumeFacts& volume : view.observed().stray_volumes) {
     if (!volume.retained || volume.terminating || !IsAmong(former.returning, &volume)) continue;
-    return kUndo.Act(AdoptVolume{volume.name, volume.uid}, volume.member, kGoesBack,
+    return kUndo.Act(AdoptVolume{volume.name, volume.uid}, volume.member, kUndoReason,
                      {"CreateSlot " + volume.member, "CreatePod " + volume.member});
   }
   if (!view.HasQuorum()) return std::nullopt;  // the other rules start them
@@ -130,44 +131,44 @@ Verdict BringBack(const View& view) {
   if (some_leave) return std::nullopt;
   model::FormerMembers settled = former;
   settled.returning.clear();
-  return kUndo.Act(RecordFormerMembers{settled}, "", "the former members serve again");
+  return kUndo.Act(RecordFormerMembers{settled}, "", "the former members are serving again");
 }
 
-// ---- the change
+// ---- the swap
 
-Verdict EndAllPods(const View& view) {
-  const std::string why = std::string(kGoesBack) + ": the present ones stop first";
-  const PodFacts* ending = nullptr;
+Verdict StopAllPods(const View& view) {
+  const std::string why = std::string(kUndoReason) + "; the current members are stopped first";
+  const PodFacts* terminating = nullptr;
   for (const MemberView& member : view.members()) {
     const PodFacts* pod = member.pod();
     if (pod == nullptr) continue;
     if (pod->terminating) {
-      ending = pod;
+      terminating = pod;
       continue;
     }
-    // The cluster must not stop if Kubernetes would refuse its next pods.
+    // The cluster must not be stopped if Kubernetes would reject its next pods.
     return WaitIfRefused(view, kUndo.Act(DeletePod{pod->name, pod->uid, PodOf(view, member)},
                                          member.name, why, {"RecordFormerMembers"}));
   }
   for (const PodFacts& pod : view.observed().stray_pods) {
     if (!pod.terminating) return kUndo.Act(DeletePod{pod.name, pod.uid}, pod.name, why);
-    ending = &pod;
+    terminating = &pod;
   }
-  return ending == nullptr ? Verdict() : WaitForEndOf(*ending, why);
+  return terminating == nullptr ? Verdict() : WaitForTermination(*terminating, why);
 }
 
-// The record after the change: both states change places. Every volume of the present one is left
-// behind, also that of a member that had not joined yet. If the recovery has not ended, the member
-// that is left may never have been alone. It could not serve without the others then, so nobody can
-// go back to it.
-model::FormerMembers ChangePlaces(const View& view) {
+// Returns the record after the swap. Every volume of the current members is left behind, including
+// that of a member that had not joined yet. If the recovery has not finished, the survivor may
+// never have run alone. It then cannot serve without the others, so it is not possible to switch
+// back to it.
+model::FormerMembers SwapMemberSets(const View& view) {
   const model::FormerMembers& former = view.desired().former;
   model::FormerMembers next;
   next.since = view.now();
   next.undone = true;
   next.returning = former.volumes;
-  // If these have not all come back from an earlier change, their voters are on record: all but the
-  // one that had been alone.
+  // If an earlier swap has not finished, the record still has its voters: all except the one that
+  // had run alone.
   next.volumes = former.returning;
   next.voters = former.returning.empty() ? 0 : static_cast<std::int32_t>(next.volumes.size()) + 1;
   const bool recovered = std::ranges::none_of(view.members(), IsLeftBehind);
@@ -189,21 +190,21 @@ model::FormerMembers ChangePlaces(const View& view) {
   return next;
 }
 
-Verdict GoBackToFormer(const View& view) {
+Verdict RevertToFormerMembers(const View& view) {
   const std::string obstacle = UndoBlocker(view);
   if (!obstacle.empty()) {
     constexpr PlanMaker kIdle{kUndoRule, api::Operation::kNone};
-    return kIdle.Wait("", "a person asked that the cluster goes back to its former members",
-                      obstacle + "; to take that back: kubectl -n " + view.desired().ns() +
+    return kIdle.Wait("", "an undo of the quorum recovery was requested",
+                      obstacle + "; to cancel it: kubectl -n " + view.desired().ns() +
                           " annotate etcdcluster " + view.desired().name() + " " +
                           std::string(model::kAnnotationUndoRecovery) + "-");
   }
   if (ParseClusterId(view.observed().annotated_cluster_id) != view.cluster_id()) {
-    return std::nullopt;  // Surroundings puts the id on record first
+    return std::nullopt;  // Surroundings records the cluster ID first
   }
-  if (Verdict ended = EndAllPods(view)) return ended;
-  return kUndo.Act(RecordFormerMembers{ChangePlaces(view), /*takes_over=*/true}, "",
-                   std::string(kGoesBack) + ": no member runs any more",
+  if (Verdict ended = StopAllPods(view)) return ended;
+  return kUndo.Act(RecordFormerMembers{SwapMemberSets(view), /*takes_over=*/true}, "",
+                   std::string(kUndoReason) + "; all members are stopped",
                    {"AdoptVolume", "CreateSlot", "CreatePod"});
 }
 
@@ -213,9 +214,9 @@ Verdict UndoRecovery(const View& view) {
   const model::FormerMembers& former = view.desired().former;
   if (!view.formed() || view.desired().order || former.voters == 0) return std::nullopt;
   if (Verdict apart = KeepApart(view)) return apart;
-  Verdict change = IsUndoApproved(view) ? GoBackToFormer(view) : std::nullopt;
+  Verdict change = IsUndoApproved(view) ? RevertToFormerMembers(view) : std::nullopt;
   if (change && (change->next || change->exclusive)) return change;
-  Verdict back = BringBack(view);
+  Verdict back = RestartFormerMembers(view);
   return back ? std::move(back) : std::move(change);
 }
 

@@ -19,7 +19,7 @@ std::string Exceeded(const std::string& lists) {
   return "create pods db/a-1: pods \"a-1\" is forbidden: exceeded quota: q, " + lists;
 }
 
-TEST(AdmissionTest, AQuotaThatOnlyTheRunningPodFillsIsNoObstacle) {
+TEST(AdmissionTest, AQuotaThatOnlyTheRunningPodFillsDoesNotBlock) {
   const Json present = Pod(R"({"requests":{"memory":"256Mi"},"limits":{"cpu":"500m"}})");
   EXPECT_TRUE(
       FitsInQuotaWithout(present, Exceeded("requested: pods=1, used: pods=3, limited: pods=3")));
@@ -28,7 +28,7 @@ TEST(AdmissionTest, AQuotaThatOnlyTheRunningPodFillsIsNoObstacle) {
                         "limited: limits.cpu=1500m,pods=3")));
 }
 
-TEST(AdmissionTest, AnEditThatNeedsMoreThanTheQuotaIsOne) {
+TEST(AdmissionTest, AnEditThatExceedsTheQuotaBlocks) {
   const Json present = Pod(R"({"requests":{"memory":"256Mi"}})");
   EXPECT_TRUE(FitsInQuotaWithout(present, Exceeded("requested: requests.memory=512Mi, used: "
                                                    "requests.memory=768Mi, limited: "

@@ -1,5 +1,5 @@
-// CheckedWriter: writes one key after the other, each until it is acknowledged, and proves at the
-// end that none is lost.
+// CheckedWriter: writes keys one at a time, retrying each until it is acknowledged, and verifies at
+// the end that none is lost.
 //
 // Thread: one, beside its own.
 #pragma once
@@ -19,7 +19,7 @@ class CheckedWriter {
  public:
   explicit CheckedWriter(std::vector<std::string> endpoints);
 
-  // Its clients' addresses are changed, as a person does it.
+  // Changes the client's endpoints, as a user would.
   void MoveTo(std::vector<std::string> endpoints) { client_->SetEndpoints(std::move(endpoints)); }
   int written() const { return written_; }
   std::chrono::milliseconds longest_pause() const { return longest_pause_; }

@@ -139,7 +139,7 @@ class EncryptionTest : public testing::Test {
     cluster_.after_look = [this](plan::Observed& seen) { Complete(seen); };
   }
 
-  // What the real members tell on their ports for metrics. Kubernetes' clock is ahead of theirs.
+  // What the real members report on their metrics ports. Kubernetes' clock is ahead of theirs.
   void Complete(plan::Observed& seen) {
     const Json object = cluster_.api.Peek(resources::kEtcdClusters, {"db", "a"});
     const plan::Desired desired =
@@ -168,8 +168,8 @@ class EncryptionTest : public testing::Test {
     observe::FindFormerClients(desired, teller, members, now, seen.former_clients);
   }
 
-  // Passes of the operator, until the condition holds. Kubernetes' time goes by faster than that of
-  // the real servers, most of all while nothing but time is waited for.
+  // Runs operator passes until the condition holds. Kubernetes' clock runs faster than that of the
+  // real servers, especially while the operator only waits for time to pass.
   bool Until(const std::function<bool()>& condition) {
     auto before = std::chrono::steady_clock::now();
     return test::WaitFor(
@@ -251,7 +251,7 @@ TEST_F(EncryptionTest, IsSwitchedOnAndOffUnderAWriterAndAWatcher) {
   ASSERT_TRUE(Until([&] { return cluster_.clock.WallNow() > later; }));
   EXPECT_EQ(kube::Text(cluster_.Status(), "/encryption/phase"), "PreferTLS");
   EXPECT_THAT(kube::Text(cluster_.Status(), "/encryption/waitingFor"),
-              HasSubstr("still seen: 127.0.0.1"));
+              HasSubstr("still connecting: 127.0.0.1"));
   application.MoveTo(Client("https"));
   ASSERT_TRUE(Reaches("TLS")) << Trouble();
   EXPECT_FALSE(Client("http")->Get("key", {.timeout = milliseconds(500)}).ok());

@@ -69,7 +69,7 @@ TEST_F(EtcdPodTest, RunsTheOfficialImageWithFlagsThatItKnows) {
   EXPECT_EQ(ServerOf(Make())["image"], "mirror/etcd:3.6.5-0");
 }
 
-// etcd has no flag that keeps a member from beginning anew.
+// etcd has no flag that keeps a member from bootstrapping again.
 TEST_F(EtcdPodTest, TheGuardsOfAQuorateMemberComeFirst) {
   cluster_.spec.config.extra_args["experimental-x"] = "1";
   const Json pod = Make();
@@ -106,14 +106,14 @@ TEST_F(EtcdPodTest, EachReleaseGetsItsOwnNames) {
                           "--feature-gates=InitialCorruptCheck=true,LeaseCheckpoint=true"));
 }
 
-TEST_F(EtcdPodTest, OldReleasesAreProbedWithoutEndingAMemberThatLacksAQuorum) {
+TEST_F(EtcdPodTest, OldReleasesAreProbedWithoutKillingAMemberThatLacksAQuorum) {
   cluster_.spec.version = "3.5.9";
   const Json server = ServerOf(Make());
   EXPECT_EQ(server["livenessProbe"]["tcpSocket"]["port"], api::kClientPort);
   EXPECT_EQ(server["readinessProbe"]["httpGet"]["path"], "/health?exclude=NOSPACE");
 }
 
-// A defragmentation stops all answers.
+// etcd does not respond during a defragmentation.
 TEST_F(EtcdPodTest, TheLivenessProbeOutlastsADefragmentation) {
   const Json probe = ServerOf(Make())["livenessProbe"];
   EXPECT_GE(probe["periodSeconds"].get<int>() * probe["failureThreshold"].get<int>(), 600);
@@ -121,7 +121,7 @@ TEST_F(EtcdPodTest, TheLivenessProbeOutlastsADefragmentation) {
 
 class OtherServerTest : public EtcdPodTest {
  protected:
-  // A member of etcd's own that answered once.
+  // An etcd member that has responded once.
   plan::Slot& Slot(api::ServerKind data) {
     plan::Slot slot;
     slot.object.meta.name = "a-x1";
@@ -134,8 +134,8 @@ class OtherServerTest : public EtcdPodTest {
   }
 };
 
-// The spec asks for Quorate by now, and a fresh member will take this one's place.
-TEST_F(OtherServerTest, APodIsMadeAgainForTheDataThatItsMemberHas) {
+// The spec now requests Quorate, and a new member will replace this one.
+TEST_F(OtherServerTest, APodIsRecreatedWithTheServerThatWroteItsData) {
   Slot(api::ServerKind::kEtcd);
   cluster_.spec.server = api::ServerKind::kQuorate;
   cluster_.spec.version = "0.1.0";

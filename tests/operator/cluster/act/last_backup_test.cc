@@ -1,4 +1,4 @@
-// A cluster that ends or is going to sleep is backed up first (spec.deletion.backupStoreRef).
+// A cluster is backed up before it is deleted or hibernated (spec.deletion.backupStoreRef).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -51,7 +51,7 @@ class LastBackupTest : public testing::Test {
   OperatedCluster cluster_{1};
 };
 
-TEST_F(LastBackupTest, ADeletedClusterServesUntilThen) {
+TEST_F(LastBackupTest, ADeletedClusterServesUntilItsBackupCompletes) {
   Delete();
   Pass(30);
   ASSERT_FALSE(Backup("a-last").is_null()) << cluster_.Trouble();
@@ -69,7 +69,7 @@ TEST_F(LastBackupTest, ADeletedClusterServesUntilThen) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
-TEST_F(LastBackupTest, AStoreThatIsGoneIsToldWithTheWayOut) {
+TEST_F(LastBackupTest, AMissingStoreIsReportedWithTheWorkaround) {
   Delete();
   Pass(5);
   End("a-last", "Failed", "EtcdBackupStore s3 does not exist");
@@ -81,7 +81,7 @@ TEST_F(LastBackupTest, AStoreThatIsGoneIsToldWithTheWayOut) {
   EXPECT_TRUE(Until([&] { return IsGone(); })) << cluster_.Trouble();
 }
 
-TEST_F(LastBackupTest, ANamespaceThatEndsIsNotHeldUp) {
+TEST_F(LastBackupTest, ANamespaceDeletionIsNotBlocked) {
   cluster_.api.Inject({.method = "POST",
                        .target_part = "etcdbackups",
                        .status = 403,
@@ -91,19 +91,19 @@ TEST_F(LastBackupTest, ANamespaceThatEndsIsNotHeldUp) {
   EXPECT_TRUE(Until([&] { return IsGone(); })) << cluster_.Trouble();
 }
 
-// Kubernetes ends the pods itself, as Argo CD asks it to. The volumes are still there.
+// Kubernetes deletes the pods itself, as Argo CD asks it to. The volumes still exist.
 TEST_F(LastBackupTest, ADeletionInTheForegroundSaysWhyThereIsNoBackup) {
   cluster_.DeleteInForeground();
   Pass(20);
   EXPECT_FALSE(IsGone());
-  EXPECT_THAT(Message(), HasSubstr("the deletion is in the foreground"));
+  EXPECT_THAT(Message(), HasSubstr("this is a foreground deletion"));
   EXPECT_THAT(Message(), HasSubstr("backupStoreRef"));
   cluster_.ChangeSpec([](Json& spec) { spec["deletion"].erase("backupStoreRef"); });
   EXPECT_TRUE(Until([&] { return IsGone(); })) << cluster_.Trouble();
   EXPECT_EQ(cluster_.api.All(resources::kPersistentVolumeClaims, "db").size(), 3u);
 }
 
-TEST_F(LastBackupTest, ASleepingClusterHasOne) {
+TEST_F(LastBackupTest, AClusterIsBackedUpBeforeItHibernates) {
   const auto sleep = [&](int replicas) {
     cluster_.ChangeSpec([replicas](Json& spec) { spec["replicas"] = replicas; });
   };

@@ -281,7 +281,8 @@ TEST_F(ReturnTest, WithoutAWordNothingBeginsBesideThem) {
   cluster_.CreateAgain(Json::object());
   for (int i = 0; i < 30; ++i) cluster_.Pass();
   EXPECT_THAT(cluster_.MemberNames(), IsEmpty());
-  EXPECT_THAT(kube::Text(cluster_.Status(), "/message"), HasSubstr("has left its data"));
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/message"),
+              HasSubstr("an earlier cluster with this name still exists"));
   EXPECT_THAT(kube::Text(cluster_.Status(), "/message"), HasSubstr("spec.bootstrap.adopt"));
 }
 
@@ -408,7 +409,7 @@ TEST(LoopTest, AllClaimsDeletedAndARollBehindThemLoseNothing) {
   }
   cluster.Pass();
   const Json status = cluster.Status();
-  EXPECT_THAT(status.dump(), HasSubstr("its volume claim is being deleted")) << cluster.Trouble();
+  EXPECT_THAT(status.dump(), HasSubstr("its PVC is being deleted")) << cluster.Trouble();
   const auto before = cluster.MemberNames();
   cluster.ChangeSpec([](Json& spec) { spec["config"]["logLevel"] = "Debug"; });
   ASSERT_TRUE(cluster.Converge(900)) << cluster.Trouble();
@@ -517,7 +518,7 @@ TEST(LoopTest, AnIdFromBeforeAReturnIsNotPutOnRecord) {
     });
   };
   for (int i = 0; i < 60 && cluster.errors.empty(); ++i) cluster.Pass();
-  EXPECT_THAT(cluster.errors, Contains(HasSubstr("gave way to an earlier state")));
+  EXPECT_THAT(cluster.errors, Contains(HasSubstr("was replaced by a restore")));
   const Json object = cluster.api.Peek(resources::kEtcdClusters, {"db", "a"});
   EXPECT_EQ(kube::Annotation(object, "quorate.dev/cluster-id"), "");
 }
@@ -547,7 +548,8 @@ TEST(LoopTest, AForeignServiceOfTheSameNameIsLeftAlone) {
   cluster.api.Put(resources::kServices, service);
   for (int i = 0; i < 10; ++i) cluster.Pass();
   EXPECT_EQ(PhaseWordOf(cluster), "Stopped");
-  EXPECT_THAT(kube::Text(cluster.Status(), "/message"), HasSubstr("belongs to somebody else"));
+  EXPECT_THAT(kube::Text(cluster.Status(), "/message"),
+              HasSubstr("does not belong to this cluster"));
 }
 
 TEST(LoopTest, AnErrorNamesItsRequestOnce) {

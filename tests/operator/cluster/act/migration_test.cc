@@ -1,5 +1,5 @@
-// A real etcd of three members moves into an EtcdCluster, while a client writes. The operator's own
-// planner and steps do it; only Kubernetes is simulated.
+// A real etcd cluster of three members is migrated into an EtcdCluster while a client writes. The
+// operator's own planner and steps do it; only Kubernetes is simulated.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -39,8 +39,8 @@ class MigrationTest : public testing::Test {
     });
   }
 
-  // Passes of the operator, until the condition holds. Kubernetes' time goes by ten times as fast
-  // as that of the real servers.
+  // Runs operator passes until the condition holds. Kubernetes' clock runs ten times as fast as
+  // that of the real servers.
   bool Until(const std::function<bool()>& condition) {
     auto before = std::chrono::steady_clock::now();
     return test::WaitFor(
@@ -66,9 +66,10 @@ class MigrationTest : public testing::Test {
   std::optional<CheckedWriter> writer_;
 };
 
-TEST_F(MigrationTest, ARealEtcdMovesInWhileItsClientWrites) {
-  ASSERT_TRUE(Until([&] { return Message().starts_with("3 of 3 members serve beside 3"); }))
-      << Trouble();
+TEST_F(MigrationTest, ARealEtcdIsMigratedWhileItsClientWrites) {
+  ASSERT_TRUE(Until([&] {
+    return Message().starts_with("3 of 3 members are serving alongside 3");
+  })) << Trouble();
   EXPECT_THAT(Message(), HasSubstr("your clients to use http://a-client.db.svc:2379"));
   EXPECT_EQ(old_client_->MemberList(true)->members_size(), 6);
   const std::uint64_t id = old_client_->MemberList(true)->header().cluster_id();
@@ -93,8 +94,8 @@ TEST_F(MigrationTest, ARealEtcdMovesInWhileItsClientWrites) {
   writer_->StopAndCheck();
 }
 
-TEST_F(MigrationTest, ADeletionInTheMiddleLeavesTheOldClusterAsItWas) {
-  ASSERT_TRUE(Until([&] { return Message().starts_with("1 of 3 members serves beside 3"); }))
+TEST_F(MigrationTest, ADeletionDuringTheMigrationLeavesTheSourceClusterIntact) {
+  ASSERT_TRUE(Until([&] { return Message().starts_with("1 of 3 members is serving alongside 3"); }))
       << Trouble();
   cluster_.api.Delete(resources::kEtcdClusters, {"db", "a"});
   ASSERT_TRUE(Until([&] {

@@ -20,7 +20,7 @@ Json Named(const Json& list, const std::string& name) {
   return {};
 }
 
-TEST(PodTemplateTest, MembersRollToPodsWithASidecarAndServeOn) {
+TEST(PodTemplateTest, MembersRollToPodsWithASidecarAndKeepServing) {
   OperatedCluster cluster(7);
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
   const Json piece = Json::parse(R"({

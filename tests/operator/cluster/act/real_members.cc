@@ -157,7 +157,7 @@ std::unique_ptr<test::ChildProcess> RealMembers::Start(const std::string& name,
   std::map<std::string, std::string> variables;
   for (const Json& variable : container.value("env", Json::array())) {
     const std::string key = kube::Text(variable, "/name");
-    // Nothing is in front of these servers that would have to learn of their end.
+    // No Service is in front of these servers, so they need no shutdown delay.
     if (key != "QUORATE_SHUTDOWN_DELAY") variables[key] = kube::Text(variable, "/value");
   }
   return std::make_unique<test::ChildProcess>(command, LogOf(name), variables);

@@ -1,5 +1,4 @@
-// EtcdRestore against a simulated Kubernetes: a cluster returns to a backup under its own name, and
-// back again.
+// EtcdRestore against a simulated Kubernetes: an in-place restore, and its undo.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -52,7 +51,7 @@ class RestoreInPlaceTest : public testing::Test {
     });
   }
 
-  // Creates an EtcdRestore, which a person approves once its plan is there.
+  // Creates an EtcdRestore, and approves it once it has a plan.
   void Order(const std::string& name, const Json& what) {
     Json restore = kube::MakeObject(resources::kEtcdRestores, {"db", name});
     restore["spec"] = {{"clusterRef", {{"name", "a"}}}, {"mode", "InPlace"}};
@@ -107,7 +106,7 @@ class RestoreInPlaceTest : public testing::Test {
 
 const Json kToMonday = {{"source", {{"backupRef", {{"name", "monday"}}}}}};
 
-TEST_F(RestoreInPlaceTest, TheClusterReturnsUnderItsNameAndBackAgain) {
+TEST_F(RestoreInPlaceTest, TheClusterIsRestoredInPlaceAndTheRestoreIsUndone) {
   const std::string old_id = kube::Text(cluster_.Status(), "/clusterID");
   Order("back", kToMonday);
   EXPECT_THAT(Of("back", "plan"), HasSubstr("EtcdBackup monday, revision 40"));
@@ -171,14 +170,15 @@ TEST_F(RestoreInPlaceTest, AnOperatorThatDiesAfterEveryWriteCarriesItOutOnce) {
   EXPECT_THAT(KeptMembers(), UnorderedElementsAreArray(before_));
 }
 
-// The backup in the store was replaced after its trial, or a disk has changed what was restored.
-TEST_F(RestoreInPlaceTest, AMemberWithOtherKeysThanTheTrialServesNobodyUntilItIsTakenBack) {
+// The backup in the store was replaced after its test restore, or a disk corrupted the restored
+// data.
+TEST_F(RestoreInPlaceTest, AMemberWhoseKeysDifferFromTheTestRestoreNeverServes) {
   Order("back", kToMonday);
   cluster_.etcd.content_hash = 816;
   for (int i = 0; i < 200 && Phase("back") != "Failed"; ++i) Pass("back");
-  EXPECT_THAT(Of("back", "message"), HasSubstr("does not have the keys that the trial restored"));
+  EXPECT_THAT(Of("back", "message"), HasSubstr("keys differ from those of the test restore"));
   EXPECT_THAT(Of("back", "message"), HasSubstr("undo: true"));
-  EXPECT_THAT(kube::Text(cluster_.Status(), "/message"), HasSubstr("does not have the keys"));
+  EXPECT_THAT(kube::Text(cluster_.Status(), "/message"), HasSubstr("keys differ"));
   for (int i = 0; i < 10; ++i) cluster_.Pass();
   for (const std::string& name : cluster_.MemberNames()) {
     EXPECT_EQ(kube::Label(cluster_.Pod(name), "quorate.dev/role"), "learner") << "no Service";
@@ -193,8 +193,8 @@ TEST_F(RestoreInPlaceTest, AMemberWithOtherKeysThanTheTrialServesNobodyUntilItIs
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
-// Somebody applies a manifest that was saved before the return, with all its annotations.
-TEST_F(RestoreInPlaceTest, AnOldIdThatComesBackIsReplacedByThePresentOne) {
+// A manifest that was saved before the restore is applied, with all its annotations.
+TEST_F(RestoreInPlaceTest, AnOldClusterIdThatIsReappliedIsReplacedByTheCurrentOne) {
   const std::string old_id = kube::Text(cluster_.Status(), "/clusterID");
   Order("back", kToMonday);
   ASSERT_TRUE(Finish("back")) << Of("back", "message") << cluster_.Trouble();
@@ -212,7 +212,7 @@ TEST_F(RestoreInPlaceTest, AnOldIdThatComesBackIsReplacedByThePresentOne) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
-TEST_F(RestoreInPlaceTest, InspectMakesAClusterBesideTheLivingOne) {
+TEST_F(RestoreInPlaceTest, InspectCreatesAClusterNextToTheRunningOne) {
   Json restore = kube::MakeObject(resources::kEtcdRestores, {"db", "look"});
   restore["spec"] = {{"clusterRef", {{"name", "a"}}}, {"mode", "Inspect"}};
   restore["spec"].update(kToMonday);

@@ -1,5 +1,5 @@
-// What the operator does for a cluster in the course of time, against a simulated Kubernetes:
-// history, growing volumes, and the way back from a changed spec with which a member fails.
+// What the operator does automatically over time, against a simulated Kubernetes: history
+// compaction, volume expansion, and the rollback of a spec change with which a member fails.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -53,7 +53,7 @@ std::string FieldOfCondition(const OperatedCluster& cluster, const std::string& 
 
 constexpr const char* kDayOfHistory = "--auto-compaction-retention=24h";
 
-TEST(HistoryTest, ANewClusterKeepsADayOfItAndOneThatExistsKeepsAll) {
+TEST(HistoryTest, ANewClusterKeepsADayOfHistoryAndAnExistingOneKeepsAll) {
   OperatedCluster fresh(1);
   ASSERT_TRUE(fresh.Converge()) << fresh.Trouble();
   EXPECT_EQ(PodsWith(fresh, kDayOfHistory), 3);
@@ -65,7 +65,7 @@ TEST(HistoryTest, ANewClusterKeepsADayOfItAndOneThatExistsKeepsAll) {
   for (int i = 0; i < 30; ++i) fresh.Pass();
   EXPECT_EQ(PodUidsOf(fresh), before) << fresh.Trouble();
 
-  // An operator without this default has formed the cluster, and left no record of defaults.
+  // An operator without this default bootstrapped the cluster, and recorded no defaults.
   OperatedCluster old(2);
   old.ChangeSpec([](Json& spec) { spec["config"]["autoCompaction"] = {{"retention", "0"}}; });
   ASSERT_TRUE(old.Converge()) << old.Trouble();
@@ -146,7 +146,7 @@ TEST_F(AutoGrowTest, VolumesGrowBeforeTheyAreFull) {
   EXPECT_FALSE(object["spec"]["storage"].contains("size")) << "the spec is the user's";
 }
 
-TEST_F(AutoGrowTest, AFreshMemberGetsAVolumeAsLargeAsTheOthersHave) {
+TEST_F(AutoGrowTest, ANewMemberGetsAVolumeAsLargeAsTheOthers) {
   used_gi_ = 7;
   ASSERT_TRUE(Get("12Gi")) << cluster_.Trouble();
   cluster_.ChangeSpec([](Json& spec) {
@@ -157,7 +157,7 @@ TEST_F(AutoGrowTest, AFreshMemberGetsAVolumeAsLargeAsTheOthersHave) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
-// ---- the way back
+// ---- rollback
 
 class RollbackTest : public testing::Test {
  protected:
@@ -173,7 +173,7 @@ class RollbackTest : public testing::Test {
   }
 };
 
-TEST_F(RollbackTest, TheFirstMemberThatFailsGoesBackAlone) {
+TEST_F(RollbackTest, OnlyTheFirstMemberThatFailsIsRolledBack) {
   for (const int replicas : {3, 1}) {
     OperatedCluster cluster(4, replicas);
     ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
@@ -211,13 +211,13 @@ TEST_F(RollbackTest, TheSameVersionIsTriedAgainOnRequest) {
   cluster.etcd.broken_version = "0.1.7";
   AskFor(cluster, "0.1.7");
   ASSERT_TRUE(HasGivenUp(cluster)) << cluster.Trouble();
-  cluster.etcd.broken_version.clear();  // as an image that was brought to the registry late
+  cluster.etcd.broken_version.clear();  // as if the image was pushed late
   cluster.ChangeSpec([](Json& spec) { spec["update"]["rollback"] = "Manual"; });
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
   EXPECT_EQ(PodsWith(cluster, "quorate:0.1.7"), 3);
 }
 
-TEST_F(RollbackTest, WithRollbackManualTheMemberWaitsForAPerson) {
+TEST_F(RollbackTest, WithRollbackManualTheMemberWaitsForTheUser) {
   OperatedCluster cluster(6);
   cluster.ChangeSpec([](Json& spec) { spec["update"]["rollback"] = "Manual"; });
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();

@@ -44,8 +44,8 @@ class ServerChangeTest : public testing::Test {
     });
   }
 
-  // Passes of the operator, until the condition holds. Kubernetes' time goes by `speed_` times as
-  // fast as that of the real servers.
+  // Runs operator passes until the condition holds. Kubernetes' clock runs `speed_` times as fast
+  // as that of the real servers.
   bool Until(const std::function<bool()>& condition) {
     auto before = std::chrono::steady_clock::now();
     return test::WaitFor(
@@ -114,8 +114,8 @@ TEST_F(ServerChangeTest, EtcdBecomesQuorateAndEtcdAgainUnderAWriter) {
   writer_->StopAndCheck();
 }
 
-// etcd's store does not become smaller by a compaction alone.
-TEST_F(ServerChangeTest, AFullStoreOfEtcdIsDefragmentedBeforeItTakesWritesAgain) {
+// A compaction alone does not shrink etcd's database.
+TEST_F(ServerChangeTest, AFullEtcdDatabaseIsDefragmentedBeforeItAcceptsWritesAgain) {
   ASSERT_NO_FATAL_FAILURE(BeginWithEtcd({{"config", {{"quotaBackend", "16Mi"}}}}));
   speed_ = 60;
   const auto client = etcdclient::MakeClient({.endpoints = Urls()}).value();

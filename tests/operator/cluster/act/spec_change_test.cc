@@ -1,5 +1,5 @@
-// Edits of a manifest against a simulated Kubernetes: what must arrive, and what must disturb
-// nobody.
+// Manifest edits against a simulated Kubernetes: which must be applied, and which must not disrupt
+// any member.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -23,8 +23,8 @@ std::map<std::string, std::string> PodUids(const OperatedCluster& cluster) {
   return uids;
 }
 
-// requests: {cpu: 500m} and {cpu: "0.5"} are the same; all three pods were made again.
-TEST(SpecChangeTest, TheSameAmountWrittenDifferentlyRestartsNobody) {
+// requests: {cpu: 500m} and {cpu: "0.5"} are equal, so no pod may be recreated.
+TEST(SpecChangeTest, AnEqualQuantityInAnotherNotationRestartsNoMember) {
   OperatedCluster cluster(1);
   cluster.ChangeSpec([](Json& spec) {
     spec["resources"]["requests"] = {{"cpu", "500m"}, {"memory", "1Gi"}};
@@ -40,7 +40,7 @@ TEST(SpecChangeTest, TheSameAmountWrittenDifferentlyRestartsNobody) {
 }
 
 // A pull policy alone was accepted, and then nothing happened.
-TEST(SpecChangeTest, APullPolicyAloneArrives) {
+TEST(SpecChangeTest, APullPolicyChangeIsApplied) {
   OperatedCluster cluster(2);
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
   cluster.ChangeSpec([](Json& spec) { spec["image"]["pullPolicy"] = "Never"; });
@@ -51,7 +51,7 @@ TEST(SpecChangeTest, APullPolicyAloneArrives) {
 }
 
 // An annotation that made a load balancer internal stayed after it was taken out of the manifest.
-TEST(SpecChangeTest, WhatTheManifestNoLongerAsksLeavesTheServiceAndNothingElse) {
+TEST(SpecChangeTest, OnlyWhatTheManifestDropsIsRemovedFromTheService) {
   OperatedCluster cluster(3, 1);
   const auto client = [](Json& spec) -> Json& { return spec["services"]["client"]; };
   cluster.ChangeSpec([&](Json& spec) {
@@ -78,8 +78,8 @@ Json ClassOf(const OperatedCluster& cluster, std::size_t claim) {
   return claims.at(claim)["spec"].value("storageClassName", Json());
 }
 
-// In a claim "" means no class, and so it does here now. A cluster that began when it meant the
-// default class goes on so, or its next member would wait for a volume for ever.
+// In a PVC, "" means no class, and so it does in the spec. A cluster that was created when it meant
+// the default class keeps that meaning, or its next member would wait for a volume forever.
 TEST(SpecChangeTest, AnEmptyStorageClassIsNoneUnlessTheClusterBeganWithTheDefaultOne) {
   OperatedCluster fresh(4, 1);
   fresh.ChangeSpec([](Json& spec) { spec["storage"]["storageClassName"] = ""; });
@@ -131,7 +131,7 @@ TEST(SpecChangeTest, VolumesGrowUnderTheirMembersOrComeWithNewOnes) {
   }
 }
 
-TEST(SpecChangeTest, AnotherStorageClassTakesTheMembersWithIt) {
+TEST(SpecChangeTest, MembersMoveToAnotherStorageClass) {
   OperatedCluster cluster(7, 1);
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
   cluster.ChangeSpec([](Json& spec) { spec["storage"]["storageClassName"] = "fast"; });
@@ -160,7 +160,7 @@ TEST(SpecChangeTest, ReplacementsLeaveOneMemberOnEachNode) {
 }
 
 // The status recorded the request as the volume's size, so the size could never be lowered again.
-TEST(SpecChangeTest, ASizeThatIsNotGrantedDoesNotCountAndRestartsNobody) {
+TEST(SpecChangeTest, ASizeThatIsNotGrantedIsNotRecordedAndRestartsNoMember) {
   OperatedCluster cluster(10, 1);
   MakeClass(cluster, "disk", true);
   cluster.ChangeSpec([](Json& spec) { spec["storage"]["storageClassName"] = "disk"; });

@@ -1,4 +1,4 @@
-// All volumes of a cluster are gone: it returns to a backup, by a person's word or by its policy.
+// All volumes of a cluster are lost. It is restored from a backup, on approval or by its policy.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -78,13 +78,13 @@ class TotalLossTest : public testing::Test {
   controllers::restore::RestoreController restores_{client_, client_, cluster_.clock, events_};
 };
 
-TEST_F(TotalLossTest, APersonChoosesAmongTheBackups) {
+TEST_F(TotalLossTest, TheUserChoosesAmongTheBackups) {
   Begin("Manual");
   LoseAll();
   Pass(70);
   EXPECT_THAT(cluster_.api.All(resources::kEtcdRestores, "db"), IsEmpty());
-  EXPECT_THAT(Message(), HasSubstr("tuesday of "));
-  EXPECT_THAT(Message(), HasSubstr("revision 40, proven"));
+  EXPECT_THAT(Message(), HasSubstr("tuesday from "));
+  EXPECT_THAT(Message(), HasSubstr("revision 40, verified"));
   EXPECT_THAT(Message(), HasSubstr("kubectl -n db annotate --overwrite etcdcluster a "
                                    "quorate.dev/recover=tuesday"));
   cluster_.api.Mutate(resources::kEtcdClusters, kLost, [](Json& object) {
@@ -99,8 +99,8 @@ TEST_F(TotalLossTest, APersonChoosesAmongTheBackups) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
-// An EtcdRestore's name may have 40 characters. One that was put together from the cluster's and
-// the backup's was refused for every backup of a schedule with a selector, and nothing came back.
+// An EtcdRestore's name may have 40 characters. The name that is derived from the cluster's and the
+// backup's must fit, also for the long backup names of a schedule with a selector.
 TEST_F(TotalLossTest, ABackupWithALongNameBringsTheClusterBack) {
   Begin("Manual");
   const char* longest = "nightly.of-all-clusters-in-production-20261224021500-k3j4h5n6";
@@ -118,7 +118,7 @@ TEST_F(TotalLossTest, ABackupWithALongNameBringsTheClusterBack) {
   EXPECT_EQ(kube::Text(restores[0], "/status/phase"), "Completed");
 }
 
-TEST_F(TotalLossTest, WithPolicyAutoTheNewestProvenOneIsTakenOnce) {
+TEST_F(TotalLossTest, WithPolicyAutoTheNewestVerifiedBackupIsRestoredOnce) {
   Begin("Auto");
   LoseAll();
   Pass(20);
@@ -133,7 +133,7 @@ TEST_F(TotalLossTest, WithPolicyAutoTheNewestProvenOneIsTakenOnce) {
   LoseAll();
   Pass(110);
   EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u) << "the second time a person has to look";
-  EXPECT_THAT(Message(), HasSubstr("a person to choose a backup"));
+  EXPECT_THAT(Message(), HasSubstr("you to choose a backup"));
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
@@ -229,7 +229,7 @@ TEST_F(ArchiveAheadTest, TheUserMayStillChooseTheSurvivorWhichStartsATimeline) {
   EXPECT_THAT(Timelines(), HasSubstr(R"("parent":"initial","cause":"QuorumRecovery")"));
 }
 
-TEST_F(TotalLossTest, SilentNodesAreNoLoss) {
+TEST_F(TotalLossTest, UnreachableNodesAreNotATotalLoss) {
   Begin("Auto");
   for (const char* node : {"node-1", "node-2", "node-3"}) cluster_.nodes.StopNode(node);
   Pass(110);

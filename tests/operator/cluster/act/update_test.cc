@@ -1,5 +1,5 @@
-// A changed spec reaches a cluster the way its team asks for: by consent, in a window, after a
-// backup, with a trial.
+// A spec change is rolled out as the update policy requires: on approval, in a maintenance window,
+// after a backup, with a canary.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -62,7 +62,7 @@ class UpdateTest : public testing::Test {
     });
   }
   std::vector<Json> Backups() { return cluster_.api.All(resources::kEtcdBackups, "db"); }
-  // The backup that is not complete yet ends.
+  // Finishes the pending backup.
   void EndBackup(const char* phase, const char* message) {
     for (const Json& backup : Backups()) {
       if (kube::Text(backup, "/status/phase") == "Completed") continue;
@@ -210,13 +210,13 @@ TEST_F(UpdateTest, MembersAreRestartedInAMaintenanceWindow) {
   EXPECT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 3; })) << cluster_.Trouble();
 }
 
-TEST_F(UpdateTest, AWindowThatCannotBeUnderstoodIsTold) {
+TEST_F(UpdateTest, AnInvalidWindowIsReported) {
   Begin({{"maintenance", {{"windows", Json::array({{{"schedule", "0 25 * * *"}}})}}}});
   EXPECT_THAT(ConditionText("MaintenanceWindowsInvalid"), HasSubstr("0 25 * * *"));
   LogMore();
   Pass(60);
   EXPECT_EQ(MembersWith("--log-level=debug"), 0);
-  EXPECT_THAT(Message(), HasSubstr("none ever opens"));
+  EXPECT_THAT(Message(), HasSubstr("none will ever open"));
 }
 
 TEST_F(UpdateTest, TheFirstUpdatedMemberIsWatchedBeforeTheOthersFollow) {
@@ -232,9 +232,9 @@ TEST_F(UpdateTest, TheFirstUpdatedMemberIsWatchedBeforeTheOthersFollow) {
       << cluster_.Trouble();
 }
 
-// The first updated member was no good. It kept the spec that nobody wanted any more until the next
-// window, and until somebody agreed.
-TEST_F(UpdateTest, AChangeThatIsTakenBackWaitsForNothing) {
+// The first updated member fails. Reverting the spec must not wait for the next window or for an
+// approval.
+TEST_F(UpdateTest, ARevertedChangeWaitsForNothing) {
   Begin({{"update", {{"canary", "2h"}}},
          {"maintenance",
           {{"windows", Json::array({{{"schedule", "0 22 * * *"}, {"duration", "1h"}}})}}}});
@@ -267,7 +267,7 @@ TEST_F(UpdateTest, ABackupComesBeforeAnotherVersion) {
   EXPECT_EQ(kube::Text(Backups()[0], "/spec/clusterRef/name"), "a");
   EXPECT_EQ(kube::Text(Backups()[0], "/spec/storeRef/name"), "s3");
   EXPECT_EQ(MembersWith("quorate:0.2.0"), 0);
-  EXPECT_THAT(Message(), HasSubstr("backup " + name + " to be complete"));
+  EXPECT_THAT(Message(), HasSubstr("backup " + name + " to complete"));
 
   EndBackup("Failed", "the bucket was not found");
   Pass(5);
@@ -282,7 +282,7 @@ TEST_F(UpdateTest, ABackupComesBeforeAnotherVersion) {
   ASSERT_TRUE(cluster_.Converge());
   EXPECT_EQ(Backups().size(), 1u);
 
-  // Back, and again to the same version: the old backup lacks what was written since.
+  // A downgrade and another upgrade to the same version: the old backup lacks the later writes.
   for (const char* version : {"0.1.0", "0.2.0"}) {
     ask_for(version);
     EndBackup("Completed", "");
@@ -300,7 +300,7 @@ class NetworkPolicyTest : public UpdateTest {
     cluster_.ChangeSpec([&](Json& spec) { spec["networkPolicy"]["enabled"] = enabled; });
   }
   Json Policy() { return cluster_.api.Peek(resources::kNetworkPolicies, {"db", "a"}); }
-  // What the chart before this one allowed.
+  // The permissions of the previous chart.
   void TakeRights() {
     cluster_.api.Inject({.target_part = "networkpolicies",
                          .status = 403,
@@ -309,7 +309,7 @@ class NetworkPolicyTest : public UpdateTest {
   }
 };
 
-TEST_F(NetworkPolicyTest, ItComesStaysAsAskedAndGoes) {
+TEST_F(NetworkPolicyTest, ThePolicyIsCreatedKeptInSyncAndDeleted) {
   Begin(Json::object());
   Ask(true);
   Pass(5);
@@ -333,14 +333,14 @@ TEST_F(NetworkPolicyTest, ItComesStaysAsAskedAndGoes) {
   EXPECT_TRUE(cluster_.IsReady());
 }
 
-TEST_F(NetworkPolicyTest, WithoutRightsAClusterThatAsksForNoneNoticesNothing) {
+TEST_F(NetworkPolicyTest, WithoutPermissionAClusterWithoutAPolicyIsUnaffected) {
   TakeRights();
   Begin(Json::object());
   EXPECT_THAT(cluster_.errors, testing::IsEmpty());
   EXPECT_EQ(ConditionText("NetworkPolicyMissing"), "");
 }
 
-TEST_F(NetworkPolicyTest, WithoutRightsTheStatusSaysItAndEverythingElseGoesOn) {
+TEST_F(NetworkPolicyTest, WithoutPermissionTheStatusReportsItAndNothingElseIsBlocked) {
   TakeRights();
   Begin({{"networkPolicy", {{"enabled", true}}}});
   EXPECT_THAT(ConditionText("NetworkPolicyMissing"), HasSubstr("upgrade its chart"));

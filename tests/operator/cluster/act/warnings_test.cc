@@ -1,4 +1,4 @@
-// Warnings: a cluster serves, and a person should know something all the same.
+// Warnings: a cluster is serving, but needs the user's attention.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -45,8 +45,8 @@ void Pass(OperatedCluster& cluster, int passes) {
   for (int i = 0; i < passes; ++i) cluster.Pass();
 }
 
-// Also waits until the cluster may have events again: forming it uses up the first ones, see
-// EventRecorder.
+// Also waits until the cluster may have events again, because bootstrapping uses up the first ones
+// (see EventRecorder).
 bool Settle(OperatedCluster& cluster) {
   const bool converged = cluster.Converge();
   cluster.clock.Advance(std::chrono::hours(2));
@@ -57,9 +57,9 @@ void StayPut(OperatedCluster& cluster) {
   cluster.ChangeSpec([](Json& spec) { spec["scheduling"]["rebalance"] = "Manual"; });
 }
 
-// `kubectl drain` repeated that the disruption budget would be violated, and the cluster had no
-// event that named the cause.
-TEST(WarningsTest, AHeldDrainIsOneEventWithMemberNodeAndWayOut) {
+// `kubectl drain` only repeats that the PodDisruptionBudget would be violated, so the cluster needs
+// an event that names the cause.
+TEST(WarningsTest, ABlockedDrainIsOneEventWithMemberNodeAndRemedy) {
   OperatedCluster cluster(1, 2);
   StayPut(cluster);
   ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
@@ -92,7 +92,7 @@ TEST(WarningsTest, AConditionThatIsGoneIsZeroInTheMetrics) {
   EXPECT_THAT(cluster.Metrics(), HasSubstr(held + "0"));
 }
 
-TEST(WarningsTest, AClusterOfThreeHoldsNoDrain) {
+TEST(WarningsTest, AClusterOfThreeBlocksNoDrain) {
   OperatedCluster cluster(2);
   ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
   cluster.nodes.Cordon(NodeOf(cluster, cluster.MemberNames()[0]), true);
@@ -109,9 +109,9 @@ bool GrowToThree(OperatedCluster& cluster) {
   return true;
 }
 
-// The scheduler found no other room for two members, and nobody knew that the cluster hung on one
-// node until that node failed. Later there was room again, and nobody used it.
-TEST(WarningsTest, ANodeThatCarriesTheQuorumIsOneEventAndMembersMoveWhenThereIsRoom) {
+// The scheduler had to put two members on one node. The user must learn that before the node fails,
+// and a node that becomes free must be used.
+TEST(WarningsTest, AQuorumOnOneNodeIsOneEventAndMembersMoveWhenANodeIsFree) {
   OperatedCluster cluster(4, 1);
   cluster.nodes.Cordon("node-2", true);
   cluster.nodes.Cordon("node-3", true);
@@ -124,7 +124,7 @@ TEST(WarningsTest, ANodeThatCarriesTheQuorumIsOneEventAndMembersMoveWhenThereIsR
   }
   EXPECT_THAT(NotesOf(cluster, "QuorumOnOneNode"),
               ElementsAre(AllOf(HasSubstr("node node-1 runs 3 of 3 members"),
-                                HasSubstr("add a node for members, or uncordon one"))));
+                                HasSubstr("add or uncordon a node that can run members"))));
   EXPECT_TRUE(cluster.IsReady());
 
   cluster.nodes.Cordon("node-2", false);
@@ -206,9 +206,9 @@ TEST(WarningsTest, AKubernetesWithOneNodeIsNotWarnedOfIt) {
   EXPECT_EQ(ConditionOf(cluster, "QuorumOnOneNode"), "");
 }
 
-// The server's disk reserve alone fills 64Mi. Where volumes are folders of a node such a cluster
-// works, so it is not refused.
-TEST(WarningsTest, AVolumeWithoutRoomForDataIsOneEventWithTheLeastUsefulSize) {
+// The server's disk reserve alone fills 64Mi. Such a cluster works if volumes are directories on a
+// node, so it is not rejected.
+TEST(WarningsTest, ATooSmallVolumeIsOneEventWithTheMinimumSize) {
   OperatedCluster cluster(6, 1);
   cluster.ChangeSpec([](Json& spec) { spec["storage"]["size"] = "64Mi"; });
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
@@ -221,7 +221,7 @@ TEST(WarningsTest, AVolumeWithoutRoomForDataIsOneEventWithTheLeastUsefulSize) {
   EXPECT_THAT(NotesOf(useful, "SmallVolume"), ElementsAre());
 }
 
-TEST(WarningsTest, AnEvenNumberOfMembersAndAKillForMemoryAreTold) {
+TEST(WarningsTest, AnEvenNumberOfMembersAndAnOomKillAreReported) {
   OperatedCluster cluster(8, 2);
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
   EXPECT_EQ(ConditionOf(cluster, "EvenNumberOfMembers"), "True");
@@ -242,8 +242,8 @@ TEST(WarningsTest, AnEvenNumberOfMembersAndAKillForMemoryAreTold) {
   EXPECT_EQ(ConditionOf(cluster, "EvenNumberOfMembers"), "");
 }
 
-// A full store took no writes until somebody typed three commands.
-TEST(WarningsTest, AFullStoreTakesWritesAgainByItselfAndTheStatusSaysWhatWasDone) {
+// A full database must accept writes again without manual commands.
+TEST(WarningsTest, AFullDatabaseRecoversAutomaticallyAndTheStatusSaysHow) {
   OperatedCluster cluster(9);
   ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
   cluster.etcd.FillStore();

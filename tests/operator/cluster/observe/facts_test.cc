@@ -61,7 +61,7 @@ TEST(PodFactsTest, WhatKeepsAPodFromStartingIsSaid) {
       "failed to resolve reference \"quorate:0.1.9\": quorate:0.1.9: not found"}}}]})"))
                 .problem,
             "image quorate:0.1.9 cannot be pulled: not found; correct spec.version or spec.image, "
-            "or bring the image there");
+            "or make the image available");
   EXPECT_EQ(PodFactsOf(Pod(R"({"phase":"Pending","conditions":[{"type":"PodScheduled",
       "status":"False","message":"0/3 nodes are available"}]})"))
                 .problem,

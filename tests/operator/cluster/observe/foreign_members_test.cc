@@ -1,4 +1,4 @@
-// What the operator learns from members that it did not add, and when it does not believe them.
+// What the operator learns from members that it did not add, and when it does not trust them.
 #include "operator/cluster/observe/foreign_members.h"
 
 #include <gmock/gmock.h>
@@ -75,9 +75,9 @@ class OldEtcdClient final : public etcdclient::Client {
   OldEtcd& etcd_;
 };
 
-class OutsideTest : public testing::Test {
+class ForeignMembersTest : public testing::Test {
  protected:
-  OutsideTest() {
+  ForeignMembersTest() {
     desired_.cluster.meta.name = "a";
     desired_.cluster.meta.namespace_name = "db";
     desired_.cluster.spec.tls.mode = api::TlsMode::kNone;
@@ -110,7 +110,7 @@ class OutsideTest : public testing::Test {
   plan::Observed observed_;
 };
 
-TEST_F(OutsideTest, OneEndpointLeadsToAllMembers) {
+TEST_F(ForeignMembersTest, OneEndpointLeadsToAllMembers) {
   const plan::OutsideFacts& outside = Look();
   EXPECT_EQ(outside.problem, "");
   EXPECT_EQ(outside.cluster_id, ClusterId{0xcafe});
@@ -122,40 +122,40 @@ TEST_F(OutsideTest, OneEndpointLeadsToAllMembers) {
   EXPECT_EQ(outside.servers[1].facts.version, "") << "that is Quorate's";
 }
 
-TEST_F(OutsideTest, SaysWhyNothingIsKnown) {
+TEST_F(ForeignMembersTest, SaysWhyNothingIsKnown) {
   etcd_.answering.clear();
-  EXPECT_THAT(Look().problem, HasSubstr("no member answers: connection refused"));
+  EXPECT_THAT(Look().problem, HasSubstr("no member is responding: connection refused"));
   EXPECT_FALSE(observed_.members);
 }
 
-TEST_F(OutsideTest, AMissingSecretIsNamed) {
+TEST_F(ForeignMembersTest, AMissingSecretIsNamed) {
   desired_.cluster.spec.bootstrap->migrate_from->secret_ref = api::LocalRef{"old-certificates"};
   EXPECT_EQ(Look().problem, "Secret old-certificates does not exist; create it");
   EXPECT_THAT(etcd_.asked, IsEmpty());
 }
 
-TEST_F(OutsideTest, AnEtcdWithUsersIsNotJoined) {
+TEST_F(ForeignMembersTest, AnEtcdWithUsersIsNotJoined) {
   etcd_.authenticates = true;
   EXPECT_THAT(Look().problem, HasSubstr("etcdctl auth disable"));
 }
 
-TEST_F(OutsideTest, AnotherClusterAtTheSameAddressIsNotBelieved) {
+TEST_F(ForeignMembersTest, AnotherClusterAtTheSameAddressIsNotTrusted) {
   observed_.annotated_cluster_id = ToHex(0xbeef);
   EXPECT_THAT(Look().problem, HasSubstr("belongs to cluster"));
   EXPECT_FALSE(observed_.members);
   EXPECT_THAT(observed_.outside.servers, IsEmpty());
 }
 
-// A chart that is installed anew makes an empty etcd with the ids of the old one. Its member list
-// would look as if somebody had removed all members that moved.
-TEST_F(OutsideTest, AnEtcdThatWasMadeAnewInTheOldOnesPlaceIsNotBelieved) {
+// Reinstalling a chart creates an empty etcd with the IDs of the old one. Its member list would
+// look as if all migrated members had been removed.
+TEST_F(ForeignMembersTest, AReinstalledSourceClusterIsNotTrusted) {
   observed_.annotated_cluster_id = ToHex(0xcafe);
   AddSlot("a-x1", 4);
-  EXPECT_THAT(Look().problem, HasSubstr("does not know the members of this one"));
+  EXPECT_THAT(Look().problem, HasSubstr("lacks the members of this cluster"));
   EXPECT_FALSE(observed_.members);
 }
 
-TEST_F(OutsideTest, NobodyIsAskedOnceTheOldMembersAreGone) {
+TEST_F(ForeignMembersTest, NothingIsQueriedOnceTheSourceMembersAreGone) {
   observed_.annotated_cluster_id = ToHex(0xcafe);
   AddSlot("a-x1", 4);
   observed_.members = {{MemberId{4}, "a-x1", {"http://a-x1.a-peer.db.svc:2380"}, {}, false}};
@@ -163,7 +163,7 @@ TEST_F(OutsideTest, NobodyIsAskedOnceTheOldMembersAreGone) {
   EXPECT_THAT(etcd_.asked, IsEmpty());
 }
 
-TEST_F(OutsideTest, AMemberAddedByHandIsAskedOnlyIfItIsToBeRemoved) {
+TEST_F(ForeignMembersTest, AMemberAddedByHandIsAskedOnlyIfItIsToBeRemoved) {
   desired_.cluster.spec.bootstrap.reset();
   observed_.members = {{MemberId{2}, "m1", {"http://m1:2380"}, {"http://m1:2379"}, false}};
   Look();

@@ -1,4 +1,5 @@
-// The API server accepts every name that the operator makes for a cluster with the longest name.
+// The API server accepts every name that the operator generates for a cluster with the longest
+// name.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -29,9 +30,9 @@ std::string TroubleWith(const std::string& name) {
   return "";
 }
 
-class MadeNamesTest : public testing::Test {
+class GeneratedNamesTest : public testing::Test {
  protected:
-  MadeNamesTest() {
+  GeneratedNamesTest() {
     desired_.cluster.meta.name = kLongest;
     desired_.cluster.meta.namespace_name = "default";
     desired_.cluster.meta.uid = "u";
@@ -49,7 +50,7 @@ class MadeNamesTest : public testing::Test {
   plan::Observed observed_;
 };
 
-TEST_F(MadeNamesTest, TheReturnFromATotalLossHasAGoodName) {
+TEST_F(GeneratedNamesTest, TheRestoreAfterATotalLossHasAValidName) {
   const auto by_policy = FindRestoreCandidates(desired_, observed_, reader_);
   ASSERT_TRUE(by_policy.ok()) << by_policy.error().message;
   EXPECT_EQ(TroubleWith<api::EtcdRestore>(by_policy->restore), "") << by_policy->restore;
@@ -62,7 +63,7 @@ TEST_F(MadeNamesTest, TheReturnFromATotalLossHasAGoodName) {
   EXPECT_NE(by_person->restore, by_policy->restore);
 }
 
-TEST_F(MadeNamesTest, TheBackupBeforeAnUpdateHasAGoodName) {
+TEST_F(GeneratedNamesTest, TheBackupBeforeAnUpdateHasAValidName) {
   plan::PodFacts pod;
   pod.other_image = true;
   observed_.slots.front().pod = pod;

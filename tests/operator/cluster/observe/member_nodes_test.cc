@@ -1,5 +1,5 @@
-// Which nodes could run members: a warning that names a better place must not count a control
-// plane's node that takes no other pods.
+// Which nodes could run members. A warning that suggests a better node must not count a control
+// plane node that accepts no other pods.
 #include "operator/cluster/observe/member_nodes.h"
 
 #include <gtest/gtest.h>
@@ -28,7 +28,7 @@ TEST(MemberNodesTest, ATaintKeepsMembersAwayUnlessTheSpecToleratesIt) {
   EXPECT_TRUE(MayRunMembers(scheduling, node));
 }
 
-TEST(MemberNodesTest, WhatPassesOrIsAPreferenceDoesNotCount) {
+TEST(MemberNodesTest, TemporaryTaintsAndPreferencesDoNotCount) {
   EXPECT_TRUE(MayRunMembers({}, NodeWith(R"([
       {"key":"node.kubernetes.io/unschedulable","effect":"NoSchedule"},
       {"key":"spot","effect":"PreferNoSchedule"}])")));

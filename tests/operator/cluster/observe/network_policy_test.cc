@@ -57,7 +57,7 @@ TEST(NetworkPolicyTest, ClientsAreNamedByLabelsOrAddresses) {
                          {{"ipBlock", {{"cidr", "10.0.0.0/8"}}}}}));
 }
 
-TEST(NetworkPolicyTest, MembersFromElsewhereReachThePeerPort) {
+TEST(NetworkPolicyTest, ForeignMembersReachThePeerPort) {
   EXPECT_EQ(MayConnect(NetworkPolicySpecOf(Guarded({}), "ops", true), 2380), Json());
 }
 

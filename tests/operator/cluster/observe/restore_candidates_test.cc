@@ -1,4 +1,4 @@
-// A cluster returned to an earlier state, because of a mistake. Then it lost all its data.
+// A cluster was restored in place because of a mistake, and then lost all its data.
 #include "operator/cluster/observe/restore_candidates.h"
 
 #include <gmock/gmock.h>
@@ -21,9 +21,9 @@ using ::testing::Contains;
 using ::testing::ElementsAre;
 namespace resources = kube::resources;
 
-class ComebackTest : public testing::Test {
+class RestoreCandidatesTest : public testing::Test {
  protected:
-  ComebackTest() {
+  RestoreCandidatesTest() {
     desired_.cluster.meta.name = "a";
     desired_.cluster.meta.namespace_name = "default";
     desired_.cluster.meta.uid = "u";
@@ -60,7 +60,7 @@ class ComebackTest : public testing::Test {
   plan::Observed observed_;
 };
 
-TEST_F(ComebackTest, TheStateWithTheMistakeIsOfferedLast) {
+TEST_F(RestoreCandidatesTest, TheStateWithTheMistakeIsOfferedLast) {
   MakeBackup("monday", "1");
   MakeBackup("tuesday", "1");
   MakeBackup("restore-before", "1");
@@ -72,7 +72,7 @@ TEST_F(ComebackTest, TheStateWithTheMistakeIsOfferedLast) {
                                      "tuesday (given up)"));
 }
 
-TEST_F(ComebackTest, TheBackupThatAPersonNamesIsFoundHoweverOldItIs) {
+TEST_F(RestoreCandidatesTest, TheBackupThatTheUserNamesIsFoundHoweverOldItIs) {
   for (int day = 1; day < 10; ++day) MakeBackup("day-" + std::to_string(day), "2");
   EXPECT_THAT(Offered(), ElementsAre("day-9", "day-8", "day-7", "day-6", "day-5"));
   desired_.cluster.meta.annotations[std::string(api::kAnnotationRecover)] = "day-2";
@@ -80,7 +80,7 @@ TEST_F(ComebackTest, TheBackupThatAPersonNamesIsFoundHoweverOldItIs) {
 }
 
 // The first loss was restored from a backup and the archive. No backup has followed yet.
-TEST_F(ComebackTest, ASecondLossIsOfferedAllThatTheFirstRestoreBroughtBack) {
+TEST_F(RestoreCandidatesTest, ASecondLossIsOfferedAllThatTheFirstRestoreBroughtBack) {
   MakeBackup("monday", "1");
   MakeBackup("tuesday", "1");
   desired_.cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =
@@ -93,7 +93,7 @@ TEST_F(ComebackTest, ASecondLossIsOfferedAllThatTheFirstRestoreBroughtBack) {
   EXPECT_EQ(found->restore, "a-2-from-monday") << "a-from-monday is the finished one";
 }
 
-TEST_F(ComebackTest, ABackupThatTheArchiveContinuesComesBeforeANewerOneElsewhere) {
+TEST_F(RestoreCandidatesTest, ABackupThatTheArchiveContinuesComesBeforeANewerOneElsewhere) {
   desired_.cluster.spec.archive = api::ArchiveSpec{{"s"}};
   api::LastBackupStatus& known = desired_.cluster.status.backup;
   MakeBackup("monday", "2");
@@ -111,7 +111,7 @@ TEST_F(ComebackTest, ABackupThatTheArchiveContinuesComesBeforeANewerOneElsewhere
             1633);
 }
 
-TEST_F(ComebackTest, AnOutdatedBaseBackupIsLeftToTheUser) {
+TEST_F(RestoreCandidatesTest, AnOutdatedBaseBackupIsLeftToTheUser) {
   MakeBackup("base", "2");
   api_.Mutate(resources::kEtcdBackups, {"default", "base"},
               [](Json& object) { object["metadata"]["labels"]["quorate.dev/base-backup"] = "a"; });
@@ -122,7 +122,7 @@ TEST_F(ComebackTest, AnOutdatedBaseBackupIsLeftToTheUser) {
 }
 
 // The members and the first store were in the same place, and are lost together.
-class LostStoreTest : public ComebackTest {
+class LostStoreTest : public RestoreCandidatesTest {
  protected:
   LostStoreTest() {
     api::ArchiveSpec archive{{"s"}};
@@ -150,7 +150,7 @@ class LostStoreTest : public ComebackTest {
   }
 };
 
-TEST_F(LostStoreTest, TheArchiveLeadsOnAsFarAsAStoreHasIt) {
+TEST_F(LostStoreTest, TheArchiveContinuesAsFarAsAStoreHasIt) {
   const api::LastBackupStatus& known = desired_.cluster.status.backup;
   EXPECT_EQ(Found().leads_on_to, known.latest_copied_time) << "the first store is gone";
   EXPECT_EQ(Found().doubt, "");
@@ -161,7 +161,7 @@ TEST_F(LostStoreTest, TheArchiveLeadsOnAsFarAsAStoreHasIt) {
   EXPECT_EQ(Found().leads_on_to, known.latest_recoverable_time);
   SetReady("False", "StoreUnreachable");
   EXPECT_EQ(Found().leads_on_to, known.latest_copied_time);
-  EXPECT_EQ(Found().doubt, "EtcdBackupStore s does not answer; it has all changes up to " +
+  EXPECT_EQ(Found().doubt, "EtcdBackupStore s is unreachable; it has all changes up to " +
                                api::FormatTime(*known.latest_recoverable_time));
   SetReady("False", "BucketNotFound");
   EXPECT_EQ(Found().doubt, "");

@@ -61,7 +61,7 @@ TEST_F(RestoreSourceTest, TheFirstStoreComesFirst) {
   EXPECT_EQ(Find().copy_store, "");
 }
 
-TEST_F(RestoreSourceTest, ACopyTakesThePlaceOfAStoreThatIsGone) {
+TEST_F(RestoreSourceTest, ACopyReplacesAStoreThatIsGone) {
   api_.Remove(resources::kEtcdBackupStores, {"default", "s"});
   const plan::RestoreSource source = Find();
   EXPECT_EQ(source.problem, "");
@@ -72,7 +72,7 @@ TEST_F(RestoreSourceTest, ACopyTakesThePlaceOfAStoreThatIsGone) {
             "cannot be used");
   SetCopy("Running");
   EXPECT_EQ(Find().problem,
-            "backup store s does not exist in namespace default; create it or name another one");
+            "backup store s does not exist in namespace default; create it or choose another one");
 }
 
 }  // namespace

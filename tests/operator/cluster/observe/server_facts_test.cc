@@ -33,7 +33,7 @@ Json Ended(const char* container, int code, const std::string& message) {
           {"lastState", {{"terminated", {{"exitCode", code}, {"message", message}}}}}};
 }
 
-TEST(ServerFactsTest, WhatEtcdDoesNotTellIsReadFromItsPod) {
+TEST(ServerFactsTest, WhatEtcdDoesNotReportIsReadFromItsPod) {
   const plan::PodFacts pod = PodFactsOf(EtcdPod());
   EXPECT_EQ(pod.server, api::ServerKind::kEtcd);
   EXPECT_EQ(pod.authorities, "ca-1");
@@ -46,7 +46,7 @@ TEST(ServerFactsTest, WhatEtcdDoesNotTellIsReadFromItsPod) {
 }
 
 // Its exit codes say whether the member's data can ever serve again.
-TEST(ServerFactsTest, TheGuardSpeaksForTheMember) {
+TEST(ServerFactsTest, TheGuardsExitCodeCountsForTheMember) {
   Json pod = EtcdPod();
   pod["status"]["initContainerStatuses"] = {
       Ended("guard", 11, R"({"exit":11,"class":"data unusable","message":"its data is lost"})")};
@@ -74,9 +74,9 @@ TEST(ServerFactsTest, TheReasonInEtcdsLogIsFoundAndUnderstood) {
             static_cast<int>(ExitCode::kBadConfiguration));
 }
 
-class ServerJudgementTest : public testing::Test {
+class ServerComparisonTest : public testing::Test {
  protected:
-  ServerJudgementTest() {
+  ServerComparisonTest() {
     api::EtcdCluster cluster;
     cluster.meta = {.name = "a", .uid = "u"};
     cluster.spec.version = "0.1.0";
@@ -100,7 +100,7 @@ class ServerJudgementTest : public testing::Test {
 };
 
 // It will be replaced, and is not restarted before.
-TEST_F(ServerJudgementTest, APodOfTheFormerServerIsAsItShouldBe) {
+TEST_F(ServerComparisonTest, APodOfTheOldServerIsNotOutdated) {
   ASSERT_NE(Pod().revision, desired_.revision);
   CompareServerPods(desired_, observed_);
   EXPECT_EQ(Pod().revision, desired_.revision);
@@ -108,7 +108,7 @@ TEST_F(ServerJudgementTest, APodOfTheFormerServerIsAsItShouldBe) {
 }
 
 // etcd reads its CAs only at its start.
-TEST_F(ServerJudgementTest, ANewCaMakesThePodsOfEtcdOutdated) {
+TEST_F(ServerComparisonTest, ANewCaMakesThePodsOfEtcdOutdated) {
   CompareServerPods(desired_, observed_);
   observed_.certificates.authorities = "ca-1";
   CompareTrustedCas(desired_, observed_);

@@ -1,9 +1,9 @@
-// The objects that the operator of the first release left in Kubernetes: a cluster of three and one
-// with a spec that sets more. Today's operator takes them over as they are: it accepts them, finds
-// each pod as it should be, and has nothing to do.
+// The objects that the first release left in Kubernetes: a cluster of three, and one whose spec
+// sets more fields. The current operator takes them over unchanged: it accepts them, finds each pod
+// up to date, and has nothing to do.
 //
-// tests/samples/objects-3178d3e.jsonl is what `kubectl get -o json` showed, an object a line. After
-// a change of these kinds, the objects of the release before it join as another file.
+// tests/samples/objects-3178d3e.jsonl is the output of `kubectl get -o json`, one object per line.
+// After a change to these CRDs, add the objects of the previous release as another file.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -91,7 +91,7 @@ plan::Observed Look(const plan::Desired& desired, const std::vector<Json>& objec
   return observed;
 }
 
-TEST(StoredObjectsTest, TheClustersOfTheFirstReleaseRunOnUntouched) {
+TEST(StoredObjectsTest, TheClustersOfTheFirstReleaseKeepRunningUntouched) {
   const std::vector<Json> objects = StoredObjects();
   const std::vector<Json> clusters = OfKind(objects, "EtcdCluster");
   ASSERT_EQ(clusters.size(), 2U);
@@ -112,7 +112,7 @@ TEST(StoredObjectsTest, TheClustersOfTheFirstReleaseRunOnUntouched) {
 }
 
 // The operator once replaced a member of such a cluster a quarter of an hour after the upgrade.
-TEST(StoredObjectsTest, NoMemberMovesAndNoHistoryGoesUntilTheSpecAsksForIt) {
+TEST(StoredObjectsTest, NoMemberMovesAndNoHistoryIsCompactedUntilTheSpecAsksForIt) {
   const std::vector<Json> objects = StoredObjects();
   auto cluster = api::FromJson<api::EtcdCluster>(OfKind(objects, "EtcdCluster").back()).value();
   ASSERT_EQ(cluster.spec.replicas, 3);
@@ -138,8 +138,8 @@ TEST(StoredObjectsTest, NoMemberMovesAndNoHistoryGoesUntilTheSpecAsksForIt) {
   EXPECT_EQ(plan(true).operation, api::Operation::kMakeRoom);
 }
 
-// The first release made Services with addresses of one kind, and its members listen on IPv4 alone.
-TEST(StoredObjectsTest, ServicesGetAddressesOfBothKindsOnceEveryMemberListensOnBoth) {
+// The first release created single-stack Services, and its members listen only on IPv4.
+TEST(StoredObjectsTest, ServicesBecomeDualStackOnceEveryMemberListensOnBoth) {
   const std::vector<Json> objects = StoredObjects();
   auto cluster = api::FromJson<api::EtcdCluster>(OfKind(objects, "EtcdCluster").back()).value();
   cluster.status.newest_version = "0.2.0";

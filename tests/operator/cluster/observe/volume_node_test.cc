@@ -1,6 +1,6 @@
-// A volume's node, found by its labels. The label kubernetes.io/hostname used to be taken for the
-// name of the node: where the two differ, a healthy member on a local volume was thrown out when
-// its node was drained for longer than the grace period.
+// A volume's node is found by its labels. The label kubernetes.io/hostname may differ from the
+// node's name. Confusing the two would remove a healthy member on a local volume when its node is
+// drained for longer than the grace period.
 #include "operator/cluster/observe/volume_node.h"
 
 #include <gtest/gtest.h>

@@ -1,4 +1,4 @@
-// What a spec asks of pods, and which pods that exist are what it asks for.
+// What a spec requires of pods, and which existing pods match it.
 #include "operator/cluster/plan/desired.h"
 
 #include <gtest/gtest.h>
@@ -15,7 +15,7 @@ constexpr const char* kRepository = "quorate.dev/quorate";
 
 using Change = std::function<void(api::ClusterSpec&)>;
 
-// Of a cluster that the first release has formed.
+// For a cluster that the first release bootstrapped.
 Desired Want(const Change& change = {}, std::string_view repository = kRepository) {
   api::EtcdCluster cluster;
   cluster.meta.name = "a";
@@ -28,12 +28,12 @@ Desired Want(const Change& change = {}, std::string_view repository = kRepositor
   return desired.ok() ? *desired : Desired();
 }
 
-// A pod as this operator makes it.
+// A pod as this operator creates it.
 PodOrigin PodOf(const Desired& desired) {
   return {desired.revision, desired.image, /*pulled=*/true, desired.default_repository};
 }
 
-// A pod that the first release (commit 3178d3e) made, with the digest it wrote.
+// A pod that the first release (commit 3178d3e) created, with the digest that it wrote.
 PodOrigin OldPod(const char* revision) {
   return {revision, std::string(kRepository) + ":0.1.0", /*pulled=*/true, std::nullopt};
 }
@@ -60,9 +60,9 @@ void WriteOddly(api::ClusterSpec& spec) {
   spec.config.max_request_bytes = {"1572864"};
 }
 
-// The digests are those that the first release wrote for these specs. Whoever changes one restarts
-// every member of every cluster with the upgrade of the operator.
-TEST(RevisionTest, PodsOfTheFirstReleaseRunOn) {
+// These are the digests that the first release wrote for these specs. Changing one would restart
+// every member of every cluster when the operator is upgraded.
+TEST(RevisionTest, PodsOfTheFirstReleaseKeepRunning) {
   EXPECT_EQ(Want().revision, "bc4fed521f");
   EXPECT_EQ(Want(AskForMuch).revision, "ae443095e1");
   EXPECT_TRUE(IsMadeFrom(Want(), OldPod("bc4fed521f")));
@@ -73,7 +73,7 @@ TEST(RevisionTest, PodsOfTheFirstReleaseRunOn) {
   EXPECT_TRUE(IsMadeFrom(Want(always), OldPod("bc4fed521f"))) << "it was not counted then";
 }
 
-TEST(RevisionTest, TheSameAmountWrittenDifferentlyRestartsNobody) {
+TEST(RevisionTest, AnEqualQuantityInAnotherNotationRestartsNoMember) {
   const auto plainly = [](api::ClusterSpec& s) {
     s.resources.requests = {{"cpu", {"500m"}}, {"memory", {"1Gi"}}};
   };
@@ -81,7 +81,7 @@ TEST(RevisionTest, TheSameAmountWrittenDifferentlyRestartsNobody) {
   EXPECT_TRUE(IsMadeFrom(Want(plainly), PodOf(Want(WriteOddly))));
 }
 
-TEST(RevisionTest, AutoCompactionArrives) {
+TEST(RevisionTest, AutoCompactionIsApplied) {
   const auto with = [](const char* retention) {
     return Want([&](api::ClusterSpec& spec) {
              spec.config.auto_compaction = {api::CompactionMode::kPeriodic, retention};
@@ -92,7 +92,7 @@ TEST(RevisionTest, AutoCompactionArrives) {
   EXPECT_NE(with("1h"), with("2h"));
 }
 
-TEST(RevisionTest, HistoryIsKeptForEverInClustersOfOldAndForADayInNewOnes) {
+TEST(RevisionTest, OldClustersKeepAllHistoryAndNewOnesKeepADay) {
   const auto for_ever = [](api::ClusterSpec& spec) {
     spec.config.auto_compaction = {api::CompactionMode::kPeriodic, "0"};
   };
@@ -106,8 +106,8 @@ TEST(RevisionTest, HistoryIsKeptForEverInClustersOfOldAndForADayInNewOnes) {
   EXPECT_EQ(MakeDesired(fresh, kRepository)->revision, Want().revision);
 }
 
-// The members that still have the former spec must not be touched, whatever was in it.
-TEST(RevisionTest, ASpecThatWasGivenUpLeavesTheRevisionOfTheFormerOne) {
+// The members that still have the previous spec must not be touched, whatever it contained.
+TEST(RevisionTest, ARollbackHasTheRevisionOfThePreviousSpec) {
   const auto grows = [](api::ClusterSpec& spec) { spec.storage.auto_grow = {{"64Gi"}, 80}; };
   for (const Change& change : {Change(), Change(AskForMuch), Change(WriteOddly), Change(grows)}) {
     const Desired former = Want(change);
@@ -130,7 +130,7 @@ TEST(RevisionTest, ASpecThatWasGivenUpLeavesTheRevisionOfTheFormerOne) {
   }
 }
 
-TEST(RevisionTest, APullPolicyAloneArrives) {
+TEST(RevisionTest, APullPolicyChangeIsApplied) {
   const auto never = [](api::ClusterSpec& s) { s.image.pull_policy = api::PullPolicy::kNever; };
   EXPECT_FALSE(IsMadeFrom(Want(never), PodOf(Want())));
   EXPECT_FALSE(IsMadeFrom(Want(), PodOf(Want(never))));
@@ -147,7 +147,7 @@ TEST(RevisionTest, AnotherDefaultRepositoryCountsForNewPodsOnly) {
   EXPECT_FALSE(IsMadeFrom(now, stuck)) << "the new repository may be its cure";
 }
 
-TEST(RevisionTest, ARepositoryThatTheSpecNamedOrNamesNoMoreArrives) {
+TEST(RevisionTest, SettingOrClearingTheRepositoryIsApplied) {
   const auto mirror = [](api::ClusterSpec& s) { s.image.repository = "mirror/quorate"; };
   EXPECT_FALSE(IsMadeFrom(Want(mirror), PodOf(Want())));
   EXPECT_FALSE(IsMadeFrom(Want(), PodOf(Want(mirror))));
@@ -155,7 +155,7 @@ TEST(RevisionTest, ARepositoryThatTheSpecNamedOrNamesNoMoreArrives) {
   EXPECT_TRUE(IsMadeFrom(Want(same), PodOf(Want())));
 }
 
-// Such a spec came through the schema of the first release. Its members still need their operator.
+// The schema of the first release accepted such a spec. Its members still need their operator.
 TEST(DesiredTest, WhatKubernetesItselfRefusesDoesNotStopTheOperator) {
   const Desired desired = Want([](api::ClusterSpec& s) {
     s.pod.labels = {{"probe", "/metrics"}};
@@ -172,9 +172,9 @@ TEST(DesiredTest, ManualIsOffByAnotherName) {
   EXPECT_EQ(desired.spec().repair.policy, api::Automation::kOff);
 }
 
-// Want() is a cluster that the first release has formed. That release moved no healthy member, and
-// left a full store alone.
-TEST(DesiredTest, LaterDefaultsWaitInOldClustersUntilTheSpecSpeaks) {
+// Want() is a cluster that the first release bootstrapped. That release never moved a healthy
+// member, and did nothing about a full database.
+TEST(DesiredTest, NewDefaultsDoNotApplyToOldClustersUnlessTheSpecSetsThem) {
   EXPECT_EQ(Want().spec().scheduling.rebalance, std::nullopt);
   EXPECT_EQ(Want().spec().maintenance.no_space, std::nullopt);
   const Desired asked = Want([](api::ClusterSpec& s) {
@@ -188,7 +188,7 @@ TEST(DesiredTest, LaterDefaultsWaitInOldClustersUntilTheSpecSpeaks) {
   cluster.meta.name = "a";
   cluster.spec.version = "0.1.0";
   EXPECT_EQ(MakeDesired(cluster, kRepository)->spec().maintenance.no_space, api::Automation::kAuto);
-  // It took over the data of another one, of which no history may go.
+  // It took over the data of another cluster, whose history must be kept.
   cluster.status.defaults = model::DefaultsRecord(cluster, /*newborn=*/false);
   cluster.status.cluster_id = "cafe";
   const Desired heir = MakeDesired(cluster, kRepository).value();
@@ -197,7 +197,7 @@ TEST(DesiredTest, LaterDefaultsWaitInOldClustersUntilTheSpecSpeaks) {
   EXPECT_EQ(heir.spec().scheduling.rebalance, api::Automation::kAuto);
 }
 
-TEST(DesiredTest, UserIdsAreTheOperatorsUnlessTheSpecSpeaks) {
+TEST(DesiredTest, UserIdsComeFromTheOperatorUnlessTheSpecSetsThem) {
   api::EtcdCluster cluster;
   cluster.meta.name = "a";
   cluster.spec.version = "0.1.0";

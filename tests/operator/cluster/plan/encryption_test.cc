@@ -1,6 +1,6 @@
-// The planner switches TLS on and off in a small cluster, under people who change their mind,
-// clients that come late, and pods that die. Whatever happens, each running member is reached at
-// its address by the others, and by clients that speak as the cluster's record says.
+// The planner switches TLS on and off in a small cluster, while users change the spec back, clients
+// connect late, and pods crash. Throughout, each running member must be reachable at its peer URL,
+// and by clients that use the recorded protocol.
 #include "operator/model/encryption.h"
 
 #include <gtest/gtest.h>
@@ -45,19 +45,19 @@ class SwitchedCluster {
     }
   }
 
-  // What people do.
+  // User actions.
   void Ask(bool tls) {
     cluster_.spec.tls.mode = tls ? api::TlsMode::kSelfSigned : api::TlsMode::kNone;
   }
   void LosePod(int number) { members_.at("a-" + std::to_string(number)).running = false; }
-  // A client of this kind connects, and goes.
+  // A client with this protocol connects and disconnects.
   void Visit(bool encrypted) { visits_[encrypted] = now_; }
 
   Encryption phase() const { return model::EncryptionOf(cluster_); }
   const std::string& violations() const { return violations_; }
   int restarts() const { return restarts_; }
 
-  // One pass of the operator; pods that it makes run at once.
+  // One operator pass. The pods that it creates run immediately.
   void Pass() {
     const Desired& desired = WhatIsDesired();
     const Observed seen = Look(desired);
@@ -93,7 +93,7 @@ class SwitchedCluster {
     member.running = true;
   }
 
-  // Made once for each spec and phase, because the checks of a spec take long.
+  // Cached for each spec and phase, because validating a spec is slow.
   const Desired& WhatIsDesired() {
     const std::string phase_text(api::Word(phase()));
     const auto [found, is_new] =
@@ -229,8 +229,8 @@ TEST(SwitchTlsTest, AClientThatKeepsComingIsServed) {
   EXPECT_TRUE(cluster.Reaches(Encryption::kTls)) << cluster.last();
 }
 
-// Each seed is one story.
-TEST(SwitchTlsTest, NobodyIsCutOffWhateverPeopleAskFor) {
+// Each seed is one scenario.
+TEST(SwitchTlsTest, NoMemberOrClientIsCutOffWhateverTheSpecChanges) {
   for (unsigned seed = 0; seed < 30; ++seed) {
     std::mt19937 random(seed);
     SwitchedCluster cluster(3);

@@ -34,7 +34,8 @@ bool IsWhole(const Model& model, const MemberState& spot) {
          volume.lag == 0;
 }
 
-// Whether the data of this member may go: it is no voter, or the others are a quorum with all data.
+// Whether this member's data may be lost: it is not a voter, or the others are a quorum with all
+// data.
 bool CanSpare(const Model& model, Name name) {
   const MemberState* spared = model.Find(name);
   if (spared == nullptr) return false;
@@ -86,7 +87,7 @@ bool SetClass(Model& model, std::uint32_t key, const char* name) {
          });
 }
 
-// The voters that are gone with these: more than a quorum can bear.
+// The voters that are lost with these, which are more than the cluster tolerates.
 bool LoseMajority(Model& model) {
   const int voters = model.Voters();
   const bool whole = model.HasAsManyAsAskedFor() && model.state.lost == 0;
@@ -127,7 +128,7 @@ std::vector<Event> DataEvents() {
 std::vector<Event> RecordEvents() {
   return {
       Each("removed by hand", [](Model& model, Name name) { return model.RemoveByHand(name); }),
-      // Without claim and record, nothing would protect the data.
+      // Without a PVC and an EtcdMember, nothing would protect the data.
       Each("record lost",
            [](Model& model, Name name) { return !model.IsDoomed(name) && model.LoseRecord(name); }),
       Once("status wiped", [](Model& model) {

@@ -1,6 +1,6 @@
-// Events that a Search lets happen at any moment: what breaks, and what a person does.
+// Events that a Search can inject at any time: failures and user actions.
 //
-// None of them takes more data than the cluster can spare, except those of QuorumLoss().
+// None of them destroys more data than the cluster tolerates, except those of QuorumLoss().
 //
 // Thread: pure.
 #pragma once
@@ -11,19 +11,20 @@
 
 namespace quorate::op::plan {
 
-std::vector<Event> PodEvents();     // pods deleted, servers silent
-std::vector<Event> DataEvents();    // volumes lost, damaged, their claims deleted
+std::vector<Event> PodEvents();     // pods deleted, servers unresponsive
+std::vector<Event> DataEvents();    // volumes lost or damaged, PVCs deleted
 std::vector<Event> RecordEvents();  // members removed by hand, records and statuses lost
-std::vector<Event> NodeEvents();    // cordoned, drained, silent, deleted
+std::vector<Event> NodeEvents();    // cordoned, drained, unreachable, deleted
 std::vector<Event> SizeEvents();    // spec.replicas
 std::vector<Event> SpecEvents();    // configuration, storage, pause, edits that no pod can have
 std::vector<Event> StoreEvents();   // full
-std::vector<Event> QuorumLoss();    // with consent
-// The machines of a majority are gone, the cluster goes on without them, and goes back to them.
+std::vector<Event> QuorumLoss();    // with approval
+// The machines of a majority are lost, the cluster is recovered without them, and the recovery is
+// undone.
 std::vector<Event> UndoEvents();
-std::vector<Event> RestoreEvents();  // to a backup, and back; withdrawn; the backup is damaged
+std::vector<Event> RestoreEvents();  // restore, undo, cancellation, a damaged backup
 std::vector<Event> DeletionEvents();
-// TLS switched on and off, and clients that speak the former way.
+// TLS switched on and off, and clients that use the old protocol.
 std::vector<Event> EncryptionEvents();
 std::vector<Event> SelfHealingEvents();  // specs that fail, volumes that fill up, all data lost
 // Windows and fleets close the gate, edits and their reverts, approvals, tasks, fleet defaults.

@@ -1,4 +1,4 @@
-// The objects of a Model: its spots, questions about them, and what Kubernetes does with pods and
+// The objects of a Model: its members, queries about them, and what Kubernetes does with pods and
 // volumes by itself. Its servers are in model_servers.cc.
 #include "tests/operator/cluster/plan/model.h"
 
@@ -53,7 +53,7 @@ void Model::Edit(std::uint32_t key, const std::function<void(api::EtcdCluster&)>
   state.variant = symbols_.Edited(state.variant, key, change);
 }
 
-// ---- spots
+// ---- members
 
 const MemberState* Model::Find(Name name) const {
   for (const MemberState& spot : state) {
@@ -78,8 +78,8 @@ MemberState& Model::Insert(Name name) {
   return *at;
 }
 
-// The members of a former cluster are remembered while there is data of it, because it can return.
-// So are those that were left behind.
+// The members of a replaced cluster are kept while its data exists, because an undo can bring it
+// back. So are the members that a recovery left behind.
 void Model::Tidy() {
   const bool may_return = std::ranges::any_of(state, [](const MemberState& spot) {
     return spot.volume.uid != 0 && spot.volume.era == kLeftBehind;
@@ -119,7 +119,7 @@ void Model::Violate(const char* what, Name who) {
   violations.push_back(std::string(what) + ": " + symbols_.TextOf(who));
 }
 
-// ---- questions
+// ---- queries
 
 bool Model::IsSilent(const PodState& pod) const {
   return pod.silent || (pod.node != 0 && state.nodes[pod.node - 1U].silent_since != 0);
@@ -220,7 +220,7 @@ bool Model::IsSwitched() const {
          });
 }
 
-// The pod that forms a cluster serves nobody yet, and is made once more.
+// The pod that bootstraps a cluster serves no clients yet, and is recreated.
 void Model::JudgeEncryption() {
   if (variant().recorded == 0) return;
   const bool alone = Members() == 1;
@@ -261,8 +261,8 @@ bool Model::Place(MemberState& spot) {
   return true;
 }
 
-// Evicts a pod of a drained node if the disruption budget allows it. A pod whose claim is being
-// deleted is spared, because the budget may not have heard of that yet.
+// Evicts a pod from a drained node if the PodDisruptionBudget allows it. A pod whose PVC is being
+// deleted is skipped, because the budget may not reflect that yet.
 bool Model::EvictOne() {
   const auto serves = [&](const MemberState& spot) {
     return spot.pod.role == kVoter && IsUp(spot) && spot.pod.ready_since != 0;
@@ -398,7 +398,7 @@ void Model::PassTime(std::chrono::seconds time) {
   });
 }
 
-// The protection of claims in use ends with the last scheduled pod that names them.
+// PVC protection ends with the last scheduled pod that uses the PVC.
 void Model::End(MemberState& spot) {
   spot.pod = {};
   if (spot.volume.terminating) spot.volume = {};

@@ -1,10 +1,10 @@
-// Model: how an explored cluster behaves: what its ModelState becomes when something happens.
+// Model: how a model-checked cluster behaves, as transitions of its ModelState.
 //
-// It plays everything the planner cannot see into: a kubelet that starts pods, servers that refuse
-// what the real server refuses, a leader that commits entries, volumes that keep or lose them. A
-// claim that is deleted while a scheduled pod uses it stays until that pod object is gone, and
-// takes the data along then. Volumes can be used on every node. Steps act exactly as guarded as
-// act/ does. Violations of the invariants of reliability.md 6.2 are collected as sentences.
+// It simulates everything outside the planner: a kubelet that starts pods, servers that reject what
+// the real server rejects, a leader that commits entries, and volumes that keep or lose them. A PVC
+// that is deleted while a scheduled pod uses it stays until that pod object is gone, and its data
+// is lost then. Volumes can attach to every node. Steps have exactly the guards that act/ has.
+// Invariant violations are collected as messages.
 //
 // Ownership: borrows the SymbolTable.
 // Thread: one.
@@ -30,8 +30,8 @@ class Model {
   explicit Model(SymbolTable& symbols) : symbols_(symbols) {}
 
   ModelState state;
-  // UIDs and names that nothing refers to any more are given again, so that the same cluster has
-  // the same bytes. Else they are given as late as possible.
+  // Unused UIDs and names are reused, so that the same cluster has the same bytes. Otherwise they
+  // are reused as late as possible.
   bool canonical = false;
   std::vector<std::string> violations;
 
@@ -60,9 +60,9 @@ class Model {
   void Breathe(std::uint64_t choice);
   // Everything that can happen without the operator has happened.
   void Settle();
-  // Everything becomes so much older, while the clock stands still. Ages are rounded down to three
-  // values, so that there are few: none, 7 minutes, 3 hours. These lie between the periods that the
-  // rules count.
+  // Ages everything by `time` while the clock stands still. To limit the states, ages are rounded
+  // down to three values: none, 7 minutes and 3 hours. These lie between the timeouts that the
+  // rules use.
   void PassTime(std::chrono::seconds time);
 
   // ---- faults; false when there was nothing to break. See World for their meaning.
@@ -79,9 +79,9 @@ class Model {
   // The machines of a majority are gone with their volumes, and come back; false: not now.
   bool LoseMachines();
   bool BringMachinesBack();
-  // The cluster shall go back to the members that it left behind; false: there are none.
+  // Approves an undo of the recovery. Returns false if there are no former members.
   bool UndoRecovery();
-  // An approved return; to a backup, or to the state before the last return.
+  // An approved restore of a backup, or an undo of the last restore.
   void Order(std::optional<api::RestoreSpec> source);
   bool TakeBack();
   bool RemoveNode(std::size_t node);  // kubectl delete node, and its machine is off
@@ -105,10 +105,10 @@ class Model {
   // Windows open, the fleet gives a turn, the user approves; false: nothing was closed.
   bool OpenGate();
 
-  // Whether anybody is cut off while TLS is switched on or off.
+  // Checks that no member or client is cut off while TLS is switched on or off.
   void JudgeEncryption();
 
-  // ---- questions
+  // ---- queries
   const MemberState* Find(Name name) const;
   MemberState* Find(Name name);
   const std::string& TextOf(Name name) const { return symbols_.TextOf(name); }
@@ -121,10 +121,10 @@ class Model {
   int HealthyVoters() const;
   bool HasQuorum() const;
   bool HasAsManyAsAskedFor() const;
-  // Whether the cluster speaks and accepts what spec.tls asks for, in every address and pod.
+  // Whether every peer URL and pod uses and accepts the protocol that spec.tls requests.
   bool IsSwitched() const;
   bool GivesWay() const;
-  // Whether another cluster took the place of this one.
+  // Whether another cluster has replaced this one.
   bool IsPast(Formation formation) const;
   bool IsDoomed(Name name) const;
   std::string Describe() const;
@@ -147,9 +147,9 @@ class Model {
   Name FreshName() const;
   Formation Recorded() const;  // as model::RecordedClusterId
 
-  // spots
+  // members
   MemberState& Insert(Name name);
-  void Tidy();  // forgets spots with nothing in them
+  void Tidy();  // removes empty entries
   std::uint16_t FreshUid(const MemberState& spot, std::uint16_t taken);
   void Violate(const char* what, Name who);
   void Unlist(MemberState& spot);  // it is no member any more
@@ -164,7 +164,7 @@ class Model {
   bool Replicate();
   const MemberState* Leader() const;
   Addresses ListedAddresses() const;
-  // Whether the operator reaches it; it speaks as the record of the cluster says.
+  // Whether the operator reaches it with the protocol that is recorded on the cluster.
   bool Answers(const MemberState& spot) const;
   bool IsListKnown() const;  // to the operator
   void Start(MemberState& spot);
@@ -195,7 +195,7 @@ class Model {
 // Whether the step restarts a member with the current spec.
 bool IsUpdate(const Step& step);
 
-// The ids as servers and records tell them.
+// The IDs as servers and records report them.
 ClusterId IdOf(Formation formation);
 MemberId IdOf(Formation formation, Name name);
 // The cluster of such an id.

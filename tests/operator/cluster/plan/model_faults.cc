@@ -1,4 +1,4 @@
-// What fate and people do to the cluster of a Model.
+// The failures and user actions that affect the cluster of a Model.
 #include <algorithm>
 #include <utility>
 
@@ -49,7 +49,7 @@ bool Model::DeleteClaim(Name name) {
   MemberState* spot = Find(name);
   if (spot == nullptr || spot->volume.uid == 0 || spot->pod.created == 0) return false;
   if (spot->pod.node == 0 || spot->pod.terminating) return false;
-  // In the first seconds of a member, before its volume names it, nothing protects its data.
+  // In a member's first seconds, before its volume is annotated, nothing protects its data.
   if (spot->volume.data != 0 && spot->volume.owner == 0) return false;
   spot->volume.terminating = true;
   return true;
@@ -90,7 +90,7 @@ bool Model::RemoveByHand(Name name) {
 
 bool Model::LoseRecord(Name name) {
   MemberState* spot = Find(name);
-  // Without record and volume it is nobody's, and left alone.
+  // Without an EtcdMember and a volume it counts as foreign, and is left alone.
   if (spot == nullptr || spot->volume.uid == 0 || spot->record.created == 0) return false;
   spot->record = {};
   return true;
@@ -110,7 +110,7 @@ void Model::WipeStatus() {
 }
 
 bool Model::Recreate(const Recreation& what) {
-  // In the first seconds of a member, before its volume names it, nothing identifies its data.
+  // In a member's first seconds, before its volume is annotated, nothing identifies its data.
   const bool unsafe = std::ranges::any_of(state, [](const MemberState& spot) {
     return spot.volume.terminating || (spot.volume.data != 0 && spot.volume.owner == 0);
   });

@@ -1,4 +1,4 @@
-// What the operator sees of the Model.
+// What the operator observes of the Model.
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
@@ -25,7 +25,7 @@ std::string HexOf(Formation formation, Name name) {
 
 }  // namespace
 
-// What the status room keeps for the planner.
+// What the status library keeps for the planner.
 void Model::KeepStatus(MemberState& spot, bool list_known) {
   RecordState& record = spot.record;
   if (record.created == 0) return;

@@ -1,4 +1,4 @@
-// The servers of a Model: how they start, form a cluster, go on alone, and replicate.
+// The servers of a Model: how they start, bootstrap a cluster, force a new one, and replicate.
 #include <algorithm>
 #include <bit>
 #include <cstdint>
@@ -146,7 +146,7 @@ void Model::StartAlone(MemberState& alone) {
   state.lost = 0;
 }
 
-// A member starts alone: the others, as the list has them now, are left behind with their volumes.
+// A member starts alone. The other listed members are left behind with their volumes.
 void Model::LeaveBehind(const MemberState& alone) {
   if (Members() <= 1) return;
   for (MemberState& spot : state) {
@@ -157,7 +157,7 @@ void Model::LeaveBehind(const MemberState& alone) {
   }
 }
 
-// A server starts with the data of the state that was left behind. It knows the members of then.
+// A server starts with data that was left behind, and has the member list from that time.
 bool Model::ChangePlaces(const MemberState& starting) {
   const std::string uid = UidText('v', starting.name, starting.volume.uid);
   if (starting.volume.era == kForgotten || variant().desired.former.Has(uid)) {

@@ -1,11 +1,11 @@
-// ModelState: one explored cluster, whole, as plain bytes: the objects of Kubernetes, the volumes
-// with their data, the members of etcd, and what the operator remembers.
+// ModelState: one complete model-checked cluster as plain bytes: the Kubernetes objects, the
+// volumes with their data, the etcd members, and the operator's status.
 //
-// Names, sizes and specs are numbers here; Lexicon says what they stand for. Two states with the
-// same bytes are the same cluster, so an exploration knows by a hash where it has been.
+// Names, sizes and specs are numbers here, which a SymbolTable resolves. Two states with the same
+// bytes are the same cluster, so a search recognises visited states by their hash.
 //
-// Invariants: spots are sorted by their names. No byte is left undefined (see the assertions).
-// Units: Moments are seconds of the model's clock; 0 means never.
+// Invariants: members are sorted by name. No byte is left undefined (see the assertions).
+// Units: a ModelTime is in seconds of the model's clock; 0 means never.
 // Thread: values.
 #pragma once
 
@@ -47,7 +47,7 @@ struct RecordState {              // an EtcdMember
   ModelTime created = 0;          // 0: there is none
   ModelTime left = 0;             // spec.leave; 0: it stays
   ModelTime unhealthy_since = 0;  // in its status, as the next three
-  std::uint16_t volume = 0;       // UID of its claim
+  std::uint16_t volume = 0;       // UID of its PVC
   Word size = 0;                  // that its volume was recorded with
   Word storage_class = 0;
   Formation member = 0;   // the cluster whose member it is on record as
@@ -61,8 +61,8 @@ struct RecordState {              // an EtcdMember
   std::uint8_t unused = 0;
 };
 
-// A cluster that went on from one member has two states with the same id: the present one, and the
-// one that was left behind. A person can make them change places.
+// A cluster that was recovered from one member has two sets of members with the same ID: the
+// current one, and the one that was left behind. An undo swaps them.
 inline constexpr std::uint8_t kPresent = 0;
 inline constexpr std::uint8_t kLeftBehind = 1;
 inline constexpr std::uint8_t kForgotten = 2;  // left behind by an earlier recovery
@@ -75,7 +75,7 @@ inline constexpr std::uint8_t kWasEncrypted = 8;
 
 struct VolumeState {
   ModelTime resize_pending_since = 0;
-  std::uint16_t uid = 0;  // 0: there is no claim
+  std::uint16_t uid = 0;  // 0: there is no PVC
   Word storage_class = 0;
   Word asked = 0;
   Word present = 0;
@@ -85,7 +85,7 @@ struct VolumeState {
   Formation owner = 0;  // its annotations name the member of this cluster
   bool bound = false;
   bool retained = false;
-  std::uint8_t kept_for = 0;  // number of the return; 0: none
+  std::uint8_t kept_for = 0;  // number of the restore; 0: none
   bool terminating = false;
   std::uint8_t era = kPresent;  // whose members' data it holds, of one cluster
   bool away = false;            // the machine that has it is gone, or off
@@ -93,8 +93,8 @@ struct VolumeState {
   std::uint8_t unused = 0;
 };
 
-// Everything with one name. A member without a record was added by somebody else, or its record was
-// lost.
+// All objects with one name. A member without an EtcdMember was added manually, or its EtcdMember
+// was lost.
 struct MemberState {
   PodState pod;
   RecordState record;
@@ -129,14 +129,14 @@ inline constexpr std::uint8_t kManyRestarts = 6;
 inline constexpr std::uint8_t kEmptyLog = 15;
 
 struct NodeState {
-  ModelTime silent_since = 0;  // its kubelet and all its pods say nothing
+  ModelTime silent_since = 0;  // its kubelet and all its pods are unreachable
   bool cordoned = false;
   bool drained = false;  // its pods are evicted, again and again
   std::uint16_t unused = 0;
 };
 
 struct ModelState {
-  std::uint64_t revision = 1000;         // of the present cluster's store
+  std::uint64_t revision = 1000;         // of the current cluster
   std::uint64_t former_revision = 0;     // of the cluster before it
   std::uint64_t newest_revision = 1000;  // that a client may have seen
   std::uint64_t full_revision = 0;       // status.fullStore, with the next three
@@ -150,7 +150,7 @@ struct ModelState {
   Word variant = 0;            // the EtcdCluster's spec and annotations
   Word broken = 0;             // revision of the spec with which no server starts; 0: none
   Word late = 0;               // a step that another operator planned and may still take
-  // Seconds since a client spoke the way that is to end (TLS or plaintext), and one more; 0: none.
+  // Seconds since a client used the old protocol (TLS or plaintext), plus one; 0: none.
   std::uint16_t former_client = 0;
   std::uint8_t operation = 0;  // api::Operation
   Name plan_member = 0;
@@ -166,13 +166,13 @@ struct ModelState {
   bool finalizer = false;
   bool services = false;
   bool certified = false;
-  bool refuses = false;         // the API server refuses every pod of the present spec
+  bool refuses = false;         // the API server rejects every pod of the current spec
   bool expandable = true;       // volumes can grow
   bool grows_offline = false;   // and their file systems only while no pod uses them
-  bool backup_missing = false;  // the backup to return to cannot be found
+  bool backup_missing = false;  // the backup to restore cannot be found
   bool backup_damaged = false;  // no member can be restored from it
   bool store_full = false;
-  bool keys_fill_it = false;  // the store stays full without its history
+  bool keys_fill_it = false;  // the database stays full after compaction
   bool space_alarm = false;
   bool came_back = false;  // after a total loss
   GateState gate;
@@ -193,7 +193,7 @@ struct ModelState {
 static_assert(std::has_unique_object_representations_v<ModelState>, "there is padding");
 static_assert(std::is_trivially_copyable_v<ModelState>);
 
-// Copies only the spots that are used.
+// Copies only the members that are in use.
 inline void Assign(ModelState& to, const ModelState& from) {
   std::memcpy(static_cast<void*>(&to), &from, from.bytes());
 }

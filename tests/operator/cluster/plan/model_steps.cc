@@ -142,7 +142,7 @@ bool Model::Act(const AdoptVolume& step, bool fresh) {
   return true;
 }
 
-// act/ does not mark the volumes of the cluster that runs now as those of one that gave way.
+// act/ never marks the volumes of the running cluster as those of a replaced one.
 template <>
 bool Model::Act(const RetainVolume& step, bool fresh) {
   MemberState* spot = WithClaim(step.uid);
@@ -177,7 +177,7 @@ bool Model::Act(const DeleteVolume& step, bool fresh) {
   return true;
 }
 
-// A server that joins refuses to start if the member list has other members or other addresses. The
+// A joining server refuses to start if the member list has other members or other peer URLs. The
 // member itself may still have to be added.
 void Model::JudgeInitialCluster(const MemberState& spot, Word initial_cluster) {
   if (!HasQuorum()) return;
@@ -190,7 +190,7 @@ void Model::JudgeInitialCluster(const MemberState& spot, Word initial_cluster) {
   Violate("the pod of a joining member was told of other members than the list has", spot.name);
 }
 
-// act/ reads the cluster again before it makes a pod that may form one.
+// act/ reads the cluster again before it creates a pod that may bootstrap one.
 template <>
 bool Model::Act(const CreatePod& step, bool fresh) {
   MemberState* spot = Find(symbols_.NameOf(step.slot));
@@ -226,9 +226,9 @@ bool Model::Act(const CreatePod& step, bool fresh) {
   return true;
 }
 
-// What must be so when the operator stops a voter's pod by its own will.
+// What must hold when the operator deliberately stops a voter's pod.
 void Model::JudgeStop(const MemberState& spot) {
-  const bool never_served = variant().recorded == 0;  // it forms again, on another volume
+  const bool never_served = variant().recorded == 0;  // it is bootstrapped again, on another volume
   const bool matters = IsMember(spot) && !spot.learner && !variant().cluster.meta.deleted;
   if (!matters || never_served) return;
   if (spot.volume.data != 0 && spot.volume.terminating) {
@@ -237,7 +237,7 @@ void Model::JudgeStop(const MemberState& spot) {
   const int replicas = spec().replicas;
   if (!IsUp(spot) || replicas == 0) return;
   const bool stops_all = GivesWay() || variant().changes_places;
-  if (!HasQuorum() && (variant().may_recover || stops_all)) return;  // it served nobody
+  if (!HasQuorum() && (variant().may_recover || stops_all)) return;  // it served no client
   if (state.refuses) {
     Violate("a member was stopped although its next pod is refused", spot.name);
   }
@@ -345,7 +345,7 @@ bool Model::Act(const MemberPromote& step, bool) {
   return false;
 }
 
-// act/ reads the cluster again: the address must still be the one that the member is to have.
+// act/ reads the cluster again: the peer URL must still be the desired one.
 template <>
 bool Model::Act(const MemberUpdate& step, bool) {
   MemberState* spot = Find(symbols_.NameOf(step.slot));
@@ -403,7 +403,7 @@ bool Model::Act(const CompactHistory& step, bool) {
     Violate("a revision to come was compacted", 0);
   }
   state.store_full = state.store_full && state.keys_fill_it;
-  state.compacted = state.now;  // as the status room writes it
+  state.compacted = state.now;  // as the status library writes it
   return true;
 }
 
@@ -453,7 +453,7 @@ bool Model::Act(const BeginAnew& step, bool) {
   return true;
 }
 
-// act/ writes it only over the very object that the step was planned on.
+// act/ writes it only to the exact object that the step was planned on.
 template <>
 bool Model::Act(const RecordFormerMembers& step, bool fresh) {
   const bool runs =
@@ -498,7 +498,7 @@ bool Model::Act(const RemoveFinalizer&, bool) {
   return true;
 }
 
-// A person's return may come first; its order then stays.
+// A user's restore may come first; its order is then kept.
 template <>
 bool Model::Act(const StartRestore& step, bool) {
   if (!variant().returns) Order(api::RestoreSpec{.backup_ref = api::LocalRef{step.backup}});

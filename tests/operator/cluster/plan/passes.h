@@ -1,4 +1,4 @@
-// PlanFor, Converge: passes of the operator in the explored world.
+// PlanFor, Converge: operator passes in the World.
 //
 // Thread: one.
 #pragma once
@@ -10,7 +10,7 @@
 
 namespace quorate::op::plan {
 
-// As the controller does it: what the API server refuses is planned around.
+// Plans as the controller does: a step that the API server rejects is planned around.
 Plan PlanFor(World& world);
 void Trace(const Plan& plan, const World& world);
 // How long nothing happens if nobody but the operator acts.

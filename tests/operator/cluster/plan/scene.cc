@@ -1,4 +1,4 @@
-// The lines of a scene, and the vocabulary of those about members.
+// Parses the lines of a scene, and defines the keywords for members.
 #include "tests/operator/cluster/plan/scene.h"
 
 #include <gtest/gtest.h>
@@ -62,7 +62,7 @@ class Scene {
     }
   }
 
-  // The disruption budget is as it should be, unless the scene is about it.
+  // The PodDisruptionBudget is correct, unless the scene is about it.
   std::string Play() {
     Plan plan = MakePlan(desired_, observed_, kNow);
     const auto* budget = plan.next ? std::get_if<SetDisruptionBudget>(&*plan.next) : nullptr;
@@ -248,7 +248,7 @@ class Scene {
       slot_.server->store_bytes = std::int64_t{Number(value)} << 20;
     } else if (word == "free-disk") {
       slot_.server->disk_free_bytes = std::int64_t{Number(value)} << 20;
-    } else if (word == "awaited-for") {  // the status says so, while the cluster moves in
+    } else if (word == "awaited-for") {  // according to the status, during a migration
       desired_.cluster.status.plan = {.operation = api::Operation::kMigrate,
                                       .member = slot_.object.meta.name,
                                       .since = kNow - minutes(Number(value))};
@@ -304,21 +304,22 @@ class Scene {
       slot_.server.reset();
     } else if (word == "told") {
       slot_.pod->initial_cluster = value;
-    } else if (word == "knows-all") {  // the joining pod was told the present members
+    } else if (word == "knows-all") {  // the joining pod has the current member list
       std::string text;
       for (const ListedMember& m : *observed_.members) text += m.name + "=" + m.peer_urls[0] + ",";
       slot_.pod->initial_cluster = text + slot_.object.meta.name + "=" +
                                    model::PeerUrl(desired_.cluster, slot_.object.meta.name);
     } else if (word == "old") {
       slot_.pod->revision = "r1";
-    } else if (word == "failed-update") {  // its pod has the spec that was given up
+    } else if (word == "failed-update") {  // its pod has the spec that was rolled back
       slot_.pod->revision = "r3";
     } else if (word == "old-image") {
       slot_.pod->revision = "r1";
       slot_.pod->other_image = true;
     } else if (word == "just-ready") {
       slot_.pod->ready_changed = kNow - std::chrono::seconds(4);
-    } else if (word == "unready") {  // its server answers, its readiness probe not yet
+      // Its server responds, but its readiness probe has not passed yet.
+    } else if (word == "unready") {
       slot_.pod->ready = false;
       slot_.pod->created = kNow - std::chrono::seconds(value.empty() ? 5 : Number(value));
     } else if (word == "new") {

@@ -1,4 +1,4 @@
-// The vocabulary of "cluster ..." lines, in three tables: what people ask for, what is on record,
+// The keywords of "cluster ..." lines, in three tables: what the user requests, what is recorded,
 // and what is observed.
 #include "tests/operator/cluster/plan/scene_cluster.h"
 
@@ -30,7 +30,7 @@ bool SceneCluster::Tell(const Meanings& meanings, const std::string& word) {
   return true;
 }
 
-// The spec, and what people write into the metadata.
+// The spec, and the metadata that users write.
 bool SceneCluster::Wish(const std::string& word, const std::string& value) {
   api::EtcdCluster& cluster = desired_.cluster;
   const Meanings meanings = {
@@ -143,7 +143,8 @@ bool SceneCluster::Record(const std::string& word, const std::string& value) {
   return Tell(meanings, word);
 }
 
-// What the operator sees besides the object. A few words also set the field that makes it look.
+// What the operator observes besides the object. A few keywords also set the spec field that makes
+// it look.
 bool SceneCluster::Observation(const std::string& word, const std::string& value) {
   api::EtcdCluster& cluster = desired_.cluster;
   const Meanings meanings = {
@@ -160,6 +161,8 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
          observed_.outside.cluster_id = ClusterId{kCluster};
          observed_.outside.problem = value;
        }},
+      {"migrate-from-pruned", [&] { observed_.data_source.migrate_from_pruned = true; }},
+      {"source-managed-by", [&] { observed_.data_source.managed_by = value; }},
       {"remembers-others", [&] { observed_.outside.remembered = true; }},
       {"no-backup", [&] { observed_.restore.problem = value; }},
       {"no-finalizer", [&] { observed_.has_finalizer = false; }},
@@ -185,7 +188,7 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
          cluster.spec.deletion.backup_store_ref = api::LocalRef{"s3"};
          observed_.last_backup = {"x-last", api::FromWord<api::BackupPhase>(value), ""};
        }},
-      {"comeback", [&] { Comeback(value); }},  // names of backups; one with ! is proven
+      {"comeback", [&] { Comeback(value); }},  // names of backups; one with ! is verified
       {"comeback-is", [&] { observed_.comeback.phase = api::FromWord<api::RestorePhase>(value); }},
       {"opens-in",
        [&] {
@@ -229,7 +232,7 @@ void SceneCluster::Comeback(const std::string& names) {
                                           .revision = 4700,
                                           .proven = proven,
                                           .given_up = given_up,
-                                          .doubt = doubted ? "its store does not answer" : ""});
+                                          .doubt = doubted ? "its store is unreachable" : ""});
   }
 }
 
@@ -246,14 +249,14 @@ std::vector<model::FormerVolume> SceneCluster::VolumesOf(const std::string& name
   return volumes;
 }
 
-// The cluster went on without these members an hour ago.
+// The cluster was recovered without these members an hour ago.
 void SceneCluster::LeaveBehind(const std::string& names, std::int32_t voters) {
   desired_.former.voters = voters;
   desired_.former.volumes = VolumesOf(names);
   desired_.former.since = kNow - minutes(60);
 }
 
-// These members serve again since then.
+// These members have been serving again since then.
 void SceneCluster::BringBack(const std::string& names) {
   desired_.former.undone = true;
   desired_.former.returning = VolumesOf(names);

@@ -20,14 +20,14 @@ class SceneCluster {
  public:
   static constexpr Time kNow{std::chrono::seconds(1'800'000'000)};
   static constexpr std::uint64_t kCluster = 0xcafe;
-  static constexpr const char* kPast = "beef";  // a cluster that gave way to an earlier state
+  static constexpr const char* kPast = "beef";  // a cluster that a restore has replaced
 
   SceneCluster(Desired& desired, Observed& observed) : desired_(desired), observed_(observed) {}
 
   // An unknown word fails the test.
   void Word(const std::string& word, const std::string& value);
 
-  // Whether the scene is about the disruption budget. Else the budget is as it should be.
+  // Whether the scene is about the PodDisruptionBudget. Otherwise the budget is correct.
   bool is_about_budget() const { return no_budget_; }
   // Whether the members that a recovery leaves behind are on record already.
   bool others_on_record() const { return others_on_record_; }

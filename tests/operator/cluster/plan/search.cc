@@ -15,7 +15,7 @@
 namespace quorate::op::plan {
 namespace {
 
-// Ways. Those from kFirstEvent on are events: kNamesEach for each of them.
+// Transitions. Those from kFirstEvent on are events, with kNamesEach for each of them.
 constexpr std::uint16_t kStepWay = 0;
 constexpr std::uint16_t kMinutesWay = 1;
 constexpr std::uint16_t kHoursWay = 2;
@@ -85,7 +85,7 @@ Search::StateId Search::Stack::Pop(ModelState& state) {
   return id;
 }
 
-// Keeps each outcome with the same chance, whenever it came.
+// Reservoir sampling: keeps each outcome with the same probability.
 void Search::Outcomes::Add(const ModelState& state, StateId from, Way by) {
   dice_ = dice_ * 6364136223846793005ULL + 1442695040888963407ULL;
   const std::size_t place = (dice_ >> 20U) % ++seen_;
@@ -231,7 +231,7 @@ bool Search::IsConverged() const {
          !model_.HasTask();
 }
 
-// ---- ways
+// ---- transitions
 
 bool Search::Heal() {
   ModelState& state = model_.state;
@@ -240,7 +240,7 @@ bool Search::Heal() {
   state.broken = 0;
   if (!model_.variant().desired.given_up.empty()) {
     ill = true;
-    // To a spec that was not given up: the corrected one may have failed too.
+    // To a spec that was not rolled back, because the corrected one may have failed too.
     model_.Edit(kCorrectEdit, [](api::EtcdCluster& one) {
       std::int64_t& count = one.spec.config.snapshot_count;
       count = count == 800 ? 900 : 800;
@@ -393,7 +393,7 @@ void Search::Follow(StateId from, Way way, bool is_event) {
   ways_.push_back(to);
 }
 
-// The place of this hash in the table, or where it belongs.
+// The slot of this hash in the table, or where it belongs.
 Search::StateId& Search::EntryOf(std::uint64_t hash) {
   std::size_t at = hash & (hashes_.size() - 1);
   while (hashes_[at] != 0 && hashes_[at] != hash) at = (at + 1) & (hashes_.size() - 1);
@@ -428,7 +428,7 @@ Search::StateId Search::Find(const ModelState& state, StateId from, Way way, std
 }
 
 void Search::ShowConvergence() {
-  // Most ways lead to states that were found later, so few rounds are needed.
+  // Most transitions lead to states that were found later, so few rounds are needed.
   for (bool changed = true; changed;) {
     changed = false;
     for (std::size_t i = ways_.size(); i > 0; i -= 2) {

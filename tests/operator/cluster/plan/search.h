@@ -1,18 +1,18 @@
-// Search: visits the states that an explored cluster can get into, each of them once, and asks the
-// planner in each.
+// Search: a model checker that visits each reachable state of a cluster once, and runs the planner
+// in it.
 //
-// From every state the search takes the operator's step, everything that can happen by itself, and
-// everything that may go wrong (events). It first visits all states that are reached without an
-// event, then those after one, and so on. What goes wrong is healed at any later moment. Where
-// there are more states than asked for, the search follows events from all parts of the life so
-// far, in a fixed random order; each state that it has reached is followed to the end in any case.
+// From every state the search takes the operator's step, every transition that can happen by
+// itself, and every failure (event). It first visits all states that are reached without an event,
+// then those after one event, and so on. A failure may heal at any later time. If there are more
+// states than the limit, the search follows events from all parts of the run so far, in a fixed
+// random order; each state that it has reached is always followed to the end.
 //
-// It checks the invariants on every way (Model), and afterwards that the cluster converges from
-// every state: that some way without further events leads from it to a state in which nothing is
-// left to do. As this holds for each state on the way, too, the cluster gets there sooner or later,
+// It checks the invariants on every transition (Model). Afterwards it checks that the cluster
+// converges from every state: some path without further events leads to a state in which nothing is
+// left to do. Since this also holds for each state on that path, the cluster converges eventually,
 // in whatever order things happen.
 //
-// A state is known by a hash of 64 bits. Two of 20 million states share one with a chance of 1 in
+// A state is identified by a 64-bit hash. The chance of a collision among 20 million states is 1 in
 // 100,000.
 //
 // Ownership: borrows the SymbolTable.
@@ -39,16 +39,16 @@ struct Event {
 
 struct SearchOptions {
   std::size_t states_max = 200'000;  // then no more events happen
-  int events_max = 2;                // on one way
+  int events_max = 2;                // on one path
   bool late_steps = true;            // a second operator may take any step later
 };
 
 struct SearchResult {
   std::size_t states = 0;
-  std::size_t ways = 0;  // from one state to another
+  std::size_t ways = 0;  // transitions between states
   std::size_t converged = 0;
   bool complete = false;  // all events were followed from all states
-  std::string trouble;    // the way to a violation, or to a state that does not converge; "": none
+  std::string trouble;    // the path to a violation, or to a state that does not converge
 };
 
 class Search {
@@ -58,7 +58,7 @@ class Search {
   SearchResult Run(const ModelState& start);
 
  private:
-  using Way = std::uint16_t;  // what leads from one state to the next
+  using Way = std::uint16_t;  // a transition
   using StateId = std::uint32_t;
   static constexpr StateId kNobody = 0xffffffff;
 
@@ -94,17 +94,17 @@ class Search {
   struct Known {
     StateId from = kNobody;
     Way by = 0;
-    std::uint8_t events = 0;  // on the way here
+    std::uint8_t events = 0;  // on the path to this state
     bool visited = false;
     bool converges = false;
   };
 
-  // One pass of the operator over the present state: the plan, and what it remembers.
+  // One operator pass over the current state: the plan, and the status that it writes.
   void MakePass();
   void RememberPass();
   void RememberFullStore(const View& view);
   bool IsConverged() const;
-  // Takes a way from the present state, after MakePass(); false if it leads nowhere.
+  // Takes a transition from the current state, after MakePass(); false if it is not enabled.
   bool Take(Way way);
   bool Heal();
   bool IsOutOfDate(const LateStep& late) const;

@@ -1,5 +1,5 @@
-// The planner against the World, where the operator acts by itself in the course of time: a changed
-// spec with which members fail, volumes that fill up, and the loss of all data.
+// The planner against the World, in cases that the operator handles automatically: a spec change
+// with which members fail, volumes that fill up, and the loss of all data.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -13,7 +13,7 @@ namespace {
 
 using std::chrono::seconds;
 
-// Passes as an operator makes them, while things happen in some order.
+// Runs operator passes while the environment acts in some order.
 void PassBy(World& world, int passes) {
   for (int i = 0; i < passes; ++i) {
     const Plan plan = PlanFor(world);
@@ -24,7 +24,7 @@ void PassBy(World& world, int passes) {
   }
 }
 
-TEST(CareOverTimeTest, ASpecWithWhichNoServerStartsCostsNoMemberAndNoQuorum) {
+TEST(SelfHealingTest, ASpecWithWhichNoServerStartsCostsNoMemberAndNoQuorum) {
   for (const std::int32_t replicas : {1, 2, 3, 5}) {
     World world(replicas);
     ASSERT_TRUE(Converge(world));
@@ -48,7 +48,7 @@ TEST(CareOverTimeTest, ASpecWithWhichNoServerStartsCostsNoMemberAndNoQuorum) {
   }
 }
 
-TEST(CareOverTimeTest, VolumesGrowInPlaceOrWithNewMembersAndTheQuorumServes) {
+TEST(SelfHealingTest, VolumesGrowInPlaceOrWithNewMembersAndTheQuorumServes) {
   constexpr std::int64_t kGi = std::int64_t{1} << 30;
   for (const bool expandable : {true, false}) {
     World world(3);
@@ -67,10 +67,10 @@ TEST(CareOverTimeTest, VolumesGrowInPlaceOrWithNewMembersAndTheQuorumServes) {
   }
 }
 
-// A member refuses writes when less than 64 MiB are free. On a volume of 256 MiB that is at 75 %,
-// so the default threshold of 80 % was never reached. The log alone takes 122 MiB, and the few
-// megabytes that were left filled faster than the volume grew.
-TEST(CareOverTimeTest, ASmallVolumeGrowsBeforeItsMemberRefusesWrites) {
+// A member rejects writes when less than 64 MiB are free. On a 256 MiB volume that happens at 75%,
+// below the default threshold of 80%. The WAL alone takes 122 MiB, and the few remaining megabytes
+// fill faster than a volume grows.
+TEST(SelfHealingTest, ASmallVolumeGrowsBeforeItsMemberRefusesWrites) {
   constexpr std::int64_t kMi = std::int64_t{1} << 20;
   World world(1);
   world.cluster.spec.storage.size = {"256Mi"};
@@ -84,7 +84,7 @@ TEST(CareOverTimeTest, ASmallVolumeGrowsBeforeItsMemberRefusesWrites) {
   EXPECT_EQ(world.Look().slots[0].volume->present.text, "384Mi") << Describe(PlanFor(world));
 }
 
-TEST(CareOverTimeTest, AfterATotalLossTheClusterReturnsOnceByItself) {
+TEST(SelfHealingTest, AfterATotalLossTheClusterIsRestoredAutomaticallyOnce) {
   World world(3);
   world.cluster.spec.repair.total_loss = api::Automation::kAuto;
   ASSERT_TRUE(Converge(world));

@@ -1,4 +1,4 @@
-// Operate, Crowd, Recover: they bring an explored cluster into a situation that several tests need.
+// Operate, Crowd, Recover: bring a World into a situation that several tests need.
 //
 // Thread: one.
 #pragma once
@@ -30,8 +30,7 @@ inline void Crowd(World& world) {
   world.Uncordon();
 }
 
-// The machines of a majority are gone for good, and the cluster goes on from the member that is
-// left.
+// The machines of a majority are permanently lost, and the cluster is recovered from the survivor.
 inline void Recover(World& world) {
   EXPECT_TRUE(world.LoseMachines());
   world.AgreeToRecovery();

@@ -1,5 +1,5 @@
-// The planner in single situations of the explored World: what a user sees while the cluster is in
-// them, and how they end. Walks through all stories are in explore_test.cc.
+// The planner in specific situations of the World: what a user sees while the cluster is in them,
+// and how they end. explore_test.cc runs random walks through all scenarios.
 #include "tests/operator/cluster/plan/situations.h"
 
 #include <gtest/gtest.h>
@@ -20,8 +20,8 @@ namespace {
 using std::chrono::minutes;
 using std::chrono::seconds;
 
-// A step of a return is never repeated, whoever writes its order once more.
-TEST(ExploreTest, AReturnIsCarriedOutOnceAndOnlyIfItWasApproved) {
+// A restore is never repeated, even if its order is written again.
+TEST(ExploreTest, ARestoreIsCarriedOutOnceAndOnlyIfItWasApproved) {
   World world(3);
   ASSERT_TRUE(Converge(world));
   const std::vector<std::string> before = world.names;
@@ -41,8 +41,8 @@ TEST(ExploreTest, AReturnIsCarriedOutOnceAndOnlyIfItWasApproved) {
   EXPECT_EQ(Violations(world), "");
 }
 
-// Nothing is stopped for a backup that is not there.
-TEST(ExploreTest, AReturnWithoutItsBackupWaitsAndTheClusterServes) {
+// Nothing is stopped for a backup that does not exist.
+TEST(ExploreTest, ARestoreWithoutItsBackupWaitsAndTheClusterServes) {
   World world(3);
   ASSERT_TRUE(Converge(world));
   world.backup_problem = "EtcdBackup monday does not exist";
@@ -56,8 +56,8 @@ TEST(ExploreTest, AReturnWithoutItsBackupWaitsAndTheClusterServes) {
   EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
 }
 
-// A drain of a single member's node used to stop its clients until the pod had started again, and a
-// drain of a node of two never ended.
+// Draining a single member's node must not interrupt its clients, and draining a node of a
+// two-member cluster must finish.
 TEST(ExploreTest, ADrainEndsAndTheQuorumServesAllTheTime) {
   for (const std::int32_t replicas : {1, 2, 3, 5}) {
     World world(replicas);
@@ -96,7 +96,7 @@ TEST(ExploreTest, AMemberMovesSoonAfterANodeIsFreeAndOnlyIfItMay) {
   }
 }
 
-TEST(ExploreTest, VolumesBecomeAsAskedWhileTheQuorumServes) {
+TEST(ExploreTest, VolumesReachTheSpecWhileTheQuorumServes) {
   for (const std::int32_t replicas : {1, 2, 3}) {
     for (const bool expandable : {true, false}) {
       World world(replicas);
@@ -122,7 +122,7 @@ TEST(ExploreTest, VolumesBecomeAsAskedWhileTheQuorumServes) {
   }
 }
 
-TEST(ExploreTest, AStoreWhoseKeysNeedTheRoomWaitsForAPersonAndGoesOnWhenKeysAreDeleted) {
+TEST(ExploreTest, ADatabaseFullOfLiveKeysWaitsUntilKeysAreDeleted) {
   World world(3);
   ASSERT_TRUE(Converge(world));
   world.FillStore(World::kQuota);
@@ -138,7 +138,7 @@ TEST(ExploreTest, AStoreWhoseKeysNeedTheRoomWaitsForAPersonAndGoesOnWhenKeysAreD
   EXPECT_EQ(Violations(world), "");
 }
 
-TEST(ExploreTest, AnEditThatKubernetesRefusesStopsNobodyAndItsCorrectionArrives) {
+TEST(ExploreTest, AnEditThatKubernetesRejectsStopsNoMemberAndItsFixIsApplied) {
   for (const std::int32_t replicas : {1, 3}) {
     World world(replicas);
     ASSERT_TRUE(Converge(world));
@@ -160,8 +160,8 @@ TEST(ExploreTest, AnEditThatKubernetesRefusesStopsNobodyAndItsCorrectionArrives)
   }
 }
 
-// A recovery used to be final, although all volumes were kept.
-TEST(ExploreTest, ARecoveryIsTakenBackAndTheFormerMembersServeAgain) {
+// A recovery can be undone, because all volumes are retained.
+TEST(ExploreTest, ARecoveryIsUndoneAndTheFormerMembersServeAgain) {
   World world(3);
   ASSERT_TRUE(Converge(world));
   const std::vector<std::string> before = world.names;
@@ -198,8 +198,8 @@ TEST(ExploreTest, LosingTwoOfThreeVolumesDeletesNothingAndSaysSo) {
     world.Pass(minutes(1));
   }
   const Plan plan = PlanFor(world);
-  EXPECT_EQ(plan.rule, "11 quorum lost");
-  EXPECT_NE(plan.reason.find("1 of 3 voters run"), std::string::npos) << plan.reason;
+  EXPECT_EQ(plan.rule, "quorum lost");
+  EXPECT_NE(plan.reason.find("1 of 3 voters are running"), std::string::npos) << plan.reason;
   EXPECT_NE(plan.waiting_for.find("quorate.dev/recover="), std::string::npos) << plan.waiting_for;
 }
 

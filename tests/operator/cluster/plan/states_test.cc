@@ -1,9 +1,8 @@
-// The planner that ships, in every state that clusters get into while pods, claims, nodes and specs
-// change at any moment (search.h).
+// Model-checks the production planner in every state that clusters reach while pods, PVCs, nodes
+// and specs change at any time (search.h).
 //
-// The usual run visits two million states, QUORATE_STATES=20000000 ten times as many.
-// QUORATE_EVENTS=N lets N events happen on one way. A failure tells the whole way from a new
-// cluster.
+// The default run visits two million states, and QUORATE_STATES=20000000 ten times as many.
+// QUORATE_EVENTS=N allows N events on one path. A failure prints the whole path from a new cluster.
 //
 // Source: reliability.md 6.2 to 6.4.
 #include <gtest/gtest.h>
@@ -107,8 +106,8 @@ SearchResult SearchWith(Event event) {
       .Run(NewCluster(symbols, 3));
 }
 
-// Nobody agrees to go on from the member that is left.
-TEST(SearchTest, TellsTheWayToAStateThatNeverConverges) {
+// The recovery from the surviving member is never approved.
+TEST(SearchTest, PrintsThePathToAStateThatNeverConverges) {
   const SearchResult result =
       SearchWith({"two volumes lost", [](Model& model, Name) {
                     if (!model.HasAsManyAsAskedFor()) return false;
@@ -121,7 +120,7 @@ TEST(SearchTest, TellsTheWayToAStateThatNeverConverges) {
 }
 
 // As if the planner had restarted two members at once.
-TEST(SearchTest, TellsTheWayToABrokenInvariant) {
+TEST(SearchTest, PrintsThePathToABrokenInvariant) {
   const SearchResult result =
       SearchWith({"two restarts at once", [](Model& model, Name) {
                     if (!model.HasAsManyAsAskedFor() || model.spec().replicas != 3) return false;
@@ -137,7 +136,7 @@ TEST(SearchTest, TellsTheWayToABrokenInvariant) {
 }
 
 // As if a rule had not asked the gate.
-TEST(SearchTest, TellsTheWayPastAClosedGate) {
+TEST(SearchTest, PrintsThePathPastAClosedGate) {
   const auto restart = [](Model& model, Name) {
     if (!model.HasAsManyAsAskedFor()) return false;
     model.state.gate.window_closed = true;

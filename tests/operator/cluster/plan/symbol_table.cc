@@ -37,7 +37,7 @@ void ReadEncryption(Variant& variant) {
   variant.preferred_since = since ? Model::ModelTimeOf(*since) : 0;
 }
 
-// What a step needs of its object: the UID of a pod or claim.
+// What a step requires of its object: the UID of a pod or PVC.
 std::uint16_t UidIn(const Step& step) {
   return std::visit(
       [](const auto& one) -> std::uint16_t {
@@ -110,7 +110,7 @@ Name SymbolTable::NameOf(std::string_view text) {
   if (text.empty()) return 0;
   const auto found = numbers_.find(std::string(text));
   if (found != numbers_.end()) return found->second;
-  // A seed's name follows from the cluster and its last return, so there are few.
+  // A seed's name is derived from the cluster and its last restore, so there are few.
   if (next_seed_ == kNames) next_seed_ = kFreshNames + 1;
   numbers_.erase(names_[next_seed_].text);
   SetName(next_seed_, std::string(text));
@@ -234,7 +234,7 @@ Word SymbolTable::Put(const Step& step, Word variant) {
   const std::uint8_t incarnation = VariantOf(variant).incarnation;
   std::string key =
       Describe(step) + "#" + std::to_string(late.uid) + "#" + std::to_string(incarnation);
-  // A phase is written only over the very object that it was planned on.
+  // A phase is written only to the exact object that it was planned on.
   if (std::holds_alternative<SetEncryption>(step)) key += "#" + std::to_string(variant);
   // An update records the spec that it was planned for.
   if (IsUpdate(step)) key += "#" + VariantOf(variant).desired.revision;

@@ -1,7 +1,7 @@
-// SymbolTable: what the numbers of ModelStates stand for: names, texts, specs, steps.
+// SymbolTable: interns the names, strings, specs and steps that a ModelState refers to by number.
 //
-// A number is given to a text when it is first asked for, and never changes. Variants are the specs
-// and annotations that an EtcdCluster has had; what follows from one is worked out once.
+// A string gets its number on first use, and keeps it. Variants are the specs and annotations that
+// an EtcdCluster has had; what is derived from one is computed once.
 //
 // Ownership: shared by all states that are compared with each other.
 // Thread: one.
@@ -31,22 +31,22 @@ struct Addresses {
   bool operator==(const Addresses&) const = default;
 };
 
-// An EtcdCluster. Of its status only the parts are kept that MakeDesired() goes by.
+// An EtcdCluster. Only the parts of its status that MakeDesired() uses are kept.
 struct Variant {
   api::EtcdCluster cluster;
   Desired desired;         // borrowed by each pass, which writes the status into it
   Formation recorded = 0;  // the cluster id in its annotation
-  std::uint64_t past = 0;  // a bit for each cluster that gave way
+  std::uint64_t past = 0;  // a bit for each replaced cluster
   std::uint8_t incarnation = 0;
-  bool returns = false;  // a return waits to be carried out
+  bool returns = false;  // a restore is pending
   api::Encryption phase = api::Encryption::kTls;
   bool speaks_tls = false;
   bool needs_certificates = false;
   bool is_switched = false;  // the phase is the last one on the way to what the spec asks for
   bool is_told = false;      // the status has the address for clients
   ModelTime preferred_since = 0;
-  bool may_recover = false;       // somebody has agreed that it goes on without its quorum
-  bool changes_places = false;    // with the members that it had left behind
+  bool may_recover = false;       // a quorum recovery is approved
+  bool changes_places = false;    // an undo swaps it with its former members
   std::uint64_t left_behind = 0;  // a bit for each name in the record of these
   Word revision = 0;
   Word image = 0;
@@ -63,7 +63,7 @@ struct PodRecipe {
 struct LateStep {
   Step step;
   std::uint64_t names = 0;  // that it speaks of
-  std::uint16_t uid = 0;    // of the pod or claim
+  std::uint16_t uid = 0;    // of the pod or PVC
   Word variant = 0;         // that it was planned for
 };
 
@@ -95,7 +95,7 @@ class SymbolTable {
   const Variant& VariantOf(Word number) const { return *variants_[number]; }
   // Whether a pod of this revision accepts connections with TLS, or those without.
   bool Accepts(Word revision, bool tls) const { return (accepted_[revision] >> int{tls} & 1) != 0; }
-  // The variant after a change. `key` names the change, so that it is worked out once.
+  // The variant after a change. `key` identifies the change, so that it is computed once.
   Word Edited(Word variant, std::uint32_t key,
               const std::function<void(api::EtcdCluster&)>& change);
   // For a pod of this variant with these pod parts; "": the variant's own.
@@ -107,7 +107,7 @@ class SymbolTable {
   Word Put(const Step& step, Word variant);
   const LateStep& StepOf(Word number) const { return steps_[number]; }
 
-  // What a member's record says of why it leaves. It decides nothing, so it is in no state.
+  // The message of a member's spec.leave. No decision depends on it, so it is not part of a state.
   std::map<Name, std::string> messages;
 
  private:

@@ -60,7 +60,7 @@ TEST(StatusTest, ACaOfYourOwnThatEndsSoonIsTold) {
   EXPECT_EQ(told(15), "");
   const std::string soon = told(13);
   EXPECT_EQ(soon.find("CAExpiresSoon: the CA of the certificates in use expires at "), 0U) << soon;
-  EXPECT_NE(soon.find("into the Secrets that spec.tls.secrets names"), std::string::npos) << soon;
+  EXPECT_NE(soon.find("into the Secrets listed in spec.tls.secrets"), std::string::npos) << soon;
 }
 
 TEST(StatusTest, AFreshClusterIsNotReadyAndSaysWhatItWaitsFor) {
@@ -200,7 +200,7 @@ TEST(StatusTest, ALostQuorumIsDegradedAndNamesTheMemberThatStillHasTheData) {
   const api::ClusterStatus status = Look(world);
   EXPECT_EQ(StatusOf(status, "Degraded"), "True");
   EXPECT_EQ(StatusOf(status, "Stalled"), "True") << "it does not come back by itself";
-  EXPECT_NE(status.message.find("go on from " + world.names[2]), std::string::npos)
+  EXPECT_NE(status.message.find("be recovered from " + world.names[2]), std::string::npos)
       << status.message;
 }
 
@@ -222,9 +222,9 @@ TEST(StatusTest, AVolumeClaimThatIsBeingDeletedIsDegradedWhileItsMemberRuns) {
   const api::ClusterStatus status = Look(world);
   EXPECT_EQ(StatusOf(status, "Degraded"), "True");
   EXPECT_EQ(StatusOf(status, "Available"), "True");
-  EXPECT_NE(
-      FindCondition(status.conditions, "Degraded")->message.find("its data will go with its pod"),
-      std::string::npos);
+  EXPECT_NE(FindCondition(status.conditions, "Degraded")
+                ->message.find("its data will be lost when its pod stops"),
+            std::string::npos);
 }
 
 // One text offered both causes, whichever it was.
@@ -244,19 +244,20 @@ TEST(StatusTest, TheAlarmNospaceNamesWhatIsFull) {
     return FindCondition(status.conditions, "Degraded")->message;
   };
   const std::string advice =
-      "; compact, then etcdctl alarm disarm, or raise storage.size or config.quotaBackend";
+      "; compact the history and run etcdctl alarm disarm, or raise storage.size or "
+      "config.quotaBackend";
   world.cluster.spec.maintenance.no_space = api::Automation::kManual;
   EXPECT_EQ(
       complaint(std::int64_t{5} << 30),
-      "no writes are taken (alarm NOSPACE): the store has reached its quota of 6553Mi" + advice);
+      "writes are rejected (alarm NOSPACE): the database has reached its quota of 6553Mi" + advice);
   EXPECT_EQ(complaint(std::nullopt),
-            "no writes are taken (alarm NOSPACE): the store has reached its quota of 6553Mi, or "
+            "writes are rejected (alarm NOSPACE): the database has reached its quota of 6553Mi, or "
             "its volume is full" +
                 advice);
   EXPECT_EQ(complaint(std::int64_t{60} << 20),
-            "no writes are taken (alarm NOSPACE): no room is left on the volume of " +
+            "writes are rejected (alarm NOSPACE): no disk space is left on PVC " +
                 seen.slots[1].volume->name +
-                "; raise storage.size, or compact and defragment, then etcdctl alarm disarm");
+                "; raise storage.size, or compact and defragment, then run etcdctl alarm disarm");
 }
 
 TEST(StatusTest, AnEditThatKubernetesRefusesIsSaidAndTheClusterServesOn) {
@@ -461,7 +462,7 @@ TEST(MemberStatusTest, IdsAreLatchedAndIllnessHasABeginning) {
   EXPECT_EQ(ill.phase, api::MemberPhase::kUnhealthy);
   EXPECT_EQ(ill.unhealthy_since, since);
   EXPECT_EQ(ill.member_id, well.member_id);
-  EXPECT_EQ(ill.message, "its server does not answer");
+  EXPECT_EQ(ill.message, "its server is not responding");
 }
 
 TEST(ConditionsTest, AFreshConditionHasAllThatIsRequired) {

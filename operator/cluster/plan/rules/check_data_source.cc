@@ -1,0 +1,71 @@
+// CheckDataSource: keeps a cluster without members from starting with other data than its manifest
+// means. There are two cases:
+//
+// - An older CRD has pruned spec.bootstrap.migrateFrom, which it does not know. An empty cluster
+//   would take the place of the data.
+// - spec.bootstrap.migrateFrom points to another EtcdCluster. Its operator would remove the new
+//   members, or keep counting on the old ones.
+//
+// The rule blocks only the step that creates the first slot, or that joins the source cluster. It
+// asks the rules that own these steps, so that their own waits and errors are still reported.
+#include <variant>
+
+#include "operator/cluster/plan/rules/rules.h"
+#include "operator/cluster/plan/rules/verdicts.h"
+
+namespace quorate::op::plan {
+namespace {
+
+constexpr PlanMaker kDataSource{"check the data source", api::Operation::kBlocked};
+
+template <typename StepType>
+bool ProposesStep(const Verdict& verdict) {
+  return verdict && verdict->next && std::holds_alternative<StepType>(*verdict->next);
+}
+
+// Waits for user action, and keeps the later rules from taking the `blocked` plan's step.
+Plan BlockStart(const View& view, const Plan& blocked, std::string reason,
+                std::string waiting_for) {
+  Plan wait = kDataSource.Wait(blocked.member, std::move(reason), std::move(waiting_for));
+  wait.hopeless = true;
+  wait.exclusive = true;
+  wait.look_again = view.now() + std::chrono::minutes(1);
+  return wait;
+}
+
+Verdict CheckPrunedMigration(const View& view) {
+  // After an in-place restore, spec.bootstrap no longer says where the data comes from.
+  const bool restored = !view.desired().incarnation.restore.empty();
+  if (!view.observed().data_source.migrate_from_pruned || restored) return std::nullopt;
+  for (const Rule rule : {FinishInFlight, Bootstrap}) {
+    const Verdict next = rule(view);
+    if (!ProposesStep<CreateSlot>(next)) continue;
+    return BlockStart(view, *next,
+                      "the manifest has spec.bootstrap.migrateFrom, but the "
+                      "CustomResourceDefinitions are older and have dropped it",
+                      "the CRDs to be upgraded, and the manifest to be applied again");
+  }
+  return std::nullopt;
+}
+
+Verdict CheckManagedSource(const View& view) {
+  const std::optional<std::string>& owner = view.observed().data_source.managed_by;
+  if (!owner) return std::nullopt;
+  const Verdict next = MigrateIn(view);
+  if (!ProposesStep<LatchClusterId>(next)) return std::nullopt;
+  return BlockStart(
+      view, *next,
+      "spec.bootstrap.migrateFrom points to " + *owner +
+          ", which an operator already manages; the two clusters would remove each other's members",
+      "spec.bootstrap.restore with a backup of that cluster, instead of migrateFrom");
+}
+
+}  // namespace
+
+Verdict CheckDataSource(const View& view) {
+  if (!view.observed().slots.empty()) return std::nullopt;
+  if (Verdict pruned = CheckPrunedMigration(view)) return pruned;
+  return CheckManagedSource(view);
+}
+
+}  // namespace quorate::op::plan
