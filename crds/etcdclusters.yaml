@@ -1825,7 +1825,10 @@ spec:
                     firstRecoverableTime:
                       type: string
                       format: date-time
-                      description: The earliest time that the cluster can be restored to.
+                      description: >-
+                        The earliest time that the cluster can be restored to. A later period in which the archiver was
+                        down for more than 10 seconds can be restored only by revision; quoratectl backup moments lists
+                        those periods.
                     latestRecoverableTime:
                       type: string
                       format: date-time
