@@ -111,7 +111,7 @@ std::string ControlLoops::ReadinessProblem() const {
       if (reflector->synced() || (!all_forbidden && namespaces_.IsLockedOut(reflector->ns()))) {
         continue;
       }
-      const std::string failure = reflector->failure();
+      const std::string failure = reflector->trouble();
       problem += (problem.empty() ? "" : "; ") + std::string(source->resource.plural) + ": " +
                  (failure.empty() ? "not listed yet" : failure);
     }
@@ -185,7 +185,7 @@ bool ControlLoops::synced() const {
   return std::ranges::all_of(sources_, [this](const auto& source) {
     return std::ranges::all_of(source->reflectors, [&](const auto& reflector) {
       if (namespaces_.IsLockedOut(reflector->ns())) return true;
-      return reflector->synced() || (!source->is_needed && !reflector->failure().empty());
+      return reflector->synced() || (!source->is_needed && !reflector->trouble().empty());
     });
   });
 }
