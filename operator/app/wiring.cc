@@ -111,7 +111,7 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Ran
                .user_ids = UserIdsOf(wiring.options),
                .poll_period = wiring.options.poll_period,
                .zones = &disk,
-               .archives = &archive.answers()}),
+               .archives = &archive.reports()}),
       backup(client, loops.caches(), clock, events, wiring.options.server_image_repository,
              UserIdsOf(wiring.options)),
       schedule(client, loops.caches(), clock, disk, events),
@@ -125,7 +125,7 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Ran
       role(client, loops.caches(), members, clock, events),
       user(client, loops.caches(), members, clock, random, events),
       fleet(client, loops.caches(), clock, events),
-      base_backup(client, loops.caches(), clock, events, archive.answers()),
+      base_backup(client, loops.caches(), clock, events, archive.reports()),
       health(metrics) {
   app::Register(loops, {cluster, backup, schedule, store, archive, restore, task, authentication,
                         role, user, fleet, base_backup});

@@ -34,7 +34,7 @@ class ArchiveController : public runtime::Reconciler {
                     api::UserIds default_ids, PollArchiver poll = {});
 
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
-  const ArchiveReports& answers() const { return reports_; }
+  const ArchiveReports& reports() const { return reports_; }
 
  private:
   // For a cluster without spec.archive.

@@ -35,7 +35,7 @@ class ArchivePodTest : public BackupTest {
   Json Pod() { return api_.Peek(resources::kPods, {"default", "a-archive"}); }
   backup::ArchiveSummary Summary(const std::vector<api::EtcdBackup>& backups) {
     Json pod = Pod();
-    if (!pod.is_null()) archives_.answers().ApplyNewest(pod);
+    if (!pod.is_null()) archives_.reports().ApplyNewest(pod);
     const auto cluster =
         api::FromJson<api::EtcdCluster>(api_.Peek(resources::kEtcdClusters, {"default", "a"}));
     const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
@@ -233,7 +233,7 @@ TEST_F(ArchivePodTest, ThePreviousTimelineIsAdvertisedUntilTheNewOneHasABaseBack
 }
 
 TEST_F(ArchivePodTest, AnArchiveWithoutABaseBackupGetsOne) {
-  backup::BaseBackupController bases(client_, client_, clock_, events_, archives_.answers());
+  backup::BaseBackupController bases(client_, client_, clock_, events_, archives_.reports());
   Reconcile();
   RunPod();
   Run(bases, "a");

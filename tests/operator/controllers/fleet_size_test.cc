@@ -23,7 +23,7 @@ class FleetSizeTest : public BackupTest {
   }
 };
 
-// Each answer was once written to the pod, and again to the status of its cluster.
+// Every report used to be written to the pod, and again to the status of its cluster.
 TEST_F(FleetSizeTest, AnArchiveThatHasNothingNewCostsNoWrite) {
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {
     cluster["spec"]["archive"] = {{"storeRef", {{"name", "s"}}}};
@@ -57,12 +57,12 @@ TEST_F(FleetSizeTest, AnArchiveThatHasNothingNewCostsNoWrite) {
   problem = "the store is full";
   clock_.Advance(minutes(1));
   look();
-  EXPECT_THAT(written(), HasSubstr(problem)) << "news are written at once";
+  EXPECT_THAT(written(), HasSubstr(problem)) << "a significant change is written at once";
 
   clock_.Advance(minutes(1));
   look();
   Json pod = api_.Peek(resources::kPods, {"default", "a-archive"});
-  archives.answers().ApplyNewest(pod);
+  archives.reports().ApplyNewest(pod);
   EXPECT_EQ(kube::Annotation(pod, backup::kAnnotationArchiveAsked),
             kube::FormatTime(clock_.WallNow()));
 }
@@ -111,11 +111,11 @@ TEST_F(FleetSizeTest, AnArchiveFromTheFutureIsNotLateAndHidesNoProblem) {
   EXPECT_THAT(summary("AccessDenied").problem, HasSubstr("AccessDenied"));
 }
 
-TEST_F(FleetSizeTest, TheBookFollowsEveryChangeOfABackup) {
-  backup::BackupIndex book(client_, clock_);
+TEST_F(FleetSizeTest, TheIndexFollowsEveryChangeOfABackup) {
+  backup::BackupIndex index(client_, clock_);
   const auto names = [&](const std::string& cluster) {
     std::string all;
-    const auto backups = book.OfCluster({"default", cluster});
+    const auto backups = index.OfCluster({"default", cluster});
     for (const api::EtcdBackup& backup : *backups) {
       all += backup.meta.name + ":" + std::string(api::Word(backup.status.phase)) + " ";
     }
@@ -130,18 +130,18 @@ TEST_F(FleetSizeTest, TheBookFollowsEveryChangeOfABackup) {
   EXPECT_EQ(names("a"), "two:Completed ");
 }
 
-TEST_F(FleetSizeTest, LongPassesRestAndShortOnesDoNot) {
-  backup::ReconcileThrottle pace(clock_);
+TEST_F(FleetSizeTest, OnlyLongReconcilesAreThrottled) {
+  backup::ReconcileThrottle throttle(clock_);
   const ObjectRef ref{"default", "n"};
-  { const backup::ReconcileThrottle::Timer lap(pace, ref); }
-  EXPECT_FALSE(pace.RemainingDelay(ref));
+  { const backup::ReconcileThrottle::Timer timer(throttle, ref); }
+  EXPECT_FALSE(throttle.RemainingDelay(ref));
   {
-    const backup::ReconcileThrottle::Timer lap(pace, ref);
+    const backup::ReconcileThrottle::Timer timer(throttle, ref);
     clock_.Advance(milliseconds(100));
   }
-  EXPECT_EQ(pace.RemainingDelay(ref), milliseconds(2000));
+  EXPECT_EQ(throttle.RemainingDelay(ref), milliseconds(2000));
   clock_.Advance(milliseconds(2000));
-  EXPECT_FALSE(pace.RemainingDelay(ref));
+  EXPECT_FALSE(throttle.RemainingDelay(ref));
 }
 
 TEST_F(FleetSizeTest, AFinishedBackupOfLastWeekCostsNoRequest) {
