@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "operator/api/cluster_identity.h"
+#include "operator/api/etcd_cluster.h"
 
 namespace quorate::op::plan {
 
