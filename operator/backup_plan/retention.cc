@@ -1,7 +1,6 @@
 #include "operator/backup_plan/retention.h"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "backup/contract/contract.h"
@@ -13,140 +12,24 @@
 namespace quorate::op::backup_plan {
 namespace {
 
-using std::chrono::days;
-using std::chrono::year_month_day;
+using backup::retention::Backup;
+using backup::retention::Verification;
 
-bool IsNewer(const Artifact& a, const Artifact& b) {
-  if (a.era != b.era) return a.era > b.era;
-  if (a.revision != b.revision) return a.revision > b.revision;
-  return a.time != b.time ? a.time > b.time : a.name > b.name;
-}
-
-// Keeps the newest artifact of each of the `count` newest groups.
-template <typename GroupOf>
-void KeepNewestOfGroups(const std::vector<Artifact>& newest_first, std::int32_t count,
-                        GroupOf group_of, std::vector<bool>& keep) {
-  std::set<std::int64_t> seen;
-  for (std::size_t i = 0; i < newest_first.size(); ++i) {
-    if (static_cast<std::int32_t>(seen.size()) == count) return;
-    if (seen.insert(group_of(newest_first[i])).second) keep[i] = true;
+Backup ToRetentionBackup(const api::EtcdBackup& run) {
+  Backup out{run.meta.name, run.status.revision, run.status.completion_time.value_or(Time{}),
+             run.status.stored_bytes};
+  if (run.spec.verify != api::VerifyMode::kNone && !VerificationResultOf(run)) {
+    out.verification = Verification::kPending;
   }
-}
-
-std::int64_t DayOf(const schedule::TimeZone& zone, Time time) {
-  return std::chrono::floor<days>(zone.ToLocal(time)).time_since_epoch().count();
-}
-
-// Monday begins the week; 1970-01-01 was a Thursday.
-std::int64_t WeekOf(const schedule::TimeZone& zone, Time time) {
-  const std::int64_t since_monday = DayOf(zone, time) + 3;
-  return since_monday >= 0 ? since_monday / 7 : (since_monday - 6) / 7;
-}
-
-std::int64_t MonthOf(const schedule::TimeZone& zone, Time time) {
-  const year_month_day date(std::chrono::floor<days>(zone.ToLocal(time)));
-  return static_cast<int>(date.year()) * 12 + static_cast<int>(static_cast<unsigned>(date.month()));
-}
-
-std::int64_t YearOf(const schedule::TimeZone& zone, Time time) {
-  const year_month_day date(std::chrono::floor<days>(zone.ToLocal(time)));
-  return static_cast<int>(date.year());
-}
-
-bool HasKeepingRules(const api::RetentionSpec& r) {
-  return r.keep_last > 0 || r.max_age || r.daily > 0 || r.weekly > 0 || r.monthly > 0 ||
-         r.yearly > 0;
-}
-
-// Tells for each backup whether a rule keeps it.
-std::vector<bool> Kept(const api::RetentionSpec& retention, const std::vector<Artifact>& good,
-                       const schedule::TimeZone& zone, Time now) {
-  if (!HasKeepingRules(retention)) return std::vector<bool>(good.size(), true);
-  std::vector<bool> keep(good.size(), false);
-  for (std::size_t i = 0; i < good.size(); ++i) {
-    keep[i] = i < static_cast<std::size_t>(std::max(retention.keep_last, 0)) ||
-              (retention.max_age && now - good[i].time < *retention.max_age);
-  }
-  const auto grouped = [&](std::int32_t count, auto group) {
-    KeepNewestOfGroups(
-        good, count, [&](const Artifact& a) { return group(zone, a.time); }, keep);
-  };
-  grouped(retention.daily, DayOf);
-  grouped(retention.weekly, WeekOf);
-  grouped(retention.monthly, MonthOf);
-  grouped(retention.yearly, YearOf);
-  return keep;
-}
-
-// Tells for each backup whether it stays whatever the rules say.
-std::vector<bool> Protected(const api::RetentionSpec& retention, const std::vector<Artifact>& good,
-                            bool proving) {
-  std::vector<bool> firm(good.size(), false);
-  const auto at_least = static_cast<std::size_t>(std::max(retention.min_keep, 1));
-  for (std::size_t i = 0; i < good.size() && i < at_least; ++i) firm[i] = true;
-  for (std::size_t i = good.size(); i-- > 0;) {
-    if (good[i].proof != Proof::kAwaited) continue;
-    firm[i] = true;
-    break;
-  }
-  const auto proven = std::ranges::find(good, Proof::kRestored, &Artifact::proof);
-  if (proven == good.end()) return firm;
-  const auto newest = static_cast<std::size_t>(proven - good.begin());
-  for (std::size_t i = proving ? 0 : newest; i <= newest; ++i) firm[i] = true;
-  return firm;
-}
-
-// What stays of some backups: by the rules, and by those that nothing overrides.
-struct Stay {
-  std::vector<bool> keep;
-  std::vector<bool> firm;
-};
-
-Stay Judge(const api::RetentionSpec& retention, const std::vector<Artifact>& good,
-           const schedule::TimeZone& zone, Time now, bool proving) {
-  Stay stay{Kept(retention, good, zone, now), Protected(retention, good, proving)};
-  for (std::size_t i = 0; i < good.size(); ++i) stay.keep[i] = stay.keep[i] || stay.firm[i];
-  return stay;
-}
-
-// What also stays if only those count whose copies are there.
-void KeepForSecondStore(const Stay& of_copied, const std::vector<Artifact>& good, Stay& stay) {
-  std::size_t next = 0;
-  for (std::size_t i = 0; i < good.size(); ++i) {
-    if (!good[i].copied) continue;
-    stay.keep[i] = stay.keep[i] || of_copied.keep[next];
-    stay.firm[i] = stay.firm[i] || of_copied.firm[next];
-    ++next;
-  }
-}
-
-// Gives the oldest ones up until the others take no more than `most` together.
-void FitInto(std::int64_t most, const std::vector<Artifact>& good, const std::vector<bool>& firm,
-             std::vector<bool>& keep) {
-  std::int64_t total = 0;
-  for (std::size_t i = 0; i < good.size(); ++i) total += keep[i] ? good[i].stored_bytes : 0;
-  for (std::size_t i = good.size(); i-- > 0 && total > most;) {
-    if (!keep[i] || firm[i]) continue;
-    keep[i] = false;
-    total -= good[i].stored_bytes;
-  }
-}
-
-Artifact ArtifactOf(const api::EtcdBackup& run) {
-  Artifact artifact{run.meta.name, run.status.revision, run.status.completion_time.value_or(Time{}),
-                    run.status.stored_bytes};
-  if (run.spec.verify != api::VerifyMode::kNone && !VerificationResultOf(run))
-    artifact.proof = Proof::kAwaited;
-  if (VerificationResultOf(run) == false) artifact.proof = Proof::kDamaged;
-  if (PassedTestRestore(run)) artifact.proof = Proof::kRestored;
+  if (VerificationResultOf(run) == false) out.verification = Verification::kDamaged;
+  if (PassedTestRestore(run)) out.verification = Verification::kRestored;
   const auto& copy = run.status.copy;
-  artifact.copied =
-      !run.spec.copy_store_ref || (copy && copy->phase == api::BackupPhase::kCompleted);
-  return artifact;
+  out.copied = !run.spec.copy_store_ref || (copy && copy->phase == api::BackupPhase::kCompleted);
+  return out;
 }
 
-// Clusters that gave way to an earlier state are on record, the newest last; the present one is not
-// among them. Each has two eras, because a recovery from a lost quorum also sets the revision back.
+// The cluster IDs that restores have replaced are on record, newest last; the current one is not.
+// Each ID has two eras, because a quorum recovery also sets the revision back.
 std::ptrdiff_t EraOf(const api::EtcdBackup& run, const model::Incarnation& incarnation,
                      std::optional<Time> recovered) {
   const std::vector<std::string>& past = incarnation.past;
@@ -170,42 +53,31 @@ bool IsAvailable(const api::EtcdCluster& cluster) {
 
 }  // namespace
 
-std::vector<std::string> Expired(const api::RetentionSpec& retention,
-                                 std::vector<Artifact> artifacts, const schedule::TimeZone& zone,
-                                 Time now, bool proving) {
-  const std::optional<std::int64_t> most = retention.max_total_size.Units();
-  if (!HasKeepingRules(retention) && !most) return {};
-  std::sort(artifacts.begin(), artifacts.end(), IsNewer);
-  std::vector<Artifact> good;
-  std::ranges::copy_if(artifacts, std::back_inserter(good),
-                       [](const Artifact& a) { return a.proof != Proof::kDamaged; });
-  Stay stay = Judge(retention, good, zone, now, proving);
-  std::vector<Artifact> copied;
-  std::ranges::copy_if(good, std::back_inserter(copied), &Artifact::copied);
-  if (copied.size() < good.size()) {
-    KeepForSecondStore(Judge(retention, copied, zone, now, proving), good, stay);
-  }
-  if (most) FitInto(*most, good, stay.firm, stay.keep);
-  Stay if_all_good = Judge(retention, artifacts, zone, now, proving);
-  if (most) FitInto(*most, artifacts, if_all_good.firm, if_all_good.keep);
-
-  std::vector<std::string> expired;
-  std::size_t next = good.size();  // the place in `good` of the one looked at last
-  for (std::size_t i = artifacts.size(); i-- > 0;) {
-    if (artifacts[i].proof != Proof::kDamaged) {
-      if (!stay.keep[--next]) expired.push_back(artifacts[i].name);
-      continue;
-    }
-    const auto newer = artifacts.begin() + static_cast<std::ptrdiff_t>(i);
-    const bool replaced = std::any_of(
-        artifacts.begin(), newer, [](const Artifact& a) { return a.proof == Proof::kRestored; });
-    if (replaced && !if_all_good.keep[i]) expired.push_back(artifacts[i].name);
-  }
-  return expired;
+std::vector<std::string> Expired(const api::RetentionSpec& spec, std::vector<Backup> backups,
+                                 const schedule::TimeZone& zone, Time now, bool verifying) {
+  const auto count = [](std::int32_t value) {
+    return static_cast<std::size_t>(std::max(value, 0));
+  };
+  const auto local_day = [&zone](Time time) {
+    return std::chrono::local_days(
+        std::chrono::floor<std::chrono::days>(zone.ToLocal(time)).time_since_epoch());
+  };
+  backup::retention::Policy policy{.keep_last = count(spec.keep_last),
+                                   .daily = count(spec.daily),
+                                   .weekly = count(spec.weekly),
+                                   .monthly = count(spec.monthly),
+                                   .yearly = count(spec.yearly),
+                                   .local_day = local_day,
+                                   .min_keep = count(spec.min_keep),
+                                   .max_total_bytes = spec.max_total_size.Units(),
+                                   .verifying = verifying};
+  // Ages are whole seconds, so rounding up keeps the same backups.
+  if (spec.max_age) policy.max_age = std::chrono::ceil<std::chrono::seconds>(*spec.max_age);
+  return backup::retention::Expired(policy, std::move(backups), now);
 }
 
-std::vector<std::string> ExpiredFailures(std::vector<Artifact> failed, std::int32_t limit) {
-  std::sort(failed.begin(), failed.end(), [](const Artifact& a, const Artifact& b) {
+std::vector<std::string> ExpiredFailures(std::vector<Backup> failed, std::int32_t limit) {
+  std::sort(failed.begin(), failed.end(), [](const Backup& a, const Backup& b) {
     return a.time != b.time ? a.time > b.time : a.name > b.name;
   });
   std::vector<std::string> expired;
@@ -215,12 +87,13 @@ std::vector<std::string> ExpiredFailures(std::vector<Artifact> failed, std::int3
   return expired;
 }
 
-std::vector<LetGo> Surplus(const api::EtcdBackupSchedule& schedule, const api::EtcdCluster& cluster,
-                           const std::vector<api::EtcdBackup>& runs, const schedule::TimeZone& zone,
-                           Time now) {
+std::vector<ExpiredRun> Surplus(const api::EtcdBackupSchedule& schedule,
+                                const api::EtcdCluster& cluster,
+                                const std::vector<api::EtcdBackup>& runs,
+                                const schedule::TimeZone& zone, Time now) {
   if (!IsAvailable(cluster)) return {};
-  std::vector<Artifact> good;
-  std::vector<Artifact> failed;
+  std::vector<Backup> good;
+  std::vector<Backup> failed;
   const std::optional<Time> served = LastDueTime(runs);
   const model::Incarnation incarnation = model::IncarnationOf(cluster);
   const std::optional<Time> recovered = model::RecoveredAt(cluster);
@@ -230,12 +103,13 @@ std::vector<LetGo> Surplus(const api::EtcdBackupSchedule& schedule, const api::E
     if (run.meta.deleted || !run.status.completion_time) continue;
     // With a selector, the newest run is the only record that its time was served.
     const bool record = schedule.spec.cluster_selector && served && DueTimeOf(run) == served;
-    if (run.status.phase == api::BackupPhase::kFailed && !record) failed.push_back(ArtifactOf(run));
+    if (run.status.phase == api::BackupPhase::kFailed && !record)
+      failed.push_back(ToRetentionBackup(run));
     const bool ours = run.status.phase == api::BackupPhase::kCompleted &&
                       api::HadUid(cluster, run.status.cluster_uid) &&
                       run.spec.deletion_policy == api::Reclaim::kDelete;
     if (!ours) continue;
-    good.push_back(ArtifactOf(run));
+    good.push_back(ToRetentionBackup(run));
     const bool current = IsOnTimeline(run, cluster, timeline);
     good.back().era = EraOf(run, incarnation, recovered) + (current ? eras : 0);
     // Revisions of different timelines cannot be compared, so among the older ones only the time
@@ -243,10 +117,11 @@ std::vector<LetGo> Surplus(const api::EtcdBackupSchedule& schedule, const api::E
     const bool before_recovery = recovered && run.status.completion_time < recovered;
     if (!current || before_recovery) good.back().revision = 0;
   }
-  const auto& proofs = schedule.spec.verification;
-  const bool proving = proofs && proofs->mode == api::VerifyMode::kRestore;
-  std::vector<LetGo> out;
-  for (std::string& name : Expired(schedule.spec.retention, std::move(good), zone, now, proving)) {
+  const auto& verification = schedule.spec.verification;
+  const bool verifying = verification && verification->mode == api::VerifyMode::kRestore;
+  std::vector<ExpiredRun> out;
+  for (std::string& name :
+       Expired(schedule.spec.retention, std::move(good), zone, now, verifying)) {
     out.push_back({std::move(name), "retention keeps newer ones"});
   }
   for (std::string& name : ExpiredFailures(std::move(failed), schedule.spec.failed_history_limit)) {

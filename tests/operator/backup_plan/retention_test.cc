@@ -9,22 +9,25 @@
 namespace quorate::op::backup_plan {
 namespace {
 
+using backup::retention::Backup;
+using backup::retention::Verification;
+
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 const Time kNow = At("2026-11-21T12:00:00Z");
 
 // One a day at noon, "d0" today, "d1" yesterday, ...; revisions fall with age.
-std::vector<Artifact> Days(int count) {
-  std::vector<Artifact> artifacts;
+std::vector<Backup> Days(int count) {
+  std::vector<Backup> backups;
   for (int i = 0; i < count; ++i) {
-    artifacts.push_back({"d" + std::to_string(i), 1000 - i, kNow - std::chrono::hours(24 * i)});
+    backups.push_back({"d" + std::to_string(i), 1000 - i, kNow - std::chrono::hours(24 * i)});
   }
-  return artifacts;
+  return backups;
 }
 
-std::vector<std::string> Of(const api::RetentionSpec& retention, std::vector<Artifact> artifacts) {
-  return Expired(retention, std::move(artifacts), schedule::TimeZone::Utc(), kNow);
+std::vector<std::string> Of(const api::RetentionSpec& retention, std::vector<Backup> backups) {
+  return Expired(retention, std::move(backups), schedule::TimeZone::Utc(), kNow);
 }
 
 TEST(RetentionTest, WithoutRulesEverythingStays) {
@@ -40,8 +43,8 @@ TEST(RetentionTest, KeepLastKeepsTheNewest) {
 TEST(RetentionTest, MaxAgeNeverTakesTheLastGoodOnes) {
   api::RetentionSpec retention;
   retention.max_age = std::chrono::hours(1);
-  std::vector<Artifact> old = Days(4);
-  for (Artifact& artifact : old) artifact.time -= std::chrono::hours(240);
+  std::vector<Backup> old = Days(4);
+  for (Backup& one : old) one.time -= std::chrono::hours(240);
   EXPECT_THAT(Of(retention, old), ElementsAre("d3", "d2", "d1"));
   retention.min_keep = 3;
   EXPECT_THAT(Of(retention, old), ElementsAre("d3"));
@@ -52,8 +55,8 @@ TEST(RetentionTest, MaxAgeNeverTakesTheLastGoodOnes) {
 TEST(RetentionTest, TheCalendarKeepsTheNewestOfEachDayWeekAndMonth) {
   api::RetentionSpec retention;
   retention.daily = 2;
-  std::vector<Artifact> two_a_day = Days(3);
-  for (const Artifact& noon : Days(3)) {
+  std::vector<Backup> two_a_day = Days(3);
+  for (const Backup& noon : Days(3)) {
     two_a_day.push_back(
         {noon.name + "-morning", noon.revision * 1 - 0, noon.time - std::chrono::hours(6)});
   }
@@ -89,8 +92,8 @@ TEST(RetentionTest, NewerMeansAHigherRevisionWhateverTheClockSaid) {
 TEST(RetentionTest, DaysAreThoseOfTheZone) {
   api::RetentionSpec retention;
   retention.daily = 1;
-  const std::vector<Artifact> around_midnight = {{"late", 2, At("2026-11-20T23:30:00Z")},
-                                                 {"early", 1, At("2026-11-20T22:30:00Z")}};
+  const std::vector<Backup> around_midnight = {{"late", 2, At("2026-11-20T23:30:00Z")},
+                                               {"early", 1, At("2026-11-20T22:30:00Z")}};
   retention.daily = 2;
   EXPECT_THAT(Expired(retention, around_midnight, schedule::TimeZone::Utc(), kNow),
               ElementsAre("early"));
@@ -108,10 +111,10 @@ TEST(RetentionTest, YearsKeepTheNewestOfEach) {
               ElementsAre("long-ago", "last-may"));
 }
 
-std::vector<Artifact> Sized(int count, std::int64_t bytes) {
-  std::vector<Artifact> artifacts = Days(count);
-  for (Artifact& artifact : artifacts) artifact.stored_bytes = bytes;
-  return artifacts;
+std::vector<Backup> Sized(int count, std::int64_t bytes) {
+  std::vector<Backup> backups = Days(count);
+  for (Backup& one : backups) one.stored_bytes = bytes;
+  return backups;
 }
 
 TEST(RetentionTest, ATotalSizeTakesTheOldestEvenIfOtherRulesKeepThem) {
@@ -130,10 +133,10 @@ TEST(RetentionTest, TheNewestProvenBackupAndAllNewerOnesStay) {
   api::RetentionSpec retention;
   retention.keep_last = 1;
   retention.max_total_size = {"1"};
-  std::vector<Artifact> artifacts = Sized(5, 100);
-  artifacts[2].proof = artifacts[4].proof = Proof::kRestored;
+  std::vector<Backup> backups = Sized(5, 100);
+  backups[2].verification = backups[4].verification = Verification::kRestored;
   const auto expired = [&](bool proving) {
-    return Expired(retention, artifacts, schedule::TimeZone::Utc(), kNow, proving);
+    return Expired(retention, backups, schedule::TimeZone::Utc(), kNow, proving);
   };
   EXPECT_THAT(expired(true), ElementsAre("d4", "d3"));
   EXPECT_THAT(expired(false), ElementsAre("d4", "d3", "d1"))
@@ -143,29 +146,29 @@ TEST(RetentionTest, TheNewestProvenBackupAndAllNewerOnesStay) {
 TEST(RetentionTest, ATrialThatTakesLongerThanTheNextRunsComesOut) {
   api::RetentionSpec retention;
   retention.keep_last = 1;
-  std::vector<Artifact> artifacts = Days(5);
-  artifacts[1].proof = artifacts[3].proof = Proof::kAwaited;
-  EXPECT_THAT(Of(retention, artifacts), ElementsAre("d4", "d2", "d1"));
+  std::vector<Backup> backups = Days(5);
+  backups[1].verification = backups[3].verification = Verification::kPending;
+  EXPECT_THAT(Of(retention, backups), ElementsAre("d4", "d2", "d1"));
 }
 
 TEST(RetentionTest, ADamagedBackupCountsForNothingAndGoesOnceANewerOneIsProven) {
   api::RetentionSpec retention;
   retention.keep_last = 2;
-  std::vector<Artifact> artifacts = Days(4);
-  artifacts[0].proof = artifacts[1].proof = Proof::kDamaged;
-  EXPECT_THAT(Of(retention, artifacts), IsEmpty()) << "the two good ones are all there is";
-  artifacts.push_back({"new", 2000, kNow + std::chrono::hours(24), 0, Proof::kRestored});
-  EXPECT_THAT(Of(retention, artifacts), ElementsAre("d3", "d1")) << "a good d0 would stay too";
+  std::vector<Backup> backups = Days(4);
+  backups[0].verification = backups[1].verification = Verification::kDamaged;
+  EXPECT_THAT(Of(retention, backups), IsEmpty()) << "the two good ones are all there is";
+  backups.push_back({"new", 2000, kNow + std::chrono::hours(24), 0, Verification::kRestored});
+  EXPECT_THAT(Of(retention, backups), ElementsAre("d3", "d1")) << "a good d0 would stay too";
 }
 
 // The store may only have refused to give the backup to quoratectl 0.2.0.
 TEST(RetentionTest, ADamagedBackupStaysAsLongAsARuleWouldKeepAGoodOne) {
   api::RetentionSpec retention;
   retention.daily = 3;
-  std::vector<Artifact> artifacts = Days(5);
-  artifacts[0].proof = Proof::kRestored;
-  artifacts[2].proof = artifacts[4].proof = Proof::kDamaged;
-  EXPECT_THAT(Of(retention, artifacts), ElementsAre("d4"));
+  std::vector<Backup> backups = Days(5);
+  backups[0].verification = Verification::kRestored;
+  backups[2].verification = backups[4].verification = Verification::kDamaged;
+  EXPECT_THAT(Of(retention, backups), ElementsAre("d4"));
 }
 
 api::EtcdCluster AvailableCluster() {
