@@ -68,10 +68,11 @@ std::string SecondUploadLimitFlag() {
 
 std::vector<cli::Flag> SecondStoreFlags(StoreFlags& flags) {
   std::vector<cli::Flag> named = AllStoreFlags(flags);
-  for (cli::Flag& flag : named)
+  for (cli::Flag& flag : named) {
     flag.name = flag.name == backup_contract::kStoreFlag
                     ? backup_contract::kToFlag
                     : backup_contract::kToFlagPrefix + flag.name;
+  }
   return named;
 }
 

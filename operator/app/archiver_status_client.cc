@@ -4,6 +4,7 @@
 #include <memory>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "operator/api/names.h"
 
 namespace quorate::op::app {
@@ -21,7 +22,7 @@ controllers::backup::PollArchiver MakeArchiverStatusClient(http::HttpClient& cli
     endpoint.host = pod_ip;
     endpoint.port = api::kMetricsPort;
     http::HttpRequest request;
-    request.target = "/status";
+    request.target = backup_contract::kArchiverStatusPath;
     client.Fetch(endpoint, std::move(request), kArchiverStatusTimeout, kArchiveAnswerBytesMax,
                  [promise](const Result<http::HttpResponse>& answer) {
                    const bool good = answer.ok() && answer->status == 200;

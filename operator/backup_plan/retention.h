@@ -28,7 +28,7 @@ std::vector<std::string> Expired(const api::RetentionSpec& spec,
                                  const schedule::TimeZone& zone, Time now, bool verifying = false);
 
 // Returns the failed runs beyond the newest `limit`, oldest first.
-std::vector<std::string> ExpiredFailures(vector<backup::retention::Backup> failed,
+std::vector<std::string> ExpiredFailures(std::vector<backup::retention::Backup> failed,
                                          std::int32_t limit);
 
 struct ExpiredRun {

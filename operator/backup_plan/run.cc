@@ -8,6 +8,9 @@
 #include "foundation/base/json_text.h"
 
 namespace quorate::op::backup_plan {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using api::BackupPhase;
@@ -38,8 +41,7 @@ api::Duration Patience(const api::BackupSpec& spec) {
 
 // Whether every further attempt would fail for the same reason.
 bool IsFinal(const std::string& reason) {
-  return reason == backup_contract::kReasonInvalidStore ||
-         reason == backup_contract::kReasonInvalidArguments;
+  return reason == contract::kReasonInvalidStore || reason == contract::kReasonInvalidArguments;
 }
 
 RunDecision Wait(const RunInput& input, api::BackupStatus status) {
@@ -160,22 +162,22 @@ RunReport ParseReport(std::string_view text) {
     return found != json.end() && found->is_number_integer() ? found->get<std::int64_t>()
                                                              : std::int64_t{0};
   };
-  report.location = string("location");
-  report.revision = number("revision");
-  report.size_bytes = number("sizeBytes");
-  report.stored_bytes = number("storedBytes");
-  report.sha256 = string("sha256");
-  report.cluster_id = string("clusterId");
-  report.member = string("member");
-  report.server_version = string("serverVersion");
-  report.verified = string("verified");
-  report.hash = string("hash");
-  report.copy = string("copy");
-  report.content_hash = string("contentHash");
-  report.timeline = string(backup_contract::kTimelineField);
-  report.earlier_cluster_backup = string(backup_contract::kEarlierClusterBackupField);
-  report.reason = string("reason");
-  report.message = string("message");
+  report.location = string(contract::kLocationField);
+  report.revision = number(contract::kRevisionField);
+  report.size_bytes = number(contract::kSizeBytesField);
+  report.stored_bytes = number(contract::kStoredBytesField);
+  report.sha256 = string(contract::kSha256Field);
+  report.cluster_id = string(contract::kClusterIdField);
+  report.member = string(contract::kMemberField);
+  report.server_version = string(contract::kServerVersionField);
+  report.verified = string(contract::kVerifiedField);
+  report.hash = string(contract::kHashField);
+  report.copy = string(contract::kCopyField);
+  report.content_hash = string(contract::kContentHashField);
+  report.timeline = string(contract::kTimelineField);
+  report.earlier_cluster_backup = string(contract::kEarlierClusterBackupField);
+  report.reason = string(contract::kReasonField);
+  report.message = string(contract::kMessageField);
   report.good = !report.location.empty() && report.revision > 0 && report.reason.empty();
   return report;
 }

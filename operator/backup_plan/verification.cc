@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "operator/backup_plan/retried_job.h"
 
 namespace quorate::op::backup_plan {
@@ -50,7 +51,7 @@ VerificationStatus StatusOf(VerifyMode mode, const JobDecision& decided) {
     status.message = "the backup's checksums match";
   } else {
     status.reason = "Restored";
-    status.message = decided.report.verified == "hashkv"
+    status.message = decided.report.verified == backup_contract::kVerifiedByHashKv
                          ? "the test restore passed, and HashKV matches"
                          : "the test restore passed; HashKV was not compared, because the cluster "
                            "was compacted during the backup or runs an etcd older than 3.6";

@@ -102,21 +102,24 @@ Json RestoreContainer(const Context& context, const plan::CreatePod& step,
                       const api::EtcdBackupStore& store, Json& pod_spec) {
   const plan::Desired& desired = context.desired;
   std::vector<std::string> args = {
-      "backup",
-      "restore",
+      backup_contract::kBackupCommand,
+      backup_contract::kRestoreCommand,
       context.observed.restore.path,
-      "--skip-existing",
-      Flag("bump-revision", context.observed.restore.revision_bump),
-      "--mark-compacted",
-      Flag("data-dir", kDataFolder),
-      Flag("name", step.slot),
-      Flag("initial-cluster", step.initial_cluster),
-      Flag("initial-advertise-peer-urls", model::PeerUrl(desired.cluster, step.slot)),
-      Flag("initial-cluster-token", TokenOf(desired)),
-      Flag("termination-log", "/dev/termination-log")};
+      backup_contract::Argument(backup_contract::kSkipExistingFlag),
+      Flag(backup_contract::kBumpRevisionFlag, context.observed.restore.revision_bump),
+      backup_contract::Argument(backup_contract::kMarkCompactedFlag),
+      Flag(backup_contract::kDataDirFlag, kDataFolder),
+      Flag(backup_contract::kNameFlag, step.slot),
+      Flag(backup_contract::kInitialClusterFlag, step.initial_cluster),
+      Flag(backup_contract::kInitialAdvertisePeerUrlsFlag,
+           model::PeerUrl(desired.cluster, step.slot)),
+      Flag(backup_contract::kInitialClusterTokenFlag, TokenOf(desired)),
+      Flag(backup_contract::kTerminationLogFlag, "/dev/termination-log")};
   const plan::RestoreSource& source = context.observed.restore;
-  if (source.time) args.push_back(Flag("time", api::FormatPreciseTime(*source.time)));
-  if (source.revision != 0) args.push_back(Flag("revision", source.revision));
+  if (source.time) {
+    args.push_back(Flag(backup_contract::kTimeFlag, api::FormatPreciseTime(*source.time)));
+  }
+  if (source.revision != 0) args.push_back(Flag(backup_contract::kRevisionFlag, source.revision));
   for (const std::string& word : StoreArguments(store.spec)) args.push_back(word);
   Json container = {{"name", "restore"},
                     {"image", desired.tools_image},

@@ -1,22 +1,31 @@
 #include "operator/cluster/act/second_store.h"
 
 #include <algorithm>
-#include <string_view>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "operator/cluster/act/store_access.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/resource.h"
 
 namespace quorate::op::act {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using kube::Json;
 
 constexpr const char* kBelow = "/to";
-constexpr std::string_view kFirstStore = "--store=";
-constexpr std::string_view kUploadLimit = "--upload-limit=";
-constexpr std::string_view kCompression = "--compression-level=";  // a copy stays compressed
+
+bool SetsFlag(const std::string& argument, const char* flag) {
+  return argument.starts_with(contract::Argument(flag, ""));
+}
+
+// "--s3-region=x" -> "--to-s3-region=x"
+std::string ForSecondStore(const std::string& argument) {
+  return contract::Argument(contract::kToFlagPrefix + argument.substr(2));
+}
 
 // Rewrites the path of a mounted file in `text` to the second store's mount point.
 std::string Moved(std::string text, const std::vector<std::string>& paths) {
@@ -31,12 +40,13 @@ std::vector<std::string> SecondArguments(const api::BackupStoreSpec& store,
                                          const std::vector<std::string>& paths) {
   std::vector<std::string> words;
   for (const std::string& word : StoreArguments(store)) {
-    if (word.starts_with(kFirstStore)) {
-      words.push_back("--to=" + Moved(word.substr(kFirstStore.size()), paths));
-    } else if (word.starts_with(kUploadLimit)) {
+    if (SetsFlag(word, contract::kStoreFlag)) {
+      const std::string address = word.substr(word.find('=') + 1);
+      words.push_back(contract::Argument(contract::kToFlag, Moved(address, paths)));
+    } else if (SetsFlag(word, contract::kUploadLimitFlag)) {
       words.push_back(word);
-    } else if (!word.starts_with(kCompression)) {
-      words.push_back("--to-" + Moved(word.substr(2), paths));
+    } else if (!SetsFlag(word, contract::kCompressionLevelFlag)) {  // a copy stays compressed
+      words.push_back(ForSecondStore(Moved(word, paths)));
     }
   }
   return words;
@@ -47,7 +57,7 @@ std::vector<std::string> SecondArguments(const api::BackupStoreSpec& store,
 void AddVariables(const Json& variables, const std::vector<std::string>& paths, Json& container) {
   Json added = Json::array();
   const auto add = [&](Json variable) {
-    variable["name"] = "QUORATE_TO_" + variable["name"].get<std::string>();
+    variable["name"] = contract::kToVariablePrefix + variable["name"].get<std::string>();
     added.push_back(std::move(variable));
   };
   for (const Json& first : container["env"]) {
@@ -65,7 +75,7 @@ void AddVariables(const Json& variables, const std::vector<std::string>& paths, 
 // Lets the container start without the second store's Secrets.
 void MakeOptional(Json& pod_spec, Json& container) {
   for (Json& variable : container["env"]) {
-    if (!variable["name"].get<std::string>().starts_with("QUORATE_TO_")) continue;
+    if (!variable["name"].get<std::string>().starts_with(contract::kToVariablePrefix)) continue;
     if (variable.contains("valueFrom")) variable["valueFrom"]["secretKeyRef"]["optional"] = true;
   }
   for (Json& volume : pod_spec["volumes"]) {
@@ -107,13 +117,13 @@ bool OfferSecondStore(const api::BackupStoreSpec& store, std::optional<api::Time
   MakeOptional(pod_spec, container);
   std::string text;
   for (const std::string& word : *words) {
-    const bool limit = word.starts_with(kUploadLimit);
-    text += (text.empty() ? "" : "|") + (limit ? "--to-" + word.substr(2) : word);
+    if (!text.empty()) text += contract::kSecondStoreSeparator;
+    text += SetsFlag(word, contract::kUploadLimitFlag) ? ForSecondStore(word) : word;
   }
-  container["env"].push_back({{"name", "QUORATE_SECOND_STORE"}, {"value", text}});
+  container["env"].push_back({{"name", contract::kSecondStoreVariable}, {"value", text}});
   if (after) {
     container["env"].push_back(
-        {{"name", "QUORATE_SECOND_STORE_AFTER"}, {"value", api::FormatTime(*after)}});
+        {{"name", contract::kSecondStoreAfterVariable}, {"value", api::FormatTime(*after)}});
   }
   return true;
 }

@@ -5,12 +5,16 @@
 #include <string_view>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/replace.h"
 #include "operator/api/pod_overrides.h"
 #include "operator/cluster/act/restricted.h"
 
 namespace quorate::op::act {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using kube::Json;
@@ -24,7 +28,6 @@ constexpr const char* kEncryptionFolder = "/etc/quorate/backup-keys";
 constexpr const char* kTokenFolder = "/var/run/secrets/quorate";  // store/token and keys/token
 constexpr const char* kTokenFile = "token";
 constexpr int kTokenSeconds = 3600;  // the kubelet renews it in time
-constexpr std::string_view kKeyPlaceholder = "{key}";
 constexpr const char* kAzureAudience = "api://AzureADTokenExchange";
 
 Json FromSecret(const std::string& variable, const std::string& secret, bool optional = false) {
@@ -75,19 +78,27 @@ void MountToken(Json& pod_spec, Json& container, const std::string& user,
 }
 
 void AppendS3Arguments(const api::S3Spec& s3, std::vector<std::string>& words) {
-  words.push_back("--s3-region=" + s3.region);
-  if (!s3.endpoint.empty()) words.push_back("--s3-endpoint=" + Trimmed(s3.endpoint));
-  if (s3.ca_bundle_secret_ref) {
-    words.push_back(std::string("--s3-ca=") + kAuthorityFolder + "/" + kAuthorityFile);
+  words.push_back(contract::Argument(contract::kS3RegionFlag, s3.region));
+  if (!s3.endpoint.empty()) {
+    words.push_back(contract::Argument(contract::kS3EndpointFlag, Trimmed(s3.endpoint)));
   }
-  if (s3.addressing == api::S3Addressing::kPath) words.emplace_back("--s3-addressing=path");
-  if (s3.addressing == api::S3Addressing::kVirtual) words.emplace_back("--s3-addressing=virtual");
-  if (s3.fips) words.emplace_back("--s3-fips");
-  if (s3.dual_stack) words.emplace_back("--s3-dualstack");
+  if (s3.ca_bundle_secret_ref) {
+    words.push_back(contract::Argument(contract::kS3CaFlag,
+                                       std::string(kAuthorityFolder) + "/" + kAuthorityFile));
+  }
+  if (s3.addressing == api::S3Addressing::kPath) {
+    words.push_back(contract::Argument(contract::kS3AddressingFlag, "path"));
+  }
+  if (s3.addressing == api::S3Addressing::kVirtual) {
+    words.push_back(contract::Argument(contract::kS3AddressingFlag, "virtual"));
+  }
+  if (s3.fips) words.push_back(contract::Argument(contract::kS3FipsFlag));
+  if (s3.dual_stack) words.push_back(contract::Argument(contract::kS3DualstackFlag));
   if (const auto& encryption = s3.server_side_encryption) {
-    words.push_back("--s3-sse=" + std::string(api::Word(encryption->algorithm)));
+    words.push_back(
+        contract::Argument(contract::kS3SseFlag, std::string(api::Word(encryption->algorithm))));
     if (!encryption->kms_key_id.empty()) {
-      words.push_back("--s3-sse-kms-key-id=" + encryption->kms_key_id);
+      words.push_back(contract::Argument(contract::kS3SseKmsKeyIdFlag, encryption->kms_key_id));
     }
   }
 }
@@ -95,11 +106,12 @@ void AppendS3Arguments(const api::S3Spec& s3, std::vector<std::string>& words) {
 void AddS3Access(const api::BackupStoreSpec& store, Json& pod_spec, Json& container) {
   if (store.s3->credentials_secret_ref) {
     const std::string& secret = store.s3->credentials_secret_ref->name;
-    container["env"].push_back(FromSecret("AWS_ACCESS_KEY_ID", secret));
-    container["env"].push_back(FromSecret("AWS_SECRET_ACCESS_KEY", secret));
-    container["env"].push_back(FromSecret("AWS_SESSION_TOKEN", secret, /*optional=*/true));
+    container["env"].push_back(FromSecret(contract::kAwsAccessKeyIdVariable, secret));
+    container["env"].push_back(FromSecret(contract::kAwsSecretAccessKeyVariable, secret));
+    container["env"].push_back(
+        FromSecret(contract::kAwsSessionTokenVariable, secret, /*optional=*/true));
   } else if (store.service_account_name.empty() && !store.instance_metadata) {
-    SetVariable(container, "QUORATE_S3_ANONYMOUS", "true");
+    SetVariable(container, contract::kS3AnonymousVariable, "true");
   }
   if (const auto& ref = store.s3->ca_bundle_secret_ref) {
     MountEntry(pod_spec, container, "store-ca", *ref, kAuthorityFolder, kAuthorityFile);
@@ -110,25 +122,27 @@ void AddGcsAccess(const api::GcsSpec& gcs, Json& pod_spec, Json& container) {
   if (const auto& ref = gcs.credentials_secret_ref) {
     MountEntry(pod_spec, container, "store-credentials", *ref, kCredentialsFolder,
                kCredentialsFile);
-    SetVariable(container, "GOOGLE_APPLICATION_CREDENTIALS",
+    SetVariable(container, contract::kGoogleCredentialsVariable,
                 std::string(kCredentialsFolder) + "/" + kCredentialsFile);
   }
   if (gcs.token_audience.empty()) return;
   MountToken(pod_spec, container, "store", gcs.token_audience);
   // The path is also in the user's configuration, but a second store has its token elsewhere.
-  SetVariable(container, "QUORATE_GCS_TOKEN_FILE",
+  SetVariable(container, contract::kGcsTokenFileVariable,
               std::string(kTokenFolder) + "/store/" + kTokenFile);
 }
 
 void AddAzureAccess(const api::AzureSpec& azure, Json& pod_spec, Json& container) {
   if (azure.credentials_secret_ref) {
     const std::string& secret = azure.credentials_secret_ref->name;
-    container["env"].push_back(FromSecret("AZURE_STORAGE_KEY", secret, /*optional=*/true));
-    container["env"].push_back(FromSecret("AZURE_STORAGE_SAS_TOKEN", secret, /*optional=*/true));
+    container["env"].push_back(
+        FromSecret(contract::kAzureStorageKeyVariable, secret, /*optional=*/true));
+    container["env"].push_back(
+        FromSecret(contract::kAzureStorageSasTokenVariable, secret, /*optional=*/true));
   } else if (!azure.client_id.empty()) {
-    SetVariable(container, "AZURE_CLIENT_ID", azure.client_id);
-    SetVariable(container, "AZURE_TENANT_ID", azure.tenant_id);
-    SetVariable(container, "AZURE_FEDERATED_TOKEN_FILE",
+    SetVariable(container, contract::kAzureClientIdVariable, azure.client_id);
+    SetVariable(container, contract::kAzureTenantIdVariable, azure.tenant_id);
+    SetVariable(container, contract::kAzureFederatedTokenFileVariable,
                 std::string(kTokenFolder) + "/store/" + kTokenFile);
     MountToken(pod_spec, container, "store", kAzureAudience);
   }
@@ -164,10 +178,10 @@ Json InMemory(const char* size) {
 void AskForKey(const std::vector<std::string>& program, const std::string& name, Json& container) {
   Json command = {"sh", "-c", "exec \"$@\" >\"$0\"", std::string(kEncryptionFolder) + "/" + name};
   for (const std::string& word : program) {
-    command.push_back(ReplaceAll(word, kKeyPlaceholder, name));
+    command.push_back(ReplaceAll(word, contract::kKeyPlaceholder, name));
   }
   container["command"] = std::move(command);
-  SetVariable(container, "QUORATE_KEY_NAME", name);
+  SetVariable(container, contract::kKeyNameVariable, name);
 }
 
 // Adds an init container for each key, with the user's image and program. The keys, and whatever
@@ -208,25 +222,29 @@ std::vector<std::string> StoreArguments(const api::BackupStoreSpec& store) {
                                   ? Below(std::string("dir://") + kStoreFolder, store.pvc->sub_path)
                                   : AddressOf(store);
   if (address.empty()) return words;
-  words.push_back("--store=" + address);
+  words.push_back(contract::Argument(contract::kStoreFlag, address));
   if (store.s3) AppendS3Arguments(*store.s3, words);
   if (store.gcs && !store.gcs->endpoint.empty()) {
-    words.push_back("--gcs-endpoint=" + Trimmed(store.gcs->endpoint));
+    words.push_back(contract::Argument(contract::kGcsEndpointFlag, Trimmed(store.gcs->endpoint)));
   }
   if (store.azure && !store.azure->endpoint.empty()) {
-    words.push_back("--azure-endpoint=" + Trimmed(store.azure->endpoint));
+    words.push_back(
+        contract::Argument(contract::kAzureEndpointFlag, Trimmed(store.azure->endpoint)));
   }
-  if (store.instance_metadata) words.emplace_back("--instance-metadata");
+  if (store.instance_metadata) words.push_back(contract::Argument(contract::kInstanceMetadataFlag));
   if (store.encryption) {
-    words.push_back(std::string("--encryption-keys=") + kEncryptionFolder);
-    words.push_back("--encryption-key=" + store.encryption->key);
-    if (store.encryption->allow_unencrypted) words.emplace_back("--allow-unencrypted");
+    words.push_back(contract::Argument(contract::kEncryptionKeysFlag, kEncryptionFolder));
+    words.push_back(contract::Argument(contract::kEncryptionKeyFlag, store.encryption->key));
+    if (store.encryption->allow_unencrypted) {
+      words.push_back(contract::Argument(contract::kAllowUnencryptedFlag));
+    }
   }
   if (const std::int64_t limit = store.upload_limit.Units().value_or(0); limit > 0) {
-    words.push_back("--upload-limit=" + std::to_string(limit));
+    words.push_back(contract::Argument(contract::kUploadLimitFlag, std::to_string(limit)));
   }
   if (store.compression_level) {
-    words.push_back("--compression-level=" + std::to_string(*store.compression_level));
+    words.push_back(contract::Argument(contract::kCompressionLevelFlag,
+                                       std::to_string(*store.compression_level)));
   }
   return words;
 }

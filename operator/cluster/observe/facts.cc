@@ -147,8 +147,10 @@ Json RestoreReportOf(const Json& pod) {
 
 // "LOCATION, revision N"; "": the report has no location.
 std::string RestorePointIn(const Json& report) {
-  std::string location = kube::Text(report, "/location");
-  const Json* revision = kube::Find(report, "/revision");
+  std::string location =
+      kube::Text(report, backup_contract::Pointer(backup_contract::kLocationField));
+  const Json* revision =
+      kube::Find(report, backup_contract::Pointer(backup_contract::kRevisionField));
   if (location.empty() || revision == nullptr) return location;
   return location + ", revision " +
          (revision->is_string() ? revision->get<std::string>() : DumpJson(*revision));
@@ -207,7 +209,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   facts.problem = ProblemOf(pod);
   if (facts.starts_new) {
     const Json report = RestoreReportOf(pod);
-    facts.restored_copy = kube::Text(report, "/copy");
+    facts.restored_copy = kube::Text(report, backup_contract::Pointer(backup_contract::kCopyField));
     facts.restored_backup = RestorePointIn(report);
   }
   ReadServer(pod, facts);

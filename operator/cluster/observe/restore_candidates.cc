@@ -5,6 +5,7 @@
 #include <tuple>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/api/etcd_backup_store.h"
 #include "operator/api/etcd_restore.h"
@@ -64,7 +65,8 @@ Result<StoreState> StateOfStore(const std::string& name, const std::string& ns,
   if (!store.ok()) return StoreState::kUnreachable;
   for (const api::Condition& condition : store->status.conditions) {
     if (condition.type != "Ready" || condition.status != api::ConditionStatus::kFalse) continue;
-    return condition.reason == "BucketNotFound" ? StoreState::kGone : StoreState::kUnreachable;
+    return condition.reason == backup_contract::kReasonBucketNotFound ? StoreState::kGone
+                                                                      : StoreState::kUnreachable;
   }
   return StoreState::kAvailable;
 }

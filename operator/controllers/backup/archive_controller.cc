@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
 #include "operator/api/cluster_defaults.h"
@@ -48,7 +49,9 @@ std::string ArchiveFailure(const Json& pod) {
 // The time up to which the archive is complete, according to the pod's report.
 std::string EndIn(const std::string& report) {
   const Json json = ParseJson(report);
-  return json.is_object() ? kube::Text(json, "/completeUntil") : "";
+  return json.is_object()
+             ? kube::Text(json, backup_contract::Pointer(backup_contract::kCompleteUntilField))
+             : "";
 }
 
 std::string ArchiveSettingsOf(const Json& pod) {

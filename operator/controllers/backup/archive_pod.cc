@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
 #include "foundation/base/digest.h"
@@ -20,6 +21,9 @@
 #include "operator/model/urls.h"
 
 namespace quorate::op::controllers::backup {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using kube::Json;
@@ -40,17 +44,18 @@ std::string EndpointsOf(const api::EtcdCluster& cluster) {
 }
 
 Json ArchiveCommandOf(const api::EtcdCluster& cluster, const api::EtcdBackupStore& store) {
-  Json command = {"/usr/local/bin/quoratectl",
-                  "backup",
-                  "archive",
-                  "--cluster-namespace=" + cluster.meta.namespace_name,
-                  "--cluster-name=" + cluster.meta.name,
-                  "--cluster-uid=" + cluster.meta.uid,
-                  "--interval=" + FormatDuration(cluster.spec.archive->interval),
-                  "--keep-for=" + FormatDuration(cluster.spec.archive->keep_for),
-                  "--listen=:" + std::to_string(api::kMetricsPort)};
+  Json command = {
+      "/usr/local/bin/quoratectl",
+      contract::kBackupCommand,
+      contract::kArchiveCommand,
+      contract::Argument(contract::kClusterNamespaceFlag, cluster.meta.namespace_name),
+      contract::Argument(contract::kClusterNameFlag, cluster.meta.name),
+      contract::Argument(contract::kClusterUidFlag, cluster.meta.uid),
+      contract::Argument(contract::kIntervalFlag, FormatDuration(cluster.spec.archive->interval)),
+      contract::Argument(contract::kKeepForFlag, FormatDuration(cluster.spec.archive->keep_for)),
+      contract::Argument(contract::kListenFlag, ":" + std::to_string(api::kMetricsPort))};
   for (const std::string& word : act::StoreArguments(store.spec)) command.push_back(word);
-  command.push_back("--termination-log=/dev/termination-log");
+  command.push_back(contract::Argument(contract::kTerminationLogFlag, "/dev/termination-log"));
   return command;
 }
 
@@ -110,7 +115,8 @@ Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore&
   const std::string digest = Sha256::Of(settings);
   // The endpoints are not part of the digest. The Service stays, so a change of members needs no
   // new pod.
-  pod["spec"]["containers"][0]["command"].push_back("--endpoints=" + EndpointsOf(cluster));
+  pod["spec"]["containers"][0]["command"].push_back(
+      contract::Argument(contract::kEndpointsFlag, EndpointsOf(cluster)));
   meta["annotations"][kAnnotationArchiveSettings] = ToHex(std::string_view(digest)).substr(0, 16);
   return pod;
 }

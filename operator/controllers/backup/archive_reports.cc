@@ -7,6 +7,9 @@
 #include "operator/controllers/backup/archive_pod.h"
 
 namespace quorate::op::controllers::backup {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using kube::Json;
@@ -36,13 +39,17 @@ bool IsSignificantChange(const std::string& before, const std::string& text) {
   const Json old = ParseJson(before);
   const Json now = ParseJson(text);
   if (!old.is_object() || !now.is_object()) return before != text;
-  for (const char* field :
-       {"/clusterId", "/timeline", "/gap", "/problem", "/copy/problem", "/copy/damaged"}) {
+  for (const std::string& field :
+       {contract::Pointer(contract::kClusterIdField), contract::Pointer(contract::kTimelineField),
+        contract::Pointer(contract::kGapField), contract::Pointer(contract::kProblemField),
+        contract::Pointer(contract::kCopyField, contract::kProblemField),
+        contract::Pointer(contract::kCopyField, contract::kDamagedField)}) {
     if (kube::Text(old, field) != kube::Text(now, field)) return true;
   }
-  const std::string needs_base = std::string("/") + backup_contract::kNeedsBaseBackupField;
+  const std::string needs_base = contract::Pointer(contract::kNeedsBaseBackupField);
   return kube::Flag(old, needs_base) != kube::Flag(now, needs_base) ||
-         kube::Number(old, "/firstRevision") != kube::Number(now, "/firstRevision");
+         kube::Number(old, contract::Pointer(contract::kFirstRevisionField)) !=
+             kube::Number(now, contract::Pointer(contract::kFirstRevisionField));
 }
 
 }  // namespace quorate::op::controllers::backup

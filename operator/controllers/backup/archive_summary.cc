@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/check.h"
 #include "foundation/base/json_text.h"
 #include "operator/controllers/backup/archive_pod.h"
@@ -9,6 +10,9 @@
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using kube::Json;
@@ -22,10 +26,6 @@ constexpr std::chrono::minutes kClockAheadMax{1};  // of the node that the archi
 constexpr std::chrono::minutes kWrittenMaxAge{10};
 constexpr std::chrono::minutes kCopyLagMax{15};  // while the second store has a problem
 
-std::string FieldPointer(const char* field) {
-  return std::string("/") + field;
-}
-
 // The oldest full backup that the archive continues without a gap. A restored cluster has a new ID,
 // and its archive does not continue the backups from before the restore. `is_there` says whether
 // the relevant store has the backup.
@@ -33,8 +33,9 @@ template <typename Predicate>
 const api::EtcdBackup* FirstBase(const std::vector<api::EtcdBackup>& backups,
                                  const api::EtcdCluster& cluster, const Json& report,
                                  const Predicate& is_there) {
-  const std::int64_t first_revision = kube::Number(report, "/firstRevision");
-  const std::string id = kube::Text(report, "/clusterId");
+  const std::int64_t first_revision =
+      kube::Number(report, contract::Pointer(contract::kFirstRevisionField));
+  const std::string id = kube::Text(report, contract::Pointer(contract::kClusterIdField));
   const std::optional<api::Time> branched = model::BranchTimeOf(cluster);
   const api::EtcdBackup* first = nullptr;
   for (const api::EtcdBackup& backup : backups) {
@@ -52,39 +53,42 @@ const api::EtcdBackup* FirstBase(const std::vector<api::EtcdBackup>& backups,
 
 // Whether the archiver itself says that it is falling behind.
 bool ReportsLag(const Json& report, api::Duration interval) {
-  const Json* const lag = kube::Find(report, "/lagSeconds");
-  const bool behind = !kube::Text(report, "/problem").empty() ||
-                      kube::Number(report, "/clusterRevision") > kube::Number(report, "/revision");
+  const Json* const lag = kube::Find(report, contract::Pointer(contract::kLagSecondsField));
+  const bool behind = !kube::Text(report, contract::Pointer(contract::kProblemField)).empty() ||
+                      kube::Number(report, contract::Pointer(contract::kClusterRevisionField)) >
+                          kube::Number(report, contract::Pointer(contract::kRevisionField));
   return behind && lag != nullptr && lag->is_number() &&
          std::chrono::duration<double>(lag->get<double>()) > interval + kArchiveKnownLagMax;
 }
 
 // False for the report of a pod that has not been replaced since a restore or a recovery.
 bool FollowsCurrentTimeline(const Json& report, const api::EtcdCluster& cluster) {
-  const std::string timeline = kube::Text(report, FieldPointer(backup_contract::kTimelineField));
-  return kube::Text(report, "/clusterId") == model::RecordedClusterId(cluster) &&
+  const std::string timeline = kube::Text(report, contract::Pointer(contract::kTimelineField));
+  return kube::Text(report, contract::Pointer(contract::kClusterIdField)) ==
+             model::RecordedClusterId(cluster) &&
          (timeline.empty() || timeline == model::CurrentTimelineId(cluster));
 }
 
 // An archiver that reports ranges has read the store, so they override what the EtcdBackups
 // suggest. For the range that it is extending, the rest of the report has a more recent end.
 void UseNewestRange(const Json& report, bool has_base, ArchiveSummary& summary) {
-  const Json* const ranges = kube::Find(report, FieldPointer(backup_contract::kRangesField));
+  const Json* const ranges = kube::Find(report, contract::Pointer(contract::kRangesField));
   if (ranges == nullptr || !ranges->is_array()) return;
   summary.first.reset();
   if (ranges->empty()) return;
   const Json& range = ranges->back();
-  const auto from = api::ParsePreciseTime(kube::Text(range, "/from"));
+  const auto from =
+      api::ParsePreciseTime(kube::Text(range, contract::Pointer(contract::kFromField)));
   if (from) summary.first = std::chrono::ceil<std::chrono::seconds>(*from);
-  const std::string timeline = FieldPointer(backup_contract::kTimelineField);
+  const std::string timeline = contract::Pointer(contract::kTimelineField);
   if (has_base && kube::Text(range, timeline) == kube::Text(report, timeline)) return;
-  summary.latest = api::ParseTime(kube::Text(range, "/until"));
-  summary.revision = kube::Number(range, "/lastRevision");
+  summary.latest = api::ParseTime(kube::Text(range, contract::Pointer(contract::kUntilField)));
+  summary.revision = kube::Number(range, contract::Pointer(contract::kLastRevisionField));
 }
 
 std::string ArchiveProblemOf(const ArchiveSummary& summary, const Json& report, bool has_base,
                              api::Time now, const api::EtcdCluster& cluster) {
-  const std::string why = kube::Text(report, "/problem");
+  const std::string why = kube::Text(report, contract::Pointer(contract::kProblemField));
   if (summary.ahead && !why.empty()) return "the archive is not advancing: " + why;
   if (!summary.latest) {
     return "the archive has stored nothing yet" + (why.empty() ? "" : ": " + why);
@@ -96,7 +100,7 @@ std::string ArchiveProblemOf(const ArchiveSummary& summary, const Json& report, 
   }
   if (has_base) return {};
   return "there is no base backup for the archive, which starts at revision " +
-         std::to_string(kube::Number(report, "/firstRevision")) +
+         std::to_string(kube::Number(report, contract::Pointer(contract::kFirstRevisionField))) +
          "; the operator is taking one in EtcdBackupStore " + cluster.spec.archive->store_ref.name;
 }
 
@@ -110,21 +114,23 @@ std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, cons
   // A pod from before the spec changed is about to be replaced.
   if (kube::Annotation(pod, kAnnotationArchiveCopy) != second->name) return {};
   const std::string name = "EtcdBackupStore " + second->name;
-  const Json* const copy = kube::Find(report, "/copy");
+  const Json* const copy = kube::Find(report, contract::Pointer(contract::kCopyField));
   if (copy == nullptr) {
     return "the archive is not copied to " + name +
            ": see the events of the cluster, or update its spec.version";
   }
-  const auto until = api::ParseTime(kube::Text(*copy, "/completeUntil"));
+  const auto until =
+      api::ParseTime(kube::Text(*copy, contract::Pointer(contract::kCompleteUntilField)));
   if (until) summary.copied = std::min(*until, now);
-  const std::string why = kube::Text(*copy, "/problem");
+  const std::string why = kube::Text(*copy, contract::Pointer(contract::kProblemField));
   if (!why.empty() && (!until || now - *until > kCopyLagMax)) {
     return "the copy of the archive in " + name +
            (until ? " ends at " + api::FormatTime(*until) : " has not started") + ": " + why +
            "; if you have changed the store's Secret, delete pod " +
            ArchivePodName(cluster.meta.name);
   }
-  if (const std::string damaged = kube::Text(*copy, "/damaged"); !damaged.empty()) {
+  if (const std::string damaged = kube::Text(*copy, contract::Pointer(contract::kDamagedField));
+      !damaged.empty()) {
     return "the copy of the archive in " + name + " is incomplete: " + damaged +
            "; take a new full backup";
   }
@@ -172,8 +178,9 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.problem = WhySilent(cluster, now);
     return summary;
   }
-  summary.revision = kube::Number(report, "/revision");
-  summary.latest = api::ParseTime(kube::Text(report, "/completeUntil"));
+  summary.revision = kube::Number(report, contract::Pointer(contract::kRevisionField));
+  summary.latest =
+      api::ParseTime(kube::Text(report, contract::Pointer(contract::kCompleteUntilField)));
   // The archiver's clock was ahead. Until real time has caught up, the archive's timestamps do not
   // show whether it lags. It does not if it has the newest revision or reports no problem.
   if (summary.latest && *summary.latest > now + kClockAheadMax) {
@@ -185,8 +192,7 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
   };
   const api::EtcdBackup* const base = FirstBase(backups, cluster, report, is_stored);
   if (base != nullptr) summary.first = base->status.completion_time;
-  const Json* const needs =
-      kube::Find(report, FieldPointer(backup_contract::kNeedsBaseBackupField));
+  const Json* const needs = kube::Find(report, contract::Pointer(contract::kNeedsBaseBackupField));
   const bool has_base =
       needs != nullptr && needs->is_boolean() ? !needs->get<bool>() : base != nullptr;
   summary.needs_base_backup =

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "foundation/io/clock.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
@@ -19,6 +20,9 @@
 #include "operator/model/urls.h"
 
 namespace quorate::op::controllers::backup {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using api::BackupPhase;
@@ -242,11 +246,14 @@ Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
   if (endpoints.empty()) {
     endpoints = model::ServiceUrl(cluster);
   }
-  request.command = {"save", "--endpoints=" + endpoints,
-                     "--cluster-namespace=" + cluster.meta.namespace_name,
-                     "--cluster-name=" + cluster.meta.name, "--cluster-uid=" + cluster.meta.uid};
+  request.command = {
+      contract::kSaveCommand, contract::Argument(contract::kEndpointsFlag, endpoints),
+      contract::Argument(contract::kClusterNamespaceFlag, cluster.meta.namespace_name),
+      contract::Argument(contract::kClusterNameFlag, cluster.meta.name),
+      contract::Argument(contract::kClusterUidFlag, cluster.meta.uid)};
   if (const auto recovered = model::RecoveredAt(cluster)) {
-    request.command.push_back("--recovered-at=" + api::FormatTime(*recovered));
+    request.command.push_back(
+        contract::Argument(contract::kRecoveredAtFlag, api::FormatTime(*recovered)));
   }
   if (model::UsesTls(cluster)) request.encrypted_cluster = cluster.meta.name;
   Json pod = MakeBackupPod(backup, *sources.store, request);
@@ -254,7 +261,7 @@ Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
   const auto returns_to = backup.meta.annotations.find(kAnnotationReturnsTo);
   if (returns_to != backup.meta.annotations.end()) {
     pod["spec"]["containers"][0]["env"].push_back(
-        {{"name", "QUORATE_RETURNS_TO"}, {"value", returns_to->second}});
+        {{"name", contract::kReturnsToVariable}, {"value", returns_to->second}});
   }
   return pods_.Create(backup, pod);
 }

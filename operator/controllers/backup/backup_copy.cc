@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "operator/api/etcd_backup_store.h"
 #include "operator/api/json.h"
 #include "operator/cluster/status/conditions.h"
@@ -78,7 +79,7 @@ Result<std::string> BackupCopy::CreatePod(const api::EtcdBackup& backup, const s
   BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
   request.name = name;
   request.deadline = std::chrono::ceil<std::chrono::seconds>(backup.spec.deadline);
-  request.command = {"copy", backup.status.location};
+  request.command = {backup_contract::kCopyCommand, backup.status.location};
   kube::Json pod = MakeBackupPod(backup, *from.store, request);
   std::string problem = AddSecondStore(*to.store, pod);
   if (!problem.empty()) return problem;

@@ -14,6 +14,9 @@
 #include "operator/model/timeline.h"
 
 namespace quorate::op::controllers::backup {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using kube::Json;
@@ -138,8 +141,9 @@ void AddPlaceOfMembers(const api::RawObject& spec, Json& placement) {
 // none. So they go on when the program that has the keys fails, or an old key is gone.
 api::BackupStoreSpec StoreFor(const BackupPodRequest& request, api::BackupStoreSpec store) {
   const std::string command = request.command.empty() ? "" : request.command[0];
-  if (command == "copy" || command == "delete") store.encryption.reset();
-  if (command == "save" && store.encryption && store.encryption->keys_from) {
+  if (command == contract::kCopyCommand || command == contract::kDeleteCommand)
+    store.encryption.reset();
+  if (command == contract::kSaveCommand && store.encryption && store.encryption->keys_from) {
     store.encryption->keys_from->old_keys.clear();
   }
   return store;
@@ -175,10 +179,10 @@ Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& st
                     {std::string(api::kLabelComponent), "backup"}};
   meta["ownerReferences"] =
       Json::array({kube::OwnerReference(kube::resources::kEtcdBackups, api::ToJson(backup))});
-  Json command = {"/usr/local/bin/quoratectl", "backup"};
+  Json command = {"/usr/local/bin/quoratectl", contract::kBackupCommand};
   for (const std::string& word : request.command) command.push_back(word);
   for (const std::string& word : act::StoreArguments(access)) command.push_back(word);
-  command.push_back("--termination-log=/dev/termination-log");
+  command.push_back(contract::Argument(contract::kTerminationLogFlag, "/dev/termination-log"));
   Json container{{"name", "backup"},
                  {"image", request.image},
                  {"imagePullPolicy", "IfNotPresent"},
@@ -208,8 +212,8 @@ Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& st
 void AddTimelines(const api::EtcdCluster& cluster, Json& container) {
   const auto timelines = model::TimelinesOf(cluster);
   if (timelines.empty()) return;
-  container["env"].push_back({{"name", backup_contract::kTimelinesVariable},
-                              {"value", backup_contract::FormatTimelines(timelines)}});
+  container["env"].push_back(
+      {{"name", contract::kTimelinesVariable}, {"value", contract::FormatTimelines(timelines)}});
 }
 
 backup_plan::RunPod ReadRunPod(const Json& pod) {

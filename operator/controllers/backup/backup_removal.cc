@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/log.h"
 #include "foundation/io/clock.h"
@@ -221,12 +222,12 @@ Result<BackupRemoval::Outcome> BackupRemoval::Start(const api::EtcdBackup& backu
   const auto store = TRY(api::FromJson<api::EtcdBackupStore>(*object));
   BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
   request.name = target.pod;
-  request.command = {"delete", backup.status.location};
+  request.command = {backup_contract::kDeleteCommand, backup.status.location};
   request.deadline = kRemovalDeadline;
   Json pod = MakeBackupPod(backup, store, request);
   if (TRY(IsClusterGone(backup))) {  // the archive is deleted with the last backup
     pod["spec"]["containers"][0]["env"].push_back(
-        {{"name", "QUORATE_CLUSTER_GONE"}, {"value", "true"}});
+        {{"name", backup_contract::kClusterGoneVariable}, {"value", "true"}});
   }
   const auto created = live_.Create(resources::kPods, pod);
   if (created.ok()) return Outcome{kRemovalDeadline, "", ""};

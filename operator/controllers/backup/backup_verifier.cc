@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "operator/api/json.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/usable_store.h"
@@ -66,10 +67,11 @@ Result<std::string> BackupVerifier::CreatePod(const api::EtcdBackup& backup,
   BackupPodRequest request = TRY(pods_.MakeStoredBackupRequest(backup));
   request.name = name;
   request.deadline = std::chrono::ceil<std::chrono::seconds>(backup.spec.deadline);
-  request.command = {"verify", backup.status.location};
+  request.command = {backup_contract::kVerifyCommand, backup.status.location};
   request.scratch_bytes = backup_plan::ScratchBytes(backup);
-  if (backup.spec.verify == api::VerifyMode::kChecksum)
-    request.command.push_back("--checksum-only");
+  if (backup.spec.verify == api::VerifyMode::kChecksum) {
+    request.command.push_back(backup_contract::Argument(backup_contract::kChecksumOnlyFlag));
+  }
   return pods_.Create(backup, MakeBackupPod(backup, *found.store, request));
 }
 

@@ -74,7 +74,7 @@ Result<Requeue> ScheduleController::Reconcile(const ObjectRef& ref) {
                        : std::to_string(pass.times.missed) + " runs were missed");
   }
   for (const Charge& charge : pass.charges) {
-    for (const backup_plan::LetGo& surplus : charge.surplus) {
+    for (const backup_plan::ExpiredRun& surplus : charge.surplus) {
       const auto run = std::ranges::find(charge.runs, surplus.name,
                                          [](const api::EtcdBackup& one) { return one.meta.name; });
       if (run != charge.runs.end()) TRY(DeleteRun(*run, surplus.why));
@@ -131,7 +131,7 @@ Status ScheduleController::LookAgain(const api::EtcdBackupSchedule& schedule,
     TRY(Decide(schedule, zone, charge));
     if (charge.surplus.empty()) continue;
     if (!needed) needed = TRY(NeededBackups::Read(live_, schedule.meta.namespace_name));
-    std::erase_if(charge.surplus, [&](const backup_plan::LetGo& surplus) {
+    std::erase_if(charge.surplus, [&](const backup_plan::ExpiredRun& surplus) {
       return std::ranges::any_of(charge.runs, [&](const api::EtcdBackup& run) {
         return run.meta.name == surplus.name && needed->Has(run);
       });

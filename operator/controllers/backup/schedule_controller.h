@@ -53,7 +53,7 @@ class ScheduleController : public runtime::Reconciler {
     backup_plan::Runs runs;                    // of this schedule for this cluster
     std::optional<backup_plan::Health> rests;  // why no runs are wanted now; nullopt: they are
     backup_plan::ScheduleDecision decision;
-    std::vector<backup_plan::LetGo> surplus;
+    std::vector<backup_plan::ExpiredRun> surplus;
 
     bool Writes() const { return decision.start || decision.replace_active || !surplus.empty(); }
   };

@@ -12,6 +12,9 @@
 #include "operator/controllers/backup/backup_pod.h"
 
 namespace quorate::op::controllers::backup {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using api::ConditionStatus;
@@ -27,20 +30,21 @@ constexpr long kSkewMax = 60;                   // seconds
 StoreFindings ReadSuccess(const Json& report) {
   StoreFindings findings;
   findings.reachable = {ConditionStatus::kTrue, "Checked", "the store is reachable"};
-  const std::string keeps_all = kube::Text(report, "/keepsAll");
+  const std::string keeps_all = kube::Text(report, contract::Pointer(contract::kKeepsAllField));
   findings.writable = {ConditionStatus::kTrue, "Checked",
                        "objects can be written, read, listed and deleted"};
   if (!keeps_all.empty()) {
     findings.writable = {ConditionStatus::kTrue, "KeepsAll",
                          "backups can be saved, but not deleted: " + keeps_all};
   }
-  const std::string ahead = kube::Text(report, "/clockAheadSeconds");
+  const std::string ahead =
+      kube::Text(report, contract::Pointer(contract::kClockAheadSecondsField));
   long seconds = 0;
   const auto read = std::from_chars(ahead.data(), ahead.data() + ahead.size(), seconds);
   if (ahead.empty() || read.ec != std::errc()) {
     findings.clock = {ConditionStatus::kUnknown, "NotTold", "the store does not report its time"};
   } else if (std::labs(seconds) > kSkewMax) {
-    findings.clock = {ConditionStatus::kFalse, "ClockWrong",
+    findings.clock = {ConditionStatus::kFalse, contract::kReasonClockWrong,
                       "the store's clock is " + std::to_string(std::labs(seconds)) + " s " +
                           (seconds > 0 ? "ahead of" : "behind") +
                           " the pod's; synchronize the clocks of the nodes"};
@@ -56,11 +60,11 @@ StoreFindings ReadFailure(const backup_plan::RunReport& report) {
   findings.writable = {ConditionStatus::kFalse, report.reason, report.message};
   findings.clock = {ConditionStatus::kUnknown, report.reason,
                     "the check failed before it compared the clocks"};
-  if (report.reason == backup_contract::kReasonStoreUnreachable) {
+  if (report.reason == contract::kReasonStoreUnreachable) {
     findings.reachable = findings.writable;
     findings.writable = {ConditionStatus::kUnknown, report.reason, "the store is unreachable"};
   }
-  if (report.reason == backup_contract::kReasonClockWrong) findings.clock = findings.writable;
+  if (report.reason == contract::kReasonClockWrong) findings.clock = findings.writable;
   return findings;
 }
 
@@ -78,7 +82,7 @@ Json MakeCheckPod(const api::EtcdBackupStore& store, const std::string& image,
   request.deadline = kDeadline;
   request.placement = placement;
   request.user_ids = user_ids;
-  request.command = {"check"};
+  request.command = {contract::kCheckCommand};
   api::EtcdBackup run;  // only its metadata goes into the pod, and is replaced below
   run.meta = store.meta;
   Json pod = MakeBackupPod(run, store, request);

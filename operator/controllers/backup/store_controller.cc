@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/io/clock.h"
 #include "operator/api/json.h"
@@ -189,10 +190,11 @@ Result<bool> StoreController::HasTroubledArchive(const api::EtcdBackupStore& sto
     const auto& archive = cluster.spec.archive;
     if (!archive) continue;
     const api::LocalRef self{store.meta.name};
-    const char* const problem = archive->store_ref == self        ? "/problem"
-                                : archive->copy_store_ref == self ? "/copy/problem"
-                                                                  : nullptr;
-    if (problem == nullptr) continue;
+    if (archive->store_ref != self && archive->copy_store_ref != self) continue;
+    const std::string problem =
+        archive->store_ref == self
+            ? backup_contract::Pointer(backup_contract::kProblemField)
+            : backup_contract::Pointer(backup_contract::kCopyField, backup_contract::kProblemField);
     const auto pod =
         TRY(kube::FindObject(cached_, resources::kPods, {ns, ArchivePodName(cluster.meta.name)}));
     if (!pod) continue;

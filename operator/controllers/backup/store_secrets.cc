@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 #include "operator/kube/find_object.h"
@@ -19,7 +20,8 @@ struct RequiredEntry {
 std::vector<RequiredEntry> RequiredEntries(const api::BackupStoreSpec& spec) {
   std::vector<RequiredEntry> required;
   if (spec.s3 && spec.s3->credentials_secret_ref) {
-    for (const char* key : {"AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"}) {
+    for (const char* key :
+         {backup_contract::kAwsAccessKeyIdVariable, backup_contract::kAwsSecretAccessKeyVariable}) {
       required.push_back({spec.s3->credentials_secret_ref->name, {key}});
     }
   }
@@ -33,7 +35,8 @@ std::vector<RequiredEntry> RequiredEntries(const api::BackupStoreSpec& spec) {
   }
   if (spec.azure && spec.azure->credentials_secret_ref) {
     required.push_back({spec.azure->credentials_secret_ref->name,
-                        {"AZURE_STORAGE_KEY", "AZURE_STORAGE_SAS_TOKEN"}});
+                        {backup_contract::kAzureStorageKeyVariable,
+                         backup_contract::kAzureStorageSasTokenVariable}});
   }
   if (spec.encryption && !spec.encryption->keys_from) {
     required.push_back({spec.encryption->secret_ref.name, {spec.encryption->key}});

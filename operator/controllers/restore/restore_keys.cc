@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/signature.h"
 #include "foundation/etcdclient/key_range.h"
@@ -13,6 +14,9 @@
 #include "operator/model/urls.h"
 
 namespace quorate::op::controllers::restore {
+
+namespace contract = backup_contract;
+
 namespace {
 
 using api::RestorePhase;
@@ -28,17 +32,20 @@ bool IsBeingWritten(const api::EtcdRestore& restore) {
 api::KeysStatus ReadKeys(const std::string& report) {
   const Json json = ParseJson(report);
   const auto number = [&](const char* name) {
-    return json.is_object() ? kube::Number(json, std::string("/keys/") + name) : 0;
+    return json.is_object() ? kube::Number(json, contract::Pointer(contract::kKeysField, name)) : 0;
   };
   api::KeysStatus keys;
-  keys.planned_at = number("plannedAt");
-  keys.created = number("created");
-  keys.changed = number("changed");
-  keys.deleted = number("deleted");
-  keys.leased = number("leased");
-  keys.conflicts = number("conflicts");
-  keys.revision = number("revision");
-  const Json* const names = json.is_object() ? kube::Find(json, "/keys/names") : nullptr;
+  keys.planned_at = number(contract::kPlannedAtField);
+  keys.created = number(contract::kCreatedField);
+  keys.changed = number(contract::kChangedField);
+  keys.deleted = number(contract::kDeletedField);
+  keys.leased = number(contract::kLeasedField);
+  keys.conflicts = number(contract::kConflictsField);
+  keys.revision = number(contract::kRevisionField);
+  const Json* const names =
+      json.is_object()
+          ? kube::Find(json, contract::Pointer(contract::kKeysField, contract::kNamesField))
+          : nullptr;
   if (names == nullptr || !names->is_array()) return keys;
   for (const Json& name : *names) {
     if (!name.is_string() || keys.names.size() == kKeyNamesMax) continue;
@@ -165,14 +172,17 @@ std::vector<std::string> CommandOfKeys(const RestoreInput& input) {
   const api::EtcdRestoreSpec& spec = input.restore.spec;
   std::string endpoints;
   for (const std::string& url : cluster.status.endpoints.members) endpoints += url + ",";
-  std::vector<std::string> command = {"put-back", SourcePathOf(input), "--range", "--base64",
-                                      "--endpoints=" + endpoints + model::ServiceUrl(cluster)};
+  std::vector<std::string> command = {
+      contract::kPutBackCommand, SourcePathOf(input), contract::Argument(contract::kRangeFlag),
+      contract::Argument(contract::kBase64Flag),
+      contract::Argument(contract::kEndpointsFlag, endpoints + model::ServiceUrl(cluster))};
   for (const api::KeySelection& keys : spec.keys) AddRange(keys, command);
   AddRestorePointFlags(PinnedSourceOf(input), command);
   const auto& plan = input.restore.status.keys;
-  command.push_back(IsBeingWritten(input.restore) && plan
-                        ? "--planned-at=" + std::to_string(plan->planned_at)
-                        : "--dry-run");
+  command.push_back(
+      IsBeingWritten(input.restore) && plan
+          ? contract::Argument(contract::kPlannedAtFlag, std::to_string(plan->planned_at))
+          : contract::Argument(contract::kDryRunFlag));
   return command;
 }
 

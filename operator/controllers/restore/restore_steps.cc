@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "backup/contract/contract.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/restore/restore_approval.h"
 #include "operator/model/restore_record.h"
@@ -56,8 +57,14 @@ std::string DescribeSource(const RestoreInput& input) {
 }
 
 void AddRestorePointFlags(const api::RestoreSpec& source, std::vector<std::string>& command) {
-  if (source.time) command.push_back("--time=" + api::FormatPreciseTime(*source.time));
-  if (source.revision != 0) command.push_back("--revision=" + std::to_string(source.revision));
+  if (source.time) {
+    command.push_back(backup_contract::Argument(backup_contract::kTimeFlag,
+                                                api::FormatPreciseTime(*source.time)));
+  }
+  if (source.revision != 0) {
+    command.push_back(
+        backup_contract::Argument(backup_contract::kRevisionFlag, std::to_string(source.revision)));
+  }
 }
 
 void SetRestorePoint(const RestoreInput& input, api::EtcdRestoreStatus& status) {

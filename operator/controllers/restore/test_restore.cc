@@ -70,8 +70,9 @@ RestoreDecision Succeed(const RestoreInput& input, const backup_plan::RunReport&
 }
 
 RestoreDecision HandleTestFailure(const RestoreInput& input, const backup_plan::RunReport& report) {
-  const bool could_not_run =
-      report.reason == "PodFailed" || report.reason == "DiskFull" || report.reason == "DiskFailed";
+  const bool could_not_run = report.reason == "PodFailed" ||
+                             report.reason == backup_contract::kReasonDiskFull ||
+                             report.reason == backup_contract::kReasonDiskFailed;
   if (could_not_run && HasFailedTest(input.restore.status)) return RetryStep(input, report);
   if (could_not_run) return EndUntested(input, report.reason + ": " + report.message);
   const api::Condition* const before = FindVerified(input.restore.status);
@@ -176,7 +177,8 @@ std::string TestRestorePodName(const api::EtcdRestore& restore) {
 }
 
 RestorePodStep TestRestoreStep(const RestoreInput& input) {
-  RestorePodStep step{TestRestorePodName(input.restore), {"verify", SourcePathOf(input)}, 0};
+  RestorePodStep step{
+      TestRestorePodName(input.restore), {backup_contract::kVerifyCommand, SourcePathOf(input)}, 0};
   AddRestorePointFlags(PinnedSourceOf(input), step.command);
   if (input.source.size_bytes > 0)
     step.scratch_bytes = backup_plan::DiskBytesToRestore(input.source.size_bytes);

@@ -52,7 +52,7 @@ class ForkedRetentionTest : public testing::Test {
     api::EtcdBackupSchedule schedule;
     schedule.spec.retention.keep_last = 1;
     std::string names;
-    for (const LetGo& run :
+    for (const ExpiredRun& run :
          Surplus(schedule, cluster_, runs, schedule::TimeZone::Utc(), kFirstDay)) {
       names += run.name + " ";
     }

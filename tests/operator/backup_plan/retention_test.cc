@@ -235,7 +235,7 @@ std::vector<std::string> NamesOfSurplus(std::int32_t keep_last,
   api::EtcdBackupSchedule schedule;
   schedule.spec.retention.keep_last = keep_last;
   std::vector<std::string> names;
-  for (const LetGo& one :
+  for (const ExpiredRun& one :
        Surplus(schedule, AvailableCluster(), runs, schedule::TimeZone::Utc(), kNow)) {
     names.push_back(one.name);
   }
