@@ -17,8 +17,8 @@ std::string_view RecordIn(const api::EtcdCluster& cluster) {
 
 }  // namespace
 
-// Before the cluster is formed, spec.tls.mode can still be changed at will, and a record is from a
-// cluster that gave way to an earlier state.
+// Before the cluster is bootstrapped, spec.tls.mode can still change freely, and any record is from
+// a cluster that a restore has replaced.
 api::Encryption EncryptionOf(const api::EtcdCluster& cluster) {
   const api::Encryption wanted =
       api::IsEncrypted(cluster.spec) ? api::Encryption::kTls : api::Encryption::kPlaintext;

@@ -19,10 +19,10 @@ std::string WhyAuthenticationIsOff(const api::EtcdCluster& cluster, const std::s
 
 }  // namespace
 
-std::string AuthenticationCheck::Look(const plan::Desired& desired, etcdclient::Client& etcd,
-                                      const etcdclient::CallOptions& options,
-                                      const std::string& certificate, kube::Reader& reader,
-                                      plan::Time now) {
+std::string AuthenticationCheck::Observe(const plan::Desired& desired, etcdclient::Client& etcd,
+                                         const etcdclient::CallOptions& options,
+                                         const std::string& certificate, kube::Reader& reader,
+                                         plan::Time now) {
   if (!desired.spec().auth.enabled) {
     Forget(desired.uid());
     return "";

@@ -22,9 +22,9 @@ class AuthenticationCheck {
  public:
   // The value for Observed::auth_problem. `certificate` is the operator's, which `etcd` uses.
   // REQUIRES: the members have returned the member list.
-  std::string Look(const plan::Desired& desired, etcdclient::Client& etcd,
-                   const etcdclient::CallOptions& options, const std::string& certificate,
-                   kube::Reader& reader, plan::Time now);
+  std::string Observe(const plan::Desired& desired, etcdclient::Client& etcd,
+                      const etcdclient::CallOptions& options, const std::string& certificate,
+                      kube::Reader& reader, plan::Time now);
   void Forget(const std::string& cluster_uid);
 
  private:

@@ -87,9 +87,9 @@ Json NetworkPolicySpecOf(const api::EtcdCluster& cluster, const std::string& ope
 NetworkPolicies::NetworkPolicies(io::Clock& clock, std::string operator_namespace)
     : clock_(clock), operator_namespace_(std::move(operator_namespace)) {}
 
-Result<plan::NetworkPolicyFacts> NetworkPolicies::Look(const plan::Desired& desired,
-                                                       const plan::Observed& observed,
-                                                       kube::Reader& reader) {
+Result<plan::NetworkPolicyFacts> NetworkPolicies::Observe(const plan::Desired& desired,
+                                                          const plan::Observed& observed,
+                                                          kube::Reader& reader) {
   plan::NetworkPolicyFacts facts;
   if (!desired.spec().network_policy.enabled) {
     facts.right = !IsPolicyRecorded(desired);

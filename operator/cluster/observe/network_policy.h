@@ -35,8 +35,8 @@ class NetworkPolicies {
   NetworkPolicies(io::Clock& clock, std::string operator_namespace);
 
   // REQUIRES: the slots and the member list in `observed` are read.
-  Result<plan::NetworkPolicyFacts> Look(const plan::Desired& desired,
-                                        const plan::Observed& observed, kube::Reader& reader);
+  Result<plan::NetworkPolicyFacts> Observe(const plan::Desired& desired,
+                                           const plan::Observed& observed, kube::Reader& reader);
   void Forget(const std::string& cluster_uid);
 
  private:

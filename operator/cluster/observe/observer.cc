@@ -307,8 +307,8 @@ Result<plan::Observed> Observer::Observe(const plan::Desired& desired, kube::Rea
   observed.tls_problem = FindTlsProblem(desired, observed, now);
   FindFormerClients(desired, cert_store_, RunningMembers(observed), now, observed.former_clients);
   ObserveForeignMembers(desired, connect_, cert_store_, options_.patience, observed);
-  observed.network_policy = TRY(policies_.Look(desired, observed, reader));
-  observed.comeback = TRY(FindRestoreCandidates(desired, observed, reader));
+  observed.network_policy = TRY(policies_.Observe(desired, observed, reader));
+  observed.restore_candidates = TRY(FindRestoreCandidates(desired, observed, reader));
   return observed;
 }
 
@@ -381,8 +381,8 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
     observed.members->push_back(ListedMemberOf(member));
   }
   observed.auth_problem =
-      authentication_.Look(desired, *client, options, access ? access->certificate : "", reader,
-                           std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
+      authentication_.Observe(desired, *client, options, access ? access->certificate : "", reader,
+                              std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
 }
 
 std::shared_ptr<etcdclient::Client> Observer::ClientFor(

@@ -81,23 +81,23 @@ void SetArchiveEnd(const api::EtcdBackup& backup, const api::EtcdCluster& cluste
   const auto after_backup = [&](const std::optional<api::Time>& end) {
     return end && *backup.status.completion_time < *end ? end : std::nullopt;
   };
-  usable.leads_on_to = after_backup(known.latest_recoverable_time);
+  usable.archived_until = after_backup(known.latest_recoverable_time);
   const auto& copy = backup.status.copy;
   const bool copied = copy && copy->phase == api::BackupPhase::kCompleted;
   if (state == StoreState::kAvailable || !copied) {
     const bool later = known.latest_recoverable_time >= backup.status.completion_time &&
                        known.archived_revision > backup.status.revision;
-    if (later) usable.leads_on_to_revision = known.archived_revision;
+    if (later) usable.archived_until_revision = known.archived_revision;
     return;
   }
   const bool has_archive = cluster.spec.archive->copy_store_ref == backup.spec.copy_store_ref;
   const auto end = has_archive ? after_backup(known.latest_copied_time) : std::nullopt;
-  if (state == StoreState::kUnreachable && usable.leads_on_to && usable.leads_on_to != end) {
-    usable.doubt = "EtcdBackupStore " + backup.spec.store_ref.name +
-                   " is unreachable; it has all changes up to " +
-                   api::FormatPreciseTime(*usable.leads_on_to);
+  if (state == StoreState::kUnreachable && usable.archived_until && usable.archived_until != end) {
+    usable.caveat = "EtcdBackupStore " + backup.spec.store_ref.name +
+                    " is unreachable; it has all changes up to " +
+                    api::FormatPreciseTime(*usable.archived_until);
   }
-  usable.leads_on_to = end;
+  usable.archived_until = end;
 }
 
 // A backup that can be offered, and the facts that determine its rank.
@@ -112,7 +112,7 @@ struct Candidate {
   // source of the last restore has everything that was restored.
   auto Rank() const {
     return std::tuple(!usable.given_up, !is_damaged, !is_past, is_source,
-                      usable.leads_on_to.value_or(usable.time), usable.time, usable.name);
+                      usable.archived_until.value_or(usable.time), usable.time, usable.name);
   }
 };
 
@@ -124,20 +124,20 @@ Candidate MakeCandidate(const api::EtcdBackup& backup, const api::EtcdCluster& c
   usable.name = backup.meta.name;
   usable.time = *backup.status.completion_time;
   usable.revision = backup.status.revision;
-  usable.proven = verification && verification->mode == api::VerifyMode::kRestore &&
-                  verification->phase == api::VerificationPhase::kPassed;
+  usable.verified = verification && verification->mode == api::VerifyMode::kRestore &&
+                    verification->phase == api::VerificationPhase::kPassed;
   usable.given_up = given_up;
   SetArchiveEnd(backup, cluster, store, usable);
   const model::Incarnation incarnation = model::IncarnationOf(cluster);
   candidate.is_damaged = verification && verification->phase == api::VerificationPhase::kFailed;
-  if (candidate.is_damaged) usable.doubt = "its verification failed";
+  if (candidate.is_damaged) usable.caveat = "its verification failed";
   candidate.is_base = model::IsBaseBackup(backup);
   candidate.is_past = model::IsPast(incarnation, backup.status.cluster_id);
   candidate.is_source =
       candidate.is_past && incarnation.source && model::IsSource(backup, *incarnation.source);
   if (candidate.is_source) {  // the archive still covers it up to the restore point
-    usable.leads_on_to = incarnation.source->time;
-    usable.leads_on_to_revision = incarnation.source->revision;
+    usable.archived_until = incarnation.source->time;
+    usable.archived_until_revision = incarnation.source->revision;
   }
   return candidate;
 }
@@ -150,11 +150,11 @@ void FlagOutdated(const api::EtcdCluster& cluster, std::vector<Candidate>& best_
   const auto branched = model::BranchTimeOf(cluster);
   for (Candidate& other : best_first) {
     plan::RestoreCandidate& usable = other.usable;
-    if (usable.time >= best.time || usable.given_up || !usable.doubt.empty()) continue;
+    if (usable.time >= best.time || usable.given_up || !usable.caveat.empty()) continue;
     if (usable.time < branched && best.time >= branched) {
-      usable.doubt = "it is from an earlier timeline than " + best.name;
-    } else if (other.is_base && !usable.leads_on_to) {
-      usable.doubt = best.name + " is newer";
+      usable.caveat = "it is from an earlier timeline than " + best.name;
+    } else if (other.is_base && !usable.archived_until) {
+      usable.caveat = best.name + " is newer";
     }
   }
 }
@@ -187,7 +187,7 @@ std::vector<plan::RestoreCandidate> BestCandidates(std::vector<Candidate> candid
     if (found - all.begin() <= static_cast<std::ptrdiff_t>(place) || found == all.end()) return;
     std::swap(all[place], *found);
   };
-  keep(kBackupsMax - 1, [](const auto& one) { return one.proven && !one.given_up; });
+  keep(kBackupsMax - 1, [](const auto& one) { return one.verified && !one.given_up; });
   const auto named = cluster.meta.annotations.find(std::string(api::kAnnotationRecover));
   if (named != cluster.meta.annotations.end()) {
     keep(kBackupsMax - 2, [&](const auto& one) { return one.name == named->second; });

@@ -267,7 +267,7 @@ struct Observed {
   std::optional<UnneededBackup> unneeded_backup;
   // Read only while the cluster is to end or to sleep and spec.deletion.backupStoreRef is set.
   PlannedBackup last_backup;
-  RestoreCandidateFacts comeback;
+  RestoreCandidateFacts restore_candidates;
   WindowFacts window;
   FleetFacts fleet;
   std::vector<std::string> disruptive_tasks;  // EtcdTasks that restart or replace healthy members

@@ -19,13 +19,13 @@ struct RestoreCandidate {
   std::string name;
   api::Time time;
   std::int64_t revision = 0;
-  bool proven = false;    // it passed a test restore
+  bool verified = false;  // it passed a test restore
   bool given_up = false;  // a restore abandoned its state (abandoned_backups.h)
   // How far the archive continues the backup. The revision is exact, or 0 if only the time is
   // known.
-  std::optional<api::PreciseTime> leads_on_to;
-  std::int64_t leads_on_to_revision = 0;
-  std::string doubt{};  // why only the user may choose it; empty if there is no such reason
+  std::optional<api::PreciseTime> archived_until;
+  std::int64_t archived_until_revision = 0;
+  std::string caveat{};  // why only the user may choose it; empty if there is no such reason
 
   bool operator==(const RestoreCandidate&) const = default;
 };

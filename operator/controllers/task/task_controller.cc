@@ -96,11 +96,11 @@ Result<Requeue> TaskController::Reconcile(const kube::ObjectRef& ref) {
   auto task = TRY(ReadObject<api::EtcdTask>(cached_, events_, resources::kEtcdTasks, ref));
   if (!task || task->meta.deleted) return Requeue{};
   // Every change to a cluster requeues its finished tasks, so those must not cost an API request.
-  if (IsOver(*task)) return Retire(*task);
+  if (IsFinished(*task)) return Retire(*task);
   // Bypass the cache: the status records what was done, and a stale one would repeat it.
   task = TRY(ReadObject<api::EtcdTask>(live_, events_, resources::kEtcdTasks, ref));
   if (!task || task->meta.deleted) return Requeue{};
-  if (IsOver(*task)) return Retire(*task);
+  if (IsFinished(*task)) return Retire(*task);
   if (TRY(RestoreOutcome(live_, events_, resources::kEtcdTasks, api::ToJson(*task)))) {
     return Requeue{kNextStep};
   }

@@ -23,7 +23,7 @@ bool IsHealthyMember(const api::EtcdCluster& cluster, const std::string& name) {
 
 // A step that has started is always finished, so only pending steps count.
 bool WantsDisruption(const api::EtcdTask& task, const api::EtcdCluster& cluster) {
-  if (IsOver(task) || task.meta.deleted || task.spec.dry_run || !IsApproved(task)) return false;
+  if (IsFinished(task) || task.meta.deleted || task.spec.dry_run || !IsApproved(task)) return false;
   const auto& steps = task.status.steps;
   if (!steps.empty() &&
       std::ranges::count(steps, api::TaskOutcome::kPending, &api::TaskStep::outcome) == 0) {

@@ -62,7 +62,7 @@ std::string NoteRestarts(std::vector<api::TaskStep>& steps, const std::vector<Ta
 
 }  // namespace
 
-bool IsOver(const api::EtcdTask& task) {
+bool IsFinished(const api::EtcdTask& task) {
   return task.status.phase == api::TaskPhase::kSucceeded ||
          task.status.phase == api::TaskPhase::kFailed;
 }
@@ -76,7 +76,7 @@ std::string TaskBefore(const api::EtcdTask& task, const std::vector<api::EtcdTas
   if (!IsExclusive(task)) return "";
   const api::EtcdTask* first = &task;
   for (const api::EtcdTask& other : all) {
-    if (other.meta.name == task.meta.name || other.meta.deleted || IsOver(other)) continue;
+    if (other.meta.name == task.meta.name || other.meta.deleted || IsFinished(other)) continue;
     if (other.spec.cluster_ref != task.spec.cluster_ref || !IsExclusive(other)) continue;
     if (!IsApproved(other)) continue;
     if (QueuePosition(other) < QueuePosition(*first)) first = &other;

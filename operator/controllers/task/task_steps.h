@@ -45,7 +45,7 @@ struct MemberHash {
 };
 
 // Whether the task succeeded or failed.
-bool IsOver(const api::EtcdTask& task);
+bool IsFinished(const api::EtcdTask& task);
 // Whether the task may start: it needs no approval, or the user has approved its plan.
 bool IsApproved(const api::EtcdTask& task);
 // Returns the task that must finish first, or "". A dry run and a compaction are not disruptive, so

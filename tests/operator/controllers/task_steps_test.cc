@@ -102,7 +102,7 @@ TEST(TaskStepsTest, NoMemberIsRestartedWhileAnotherIsDown) {
   EXPECT_EQ(scene.Choose().why, "a is restarting") << "its server must know a leader, too";
   scene.members[1].healthy = true;
   scene.pods[1].ready_since = kNow - seconds(2);
-  EXPECT_THAT(scene.Choose().why, HasSubstr("settles"));
+  EXPECT_THAT(scene.Choose().why, HasSubstr("to stay ready until"));
   scene.pods[1].ready_since = kNow - seconds(10);
   EXPECT_EQ(scene.Choose("the operator rolls").why, "b is next; the operator rolls");
   scene.members[0].healthy = false;

@@ -55,7 +55,7 @@ std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
   const std::string approval = "To approve: " + RecoveryApprovalCommand(view);
   const std::int64_t stored = RevisionOnlyInBackups(view, survivor);
   if (stored == 0) return recovery + machines + approval;
-  const auto& backups = view.observed().comeback.backups;
+  const auto& backups = view.observed().restore_candidates.backups;
   const std::string restore = backups.empty()
                                   ? "Create an EtcdRestore with safetyBackup.policy: Skip"
                                   : "To restore EtcdBackup " + DescribeBackup(backups.front()) +

@@ -139,14 +139,14 @@ std::int64_t RevisionOnlyInBackups(const View& view, const MemberView& survivor)
 
 std::string DescribeBackup(const RestoreCandidate& backup) {
   std::string text = backup.name + " from " + api::FormatTime(backup.time) + ", revision " +
-                     std::to_string(backup.revision) + (backup.proven ? ", verified" : "");
-  std::string end = backup.leads_on_to ? api::FormatPreciseTime(*backup.leads_on_to) : "";
-  if (backup.leads_on_to_revision != 0) {
-    end = "revision " + std::to_string(backup.leads_on_to_revision) +
+                     std::to_string(backup.revision) + (backup.verified ? ", verified" : "");
+  std::string end = backup.archived_until ? api::FormatPreciseTime(*backup.archived_until) : "";
+  if (backup.archived_until_revision != 0) {
+    end = "revision " + std::to_string(backup.archived_until_revision) +
           (end.empty() ? "" : " at " + end);
   }
   if (!end.empty()) text += ", plus the archive up to " + end;
-  if (!backup.doubt.empty()) text += ", but " + backup.doubt;
+  if (!backup.caveat.empty()) text += ", but " + backup.caveat;
   if (backup.given_up) text += ", from a timeline that a restore abandoned";
   return text;
 }

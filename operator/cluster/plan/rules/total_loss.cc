@@ -36,7 +36,7 @@ constexpr PlanMaker kTotalLoss{kLossRule, api::Operation::kBlocked};
 const RestoreCandidate* NamedBackup(const View& view) {
   const api::Labels& annotations = view.desired().cluster.meta.annotations;
   const auto found = annotations.find(std::string(api::kAnnotationRecover));
-  const auto& backups = view.observed().comeback.backups;
+  const auto& backups = view.observed().restore_candidates.backups;
   if (found == annotations.end() || backups.empty()) return nullptr;
   const auto by_name = std::ranges::find(backups, found->second, &RestoreCandidate::name);
   if (by_name != backups.end()) return &*by_name;
@@ -66,16 +66,16 @@ bool IsLastingLoss(const View& view) {
 }
 
 // Whether the EtcdRestore has completed or failed.
-bool HasRestoreFinished(const RestoreCandidateFacts& comeback) {
-  return comeback.phase == api::RestorePhase::kCompleted ||
-         comeback.phase == api::RestorePhase::kFailed;
+bool HasRestoreFinished(const RestoreCandidateFacts& candidates) {
+  return candidates.phase == api::RestorePhase::kCompleted ||
+         candidates.phase == api::RestorePhase::kFailed;
 }
 
 // Whether the operator may choose a backup automatically, which it does only once.
 bool MayRestoreAutomatically(const View& view) {
   if (view.spec().repair.total_loss != api::Automation::kAuto) return false;
-  const RestoreCandidateFacts& comeback = view.observed().comeback;
-  if (HasRestoreFinished(comeback) || view.desired().incarnation.name == comeback.restore)
+  const RestoreCandidateFacts& candidates = view.observed().restore_candidates;
+  if (HasRestoreFinished(candidates) || view.desired().incarnation.name == candidates.restore)
     return false;
   return std::ranges::all_of(view.members(), [&](const MemberView& member) {
     if (!view.IsVoter(member)) return true;
@@ -86,12 +86,12 @@ bool MayRestoreAutomatically(const View& view) {
 
 // Returns nullptr if neither the user nor the operator has chosen a backup.
 const RestoreCandidate* Chosen(const View& view) {
-  const auto& backups = view.observed().comeback.backups;
+  const auto& backups = view.observed().restore_candidates.backups;
   if (const RestoreCandidate* named = NamedBackup(view)) return named;
   if (!MayRestoreAutomatically(view)) return nullptr;
-  const auto proven = std::ranges::find_if(
-      backups, [](const RestoreCandidate& backup) { return backup.proven && !backup.given_up; });
-  return proven == backups.end() || !proven->doubt.empty() ? nullptr : &*proven;
+  const auto verified = std::ranges::find_if(
+      backups, [](const RestoreCandidate& backup) { return backup.verified && !backup.given_up; });
+  return verified == backups.end() || !verified->caveat.empty() ? nullptr : &*verified;
 }
 
 bool PrefersBackupToSurvivor(const View& view) {
@@ -100,17 +100,17 @@ bool PrefersBackupToSurvivor(const View& view) {
 }
 
 // The revision is preferred, because the status has the end of the archive only to the second.
-StartRestore MakeStartRestore(const RestoreCandidateFacts& comeback, const RestoreCandidate& backup,
-                              bool total) {
-  StartRestore step{.restore = comeback.restore, .backup = backup.name, .total_loss = total};
-  step.until_revision = backup.leads_on_to_revision;
-  if (step.until_revision == 0) step.until = backup.leads_on_to;
+StartRestore MakeStartRestore(const RestoreCandidateFacts& candidates,
+                              const RestoreCandidate& backup, bool total) {
+  StartRestore step{.restore = candidates.restore, .backup = backup.name, .total_loss = total};
+  step.until_revision = backup.archived_until_revision;
+  if (step.until_revision == 0) step.until = backup.archived_until;
   return step;
 }
 
 // Describes the user's options.
 std::string DescribeRestoreOptions(const View& view) {
-  const auto& backups = view.observed().comeback.backups;
+  const auto& backups = view.observed().restore_candidates.backups;
   if (backups.empty()) {
     return "a backup, but none exists; if volumes were retained, inspect them: kubectl -n " +
            view.desired().ns() + " get pvc -l " + std::string(api::kLabelCluster) + "=" +
@@ -132,15 +132,15 @@ std::string DescribeRestoreOptions(const View& view) {
 Verdict TotalLoss(const View& view) {
   if (!view.formed() || view.list_known() || Sealing(view) || IsRecoveringFromSurvivor(view))
     return std::nullopt;
-  const RestoreCandidateFacts& comeback = view.observed().comeback;
-  if (comeback.restore.empty()) return std::nullopt;
+  const RestoreCandidateFacts& candidates = view.observed().restore_candidates;
+  if (candidates.restore.empty()) return std::nullopt;
   const bool total = IsTotal(view);
   if (!total && !PrefersBackupToSurvivor(view)) return std::nullopt;
   const std::string why =
       total ? "the volumes of all members are lost, including their data"
             : "quorum is permanently lost, and a backup was chosen instead of the surviving member";
   const RestoreCandidate* backup = Chosen(view);
-  if (backup != nullptr && !comeback.phase) {
+  if (backup != nullptr && !candidates.phase) {
     if (!IsLastingLoss(view)) {
       Plan wait = kTotalLoss.WaitBriefly(view, "", why, "30 seconds to confirm the loss");
       return wait;
@@ -148,20 +148,20 @@ Verdict TotalLoss(const View& view) {
     constexpr PlanMaker kRestoreAfterLoss{kLossRule, api::Operation::kRestore};
     return WaitIfRefused(
         view, kRestoreAfterLoss.Act(
-                  MakeStartRestore(comeback, *backup, total), "",
+                  MakeStartRestore(candidates, *backup, total), "",
                   why + "; the cluster is restored from EtcdBackup " + DescribeBackup(*backup),
                   {"BeginAnew", "CreateSlot for the first member"}));
   }
-  if (comeback.phase && !HasRestoreFinished(comeback)) {
-    const std::string how = comeback.message.empty() ? "" : ": " + comeback.message;
+  if (candidates.phase && !HasRestoreFinished(candidates)) {
+    const std::string how = candidates.message.empty() ? "" : ": " + candidates.message;
     return kTotalLoss.WaitBriefly(view, "", why,
-                                  "EtcdRestore " + comeback.restore + " to complete" + how);
+                                  "EtcdRestore " + candidates.restore + " to complete" + how);
   }
   Plan wait = kTotalLoss.Wait("", why, DescribeRestoreOptions(view));
-  if (!comeback.backups.empty()) wait.wait_reason = api::WaitReason::kRestoreApproval;
+  if (!candidates.backups.empty()) wait.wait_reason = api::WaitReason::kRestoreApproval;
   if (backup != nullptr) {
-    wait.waiting_for = "EtcdRestore " + comeback.restore +
-                       " to be deleted, because it has already finished (" + comeback.message +
+    wait.waiting_for = "EtcdRestore " + candidates.restore +
+                       " to be deleted, because it has already finished (" + candidates.message +
                        "); the cluster is then restored from this backup";
   }
   wait.hopeless = true;

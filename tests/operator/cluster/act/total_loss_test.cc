@@ -31,7 +31,7 @@ class TotalLossTest : public testing::Test {
     MakeBackup("monday", 40, true);
     MakeBackup("tuesday", 41, false);
   }
-  void MakeBackup(const char* name, int revision, bool proven) {
+  void MakeBackup(const char* name, int revision, bool verified) {
     Json backup = kube::MakeObject(resources::kEtcdBackups, {"db", name});
     backup["spec"] = {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}};
     cluster_.api.Put(resources::kEtcdBackups, backup);
@@ -42,7 +42,7 @@ class TotalLossTest : public testing::Test {
                           {"clusterUID", uid},
                           {"completionTime", kube::FormatTime(cluster_.clock.WallNow())},
                           {"location", std::string("db/a/") + name}};
-      if (proven) object["status"]["verification"] = {{"phase", "Passed"}, {"mode", "Restore"}};
+      if (verified) object["status"]["verification"] = {{"phase", "Passed"}, {"mode", "Restore"}};
     });
     cluster_.clock.Advance(std::chrono::minutes(1));
   }

@@ -87,7 +87,7 @@ class ForeignMembersTest : public testing::Test {
     etcd_.Add(3, "m2", false);
   }
 
-  const plan::OutsideFacts& Look() {
+  const plan::OutsideFacts& Observe() {
     const Connector connect =
         [this](const etcdclient::Options&) -> Result<std::unique_ptr<etcdclient::Client>> {
       return std::unique_ptr<etcdclient::Client>(std::make_unique<OldEtcdClient>(etcd_));
@@ -111,7 +111,7 @@ class ForeignMembersTest : public testing::Test {
 };
 
 TEST_F(ForeignMembersTest, OneEndpointLeadsToAllMembers) {
-  const plan::OutsideFacts& outside = Look();
+  const plan::OutsideFacts& outside = Observe();
   EXPECT_EQ(outside.problem, "");
   EXPECT_EQ(outside.cluster_id, ClusterId{0xcafe});
   ASSERT_TRUE(observed_.members);
@@ -124,24 +124,24 @@ TEST_F(ForeignMembersTest, OneEndpointLeadsToAllMembers) {
 
 TEST_F(ForeignMembersTest, SaysWhyNothingIsKnown) {
   etcd_.answering.clear();
-  EXPECT_THAT(Look().problem, HasSubstr("no member is responding: connection refused"));
+  EXPECT_THAT(Observe().problem, HasSubstr("no member is responding: connection refused"));
   EXPECT_FALSE(observed_.members);
 }
 
 TEST_F(ForeignMembersTest, AMissingSecretIsNamed) {
   desired_.cluster.spec.bootstrap->migrate_from->secret_ref = api::LocalRef{"old-certificates"};
-  EXPECT_EQ(Look().problem, "Secret old-certificates does not exist; create it");
+  EXPECT_EQ(Observe().problem, "Secret old-certificates does not exist; create it");
   EXPECT_THAT(etcd_.asked, IsEmpty());
 }
 
 TEST_F(ForeignMembersTest, AnEtcdWithUsersIsNotJoined) {
   etcd_.authenticates = true;
-  EXPECT_THAT(Look().problem, HasSubstr("etcdctl auth disable"));
+  EXPECT_THAT(Observe().problem, HasSubstr("etcdctl auth disable"));
 }
 
 TEST_F(ForeignMembersTest, AnotherClusterAtTheSameAddressIsNotTrusted) {
   observed_.annotated_cluster_id = ToHex(0xbeef);
-  EXPECT_THAT(Look().problem, HasSubstr("belongs to cluster"));
+  EXPECT_THAT(Observe().problem, HasSubstr("belongs to cluster"));
   EXPECT_FALSE(observed_.members);
   EXPECT_THAT(observed_.outside.servers, IsEmpty());
 }
@@ -151,7 +151,7 @@ TEST_F(ForeignMembersTest, AnotherClusterAtTheSameAddressIsNotTrusted) {
 TEST_F(ForeignMembersTest, AReinstalledSourceClusterIsNotTrusted) {
   observed_.annotated_cluster_id = ToHex(0xcafe);
   AddSlot("a-x1", 4);
-  EXPECT_THAT(Look().problem, HasSubstr("lacks the members of this cluster"));
+  EXPECT_THAT(Observe().problem, HasSubstr("lacks the members of this cluster"));
   EXPECT_FALSE(observed_.members);
 }
 
@@ -159,17 +159,17 @@ TEST_F(ForeignMembersTest, NothingIsQueriedOnceTheSourceMembersAreGone) {
   observed_.annotated_cluster_id = ToHex(0xcafe);
   AddSlot("a-x1", 4);
   observed_.members = {{MemberId{4}, "a-x1", {"http://a-x1.a-peer.db.svc:2380"}, {}, false}};
-  Look();
+  Observe();
   EXPECT_THAT(etcd_.asked, IsEmpty());
 }
 
 TEST_F(ForeignMembersTest, AMemberAddedByHandIsAskedOnlyIfItIsToBeRemoved) {
   desired_.cluster.spec.bootstrap.reset();
   observed_.members = {{MemberId{2}, "m1", {"http://m1:2380"}, {"http://m1:2379"}, false}};
-  Look();
+  Observe();
   EXPECT_THAT(etcd_.asked, IsEmpty());
   desired_.cluster.spec.repair.foreign_members = api::ForeignMembers::kRemove;
-  EXPECT_EQ(Look().servers.size(), 1u);
+  EXPECT_EQ(Observe().servers.size(), 1u);
   EXPECT_THAT(etcd_.asked, ElementsAre("http://m1:2379"));
 }
 

@@ -89,7 +89,7 @@ TEST_F(RestoreCandidatesTest, ASecondLossIsOfferedAllThatTheFirstRestoreBroughtB
   const auto found = FindRestoreCandidates(desired_, observed_, reader_);
   ASSERT_TRUE(found.ok()) << found.error().message;
   EXPECT_EQ(found->backups.at(0).name, "monday");
-  EXPECT_EQ(found->backups.at(0).leads_on_to_revision, 613);
+  EXPECT_EQ(found->backups.at(0).archived_until_revision, 613);
   EXPECT_EQ(found->restore, "a-2-from-monday") << "a-from-monday is the finished one";
 }
 
@@ -107,17 +107,18 @@ TEST_F(RestoreCandidatesTest, ABackupThatTheArchiveContinuesComesBeforeANewerOne
   api_.Mutate(resources::kEtcdBackups, {"default", "damaged"},
               [](Json& object) { object["status"]["verification"]["phase"] = "Failed"; });
   EXPECT_THAT(Offered(), ElementsAre("monday", "elsewhere", "damaged"));
-  EXPECT_EQ(FindRestoreCandidates(desired_, observed_, reader_)->backups.at(0).leads_on_to_revision,
-            1633);
+  EXPECT_EQ(
+      FindRestoreCandidates(desired_, observed_, reader_)->backups.at(0).archived_until_revision,
+      1633);
 }
 
 TEST_F(RestoreCandidatesTest, AnOutdatedBaseBackupIsLeftToTheUser) {
   MakeBackup("base", "2");
   api_.Mutate(resources::kEtcdBackups, {"default", "base"},
               [](Json& object) { object["metadata"]["labels"]["quorate.dev/base-backup"] = "a"; });
-  EXPECT_EQ(FindRestoreCandidates(desired_, observed_, reader_)->backups.at(0).doubt, "");
+  EXPECT_EQ(FindRestoreCandidates(desired_, observed_, reader_)->backups.at(0).caveat, "");
   MakeBackup("nightly", "2");
-  EXPECT_EQ(FindRestoreCandidates(desired_, observed_, reader_)->backups.at(1).doubt,
+  EXPECT_EQ(FindRestoreCandidates(desired_, observed_, reader_)->backups.at(1).caveat,
             "nightly is newer");
 }
 
@@ -152,19 +153,19 @@ class LostStoreTest : public RestoreCandidatesTest {
 
 TEST_F(LostStoreTest, TheArchiveContinuesAsFarAsAStoreHasIt) {
   const api::LastBackupStatus& known = desired_.cluster.status.backup;
-  EXPECT_EQ(Found().leads_on_to, known.latest_copied_time) << "the first store is gone";
-  EXPECT_EQ(Found().doubt, "");
+  EXPECT_EQ(Found().archived_until, known.latest_copied_time) << "the first store is gone";
+  EXPECT_EQ(Found().caveat, "");
   Json store = kube::MakeObject(resources::kEtcdBackupStores, {"default", "s"});
   store["spec"]["pvc"]["claimName"] = "backups";
   api_.Put(resources::kEtcdBackupStores, store);
   SetReady("True", "Checked");
-  EXPECT_EQ(Found().leads_on_to, known.latest_recoverable_time);
+  EXPECT_EQ(Found().archived_until, known.latest_recoverable_time);
   SetReady("False", "StoreUnreachable");
-  EXPECT_EQ(Found().leads_on_to, known.latest_copied_time);
-  EXPECT_EQ(Found().doubt, "EtcdBackupStore s is unreachable; it has all changes up to " +
-                               api::FormatTime(*known.latest_recoverable_time));
+  EXPECT_EQ(Found().archived_until, known.latest_copied_time);
+  EXPECT_EQ(Found().caveat, "EtcdBackupStore s is unreachable; it has all changes up to " +
+                                api::FormatTime(*known.latest_recoverable_time));
   SetReady("False", "BucketNotFound");
-  EXPECT_EQ(Found().doubt, "");
+  EXPECT_EQ(Found().caveat, "");
 }
 
 }  // namespace

@@ -56,7 +56,7 @@ void LetServe(plan::Observed& observed) {
   }
 }
 
-plan::Observed Look(const plan::Desired& desired, const std::vector<Json>& objects) {
+plan::Observed Observe(const plan::Desired& desired, const std::vector<Json>& objects) {
   plan::Observed observed;
   observed.annotated_cluster_id =
       desired.cluster.meta.annotations.at(std::string(api::kAnnotationClusterId));
@@ -102,7 +102,7 @@ TEST(StoredObjectsTest, TheClustersOfTheFirstReleaseKeepRunningUntouched) {
     EXPECT_EQ(cluster->spec.tls.mode, api::TlsMode::kNone);
     const auto desired = plan::MakeDesired(*cluster, "quorate.dev/quorate");
     ASSERT_TRUE(desired.ok()) << desired.error().message;
-    const plan::Observed observed = Look(*desired, objects);
+    const plan::Observed observed = Observe(*desired, objects);
     ASSERT_EQ(observed.slots.size(), static_cast<std::size_t>(cluster->spec.replicas));
     const api::Time now = *cluster->meta.created + std::chrono::hours(1);
     const plan::Plan plan = plan::MakePlan(*desired, observed, now);
@@ -119,7 +119,7 @@ TEST(StoredObjectsTest, NoMemberMovesAndNoHistoryIsCompactedUntilTheSpecAsksForI
   const api::Time now = *cluster.meta.created + std::chrono::hours(1);
   const auto plan = [&](bool full) {
     const plan::Desired desired = plan::MakeDesired(cluster, "quorate.dev/quorate").value();
-    plan::Observed observed = Look(desired, objects);
+    plan::Observed observed = Observe(desired, objects);
     observed.free_nodes = 1;
     for (plan::Slot& slot : observed.slots) {
       slot.pod->node = "node1";
@@ -147,7 +147,7 @@ TEST(StoredObjectsTest, ServicesBecomeDualStackOnceEveryMemberListensOnBoth) {
   const auto are_right = [&](const char* last_version) {
     cluster.status.members.back().version = last_version;
     const plan::Desired desired = plan::MakeDesired(cluster, "quorate.dev/quorate").value();
-    const plan::Observed observed = Look(desired, objects);
+    const plan::Observed observed = Observe(desired, objects);
     EXPECT_EQ(observed.peer_service, observed.client_service);
     return observed.peer_service;
   };

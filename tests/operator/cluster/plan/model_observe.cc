@@ -177,12 +177,13 @@ void Model::FillMembers(bool list_known) {
 
 void Model::FillRest() {
   const Variant& present = variant();
-  seen_.comeback = {};
+  seen_.restore_candidates = {};
   const auto has_claim = [](const MemberState& spot) { return spot.volume.uid != 0; };
   if (present.recorded != 0 && std::ranges::none_of(state, has_claim)) {
-    seen_.comeback = {.backups = {{.name = "monday", .time = TimeOf(state.now), .proven = true}},
-                      .restore = "a-total-loss"};
-    if (state.came_back) seen_.comeback.phase = api::RestorePhase::kCompleted;
+    seen_.restore_candidates = {
+        .backups = {{.name = "monday", .time = TimeOf(state.now), .verified = true}},
+        .restore = "a-total-loss"};
+    if (state.came_back) seen_.restore_candidates.phase = api::RestorePhase::kCompleted;
   }
   seen_.annotated_cluster_id = HexOf(present.recorded);
   seen_.restore.problem = state.backup_missing ? "EtcdBackup monday does not exist" : "";

@@ -189,7 +189,8 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
          observed_.last_backup = {"x-last", api::FromWord<api::BackupPhase>(value), ""};
        }},
       {"comeback", [&] { Comeback(value); }},  // names of backups; one with ! is verified
-      {"comeback-is", [&] { observed_.comeback.phase = api::FromWord<api::RestorePhase>(value); }},
+      {"comeback-is",
+       [&] { observed_.restore_candidates.phase = api::FromWord<api::RestorePhase>(value); }},
       {"opens-in",
        [&] {
          observed_.window = {true, kNow + minutes(Number(value)), ""};
@@ -218,21 +219,22 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
 }
 
 void SceneCluster::Comeback(const std::string& names) {
-  observed_.comeback.restore = "x-total-loss";
+  observed_.restore_candidates.restore = "x-total-loss";
   std::istringstream words(names);
   for (std::string name; words >> name;) {
-    const bool proven = name.ends_with('!');
-    if (proven) name.pop_back();
+    const bool verified = name.ends_with('!');
+    if (verified) name.pop_back();
     const bool given_up = name.ends_with('~');
     if (given_up) name.pop_back();
-    const bool doubted = name.ends_with('?');
-    if (doubted) name.pop_back();
-    observed_.comeback.backups.push_back({.name = name,
-                                          .time = kNow - minutes(30),
-                                          .revision = 4700,
-                                          .proven = proven,
-                                          .given_up = given_up,
-                                          .doubt = doubted ? "its store is unreachable" : ""});
+    const bool has_caveat = name.ends_with('?');
+    if (has_caveat) name.pop_back();
+    observed_.restore_candidates.backups.push_back(
+        {.name = name,
+         .time = kNow - minutes(30),
+         .revision = 4700,
+         .verified = verified,
+         .given_up = given_up,
+         .caveat = has_caveat ? "its store is unreachable" : ""});
   }
 }
 
