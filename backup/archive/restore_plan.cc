@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::archive {
 namespace {
@@ -71,14 +72,9 @@ std::vector<History> HistoriesOf(const StoreContents& contents, const RestoreTar
   return histories;
 }
 
-std::string Joined(const std::set<std::string>& names) {
-  std::string list;
-  for (const std::string& name : names) list += (list.empty() ? "" : ", ") + name;
-  return list;
-}
-
 Error Several(const std::set<std::string>& names, const std::string& which) {
-  return {Code::kInvalidArgument, "there are several clusters" + which + ": " + Joined(names) +
+  return {Code::kInvalidArgument, "there are several clusters" + which + ": " +
+                                      strings::Join(names, ", ") +
                                       "; specify the folder of one of them"};
 }
 
@@ -132,7 +128,7 @@ Status CheckUnambiguous(const StoreContents& contents, const std::vector<History
   if (candidates.size() == 1) return {};
   return Error{
       Code::kAlreadyExists,
-      DescribeTarget(target) + " exists in several histories: " + Joined(candidates) +
+      DescribeTarget(target) + " exists in several histories: " + strings::Join(candidates, ", ") +
           "; specify a backup instead of the folder, or choose a timeline with --timeline"};
 }
 

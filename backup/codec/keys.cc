@@ -4,6 +4,7 @@
 
 #include "backup/codec/hex_text.h"
 #include "backup/codec/key_command.h"
+#include "foundation/base/base64.h"
 
 namespace quorate::backup::codec {
 namespace {
@@ -11,22 +12,16 @@ namespace {
 constexpr std::uint64_t kKeyFileBytesMax = 1024;
 constexpr std::size_t kBase64Characters = 44;
 
-std::optional<std::string> FromBase64(std::string_view text) {
+std::optional<std::string> KeyFromBase64(std::string_view text) {
   if (text.size() != kBase64Characters || !text.ends_with('=') || text[42] == '=') return {};
-  std::string bytes(kSealKeyBytes + 1, '\0');
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(bytes.data()),
-                                   reinterpret_cast<const unsigned char*>(text.data()),
-                                   static_cast<int>(text.size()));
-  if (size != static_cast<int>(bytes.size())) return {};
-  bytes.pop_back();  // the place of the "="
-  return bytes;
+  return DecodeBase64(text);
 }
 
 std::optional<std::string> KeyIn(std::string_view content) {
   if (content.size() == kSealKeyBytes) return std::string(content);
   while (content.ends_with('\n') || content.ends_with('\r')) content.remove_suffix(1);
   if (content.size() == 2 * kSealKeyBytes) return FromHex(content);
-  return FromBase64(content);
+  return KeyFromBase64(content);
 }
 
 Error NoKey(const std::string& what, std::uint64_t bytes) {

@@ -11,6 +11,7 @@
 #include "backup/objectstore/json_fields.h"
 #include "backup/objectstore/s3_text.h"
 #include "backup/objectstore/xml_element.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -28,11 +29,11 @@ constexpr std::array<std::string_view, 5> kLocalHosts = {"localhost", "[::1]", "
                                                          "169.254.170.23", "[fd00:ec2::23]"};
 
 std::string Variable(const Environment& environment, const char* name) {
-  return std::string(Trim(environment(name).value_or("")));
+  return std::string(strings::Trim(environment(name).value_or("")));
 }
 
 Result<std::string> ReadToken(io::Disk& disk, const std::string& path) {
-  std::string token(Trim(TRY(io::ReadFile(disk, path))));
+  std::string token(strings::Trim(TRY(io::ReadFile(disk, path))));
   const bool broken = token.find_first_of("\r\n") != std::string::npos;
   if (token.empty() || broken) {
     return Error{Code::kInvalidArgument, path + ": a token of one line is expected"};
@@ -124,10 +125,12 @@ struct InstanceIdentity {
       if (error.code == Code::kUnavailable) error.message += kHopLimitHint;
       return error;
     }
-    const HttpHeaders headers = {{"x-aws-ec2-metadata-token", std::string(Trim(session->body))}};
+    const HttpHeaders headers = {
+        {"x-aws-ec2-metadata-token", std::string(strings::Trim(session->body))}};
     const std::string folder = "meta-data/iam/security-credentials/";
     const auto roles = TRY(Ask("GET", folder, headers));
-    const std::string role(Trim(std::string_view(roles.body).substr(0, roles.body.find('\n'))));
+    const std::string role(
+        strings::Trim(std::string_view(roles.body).substr(0, roles.body.find('\n'))));
     if (role.empty()) {
       return Error{Code::kPermissionDenied, endpoint + ": the instance has no role"};
     }

@@ -4,17 +4,10 @@
 
 #include "backup/contract/contract.h"
 #include "backup/objectstore/s3_text.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::objectstore {
 namespace {
-
-std::string Lower(std::string_view text) {
-  std::string lower(text);
-  for (char& c : lower) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + ('a' - 'A'));
-  }
-  return lower;
-}
 
 // Editors on Windows may write UTF-16 or a byte-order mark. Only ASCII matters here, so other
 // characters of UTF-16 become question marks.
@@ -33,11 +26,11 @@ std::string ToAscii(std::string_view text) {
 
 // The name of a section: "[profile x]" and "[ x ]" -> x; "[profile \"x y\"] # mine" -> x y.
 std::string SectionName(std::string_view line) {
-  std::string_view name = Trim(line.substr(1, line.find(']') - 1));
+  std::string_view name = strings::Trim(line.substr(1, line.find(']') - 1));
   constexpr std::string_view kProfile = "profile";
   if (name.starts_with(kProfile) && name.size() > kProfile.size() &&
-      Trim(name.substr(kProfile.size(), 1)).empty()) {
-    name = Trim(name.substr(kProfile.size()));
+      strings::Trim(name.substr(kProfile.size(), 1)).empty()) {
+    name = strings::Trim(name.substr(kProfile.size()));
   }
   if (name.size() > 1 && name.front() == name.back() && (name[0] == '"' || name[0] == '\'')) {
     name = name.substr(1, name.size() - 2);
@@ -48,9 +41,9 @@ std::string SectionName(std::string_view line) {
 // The value without a comment after it, and without quotes around it.
 std::string ValueOf(std::string_view text) {
   for (const char* mark : {" #", " ;", "\t#", "\t;"}) text = text.substr(0, text.find(mark));
-  text = Trim(text);
+  text = strings::Trim(text);
   if (text.size() > 1 && text.front() == text.back() && (text[0] == '"' || text[0] == '\'')) {
-    text = Trim(text.substr(1, text.size() - 2));
+    text = strings::Trim(text.substr(1, text.size() - 2));
   }
   return std::string(text);
 }
@@ -60,7 +53,7 @@ class Search {
   Search(io::Disk& disk, const Environment& environment) : disk_(disk), environment_(environment) {}
 
   std::string Variable(const char* name) const {
-    return std::string(Trim(environment_(name).value_or("")));
+    return std::string(strings::Trim(environment_(name).value_or("")));
   }
 
   std::string profile() const {
@@ -112,7 +105,7 @@ void FillFrom(AwsSettings& settings, std::map<std::string, std::string>& config)
 
 // Whether the variable, or without it the setting in the file, says "true".
 bool IsOn(const std::string& variable, const std::string& setting) {
-  return Lower(variable.empty() ? setting : variable) == "true";
+  return strings::ToLower(variable.empty() ? setting : variable) == "true";
 }
 
 // Takes all three from the same place, because a token is valid only with its own keys.
@@ -168,7 +161,7 @@ AwsSections ParseAwsFile(std::string_view text) {
     const std::size_t end = std::min(rest.find_first_of("\r\n"), rest.size());
     const std::string_view line = rest.substr(0, end);
     rest.remove_prefix(std::min(end + 1, rest.size()));
-    const std::string_view words = Trim(line);
+    const std::string_view words = strings::Trim(line);
     if (words.empty() || words[0] == '#' || words[0] == ';') continue;
     if (words[0] == '[') {
       section = SectionName(words);
@@ -178,7 +171,7 @@ AwsSections ParseAwsFile(std::string_view text) {
     const std::size_t equals = words.find('=');
     if (equals == std::string_view::npos) continue;
     const bool indented = line[0] == ' ' || line[0] == '\t';
-    const std::string name = Lower(Trim(words.substr(0, equals)));
+    const std::string name = strings::ToLower(strings::Trim(words.substr(0, equals)));
     const std::string value = ValueOf(words.substr(equals + 1));
     if (!indented) parent = value.empty() ? name + "." : "";
     sections[section][(indented ? parent : "") + name] = value;

@@ -7,6 +7,7 @@
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/signature.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -24,7 +25,7 @@ HttpHeaders SignForAws(AwsRequest request, const AwsKeys& keys, const std::strin
   std::string lines;
   std::string names;
   for (const auto& [name, value] : request.headers) {
-    lines += name + ":" + std::string(Trim(value)) + "\n";
+    lines += name + ":" + std::string(strings::Trim(value)) + "\n";
     names += (names.empty() ? "" : ";") + name;
   }
   const std::string canonical = std::string(request.method) + "\n" + std::string(request.path) +

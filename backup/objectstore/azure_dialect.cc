@@ -5,6 +5,7 @@
 #include "backup/objectstore/instant.h"
 #include "backup/objectstore/s3_text.h"
 #include "backup/objectstore/xml_element.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/content_md5.h"
 #include "foundation/base/signature.h"
 
@@ -38,7 +39,8 @@ class AzureDialect final : public Dialect {
       headers["authorization"] = "Bearer " + TRY(token_.Current());
     } else if (!key_.empty()) {
       const std::string text = AzureTextToSign(request, account_, path_ + request.path, headers);
-      headers["authorization"] = "SharedKey " + account_ + ":" + ToBase64(HmacSha256(key_, text));
+      headers["authorization"] =
+          "SharedKey " + account_ + ":" + EncodeBase64(HmacSha256(key_, text));
     }
     return Outgoing{url_ + request.path + (query.empty() ? "" : "?" + query), std::move(headers)};
   }
@@ -74,7 +76,7 @@ class AzureDialect final : public Dialect {
 
 Result<std::unique_ptr<Dialect>> MakeAzureDialect(const AzureOptions& options,
                                                   const io::Clock& clock) {
-  auto key = FromBase64(options.key);
+  auto key = DecodeBase64(options.key);
   if (!key) {
     return Error{Code::kInvalidArgument, "the key of Azure account " + options.account +
                                              " is not valid base64; copy it again"};

@@ -10,7 +10,9 @@
 #include "backup/objectstore/part_buffer.h"
 #include "backup/objectstore/s3_text.h"
 #include "backup/objectstore/xml_element.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/signature.h"
+#include "foundation/base/strings.h"
 #include "foundation/io/real_clock.h"
 
 namespace quorate::backup::objectstore {
@@ -29,7 +31,7 @@ std::uint64_t SizeOf(const std::string& text) {
 std::string BlockId(std::size_t number) {
   std::string digits = std::to_string(number);
   digits.insert(0, 8 - std::min<std::size_t>(digits.size(), 8), '0');
-  return ToBase64(digits);
+  return EncodeBase64(digits);
 }
 
 // AzureUpload: sends blocks, and commits them at the end. Uncommitted blocks are invisible.
@@ -181,8 +183,8 @@ class AzureStore final : public PagedStore {
 
 Result<std::unique_ptr<ObjectStore>> MakeAzureStore(AzureOptions options) {
   options.prefix = WithoutSlashes(options.prefix);
-  options.key = Trim(options.key);
-  options.sas_token = Trim(options.sas_token);
+  options.key = strings::Trim(options.key);
+  options.sas_token = strings::Trim(options.sas_token);
   if (options.sas_token.starts_with('?')) options.sas_token.erase(0, 1);
   if (options.account.empty() || options.container.empty()) {
     return Error{

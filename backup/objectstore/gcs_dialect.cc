@@ -4,6 +4,7 @@
 
 #include "backup/objectstore/json_fields.h"
 #include "backup/objectstore/s3_text.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -32,7 +33,7 @@ class GcsDialect final : public Dialect {
     if (!answer.ok()) {  // for example the plain-text response to an upload
       const bool words = response.body.find('<') == std::string::npos;
       return MakeFailure(request, response.status, "",
-                         words ? std::string(Trim(response.body)) : "");
+                         words ? std::string(strings::Trim(response.body)) : "");
     }
     return MakeFailure(request, response.status, answer->Text("error.errors.0.reason"),
                        answer->Text("error.message"));

@@ -8,7 +8,9 @@
 #include "backup/objectstore/instant.h"
 #include "backup/objectstore/json_fields.h"
 #include "backup/objectstore/s3_text.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/signature.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -62,13 +64,14 @@ struct FileIdentity {
                                R"(,"scope":)" + QuoteJson(kScope) + R"(,"aud":)" + QuoteJson(url) +
                                R"(,"iat":)" + std::to_string(now.count()) + R"(,"exp":)" +
                                std::to_string((now + kAssertionLife).count()) + "}";
-    const std::string text = ToBase64Url(header) + "." + ToBase64Url(claims);
+    const std::string text =
+        EncodeBase64(header, Base64::kUrl) + "." + EncodeBase64(claims, Base64::kUrl);
     const auto signature = SignRs256(file.Text("private_key"), text);
     if (!signature.ok()) return Annotate(signature.error(), path);
     const auto response =
         TRY(Post(url, kFormType,
                  FormOf({{"grant_type", "urn:ietf:params:oauth:grant-type:jwt-bearer"},
-                         {"assertion", text + "." + ToBase64Url(*signature)}})));
+                         {"assertion", text + "." + EncodeBase64(*signature, Base64::kUrl)}})));
     return ReadBearerToken(response, url, clock);
   }
 
@@ -98,14 +101,14 @@ struct FileIdentity {
 
   // Reads the external identity's token from its file.
   Result<std::string> ReadSubject(const JsonFields& file) const {
-    if (!token_file.empty()) return std::string(Trim(TRY(io::ReadFile(disk, token_file))));
+    if (!token_file.empty()) return std::string(strings::Trim(TRY(io::ReadFile(disk, token_file))));
     const std::string from = file.Text("credential_source.file");
     if (from.empty()) {
       return Error{Code::kInvalidArgument,
                    path + ": only a credential_source with a file is supported"};
     }
     if (file.Text("credential_source.format.type") != "json") {
-      return std::string(Trim(TRY(io::ReadFile(disk, from))));
+      return std::string(strings::Trim(TRY(io::ReadFile(disk, from))));
     }
     return TRY(ReadJson(disk, from))
         .Text(file.Text("credential_source.format.subject_token_field_name"));
@@ -136,7 +139,7 @@ struct MetadataIdentity {
 Result<TokenSource> FindGoogleIdentity(io::Disk& disk, const io::Clock& clock,
                                        const Environment& environment, bool instance_metadata) {
   const auto variable = [&](const char* name) {
-    return std::string(Trim(environment(name).value_or("")));
+    return std::string(strings::Trim(environment(name).value_or("")));
   };
   std::string path = variable(backup_contract::kGoogleCredentialsVariable);
   if (!path.empty()) {

@@ -6,6 +6,7 @@
 #include "backup/objectstore/json_fields.h"
 #include "backup/objectstore/s3_text.h"
 #include "backup/objectstore/xml_element.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::backup::objectstore {
 namespace {
@@ -35,7 +36,7 @@ class PlainDialect final : public Dialect {
       code = FirstText(*json, {"code", "Code", "error", "error.status"});
       message = FirstText(*json, {"message", "Message", "error_description", "error.message"});
     } else if (code.empty() && body.find('<') == std::string::npos) {
-      message = Trim(std::string_view(body).substr(0, kWordsMax));
+      message = strings::Trim(std::string_view(body).substr(0, kWordsMax));
     }
     return MakeFailure(request, response.status, code, message);
   }

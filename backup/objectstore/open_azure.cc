@@ -7,6 +7,7 @@
 #include "backup/objectstore/azure_store.h"
 #include "backup/objectstore/identity_http.h"
 #include "backup/objectstore/s3_text.h"
+#include "foundation/base/strings.h"
 #include "foundation/io/real_clock.h"
 
 namespace quorate::backup::objectstore {
@@ -23,7 +24,7 @@ struct WorkloadIdentity {
   std::string token_file;
 
   Result<Expiring<std::string>> operator()() const {
-    const std::string token(Trim(TRY(io::ReadFile(disk, token_file))));
+    const std::string token(strings::Trim(TRY(io::ReadFile(disk, token_file))));
     const std::string form =
         FormOf({{"client_id", client},
                 {"scope", kStorageScope},
@@ -58,7 +59,7 @@ Result<std::unique_ptr<ObjectStore>> OpenAzure(const StoreFlags& flags, io::Disk
                                                const Environment& environment) {
   static const io::RealClock clock;
   const auto variable = [&](const char* name) {
-    return std::string(Trim(environment(name).value_or("")));
+    return std::string(strings::Trim(environment(name).value_or("")));
   };
   AzureOptions options;
   std::string address = flags.store.substr(kAzureScheme.size());

@@ -7,6 +7,7 @@
 #include "backup/objectstore/gcs_store.h"
 #include "backup/objectstore/google_identity.h"
 #include "backup/objectstore/s3_text.h"
+#include "foundation/base/strings.h"
 #include "foundation/io/real_clock.h"
 
 namespace quorate::backup::objectstore {
@@ -20,7 +21,7 @@ Result<std::unique_ptr<ObjectStore>> OpenGcs(const StoreFlags& flags, io::Disk& 
   options.bucket = address.substr(0, slash);
   options.prefix = address.substr(slash);
   options.endpoint = flags.gcs_endpoint;
-  std::string emulator(Trim(environment("STORAGE_EMULATOR_HOST").value_or("")));
+  std::string emulator(strings::Trim(environment("STORAGE_EMULATOR_HOST").value_or("")));
   if (!emulator.empty()) {
     options.endpoint = IsWebAddress(emulator) ? emulator : "http://" + emulator;
     return MakeGcsStore(std::move(options));

@@ -8,6 +8,7 @@
 #include "backup/objectstore/aws_signature.h"
 #include "backup/objectstore/s3_text.h"
 #include "backup/objectstore/xml_element.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/content_md5.h"
 #include "foundation/base/digest.h"
@@ -75,7 +76,7 @@ class S3Dialect final : public Dialect {
     if (md5_ && !request.body.empty()) headers["content-md5"] = ContentMd5(request.body);
     // In a POST, this header would stand for the checksum of the whole object.
     const bool stored = std::string_view(request.method) == "PUT";
-    if (!md5_ && stored) headers["x-amz-checksum-sha256"] = ToBase64(digest);
+    if (!md5_ && stored) headers["x-amz-checksum-sha256"] = EncodeBase64(digest);
     if (!anonymous_) {
       const AwsKeys keys = TRY(keys_.Current());
       headers = SignForAws({.method = request.method,

@@ -12,6 +12,7 @@
 #include "backup/objectstore/store_http.h"
 #include "backup/objectstore/xml_element.h"
 #include "foundation/base/content_md5.h"
+#include "foundation/base/strings.h"
 #include "foundation/io/real_clock.h"
 
 namespace quorate::backup::objectstore {
@@ -275,7 +276,7 @@ class S3Store final : public PagedStore {
 
 // All these texts become parts of a URL or a header, where a line break would add another header.
 Status Clean(std::string& text, const char* name) {
-  text = Trim(text);
+  text = strings::Trim(text);
   const auto bad = [](unsigned char c) { return c <= ' ' || c == 0x7f; };
   if (std::none_of(text.begin(), text.end(), bad)) return {};
   return Error{Code::kInvalidArgument,

@@ -38,12 +38,6 @@ std::string CanonicalQuery(const std::map<std::string, std::string>& parameters)
   return out;
 }
 
-std::string_view Trim(std::string_view text) {
-  constexpr std::string_view kBlank = " \t\r\n\v\f";
-  text.remove_prefix(std::min(text.find_first_not_of(kBlank), text.size()));
-  return text.substr(0, text.find_last_not_of(kBlank) + 1);
-}
-
 std::string WithoutSlashes(std::string_view text) {
   text.remove_prefix(std::min(text.find_first_not_of('/'), text.size()));
   return std::string(text.substr(0, text.find_last_not_of('/') + 1));

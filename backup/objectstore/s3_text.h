@@ -12,8 +12,6 @@ std::string UriEncode(std::string_view text, bool keep_slash);
 // "a=1&b=x%2Fy": sorted by name, always with an equals sign. The signature covers this form.
 std::string CanonicalQuery(const std::map<std::string, std::string>& parameters);
 
-// Removes the blanks and line ends around the text.
-std::string_view Trim(std::string_view text);
 // Removes the slashes at both ends.
 std::string WithoutSlashes(std::string_view text);
 // "prefix/key"; the key alone if there is no prefix.

@@ -9,6 +9,7 @@
 #include "ctl/backup_commands/restore_receipt.h"
 #include "ctl/backup_commands/restore_source.h"
 #include "ctl/backup_commands/second_store.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/signature.h"
 #include "foundation/etcdclient/client.h"
 #include "foundation/etcdclient/key_range.h"
@@ -40,7 +41,7 @@ Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::s
   }
   std::vector<std::string> keys;
   for (std::size_t i = 1; i < words.size(); ++i) {
-    const auto key = own.base64 ? FromBase64(words[i]) : std::optional(words[i]);
+    const auto key = own.base64 ? DecodeBase64(words[i]) : std::optional(words[i]);
     if (!key) return Error{Code::kInvalidArgument, "\"" + words[i] + "\" is not base64"};
     keys.push_back(*key);
   }

@@ -9,6 +9,7 @@
 
 #include "ctl/cli/numbers.h"
 #include "ctl/output/text.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::ctl::cli {
 namespace {
@@ -24,13 +25,6 @@ std::string NameOf(const Path& path) {
   std::string name;
   for (const Command* command : path) name += (name.empty() ? "" : " ") + command->name;
   return name;
-}
-
-std::string Lower(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c + 32);
-  }
-  return text;
 }
 
 const Flag* FindFlag(const Path& path, std::string_view name) {
@@ -94,8 +88,9 @@ Error UnknownCommand(const Path& path, const std::string& typed) {
       "unknown command " + output::Quote(typed) + " for " + output::Quote(NameOf(path)) + "\n";
   std::string meant;
   for (const Command& command : path.back()->commands) {
-    const bool close = Distance(Lower(typed), command.name) <= 2;
-    if (close || command.name.starts_with(Lower(typed))) meant += "\t" + command.name + "\n";
+    const bool close = Distance(strings::ToLower(typed), command.name) <= 2;
+    if (close || command.name.starts_with(strings::ToLower(typed)))
+      meant += "\t" + command.name + "\n";
   }
   if (!meant.empty()) text += "\nDid you mean this?\n" + meant + "\n";
   return UsageError(text + "Run '" + NameOf(path) + " --help' for usage.");
@@ -142,7 +137,7 @@ struct Setter {
   Status operator()(std::vector<std::string>* target) const {
     if (!again) target->clear();
     if (text.empty()) return {};
-    for (auto& one : output::Split(text, ',')) target->push_back(std::move(one));
+    for (auto& one : strings::Split(text, ',')) target->push_back(std::move(one));
     return {};
   }
 };

@@ -4,6 +4,7 @@
 #include <ostream>
 #include <utility>
 
+#include "foundation/base/strings.h"
 #include "foundation/etcdclient/client.h"
 #include "foundation/tls/certificate.h"
 
@@ -12,12 +13,6 @@ namespace {
 
 std::chrono::milliseconds Milliseconds(std::chrono::nanoseconds duration) {
   return std::chrono::ceil<std::chrono::milliseconds>(duration);
-}
-
-std::string Trimmed(const std::string& text) {
-  const auto begin = text.find_first_not_of(" \t\r\n");
-  if (begin == std::string::npos) return "";
-  return text.substr(begin, text.find_last_not_of(" \t\r\n") - begin + 1);
 }
 
 // Without the dot at the end of the host, which TLS servers refuse in the name that a client sends.
@@ -36,7 +31,8 @@ Session::~Session() = default;
 std::vector<std::string> Session::Endpoints() const {
   std::vector<std::string> endpoints;
   endpoints.reserve(flags_.endpoints.size());
-  for (const auto& endpoint : flags_.endpoints) endpoints.push_back(Trimmed(endpoint));
+  for (const auto& endpoint : flags_.endpoints)
+    endpoints.push_back(std::string(strings::Trim(endpoint)));
   return endpoints;
 }
 

@@ -7,6 +7,7 @@
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/strings.h"
 #include "foundation/etcdclient/client.h"
 
 namespace quorate::ctl::etcd_commands {
@@ -50,7 +51,7 @@ cli::Exit MoveLeader(cli::Session& session, const MaintenanceFlags& flags) {
     return cli::Exit::Ok();
   }
   return cli::Exit::BadArguments("no leader endpoint given at [" +
-                                 output::Join(session.Endpoints(), " ") + "]");
+                                 strings::Join(session.Endpoints(), " ") + "]");
 }
 
 cli::Exit AlarmList(cli::Session& session, const MaintenanceFlags& flags) {

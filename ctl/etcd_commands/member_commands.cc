@@ -5,6 +5,7 @@
 #include "ctl/etcd_commands/commands.h"
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
+#include "foundation/base/strings.h"
 #include "foundation/etcdclient/client.h"
 #include "server/membership/initial_cluster.h"
 
@@ -32,7 +33,7 @@ Result<MemberId> ParseMember(const std::vector<std::string>& words) {
 Result<std::vector<std::string>> ParseUrls(const std::string& list) {
   const auto checked = server::membership::ParseUrls(list);
   if (!checked.ok()) return checked.error();
-  return output::Split(list, ',');
+  return strings::Split(list, ',');
 }
 
 // If one of the words is a URL, the user probably forgot --peer-urls.
@@ -75,7 +76,7 @@ cli::Exit UpdateMember(cli::Session& session, const MemberFlags& flags) {
   if (flags.peer_urls.empty()) return cli::Exit::BadArguments("member peer urls not provided");
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
-  const auto response = (*client)->MemberUpdate(*id, output::Split(flags.peer_urls, ','));
+  const auto response = (*client)->MemberUpdate(*id, strings::Split(flags.peer_urls, ','));
   if (!response.ok()) return cli::Exit::Failed(response.error());
   return session.Show(output::PrintMemberUpdate(session.style(), id->value, *response));
 }

@@ -6,6 +6,7 @@
 #include "ctl/etcd_commands/commands.h"
 #include "ctl/etcd_commands/operations.h"
 #include "ctl/output/text.h"
+#include "foundation/base/strings.h"
 #include "foundation/etcdclient/watch.h"
 
 namespace quorate::ctl::etcd_commands {
@@ -36,7 +37,7 @@ struct MirrorFlags {
 // The session's flags, changed so that they lead to the other cluster.
 cli::GlobalFlags DestinationFlags(cli::Session& session, const MirrorFlags& flags) {
   cli::GlobalFlags destination = session.flags();
-  destination.endpoints = output::Split(flags.words[0], ',');
+  destination.endpoints = strings::Split(flags.words[0], ',');
   destination.insecure_transport =
       flags.dest_insecure_transport && !flags.no_dest_insecure_transport;
   destination.cert = flags.dest_cert;

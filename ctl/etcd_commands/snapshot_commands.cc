@@ -11,6 +11,7 @@
 #include "ctl/etcd_commands/commands.h"
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
+#include "foundation/base/strings.h"
 #include "foundation/etcdclient/snapshot.h"
 
 namespace quorate::ctl::etcd_commands {
@@ -60,7 +61,7 @@ cli::Exit SaveSnapshot(cli::Session& session, const std::vector<std::string>& wo
   if (endpoints.size() != 1) {
     return cli::Exit::Fail(cli::kExitInterrupted,
                            "snapshot must be requested to one selected node, not multiple [" +
-                               output::Join(endpoints, " ") + "]");
+                               strings::Join(endpoints, " ") + "]");
   }
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());

@@ -7,17 +7,12 @@
 
 #include "ctl/cli/numbers.h"
 #include "ctl/output/text.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::ctl::etcd_commands {
 namespace {
 
 using etcdserverpb::Compare;
-
-std::string_view Trim(std::string_view text) {
-  const auto begin = text.find_first_not_of(" \t\r\n\v\f");
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(" \t\r\n\v\f") - begin + 1);
-}
 
 // Removes the blanks of all scripts around a line, because a line copied from a web page may end in
 // an invisible one.
@@ -27,7 +22,7 @@ std::string_view TrimLine(std::string_view line) {
       "\u2005", "\u2006", "\u2007", "\u2008", "\u2009",  "\u200a", "\u2028",
       "\u2029", "\u202f", "\u205f", "\u3000", "\xc2\x85"};
   for (bool found = true; found;) {
-    line = Trim(line);
+    line = strings::Trim(line);
     found = false;
     for (const std::string_view blank : kWide) {
       const bool first = line.starts_with(blank);
@@ -96,10 +91,10 @@ std::size_t QuotedEnd(std::string_view line, std::size_t begin) {
 
 // Takes one operand of a condition off the front: quoted, or everything up to `end`.
 std::optional<std::string> TakeOperand(std::string_view& text, char end) {
-  text = Trim(text);
+  text = strings::Trim(text);
   std::size_t length = std::min(text.find(end), text.size());
   if (!text.starts_with('"') && !text.starts_with('`')) {
-    std::string operand(Trim(text.substr(0, length)));
+    std::string operand(strings::Trim(text.substr(0, length)));
     text.remove_prefix(length);
     return operand;
   }
@@ -194,14 +189,14 @@ Result<Compare> ParseCompare(const std::string& line) {
   const std::string name(rest.substr(0, open));
   rest.remove_prefix(open + 1);
   const auto key = TakeOperand(rest, ')');
-  rest = Trim(rest);
+  rest = strings::Trim(rest);
   if (!key.has_value() || !rest.starts_with(')')) return malformed;
-  rest = Trim(rest.substr(1));
+  rest = strings::Trim(rest.substr(1));
   const auto sign = rest.substr(0, rest.find_first_of(" \t\"`"));
   rest.remove_prefix(sign.size());
   const auto value = TakeOperand(rest, '\0');
-  if (!value.has_value() || !Trim(rest).empty()) return malformed;
-  const auto target = CompareTargetOf(Trim(name));
+  if (!value.has_value() || !strings::Trim(rest).empty()) return malformed;
+  const auto target = CompareTargetOf(strings::Trim(name));
   if (!target.has_value()) {
     return Error{malformed.code, malformed.message + " (unknown target " + name + ")"};
   }

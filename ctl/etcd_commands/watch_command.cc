@@ -12,6 +12,7 @@
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
 #include "foundation/base/mutex.h"
+#include "foundation/base/strings.h"
 #include "foundation/etcdclient/watch.h"
 
 namespace quorate::ctl::etcd_commands {
@@ -79,7 +80,7 @@ cli::Exit RunFor(cli::Session& session, const std::vector<std::string>& command,
       std::vector<std::string> quoted;
       quoted.reserve(command.size());
       for (const auto& word : command) quoted.push_back(output::Quote(word));
-      session.err() << "command [" << output::Join(quoted, " ") << "] error (exit status " << code
+      session.err() << "command [" << strings::Join(quoted, " ") << "] error (exit status " << code
                     << ")\n";
       return cli::Exit::Fail(cli::kExitError, "");
     }

@@ -6,6 +6,7 @@
 #include <set>
 
 #include "ctl/output/text.h"
+#include "foundation/base/base64.h"
 
 namespace quorate::ctl::output {
 namespace {
@@ -55,7 +56,7 @@ std::string Value(const Message& message, const FieldDescriptor& field, int inde
     case FieldDescriptor::CPPTYPE_STRING: {
       const std::string text = one ? reflection.GetString(message, &field)
                                    : reflection.GetRepeatedString(message, &field, index);
-      return HoldsBytes(field) ? '"' + Base64(text) + '"' : JsonString(text);
+      return HoldsBytes(field) ? '"' + EncodeBase64(text) + '"' : JsonString(text);
     }
     case FieldDescriptor::CPPTYPE_MESSAGE:
       return GoJson(one ? reflection.GetMessage(message, &field)

@@ -6,6 +6,7 @@
 #include "ctl/output/text.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/duration.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::ctl::output {
 namespace {
@@ -44,7 +45,7 @@ std::vector<std::string> StatusRow(const EndpointStatus& row) {
           std::to_string(status.raftterm()),
           std::to_string(status.raftindex()),
           std::to_string(status.raftappliedindex()),
-          Join(Errors(status), ", "),
+          strings::Join(Errors(status), ", "),
           status.downgradeinfo().targetversion(),
           YesNo(status.downgradeinfo().enabled())};
 }
@@ -59,7 +60,7 @@ std::string StatusFields(const Style& style, const EndpointStatus& row) {
          FieldLine("IsLearner", status.islearner()) + FieldLine("RaftIndex", status.raftindex()) +
          FieldLine("RaftTerm", status.raftterm()) +
          FieldLine("RaftAppliedIndex", status.raftappliedindex()) +
-         FieldLineRaw("Errors", "[" + Join(Errors(status), " ") + "]") +
+         FieldLineRaw("Errors", "[" + strings::Join(Errors(status), " ") + "]") +
          FieldLine("Endpoint", std::string_view(row.endpoint)) +
          FieldLine("DowngradeTargetVersion",
                    std::string_view(status.downgradeinfo().targetversion())) +
@@ -68,7 +69,7 @@ std::string StatusFields(const Style& style, const EndpointStatus& row) {
 
 std::string SimpleRows(const std::vector<std::vector<std::string>>& rows) {
   std::string out;
-  for (const auto& row : rows) out += Join(row, ", ") + "\n";
+  for (const auto& row : rows) out += strings::Join(row, ", ") + "\n";
   return out;
 }
 
@@ -214,7 +215,7 @@ Result<std::string> PrintFileHash(const Style& style, const FileHash& hash) {
                                           std::to_string(hash.compact_revision)};
   switch (style.format) {
     case Format::kSimple:
-      return Join(cells, ", ") + "\n";
+      return strings::Join(cells, ", ") + "\n";
     case Format::kJson:
       return "{\"hash\":" + cells[0] + ",\"hashRevision\":" + cells[1] +
              ",\"compactRevision\":" + cells[2] + "}\n";

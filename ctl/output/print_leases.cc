@@ -3,6 +3,8 @@
 #include "ctl/output/go_json.h"
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
+#include "foundation/base/base64.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::ctl::output {
 namespace {
@@ -71,15 +73,15 @@ Result<std::string> PrintLeaseTimeToLive(const Style& style, bool keys,
                       std::to_string(response.grantedttl()) + "s), remaining(" +
                       std::to_string(response.ttl()) + "s)";
     if (keys) {
-      out +=
-          ", attached keys([" + Join({response.keys().begin(), response.keys().end()}, " ") + "])";
+      out += ", attached keys([" +
+             strings::Join({response.keys().begin(), response.keys().end()}, " ") + "])";
     }
     return out + "\n";
   }
   if (style.format == Format::kJson) {
     std::string list;
     for (const auto& key : response.keys()) {
-      list += (list.empty() ? "\"" : ",\"") + Base64(key) + "\"";
+      list += (list.empty() ? "\"" : ",\"") + EncodeBase64(key) + "\"";
     }
     return JsonBesideHeader(response.header(),
                             "\"id\":" + std::to_string(response.id()) +

@@ -4,6 +4,7 @@
 #include "ctl/output/table.h"
 #include "ctl/output/text.h"
 #include "foundation/base/bytes.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::ctl::output {
 namespace {
@@ -17,16 +18,12 @@ std::string Changed(std::uint64_t id, std::string_view how,
 }
 
 template <typename Strings>
-std::string Joined(const Strings& strings, std::string_view separator) {
-  return Join({strings.begin(), strings.end()}, separator);
-}
-
 std::vector<std::string> Row(const Member& member) {
   return {ToHex(member.id()),
           member.name().empty() ? "unstarted" : "started",
           member.name(),
-          Joined(member.peerurls(), ","),
-          Joined(member.clienturls(), ","),
+          strings::Join(member.peerurls(), ","),
+          strings::Join(member.clienturls(), ","),
           member.islearner() ? "true" : "false"};
 }
 
@@ -40,8 +37,9 @@ std::string JoinEnvironment(const etcdserverpb::MemberAddResponse& response,
       cluster.push_back((added ? name : member.name()) + "=" + url);
     }
   }
-  return "\nETCD_NAME=\"" + name + "\"\nETCD_INITIAL_CLUSTER=\"" + Join(cluster, ",") +
-         "\"\nETCD_INITIAL_ADVERTISE_PEER_URLS=\"" + Joined(response.member().peerurls(), ",") +
+  return "\nETCD_NAME=\"" + name + "\"\nETCD_INITIAL_CLUSTER=\"" + strings::Join(cluster, ",") +
+         "\"\nETCD_INITIAL_ADVERTISE_PEER_URLS=\"" +
+         strings::Join(response.member().peerurls(), ",") +
          "\"\nETCD_INITIAL_CLUSTER_STATE=\"existing\"\n";
 }
 
@@ -124,7 +122,7 @@ Result<std::string> PrintMembers(const Style& style,
   }
   if (style.format == Format::kSimple) {
     std::string out;
-    for (const auto& row : rows) out += Join(row, ", ") + "\n";
+    for (const auto& row : rows) out += strings::Join(row, ", ") + "\n";
     return out;
   }
   if (style.format == Format::kJson && style.hex) return MembersHexJson(response);

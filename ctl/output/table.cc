@@ -4,6 +4,7 @@
 
 #include "ctl/output/text.h"
 #include "foundation/base/check.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::ctl::output {
 namespace {
@@ -90,7 +91,7 @@ Result<std::string> PrintRows(const Style& style, const std::vector<std::string>
   std::string lines;
   for (std::vector<std::string> row : rows) {
     if (!row.empty() && row.back().empty()) row.pop_back();
-    lines += Join(row, ", ") + "\n";
+    lines += strings::Join(row, ", ") + "\n";
   }
   return lines;
 }

@@ -270,39 +270,4 @@ std::string EscapeHex(std::string_view bytes) {
   return out;
 }
 
-std::string Base64(std::string_view bytes) {
-  static constexpr std::string_view kAlphabet =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    const std::size_t left = bytes.size() - i;
-    const unsigned group = (Byte(bytes[i]) << 16U) | (left > 1 ? Byte(bytes[i + 1]) << 8U : 0U) |
-                           (left > 2 ? Byte(bytes[i + 2]) : 0U);
-    out += kAlphabet[group >> 18U];
-    out += kAlphabet[(group >> 12U) & 63U];
-    out += left > 1 ? kAlphabet[(group >> 6U) & 63U] : '=';
-    out += left > 2 ? kAlphabet[group & 63U] : '=';
-  }
-  return out;
-}
-
-std::string Join(const std::vector<std::string>& parts, std::string_view separator) {
-  std::string out;
-  for (std::size_t i = 0; i < parts.size(); ++i) {
-    if (i > 0) out += separator;
-    out += parts[i];
-  }
-  return out;
-}
-
-std::vector<std::string> Split(std::string_view text, char separator) {
-  std::vector<std::string> parts;
-  while (true) {
-    const std::size_t at = text.find(separator);
-    parts.emplace_back(text.substr(0, at));
-    if (at == std::string_view::npos) return parts;
-    text.remove_prefix(at + 1);
-  }
-}
-
 }  // namespace quorate::ctl::output

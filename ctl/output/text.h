@@ -33,9 +33,4 @@ std::string ZeroHex(std::uint64_t number);
 // Each byte as "\x6b".
 std::string EscapeHex(std::string_view bytes);
 
-std::string Base64(std::string_view bytes);
-
-std::string Join(const std::vector<std::string>& parts, std::string_view separator);
-std::vector<std::string> Split(std::string_view text, char separator);
-
 }  // namespace quorate::ctl::output

@@ -19,11 +19,4 @@ std::string HmacSha256(std::string_view key, std::string_view text);
 // kInvalidArgument when the PEM text is no RSA key; the error's text never contains the key.
 Result<std::string> SignRs256(const std::string& private_key_pem, std::string_view text);
 
-// The usual alphabet, with padding.
-std::string ToBase64(std::string_view bytes);
-// The alphabet for URLs ("-" and "_"), without padding.
-std::string ToBase64Url(std::string_view bytes);
-// Takes the usual alphabet with padding; nullopt for any other text.
-std::optional<std::string> FromBase64(std::string_view text);
-
 }  // namespace quorate

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "foundation/base/base64.h"
 #include "foundation/io/real_disk.h"
 
 namespace quorate::tls {
@@ -69,16 +70,11 @@ Result<PemBlock> DecodeBlock(const std::string& label, std::string_view body) {
   block.encrypted =
       label.starts_with("ENCRYPTED ") || body.find("Proc-Type:") != std::string_view::npos;
   if (block.encrypted) return block;
-  const std::string base64 = Base64Of(body);
-  block.content.resize(base64.size() / 4 * 3);
-  const int size = EVP_DecodeBlock(reinterpret_cast<unsigned char*>(block.content.data()),
-                                   reinterpret_cast<const unsigned char*>(base64.data()),
-                                   static_cast<int>(base64.size()));
-  if (size <= 0 || base64.size() % 4 != 0) {
+  std::optional<std::string> content = DecodeBase64(Base64Of(body));
+  if (!content || content->empty()) {
     return Damaged("the " + label + " in it is damaged: its text is not base64; save it again");
   }
-  const std::size_t padding = base64.size() - 1 - base64.find_last_not_of('=');
-  block.content.resize(static_cast<std::size_t>(size) - std::min<std::size_t>(padding, 2));
+  block.content = std::move(*content);
   return block;
 }
 

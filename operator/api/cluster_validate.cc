@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "foundation/base/strings.h"
 #include "operator/api/check.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/extra_args.h"
@@ -59,14 +60,6 @@ bool IsLabelKey(std::string_view key) {
   }
 }
 
-// Kubernetes ignores the case of letters in the key of an annotation.
-std::string LowerCase(std::string text) {
-  for (char& c : text) {
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  }
-  return text;
-}
-
 void CheckLabels(Check& check, const Labels& labels, std::string_view path, std::string_view what) {
   const bool good = std::all_of(labels.begin(), labels.end(), [](const auto& label) {
     return IsLabelKey(label.first) && IsLabelValue(label.second);
@@ -80,8 +73,9 @@ void CheckLabels(Check& check, const Labels& labels, std::string_view path, std:
 
 void CheckAnnotations(Check& check, const Labels& annotations, std::string_view path,
                       std::string_view what) {
-  const bool good = std::all_of(annotations.begin(), annotations.end(),
-                                [](const auto& one) { return IsLabelKey(LowerCase(one.first)); });
+  const bool good = std::all_of(annotations.begin(), annotations.end(), [](const auto& one) {
+    return IsLabelKey(strings::ToLower(one.first));
+  });
   check.KubernetesWants(good, path,
                         std::string(what) +
                             " must have valid Kubernetes keys, such as example.com/owner; "

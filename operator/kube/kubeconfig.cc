@@ -76,7 +76,7 @@ Result<Material> MaterialOf(const Entry& entry, const std::string& key) {
   Material material;
   const std::string data = Scalar(entry.node, (key + "-data").c_str());
   if (!data.empty()) {
-    auto decoded = DecodeBase64(data);
+    auto decoded = DecodeLenientBase64(data);
     if (!decoded) return Bad(key + "-data is not base64; copy it again from its source");
     material.inline_text = std::move(*decoded);
     return material;

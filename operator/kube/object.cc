@@ -5,6 +5,8 @@
 #include <cstdio>
 #include <set>
 
+#include "foundation/base/strings.h"
+
 namespace quorate::op::kube {
 namespace {
 
@@ -42,12 +44,6 @@ bool TakeChar(std::string_view& text, char c) {
   return true;
 }
 
-std::string_view Trim(std::string_view text) {
-  while (!text.empty() && text.front() == ' ') text.remove_prefix(1);
-  while (!text.empty() && text.back() == ' ') text.remove_suffix(1);
-  return text;
-}
-
 // The requirements of a selector, split at the commas outside parentheses.
 std::vector<std::string_view> SplitSelector(std::string_view selector) {
   std::vector<std::string_view> parts;
@@ -58,7 +54,7 @@ std::vector<std::string_view> SplitSelector(std::string_view selector) {
     if (c == '(') ++depth;
     if (c == ')') --depth;
     if (c == ',' && (depth == 0 || i == selector.size())) {
-      parts.push_back(Trim(selector.substr(begin, i - begin)));
+      parts.push_back(strings::Trim(selector.substr(begin, i - begin), " "));
       begin = i + 1;
     }
   }
@@ -67,7 +63,7 @@ std::vector<std::string_view> SplitSelector(std::string_view selector) {
 
 // "(a, b)" -> {"a", "b"}; nullopt when the parentheses are missing.
 std::optional<std::set<std::string, std::less<>>> ParseSet(std::string_view text) {
-  text = Trim(text);
+  text = strings::Trim(text, " ");
   if (text.size() < 2 || text.front() != '(' || text.back() != ')') return std::nullopt;
   std::set<std::string, std::less<>> values;
   for (const auto part : SplitSelector(text.substr(1, text.size() - 2))) values.emplace(part);
@@ -76,17 +72,17 @@ std::optional<std::set<std::string, std::less<>>> ParseSet(std::string_view text
 
 bool RequirementHolds(const std::map<std::string, std::string>& labels, std::string_view part) {
   const auto value = [&labels](std::string_view key) {
-    const auto it = labels.find(std::string(Trim(key)));
+    const auto it = labels.find(std::string(strings::Trim(key, " ")));
     return it == labels.end() ? std::optional<std::string>() : it->second;
   };
   if (part.front() == '!') return !value(part.substr(1)).has_value();
   if (const auto at = part.find("!="); at != std::string_view::npos) {
-    return value(part.substr(0, at)) != std::string(Trim(part.substr(at + 2)));
+    return value(part.substr(0, at)) != std::string(strings::Trim(part.substr(at + 2), " "));
   }
   if (const auto at = part.find('='); at != std::string_view::npos) {
     std::string_view wanted = part.substr(at + 1);
     TakeChar(wanted, '=');
-    return value(part.substr(0, at)) == std::string(Trim(wanted));
+    return value(part.substr(0, at)) == std::string(strings::Trim(wanted, " "));
   }
   for (const bool negated : {true, false}) {
     const std::string_view word = negated ? " notin " : " in ";
@@ -271,7 +267,7 @@ std::optional<std::chrono::system_clock::time_point> ParseTime(std::string_view 
 }
 
 bool LabelsMatch(const std::map<std::string, std::string>& labels, std::string_view selector) {
-  if (Trim(selector).empty()) return true;
+  if (strings::Trim(selector, " ").empty()) return true;
   for (const auto part : SplitSelector(selector)) {
     if (part.empty() || !RequirementHolds(labels, part)) return false;
   }

@@ -14,6 +14,7 @@
 #include <mutex>
 #include <optional>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/log.h"
 #include "foundation/base/mutex.h"
 #include "foundation/io/clock.h"
@@ -70,10 +71,6 @@ Error FromException(const std::exception& e, bool cancelled) {
 Error BadServer(const std::string& server, const std::exception& e) {
   return Error{Code::kInvalidArgument,
                "server '" + server + "': " + e.what() + "; it must be a URL"};
-}
-
-std::string EncodeBase64(const std::string& text) {
-  return utility::conversions::to_base64(std::vector<unsigned char>(text.begin(), text.end()));
 }
 
 HttpResponse HeadOf(const http_response& answer) {

@@ -15,7 +15,7 @@
 namespace quorate::op::kube {
 
 // Takes both alphabets of base64, and line breaks. nullopt: another character is in the text.
-std::optional<std::string> DecodeBase64(std::string_view text);
+std::optional<std::string> DecodeLenientBase64(std::string_view text);
 
 // The plain value of this key; "": there is none, or it is damaged.
 std::string SecretValue(const Json& secret, const std::string& key);

@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "foundation/base/strings.h"
+
 namespace quorate::op::schedule {
 namespace {
 
@@ -44,16 +46,6 @@ Error Wrong(const FieldKind& kind, std::string_view text) {
                                       ", with lists (1,2), ranges (1-5) and steps (*/5)"};
 }
 
-std::vector<std::string_view> SplitAt(std::string_view text, char separator) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const auto at = text.find(separator);
-    parts.push_back(text.substr(0, at));
-    if (at == std::string_view::npos) return parts;
-    text.remove_prefix(at + 1);
-  }
-}
-
 std::optional<int> ToNumber(std::string_view text) {
   if (text.empty() || text.size() > 4) return std::nullopt;
   int number = 0;
@@ -71,7 +63,7 @@ std::optional<int> ToValue(const FieldKind& kind, std::string_view text) {
   }
   if (text.size() != 3) return std::nullopt;
   std::string word(text);
-  for (char& c : word) c = static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+  word = strings::ToUpper(word);
   for (std::size_t i = 0; i < kind.words.size(); i += 3) {
     if (kind.words.substr(i, 3) == word) return kind.min + static_cast<int>(i / 3);
   }
@@ -105,7 +97,7 @@ Status AddPart(const FieldKind& kind, std::string_view part, Set add) {
 
 template <typename Set>
 Status AddField(const FieldKind& kind, std::string_view field, Set add) {
-  for (const std::string_view part : SplitAt(field, ',')) TRY(AddPart(kind, part, add));
+  for (const std::string_view part : strings::Split(field, ',')) TRY(AddPart(kind, part, add));
   return {};
 }
 
@@ -113,18 +105,16 @@ bool BeginsWithStar(std::string_view field) {
   return field.starts_with('*') || field == "?";
 }
 
-std::vector<std::string_view> Words(std::string_view text) {
-  std::vector<std::string_view> words;
-  for (const std::string_view word : SplitAt(text, ' ')) {
-    if (!word.empty()) words.push_back(word);
-  }
+std::vector<std::string> Words(std::string_view text) {
+  std::vector<std::string> words = strings::Split(text, ' ');
+  std::erase(words, "");
   return words;
 }
 
 }  // namespace
 
 Result<Cron> Cron::Parse(std::string_view text) {
-  std::vector<std::string_view> words = Words(text);
+  std::vector<std::string> words = Words(text);
   Cron cron;
   if (words.size() == 2 && words[0] == "@every") {
     const auto period = api::ParseDuration(words[1]);
@@ -140,17 +130,16 @@ Result<Cron> Cron::Parse(std::string_view text) {
                                     [&](const auto& known) { return known.first == words[0]; });
     if (found == kNames.end()) {
       return Error{Code::kInvalidArgument,
-                   "schedule: unknown name \"" + std::string(words[0]) +
+                   "schedule: unknown name \"" + words[0] +
                        "\"; use @yearly, @monthly, @weekly, @daily, @hourly or @every 6h"};
     }
     words = Words(found->second);
   }
   if (!words.empty() && (words[0].starts_with("TZ=") || words[0].starts_with("CRON_TZ="))) {
-    const std::string_view zone = words[0].substr(words[0].find('=') + 1);
+    const std::string zone = words[0].substr(words[0].find('=') + 1);
     return Error{Code::kInvalidArgument,
-                 "schedule: the time zone has a field of its own: leave \"" +
-                     std::string(words[0]) + "\" out and set spec.timeZone" +
-                     (zone.empty() ? "" : " to " + std::string(zone))};
+                 "schedule: the time zone has a field of its own: leave \"" + words[0] +
+                     "\" out and set spec.timeZone" + (zone.empty() ? "" : " to " + zone)};
   }
   if (words.size() != 5) {
     return Error{Code::kInvalidArgument,

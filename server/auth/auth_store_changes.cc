@@ -3,10 +3,10 @@
 #include <cstring>
 #include <utility>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/etcd_errors.h"
 #include "server/auth/auth_store.h"
-#include "server/auth/base64.h"
 #include "server/auth/password.h"
 
 namespace quorate::server::auth {

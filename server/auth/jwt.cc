@@ -5,8 +5,8 @@
 #include <cstdint>
 #include <nlohmann/json.hpp>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/json_text.h"
-#include "server/auth/base64.h"
 
 namespace quorate::server::auth {
 namespace {

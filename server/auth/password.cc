@@ -4,10 +4,10 @@
 
 #include <memory>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/check.h"
 #include "foundation/base/etcd_errors.h"
 #include "proto/rpc.pb.h"
-#include "server/auth/base64.h"
 
 namespace quorate::server::auth {
 namespace {

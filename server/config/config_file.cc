@@ -11,6 +11,7 @@
 #include <map>
 #include <utility>
 
+#include "foundation/base/strings.h"
 #include "server/config/flag_table.h"
 #include "server/config/flag_values.h"
 #include "server/config/text_file.h"
@@ -44,14 +45,9 @@ constexpr std::array<std::string_view, 12> kDeadKeys = {"debug",
                                                         "proxy-refresh-interval",
                                                         "proxy-write-timeout"};
 
-std::string Lower(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
-
 // YAML has words for booleans that Go's flags do not accept.
 std::string BooleanOf(const std::string& value) {
-  const std::string word = Lower(value);
+  const std::string word = strings::ToLower(value);
   if (word == "yes" || word == "y" || word == "on") return "true";
   if (word == "no" || word == "n" || word == "off") return "false";
   return value;
@@ -72,7 +68,7 @@ std::string WholeNumberOf(const std::string& value) {
 
 // The flag of a key, which may also have its experimental name.
 std::string FlagNameOf(const std::string& written) {
-  std::string key = Lower(written);
+  std::string key = strings::ToLower(written);
   for (const auto& [other, name] : kOtherNames) {
     if (key == other) key = name;
   }
@@ -104,7 +100,7 @@ Status SetNode(Options& options, const std::string& key, const YAML::Node& node)
     for (const YAML::Node& item : node) list += (list.empty() ? "" : ",") + item.as<std::string>();
     return SetKey(options, key, list);
   }
-  if (!node.IsScalar() && FindFlag(Lower(key)) == nullptr) {
+  if (!node.IsScalar() && FindFlag(strings::ToLower(key)) == nullptr) {
     return Error{Code::kInvalidArgument,
                  "unknown section \"" + key +
                      "\"; valid sections are client-transport-security, peer-transport-security, "
@@ -121,7 +117,7 @@ Status SetNode(Options& options, const std::string& key, const YAML::Node& node)
 // ..}, auth: {username: ..}}}. Its keys are the flags' names without "discovery-".
 Status SetDiscovery(Options& options, const YAML::Node& section) {
   for (const auto& entry : section) {
-    const auto key = Lower(entry.first.as<std::string>());
+    const auto key = strings::ToLower(entry.first.as<std::string>());
     if (key == "client" || key == "secure" || key == "auth") {
       TRY(SetDiscovery(options, entry.second));
     } else if (key == "max-request-bytes" || key == "max-recv-bytes") {
@@ -134,7 +130,7 @@ Status SetDiscovery(Options& options, const YAML::Node& section) {
 }
 
 std::vector<std::string> ListOf(const YAML::Node& node) {
-  if (!node.IsSequence()) return SplitCommas(node.as<std::string>());
+  if (!node.IsSequence()) return strings::Split(node.as<std::string>(), ',');
   std::vector<std::string> list;
   for (const YAML::Node& item : node) list.push_back(item.as<std::string>());
   return list;
@@ -162,8 +158,9 @@ Status SetSecurity(Options& options, std::string_view prefix, const std::string&
 
 // kSections.end(): the key is none.
 const std::pair<std::string_view, std::string_view>* SectionOf(const std::string& key) {
-  return std::find_if(kSections.begin(), kSections.end(),
-                      [name = Lower(key)](const auto& section) { return section.first == name; });
+  return std::find_if(
+      kSections.begin(), kSections.end(),
+      [name = strings::ToLower(key)](const auto& section) { return section.first == name; });
 }
 
 // Refuses a flag that has a value under both its names, also if one of them stands in a section.
@@ -172,7 +169,7 @@ Status CheckSpellings(const YAML::Node& root) {
   const auto note = [&](const std::string& key) -> Status {
     const Flag* flag = FindFlag(FlagNameOf(key));
     if (flag == nullptr) return {};
-    const bool is_old = Lower(key).starts_with("experimental-");
+    const bool is_old = strings::ToLower(key).starts_with("experimental-");
     if (experimental.emplace(flag->name, is_old).first->second == is_old) return {};
     return Error{Code::kInvalidArgument, BothSpellings(flag->name)};
   };
@@ -198,7 +195,7 @@ Status SetAll(Options& options, const YAML::Node& root) {
   for (const auto& entry : root) {
     const auto key = entry.first.as<std::string>();
     const auto* section = SectionOf(key);
-    if (Lower(key) == "discovery-config") {
+    if (strings::ToLower(key) == "discovery-config") {
       TRY(SetDiscovery(options, entry.second));
     } else if (section == kSections.end()) {
       TRY(SetNode(options, key, entry.second));
@@ -206,8 +203,9 @@ Status SetAll(Options& options, const YAML::Node& root) {
       const bool is_security = section->first.ends_with("-security");
       for (const auto& nested : entry.second) {
         const auto name = nested.first.as<std::string>();
-        TRY(is_security ? SetSecurity(options, section->second, Lower(name), nested.second)
-                        : SetNode(options, std::string(section->second) + name, nested.second));
+        TRY(is_security
+                ? SetSecurity(options, section->second, strings::ToLower(name), nested.second)
+                : SetNode(options, std::string(section->second) + name, nested.second));
       }
     }
   }

@@ -4,6 +4,7 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
+#include "foundation/base/strings.h"
 
 namespace quorate::server::config {
 namespace {
@@ -41,17 +42,11 @@ Status SetGate(Options& options, std::string_view name, bool on) {
   return Error{Code::kInvalidArgument, "unrecognized feature gate: " + std::string(name)};
 }
 
-std::string_view Trim(std::string_view text) {
-  while (text.starts_with(' ')) text.remove_prefix(1);
-  while (text.ends_with(' ')) text.remove_suffix(1);
-  return text;
-}
-
 }  // namespace
 
 Status SetEndpoints(Options& options, std::string_view value) {
   std::vector<std::string>& endpoints = options.discovery.endpoints;
-  endpoints = value.empty() ? std::vector<std::string>{} : SplitCommas(value);
+  endpoints = value.empty() ? std::vector<std::string>{} : strings::Split(value, ',');
   std::sort(endpoints.begin(), endpoints.end());
   endpoints.erase(std::unique(endpoints.begin(), endpoints.end()), endpoints.end());
   return {};
@@ -64,7 +59,7 @@ Status SetFallback(Options& options, std::string_view value) {
 }
 
 Status SetCipherSuites(Options& options, std::string_view value) {
-  options.cipher_suites = value.empty() ? std::vector<std::string>{} : SplitCommas(value);
+  options.cipher_suites = value.empty() ? std::vector<std::string>{} : strings::Split(value, ',');
   return {};
 }
 
@@ -115,7 +110,7 @@ Status SetCors(Options& options, std::string_view value) {
 // configuration file does it keep the default.
 Status SetHostWhitelist(Options& options, std::string_view value) {
   if (value.empty() && options.from_file) return {};
-  const std::vector<std::string> hosts = SplitCommas(value);
+  const std::vector<std::string> hosts = strings::Split(value, ',');
   options.host_whitelist = {hosts.begin(), hosts.end()};
   return {};
 }
@@ -127,7 +122,7 @@ Status SetMetrics(Options& options, std::string_view value) {
 
 Status SetLogLevel(Options& options, std::string_view value) {
   std::string level(value.empty() ? "info" : value);
-  for (char& c : level) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  level = strings::ToLower(level);
   log::Level parsed{};
   if (!log::ParseLevel(level, &parsed)) {
     return Error{Code::kInvalidArgument, "expected debug, info, warn, error, panic or fatal"};
@@ -147,7 +142,7 @@ Status SetLogFormat(Options& options, std::string_view value) {
 // systemd writes a unit's stderr to the journal, so for the journal it is enough to log to stderr.
 Status SetLogOutputs(Options& options, std::string_view value) {
   options.log_outputs.clear();
-  for (std::string& output : SplitCommas(value)) {
+  for (std::string& output : strings::Split(value, ',')) {
     if (output.empty() || output == "systemd/journal") output = "stderr";
     const auto& known = options.log_outputs;
     if (std::find(known.begin(), known.end(), output) == known.end()) {
@@ -172,15 +167,15 @@ Status SetClusterId(Options& options, std::string_view value) {
 }
 
 Status SetFeatureGates(Options& options, std::string_view value) {
-  for (const std::string& item : SplitCommas(value)) {
+  for (const std::string& item : strings::Split(value, ',')) {
     if (item.empty()) continue;
     const std::size_t equals = item.find('=');
     if (equals == std::string::npos) {
       return Error{Code::kInvalidArgument, "missing bool value for " + item};
     }
     const std::string_view text(item);
-    const bool on = TRY(ParseBool(Trim(text.substr(equals + 1))));
-    TRY(SetGate(options, Trim(text.substr(0, equals)), on));
+    const bool on = TRY(ParseBool(strings::Trim(text.substr(equals + 1), " ")));
+    TRY(SetGate(options, strings::Trim(text.substr(0, equals), " "), on));
   }
   return {};
 }

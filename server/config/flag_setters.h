@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "foundation/base/result.h"
+#include "foundation/base/strings.h"
 #include "server/config/flag_values.h"
 #include "server/config/options.h"
 #include "server/membership/initial_cluster.h"
@@ -103,7 +104,7 @@ Status SetDurationOf(Options& options, std::string_view value) {
 // As in etcd, an empty value is a list with one empty name, not a list that allows all.
 template <auto Side, auto Member>
 Status SetTlsList(Options& options, std::string_view value) {
-  options.*Side.*Member = SplitCommas(value);
+  options.*Side.*Member = strings::Split(value, ',');
   return {};
 }
 

@@ -77,14 +77,4 @@ Result<std::chrono::nanoseconds> ParseDuration(std::string_view text) {
   return negative ? -duration : duration;
 }
 
-std::vector<std::string> SplitCommas(std::string_view text) {
-  std::vector<std::string> parts;
-  while (true) {
-    const std::size_t comma = text.find(',');
-    parts.emplace_back(text.substr(0, comma));
-    if (comma == std::string_view::npos) return parts;
-    text.remove_prefix(comma + 1);
-  }
-}
-
 }  // namespace quorate::server::config

@@ -19,6 +19,5 @@ Result<std::uint64_t> ParseUnsigned(std::string_view text);
 Result<std::int64_t> ParseSigned(std::string_view text);
 // Durations as in Go: 300ms, 1m30s, 2h, 1.5s, -5s; 0 needs no unit.
 Result<std::chrono::nanoseconds> ParseDuration(std::string_view text);
-std::vector<std::string> SplitCommas(std::string_view text);
 
 }  // namespace quorate::server::config

@@ -7,18 +7,13 @@
 #include <optional>
 #include <type_traits>
 
+#include "foundation/base/strings.h"
 #include "foundation/net/resolver.h"
 #include "server/config/flag_values.h"
 #include "server/config/tls.h"
 
 namespace quorate::server::config {
 namespace {
-
-std::string Join(const std::vector<std::string>& parts, const std::string& separator) {
-  std::string out;
-  for (const std::string& part : parts) out += (out.empty() ? "" : separator) + part;
-  return out;
-}
 
 Status CheckTimes(const Options& options) {
   const auto heartbeat = options.heartbeat_interval.count();
@@ -265,7 +260,7 @@ Status Complete(Options& options, const std::string& default_host) {
   }
   if (options.initial_cluster.empty()) {
     return BadFlag("initial cluster unset and no discovery URL found; set --initial-cluster to " +
-                   options.name + "=" + Join(options.initial_advertise_peer_urls, ","));
+                   options.name + "=" + strings::Join(options.initial_advertise_peer_urls, ","));
   }
   return {};
 }

@@ -7,15 +7,11 @@
 #include <utility>
 
 #include "foundation/base/log.h"
+#include "foundation/base/strings.h"
 #include "foundation/net/endpoint.h"
 
 namespace quorate::server::discovery {
 namespace {
-
-std::string Lowercase(std::string text) {
-  for (char& c : text) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-  return text;
-}
 
 class DnsSearch {
  public:
@@ -64,7 +60,7 @@ class DnsSearch {
   // address in DNS yet.
   void Recognise() {
     const auto is_same = [this](const net::Endpoint& found, const net::Endpoint& own) {
-      return found.port == own.port && Lowercase(found.host) == Lowercase(own.host);
+      return found.port == own.port && strings::ToLower(found.host) == strings::ToLower(own.host);
     };
     const auto has_same_address = [this](const net::Endpoint& found, const net::Endpoint& own) {
       if (found.port != own.port || !query_.look_up) return false;

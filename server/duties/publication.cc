@@ -5,6 +5,7 @@
 #include "foundation/base/bytes.h"
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/log.h"
+#include "foundation/base/strings.h"
 #include "proto/membership.pb.h"
 #include "server/apply/request.h"
 #include "server/config/text_file.h"
@@ -15,12 +16,6 @@ namespace {
 
 constexpr auto kPublishAgainAfter = std::chrono::milliseconds(100);
 constexpr auto kKnownPoll = std::chrono::milliseconds(50);
-
-std::string JoinUrls(const std::vector<std::string>& parts) {
-  std::string out;
-  for (const std::string& part : parts) out += (out.empty() ? "" : ",") + part;
-  return out;
-}
 
 bool IsGood(const std::string& text) {
   return !text.empty() && config::EncodingErrorOf(text).empty();
@@ -35,7 +30,8 @@ bool IsStopped(const Error& error) {
 Publication::Publication(Parts parts) : parts_(std::move(parts)) {}
 
 void Publication::Begin() {
-  if (config::EncodingErrorOf(parts_.name + JoinUrls(parts_.client_urls)).empty()) return Publish();
+  if (config::EncodingErrorOf(parts_.name + strings::Join(parts_.client_urls, ",")).empty())
+    return Publish();
   KeepGoodTexts();
 }
 
@@ -49,7 +45,8 @@ void Publication::KeepGoodTexts() {
     const auto roster = parts_.cluster->roster();
     if (const membership::Member* self = roster->Find(parts_.self)) {
       if (!IsGood(parts_.name) && IsGood(self->name)) parts_.name = self->name;
-      if (!IsGood(JoinUrls(parts_.client_urls)) && IsGood(JoinUrls(self->client_urls))) {
+      if (!IsGood(strings::Join(parts_.client_urls, ",")) &&
+          IsGood(strings::Join(self->client_urls, ","))) {
         parts_.client_urls = self->client_urls;
       }
     }
@@ -101,7 +98,7 @@ void Publication::End() {
             {{"local-member-id", ToHex(parts_.self.value)},
              {"cluster-id", ToHex(parts_.cluster_id.value)},
              {"name", parts_.name},
-             {"advertise-client-urls", JoinUrls(parts_.client_urls)}});
+             {"advertise-client-urls", strings::Join(parts_.client_urls, ",")}});
   parts_.done();
 }
 

@@ -5,8 +5,8 @@
 #include <set>
 #include <utility>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/fields.h"
-#include "server/auth/base64.h"
 #include "server/gateway/json_reader.h"
 #include "server/gateway/json_scanner.h"
 #include "server/gateway/transcoder.h"
@@ -103,10 +103,10 @@ std::optional<std::string> BytesOf(const JsonToken& token) {
   for (int i = 0; i < 2 && padded && text.ends_with('='); ++i) text.pop_back();
   if (text.ends_with('=') || text.size() % 4 == 1) return std::nullopt;
   if (text.find_first_of("-_") != std::string::npos) {
-    return auth::DecodeBase64(text, auth::Base64::kUrl);
+    return DecodeBase64(text, Base64::kUrl);
   }
   text.append((4 - text.size() % 4) % 4, '=');
-  return auth::DecodeBase64(text, auth::Base64::kStandard);
+  return DecodeBase64(text, Base64::kStandard);
 }
 
 const FieldDescriptor* FindField(const Descriptor& type, const std::string& name) {

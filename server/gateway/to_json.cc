@@ -4,8 +4,8 @@
 #include <span>
 #include <vector>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/fields.h"
-#include "server/auth/base64.h"
 #include "server/gateway/json_text.h"
 #include "server/gateway/transcoder.h"
 
@@ -58,7 +58,7 @@ void AppendValue(std::string& out, const FieldDescriptor& field, const EncodedFi
     AppendJsonText(out, value.text);
   } else {
     out += '"';
-    out += auth::EncodeBase64(value.text, auth::Base64::kStandard);
+    out += EncodeBase64(value.text, Base64::kStandard);
     out += '"';
   }
 }

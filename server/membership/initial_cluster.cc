@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 
+#include "foundation/base/strings.h"
 #include "server/membership/ids.h"
 
 namespace quorate::server::membership {
@@ -13,32 +14,6 @@ namespace {
 
 Error Bad(std::string text) {
   return Error{Code::kInvalidArgument, std::move(text)};
-}
-
-std::string Join(const std::vector<std::string>& parts) {
-  std::string out;
-  for (const std::string& part : parts) {
-    if (!out.empty()) out += ',';
-    out += part;
-  }
-  return out;
-}
-
-std::vector<std::string_view> SplitCommas(std::string_view text) {
-  std::vector<std::string_view> parts;
-  while (true) {
-    const std::size_t comma = text.find(',');
-    parts.push_back(text.substr(0, comma));
-    if (comma == std::string_view::npos) return parts;
-    text.remove_prefix(comma + 1);
-  }
-}
-
-std::string_view Trim(std::string_view text) {
-  constexpr std::string_view kBlanks = " \t\n\v\f\r";
-  const std::size_t begin = text.find_first_not_of(kBlanks);
-  if (begin == std::string_view::npos) return {};
-  return text.substr(begin, text.find_last_not_of(kBlanks) + 1 - begin);
 }
 
 bool IsPort(std::string_view text) {
@@ -71,7 +46,7 @@ Result<std::string> NormalUrl(std::string_view url) {
   const std::string quoted(url);
   const std::size_t colon = url.find("://");
   std::string scheme(url.substr(0, colon == std::string_view::npos ? 0 : colon));
-  for (char& c : scheme) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+  scheme = strings::ToLower(scheme);
   const bool unix_socket = scheme == "unix" || scheme == "unixs";
   if (!unix_socket && scheme != "http" && scheme != "https") {
     return Bad("URL scheme must be http, https, unix, or unixs: " + quoted);
@@ -146,8 +121,8 @@ Status CheckUrl(std::string_view url) {
 
 Result<std::vector<std::string>> ParseUrls(std::string_view comma_list) {
   std::vector<std::string> urls;
-  for (const std::string_view part : SplitCommas(comma_list)) {
-    urls.push_back(TRY(NormalUrl(Trim(part))));
+  for (const std::string_view part : strings::Split(comma_list, ',')) {
+    urls.push_back(TRY(NormalUrl(strings::Trim(part))));
   }
   std::sort(urls.begin(), urls.end());
   return urls;
@@ -155,12 +130,12 @@ Result<std::vector<std::string>> ParseUrls(std::string_view comma_list) {
 
 Result<UrlsByName> ParseInitialCluster(std::string_view text) {
   UrlsByName cluster;
-  for (const std::string_view part : SplitCommas(text)) {
-    if (Trim(part).empty()) continue;
+  for (const std::string_view part : strings::Split(text, ',')) {
+    if (strings::Trim(part).empty()) continue;
     const std::size_t equals = part.find('=');
-    const std::string_view name = Trim(part.substr(0, equals));
-    const std::string_view url =
-        Trim(equals == std::string_view::npos ? std::string_view() : part.substr(equals + 1));
+    const std::string_view name = strings::Trim(part.substr(0, equals));
+    const std::string_view url = strings::Trim(
+        equals == std::string_view::npos ? std::string_view() : part.substr(equals + 1));
     if (name.empty() || url.empty()) {
       return Bad("empty URL given for \"" + std::string(name) +
                  "\"; write --initial-cluster as name=http://host:port,...");
@@ -198,12 +173,13 @@ Status CheckInitialCluster(const UrlsByName& cluster, std::string_view text,
   const std::vector<std::string>& own = cluster.at(name);
   const auto only_in_cluster = Missing(own, advertised_peer_urls, look_up);
   if (!only_in_cluster.empty()) {
-    return Bad("--initial-cluster has " + name + "=" + Join(only_in_cluster) +
-               " but missing from --initial-advertise-peer-urls=" + Join(advertised_peer_urls));
+    return Bad("--initial-cluster has " + name + "=" + strings::Join(only_in_cluster, ",") +
+               " but missing from --initial-advertise-peer-urls=" +
+               strings::Join(advertised_peer_urls, ","));
   }
   const auto only_advertised = Missing(advertised_peer_urls, own, look_up);
   if (!only_advertised.empty()) {
-    return Bad("--initial-advertise-peer-urls has " + Join(only_advertised) +
+    return Bad("--initial-advertise-peer-urls has " + strings::Join(only_advertised, ",") +
                " but missing from --initial-cluster=" + std::string(text));
   }
   return {};
@@ -236,7 +212,8 @@ Result<std::vector<Member>> MatchExisting(const std::vector<Member>& local,
     auto theirs = find({});
     if (theirs == running.end() && look_up) theirs = find(look_up);
     if (theirs == running.end()) {
-      return Bad("PeerURLs: no match found for existing member (" + Join(mine.peer_urls) + ")");
+      return Bad("PeerURLs: no match found for existing member (" +
+                 strings::Join(mine.peer_urls, ",") + ")");
     }
     Member member = *theirs;
     member.name = mine.name;

@@ -7,6 +7,7 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
+#include "foundation/base/strings.h"
 #include "server/peer/headers.h"
 #include "server/peer/snapshot_receiver.h"
 #include "server/peer/snapshot_sender.h"
@@ -25,16 +26,6 @@ void Respond(http::HttpExchange& exchange, const Options& options, int status,
   const http::Headers headers = AnswerHeaders(options);
   for (const auto& [name, value] : headers.fields()) response.headers.Set(name, value);
   exchange.Respond(std::move(response));
-}
-
-std::vector<std::string> SplitUrls(std::string_view text) {
-  std::vector<std::string> urls;
-  while (!text.empty()) {
-    const std::string_view url = text.substr(0, text.find(','));
-    text.remove_prefix(std::min(text.size(), url.size() + 1));
-    if (!url.empty()) urls.emplace_back(url);
-  }
-  return urls;
 }
 
 // For the answer to a probe: etcd's prober measures the difference between the two clocks with it.
@@ -263,7 +254,8 @@ void Transport::ServeStream(std::shared_ptr<http::HttpExchange> exchange) {
     // The new member knows us from the running cluster, but our log does not tell of it yet. We
     // accept what it says of itself, so that it can send us the missing entries.
     if (!parts_.events->TakesStranger(member)) return Respond(*exchange, options_, 503, kStranger);
-    const auto urls = SplitUrls(exchange->request().headers.Get(kPeerUrlsHeader));
+    auto urls = strings::Split(exchange->request().headers.Get(kPeerUrlsHeader), ',');
+    std::erase(urls, "");
     if (!urls.empty() && strangers_.size() < kStrangersMax && member != options_.self) {
       RemotePtr stranger = MakeRemote(member);
       stranger->SetUrls(urls);

@@ -5,6 +5,7 @@
 #include <cctype>
 #include <utility>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/check.h"
 #include "tests/sim/kube_names.h"
 
@@ -38,24 +39,6 @@ KubeAnswer OtherUid(const Resource& resource, const std::string& name, const std
                 std::string(resource.kind) + " \"" + name +
                     "\" is invalid: metadata.uid: Invalid value: \"" + uid +
                     "\": field is immutable");
-}
-
-std::string EncodeBase64(const std::string& text) {
-  static constexpr char kAlphabet[] =
-      "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::string out;
-  for (std::size_t i = 0; i < text.size(); i += 3) {
-    unsigned block = 0;
-    for (std::size_t j = 0; j < 3; ++j) {
-      const unsigned byte = i + j < text.size() ? static_cast<unsigned char>(text[i + j]) : 0U;
-      block = (block << 8U) | byte;
-    }
-    for (std::size_t j = 0; j < 4; ++j) {
-      const bool pad = i + j > text.size();
-      out += pad ? '=' : kAlphabet[(block >> (18U - 6U * static_cast<unsigned>(j))) & 63U];
-    }
-  }
-  return out;
 }
 
 // Gives `object` the server's own fields of the live one, or takes them away.

@@ -8,6 +8,7 @@
 #include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/replace.h"
+#include "foundation/base/strings.h"
 #include "operator/api/pod_overrides.h"
 #include "operator/cluster/act/restricted.h"
 
@@ -40,14 +41,8 @@ void SetVariable(Json& container, const char* name, const std::string& value) {
   container["env"].push_back({{"name", name}, {"value", value}});
 }
 
-// Removes the slashes at both ends of a folder or URL.
-std::string Trimmed(const std::string& text) {
-  const std::size_t begin = std::min(text.find_first_not_of('/'), text.size());
-  return text.substr(begin, text.find_last_not_of('/') + 1 - begin);
-}
-
 std::string Below(const std::string& place, const std::string& folder) {
-  const std::string inner = Trimmed(folder);
+  const std::string inner = std::string(strings::Trim(folder, "/"));
   return inner.empty() ? place : place + "/" + inner;
 }
 
@@ -80,7 +75,8 @@ void MountToken(Json& pod_spec, Json& container, const std::string& user,
 void AppendS3Arguments(const api::S3Spec& s3, std::vector<std::string>& words) {
   words.push_back(contract::Argument(contract::kS3RegionFlag, s3.region));
   if (!s3.endpoint.empty()) {
-    words.push_back(contract::Argument(contract::kS3EndpointFlag, Trimmed(s3.endpoint)));
+    words.push_back(contract::Argument(contract::kS3EndpointFlag,
+                                       std::string(strings::Trim(s3.endpoint, "/"))));
   }
   if (s3.ca_bundle_secret_ref) {
     words.push_back(contract::Argument(contract::kS3CaFlag,
@@ -225,11 +221,12 @@ std::vector<std::string> StoreArguments(const api::BackupStoreSpec& store) {
   words.push_back(contract::Argument(contract::kStoreFlag, address));
   if (store.s3) AppendS3Arguments(*store.s3, words);
   if (store.gcs && !store.gcs->endpoint.empty()) {
-    words.push_back(contract::Argument(contract::kGcsEndpointFlag, Trimmed(store.gcs->endpoint)));
+    words.push_back(contract::Argument(contract::kGcsEndpointFlag,
+                                       std::string(strings::Trim(store.gcs->endpoint, "/"))));
   }
   if (store.azure && !store.azure->endpoint.empty()) {
-    words.push_back(
-        contract::Argument(contract::kAzureEndpointFlag, Trimmed(store.azure->endpoint)));
+    words.push_back(contract::Argument(contract::kAzureEndpointFlag,
+                                       std::string(strings::Trim(store.azure->endpoint, "/"))));
   }
   if (store.instance_metadata) words.push_back(contract::Argument(contract::kInstanceMetadataFlag));
   if (store.encryption) {

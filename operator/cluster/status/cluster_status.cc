@@ -5,6 +5,7 @@
 #include <variant>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/strings.h"
 #include "operator/api/names.h"
 #include "operator/api/release.h"
 #include "operator/cluster/plan/auto_grow.h"
@@ -33,12 +34,6 @@ namespace {
 
 constexpr const char* kHandshakeFailed = "TLSHandshakeFailed";
 
-std::string Joined(const std::vector<std::string>& words) {
-  std::string text;
-  for (const std::string& word : words) text += (text.empty() ? "" : ", then ") + word;
-  return text;
-}
-
 api::PlanStatus PlanStatusOf(const plan::Plan& plan, const Outcome& outcome) {
   api::PlanStatus status;
   status.operation = plan.operation;
@@ -51,7 +46,7 @@ api::PlanStatus PlanStatusOf(const plan::Plan& plan, const Outcome& outcome) {
     status.waiting_for = "this step to succeed: " + outcome.error->message;
     status.wait_reason = api::WaitReason::kStepFailed;
   }
-  status.next = Joined(plan.then);
+  status.next = strings::Join(plan.then, ", then ");
   status.since = plan.since;
   return status;
 }

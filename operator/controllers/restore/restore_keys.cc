@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/contract/contract.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/signature.h"
 #include "foundation/etcdclient/key_range.h"
@@ -148,7 +149,8 @@ RestoreDecision BeginWriting(const RestoreInput& input) {
 // Appends the range as quoratectl takes it: two base64 arguments.
 void AddRange(const api::KeySelection& keys, std::vector<std::string>& command) {
   const auto text = [&](const std::string& written) {
-    return keys.encoding == api::KeyEncoding::kBase64 ? FromBase64(written).value_or("") : written;
+    return keys.encoding == api::KeyEncoding::kBase64 ? DecodeBase64(written).value_or("")
+                                                      : written;
   };
   const std::string& no_end = etcdclient::kZeroKey;
   std::string begin;
@@ -163,8 +165,8 @@ void AddRange(const api::KeySelection& keys, std::vector<std::string>& command) 
     begin = text(keys.range->begin);
     end = text(keys.range->end);
   }
-  command.push_back(ToBase64(begin.empty() ? no_end : begin));
-  command.push_back(ToBase64(end.empty() ? no_end : end));
+  command.push_back(EncodeBase64(begin.empty() ? no_end : begin));
+  command.push_back(EncodeBase64(end.empty() ? no_end : end));
 }
 
 std::vector<std::string> CommandOfKeys(const RestoreInput& input) {

@@ -4,6 +4,7 @@
 #include <string_view>
 #include <utility>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/digest.h"
 #include "foundation/base/signature.h"
@@ -332,7 +333,7 @@ void RandomChanges::User() {
   }
   etcdserverpb::AuthUserAddRequest user;
   user.set_name(name);
-  user.set_hashedpassword(ToBase64(std::to_string(random_.Next())));
+  user.set_hashedpassword(EncodeBase64(std::to_string(random_.Next())));
   member_.Apply(RequestField::kAuthUserAdd, user);
   etcdserverpb::AuthUserGrantRoleRequest grant;
   grant.set_user(name);
@@ -382,7 +383,7 @@ void RandomChanges::Close() {
   } else if (random_.Chance(300)) {
     etcdserverpb::AuthUserAddRequest root;
     root.set_name("root");
-    root.set_hashedpassword(ToBase64("x"));
+    root.set_hashedpassword(EncodeBase64("x"));
     member_.Apply(RequestField::kAuthUserAdd, root);
     etcdserverpb::AuthUserGrantRoleRequest grant;
     grant.set_user("root");

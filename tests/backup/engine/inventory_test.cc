@@ -9,6 +9,7 @@
 #include "backup/restore/restore.h"
 #include "backup/snapshot/inventory_collector.h"
 #include "backup/snapshot/save.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/bytes.h"
 #include "foundation/base/signature.h"
 #include "server/bolt/reader.h"
@@ -133,7 +134,7 @@ class InventoryTest : public testing::Test {
   void AddUser(const std::string& name) {
     etcdserverpb::AuthUserAddRequest request;
     request.set_name(name);
-    request.set_hashedpassword(ToBase64("x"));
+    request.set_hashedpassword(EncodeBase64("x"));
     member_.Apply(RequestField::kAuthUserAdd, request);
   }
   void DeleteUser(const std::string& name) {

@@ -7,6 +7,7 @@
 
 #include "backup/objectstore/gcs_store.h"
 #include "backup/objectstore/google_identity.h"
+#include "foundation/base/base64.h"
 #include "foundation/base/signature.h"
 #include "foundation/io/real_clock.h"
 #include "foundation/io/real_disk.h"
@@ -73,7 +74,7 @@ TEST_F(GoogleTest, AServiceAccountSignsItsRequestForAToken) {
   signature.resize((signature.size() + 3) / 4 * 4, '=');
   const std::string open = OpenSsl({"pkey", "-pubout", "-in", Write("key.pem", key)});
   EXPECT_THAT(OpenSsl({"dgst", "-sha256", "-verify", Write("open.pem", open), "-signature",
-                       Write("signature", FromBase64(signature).value()),
+                       Write("signature", DecodeBase64(signature).value()),
                        Write("text", assertion.substr(0, dot))}),
               HasSubstr("Verified OK"));
 }

@@ -4,6 +4,7 @@
 
 #include "ctl/output/go_json.h"
 #include "ctl/output/progress.h"
+#include "foundation/base/base64.h"
 #include "proto/rpc.pb.h"
 
 namespace quorate::ctl::output {
@@ -50,10 +51,10 @@ TEST(TextTest, FormatsSizesInThousands) {
 }
 
 TEST(TextTest, EncodesBase64) {
-  EXPECT_EQ(Base64(""), "");
-  EXPECT_EQ(Base64("k"), "aw==");
-  EXPECT_EQ(Base64("v2"), "djI=");
-  EXPECT_EQ(Base64("foo"), "Zm9v");
+  EXPECT_EQ(EncodeBase64(""), "");
+  EXPECT_EQ(EncodeBase64("k"), "aw==");
+  EXPECT_EQ(EncodeBase64("v2"), "djI=");
+  EXPECT_EQ(EncodeBase64("foo"), "Zm9v");
 }
 
 TEST(ProgressTest, IsSilentForASecondThenSpeaksOnceASecond) {

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/bytes.h"
 
 namespace quorate {
@@ -15,12 +16,12 @@ TEST(SignatureTest, HmacMatchesThePublishedVector) {
 
 TEST(SignatureTest, Base64HasTwoAlphabets) {
   const std::string bytes("\xfb\xff\x00\x01", 4);
-  EXPECT_EQ(ToBase64(bytes), "+/8AAQ==");
-  EXPECT_EQ(ToBase64Url(bytes), "-_8AAQ");
-  EXPECT_EQ(ToBase64(""), "");
-  EXPECT_EQ(FromBase64("+/8AAQ=="), bytes);
-  EXPECT_EQ(FromBase64("+/8AAQ"), std::nullopt);
-  EXPECT_EQ(FromBase64("+/8A!Q=="), std::nullopt);
+  EXPECT_EQ(EncodeBase64(bytes), "+/8AAQ==");
+  EXPECT_EQ(EncodeBase64(bytes, Base64::kUrl), "-_8AAQ");
+  EXPECT_EQ(EncodeBase64(""), "");
+  EXPECT_EQ(DecodeBase64("+/8AAQ=="), bytes);
+  EXPECT_EQ(DecodeBase64("+/8AAQ"), std::nullopt);
+  EXPECT_EQ(DecodeBase64("+/8A!Q=="), std::nullopt);
 }
 
 TEST(SignatureTest, ATextThatIsNoKeyIsRefusedWithoutBeingShown) {

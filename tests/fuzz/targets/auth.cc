@@ -1,8 +1,8 @@
 // What clients send to log in and to be known: tokens of both kinds, base64, password hashes; the
 // flag --auth-token; and rows of users and roles as a snapshot may bring them.
+#include "foundation/base/base64.h"
 #include "foundation/base/check.h"
 #include "server/auth/auth_store.h"
-#include "server/auth/base64.h"
 #include "server/auth/jwt.h"
 #include "server/auth/password.h"
 #include "server/auth/tokens.h"

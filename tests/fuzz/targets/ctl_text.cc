@@ -6,6 +6,7 @@
 #include "ctl/output/text.h"
 #include "foundation/base/check.h"
 #include "foundation/base/duration.h"
+#include "foundation/base/strings.h"
 #include "foundation/etcdclient/endpoint.h"
 #include "tests/fuzz/feed.h"
 #include "tests/fuzz/target.h"
@@ -34,7 +35,7 @@ void Values(const std::string& text) {
   (void)cli::ParseInt(text, 16);
   (void)cli::ParseUint(text, 10);
   std::string joined;
-  for (const std::string& part : output::Split(text, ',')) joined += part + ",";
+  for (const std::string& part : strings::Split(text, ',')) joined += part + ",";
   CHECK(joined.empty() || joined.substr(0, joined.size() - 1) == text);
   if (const auto endpoint = etcdclient::ParseEndpoint(text, true); endpoint.ok()) {
     CHECK(!endpoint->target.empty());

@@ -2,8 +2,8 @@
 
 #include <gmock/gmock.h>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/etcd_errors.h"
-#include "server/auth/base64.h"
 #include "server/auth/password.h"
 #include "server/storage/memory_backend.h"
 #include "tests/sim/clock.h"

@@ -7,7 +7,7 @@
 #include <map>
 #include <utility>
 
-#include "server/auth/base64.h"
+#include "foundation/base/base64.h"
 #include "tests/server/auth/keys.h"
 
 namespace quorate::server::auth {

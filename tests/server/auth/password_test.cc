@@ -2,8 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "foundation/base/base64.h"
 #include "proto/rpc.pb.h"
-#include "server/auth/base64.h"
 #include "tests/sim/prng.h"
 
 namespace quorate::server::auth {

@@ -1,8 +1,8 @@
-#include "server/auth/base64.h"
+#include "foundation/base/base64.h"
 
 #include <cstddef>
 
-namespace quorate::server::auth {
+namespace quorate {
 namespace {
 
 constexpr std::string_view kStandardLetters =
@@ -54,4 +54,4 @@ std::optional<std::string> DecodeBase64(std::string_view text, Base64 form) {
   return bytes;
 }
 
-}  // namespace quorate::server::auth
+}  // namespace quorate
