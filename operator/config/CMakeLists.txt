@@ -1,2 +1,4 @@
-quorate_library(operator_config SOURCES options.cc
-  USES base)
+quorate_library(operator_config
+  SOURCES options.cc
+  USES base
+  LINKS vendor::cli11)

@@ -16,7 +16,6 @@
 #include "foundation/base/result.h"
 
 namespace quorate::op::config {
-// Apart from the names of the server's room config: a test links both programs.
 
 struct Options {
   // empty: $KUBECONFIG, ~/.kube/config, or the pod's own account

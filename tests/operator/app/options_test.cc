@@ -40,7 +40,8 @@ TEST(OperatorOptionsTest, DurationsHaveGosForm) {
   const auto options = ParseOptions({"--poll-period=1m30s"}, {});
   ASSERT_TRUE(options.ok()) << options.error().message;
   EXPECT_EQ(options->poll_period, std::chrono::seconds(90));
-  EXPECT_EQ(MessageOf({"--poll-period=-5s"}), "--poll-period: '-5s' is not DURATION; see --help");
+  EXPECT_EQ(MessageOf({"--poll-period=-5s"}),
+            "--poll-period: '-5s' is not a duration from 1s to 5m; see --help");
   EXPECT_FALSE(ParseOptions({"--poll-period=5m1ns"}, {}).ok());  // five minutes at most
 }
 
@@ -53,22 +54,38 @@ TEST(OperatorOptionsTest, AFlagWinsOverItsVariable) {
   EXPECT_EQ(options->workers, 9);
 }
 
+TEST(OperatorOptionsTest, AnEmptyValueDoesNotConsumeTheNextFlag) {
+  const auto options = ParseOptions(
+      {"--namespaces=", "--workers=2", "--workers=3"},
+      {{"QUORATE_OPERATOR_NAMESPACES", "a"}, {"QUORATE_OPERATOR_LEADER_ELECT", "false"}});
+  ASSERT_TRUE(options.ok()) << options.error().message;
+  EXPECT_TRUE(options->namespaces.empty());
+  EXPECT_EQ(options->workers, 3);
+  EXPECT_FALSE(options->leader_elect);
+}
+
+TEST(OperatorOptionsTest, AnInvalidVariableIsNamed) {
+  const auto options = ParseOptions({}, {{"QUORATE_OPERATOR_WORKERS", "99"}});
+  ASSERT_FALSE(options.ok());
+  EXPECT_TRUE(options.error().message.starts_with("QUORATE_OPERATOR_WORKERS: "));
+}
+
 TEST(OperatorOptionsTest, MistakesSayWhatTheFlagTakes) {
-  EXPECT_EQ(MessageOf({"--workers=0"}), "--workers: '0' is not N; see --help");
+  EXPECT_EQ(MessageOf({"--workers=0"}), "--workers: Value 0 not in range 1 to 64; see --help");
   EXPECT_EQ(MessageOf({"--log-level=loud"}),
-            "--log-level: 'loud' is not debug|info|warn|error; see --help");
-  EXPECT_EQ(MessageOf({"--kubeconfig"}), "--kubeconfig takes FILE; see --help");
-  EXPECT_EQ(MessageOf({"serve"}), "unknown argument 'serve'; see --help");
+            "--log-level: loud not in {debug,info,warn,error}; see --help");
+  EXPECT_EQ(MessageOf({"--kubeconfig"}), "--kubeconfig: 1 required FILE missing; see --help");
+  EXPECT_EQ(MessageOf({"serve"}), "The following argument was not expected: serve; see --help");
   EXPECT_EQ(MessageOf({"--leader-elect=maybe"}),
-            "--leader-elect: 'maybe' is not true or false; see --help");
+            "Could not convert: --leader-elect = maybe; see --help");
   EXPECT_NE(MessageOf({"--leader-elect-renew-deadline=20s"}), "");
   EXPECT_NE(MessageOf({"--leader-elect-lease-duration=12500ms"}), "");
 }
 
 TEST(OperatorOptionsTest, HelpNamesEveryFlagWithinNinetySixColumns) {
   const std::string help = HelpText();
-  for (const char* flag : {"--kubeconfig=FILE", "--namespaces=A,B,...", "--leader-elect\n",
-                           "--server-image-repository=", "--health-probe-bind-address="}) {
+  for (const char* flag : {"--kubeconfig FILE", "--namespaces A,B,...", "--leader-elect\n",
+                           "--server-image-repository ", "--health-probe-bind-address "}) {
     EXPECT_NE(help.find(flag), std::string::npos) << flag;
   }
   std::size_t begin = 0;
