@@ -54,8 +54,7 @@ kube::Client::Options LeaseClientOptions() {
 
 // In the order of construction: each part borrows from those above it.
 struct Wiring::Parts {
-  Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Random& random,
-        WiringOptions wiring);
+  Parts(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions wiring);
 
   kube::Client::Options ClientOptions();
 
@@ -86,8 +85,7 @@ struct Wiring::Parts {
   runtime::Health health;
 };
 
-Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Random& random,
-                     WiringOptions wiring)
+Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions wiring)
     : lease_client(http, clock, LeaseClientOptions()),
       election(wiring.options.leader_elect
                    ? std::make_unique<runtime::LeaderElection>(lease_client, clock, random,
@@ -110,11 +108,10 @@ Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Ran
               {.default_repository = wiring.options.server_image_repository,
                .user_ids = UserIdsOf(wiring.options),
                .poll_period = wiring.options.poll_period,
-               .zones = &disk,
                .archives = &archive.reports()}),
       backup(client, loops.caches(), clock, events, wiring.options.server_image_repository,
              UserIdsOf(wiring.options)),
-      schedule(client, loops.caches(), clock, disk, events),
+      schedule(client, loops.caches(), clock, events),
       store(client, loops.caches(), clock, events, wiring.options.server_image_repository,
             UserIdsOf(wiring.options)),
       restore(client, loops.caches(), clock, events, wiring.options.server_image_repository,
@@ -141,9 +138,8 @@ kube::Client::Options Wiring::Parts::ClientOptions() {
   return out;
 }
 
-Wiring::Wiring(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Random& random,
-               WiringOptions options)
-    : parts_(std::make_unique<Parts>(http, clock, disk, random, std::move(options))) {}
+Wiring::Wiring(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions options)
+    : parts_(std::make_unique<Parts>(http, clock, random, std::move(options))) {}
 
 Wiring::~Wiring() = default;
 

@@ -1,7 +1,7 @@
 // Wiring: creates all parts of the operator and connects them, for the program and for the
 // simulator.
 //
-// The parts that differ between the two are passed in: the API server's Http, the clock, the disk,
+// The parts that differ between the two are passed in: the API server's Http, the clock,
 // random numbers, and the connections to etcd members.
 //
 // Ownership: owns all parts; borrows the objects passed in.
@@ -12,7 +12,6 @@
 #include <string>
 
 #include "foundation/io/clock.h"
-#include "foundation/io/disk.h"
 #include "foundation/io/random.h"
 #include "operator/app/member_status.h"
 #include "operator/cluster/observe/observer.h"
@@ -36,8 +35,7 @@ struct WiringOptions {
 
 class Wiring {
  public:
-  Wiring(kube::Http& http, io::Clock& clock, io::Disk& disk, io::Random& random,
-         WiringOptions options);
+  Wiring(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions options);
   ~Wiring();
   Wiring(const Wiring&) = delete;
   Wiring& operator=(const Wiring&) = delete;

@@ -1,3 +1,4 @@
 quorate_library(operator_schedule
   SOURCES cron.cc time_zone.cc
-  USES base operator_api)
+  USES base operator_api
+  LINKS vendor::cctz)

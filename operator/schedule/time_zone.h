@@ -1,20 +1,22 @@
-// TimeZone: converts between UTC and local time, from the bytes of a TZif file (the system's
-// tzdata).
+// TimeZone: converts between UTC and local time, with cctz and the system's tzdata.
 //
-// This room reads no files; the caller does. A local time that a clock change skips has no instant,
-// and one that it repeats has two. The caller decides which one is meant.
+// A local time that a clock change skips has no instant, and one that it repeats has two. The
+// caller decides which one is meant.
 //
 // Thread: values.
-// Source: RFC 8536 (TZif), POSIX TZ strings in its footer.
 #pragma once
 
 #include <chrono>
+#include <memory>
 #include <string>
-#include <string_view>
 #include <vector>
 
 #include "foundation/base/result.h"
 #include "operator/api/values.h"
+
+namespace cctz {
+class time_zone;
+}
 
 namespace quorate::op::schedule {
 
@@ -24,11 +26,9 @@ using LocalTime = std::chrono::local_seconds;
 class TimeZone {
  public:
   static TimeZone Utc();
-  // kInvalidArgument if the bytes are no TZif file of version 2 or later.
-  static Result<TimeZone> Parse(std::string_view tzif);
-  // Whether the name has only letters, digits and "_+-/", and no "..": then it is safe as a path
-  // below /usr/share/zoneinfo.
-  static bool IsName(std::string_view name);
+  // The zone with this IANA name, such as Europe/Berlin; UTC for an empty name. Each zone's file is
+  // read once per process. kInvalidArgument if there is no such zone.
+  static Result<TimeZone> Load(const std::string& name);
 
   LocalTime ToLocal(Time time) const;
   // No, one or two instants, in order.
@@ -37,16 +37,9 @@ class TimeZone {
   Time EndOfGap(LocalTime local) const;
 
  private:
-  struct Change {
-    Time at;
-    std::chrono::seconds offset;  // from here on
-  };
+  explicit TimeZone(const cctz::time_zone& zone);
 
-  std::chrono::seconds OffsetAt(Time time) const;
-  Status AddRule(std::string_view posix);
-
-  std::chrono::seconds first_offset_{0};
-  std::vector<Change> changes_;  // in order
+  std::shared_ptr<const cctz::time_zone> zone_;
 };
 
 }  // namespace quorate::op::schedule

@@ -5,7 +5,6 @@
 
 #include "foundation/base/log.h"
 #include "foundation/io/clock.h"
-#include "foundation/io/disk.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/api/validate.h"
@@ -25,7 +24,6 @@ using runtime::EventType;
 using runtime::Requeue;
 namespace resources = kube::resources;
 
-constexpr const char* kZoneInfo = "/usr/share/zoneinfo";
 constexpr std::size_t kActiveNamesMax = 100;  // as in the CRD
 constexpr std::chrono::seconds kHeldBackLook{30};
 constexpr std::chrono::minutes kLookMost{10};  // for retention by age, even if no run is due
@@ -40,8 +38,8 @@ void SetHealthy(api::EtcdBackupSchedule& schedule, const Health& health, api::Ti
 }  // namespace
 
 ScheduleController::ScheduleController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
-                                       io::Disk& disk, runtime::EventRecorder& events)
-    : live_(live), cached_(cached), clock_(clock), disk_(disk), events_(events), throttle_(clock) {}
+                                       runtime::EventRecorder& events)
+    : live_(live), cached_(cached), clock_(clock), events_(events), throttle_(clock) {}
 
 Result<Requeue> ScheduleController::Reconcile(const ObjectRef& ref) {
   if (const auto rest = throttle_.RemainingDelay(ref)) return Requeue{rest};
@@ -225,15 +223,9 @@ void ScheduleController::Summarize(api::EtcdBackupSchedule& schedule, const Pass
 }
 
 Result<schedule::TimeZone> ScheduleController::ZoneOf(const api::EtcdBackupSchedule& schedule) {
-  const std::string& name = schedule.spec.time_zone;
-  if (name.empty() || name == "UTC") return schedule::TimeZone::Utc();
-  const Error unknown{Code::kInvalidArgument, "spec.timeZone: '" + name +
-                                                  "' is no time zone; give a name such as "
-                                                  "Europe/Berlin, or UTC"};
-  if (!schedule::TimeZone::IsName(name)) return unknown;
-  const auto bytes = io::ReadFile(disk_, io::JoinPath(kZoneInfo, name));
-  if (!bytes.ok()) return unknown;
-  return schedule::TimeZone::Parse(*bytes);
+  auto zone = schedule::TimeZone::Load(schedule.spec.time_zone);
+  if (!zone.ok()) return Error{zone.error().code, "spec.timeZone: " + zone.error().message};
+  return zone;
 }
 
 // Also gives up the runs that a new one replaces. A run that was started joins `charge.runs`.

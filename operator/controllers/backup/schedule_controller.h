@@ -31,16 +31,13 @@
 #include "operator/runtime/controller.h"
 #include "operator/runtime/events.h"
 
-namespace quorate::io {
-class Disk;
-}  // namespace quorate::io
+namespace quorate::io {}  // namespace quorate::io
 
 namespace quorate::op::controllers::backup {
 
 class ScheduleController : public runtime::Reconciler {
  public:
-  // `disk` is the one with /usr/share/zoneinfo.
-  ScheduleController(kube::Client& live, kube::Reader& cached, io::Clock& clock, io::Disk& disk,
+  ScheduleController(kube::Client& live, kube::Reader& cached, io::Clock& clock,
                      runtime::EventRecorder& events);
 
   Result<runtime::Requeue> Reconcile(const kube::ObjectRef& ref) override;
@@ -87,7 +84,6 @@ class ScheduleController : public runtime::Reconciler {
   kube::Client& live_;
   kube::Reader& cached_;
   io::Clock& clock_;
-  io::Disk& disk_;
   runtime::EventRecorder& events_;
   ReconcileThrottle throttle_;
 };

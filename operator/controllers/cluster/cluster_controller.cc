@@ -135,7 +135,7 @@ Result<ClusterController::Pass> ClusterController::Begin(api::EtcdCluster cluste
 Status ClusterController::Look(Pass& pass, kube::Reader& reader) {
   plan::Observed observed = TRY(world_.Observe(pass.desired, reader));
   observed.fleet = std::move(pass.observed.fleet);
-  observed.window = FindWindow(pass.cluster, options_.zones, Now());
+  observed.window = FindWindow(pass.cluster, Now());
   observed.disruptive_tasks = TRY(task::ListDisruptiveTasks(cached_, pass.cluster));
   observed.data_source = TRY(FindDataSourceFacts(cached_, pass.desired, observed));
   pass.observed = std::move(observed);

@@ -21,9 +21,7 @@
 #include "operator/runtime/events.h"
 #include "operator/runtime/metrics.h"
 
-namespace quorate::io {
-class Disk;
-}  // namespace quorate::io
+namespace quorate::io {}  // namespace quorate::io
 
 namespace quorate::op::controllers::cluster {
 
@@ -31,9 +29,8 @@ class ClusterController : public runtime::Reconciler {
  public:
   struct Options {
     std::string default_repository;
-    api::UserIds user_ids = api::UserIds::kFixed;   // for clusters that set none
-    std::chrono::milliseconds poll_period{10'000};  // no watch reports the members' state
-    io::Disk* zones = nullptr;  // has /usr/share/zoneinfo; nullptr: only UTC is known
+    api::UserIds user_ids = api::UserIds::kFixed;      // for clusters that set none
+    std::chrono::milliseconds poll_period{10'000};     // no watch reports the members' state
     const backup::ArchiveReports* archives = nullptr;  // nullptr: those on the pods count
   };
 

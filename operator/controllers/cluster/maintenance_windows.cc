@@ -5,30 +5,23 @@
 #include <optional>
 #include <string>
 
-#include "foundation/io/disk.h"
 #include "operator/schedule/cron.h"
 #include "operator/schedule/time_zone.h"
 
 namespace quorate::op::controllers::cluster {
 namespace {
 
-Result<schedule::TimeZone> WindowZone(const std::string& name, io::Disk* zones) {
-  if (name.empty() || name == "UTC") return schedule::TimeZone::Utc();
-  const Error unknown{
-      Code::kInvalidArgument,
-      "timeZone '" + name + "' is not a known time zone; use a name such as Europe/Berlin, or UTC"};
-  if (zones == nullptr || !schedule::TimeZone::IsName(name)) return unknown;
-  const auto bytes = io::ReadFile(*zones, io::JoinPath("/usr/share/zoneinfo", name));
-  if (!bytes.ok()) return unknown;
-  return schedule::TimeZone::Parse(*bytes);
+Result<schedule::TimeZone> WindowZone(const std::string& name) {
+  auto zone = schedule::TimeZone::Load(name);
+  if (!zone.ok()) return Error{zone.error().code, "timeZone " + zone.error().message};
+  return zone;
 }
 
 // Returns the start of the first window that has not ended yet. If it is in the past, the window is
 // open.
-Result<api::Time> OpeningOf(const api::WindowSpec& window, api::Time anchor, io::Disk* zones,
-                            api::Time now) {
+Result<api::Time> OpeningOf(const api::WindowSpec& window, api::Time anchor, api::Time now) {
   const schedule::Cron cron = TRY(schedule::Cron::Parse(window.schedule));
-  const schedule::TimeZone zone = TRY(WindowZone(window.time_zone, zones));
+  const schedule::TimeZone zone = TRY(WindowZone(window.time_zone));
   const auto duration = std::chrono::floor<std::chrono::seconds>(window.duration);
   const std::optional<api::Time> opening = cron.Next(now - duration, anchor, zone);
   if (opening) return *opening;
@@ -37,12 +30,12 @@ Result<api::Time> OpeningOf(const api::WindowSpec& window, api::Time anchor, io:
 
 }  // namespace
 
-plan::WindowFacts FindWindow(const api::EtcdCluster& cluster, io::Disk* zones, api::Time now) {
+plan::WindowFacts FindWindow(const api::EtcdCluster& cluster, api::Time now) {
   plan::WindowFacts facts;
   const api::Time anchor = cluster.meta.created.value_or(api::Time{});
   bool open = false;
   for (const api::WindowSpec& window : cluster.spec.maintenance.windows) {
-    const auto opening = OpeningOf(window, anchor, zones, now);
+    const auto opening = OpeningOf(window, anchor, now);
     if (!opening.ok()) {
       facts.problem += (facts.problem.empty() ? "" : "; ") + ("window \"" + window.schedule) +
                        "\" of spec.maintenance.windows: " + opening.error().message;

@@ -1,5 +1,8 @@
 // Schedules and the small values of Kubernetes: cron, time zones, quantities, times, durations; and
 // the last words of a backup's pod.
+#include <algorithm>
+#include <array>
+
 #include "foundation/base/check.h"
 #include "operator/api/values.h"
 #include "operator/backup_plan/run.h"
@@ -18,25 +21,31 @@ Time AnyTime(fuzz::Feed& feed) {
       std::chrono::seconds(static_cast<std::int64_t>(feed.Number() % (100 * kYearSeconds))));
 }
 
+// Zones with clock changes of an hour, of half an hour, at midnight, and of a whole day.
+schedule::TimeZone AnyZone(fuzz::Feed& feed) {
+  constexpr std::array kNames = {"UTC", "Europe/Berlin", "Australia/Lord_Howe", "America/Havana",
+                                 "Pacific/Apia"};
+  return schedule::TimeZone::Load(kNames[feed.Below(kNames.size())]).value();
+}
+
 void Schedule(fuzz::Feed feed) {
   const Time after = AnyTime(feed);
   const Time anchor = AnyTime(feed);
-  const auto zone = schedule::TimeZone::Parse(feed.Text());
+  const auto zone = AnyZone(feed);
   const auto cron = schedule::Cron::Parse(feed.Rest());
   if (!cron.ok()) return;
-  const auto next = cron->Next(after, anchor, zone.ok() ? *zone : schedule::TimeZone::Utc());
+  const auto next = cron->Next(after, anchor, zone);
   if (next) CHECK(*next > after);
 }
 
 void Zone(fuzz::Feed feed) {
   const Time time = AnyTime(feed);
-  const std::string_view bytes = feed.Rest();
-  (void)schedule::TimeZone::IsName(bytes);
-  const auto zone = schedule::TimeZone::Parse(bytes);
-  if (!zone.ok()) return;
-  const schedule::LocalTime local = zone->ToLocal(time);
-  const auto instants = zone->ToInstants(local);
-  if (instants.empty()) (void)zone->EndOfGap(local);
+  const schedule::TimeZone zone = AnyZone(feed);
+  const auto instants = zone.ToInstants(zone.ToLocal(time));
+  CHECK(std::ranges::find(instants, time) != instants.end());
+  const schedule::LocalTime local(time.time_since_epoch());
+  if (zone.ToInstants(local).empty()) CHECK(zone.ToLocal(zone.EndOfGap(local)) > local);
+  (void)schedule::TimeZone::Load(std::string(feed.Rest()));
 }
 
 void Values(std::string_view text) {

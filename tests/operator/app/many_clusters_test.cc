@@ -182,7 +182,7 @@ class Fleet {
     MeasuredApi api(scene_.api, others);
     WarmUp(api);
     const double before = static_cast<double>(mallinfo2().uordblks);
-    Wiring wiring(api, scene_.clock(), disk_, random_, Options(others));
+    Wiring wiring(api, scene_.clock(), random_, Options(others));
     Run(wiring, 60);
     cost.kibibytes = (static_cast<double>(mallinfo2().uordblks) - before) / 1024 / size_;
 
@@ -290,7 +290,6 @@ class Fleet {
 
   const int size_;
   Scene scene_;
-  sim::Disk disk_{1};
   sim::Prng random_{1};
 };
 

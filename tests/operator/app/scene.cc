@@ -39,7 +39,6 @@ MemberReport AnswerOf(sim::EtcdServers& etcd, const std::string& url) {
 
 Scene::Scene(std::uint64_t seed, const MakeServers& make_servers)
     : random_(seed),
-      disk_(seed),
       api(clock_, seed),
       other_servers_(make_servers ? make_servers(clock_) : nullptr),
       servers_(other_servers_ ? *other_servers_ : etcd) {
@@ -75,8 +74,7 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
     }
     return answers;
   };
-  process->wiring =
-      std::make_unique<Wiring>(*process->faults, clock_, disk_, random_, std::move(wiring));
+  process->wiring = std::make_unique<Wiring>(*process->faults, clock_, random_, std::move(wiring));
   return process;
 }
 

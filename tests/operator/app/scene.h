@@ -17,7 +17,6 @@
 #include "operator/app/wiring.h"
 #include "tests/operator/app/fault_injector.h"
 #include "tests/sim/clock.h"
-#include "tests/sim/disk.h"
 #include "tests/sim/etcd_world.h"
 #include "tests/sim/kube_api.h"
 #include "tests/sim/kube_nodes.h"
@@ -82,7 +81,6 @@ class Scene {
 
   sim::Clock clock_;
   sim::Prng random_;
-  sim::Disk disk_;
   int starts_ = 0;
 
  public:

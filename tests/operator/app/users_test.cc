@@ -4,7 +4,6 @@
 #include "operator/access/connection.h"
 #include "operator/app/wiring.h"
 #include "tests/sim/clock.h"
-#include "tests/sim/disk.h"
 #include "tests/sim/etcd_world.h"
 #include "tests/sim/kube_api.h"
 #include "tests/sim/kube_nodes.h"
@@ -28,7 +27,7 @@ class UsersStoryTest : public testing::Test {
       const std::string certificate = options.tls ? options.tls->certificate : "";
       return etcd_.Connect(std::move(options.endpoints), access::CommonNameOf(certificate));
     };
-    operator_ = std::make_unique<Wiring>(api_, clock_, disk_, random_, std::move(wiring));
+    operator_ = std::make_unique<Wiring>(api_, clock_, random_, std::move(wiring));
   }
   void Apply(const kube::Resource& resource, const std::string& name, Json spec) {
     Json object = kube::MakeObject(resource, {"default", name});
@@ -60,7 +59,6 @@ class UsersStoryTest : public testing::Test {
 
   sim::Clock clock_;
   sim::Prng random_{1};
-  sim::Disk disk_{1};
   sim::KubeApi api_{clock_, 1};
   sim::EtcdWorld etcd_;
   sim::KubeNodes nodes_{api_, etcd_, clock_, {"node-1", "node-2", "node-3"}};

@@ -2,8 +2,6 @@
 
 #include <gtest/gtest.h>
 
-#include <fstream>
-#include <sstream>
 #include <string>
 
 #include "tests/operator/backup_plan/zones.h"
@@ -125,28 +123,26 @@ TEST(CronTest, ATimeZoneInTheLineIsLedToItsField) {
   }
 }
 
-TEST(TimeZoneTest, TheSystemsOwnFilesAreRead) {
-  std::ifstream file("/usr/share/zoneinfo/America/New_York", std::ios::binary);
-  if (!file) GTEST_SKIP() << "this machine has no tzdata";
-  std::stringstream bytes;
-  bytes << file.rdbuf();
-  const auto zone = schedule::TimeZone::Parse(bytes.str());
-  ASSERT_TRUE(zone) << zone.error().message;
-  for (const char* time : {"2026-03-08T06:59:59Z", "2026-03-08T07:00:00Z", "2026-11-01T05:59:59Z",
-                           "2026-11-01T06:00:00Z", "2060-07-01T00:00:00Z"}) {
-    EXPECT_EQ(zone->ToLocal(At(time)), NewYork().ToLocal(At(time))) << time;
+TEST(TimeZoneTest, TheOffsetChangesAtTheExactSecondAlsoInDistantYears) {
+  for (const auto& [time, hours] : {std::pair{"2026-03-08T06:59:59Z", -5},
+                                    {"2026-03-08T07:00:00Z", -4},
+                                    {"2026-11-01T05:59:59Z", -4},
+                                    {"2026-11-01T06:00:00Z", -5},
+                                    {"2060-07-01T00:00:00Z", -4}}) {
+    EXPECT_EQ(NewYork().ToLocal(At(time)).time_since_epoch() - At(time).time_since_epoch(),
+              std::chrono::hours(hours))
+        << time;
   }
 }
 
-TEST(TimeZoneTest, GarbageIsRefusedAndNamesCannotLeaveTheFolder) {
-  EXPECT_FALSE(schedule::TimeZone::Parse(""));
-  EXPECT_FALSE(schedule::TimeZone::Parse("TZif2 and then nothing of use"));
-  std::string cut = TzifOf("CET-1CEST,M3.5.0,M10.5.0/3", 3600);
-  EXPECT_FALSE(schedule::TimeZone::Parse(std::string_view(cut).substr(0, 60)));
-  EXPECT_TRUE(schedule::TimeZone::IsName("Europe/Berlin"));
-  EXPECT_TRUE(schedule::TimeZone::IsName("Etc/GMT+5"));
-  for (const char* name : {"", "/etc/passwd", "../x", "a b", "Europe/../../etc"}) {
-    EXPECT_FALSE(schedule::TimeZone::IsName(name)) << name;
+TEST(TimeZoneTest, OnlyNamesOfZonesLoadAndPathsDoNot) {
+  for (const char* name : {"", "UTC", "Europe/Berlin", "Etc/GMT+5"}) {
+    EXPECT_TRUE(schedule::TimeZone::Load(name).ok()) << name;
+  }
+  for (const char* name :
+       {"Europe", "Europe/Atlantis", "leapseconds", "a b", "/usr/share/zoneinfo/UTC",
+        "../zoneinfo/UTC", "Europe/../UTC", "file:UTC"}) {
+    EXPECT_FALSE(schedule::TimeZone::Load(name).ok()) << name;
   }
 }
 

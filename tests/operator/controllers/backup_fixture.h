@@ -10,7 +10,6 @@
 #include "operator/controllers/backup/store_controller.h"
 #include "operator/runtime/control_loops.h"
 #include "tests/sim/clock.h"
-#include "tests/sim/disk.h"
 #include "tests/sim/kube_api.h"
 
 namespace quorate::op::controllers {
@@ -28,7 +27,7 @@ class BackupTest : public testing::Test {
   BackupTest()
       : backups_(client_, client_, clock_, events_, "registry/quorate"),
         stores_(client_, client_, clock_, events_),
-        schedules_(client_, client_, clock_, disk_, events_) {}
+        schedules_(client_, client_, clock_, events_) {}
 
   void SetUp() override {
     Json cluster = Make(resources::kEtcdClusters, "a");
@@ -139,7 +138,6 @@ class BackupTest : public testing::Test {
   }
 
   sim::Clock clock_;
-  sim::Disk disk_{1};
   sim::KubeApi api_{clock_, 1};
   kube::Client client_{api_, clock_, {}};
   runtime::EventRecorder events_{client_, clock_, {}};

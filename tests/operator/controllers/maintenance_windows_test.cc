@@ -6,7 +6,6 @@
 #include "foundation/base/bytes.h"
 #include "foundation/io/disk.h"
 #include "tests/operator/backup_plan/zones.h"
-#include "tests/sim/disk.h"
 
 namespace quorate::op::controllers {
 namespace {
@@ -14,11 +13,10 @@ namespace {
 using backup_plan::At;
 using ::testing::HasSubstr;
 
-plan::WindowFacts Look(std::vector<api::WindowSpec> windows, const std::string& now,
-                       io::Disk* zones = nullptr) {
+plan::WindowFacts Look(std::vector<api::WindowSpec> windows, const std::string& now) {
   api::EtcdCluster cluster;
   cluster.spec.maintenance.windows = std::move(windows);
-  return cluster::FindWindow(cluster, zones, At(now));
+  return cluster::FindWindow(cluster, At(now));
 }
 
 const api::WindowSpec kNight{"0 2 * * *", "UTC", std::chrono::hours(3)};
@@ -44,15 +42,11 @@ TEST(MaintenanceWindowsTest, TheNextOneIsThatOfAllWindows) {
 }
 
 TEST(MaintenanceWindowsTest, ATimeZoneMovesTheWindow) {
-  sim::Disk disk(1);
-  const std::string berlin = backup_plan::TzifOf("CET-1CEST,M3.5.0,M10.5.0/3", 3600);
-  ASSERT_TRUE(disk.MakeDirectories("/usr/share/zoneinfo/Europe").ok());
-  ASSERT_TRUE(io::WriteFile(disk, "/usr/share/zoneinfo/Europe/Berlin", AsBytes(berlin)).ok());
   api::WindowSpec window = kNight;
   window.time_zone = "Europe/Berlin";
-  EXPECT_EQ(Look({window}, "2026-07-01T12:00:00Z", &disk).opens, At("2026-07-02T00:00:00Z"));
+  EXPECT_EQ(Look({window}, "2026-07-01T12:00:00Z").opens, At("2026-07-02T00:00:00Z"));
   window.time_zone = "Europe/Atlantis";
-  EXPECT_THAT(Look({window}, "2026-07-01T12:00:00Z", &disk).problem,
+  EXPECT_THAT(Look({window}, "2026-07-01T12:00:00Z").problem,
               HasSubstr("'Europe/Atlantis' is not a known time zone"));
 }
 
