@@ -116,8 +116,8 @@ TEST_F(KeyCommandTest, IsAskedOnceForEachKey) {
 TEST_F(KeyCommandTest, AFailureSaysWhatHappenedAndShowsNoSecret) {
   const std::string none = "--encryption-key-command has no key \"k\": ";
   const std::string hint = "; see the command's standard error";
-  EXPECT_EQ(MistakeOf("sh -c 'echo secret; exit 7'"), none + "sh ended with exit code 7" + hint);
-  EXPECT_EQ(MistakeOf("sleep 60"), none + "sleep did not end within 200ms" + hint);
+  EXPECT_EQ(MistakeOf("sh -c 'echo secret; exit 7'"), none + "sh exited with code 7" + hint);
+  EXPECT_EQ(MistakeOf("sleep 60"), none + "sleep did not exit within 200ms" + hint);
   EXPECT_THAT(MistakeOf("no-such-program"), testing::StartsWith(none + "no-such-program cannot"));
   EXPECT_THAT(MistakeOf("true"),
               testing::HasSubstr("--encryption-key-command for \"k\" is not a key: it has 0 b"));

@@ -5,6 +5,7 @@
 
 #include <sstream>
 
+#include "backup/snapshot/manifest.h"
 #include "ctl/backup_commands/commands.h"
 #include "ctl/cli/command_line.h"
 #include "foundation/base/bytes.h"
@@ -124,6 +125,29 @@ TEST_F(SessionTest, ACheckOfAStoreReadsTheKeyToo) {
   EXPECT_EQ(check(std::string(32, 'k')), "");
   EXPECT_THAT(out_.str(), testing::EndsWith("Key 2027 can encrypt backups\n"));
   EXPECT_THAT(check("password"), testing::StartsWith("InvalidArguments: keys/2027 is not a key"));
+}
+
+TEST_F(SessionTest, BackupMomentsOmitsWhatTheGivenKeysCannotRestore) {
+  backup::snapshot::Manifest manifest;
+  manifest.created = "2026-11-21T00:00:00Z";
+  manifest.revision = 7;
+  const std::string folder = "/backups/db/20261121T000000Z-7";
+  ASSERT_TRUE(disk_.MakeDirectories(folder).ok());
+  const std::string json = backup::snapshot::ToJson(manifest);
+  ASSERT_TRUE(io::WriteFile(disk_, folder + "/manifest.json", AsBytes(json)).ok());
+  const auto list = [&](const std::string& allow_unencrypted) {
+    out_.str("");
+    cli::Command program{.name = "quoratectl"};
+    program.commands = {backup_commands::BackupCommands()};
+    const auto parsed = cli::ParseCommandLine(
+        program, {"backup", "moments", "--store=dir:///backups", "--encryption-keys=keys",
+                  "--allow-unencrypted=" + allow_unencrypted});
+    EXPECT_EQ(parsed.value().path.back()->run(session_).code, 0);
+    return out_.str();
+  };
+  EXPECT_THAT(list("true"), testing::HasSubstr("2026-11-21T00:00:00Z"));
+  EXPECT_EQ(list("false"), "");
+  EXPECT_THAT(err_.str(), testing::HasSubstr("unencrypted backups and segments are not listed"));
 }
 
 TEST_F(SessionTest, KeysOfBackupsHaveOneSource) {
