@@ -8,6 +8,7 @@
 #include <string>
 
 #include "operator/api/cluster_identity.h"
+#include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "tests/operator/app/object_events.h"
 #include "tests/operator/app/saved_objects.h"
