@@ -39,7 +39,7 @@ def libraries_page() -> str:
         ```mermaid
         flowchart LR
           ctl --> backup
-          operator -- "contract only" --> backup
+          operator -- "contract, retention" --> backup
           backup -- "file formats" --> server
           server --> foundation
         ```
