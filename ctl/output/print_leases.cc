@@ -73,8 +73,7 @@ Result<std::string> PrintLeaseTimeToLive(const Style& style, bool keys,
                       std::to_string(response.grantedttl()) + "s), remaining(" +
                       std::to_string(response.ttl()) + "s)";
     if (keys) {
-      out += ", attached keys([" +
-             strings::Join({response.keys().begin(), response.keys().end()}, " ") + "])";
+      out += ", attached keys([" + strings::Join(response.keys(), " ") + "])";
     }
     return out + "\n";
   }

@@ -17,7 +17,6 @@ std::string Changed(std::uint64_t id, std::string_view how,
          PadHex(header.cluster_id()) + "\n";
 }
 
-template <typename Strings>
 std::vector<std::string> Row(const Member& member) {
   return {ToHex(member.id()),
           member.name().empty() ? "unstarted" : "started",
