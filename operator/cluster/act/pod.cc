@@ -46,7 +46,7 @@ Status BelongsToThePresent(const Context& context, const plan::CreatePod& step) 
   const auto claim = context.kube.Get(resources::kPersistentVolumeClaims, context.Ref(name));
   if (!claim.ok()) return kube::IsNotFound(claim.error()) ? Status() : claim.error();
   if (!former.Has(kube::Uid(*claim))) return {};
-  return OutOfDate("PVC " + name + " belongs to a former member");
+  return OutOfDate("PVC " + name + " belongs to an old member");
 }
 
 // Refuses if the member's claim is being deleted: Kubernetes deletes it with the last scheduled pod

@@ -104,11 +104,11 @@ const api::Condition* FindOffer(const api::EtcdCluster& cluster) {
 Result<TaskResult> PlanUndo(const TaskContext& context, api::TaskStatus& status) {
   if (model::FormerMembersOf(context.cluster).voters == 0) {
     return TaskResult::Failed(context.ClusterName() +
-                              " has no former members, so there is no recovery to undo");
+                              " has no old members, so there is no recovery to undo");
   }
   const api::Condition* offer = FindOffer(context.cluster);
   if (offer == nullptr) {
-    return TaskResult::Wait("too few volumes of the former members of " + context.ClusterName() +
+    return TaskResult::Wait("too few volumes of the old members of " + context.ClusterName() +
                             " are usable to form a quorum");
   }
   status.steps = {{"", TaskOutcome::kPending, "", context.cluster.meta.uid}};
@@ -120,7 +120,7 @@ Result<TaskResult> ActUndo(const TaskContext& context, api::TaskStatus& status) 
   api::TaskStep& step = status.steps.front();
   if (HasApproval(context, model::kAnnotationUndoRecovery)) {
     step.outcome = TaskOutcome::kRunning;
-    return TaskResult::Wait("the cluster is reverting to its former members: " +
+    return TaskResult::Wait("the cluster is reverting to its old members: " +
                             context.cluster.status.message);
   }
   const model::FormerMembers former = model::FormerMembersOf(context.cluster);
@@ -128,22 +128,22 @@ Result<TaskResult> ActUndo(const TaskContext& context, api::TaskStatus& status) 
   if (changed) {
     step.outcome = TaskOutcome::kRunning;
     if (!former.returning.empty() || !IsAvailable(context.cluster)) {
-      return TaskResult::Wait("the former members are starting: " + context.cluster.status.message);
+      return TaskResult::Wait("the old members are starting: " + context.cluster.status.message);
     }
     step.outcome = TaskOutcome::kDone;
     return TaskResult::Done(
-        "the former members are serving again; the operator will add the missing ones");
+        "the old members are serving again; the operator will add the missing ones");
   }
   if (step.outcome != TaskOutcome::kPending) {
     return TaskResult::Failed("the approval was withdrawn before the undo took effect");
   }
   if (FindOffer(context.cluster) == nullptr) {
-    return TaskResult::Wait("too few volumes of the former members are usable");
+    return TaskResult::Wait("too few volumes of the old members are usable");
   }
   TRY(WriteApproval(context, model::kAnnotationUndoRecovery));
   step.outcome = TaskOutcome::kRunning;
   step.message = "the approval is recorded";
-  return TaskResult::Wait("the cluster is reverting to its former members");
+  return TaskResult::Wait("the cluster is reverting to its old members");
 }
 
 }  // namespace

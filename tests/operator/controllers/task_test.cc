@@ -261,7 +261,7 @@ TEST_F(TaskTest, ALostQuorumIsRecoveredOnlyWhenTheStatusAsksForIt) {
 
 TEST_F(TaskTest, OnlyARecoveryCanBeUndone) {
   Put("undo", {{"undoRecovery", Json::object()}});
-  EXPECT_THAT(Run("undo"), AllOf(StartsWith("Failed"), HasSubstr("has no former members")));
+  EXPECT_THAT(Run("undo"), AllOf(StartsWith("Failed"), HasSubstr("has no old members")));
 }
 
 TEST_F(TaskTest, ABackupIsMadeAndFollowed) {

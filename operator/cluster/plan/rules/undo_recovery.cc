@@ -21,7 +21,7 @@ namespace {
 
 constexpr const char* kUndoRule = "undo a recovery";
 constexpr PlanMaker kUndo{kUndoRule, api::Operation::kRecover};
-constexpr const char* kUndoReason = "the cluster is reverting to its former members";
+constexpr const char* kUndoReason = "the cluster is reverting to its old members";
 
 // Waits while no other rule may start or remove a member.
 Plan WaitForTermination(const PodFacts& pod, const std::string& reason) {
@@ -38,7 +38,7 @@ bool IsAmong(const std::vector<model::FormerVolume>& volumes, const VolumeFacts*
 // ---- the members that are left behind
 
 Verdict RemoveLeftBehind(const View& view, const MemberView& member) {
-  const std::string why = member.name + " is a former member that the cluster no longer uses";
+  const std::string why = member.name + " is an old member that the cluster no longer uses";
   if (const PodFacts* pod = member.pod()) {
     if (pod->terminating) return WaitForTermination(*pod, why);
     return kUndo.Act(DeletePod{pod->name, pod->uid}, member.name, why);
@@ -74,7 +74,7 @@ Verdict KeepApart(const View& view) {
         former.volumes.end()) {
       continue;
     }
-    const std::string why = pod.name + " is a former member that the cluster no longer uses";
+    const std::string why = pod.name + " is an old member that the cluster no longer uses";
     if (pod.terminating) return WaitForTermination(pod, why);
     return kUndo.Act(DeletePod{pod.name, pod.uid}, pod.name, why);
   }
@@ -100,7 +100,7 @@ Verdict RecordListed(const View& view) {
         if (!api::HasPeerUrl(urls, view.desired().cluster, volume.member)) continue;
         return kUndo.Act(
             CreateSlot{volume.member, api::JoinMode::kLearner, api::SlotReason::kScaleUp, ""},
-            volume.member, volume.member + " is a former member that cannot be restarted",
+            volume.member, volume.member + " is an old member that cannot be restarted",
             {"MemberRemove " + volume.member});
       }
     }
@@ -131,7 +131,7 @@ Verdict RestartFormerMembers(const View& view) {
   if (some_leave) return std::nullopt;
   model::FormerMembers settled = former;
   settled.returning.clear();
-  return kUndo.Act(RecordFormerMembers{settled}, "", "the former members are serving again");
+  return kUndo.Act(RecordFormerMembers{settled}, "", "the old members are serving again");
 }
 
 // ---- the swap

@@ -223,7 +223,7 @@ std::vector<Event> UndoEvents() {
                  model.AgreeToRecovery();
                  return true;
                }),
-          Once("a person wants the former members back",
+          Once("a person wants the old members back",
                [](Model& model) { return model.UndoRecovery(); })};
 }
 
