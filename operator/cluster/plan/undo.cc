@@ -77,8 +77,8 @@ std::string UndoBlocker(const View& view) {
   const int needed = View::Quorum(view.desired().former.voters);
   const FormerQuorum quorum = FindFormerQuorum(view);
   if (quorum.votes < needed) {
-    return "the volumes of " + std::to_string(needed) + " old members; those of " +
-           quorum.missing + " are missing, damaged or on nodes that no longer exist";
+    return "the volumes of " + std::to_string(needed) + " old members; those of " + quorum.missing +
+           " are missing, damaged or on nodes that no longer exist";
   }
   if (!quorum.changed.empty()) return quorum.changed;
   const MemberView* risky = RunsOnLostVolume(view);

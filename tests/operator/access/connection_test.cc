@@ -41,17 +41,17 @@ TEST(CertificateTest, IsReissuedAfterTwoThirdsOfItsLifetime) {
 
 // The phases of a CA rotation: both are trusted, the new one signs, the old one is removed.
 TEST(CertificateTest, FollowsANewCaWhenThatSigns) {
-  const tls::PemPair former = MakeCa();
-  const tls::PemPair present = MakeCa();
-  const std::string both = present.certificate + former.certificate;
-  const tls::PemPair pair = Sign(former, "app");
+  const tls::PemPair old_ca = MakeCa();
+  const tls::PemPair current_ca = MakeCa();
+  const std::string both = current_ca.certificate + old_ca.certificate;
+  const tls::PemPair pair = Sign(old_ca, "app");
   const auto trouble = [&](const tls::PemPair& of, const std::string& ca, const tls::PemPair& by) {
     return ReissueReason(of, "app", {.ca = ca, .certificate = Sign(by, "root").certificate}, kNow);
   };
-  EXPECT_EQ(trouble(pair, both, former), "");
-  EXPECT_EQ(trouble(Sign(present, "app"), both, former), "") << "made while both are trusted";
-  EXPECT_NE(trouble(pair, both, present), "");
-  EXPECT_NE(trouble(pair, present.certificate, present), "");
+  EXPECT_EQ(trouble(pair, both, old_ca), "");
+  EXPECT_EQ(trouble(Sign(current_ca, "app"), both, old_ca), "") << "made while both are trusted";
+  EXPECT_NE(trouble(pair, both, current_ca), "");
+  EXPECT_NE(trouble(pair, current_ca.certificate, current_ca), "");
 }
 
 TEST(PasswordTest, IsLongAndNeverTheSame) {

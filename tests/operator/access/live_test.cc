@@ -17,7 +17,7 @@ class LiveAccessTest : public testing::Test {
  protected:
   LiveAccessTest() {
     certificates_.Issue("root", "root", {});
-    certificates_.Issue("door", "", {});
+    certificates_.Issue("anonymous", "", {});
     certificates_.Issue("robot", "robot", {});
     members_.Secure(test::MutualTls(certificates_), Files("root"));
   }
@@ -65,15 +65,15 @@ class LiveAccessTest : public testing::Test {
 
 TEST_F(LiveAccessTest, EachCredentialOpensWhatItsRolePermits) {
   Declare();
-  const auto app = Connect("door", "app", "secret");
+  const auto app = Connect("anonymous", "app", "secret");
   const auto robot = Connect("robot");
   for (etcdclient::Client* client : {app.get(), robot.get()}) {
     EXPECT_EQ(test::Put(*client, "/app/k", "v"), "");
     EXPECT_EQ(test::Put(*client, "/other", "v"), "etcdserver: permission denied");
   }
-  EXPECT_THAT(test::Put(*Connect("door"), "/app/k", "v"), HasSubstr("etcdserver: "))
-      << "this certificate only opens the door";
-  EXPECT_NE(test::Put(*Connect("door", "app", "wrong"), "/app/k", "v"), "");
+  EXPECT_THAT(test::Put(*Connect("anonymous"), "/app/k", "v"), HasSubstr("etcdserver: "))
+      << "this certificate only passes the TLS handshake";
+  EXPECT_NE(test::Put(*Connect("anonymous", "app", "wrong"), "/app/k", "v"), "");
 }
 
 TEST_F(LiveAccessTest, TheOperatorAndBackupsKeepAccessWhenAuthIsToggled) {
@@ -93,10 +93,10 @@ TEST_F(LiveAccessTest, TheOperatorAndBackupsKeepAccessWhenAuthIsToggled) {
   Declare();
   work();
   EXPECT_THAT(members_.Http("a", "/readyz"), HasSubstr("ok"));
-  EXPECT_FALSE(Connect("door")->MemberRemove(MemberId{1}).ok());
+  EXPECT_FALSE(Connect("anonymous")->MemberRemove(MemberId{1}).ok());
   ASSERT_TRUE(Accounts(*client).SetAuthEnabled(false).ok());
   work();
-  EXPECT_EQ(test::Put(*Connect("door"), "/other", "v"), "");
+  EXPECT_EQ(test::Put(*Connect("anonymous"), "/other", "v"), "");
 }
 
 TEST_F(LiveAccessTest, ACredentialFollowsItsDescription) {
@@ -108,12 +108,12 @@ TEST_F(LiveAccessTest, ACredentialFollowsItsDescription) {
     EXPECT_TRUE(kept.ok()) << (kept.ok() ? "" : kept.error().message);
   };
   keep({"app", {"app"}, "changed"});
-  EXPECT_EQ(test::Put(*Connect("door", "app", "changed"), "/app/k", "v"), "");
-  EXPECT_NE(test::Put(*Connect("door", "app", "secret"), "/app/k", "v"), "");
+  EXPECT_EQ(test::Put(*Connect("anonymous", "app", "changed"), "/app/k", "v"), "");
+  EXPECT_NE(test::Put(*Connect("anonymous", "app", "secret"), "/app/k", "v"), "");
   keep({"app", {"app"}, std::nullopt});
-  EXPECT_NE(test::Put(*Connect("door", "app", "changed"), "/app/k", "v"), "");
+  EXPECT_NE(test::Put(*Connect("anonymous", "app", "changed"), "/app/k", "v"), "");
   keep({"robot", {"app"}, "now"});
-  EXPECT_EQ(test::Put(*Connect("door", "robot", "now"), "/app/k", "v"), "");
+  EXPECT_EQ(test::Put(*Connect("anonymous", "robot", "now"), "/app/k", "v"), "");
   ASSERT_TRUE(accounts.RemoveUser("robot").ok());
   EXPECT_EQ(test::Put(*Connect("robot"), "/app/k", "v"), "etcdserver: permission denied");
 }

@@ -83,10 +83,10 @@ Ended DeletedWithVolumes(Scene& scene) {
 }
 
 Ended DeletedInForeground(Scene& scene) {
-  kube::Client person(scene.api, scene.clock(), {});
+  kube::Client user_client(scene.api, scene.clock(), {});
   kube::DeleteOptions options;
   options.propagation = kube::Propagation::kForeground;
-  static_cast<void>(person.Delete(resources::kEtcdClusters, Scene::kRef, options));
+  static_cast<void>(user_client.Delete(resources::kEtcdClusters, Scene::kRef, options));
   return IsGone(scene);
 }
 
@@ -210,8 +210,8 @@ Ended RecoveryTakenBack(Scene& scene) {
 
 Ended RemovedByHand(Scene& scene) {
   const auto victim = scene.etcd.members().back();
-  auto person = scene.etcd.Connect({"http://a-client.default.svc:2379"});
-  static_cast<void>(person->MemberRemove(MemberId{victim.id}));
+  auto user_client = scene.etcd.Connect({"http://a-client.default.svc:2379"});
+  static_cast<void>(user_client->MemberRemove(MemberId{victim.id}));
   scene.Pass(3);
   return Serves(scene, 3);
 }

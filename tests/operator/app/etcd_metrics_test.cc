@@ -21,7 +21,7 @@ TEST(EtcdMetricsTest, TellWhichMemberRuns) {
   EXPECT_EQ(ReadEtcdMetrics("404 page not found").version, "");
 }
 
-// Two of three members of etcd are lost. The third one has started anew, and serves no clients.
+// Two of three members of etcd are lost. The third one has restarted, and serves no clients.
 TEST(EtcdMetricsTest, AMemberWithoutQuorumIsNoSilentOne) {
   plan::Observed observed;
   observed.annotated_cluster_id = "cafe";

@@ -34,7 +34,7 @@ TEST(MemberStatusCacheTest, AContainerIsAskedUntilItAnswersOnce) {
   EXPECT_EQ(look("a"), "0.1.0");
   EXPECT_EQ(asked, 2U);
   answers.emplace_back("0.2.0");
-  EXPECT_EQ(look("a", 1), "0.2.0") << "a container that started anew may have another image";
+  EXPECT_EQ(look("a", 1), "0.2.0") << "a container that restarted may have another image";
 }
 
 TEST(MemberStatusCacheTest, FreeSpaceIsAskedInEveryLookWhileItIsLacking) {
@@ -96,7 +96,7 @@ TEST(MemberStatusCacheTest, AMemberWithoutALeaderIsAskedInEveryLookHowFarItsLogG
   EXPECT_EQ(index, 2U);
 }
 
-// Without a quorum, a member that has started anew serves no client. It may be the one that has all
+// Without a quorum, a member that has restarted serves no client. It may be the one that has all
 // the data that is left.
 TEST(MemberStatusCacheTest, AMemberThatServesNoClientsWithoutAQuorumIsFoundAllTheSame) {
   MemberStatusCache versions([&](const std::vector<std::string>& urls) {

@@ -88,10 +88,10 @@ class ScenarioRun {
   // Events are only for users: no operator reads them.
   bool EndsAfter(const ExternalCall& call) {
     if (has_mishap_ || call.site.ends_with(" events")) return false;
-    const std::string moment = "after change " + std::to_string(++changes_) + ", " + call.site;
-    if (copies_.Fork("the operator ended " + moment)) return has_mishap_ = true;
+    const std::string fault_point = "after change " + std::to_string(++changes_) + ", " + call.site;
+    if (copies_.Fork("the operator ended " + fault_point)) return has_mishap_ = true;
     const bool every_eighth = changes_ % 8 == 0;
-    if (every_eighth && copies_.Fork("a second operator came " + moment)) {
+    if (every_eighth && copies_.Fork("a second operator came " + fault_point)) {
       has_mishap_ = true;
       scene_.StartSecondOperator();
     }

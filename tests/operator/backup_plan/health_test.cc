@@ -20,7 +20,8 @@ api::EtcdBackup Ended(const std::string& name, int hour, api::BackupPhase phase)
   return run;
 }
 
-api::EtcdBackup Proven(const std::string& name, int hour, VerificationPhase phase, int attempt) {
+api::EtcdBackup WithVerification(const std::string& name, int hour, VerificationPhase phase,
+                                 int attempt) {
   api::EtcdBackup run = Ended(name, hour, api::BackupPhase::kCompleted);
   run.status.verification = api::VerificationStatus{
       phase, api::VerifyMode::kRestore, attempt, {}, "", "", "as the pod said"};
@@ -40,18 +41,18 @@ TEST(HealthTest, TheLastRunCounts) {
 }
 
 TEST(HealthTest, AFailedVerificationCountsUntilANewerRunIsVerified) {
-  const auto failed = Proven("b1", 1, VerificationPhase::kFailed, 2);
+  const auto failed = WithVerification("b1", 1, VerificationPhase::kFailed, 2);
   const auto later = Ended("b2", 2, api::BackupPhase::kCompleted);
   EXPECT_EQ(Say(HealthOf({failed, later})),
             "False VerificationFailed: run b1 cannot be restored: as the pod said");
-  const auto proven = Proven("b3", 3, VerificationPhase::kPassed, 1);
-  EXPECT_EQ(HealthOf({failed, later, proven}).status, ConditionStatus::kTrue);
+  const auto verified = WithVerification("b3", 3, VerificationPhase::kPassed, 1);
+  EXPECT_EQ(HealthOf({failed, later, verified}).status, ConditionStatus::kTrue);
 }
 
 TEST(HealthTest, AVerificationThatCannotRunIsReportedOnlyAfterSomeAttempts) {
-  EXPECT_EQ(HealthOf({Proven("b", 1, VerificationPhase::kPending, 2)}).status,
+  EXPECT_EQ(HealthOf({WithVerification("b", 1, VerificationPhase::kPending, 2)}).status,
             ConditionStatus::kTrue);
-  EXPECT_EQ(Say(HealthOf({Proven("b", 1, VerificationPhase::kPending, 3)})),
+  EXPECT_EQ(Say(HealthOf({WithVerification("b", 1, VerificationPhase::kPending, 3)})),
             "False VerificationWaits: run b could not be verified yet and will be retried: as the "
             "pod said");
 }

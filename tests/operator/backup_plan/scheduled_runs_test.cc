@@ -127,15 +127,15 @@ TEST(ScheduledRunsTest, TheFirstGoodRunIsVerifiedThenEveryNthAndOneAfterAFailure
   const api::VerificationSpec third{VerifyMode::kRestore, 3};
   EXPECT_EQ(NextVerifyMode(std::nullopt, {}), VerifyMode::kNone);
   Runs runs;
-  std::string proven;
+  std::string verified;
   for (int hour = 0; hour < 8; ++hour) {
     const VerifyMode mode = NextVerifyMode(third, runs);
     const bool asked = mode != VerifyMode::kNone;
-    proven += asked ? 'x' : '.';
+    verified += asked ? 'x' : '.';
     runs.push_back(Completed(
         hour, mode, asked ? std::optional(api::VerificationPhase::kPassed) : std::nullopt));
   }
-  EXPECT_EQ(proven, "x..x..x.");
+  EXPECT_EQ(verified, "x..x..x.");
   runs.push_back(Completed(9, VerifyMode::kRestore, api::VerificationPhase::kFailed));
   EXPECT_EQ(NextVerifyMode(third, runs), VerifyMode::kRestore);
   api::EtcdBackup failed = Completed(10, VerifyMode::kRestore, std::nullopt);

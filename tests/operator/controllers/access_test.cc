@@ -118,7 +118,7 @@ TEST_F(AccessTest, AnApplicationMountsOneSecretAndIsTheUser) {
   EXPECT_EQ(Value("app-connection", "username"), "app");
   EXPECT_EQ(LogIn("app", Value("app-connection", "password")), "");
   EXPECT_EQ(access::CommonNameOf(Value("app-connection", "tls.crt")), "")
-      << "the certificate opens the door; only the password makes the user";
+      << "the certificate passes the handshake; only the password authenticates";
   EXPECT_TRUE(
       tls::IsSignedBy({"", Value("app-connection", "tls.crt")}, {"", Value("a-tls", "ca.crt")})
           .value());
@@ -190,7 +190,7 @@ TEST_F(AccessTest, AReturnToAnEarlierStateIsPutRightAtOnce) {
   ASSERT_TRUE(earlier.EnsureUser({"app", {}, "an earlier password"}, true).ok());
   ASSERT_TRUE(earlier.SetAuthEnabled(false).ok());
   Pass();
-  EXPECT_FALSE(IsAuthEnabled()) << "this was looked at a moment ago";
+  EXPECT_FALSE(IsAuthEnabled()) << "this was checked just now";
   api_.Mutate(resources::kEtcdClusters, {"default", "a"},
               [](Json& object) { object["status"]["clusterID"] = "beef"; });
   Pass();
@@ -417,7 +417,7 @@ TEST_F(AccessTest, ACertificateOfAUserNeedsACaOfTheOperator) {
               HasSubstr("gets its certificates from cert-manager"));
   EXPECT_THAT(UserReady("app"),
               HasSubstr("certificate from the issuer in the EtcdCluster's spec.tls.issuerRef"));
-  EXPECT_EQ(Value("app-connection", "tls.crt"), own) << "members still trust the former CA";
+  EXPECT_EQ(Value("app-connection", "tls.crt"), own) << "members still trust the old CA";
   const Json secret = {{"name", "s"}};
   EXPECT_THAT(told({{"mode", "Secrets"},
                     {"issuerRef", nullptr},

@@ -22,7 +22,7 @@ TEST(MetricsTest, BackupsOfAClusterAreShownAsLongAsTheyMeanSomething) {
   EXPECT_TRUE(has(kTime)) << metrics.Render();
   EXPECT_TRUE(has("quorate_operator_backup_last_success_size_bytes"));
   EXPECT_TRUE(has(kFailures));
-  EXPECT_FALSE(has(kVerified)) << "none was ever proven";
+  EXPECT_FALSE(has(kVerified)) << "none was ever verified";
   EXPECT_FALSE(has(kScheduled)) << "it was made by hand, and may grow old";
   metrics.ClusterBackups("db", "a", {true, 1000, 40, 2000, 0, 3000});
   EXPECT_TRUE(has(kVerified));

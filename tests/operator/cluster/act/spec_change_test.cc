@@ -179,7 +179,7 @@ TEST(SpecChangeTest, ASizeThatIsNotGrantedIsNotRecordedAndRestartsNoMember) {
   EXPECT_THAT(SizesOf(cluster), testing::ElementsAre("9Gi"));
 }
 
-// The status spoke of nodes without room, and the corrected class was tried an hour later.
+// The status must blame the class, not the nodes, and a corrected class must be tried at once.
 TEST(SpecChangeTest, AMistypedStorageClassIsNamedAndItsCorrectionCountsAtOnce) {
   for (const bool given_up : {false, true}) {
     OperatedCluster cluster(8, 1);

@@ -132,7 +132,7 @@ TEST_F(TotalLossTest, WithPolicyAutoTheNewestVerifiedBackupIsRestoredOnce) {
 
   LoseAll();
   Pass(110);
-  EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u) << "the second time a person has to look";
+  EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u) << "the second time the user must decide";
   EXPECT_THAT(Message(), HasSubstr("you to choose a backup"));
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }

@@ -110,20 +110,20 @@ TEST(RevisionTest, OldClustersKeepAllHistoryAndNewOnesKeepADay) {
 TEST(RevisionTest, ARollbackHasTheRevisionOfThePreviousSpec) {
   const auto grows = [](api::ClusterSpec& spec) { spec.storage.auto_grow = {{"64Gi"}, 80}; };
   for (const Change& change : {Change(), Change(AskForMuch), Change(WriteOddly), Change(grows)}) {
-    const Desired former = Want(change);
-    api::EtcdCluster cluster = former.cluster;
+    const Desired previous = Want(change);
+    api::EtcdCluster cluster = previous.cluster;
     cluster.spec.version = "0.1.7";
     cluster.spec.config.snapshot_count = 777;
     cluster.spec.storage.size = {"16Gi"};
     cluster.spec.storage.auto_grow.reset();
     cluster.spec.replicas = 5;
-    cluster.status.update = {.served = former.revision,
-                             .served_spec = model::WritePodParts(former.spec()),
+    cluster.status.update = {.served = previous.revision,
+                             .served_spec = model::WritePodParts(previous.spec()),
                              .failed = MakeDesired(cluster, kRepository)->revision};
     const Desired back = *MakeDesired(cluster, kRepository);
-    EXPECT_EQ(back.revision, former.revision);
+    EXPECT_EQ(back.revision, previous.revision);
     EXPECT_EQ(back.given_up, cluster.status.update.failed);
-    EXPECT_EQ(back.image, former.image);
+    EXPECT_EQ(back.image, previous.image);
     EXPECT_EQ(back.spec().replicas, 5) << "what no pod is made from counts at once";
     cluster.spec.update.rollback = api::Automation::kManual;
     EXPECT_EQ(MakeDesired(cluster, kRepository)->given_up, "");

@@ -217,14 +217,13 @@ std::vector<Event> QuorumLoss() {
 }
 
 std::vector<Event> UndoEvents() {
-  return {Once("the machines of a majority are gone, and a person agrees to go on",
+  return {Once("the machines of a majority are gone, and a recovery is approved",
                [](Model& model) {
                  if (!model.LoseMachines()) return false;
                  model.AgreeToRecovery();
                  return true;
                }),
-          Once("a person wants the old members back",
-               [](Model& model) { return model.UndoRecovery(); })};
+          Once("the recovery is undone", [](Model& model) { return model.UndoRecovery(); })};
 }
 
 std::vector<Event> RestoreEvents() {
@@ -292,7 +291,7 @@ std::vector<Event> EncryptionEvents() {
                           kPlaintextClientsEdit + static_cast<std::uint32_t>(answer),
                           [=](api::EtcdCluster& one) { one.spec.tls.plaintext_clients = answer; }));
   }
-  events.push_back(Once("a client speaks the former way", [](Model& model) {
+  events.push_back(Once("a client uses the old protocol", [](Model& model) {
     const Variant& present = model.variant();
     const bool ends = model::AcceptsBoth(present.phase) &&
                       model::Prefers(present.phase, api::IsEncrypted(model.spec()));

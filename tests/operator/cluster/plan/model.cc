@@ -25,8 +25,8 @@ bool IsEmpty(const MemberState& spot) {
 
 }  // namespace
 
-Time Model::TimeOf(ModelTime moment) {
-  return Time(std::chrono::seconds(kEpoch + moment));
+Time Model::TimeOf(ModelTime model_time) {
+  return Time(std::chrono::seconds(kEpoch + model_time));
 }
 
 ModelTime Model::ModelTimeOf(Time time) {
@@ -366,14 +366,15 @@ void Model::Settle() {
 
 void Model::PassTime(std::chrono::seconds time) {
   constexpr std::array<ModelTime, 3> kAges = {3 * 3600, 7 * 60, 0};
-  const auto age = [&](ModelTime& moment) {
-    if (moment == 0) return;
-    const ModelTime old = state.now - moment + static_cast<ModelTime>(time.count());
-    moment = state.now - *std::ranges::find_if(kAges, [&](ModelTime one) { return old >= one; });
+  const auto age = [&](ModelTime& model_time) {
+    if (model_time == 0) return;
+    const ModelTime old = state.now - model_time + static_cast<ModelTime>(time.count());
+    model_time =
+        state.now - *std::ranges::find_if(kAges, [&](ModelTime one) { return old >= one; });
   };
-  for (ModelTime* moment :
+  for (ModelTime* model_time :
        {&state.full_since, &state.compacted, &state.disarmed, &state.plan_since}) {
-    age(*moment);
+    age(*model_time);
   }
   for (NodeState& node : state.nodes) age(node.silent_since);
   for (MemberState& spot : state) {

@@ -11,8 +11,8 @@ namespace {
 constexpr std::int64_t kQuotaBytes = std::int64_t{1} << 30;
 constexpr std::uint64_t kLogEntries = 1000;  // that a member with a lag of 0 has
 
-std::optional<Time> TimeIf(ModelTime moment) {
-  return moment == 0 ? std::nullopt : std::optional(Model::TimeOf(moment));
+std::optional<Time> TimeIf(ModelTime model_time) {
+  return model_time == 0 ? std::nullopt : std::optional(Model::TimeOf(model_time));
 }
 
 std::string HexOf(Formation formation) {

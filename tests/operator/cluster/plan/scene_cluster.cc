@@ -38,7 +38,7 @@ bool SceneCluster::Wish(const std::string& word, const std::string& value) {
       {"deleted",
        [&] { cluster.meta.deleted = kNow - minutes(value.empty() ? 0 : Number(value)); }},
       {"paused", [&] { cluster.spec.paused = true; }},
-      {"consent", [&] { cluster.meta.annotations[std::string(api::kAnnotationRecover)] = value; }},
+      {"recover", [&] { cluster.meta.annotations[std::string(api::kAnnotationRecover)] = value; }},
       {"undo",
        [&] { cluster.meta.annotations[std::string(model::kAnnotationUndoRecovery)] = value; }},
       {"quorum-loss",
@@ -108,7 +108,7 @@ bool SceneCluster::Record(const std::string& word, const std::string& value) {
       {"others-on-record", [&] { others_on_record_ = true; }},
       {"left-behind", [&] { LeaveBehind(value, /*voters=*/3); }},  // names of members
       {"returning", [&] { BringBack(value); }},
-      {"begins-anew", [&] { Begin(value, api::RestoreSpec()); }},
+      {"restored-by", [&] { Begin(value, api::RestoreSpec()); }},
       {"goes-back", [&] { Begin(value, std::nullopt); }},
       {"was", [&] { cluster.status.plan.operation = *api::FromWord<api::Operation>(value); }},
       {"blocked-for",

@@ -160,8 +160,8 @@ void Search::MakePass() {
   Observed& seen = model_.Look();
   Desired& desired = symbols_.VariantOf(state.variant).desired;
   api::ClusterStatus& status = desired.cluster.status;
-  const auto time = [](ModelTime moment) {
-    return moment == 0 ? std::nullopt : std::optional(Model::TimeOf(moment));
+  const auto time = [](ModelTime model_time) {
+    return model_time == 0 ? std::nullopt : std::optional(Model::TimeOf(model_time));
   };
   status.cluster_id = state.told == 0 ? "" : ToHex(IdOf(state.told).value);
   status.plan.operation = static_cast<api::Operation>(state.operation);
@@ -211,12 +211,12 @@ void Search::RememberPass() {
 void Search::RememberFullStore(const View& view) {
   ModelState& state = model_.state;
   const api::FullStoreStatus record = NextFullStore(view, plan_, /*done=*/false);
-  const auto moment = [](const std::optional<Time>& time) {
+  const auto model_time = [](const std::optional<Time>& time) {
     return time ? Model::ModelTimeOf(*time) : 0;
   };
-  state.full_since = moment(record.since);
-  state.compacted = moment(record.compacted);
-  state.disarmed = moment(record.disarmed);
+  state.full_since = model_time(record.since);
+  state.compacted = model_time(record.compacted);
+  state.disarmed = model_time(record.disarmed);
   state.full_revision = static_cast<std::uint64_t>(record.revision);
 }
 

@@ -95,7 +95,7 @@ TEST(SelfHealingTest, AfterATotalLossTheClusterIsRestoredAutomaticallyOnce) {
   ASSERT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
   EXPECT_EQ(Violations(world), "");
   lose_all();
-  EXPECT_FALSE(Converge(world, 200)) << "a person has to look";
+  EXPECT_FALSE(Converge(world, 200)) << "the user must decide";
   EXPECT_TRUE(PlanFor(world).hopeless) << Describe(PlanFor(world));
   EXPECT_EQ(Violations(world), "");
 }
