@@ -57,6 +57,18 @@ TEST_F(PlainTest, EveryFormBecomesTheSameFile) {
   EXPECT_TRUE(store_.Head("old/etcd.db").ok());
 }
 
+// For an object with "Content-Encoding: gzip", GCS reports the compressed size and sends the
+// decompressed bytes.
+TEST_F(PlainTest, AFileThatTheStoreDecompressesIsNotDamaged) {
+  Write("old/etcd.db", Gzip(snapshot_));
+  const snapshot::Entry entry = snapshot::Find(store_, "old/etcd.db").value();
+  ASSERT_LT(entry.manifest.stored_bytes, snapshot_.size());
+  Write("old/etcd.db", snapshot_);
+  const Status fetched = snapshot::Fetch(store_, entry, disk_, Fetched(), Ignore, stage_);
+  ASSERT_TRUE(fetched.ok()) << fetched.error().message;
+  EXPECT_TRUE(io::ReadFile(disk_, Fetched()).value() == snapshot_);
+}
+
 TEST_F(PlainTest, ADamagedFileIsRefused) {
   std::string changed = snapshot_;
   changed[5] = 'x';

@@ -327,6 +327,23 @@ TEST_F(RealSchemaTest, ABackupThatExistsMayBeProvenAndCopied) {
               HasSubstr("create a new EtcdBackup"));
 }
 
+// The format date-time admits these spellings, but the status of such an EtcdRestore could not be
+// written, so it stayed Pending without a message.
+TEST_F(RealSchemaTest, ARestoreTimeThatCannotBeProcessedIsRefusedAtTheApply) {
+  ASSERT_TRUE(
+      test::WaitFor([&] { return client_->ListAll(resources::kEtcdRestores, "", {}).ok(); }));
+  const auto with = [](const char* time) {
+    Json restore = kube::MakeObject(resources::kEtcdRestores, {"default", "back"});
+    restore["spec"] = {{"clusterRef", {{"name", "a"}}},
+                       {"source", {{"backupRef", {{"name", "monday"}}}, {"time", time}}}};
+    const auto created = client_->Create(resources::kEtcdRestores, restore, {.dry_run = true});
+    return created.ok() ? "" : created.error().message;
+  };
+  EXPECT_EQ(with("2026-12-26T09:24:45.334+01:00"), "");
+  EXPECT_THAT(with("2026-12-26t09:24:45z"), HasSubstr("spec.source.time"));
+  EXPECT_THAT(with("2026-12-26T09:24:45,5Z"), HasSubstr("spec.source.time"));
+}
+
 TEST_F(RealSchemaTest, FlagsThatNoMemberCanHaveAreRefusedAtTheApply) {
   const auto with = [](const char* flag, const char* value) {
     return Create({{"config", {{"extraArgs", {{flag, value}}}}}});

@@ -142,6 +142,22 @@ TEST_F(PodTest, ARestoreFetchesIntoTheMembersOwnVolumeUnderANewIdentity) {
   EXPECT_EQ(restore["volumeMounts"][0]["name"], "data");
 }
 
+TEST_F(PodTest, OnlyTheRestoreContainerGetsTheStoresProxy) {
+  observed_.restore = {"", "s", "db/a/u/20261121T030000Z-7"};
+  api::EtcdBackupStore store;
+  store.spec.s3.emplace().bucket = "backups";
+  store.spec.pod.spec.json = R"({"containers":[{"name":"quoratectl","env":[
+      {"name":"HTTPS_PROXY","value":"http://proxy:3128"},{"name":"TZ","value":"UTC"}]}]})";
+  plan::CreatePod step = Existing();
+  step.start = plan::Start::kRestore;
+  const Json spec = Make(step, store)["spec"];
+  const std::string variables = spec["initContainers"][0]["env"].dump();
+  EXPECT_NE(variables.find(R"({"name":"HTTPS_PROXY","value":"http://proxy:3128"})"),
+            std::string::npos);
+  EXPECT_EQ(variables.find(R"("TZ")"), std::string::npos);
+  EXPECT_EQ(spec["containers"].dump().find("HTTPS_PROXY"), std::string::npos);
+}
+
 TEST_F(PodTest, LivenessNeverAsksForQuorumAndReadinessDoes) {
   const Json pod = Make(Existing());
   const Json& server = pod["spec"]["containers"][0];
