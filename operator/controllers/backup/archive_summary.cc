@@ -148,7 +148,7 @@ std::string SummarizeCopy(const api::EtcdCluster& cluster, const Json& pod, cons
 // timeline to get its base backup.
 bool IsStartingTimeline(const api::EtcdCluster& cluster, api::Time now) {
   const auto branched = model::BranchTimeOf(cluster);
-  return branched && now - *branched <= kArchiveLagMax;
+  return branched && *branched <= now + kClockAheadMax && now - *branched <= kArchiveLagMax;
 }
 
 // The problem while there is no report. A hibernated or new cluster has no archive that could lag.

@@ -124,18 +124,16 @@ RestoreDecision ReportProgress(const RestoreInput& input, const model::Incarnati
                            incarnation.difference + ". Restore from another backup" +
                            (CanUndo(input) ? ", or create an EtcdRestore with undo: true" : ""));
   }
-  if (IsServing(cluster) && !CanUndo(input)) {
-    return SetPhase(input, RestorePhase::kCompleted,
-                    DescribeCluster(input) +
-                        " is serving the restored data; no usable volume is left from before, so "
-                        "this cannot be undone");
-  }
   if (IsServing(cluster)) {
     const bool forever = input.restore.spec.keep_volumes_for.count() == 0;
-    RestoreDecision decision = SetPhase(
-        input, RestorePhase::kCompleted,
-        DescribeCluster(input) + " is serving the restored data; the previous volumes are kept " +
-            (forever ? "until you delete them" : "for spec.keepVolumesFor"));
+    const std::string kept = forever ? "until you delete them" : "for spec.keepVolumesFor";
+    const std::string volumes =
+        CanUndo(input) ? "the previous volumes are kept " + kept
+                       : "no usable volume is left from before, so this cannot be undone";
+    RestoreDecision decision =
+        SetPhase(input, RestorePhase::kCompleted,
+                 DescribeCluster(input) + " is serving the restored data; " + volumes);
+    // Unusable PVCs expire too.
     SetVolumesKept(input.restore, decision.status, input.now);
     return decision;
   }

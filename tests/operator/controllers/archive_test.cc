@@ -281,6 +281,15 @@ TEST_F(ArchivePodTest, ANewTimelineHasFiveMinutesToStartItsArchive) {
   EXPECT_EQ(Summary({Full(20)}).problem, "");
   Report({{"completeUntil", nullptr}});
   EXPECT_EQ(Summary({Full(20)}).problem, "the archive has stored nothing yet");
+
+  api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [&](Json& object) {
+    const auto tomorrow =
+        std::chrono::floor<std::chrono::seconds>(clock_.WallNow()) + std::chrono::hours(24);
+    for (const auto& [key, value] : model::BranchForRestore({}, {}, tomorrow)) {
+      object["metadata"]["annotations"][key] = value.value();
+    }
+  });
+  EXPECT_NE(Summary({Full(20)}).problem, "") << "a branch time in the future hides nothing";
 }
 
 TEST_F(ArchivePodTest, ASilentArchiveIsAProblemOnlyWhenItShouldRun) {

@@ -10,6 +10,7 @@
 
 #include "operator/api/names.h"
 #include "operator/controllers/restore/restore_approval.h"
+#include "operator/controllers/restore/restore_volumes.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 
@@ -221,6 +222,17 @@ TEST(RestoreDecisionTest, ThePlanKnowsThatARestoredClusterIsAboveItsLastBackup) 
   Serve(*input.cluster, "beef");
   EXPECT_THAT(restore::DecideRestore(input).status.plan,
               HasSubstr("on record is 1000000090; the cluster may be further ahead"));
+}
+
+TEST(RestoreDecisionTest, UnusableVolumesExpireAlthoughTheyAllowNoUndo) {
+  restore::RestoreInput input = Begin();
+  input.restore.spec.keep_volumes_for = std::chrono::hours(1);
+  ExecuteOrder(input, "r1");
+  Serve(*input.cluster, "beef");
+  input.without_volumes = {"cafe"};
+  input.restore.status = restore::DecideRestore(input).status;
+  EXPECT_THAT(input.restore.status.message, HasSubstr("cannot be undone"));
+  EXPECT_TRUE(restore::KeptVolumes::WillExpire(input.restore));
 }
 
 constexpr const char* kPassed = R"({"location":"a/monday","revision":57,"contentHash":"4711"})";
