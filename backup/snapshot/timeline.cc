@@ -58,7 +58,8 @@ Result<Timelines> RecordTimelines(objectstore::ObjectStore& store, const std::st
   Timelines timelines = blind ? Timelines() : TRY(std::move(listed));
   for (const backup_contract::Timeline& record : given) {
     if (FindRecord(timelines, folder, record.id) != nullptr) continue;
-    timelines.push_back({folder, TRY(ParseArchiveTime(record.start)), record.id});
+    const auto start = TRY(ParseArchiveTime(record.start));
+    timelines.push_back({folder, start, record.id});
     const Status put =
         PutOnce(store, timelines.back().key(), backup_contract::FormatTimeline(record) + "\n");
     // Without a listing, a refusal may only mean that a write-once bucket has the record already.

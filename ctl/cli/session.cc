@@ -129,7 +129,8 @@ Result<etcdclient::Options> Session::ClientOptions() {
 // gRPC reads only clean PEM, and does not say what is wrong with a file.
 Status Session::ReadTlsFiles(etcdclient::TlsOptions& tls) {
   const auto read = [this](const std::string& name) -> Result<tls::PemFile> {
-    return tls::PemFile{name, TRY(io::ReadFile(disk(), name))};
+    std::string bytes = TRY(io::ReadFile(disk(), name));
+    return tls::PemFile{name, std::move(bytes)};
   };
   if (!flags_.cacert.empty()) {
     const tls::PemFile authorities = TRY(read(flags_.cacert));

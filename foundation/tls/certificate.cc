@@ -190,14 +190,16 @@ Result<PemPair> MakeCertificate(const CertificateRequest& request, const PemPair
   TRY(Fill(certificate.get(), key.get(), request, signer));
   EVP_PKEY* signing_key = issuer == nullptr ? key.get() : issuer_key.get();
   if (X509_sign(certificate.get(), signing_key, EVP_sha256()) == 0) return Failed("sign");
-  return PemPair{TRY(ToPem(made)), TRY(ToPem(key))};
+  std::string key_pem = TRY(ToPem(key));
+  return PemPair{TRY(ToPem(made)), std::move(key_pem)};
 }
 
 Result<PemPair> CleanPair(const PemFile& certificate, const PemFile& key) {
   std::vector<CertificateHandle> chain = TRY(ParseCertificates(certificate));
   const KeyHandle own = TRY(ParsePrivateKey(key));
   TRY(MoveLeafToFront(chain, own, certificate.name, key.name));
-  return PemPair{TRY(ToPem(chain)), TRY(ToPem(own))};
+  std::string key_pem = TRY(ToPem(own));
+  return PemPair{TRY(ToPem(chain)), std::move(key_pem)};
 }
 
 Result<std::string> CleanCertificates(const PemFile& file) {

@@ -180,7 +180,8 @@ Result<std::vector<PemBlock>> ParsePem(std::string_view bytes) {
 }
 
 Result<std::vector<CertificateHandle>> ReadCertificates(const std::string& file) {
-  return ParseCertificates({file, TRY(ReadBytes(file))});
+  std::string bytes = TRY(ReadBytes(file));
+  return ParseCertificates({file, std::move(bytes)});
 }
 
 Result<std::vector<CertificateHandle>> ParseCertificates(const PemFile& file) {
@@ -203,7 +204,8 @@ Result<std::vector<CertificateHandle>> ParseCertificates(const PemFile& file) {
 }
 
 Result<KeyHandle> ReadPrivateKey(const std::string& file) {
-  return ParsePrivateKey({file, TRY(ReadBytes(file))});
+  std::string bytes = TRY(ReadBytes(file));
+  return ParsePrivateKey({file, std::move(bytes)});
 }
 
 Result<KeyHandle> ParsePrivateKey(const PemFile& file) {

@@ -181,8 +181,8 @@ Result<std::shared_ptr<TlsServer>> TlsServer::Make(TlsServerOptions options) {
   TRY(Validate(options));
   std::vector<std::string> files = {options.cert_file, options.key_file, options.trusted_ca_file,
                                     options.crl_file};
-  return std::shared_ptr<TlsServer>(
-      new TlsServer(TRY(LoadFirst<Impl>(std::move(options), std::move(files), &LoadServer))));
+  auto impl = TRY(LoadFirst<Impl>(std::move(options), std::move(files), &LoadServer));
+  return std::shared_ptr<TlsServer>(new TlsServer(std::move(impl)));
 }
 
 TlsServer::TlsServer(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}
@@ -197,8 +197,8 @@ TlsFiles TlsServer::files() const {
 Result<std::shared_ptr<TlsClient>> TlsClient::Make(TlsClientOptions options) {
   TRY(Validate(options));
   std::vector<std::string> files = {options.cert_file, options.key_file, options.trusted_ca_file};
-  return std::shared_ptr<TlsClient>(
-      new TlsClient(TRY(LoadFirst<Impl>(std::move(options), std::move(files), &LoadClient))));
+  auto impl = TRY(LoadFirst<Impl>(std::move(options), std::move(files), &LoadClient));
+  return std::shared_ptr<TlsClient>(new TlsClient(std::move(impl)));
 }
 
 TlsClient::TlsClient(std::unique_ptr<Impl> impl) : impl_(std::move(impl)) {}

@@ -96,8 +96,10 @@ Result<std::string> ReadText(io::Disk& disk, const Material& material) {
 }
 
 Result<TlsIdentity> ReadIdentity(io::Disk& disk, const ConnectionConfig& config) {
-  return TlsIdentity{TRY(ReadText(disk, config.ca)), TRY(ReadText(disk, config.client_certificate)),
-                     TRY(ReadText(disk, config.client_key))};
+  std::string ca = TRY(ReadText(disk, config.ca));
+  std::string certificate = TRY(ReadText(disk, config.client_certificate));
+  std::string key = TRY(ReadText(disk, config.client_key));
+  return TlsIdentity{std::move(ca), std::move(certificate), std::move(key)};
 }
 
 // Sets the identity in a connection's TLS context. Never throws, because it runs on the pool's

@@ -57,7 +57,8 @@ std::string_view WithoutBearer(std::string_view token) {
 
 Result<tls::PemFile> ReadKey(io::Disk& disk, const std::string& file) {
   if (file.empty()) return tls::PemFile{};
-  return tls::PemFile{file, TRY(io::ReadFile(disk, file))};
+  std::string bytes = TRY(io::ReadFile(disk, file));
+  return tls::PemFile{file, std::move(bytes)};
 }
 
 }  // namespace

@@ -49,8 +49,9 @@ Result<HashKvAnswer> ParseHashKvAnswer(std::string_view json) {
   const Message object = TRY(ParseMessage(json));
   const auto hash = object.find("hash");
   if (hash == object.end() || !hash->is_number_unsigned()) return Malformed();
-  return HashKvAnswer{hash->get<std::uint64_t>(), TRY(ReadNumber(object, "compact_revision")),
-                      TRY(ReadNumber(object, "hash_revision"))};
+  const std::int64_t compact_revision = TRY(ReadNumber(object, "compact_revision"));
+  const std::int64_t hash_revision = TRY(ReadNumber(object, "hash_revision"));
+  return HashKvAnswer{hash->get<std::uint64_t>(), compact_revision, hash_revision};
 }
 
 Result<std::map<MemberId, MemberRecord>> ParseStateRequest(std::string_view json) {

@@ -30,7 +30,8 @@ Result<boot::RemoteCluster> ParseMembersAnswer(const http::HttpResponse& answer)
   }
   const auto id = ParseHex(answer.headers.Get("X-Etcd-Cluster-ID"));
   if (!id) return Error{Code::kUnavailable, "the response has no cluster ID"};
-  return boot::RemoteCluster{ClusterId{*id}, TRY(membership::ParseMembers(answer.body))};
+  auto members = TRY(membership::ParseMembers(answer.body));
+  return boot::RemoteCluster{ClusterId{*id}, std::move(members)};
 }
 
 // MembersAnswers: the answers so far, for the thread that waits. Shared, because some may arrive

@@ -1,4 +1,5 @@
-quorate_test(tidy SOURCES classes_test.cc comments_test.cc joined_test.cc sources.cc tidy_test.cc LABELS unit)
+quorate_test(tidy SOURCES classes_test.cc comments_test.cc joined_test.cc sources.cc tidy_test.cc try_test.cc
+  LABELS unit)
 
 # All C++ is formatted by clang-format. `tests/tidy/format.sh` fixes what is not.
 add_test(NAME tidy.format COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/format.sh --check)

@@ -57,8 +57,8 @@ Result<std::unique_ptr<etcdclient::Client>> Context::Etcd() const {
 Result<std::unique_ptr<etcdclient::Client>> Context::Outside(
     std::vector<std::string> endpoints) const {
   TRY(kube.MayWrite("change members"));
-  return connect({.endpoints = std::move(endpoints),
-                  .tls = TRY(cert_store.ExternalClientTls(desired.cluster))});
+  auto tls = TRY(cert_store.ExternalClientTls(desired.cluster));
+  return connect({.endpoints = std::move(endpoints), .tls = std::move(tls)});
 }
 
 etcdclient::CallOptions Context::Call() const {

@@ -172,7 +172,8 @@ Result<std::vector<ScheduleController::Charge>> ScheduleController::ListCharges(
     }
     std::ranges::sort(charges, {}, &Charge::name);
   } else {
-    charges.push_back({schedule.spec.cluster_ref.name, TRY(FindCluster(schedule)), {}, {}, {}, {}});
+    auto cluster = TRY(FindCluster(schedule));
+    charges.push_back({schedule.spec.cluster_ref.name, std::move(cluster), {}, {}, {}, {}});
   }
   const std::string selector = std::string(api::kLabelSchedule) + "=" + schedule.meta.name;
   const auto objects = TRY(cached_.List(resources::kEtcdBackups, ns, selector));

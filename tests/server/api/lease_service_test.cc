@@ -131,10 +131,19 @@ class KeepAliveStreamTest : public PeerKeepAliveTest {
     context_.store = store_.get();
     RegisterLease(router_, context_, leader_watch_);
   }
+  // The handlers hold the stream, so they are dropped here, as a real stream does when it closes.
+  ~KeepAliveStreamTest() override {
+    for (const auto& stream : streams_) {
+      stream->on_message = nullptr;
+      stream->on_half_close = nullptr;
+      stream->on_cancel = nullptr;
+    }
+  }
   std::shared_ptr<ClientStream> Open(bool wants_leader) {
     ClientStream::Metadata metadata;
     if (wants_leader) metadata["hasleader"] = "true";
-    return OpenStream(router_, "/etcdserverpb.Lease/LeaseKeepAlive", std::move(metadata));
+    return streams_.emplace_back(
+        OpenStream(router_, "/etcdserverpb.Lease/LeaseKeepAlive", std::move(metadata)));
   }
   void LoseLeader() {
     node_.state.leader = MemberId{};
@@ -147,6 +156,7 @@ class KeepAliveStreamTest : public PeerKeepAliveTest {
       mvcc::Store::Open({.backend = &backend_, .batch = &batch_, .leases = &lessor_}).value();
   LeaderWatch leader_watch_{context_};
   rpc::Router router_;
+  std::vector<std::shared_ptr<ClientStream>> streams_;
 };
 
 // Only watches ended: a client that renews its leases through a member cut off from the others
