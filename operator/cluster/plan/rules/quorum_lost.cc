@@ -27,7 +27,9 @@ std::string HintFor(const View& view) {
   }
   if (nodes.empty()) return "";
   return "; bring back " + nodes +
-         ", or power it off and run kubectl delete node if its volume can attach elsewhere";
+         ". If a machine is permanently lost, power it off and run kubectl delete node: a network "
+         "volume can then attach elsewhere, and a local volume counts as lost after "
+         "spec.repair.gracePeriod, so that a quorum recovery can be offered";
 }
 
 // The newest good backup; "": there is none.
