@@ -47,7 +47,10 @@ def server_page(program: Path) -> str:
 
 
 def operator_page(program: Path) -> str:
-    introduction = "The Helm chart sets the flags of `quorate-operator` from its [values](helm-values.md)."
+    introduction = """
+        The Helm chart sets the flags of `quorate-operator` from its [values](helm-values.md). A flag's default follows
+        the equals sign.
+    """
     return render("Operator flags", "quorate-operator --help", introduction, [verbatim(help_of(program))])
 
 
