@@ -67,10 +67,10 @@ struct Server::Impl {
   void ServeClients();
 
   void ServeOn();
-  void Stop();
+  void Stop(bool flush = true);
   void StopNode();
   void EndConnections();
-  void CloseData();
+  void CloseData(bool flush);
 
   const config::Options options;
   process::Termination termination;
@@ -327,13 +327,13 @@ void Server::Impl::ServeOn() {
 }
 
 // server.h says why the parts end in this order.
-void Server::Impl::Stop() {
+void Server::Impl::Stop(bool flush) {
   if (std::exchange(stopped, true)) return;
   if (ports != nullptr) {
     ports->CloseClients();
     StopNode();
     EndConnections();
-    CloseData();
+    CloseData(flush);
   }
   log::Info("closed server");
 }
@@ -362,8 +362,8 @@ void Server::Impl::EndConnections() {
   ports->Stop();
 }
 
-void Server::Impl::CloseData() {
-  if (machine != nullptr) {
+void Server::Impl::CloseData(bool flush) {
+  if (machine != nullptr && flush) {
     const Status flushed = machine->Close();
     if (!flushed.ok())
       log::Warn("failed to flush the database", {{"error", flushed.error().message}});
@@ -389,6 +389,10 @@ std::optional<guard::ExitReason> Server::Start() {
 guard::ExitReason Server::Wait() {
   guard::ExitReason ending = impl_->termination.Wait();
   if (signal() == SIGTERM) impl_->ServeOn();
+  // The last flush only shortens the next start. On a full disk it would fail, and it can abort the
+  // process: queued behind other atomic flushes, it can leave one of them a column family without
+  // memtables, which RocksDB 7.8 asserts against when it rolls that flush back.
+  if (ending.code == ExitCode::kDiskFull) impl_->Stop(/*flush=*/false);
   return ending;
 }
 void Server::Stop() {
