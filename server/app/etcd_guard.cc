@@ -51,10 +51,10 @@ Outcome CheckDirectory(const config::Options& options, io::Disk& disk, const boo
                        const membership::LookUp& look_up) {
   const std::string member = options.data_dir + "/member";
   if (TRY(io::Exists(disk, member + "/store"))) {
-    return std::optional(
-        guard::ExitReason{ExitCode::kDataUnusable,
-                          options.data_dir + " holds the data of a Quorate member, which etcd "
-                                             "cannot read; replace it with a new member"});
+    return std::optional(guard::ExitReason{ExitCode::kDataUnusable,
+                                           options.data_dir +
+                                               " holds the data of a Quorate member, which etcd "
+                                               "cannot read; replace it with a new member"});
   }
   if (!TRY(wal::HasLog(disk, options.wal_dir))) {
     if (TRY(io::Exists(disk, member + "/snap/db"))) {

@@ -200,7 +200,7 @@ TEST_F(TlsFilesTest, AMistakeNamesTheFileAndWhatToDo) {
        "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
   EXPECT_EQ(Mistake("", "ann.crt", "bob.key"),
             "load bob.key: the private key does not match the certificate in ann.crt (CN \"ann\"); "
-            "name the key with which that certificate was requested");
+            "use the key that the certificate was issued for");
   EXPECT_THAT(Mistake("", "ann.crt", "locked.key"),
               testing::StartsWith("load locked.key: the private key is encrypted"));
   EXPECT_EQ(Mistake("bob.key", "", ""),

@@ -394,7 +394,7 @@ TEST_F(AccessTest, ADeletedSecretWithAPasswordWaitsForTheEndOfThePause) {
   Later();
   EXPECT_FALSE(Secret("machine-connection").is_null());
   EXPECT_TRUE(Secret("app-connection").is_null());
-  EXPECT_THAT(UserReady("app"), StartsWith("False Paused Secret app-connection is gone"));
+  EXPECT_THAT(UserReady("app"), StartsWith("False Paused Secret app-connection is missing"));
   SetPaused(false);
   Pass();
   EXPECT_EQ(LogIn("app", Value("app-connection", "password")), "");

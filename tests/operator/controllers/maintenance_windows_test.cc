@@ -47,7 +47,7 @@ TEST(MaintenanceWindowsTest, ATimeZoneMovesTheWindow) {
   EXPECT_EQ(Look({window}, "2026-07-01T12:00:00Z").opens, At("2026-07-02T00:00:00Z"));
   window.time_zone = "Europe/Atlantis";
   EXPECT_THAT(Look({window}, "2026-07-01T12:00:00Z").problem,
-              HasSubstr("'Europe/Atlantis' is not a known time zone"));
+              HasSubstr("'Europe/Atlantis' is not a time zone"));
 }
 
 TEST(MaintenanceWindowsTest, AWrongWindowNeverOpensAndTheOthersDo) {

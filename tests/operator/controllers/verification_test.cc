@@ -103,7 +103,7 @@ TEST_F(BackupVerifierTest, TheReasonForABlockedPodIsReported) {
   RefusePods(true);
   EXPECT_EQ(Run(backups_, "b"), std::chrono::seconds(30));
   EXPECT_EQ(Of("b", "verification/phase"), "Pending");
-  EXPECT_NE(Of("b", "verification/message").find("refused"), std::string::npos);
+  EXPECT_NE(Of("b", "verification/message").find("rejected"), std::string::npos);
   RefusePods(false);
   clock_.Advance(std::chrono::minutes(1));
   Run(backups_, "b");

@@ -194,7 +194,7 @@ TEST_F(CertificateStoreTest, AChangeOfTheCaWaitsForTheLastMember) {
   cluster_.spec.tls.ca_generation = 2;
   ASSERT_TRUE(cert_store.Renew(cluster_).ok());
   clock_.Advance(std::chrono::hours(25));
-  EXPECT_THAT(cert_store.Observe(cluster_, members).value().waiting, HasSubstr("a-x has read"));
+  EXPECT_THAT(cert_store.Observe(cluster_, members).value().waiting, HasSubstr("a-x has reloaded"));
   ASSERT_TRUE(cert_store.Renew(cluster_).ok()) << "another reason does not start the next pass";
   EXPECT_EQ(fingerprints("ca.crt").size(), 2u);
   EXPECT_EQ(fingerprints("server.crt")[0], told.server);
@@ -335,7 +335,7 @@ TEST_F(CertificateStoreTest, AnEtcdMemberLagsUntilItRestarts) {
   clock_.Advance(std::chrono::hours(25));
   RunningMember member{"a-x", "https://10.0.0.1:2379", first};
   const Report late = cert_store.Observe(cluster_, {member}).value();
-  EXPECT_THAT(late.waiting, HasSubstr("a-x has read"));
+  EXPECT_THAT(late.waiting, HasSubstr("a-x has reloaded"));
   ASSERT_NE(late.authorities, first);
   member.authorities = late.authorities;
   EXPECT_THAT(cert_store.Observe(cluster_, {member}).value().due,

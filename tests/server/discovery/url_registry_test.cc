@@ -145,7 +145,7 @@ TEST_F(UrlRegistryTest, AnUnrelatedUrlIsNotARegistry) {
   EXPECT_THAT(refusal.message, testing::HasSubstr("--quorate-discovery-service"));
   const auto without_token = OpenUrlRegistry("http://127.0.0.1:1/", "", loop_.loop, pause_);
   ASSERT_FALSE(without_token.ok());
-  EXPECT_THAT(without_token.error().message, testing::HasSubstr("names no token; take"));
+  EXPECT_THAT(without_token.error().message, testing::HasSubstr("names no token; use"));
 }
 
 }  // namespace
