@@ -240,6 +240,7 @@ FetchMemberStatuses MakeMemberStatusClient(http::HttpClient& client) {
                    });
     }
     std::vector<MemberReport> report;
+    report.reserve(answers.size());
     for (std::future<MemberReport>& answer : answers) report.push_back(answer.get());
     return report;
   };

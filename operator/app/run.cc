@@ -126,7 +126,7 @@ int RunOperator(const config::Options& options) {
   http::HttpClient members(loop, {});
   wiring_options.ask_versions = MakeMemberStatusClient(members);
   wiring_options.ask_archive = MakeArchiverStatusClient(members);
-  Wiring wiring(**http, clock, random, std::move(wiring_options));
+  Wiring wiring(**http, clock, random, wiring_options);
   wiring.metrics().AboutProgram(QUORATE_VERSION, ReadProcessFacts);
 
   auto endpoints = StartEndpoints(options, loop, wiring.health());

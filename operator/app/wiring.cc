@@ -54,7 +54,7 @@ kube::Client::Options LeaseClientOptions() {
 
 // In the order of construction: each part borrows from those above it.
 struct Wiring::Parts {
-  Parts(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions wiring);
+  Parts(kube::Http& http, io::Clock& clock, io::Random& random, const WiringOptions& wiring);
 
   kube::Client::Options ClientOptions();
 
@@ -85,7 +85,8 @@ struct Wiring::Parts {
   runtime::Health health;
 };
 
-Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions wiring)
+Wiring::Parts::Parts(kube::Http& http, io::Clock& clock, io::Random& random,
+                     const WiringOptions& wiring)
     : lease_client(http, clock, LeaseClientOptions()),
       election(wiring.options.leader_elect
                    ? std::make_unique<runtime::LeaderElection>(lease_client, clock, random,
@@ -138,8 +139,8 @@ kube::Client::Options Wiring::Parts::ClientOptions() {
   return out;
 }
 
-Wiring::Wiring(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions options)
-    : parts_(std::make_unique<Parts>(http, clock, random, std::move(options))) {}
+Wiring::Wiring(kube::Http& http, io::Clock& clock, io::Random& random, const WiringOptions& options)
+    : parts_(std::make_unique<Parts>(http, clock, random, options)) {}
 
 Wiring::~Wiring() = default;
 

@@ -35,7 +35,7 @@ struct WiringOptions {
 
 class Wiring {
  public:
-  Wiring(kube::Http& http, io::Clock& clock, io::Random& random, WiringOptions options);
+  Wiring(kube::Http& http, io::Clock& clock, io::Random& random, const WiringOptions& options);
   ~Wiring();
   Wiring(const Wiring&) = delete;
   Wiring& operator=(const Wiring&) = delete;

@@ -21,6 +21,8 @@
 
 namespace quorate::op::backup_plan {
 
+using api::Time;
+
 // Returns the names of the expired backups, oldest first. `backups` must be all completed backups
 // of one cluster. verifying: newer backups will get a test restore.
 std::vector<std::string> Expired(const api::RetentionSpec& spec,

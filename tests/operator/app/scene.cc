@@ -74,7 +74,7 @@ std::unique_ptr<Scene::Process> Scene::MakeOperator() {
     }
     return answers;
   };
-  process->wiring = std::make_unique<Wiring>(*process->faults, clock_, random_, std::move(wiring));
+  process->wiring = std::make_unique<Wiring>(*process->faults, clock_, random_, wiring);
   return process;
 }
 

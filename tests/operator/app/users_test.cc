@@ -27,7 +27,7 @@ class UsersStoryTest : public testing::Test {
       const std::string certificate = options.tls ? options.tls->certificate : "";
       return etcd_.Connect(std::move(options.endpoints), access::CommonNameOf(certificate));
     };
-    operator_ = std::make_unique<Wiring>(api_, clock_, random_, std::move(wiring));
+    operator_ = std::make_unique<Wiring>(api_, clock_, random_, wiring);
   }
   void Apply(const kube::Resource& resource, const std::string& name, Json spec) {
     Json object = kube::MakeObject(resource, {"default", name});
