@@ -59,7 +59,10 @@ apply_cluster restored 3 "{\"bootstrap\": {\"restore\": {\"backupRef\": {\"name\
 wait_ready restored 3 180
 [ "$(cluster_id restored)" != "$id" ] || fail "the restored cluster has the ID of the original"
 expect_equal "restored value" "before the backup" "$(ectl restored get greeting --print-value-only)"
+# While clients write, the snapshot can be slightly newer than the revision that the backup reports.
+contained=$(ectl restored get "" --from-key -w json | jq '[.kvs[].mod_revision] | max')
+((contained >= revision)) || fail "the backup reports revision $revision, but its last write has revision $contained"
 digest_of_keys() { ectl "$1" get "" --from-key --rev "$2" -w json | jq -e .kvs | sha256sum; }
-original=$(digest_of_keys c "$revision") || fail "c has no keys at revision $revision"
-expect_equal "keys at revision $revision" "$original" "$(digest_of_keys restored 0)"
+original=$(digest_of_keys c "$contained") || fail "c has no keys at revision $contained"
+expect_equal "keys at revision $contained" "$original" "$(digest_of_keys restored 0)"
 wait_for "all restored members hold the same data" 20 members_agree restored
