@@ -62,7 +62,11 @@ expect_equal "restored value" "before the backup" "$(ectl restored get greeting 
 # While clients write, the snapshot can be slightly newer than the revision that the backup reports.
 contained=$(ectl restored get "" --from-key -w json | jq '[.kvs[].mod_revision] | max')
 ((contained >= revision)) || fail "the backup reports revision $revision, but its last write has revision $contained"
-digest_of_keys() { ectl "$1" get "" --from-key --rev "$2" -w json | jq -e .kvs | sha256sum; }
-original=$(digest_of_keys c "$contained") || fail "c has no keys at revision $contained"
-expect_equal "keys at revision $contained" "$original" "$(digest_of_keys restored 0)"
+keys_at() { ectl "$1" get "" --from-key --rev "$2" -w json | jq -e .kvs; }
+# The writer may have been active during the backup, so status.revision is only a lower bound of the snapshot's.
+restored=$(keys_at restored 0) || fail "the restored cluster has no keys"
+last=$(jq 'map(.mod_revision) | max' <<<"$restored")
+((last >= revision)) || fail "the restored data ends at revision $last, before the backup's revision $revision"
+original=$(keys_at c "$last") || fail "c has no keys at revision $last"
+expect_equal "keys at revision $last" "$(sha256sum <<<"$original")" "$(sha256sum <<<"$restored")"
 wait_for "all restored members hold the same data" 20 members_agree restored
