@@ -1,5 +1,6 @@
 #include "backup/objectstore/instant.h"
 
+#include <algorithm>
 #include <array>
 #include <charconv>
 #include <cstdio>
@@ -91,7 +92,10 @@ std::optional<Instant> ParseInstant(std::string_view text) {
   const auto fraction = TakeFraction(text);
   const auto offset = fraction ? TakeOffset(text) : std::nullopt;
   if (!offset || !date.ok()) return std::nullopt;
-  return std::chrono::sys_days(date) + std::chrono::hours(*hour) + std::chrono::minutes(*minute) +
+  // An Instant counts nanoseconds, so a distant year would wrap around to an arbitrary time.
+  constexpr std::chrono::sys_days kLastDay = std::chrono::year(2200) / 1 / 1;
+  const std::chrono::sys_days midnight = std::clamp(std::chrono::sys_days(date), {}, kLastDay);
+  return midnight + std::chrono::hours(*hour) + std::chrono::minutes(*minute) +
          std::chrono::seconds(*second) + *fraction - *offset;
 }
 

@@ -3,6 +3,7 @@
 #include <openssl/bn.h>
 #include <openssl/err.h>
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <ctime>
@@ -12,10 +13,15 @@
 namespace quorate::tls {
 namespace {
 
+// RFC 5280 writes "never expires" as the year 9999, but the clock's nanoseconds end in 2262. Times
+// are limited to the years 1970 to 2200, so that the difference of any two fits as well.
+constexpr std::time_t kYear2200 = 7'258'118'400;
+
 std::chrono::system_clock::time_point TimeOf(const ASN1_TIME* time) {
   std::tm parts{};
   ASN1_TIME_to_tm(time, &parts);
-  return std::chrono::system_clock::from_time_t(timegm(&parts));
+  return std::chrono::system_clock::from_time_t(
+      std::clamp<std::time_t>(timegm(&parts), 0, kYear2200));
 }
 
 }  // namespace

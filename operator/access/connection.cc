@@ -97,7 +97,7 @@ std::string ReissueReason(const tls::PemPair& pair, const std::string& common_na
   if (dates.common_name != common_name) return "it has a different common name";
   if (now < dates.not_before) return "it is not valid yet";
   const auto issued = dates.not_before + tls::kBackdated;
-  if (now - issued >= (dates.not_after - issued) * 2 / 3)
+  if (now - issued >= (dates.not_after - issued) / 3 * 2)
     return "two thirds of its lifetime have passed";
   const auto signer = SignerOf(pair.certificate, access.ca);
   const auto signs_now = SignerOf(access.certificate, access.ca);

@@ -262,6 +262,7 @@ std::optional<std::chrono::system_clock::time_point> ParseTime(std::string_view 
   if ((text != "Z" && text != "+00:00") || !date.ok() || h > 23 || mi > 59 || s > 60) {
     return std::nullopt;
   }
+  if (y < 1678 || y > 2261) return std::nullopt;  // beyond what the clock's nanoseconds can hold
   return time_point_cast<system_clock::duration>(sys_days{date} + hours{h} + minutes{mi} +
                                                  seconds{s} + fraction);
 }

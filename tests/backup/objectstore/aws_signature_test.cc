@@ -54,6 +54,8 @@ TEST(InstantTest, IsReadAndWrittenAsCloudsDo) {
                           "2026-02-28 23:59:07Z", "2026-x2-28T23:59:07Z"}) {
     EXPECT_FALSE(ParseInstant(bad)) << bad;
   }
+  EXPECT_GT(ParseInstant("9999-12-31T23:59:59Z").value(), time);
+  EXPECT_LT(ParseInstant("1400-01-01T00:00:00Z").value(), time);
 }
 
 }  // namespace

@@ -391,5 +391,22 @@ TEST(TlsFilesTest, APeersNameMayHaveAnyNumberOfLabelsBelowAWildcard) {
   EXPECT_FALSE(tls::HostMatches("*.etcd.svc", "member-0.other.svc"));
 }
 
+TEST(CertificateDatesTest, AnExpiryThousandsOfYearsAwayIsInTheFuture) {
+  const TempFolder folder;
+  folder.Write("far.pem", R"(-----BEGIN CERTIFICATE-----
+MIIBMjCB5aADAgECAhQ2HoHvO8zCbjIzpmaQABm00TohRDAFBgMrZXAwDjEMMAoG
+A1UEAwwDZmFyMCAXDTI2MTIyNjE3NDQwMloYDzk5NjYxMjAxMTc0NDAyWjAOMQww
+CgYDVQQDDANmYXIwKjAFBgMrZXADIQBdWs1JWdg7va8IlKY6tS6ZYEvKvOaSCmp1
+Uo4ApZ+IvaNTMFEwHQYDVR0OBBYEFFP+OX5zLxJg9MMQCYcmaF7Y08GxMB8GA1Ud
+IwQYMBaAFFP+OX5zLxJg9MMQCYcmaF7Y08GxMA8GA1UdEwEB/wQFMAMBAf8wBQYD
+K2VwA0EA0o3jSwXITxmkWzZR9ZDOoXPiZNgUHZEaW8hO5VCMUGEtqFmDZcUdStpi
+T4gmI7DBBLHxykDsFqCzDzgLajOlCg==
+-----END CERTIFICATE-----
+)");
+  const auto dates = tls::ReadCertificateDates(folder.File("far.pem"));
+  ASSERT_TRUE(dates.ok()) << dates.error().message;
+  EXPECT_GT(dates->not_after - dates->not_before, std::chrono::years(100));
+}
+
 }  // namespace
 }  // namespace quorate::net

@@ -37,9 +37,9 @@ TEST(KubeObjectTest, TimesSurviveARoundTrip) {
   EXPECT_EQ(FormatTime(*time), "2026-11-21T07:30:05Z");
   EXPECT_EQ(FormatMicroTime(*time + std::chrono::microseconds(42)), "2026-11-21T07:30:05.000042Z");
   EXPECT_EQ(ParseTime("2026-11-21T07:30:05.25Z"), *time + std::chrono::milliseconds(250));
-  for (const char* bad :
-       {"", "2026-11-21", "2026-11-21T07:30:05+01:00", "2026-13-21T07:30:05Z",
-        "2026-11-21T24:30:05Z", "2026-11-21T07:30:05Zx", "20a6-11-21T07:30:05Z"}) {
+  for (const char* bad : {"", "2026-11-21", "2026-11-21T07:30:05+01:00", "2026-13-21T07:30:05Z",
+                          "2026-11-21T24:30:05Z", "2026-11-21T07:30:05Zx", "20a6-11-21T07:30:05Z",
+                          "4052-11-21T07:30:00Z", "0001-01-01T00:00:00Z"}) {
     EXPECT_FALSE(ParseTime(bad)) << bad;
   }
 }
