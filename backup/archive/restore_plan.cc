@@ -23,6 +23,20 @@ SegmentChain ChainOf(const snapshot::Entry& entry, const ArchiveLine* line) {
   return {{}, entry.manifest.revision, created};
 }
 
+// A line starts with the revision that the cluster already had, and does not know when that was
+// made. So if the line continues a backup of the revision before, the times between that backup and
+// the line's first segment cannot be restored.
+std::optional<UntimedSpan> SpanBeforeLine(const snapshot::Entry& base, const ArchiveLine* line) {
+  if (line == nullptr || line->segments.empty()) return std::nullopt;
+  const StoredSegment& first = line->segments.front();
+  const snapshot::ArchiveTime created = snapshot::CreatedAt(base);
+  if (first.first != base.manifest.revision + 1 || first.from <= created) return std::nullopt;
+  // If the line is older than this segment, the archiver was running and saw no change.
+  const auto since = line->heartbeat ? line->heartbeat->since : std::nullopt;
+  if (since && *since < first.from) return std::nullopt;
+  return UntimedSpan{first.first, created, first.until};
+}
+
 // History: the backups of one cluster ID and timeline, and the line that continues them. Within a
 // history, a revision is unambiguous.
 struct History {
@@ -161,6 +175,16 @@ Error NotReached(const History& history, const RestoreTarget& target) {
               history.base->location + " it is complete up to revision " +
               std::to_string(history.chain.last) + " at " + snapshot::ToText(history.chain.until) +
               "; choose that point or an earlier one"};
+}
+
+Status CheckTimeIsKnown(const History& history, snapshot::ArchiveTime time) {
+  const std::optional<UntimedSpan> span = SpanBeforeLine(*history.base, history.line);
+  if (!span || time <= span->from || time >= span->until) return {};
+  return Error{Code::kNotFound,
+               "the archive has no exact times from " + snapshot::ToText(span->from) + " to " +
+                   snapshot::ToText(span->until) + ", because the archiver started after backup " +
+                   history.base->location + "; restore to one of these two times, or to revision " +
+                   std::to_string(span->revision - 1) + " or a later one"};
 }
 
 RestorePlan PlanOf(const History& history, const RestoreTarget& target) {
@@ -314,6 +338,8 @@ std::vector<RecoveryRange> FindRecoveryRanges(const StoreContents& contents) {
                       entry.location});
     if (line == nullptr) continue;
     newest[line] = ranges.size() - 1;
+    const std::optional<UntimedSpan> before = SpanBeforeLine(entry, line);
+    if (before && before->revision <= chain.last) ranges.back().untimed.push_back(*before);
     AddUntimed(*line, ranges.back());
   }
   std::ranges::stable_sort(ranges, {}, &RecoveryRange::from);
@@ -338,6 +364,7 @@ Result<RestorePlan> ChooseRestorePlan(const StoreContents& contents, const Resto
   if (reached_in.size() > 1) return Several(reached_in, " with " + DescribeTarget(target));
   if (!chosen->reaches) return NotReached(*chosen, target);
   if (target.revision != 0) TRY(CheckUnambiguous(contents, histories, *chosen, target));
+  if (target.revision == 0) TRY(CheckTimeIsKnown(*chosen, *target.time));
   return PlanOf(*chosen, target);
 }
 

@@ -321,6 +321,14 @@ class RandomHistory {
   std::string log_;
 };
 
+// In this history the archiver starts a line one revision after an older backup, a day later.
+TEST(BackupHistoriesTest, ATimeBetweenABackupAndTheStartOfALineIsNotGuessed) {
+  std::map<std::string, int> counts;
+  RandomHistory history(5150, counts);
+  history.Play();
+  EXPECT_FALSE(HasFailure()) << history.log();
+}
+
 TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForATrueReason) {
   const std::uint64_t first = NumberFromEnvironment("QUORATE_SEED", 1);
   const std::uint64_t histories = NumberFromEnvironment("QUORATE_HISTORIES", 200);
