@@ -115,7 +115,14 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
     hooks_.log(resumed.last_segment.error().message +
                "; restoring to a later point needs a new base backup");
     if (resumed.last_segment.error().code != Code::kFailedPrecondition) {
-      survey_.DiscardUpTo(LinePath(), position_->last);  // the survey finds missing keys itself
+      survey_.DiscardUpTo(LinePath(), position_->last);
+      return {};
+    }
+    // Without the last segment's key, neither the archiver nor a restore can check that the changes
+    // made in the meantime continue this line.
+    if (state.revision > position_->last) {
+      MoveTo(NewLine(state.cluster, position_->next_line, position_->timeline, state.revision,
+                     state.at));
     }
     return {};
   }

@@ -329,6 +329,15 @@ TEST(BackupHistoriesTest, ATimeBetweenABackupAndTheStartOfALineIsNotGuessed) {
   EXPECT_FALSE(HasFailure()) << history.log();
 }
 
+// In this history the last segment's key is destroyed, and the cluster then loses changes while
+// nothing records its timelines.
+TEST(BackupHistoriesTest, ALineThatCannotBeVerifiedIsNotContinued) {
+  std::map<std::string, int> counts;
+  RandomHistory history(7225, counts);
+  history.Play();
+  EXPECT_FALSE(HasFailure()) << history.log();
+}
+
 TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForATrueReason) {
   const std::uint64_t first = NumberFromEnvironment("QUORATE_SEED", 1);
   const std::uint64_t histories = NumberFromEnvironment("QUORATE_HISTORIES", 200);
