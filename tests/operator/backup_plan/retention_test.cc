@@ -20,6 +20,7 @@ const Time kNow = At("2026-11-21T12:00:00Z");
 // One a day at noon, "d0" today, "d1" yesterday, ...; revisions fall with age.
 std::vector<Backup> Days(int count) {
   std::vector<Backup> backups;
+  backups.reserve(static_cast<std::size_t>(count));
   for (int i = 0; i < count; ++i) {
     backups.push_back({"d" + std::to_string(i), 1000 - i, kNow - std::chrono::hours(24 * i)});
   }
