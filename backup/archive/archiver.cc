@@ -118,9 +118,10 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
       survey_.DiscardUpTo(LinePath(), position_->last);
       return {};
     }
-    // Without the last segment's key, neither the archiver nor a restore can check that the changes
-    // made in the meantime continue this line.
-    if (state.revision > position_->last) {
+    // A restore checks its base backup against the segment with the same revision. If that is the
+    // unreadable one, nothing can verify that the changes made in the meantime continue the backup.
+    const bool base_is_unverifiable = newest && newest->manifest.revision == position_->last;
+    if (base_is_unverifiable && state.revision > position_->last) {
       MoveTo(NewLine(state.cluster, position_->next_line, position_->timeline, state.revision,
                      state.at));
     }
