@@ -1,7 +1,7 @@
 // ArchiveCopier: replicates the objects that an archiver stores to a second store.
 //
 //   ArchiveCopier copier(first, second, {.keep_for = ...}, clock);
-//   doors.stored = [&](const std::string& key, ArchiveTime until) { copier.Note(key, until); };
+//   hooks.stored = [&](const std::string& key, ArchiveTime until) { copier.Note(key, until); };
 //
 // The archiver only reports what it has stored. A background thread reads those objects from the
 // first store and uploads them in the same order, so a slow or unavailable second store delays

@@ -181,11 +181,11 @@ cli::Exit Archive(cli::Session& session, const BackupFlags& flags, const Archive
     }
     logged = problem;
   };
-  const backup::archive::ArchiverHooks doors{
+  const backup::archive::ArchiverHooks hooks{
       session.doors().interrupted, on_progress, note,
       [&](const std::string& object, ArchiveTime until) { second->Enqueue(object, until); },
       [&] { second->RequestComparison(); }};
-  backup::archive::Archiver archiver(**client, **store, session.clock(), std::move(options), doors);
+  backup::archive::Archiver archiver(**client, **store, session.clock(), std::move(options), hooks);
   run.stage = Stage::kStore;
   const Status done = archiver.Run();
   second->Finish();
