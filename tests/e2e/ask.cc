@@ -1,4 +1,4 @@
-// quorate-ask: one GET to the unix socket of `kubectl proxy`; prints the body of the answer.
+// quorate-ask: one GET to the unix socket of `kubectl proxy`; prints the response body.
 //
 //   quorate-ask SOCKET PATH
 //
@@ -16,8 +16,8 @@
 
 namespace {
 
-// The whole answer; empty if the call fails. With HTTP/1.0 it has no chunks, and ends with the
-// connection.
+// Returns the whole response, or "" if the call fails. An HTTP/1.0 response is not chunked, and
+// ends when the connection closes.
 std::string Get(std::string_view socket_path, const std::string& path) {
   sockaddr_un address{};
   address.sun_family = AF_UNIX;

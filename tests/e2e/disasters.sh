@@ -14,7 +14,7 @@ follow() {
     printf '\n# %s.md\n%s\n' "$page" "$text" | tee -a "$LOGS/commands.txt" >"$LOGS/command.txt"
     (cd "$ROOT" && PATH=$PARTS:$QUORATE_BIN:$PATH bash -eu -c "$text") >"$LOGS/answer.txt" 2>&1 </dev/null || {
       cat "$LOGS/command.txt" "$LOGS/answer.txt" >&2
-      fail "the commands of docs/$page.md"
+      fail "a command of docs/$page.md failed"
     }
     cat "$LOGS/answer.txt" >>"$LOGS/commands.txt"
   done 3< <(blocks "$ROOT/docs/$page.md")
@@ -25,13 +25,13 @@ follow() {
 # damage POD: corrupts the member's WAL and kills the server, so that it reads the WAL again.
 damage() {
   kn exec "$1" -- sh -ec 'dd if=/dev/zero of="$(ls /var/lib/quorate/data/member/wal/*.wal | head -1)" bs=1 seek=600 count=100 conv=notrunc' \
-    2>/dev/null || fail "the log of $1 cannot be damaged"
+    2>/dev/null || fail "could not corrupt the WAL of $1"
   kill_container "$1"
 }
 
 # destroy POD...: deletes these pods and their PVCs, all at once.
 destroy() {
-  # shellcheck disable=SC2046  # one word for each claim
+  # shellcheck disable=SC2046  # one word for each PVC
   kn delete pvc $(printf '%s-data ' "$@") --wait=false >/dev/null
   kn delete pod "$@" --grace-period=0 --force >/dev/null 2>&1
   no_claims_of() { ! kn get pvc -o name | grep -qxFf <(printf 'persistentvolumeclaim/%s-data\n' "$@"); }
@@ -56,7 +56,7 @@ start_clock() {
   done &
   CLOCK_PID=$!
   ticks() { [ "$(wc -l <"$CLOCK")" -ge "$1" ]; }
-  wait_for "the clock ticks" 20 ticks 5
+  wait_for "the timestamped writes have started" 20 ticks 5
 }
 stop_clock() { [ -z "${CLOCK_PID:-}" ] || kill "$CLOCK_PID" 2>/dev/null || true; }
 

@@ -47,7 +47,7 @@ run_helm() {
   tell "helm $1: the operator is $(NS=quorate-system look deployments/quorate-operator '.spec.template.spec.containers[0].image')"
 }
 
-# install_release SUFFIX TREE ARCHIVE: a Kubernetes of this test alone, with the release's chart and image, MinIO and the
+# install_release SUFFIX TREE ARCHIVE: a dedicated Kubernetes, with the release's chart and image, MinIO and the
 # EtcdBackupStore "store".
 install_release() {
   own_cluster "$1" --nodes 2
@@ -92,7 +92,7 @@ nothing_changed() {
   diff "$LOGS/generations.txt" <(generations) >&2 || fail "the spec of an object has changed (above)"
 }
 
-# all_ready COUNT: so many clusters and stores exist, and the running operator reports each as Ready.
+# all_ready COUNT: COUNT clusters and stores exist, and the running operator reports each as Ready.
 all_ready() {
   kn get etcdclusters,etcdbackupstores -o json | jq -e --argjson count "$1" '(.items | length) == $count and all(.items[];
     .metadata.generation == .status.observedGeneration and any(.status.conditions[]?; .type == "Ready" and .status == "True"))'

@@ -86,5 +86,5 @@ s3 PUT "/$BUCKET/$folder/snapshot.db.zst" "$LOGS/damaged" >/dev/null
 apply_cluster tampered 3 "$(jq -n --arg path "${folder#stories/}" '{bootstrap: {restore: {storeRef: {name: "store"}, path: $path}}}')"
 refused() { status_of tampered '.status.message, (.status.conditions[]? | .message)' | grep -iE 'sha-?256|checksum|damaged|corrupt|mismatch'; }
 wait_for "the restore is refused, with the reason" 120 refused
-tell "it says: $(status_of tampered .status.message)"
+tell "status: $(status_of tampered .status.message)"
 expect_equal "no cluster was formed" null "$(status_of tampered '.status.clusterID')"

@@ -13,10 +13,10 @@ fails() { look "pods?labelSelector=$(members_of c)" '.items[].status.containerSt
 wait_for "the first member fails" 90 fails
 expect_equal "Available" True "$(condition c Available)"
 given_up() { [ "$(status_of c '.status | "\(.phase) \(.readyReplicas)"')" = "UpdateFailed 3" ]; }
-wait_for "it serves again with the former version" 150 given_up
-tell "it says: $(status_of c .status.message)"
+wait_for "the member serves again with the old version" 150 given_up
+tell "status: $(status_of c .status.message)"
 expect_equal "Ready" False "$(condition c Ready)"
-expect_equal "members that were left alone" 2 "$(comm -12 <(echo "$running") <(uids) | wc -l)"
+expect_equal "members that were not restarted" 2 "$(comm -12 <(echo "$running") <(uids) | wc -l)"
 
 tell "--- the spec is corrected"
 kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$VERSION\"}}" >/dev/null

@@ -25,12 +25,12 @@ wait_for "the application has written" 120 succeeded
 expect_equal "its key" application "$(ectl c get from --print-value-only)"
 stop_writer
 
-tell "CA rotation in three passes; certificates that were read before a pass still work after it"
-# still_served PASS: the certificates of the previous pass and the new ones both work.
+tell "CA rotation in three phases; certificates that were read before a phase still work after it"
+# still_served PASS: the certificates of the previous phase and the new ones both work.
 still_served() {
   "$PARTS/etcdctl" --endpoints="$url" --cacert="$LOGS/before/ca.crt" --cert="$LOGS/before/tls.crt" \
-    --key="$LOGS/before/tls.key" --command-timeout=10s get from >/dev/null || fail "pass $1: the previous files are refused"
-  ectl c get from >/dev/null || fail "pass $1: the new files are refused"
+    --key="$LOGS/before/tls.key" --command-timeout=10s get from >/dev/null || fail "phase $1: the previous files are refused"
+  ectl c get from >/dev/null || fail "phase $1: the new files are refused"
   keep_files
 }
 keep_files() { rm -rf "$LOGS/before"; cp -r "$(certificates c)" "$LOGS/before"; }
@@ -43,7 +43,7 @@ wait_for "both CAs are trusted" 30 trusts 2
 still_served 1
 wait_for "the new CA has signed" 300 signed_anew
 still_served 2
-wait_for "the former CA is forgotten" 300 trusts 1
+wait_for "the old CA is no longer trusted" 300 trusts 1
 still_served 3
 expect_equal "no member was restarted" "$pods" "$(kn get pods -l app.kubernetes.io/component=member -o jsonpath='{.items[*].metadata.uid}')"
 wait_ready c 3

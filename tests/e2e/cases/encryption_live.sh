@@ -13,8 +13,8 @@ tell "enable: members first accept both protocols, then use TLS between peers"
 start_writer c
 if kn get secret c-connection >/dev/null 2>&1; then fail "the connection Secret exists before the members accept TLS"; fi
 encrypt '{"mode": "SelfSigned"}'
-wait_for "every member accepts both" 300 phase PreferTLS
-wait_for "the members' addresses are encrypted" 60 all_at https
+wait_for "every member accepts TLS and plaintext" 300 phase PreferTLS
+wait_for "the members' URLs use https" 60 all_at https
 wait_for "the status names the client without TLS" 60 others_wait 'still connecting'
 expect_equal "the address in the Secret" "https://c-client.$NS.svc:2379" \
   "$(kn get secret c-connection -o jsonpath='{.data.endpoints}' | base64 -d)"
@@ -24,18 +24,18 @@ tell "the application switches to TLS, and plaintext is turned off"
 use_scheme https
 start_writer c
 encrypt '{"plaintextClients": "Refuse"}'
-wait_for "members accept TLS alone" 60 phase TLS
+wait_for "members accept only TLS" 60 phase TLS
 wait_ready c 3
 url=$(service_url c)
 if curl -s --max-time 5 "${url/https/http}/version"; then fail "a client without TLS was served"; fi
 
 tell "disable: the same steps in reverse"
 encrypt '{"mode": "None", "plaintextClients": "WhileUsed"}'
-wait_for "every member accepts both" 300 phase PreferPlaintext
+wait_for "every member accepts TLS and plaintext" 300 phase PreferPlaintext
 stop_writer
 use_scheme http
 start_writer c
-wait_for "members accept plaintext alone" 400 phase Plaintext
+wait_for "members accept only plaintext" 400 phase Plaintext
 wait_ready c 3
 stop_writer
 all_at http >/dev/null || fail "a member is still reached with TLS"

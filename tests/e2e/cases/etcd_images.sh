@@ -18,7 +18,7 @@ tell "--- a killed member passes the start-up guard and restarts"
 victim=$(member_pods c | head -1)
 kill_container "$victim"
 runs_again() { look "pods/$victim" '.status.containerStatuses[0] | select(.restartCount > 0 and .ready).name' | grep -q .; }
-wait_for "it runs again" 60 runs_again
+wait_for "the member runs again" 60 runs_again
 wait_ready c 3 60
 
 tell "--- compaction and defragmentation free disk space"
@@ -38,14 +38,14 @@ kn wait etcdtask/tidy --for=condition=Complete --timeout=60s >/dev/null || fail 
 tell "--- the members switch to Quorate, one at a time"
 start_writer c
 kn patch etcdcluster c --type merge -p "{\"spec\":{\"server\":\"Quorate\",\"version\":\"$VERSION\",\"image\":null}}" >/dev/null
-wait_for "all run Quorate's server" 300 runs quorate-server
+wait_for "all members run Quorate's server" 300 runs quorate-server
 wait_ready c 3 60
 expect_equal "cluster id" "$id" "$(cluster_id c)"
 
 tell "--- the members switch back to etcd"
 kn patch etcdcluster c --type merge \
   -p "{\"spec\":{\"server\":\"Etcd\",\"version\":\"$etcd\",\"image\":{\"repository\":\"quorate.dev/test-etcd\",\"tag\":\"1\"}}}" >/dev/null
-wait_for "all run etcd" 300 runs etcd
+wait_for "all members run etcd" 300 runs etcd
 wait_ready c 3 60
 stop_writer
 expect_equal "keys" 20 "$(ectl c get kept/ --prefix --keys-only | grep -c kept/)"

@@ -20,7 +20,7 @@ fill() { local n; for ((n = $1; n < MIB; n += 4)); do head -c 1048576 /dev/urand
 begin=$SECONDS
 fillers=()
 for first in 0 1 2 3; do fill $first & fillers+=($!); done
-for filler in "${fillers[@]}"; do wait "$filler" || fail "the database cannot be filled"; done
+for filler in "${fillers[@]}"; do wait "$filler" || fail "could not fill the database"; done
 tell "$MIB MiB were written in $((SECONDS - begin)) s"
 begin=$SECONDS
 apply_backup full orders offsite 30m
@@ -30,7 +30,7 @@ while :; do head -c 65536 /dev/urandom | put "load/$RANDOM" 2>/dev/null || sleep
 LOAD=$!
 start_clock orders
 archive_reaches() { [[ $(curl -sS --max-time 3 "http://$(kn get pod orders-archive -o jsonpath='{.status.podIP}'):2381/status" | jq -r .completeUntil) > $1 ]]; }
-wait_for "the archive goes on from the backup" 300 archive_reaches "$(date -u +%FT%TZ)"
+wait_for "the archive continues from the backup" 300 archive_reaches "$(date -u +%FT%TZ)"
 keys=$(ectl orders get "" --from-key --count-only -w fields | sed -n 's/^"Count" : //p')
 # shellcheck disable=SC2046  # one word for each pod
 destroy $(member_pods orders)
@@ -41,5 +41,5 @@ wait_for "the status lists the backup" 180 chosen
 follow troubleshoot/total-data-loss
 report_loss orders
 ((LOST_MS <= 15000)) || fail "writes of $LOST_MS ms are lost; 15000 are allowed with an archive"
-(($(ectl orders get "" --from-key --count-only -w fields | sed -n 's/^"Count" : //p') >= keys)) || fail "of $keys keys some are missing"
+(($(ectl orders get "" --from-key --count-only -w fields | sed -n 's/^"Count" : //p') >= keys)) || fail "some of the $keys keys are missing"
 wait_for "all members hold the same data" 60 members_agree orders

@@ -48,15 +48,15 @@ tell "--- the new members join"
 apply_cluster c 3 "{\"tls\": {\"mode\": \"None\"}, \"bootstrap\": {\"migrateFrom\": {\"endpoints\": [
   \"http://old-0.old.$NS.svc:2379\", \"http://old-1.old.$NS.svc:2379\", \"http://old-2.old.$NS.svc:2379\"]}}}"
 beside() { status_of c .status.message | grep -q '3 of 3 members are serving alongside 3'; }
-wait_for "they serve beside the old ones" 180 beside
-tell "it says: $(status_of c .status.message)"
+wait_for "the new members serve alongside the old ones" 180 beside
+tell "status: $(status_of c .status.message)"
 expect_equal "members" 6 "$(old member list | wc -l)"
 
 tell "--- the old members are removed while a client writes"
 start_writer c
 kn patch etcdcluster c --type merge -p '{"spec":{"repair":{"foreignMembers":"Remove"}}}' >/dev/null
 alone() { [ "$(live_members c | wc -l)" = 3 ]; }
-wait_for "only the new ones are left" 120 alone
+wait_for "only the new members are left" 120 alone
 wait_ready c 3 120
 stop_writer
 expect_equal "cluster id" "$id" "$(cluster_id c)"

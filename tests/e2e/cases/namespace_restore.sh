@@ -77,8 +77,8 @@ metadata: {name: all}
 spec: {defaults: {storage: {reclaim: {onDelete: Delete}}, repair: {gracePeriod: 7m}}}
 YAML
 takes_defaults() { status_of shop '.status.fleet.defaults | tojson' | grep -q gracePeriod; }
-wait_for "the cluster takes the fleet's defaults" 60 takes_defaults
-expect_equal "what it takes of storage" null "$(status_of shop .status.fleet.defaults.storage)"
+wait_for "the cluster applies the fleet's defaults" 60 takes_defaults
+expect_equal "the storage defaults that the cluster applies" null "$(status_of shop .status.fleet.defaults.storage)"
 
 tell "--- the objects are saved, and the namespace is deleted"
 credentials_before=$(credentials) outcomes_before=$(outcomes) uid=$(status_of shop .metadata.uid)

@@ -70,7 +70,7 @@ expect_let_in() {  # expect_let_in WHAT PORT POD...
 
 tell "--- the policy selects the member and allows the clients that the spec names"
 chosen=$(ask apis/networking.k8s.io/v1/NAMESPACE/networkpolicies/c | jq -r '.spec.podSelector.matchLabels | to_entries | map("\(.key)=\(.value)") | join(",")')
-expect_equal "the pods that it guards" "$member" "$(kn get pods -l "$chosen" -o jsonpath="{range .items[*]}$NS/{.metadata.name}{end}")"
+expect_equal "the pods that the policy selects" "$member" "$(kn get pods -l "$chosen" -o jsonpath="{range .items[*]}$NS/{.metadata.name}{end}")"
 expect_let_in "clients" 2379 "$member" "$operator" "$backup" "$NS/web"
 expect_let_in "members" 2380 "$member"
 expect_let_in "metrics" 2381 all
@@ -87,15 +87,15 @@ if by_name 2>/dev/null; then fail "a client accepted a certificate without the n
 kn patch etcdcluster c --type=merge -p '{"spec": {"tls": {"extraSANs": ["etcd.example.com"]},
   "networkPolicy": {"clients": [{"pods": {"app": "web"}, "namespaces": {"team": "shop"}}]}}}' >/dev/null
 follows() { [ "$(let_in 2379)" = "$(printf '%s\n' "$member" "$operator" "$backup" "$guests/web" | sort)" ]; }
-wait_for "the policy lets in the other team's pods, and this namespace's no more" 30 follows
+wait_for "the policy allows the other team's pods, and no longer those of this namespace" 30 follows
 
 certified() { look secrets/c-tls '.data["server.crt"] | @base64d' | openssl x509 -noout -ext subjectAltName | grep etcd.example.com; }
 wait_for "the certificate has the name" 30 certified
 kn annotate pods -l quorate.dev/cluster=c test=named >/dev/null  # makes the kubelet refresh the mounted Secret
-wait_for "a client reaches the cluster under that name, and checks it" 100 by_name
+wait_for "a client connects with that name and verifies it" 100 by_name
 expect_equal "the member's pod" "$uid" "$(look "pods/${member#*/}" .metadata.uid)"
 
 tell "--- the policy is removed"
 kn patch etcdcluster c --type=merge -p '{"spec": {"networkPolicy": {"enabled": false}}}' >/dev/null
 is_gone() { ! ask apis/networking.k8s.io/v1/NAMESPACE/networkpolicies/c; }
-wait_for "it is gone" 30 is_gone
+wait_for "the policy is deleted" 30 is_gone

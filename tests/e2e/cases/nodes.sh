@@ -13,7 +13,7 @@ node_of() { look "pods/$1" .spec.nodeName; }
 stop_writer_without_gap() {  # like stop_writer, and checks that no write waited longer than an election takes
   stop_writer
   tell "longest time without an acknowledged write: $(jq .longest_gap_ms "$WRITER_REPORT") ms"
-  [ "$(jq '.longest_gap_ms <= 3000' "$WRITER_REPORT")" = true ] || fail "3000 ms are allowed"
+  [ "$(jq '.longest_gap_ms <= 3000' "$WRITER_REPORT")" = true ] || fail "no write was acknowledged for more than 3000 ms"
 }
 
 tell "--- a node is drained: the only member of a cluster moves to another node first"
@@ -24,25 +24,25 @@ wait_ready one 1
 expect_equal "its node" node3 "$(node_of "$(member_pods one)")"
 start_writer one
 has_budget() { ask apis/policy/v1/NAMESPACE/poddisruptionbudgets | jq -e '.items | length == 1'; }
-wait_for "a disruption budget protects it" 30 has_budget
+wait_for "a PodDisruptionBudget protects the member" 30 has_budget
 K cordon node3 >/dev/null
 apply_cluster c 3 "{\"storage\": {\"size\": \"1Gi\", \"storageClassName\": \"standard-local\"}, \"scheduling\": {$guest},
   \"repair\": {\"nodeLossAfter\": \"10s\"}}"
-K drain node3 --pod-selector="quorate.dev/cluster=one" --delete-emptydir-data --timeout=90s >"$LOGS/drain.txt" 2>&1 || fail "the drain: $(tail -1 "$LOGS/drain.txt")"
+K drain node3 --pod-selector="quorate.dev/cluster=one" --delete-emptydir-data --timeout=90s >"$LOGS/drain.txt" 2>&1 || fail "the drain failed: $(tail -1 "$LOGS/drain.txt")"
 tell "the node is drained"
 wait_ready one 1 60
-[ "$(node_of "$(member_pods one)")" != node3 ] || fail "it is still there"
+[ "$(node_of "$(member_pods one)")" != node3 ] || fail "the member is still on node3"
 stop_writer_without_gap
 
 tell "--- another cluster has most of its members on one node. One of them moves to the uncordoned node"
 wait_ready c 3
 shares_node() { [ "$(condition c QuorumOnOneNode)" = True ]; }
-wait_for "the status warns of that" 20 shares_node
+wait_for "the status warns that one node has a quorum" 20 shares_node
 start_writer c
 K uncordon node3 >/dev/null
 on_spare_node() { object "pods?labelSelector=$(members_of c)" | jq -r '.items[] | select(.spec.nodeName == "node3") | .metadata.name'; }
 uses_spare_node() { [ -n "$(on_spare_node)" ]; }
-wait_for "a fresh member starts there" 60 uses_spare_node
+wait_for "a new member starts on that node" 60 uses_spare_node
 wait_ready c 3 60
 expect_equal "the warning" absent "$(condition c QuorumOnOneNode)"
 

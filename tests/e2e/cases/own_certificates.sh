@@ -26,8 +26,8 @@ issue_all() {
 issue_all
 wait_ready c 3
 mounts() { cmp "$LOGS/$1" "$(certificates c)/$2"; }
-mounts client.crt tls.crt || fail "the Secret of the applications has another certificate"
-mounts ca.crt ca.crt || fail "the Secret of the applications has another CA"
+mounts client.crt tls.crt || fail "the connection Secret has a different certificate"
+mounts ca.crt ca.crt || fail "the connection Secret has a different CA"
 start_writer c
 
 tell "--- a renewal without the name of the Service is rejected"
@@ -47,7 +47,7 @@ tell "--- all of them are renewed"
 pods() { look "pods?labelSelector=$(members_of c)" '.items[] | "\(.metadata.uid) \(.status.containerStatuses[0].restartCount)"' | sort; }
 before=$(pods)
 issue_all
-wait_for "the Secret of the applications follows" 90 mounts client.crt tls.crt
+wait_for "the connection Secret is updated" 90 mounts client.crt tls.crt
 # The kubelet refreshes a mounted Secret within 90 s, or immediately when the pod changes.
 kn annotate pods -l quorate.dev/cluster=c test=renewed >/dev/null
 presents() {  # presents PORT FILE: every member has this certificate on that port

@@ -7,8 +7,8 @@
 NS=$TEST_NS-store  # the store survives the namespace
 tidy_up() {
   stop_clock
-  # shellcheck disable=SC2154  # of finish in run.sh
-  [ "$status" != 0 ] || K delete namespace "$TEST_NS-store" "$TEST_NS-new" --wait=false >/dev/null 2>&1 || true  # else for the logs
+  # shellcheck disable=SC2154  # set by finish in run.sh
+  [ "$status" != 0 ] || K delete namespace "$TEST_NS-store" "$TEST_NS-new" --wait=false >/dev/null 2>&1 || true  # a failed run keeps them for their logs
 }
 make_namespace
 start_minio
@@ -36,7 +36,7 @@ members=$(live_members orders)
 object etcdclusters/orders | jq '{apiVersion, kind, metadata: {name: .metadata.name}, spec}' >"$LOGS/orders.yaml"
 kn delete etcdcluster orders --timeout=120s >/dev/null
 kn apply -f "$LOGS/orders.yaml" >/dev/null
-wait_for "the status asks what is meant" 180 says 'an earlier cluster with this name still exists.*spec.bootstrap.adopt'
+wait_for "the status asks whether to adopt the old PVCs" 180 says 'an earlier cluster with this name still exists.*spec.bootstrap.adopt'
 expect_equal "member pods" "" "$(member_pods orders)"
 follow troubleshoot/deleted-cluster -e "s|orders.yaml|$LOGS/orders.yaml|"
 expect_equal "the members" "$members" "$(live_members orders)"
@@ -48,7 +48,7 @@ victim=$(status_of orders '[.status.members[] | select(.role == "Follower")][0].
 damaged=$(member_id orders "$victim")
 damage "$victim"
 replaced() { ! live_members orders | grep -q " $damaged$"; }
-wait_for "it was replaced" 180 replaced
+wait_for "the damaged member is replaced" 180 replaced
 follow troubleshoot/member-failure
 verified() { [ "$(kn get etcdbackup orders-monday -o jsonpath='{.status.conditions[?(@.type=="Verified")].status}')" = True ]; }
 wait_for "the backup is verified" 180 verified
@@ -60,7 +60,7 @@ ectl orders put /config/a after >/dev/null
 ectl orders put other after >/dev/null
 follow backup/restore-keys
 expect_equal "the key" before "$(ectl orders get /config/a --print-value-only)"
-expect_equal "another one" after "$(ectl orders get other --print-value-only)"
+expect_equal "another key" after "$(ectl orders get other --print-value-only)"
 
 tell "--- all keys are deleted: point-in-time recovery to the second before, which no backup contains"
 ectl orders put later "than the backup" >/dev/null
@@ -89,7 +89,7 @@ kn delete etcdrestore/back-to-monday etcdbackup/back-to-monday-before >/dev/null
 kn annotate etcdcluster orders quorate.dev/started-restores- >/dev/null
 kn create -f "$LOGS/restore.json" >/dev/null
 restore_is_held() { kn get etcdrestore back-to-monday -o jsonpath='{.status.message}' | grep 'was already approved and started'; }
-wait_for "it waits for a new approval" 120 restore_is_held
+wait_for "the restore waits for a new approval" 120 restore_is_held
 kn delete etcdrestore back-to-monday >/dev/null
 ! jq '.spec.source.time |= ascii_downcase' "$LOGS/restore.json" | kn create -f - 2>/dev/null ||
   fail "a time in lower case was admitted, although no status can be written for it"
@@ -107,11 +107,11 @@ damage "${others[0]}"
 destroy "${others[1]}"
 kn delete pod "$survivor" >/dev/null  # it restarts and cannot serve clients, but its data can still be recovered
 pause false
-wait_for "the status offers to go on from the last one" 180 says "can be recovered from $survivor.*quorate.dev/recover="
-tell "it says: $(status_of orders .status.message)"
+wait_for "the status offers a recovery from the surviving member" 180 says "can be recovered from $survivor.*quorate.dev/recover="
+tell "status: $(status_of orders .status.message)"
 expect_equal "QuorumLost" True "$(condition orders QuorumLost)"
 expect_equal "member slots" "$slots" "$(kn get etcdmembers -o jsonpath='{.items[*].metadata.uid}')"
-expect_match "an event says so" '^QuorumLost$' "$(kn get events -o json | jq -r '.items[].reason')"
+expect_match "the QuorumLost event" '^QuorumLost$' "$(kn get events -o json | jq -r '.items[].reason')"
 follow troubleshoot/quorum-loss
 expect_equal "cluster id" "$id" "$(cluster_id orders)"
 expect_equal "keys" 5 "$(keys)"
@@ -122,11 +122,11 @@ backup orders-tuesday
 follow troubleshoot/database-full -e s/16Gi/2Gi/  # the volumes grow meanwhile
 wait_for "there is a backup" 180 backup_is orders-tuesday Completed
 start_clock orders
-wait_for "the archive goes on from it" 180 archive_reaches "$(date -u +%FT%TZ)"
+wait_for "the archive continues from the backup" 180 archive_reaches "$(date -u +%FT%TZ)"
 # shellcheck disable=SC2046  # one word for each pod
 destroy $(member_pods orders)
 wait_for "the status lists the backups" 180 says 'you to choose a backup .*orders-tuesday from.*archive up to'
-tell "it says: $(status_of orders .status.message)"
+tell "status: $(status_of orders .status.message)"
 follow troubleshoot/total-data-loss
 expect_equal "keys" 5 "$(keys)"
 report_loss orders
@@ -149,6 +149,6 @@ kn delete etcdcluster orders --timeout=120s >/dev/null
 apply_cluster orders 1 '{"bootstrap": {"adopt": false}}'
 wait_ready orders 1
 damage "$(member_pods orders)"
-wait_for "the status says what helps" 180 says 'restore a backup into a new cluster'
+wait_for "the status recommends a restore" 180 says 'restore a backup into a new cluster'
 follow troubleshoot/recover-from-volumes -e "s/orders-x7k2p/$kept/"
 expect_equal "keys" 5 "$(keys)"

@@ -29,7 +29,7 @@ far_keys() { s3 GET "/$FAR?list-type=2" | grep -o '<Key>[^<]*</Key>' | sed 's/<[
 reaches() { far_keys | sed -n 's#.*/archive/[^/]*/[0-9]*-0*\([0-9]*\)-.*#\1#p' | awk -v wanted="$revision" '$1 >= wanted {found = 1} END {exit !found}'; }
 wait_for "the second store has the change" 90 reaches
 told() { status_of c .status.backup.latestCopiedTime | grep -q T; }
-wait_for "the status says up to when" 90 told
+wait_for "the status reports how far the archive is copied" 90 told
 
 tell "--- the state before the mistake, next to the live cluster"
 kn apply --server-side -f - >/dev/null <<YAML
@@ -40,12 +40,12 @@ spec: {mode: Inspect, clusterRef: {name: c}, source: {backupRef: {name: base}, r
 YAML
 wait_ready look 1 180
 expect_equal "a key as it was" "only in the archive" "$(ectl look get data/2 --print-value-only)"
-expect_equal "the living cluster goes on" "a mistake" "$(ectl c get data/2 --print-value-only)"
+expect_equal "the live cluster is unaffected" "a mistake" "$(ectl c get data/2 --print-value-only)"
 ! refusal=$(ectl look put data/2 changed 2>&1) || fail "the read-only cluster accepted a write"
-tell "it says: $refusal"
+tell "error: $refusal"
 kn delete etcdrestore look --wait=false >/dev/null
 nothing_left() { ! object etcdclusters/look && [ -z "$(member_pods look)" ] && ! object "persistentvolumeclaims?labelSelector=$(members_of look)" | jq -e '.items[]'; }
-wait_for "it is gone with its volume" 60 nothing_left
+wait_for "the read-only cluster and its volume are deleted" 60 nothing_left
 
 tell "--- the first store loses everything"
 kn patch etcdcluster c --type=json -p '[{"op": "remove", "path": "/spec/archive"}]' >/dev/null

@@ -42,11 +42,11 @@ wait_for "no pod is left" 90 sleeps
 expect_equal "the last backup" Completed "$(look etcdbackups/sleeper-sleep .status.phase)"
 asleep=$(date -u +%FT%TZ)
 schedule_sleeps() { look etcdbackupschedules/every-minute '.status.conditions[].reason' | grep -qx ClusterSleeps; }
-wait_for "the schedule says so" 20 schedule_sleeps
+wait_for "the schedule reports the hibernation" 20 schedule_sleeps
 
 tell "--- the members have moved"
 has_moved() { [ "$(volumes c .spec.storageClassName)" = standard-local ]; }
-wait_for "every volume is of that class, and the former ones are gone" 180 has_moved
+wait_for "every volume has the new class, and the old volumes are deleted" 180 has_moved
 wait_ready c 3 60
 stop_writer
 gap=$(jq .longest_gap_ms "$WRITER_REPORT")
@@ -56,10 +56,10 @@ wait_for "all members hold the same data" 20 members_agree c
 
 tell "--- the full volume has grown meanwhile, up to its limit"
 has_grown() { [ "$(volumes small .status.capacity.storage)" = 640Mi ]; }
-wait_for "it has 640Mi" 90 has_grown
-tell "it says: $(status_of small .status.growth.reason)"
+wait_for "the volume has 640Mi" 90 has_grown
+tell "status: $(status_of small .status.growth.reason)"
 expect_equal "the spec" 512Mi "$(status_of small .spec.storage.size)"
-expect_equal "the pod, which ran on" "$uid" "$(look "pods/$pod" .metadata.uid)"
+expect_equal "the pod, which was not restarted" "$uid" "$(look "pods/$pod" .metadata.uid)"
 
 tell "--- it fills up completely, and accepts writes again after it is expanded"
 kn exec "$pod" -- sh -c 'cat /dev/zero >>/var/lib/quorate/something-else' >/dev/null 2>&1 || true
@@ -67,14 +67,14 @@ refuses() { [[ $(ectl small put a b 2>&1) == *"database space exceeded"* ]]; }
 wait_for "writes are refused" 20 refuses
 kn patch etcdcluster small --type=merge -p '{"spec": {"storage": {"size": "1Gi", "autoGrow": {"limit": "2Gi"}}}}' >/dev/null
 takes() { ectl small put a b; }
-wait_for "writes are taken" 30 takes
+wait_for "writes are accepted" 30 takes
 
 tell "--- the hibernated cluster resumes with its data"
 late=$(look etcdbackups ".items[] | select(.metadata.creationTimestamp > \"$asleep\") | .metadata.name")
-expect_equal "backups of its sleep" "" "$late"
+expect_equal "backups during the hibernation" "" "$late"
 kn patch etcdcluster sleeper --type=merge -p '{"spec": {"replicas": 1, "deletion": null}}' >/dev/null
 wait_ready sleeper 1 60
 expect_equal "the key" forever "$(ectl sleeper get kept --print-value-only)"
 expect_equal "members" "$members" "$(live_members sleeper)"
 schedule_wakes() { ! schedule_sleeps; }
-wait_for "its schedule is awake, too" 20 schedule_wakes
+wait_for "the schedule resumes too" 20 schedule_wakes

@@ -104,7 +104,7 @@ expect_undisturbed() {
   wait_for "clusters and store are Ready" 120 all_ready 3
   before=$(scheduled)
   made_another() { [ -n "$(comm -13 <(printf '%s\n' "$before") <(scheduled))" ]; }
-  wait_for "the schedule goes on" 240 made_another
+  wait_for "the schedule continues" 240 made_another
   expect_equal "the backup of the first release" Completed "$(backup_phase before)"
   expect_unchanged_files demo.yaml one.yaml backups.yaml
   nothing_changed
@@ -119,7 +119,7 @@ expect_undisturbed
 tell "--- back to the first release, and helm upgrade without the old values"
 former=$(lease_holder)
 run_helm rollback quorate-operator
-wait_for "the former operator leads again" 60 operator_leads "$former"
+wait_for "the old operator leads again" 60 operator_leads "$former"
 nothing_changed
 former=$(lease_holder)
 run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator"

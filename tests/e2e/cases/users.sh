@@ -43,11 +43,11 @@ as_root user list >/dev/null || fail "the password in the Secret demo-root is re
 
 tell "--- a pod mounts the Secret of its user, as in deploy/examples/user.yaml"
 kn apply -f "$ROOT/deploy/examples/user.yaml" >/dev/null
-wait_for "the user of the example is kept" 30 is_kept etcdusers/orders
+wait_for "the user of the example is Ready" 30 is_kept etcdusers/orders
 as orders put /orders/1 new >/dev/null
 succeeded() { [ "$(look pods/orders .status.phase)" = Succeeded ]; }
 wait_for "the pod has read its keys" 60 succeeded
-is_refused "a key of others" 'permission denied' as orders put /other x
+is_refused "a key outside the role's range" 'permission denied' as orders put /other x
 is_refused "reading all keys" 'permission denied' as orders get --prefix ''
 is_refused "the list of users" 'permission denied' as orders user list
 
@@ -61,15 +61,15 @@ former=$(secret orders-connection password)
 kn annotate secret orders-connection --overwrite quorate.dev/password-generated=2026-01-01T00:00:00Z >/dev/null
 kn patch etcduser orders --type=merge -p '{"spec": {"rotateAfter": "720h"}}' >/dev/null
 has_another() { [ "$(secret orders-connection password)" != "$former" ] && as orders endpoint status; }
-wait_for "there is another password in the Secret, and it opens the cluster" 30 has_another
-is_refused "the former password" 'authentication failed' at orders "orders:$former" get /orders/1
+wait_for "the Secret has a new password, and the cluster accepts it" 30 has_another
+is_refused "the old password" 'authentication failed' at orders "orders:$former" get /orders/1
 wait_for "the guest has the password of the Secret" 60 at guest guest:first endpoint status
 kn patch secret own -p '{"stringData": {"password": "second"}}' >/dev/null
 wait_for "the guest has the new password of the Secret" 60 at guest guest:second endpoint status
-is_refused "the guest's former password" 'authentication failed' at guest guest:first get /orders/1
+is_refused "the guest's old password" 'authentication failed' at guest guest:first get /orders/1
 
-wait_for "the role permits again what its object says" 60 as orders put /orders/2 new
-is_refused "what somebody else had permitted" 'permission denied' as orders put /other x
+wait_for "the role has the permissions of its EtcdRole again" 60 as orders put /orders/2 new
+is_refused "the permission that was granted with etcdctl" 'permission denied' as orders put /other x
 
 tell "--- a deleted user loses access immediately"
 kn delete etcduser guest --timeout=30s >/dev/null || fail "the user is not deleted"
@@ -77,6 +77,6 @@ is_refused "the deleted user" 'authentication failed' at guest guest:second get 
 
 tell "--- authentication is disabled again"
 kn patch etcdcluster demo --type=merge -p '{"spec": {"auth": {"enabled": false}}}' >/dev/null
-wait_for "a client needs no user any more" 30 ectl demo get /orders/1
+wait_for "a client no longer needs a user" 30 ectl demo get /orders/1
 stop_writer
 wait_for "all members hold the same data" 20 members_agree demo

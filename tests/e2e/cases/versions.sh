@@ -28,7 +28,7 @@ opens=$(((EPOCHSECONDS + 69) / 60 * 60))  # the first full minute that is at lea
 running=$(uids night)
 kn patch etcdcluster night --type=merge -p "{\"spec\": {\"version\": \"$next\", \"maintenance\":
   {\"windows\": [{\"schedule\": \"$(date -u -d "@$opens" '+%-M %-H * * *')\", \"duration\": \"10m\"}]}}}" >/dev/null
-wait_for "it waits for the window" 20 says night "opens at $(date -u -d "@$opens" +%FT%TZ)"
+wait_for "the update waits for the window" 20 says night "opens at $(date -u -d "@$opens" +%FT%TZ)"
 expect_equal "the member" "$running" "$(uids night)"
 
 tell "--- the update waits for approval"
@@ -36,13 +36,13 @@ wait_ready c 3
 start_writer c
 running=$(uids c)
 kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$next\"}}" >/dev/null
-wait_for "it waits for approval" 20 says c "approval: kubectl"
+wait_for "the update waits for approval" 20 says c "approval: kubectl"
 expect_equal "Ready" True "$(condition c Ready)"
 expect_equal "members" "$running" "$(uids c)"
 run_suggested_command c
 
 tell "--- a backup is taken, and then the canary is updated"
-wait_for "the others wait for the first one" 90 says c "the canary to stay ready"
+wait_for "the other members wait for the canary" 90 says c "the canary to stay ready"
 expect_equal "versions" "$VERSION $VERSION $next" "$(versions c)"
 expect_equal "the operation" "Update 1 3" "$(status_of c '.status.operation | "\(.type) \(.done) \(.total)"')"
 saved=$(look etcdbackups '.items[] | select(.status.phase == "Completed") | .status.completionTime')
@@ -51,9 +51,9 @@ first=$(look "pods?labelSelector=$(members_of c)" '[.items[].metadata.creationTi
 
 tell "--- the upgrade is rolled back"
 kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$VERSION\", \"update\": null}}" >/dev/null
-wait_for "the first member has the former version" 60 run c "$VERSION $VERSION $VERSION"
+wait_for "the first member has the old version" 60 run c "$VERSION $VERSION $VERSION"
 wait_ready c 3 60
-expect_equal "members that were left alone" 2 "$(comm -12 <(echo "$running") <(uids c) | wc -l)"
+expect_equal "members that were not restarted" 2 "$(comm -12 <(echo "$running") <(uids c) | wc -l)"
 stop_writer
 gap=$(jq .longest_gap_ms "$WRITER_REPORT")
 tell "longest time without an acknowledged write: $gap ms"

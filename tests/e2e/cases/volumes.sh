@@ -10,7 +10,7 @@ before=$(member_pods c)
 kn delete pvc -l quorate.dev/cluster=c --wait=false >/dev/null
 is_degraded() { [ "$(condition c Degraded)" = True ]; }
 wait_for "the cluster is Degraded" 30 is_degraded
-tell "it says: $(status_of c .status.message)"
+tell "status: $(status_of c .status.message)"
 kn patch etcdcluster c --type=merge -p '{"spec": {"pod": {"labels": {"team": "x"}}}}' >/dev/null
 all_fresh() { [ "$(member_pods c | wc -l)" = 3 ] && ! member_pods c | grep -qxFf <(echo "$before"); }
 wait_for "every member was replaced" 300 all_fresh
@@ -32,7 +32,7 @@ kn patch etcdcluster one --type=merge -p '{"spec": {"scheduling": {"priorityClas
 is_refused() { [ "$(status_of one .status.phase)" = Refused ]; }
 wait_for "the edit is refused" 60 is_refused
 expect_match "the status says why" 'no-such-class' "$(status_of one .status.message)"
-tell "it says: $(status_of one .status.message)"
+tell "status: $(status_of one .status.message)"
 expect_equal "the only member" "$running" "$(uid)"
 expect_equal "Available" True "$(condition one Available)"
 kn patch etcdcluster one --type=merge -p '{"spec": {"scheduling": {"priorityClassName": null}}}' >/dev/null
@@ -47,4 +47,4 @@ apply_cluster gone 1 '{"storage": {"size": "1Gi", "reclaim": {"onDelete": "Delet
 wait_ready gone 1
 kn delete etcdcluster gone --cascade=foreground --timeout=120s >/dev/null
 no_claims() { object 'persistentvolumeclaims?labelSelector=quorate.dev%2Fcluster%3Dgone' | jq -e '.items == []'; }
-wait_for "its volume claims are gone" 30 no_claims
+wait_for "the PVCs are deleted" 30 no_claims
