@@ -1,7 +1,7 @@
 // apply_bench: what a put and a get cost from committed entry to encoded answer, in microseconds of
 // the apply loop's CPU, and what the keys cost in memory.
 //
-//   apply_bench [rocks|memory = rocks] [keys = 200000] [value bytes = 256] [entries a turn = 16]
+//   apply_bench [rocks|memory = rocks] [keys = 200000] [value bytes = 256] [entries per batch = 16]
 //
 // Keys look like Kubernetes' ("/registry/pods/ns-12/pod-000123"), in random order. Each is put
 // twice, read in random order, then the history is compacted away.
@@ -139,13 +139,13 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
   std::mt19937 random(1);  // NOLINT: the same load each time
   std::vector<std::string> keys = MakeKeys(count, random);
   const std::string value(value_bytes, 'v');
-  std::printf("%zu keys, %zu value bytes, %zu entries a turn; resident before %.1f MiB\n", count,
+  std::printf("%zu keys, %zu value bytes, %zu entries per batch; resident before %.1f MiB\n", count,
               value_bytes, turn, ResidentMebibytes());
   PutAll(member, keys, value, turn, "put, new key");
   std::shuffle(keys.begin(), keys.end(), random);
-  PutAll(member, keys, value, turn, "put, known key");
+  PutAll(member, keys, value, turn, "put, existing key");
   {
-    const Stage stage("get, written last", 8000);
+    const Stage stage("get, recent key", 8000);
     for (std::size_t i = keys.size() - 8000; i < keys.size(); ++i) {
       etcdserverpb::RangeRequest get;
       get.set_key(keys[i]);
@@ -162,7 +162,7 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
     }
   }
   {
-    const Stage stage("list of 500, a row", 200 * 500);
+    const Stage stage("list of 500, per row", 200 * 500);
     for (std::size_t i = 0; i < 200; ++i) {
       etcdserverpb::RangeRequest list;
       list.set_key(keys[i]);
@@ -176,11 +176,11 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
     compact.set_revision(member.store_->revision().value);
     member.Apply(server::apply::RequestField::kCompaction, compact.SerializeAsString());
     CHECK(member.applier_->Commit().ok());
-    const Stage stage("compaction, a row", keys.size() * 2);
+    const Stage stage("compaction, per row", keys.size() * 2);
     while (member.applier_->maintenance_due()) CHECK(member.applier_->Maintain(500).ok());
   }
   {
-    const Stage stage("reopen, a row", keys.size());
+    const Stage stage("reopen, per row", keys.size());
     CHECK(member.backend_.Flush(server::storage::Backend::Wait::kYes).ok());
     server::mvcc::Store::Open({&member.backend_, &member.batch_, &member.lessor_}).value();
   }

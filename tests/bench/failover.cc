@@ -47,7 +47,7 @@ class Failover {
       const Instant now = clock_.Now();
       if (!killed_ && now >= kill_at) {
         if (::kill(flags_.pid, SIGKILL) != 0) {
-          std::cerr << "Error: there is no process " << flags_.pid << "\n";
+          std::cerr << "Error: cannot find process " << flags_.pid << "\n";
           return 1;
         }
         killed_ = clock_.Now();
@@ -65,7 +65,7 @@ class Failover {
     }
     Print();
     if (accepted_after_) return 0;
-    std::cerr << "Error: after the kill no put was accepted\n";
+    std::cerr << "Error: no put was accepted after the kill\n";
     return 1;
   }
 
@@ -105,8 +105,8 @@ class Failover {
       return;
     }
     std::cout << due_.size() << " puts, " << failed_
-              << " failed; the first put begun after the kill"
-              << " that was accepted was so " << gap << " ms after it\n";
+              << " failed; the first successful put sent after the kill"
+              << " completed " << gap << " ms after the kill\n";
     for (const auto& [text, count] : errors_) std::cout << count << " times: " << text << "\n";
   }
 

@@ -58,7 +58,7 @@ class FanOut {
     etcdserverpb::WatchResponse response;
     const etcdclient::Stream::Read read = TRY(streams_[0]->Next(response, time));
     if (read == etcdclient::Stream::Read::kTimeout) return {};
-    return Error{Code::kDataLoss, "a watch ended or got an event that nobody caused"};
+    return Error{Code::kDataLoss, "a watch ended or got an unexpected event"};
   }
 
   Status OpenStream(std::size_t number) {
@@ -108,7 +108,7 @@ class FanOut {
       return;
     }
     std::cout << events << " events, " << rate
-              << " a second\nuntil all watchers had one, in us: p50 " << us(rounds_.Quantile(0.5))
+              << " per second\ndelivery to all watchers, in us: p50 " << us(rounds_.Quantile(0.5))
               << ", p99 " << us(rounds_.Quantile(0.99)) << ", max " << us(rounds_.max())
               << std::endl;
   }

@@ -88,7 +88,7 @@ class Load {
       return;
     }
     std::cout << latencies_.total() << " requests, " << errors_ << " errors, " << rate
-              << " a second\nlatency in us: p50 " << us(0.5) << ", p90 " << us(0.9) << ", p99 "
+              << " per second\nlatency in us: p50 " << us(0.5) << ", p90 " << us(0.9) << ", p99 "
               << us(0.99) << ", p99.9 " << us(0.999) << ", max " << max_us << std::endl;
   }
 

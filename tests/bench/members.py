@@ -1,6 +1,6 @@
-"""Members on loopback, real etcd's or ours, and quorate-bench, for the programs of this folder.
+"""Runs etcd or Quorate members on loopback, and quorate-bench, for the scripts in this directory.
 
-Processor time and memory are what /proc says. Every process started here is ended by its pid.
+CPU time and memory are read from /proc. Every process started here is stopped by its pid.
 """
 import json
 import os
@@ -26,7 +26,7 @@ next_port = random.randrange(20000, 30000)
 
 
 def free_port():
-    """One that nobody listens on, below those the kernel gives out by itself."""
+    """Returns an unused port below the kernel's ephemeral range."""
     global next_port
     while True:
         next_port = next_port + 1 if next_port < 31999 else 20000
@@ -39,7 +39,7 @@ def free_port():
 
 
 class Certificates:
-    """A CA and what it has issued for the members and for one client, as docs/standalone/tls.md does it."""
+    """A CA with certificates for the members and one client, created as in docs/standalone/tls.md."""
 
     def __init__(self, folder):
         self.folder = folder
@@ -71,11 +71,11 @@ class Certificates:
         return "--cacert", self.ca, "--cert", cert, "--key", key
 
     def context(self):
-        """For clients in this process."""
+        """Returns a TLS context for clients in this process."""
         context = ssl.create_default_context(cafile=self.ca)
         context.load_cert_chain(*self.of("client"))
         context.set_alpn_protocols(["h2"])
-        # Else the preference of this machine's openssl.cnf would decide what a handshake costs.
+        # Fix the curve, or this machine's openssl.cnf would decide the cost of a handshake.
         context.set_ecdh_curve("prime256v1")
         return context
 
@@ -105,7 +105,7 @@ class Cluster:
     def __exit__(self, *_):
         for process in self.processes:
             if process:
-                process.kill()  # nobody needs what they would write yet
+                process.kill()  # the data is discarded anyway
                 process.wait()
         shutil.rmtree(self.folder, ignore_errors=True)
 
@@ -134,7 +134,7 @@ class Cluster:
                 stdout=log, stderr=log, stdin=subprocess.DEVNULL)
 
     def wait_healthy(self, i):
-        """Until the member answers a linearizable read; /health makes one."""
+        """Waits until the member serves a linearizable read, which /health performs."""
         deadline = time.monotonic() + 60
         while time.monotonic() < deadline:
             try:
@@ -150,14 +150,14 @@ class Cluster:
         raise Failed(f"{self.binary}: member {i} is not healthy:\n" + "\n".join(tail))
 
     def restart(self, i):
-        """Seconds from the start of the process to the first answer."""
+        """Returns the seconds from process start to the first response."""
         begin = time.monotonic()
         self.start(i)
         self.wait_healthy(i)
         return time.monotonic() - begin
 
     def join(self):
-        """Seconds from the start of one more member, a learner, to its first answer. It goes again."""
+        """Adds a learner and removes it again. Returns the seconds from its start to its first response."""
         new, peer = len(self.clients), f"127.0.0.1:{free_port()}"
         added = json.loads(self.ctl("member", "add", f"m{new}", "--learner", "--peer-urls",
                                     f"http://{peer}", "-w", "json"))
@@ -190,7 +190,7 @@ class Cluster:
         for status in json.loads(self.ctl("endpoint", "status", "-w", "json")):
             if status["Status"]["leader"] == status["Status"]["header"]["member_id"]:
                 return self.clients.index(status["Endpoint"])
-        raise Failed(f"{self.binary}: nobody leads")
+        raise Failed(f"{self.binary}: the cluster has no leader")
 
     def revision(self):
         return json.loads(self.ctl("endpoint", "status", "-w", "json"))[0]["Status"]["header"]["revision"]
@@ -222,7 +222,7 @@ def bench_end(process, may_fail=False):
     except subprocess.TimeoutExpired:
         process.kill()
         process.communicate()
-        raise Failed(f"{' '.join(process.args)}: no end within 600 s") from None
+        raise Failed(f"{' '.join(process.args)}: timed out after 600 s") from None
     if process.returncode != 0:
         raise Failed(f"{' '.join(process.args)}: {err.decode().strip()}")
     answer = json.loads(out)
@@ -236,7 +236,7 @@ def bench(args, clients, command, *flags, may_fail=False):
 
 
 def cost(cluster, clients, command, *flags):
-    """Processor time of all members per operation, and the client's own figures."""
+    """Returns the CPU time of all members per operation, and the client's results."""
     before = cluster.cpu_us()
     limit = () if "--seconds" in flags else ("--seconds", 600)
     answer = bench(cluster.args, clients, command, *limit, *flags)

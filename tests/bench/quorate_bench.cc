@@ -23,19 +23,20 @@ namespace {
 void AddOptions(CLI::App& app, Flags& flags) {
   app.require_subcommand(1);
   app.fallthrough();
-  app.add_option("--endpoints", flags.endpoints, "members; connections are spread over them")
+  app.add_option("--endpoints", flags.endpoints,
+                 "member addresses; connections are spread over them")
       ->delimiter(',')
       ->allow_extra_args(false);
   app.add_option("--cacert", flags.ca_file, "PEM file: connect with TLS, trust this CA");
   app.add_option("--cert", flags.cert_file, "PEM file: the client's certificate");
-  app.add_option("--key", flags.key_file, "PEM file: its key");
+  app.add_option("--key", flags.key_file, "PEM file: the client's private key");
   app.add_option("--conns", flags.connections, "connections (8)");
-  app.add_option("--depth", flags.depth, "requests under way at most (64)");
-  app.add_option("--seconds", flags.seconds, "how long (10)");
-  app.add_option("--total", flags.total, "stop after so many requests");
+  app.add_option("--depth", flags.depth, "maximum number of requests in flight (64)");
+  app.add_option("--seconds", flags.seconds, "duration of the run (10)");
+  app.add_option("--total", flags.total, "stop after this many requests");
   app.add_option("--rate", flags.rate,
-                 "begin so many requests a second, instead of keeping depth under way");
-  app.add_option("--keys", flags.keys, "different keys, drawn at random (100000)");
+                 "send this many requests per second instead of keeping --depth in flight");
+  app.add_option("--keys", flags.keys, "number of distinct keys, chosen at random (100000)");
   app.add_option("--key-size", flags.key_bytes, "bytes (16)");
   app.add_option("--val-size", flags.value_bytes, "bytes (256)");
   app.add_flag("--random-values", flags.random_values, "put values that cannot be compressed");
@@ -85,28 +86,29 @@ int Main(int argc, char** argv) {
   CLI::App app("Load generator for etcd and Quorate", "quorate-bench");
   AddOptions(app, flags);
   CLI::App* put = app.add_subcommand("put", "Puts");
-  put->add_flag("--sequential", flags.sequential, "keys in order instead of at random");
-  CLI::App* get = app.add_subcommand("get", "Reads of one key, linearizable");
-  get->add_flag("--serializable", flags.serializable, "from one member's own state");
-  CLI::App* range = app.add_subcommand("range", "Reads of neighbouring keys that put wrote");
-  range->add_option("--limit", flags.limit, "keys in a range (1)");
-  range->add_flag("--serializable", flags.serializable, "from one member's own state");
-  app.add_subcommand("txn", "Puts if the key's mod revision is the one known, else reads it");
-  CLI::App* watch = app.add_subcommand("watch", "Puts to one key that everybody watches");
+  put->add_flag("--sequential", flags.sequential, "write keys in order instead of at random");
+  CLI::App* get = app.add_subcommand("get", "Linearizable reads of single keys");
+  get->add_flag("--serializable", flags.serializable, "read from the member's local state");
+  CLI::App* range = app.add_subcommand("range", "Range reads of keys written by put");
+  range->add_option("--limit", flags.limit, "keys per range (1)");
+  range->add_flag("--serializable", flags.serializable, "read from the member's local state");
+  app.add_subcommand("txn", "Compare-and-swap on the mod revision, with a read on failure");
+  CLI::App* watch = app.add_subcommand("watch", "Puts to one key that all watchers watch");
   watch->add_option("--streams", flags.streams, "(100)");
-  watch->add_option("--watchers", flags.watchers, "on each stream (1)");
-  watch->add_option("--hold", flags.hold, "seconds from the last watch to the first put (0)");
+  watch->add_option("--watchers", flags.watchers, "watchers per stream (1)");
+  watch->add_option("--hold", flags.hold,
+                    "seconds to wait between the last watch and the first put (0)");
   CLI::App* failover = app.add_subcommand("failover", "Puts while a member is killed");
   failover->add_option("--pid", flags.pid, "the process that gets SIGKILL")->required();
-  failover->add_option("--after", flags.after, "seconds of load before that (1)");
-  app.add_subcommand("snapshot", "Fetches one snapshot and drops it");
+  failover->add_option("--after", flags.after, "seconds of load before the kill (1)");
+  app.add_subcommand("snapshot", "Fetches one snapshot and discards it");
   CLI11_PARSE(app, argc, argv);
   const std::string command = app.get_subcommands()[0]->get_name();
   if (command == "txn" && flags.keys < flags.depth) {
-    return Fail({Code::kInvalidArgument, "txn needs at least as many keys as requests under way"});
+    return Fail({Code::kInvalidArgument, "txn needs at least as many keys as requests in flight"});
   }
   if (command == "range" && (flags.limit == 0 || flags.keys < flags.limit)) {
-    return Fail({Code::kInvalidArgument, "a range has at least one key and at most all"});
+    return Fail({Code::kInvalidArgument, "--limit must be between 1 and --keys"});
   }
   if (command == "failover" && flags.rate <= 0) flags.rate = 100;
   if (command == "watch" && flags.total == 0) flags.total = 100;

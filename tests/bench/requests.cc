@@ -59,7 +59,7 @@ class Ranges final : public Requests {
     if (pipeline.Parse(answer) && static_cast<std::uint64_t>(answer.kvs_size()) == limit_) {
       return {};
     }
-    return Error{Code::kDataLoss, std::to_string(answer.kvs_size()) + " keys where there are " +
+    return Error{Code::kDataLoss, std::to_string(answer.kvs_size()) + " keys returned, expected " +
                                       std::to_string(limit_)};
   }
 
@@ -96,7 +96,7 @@ class Swaps final : public Requests {
   }
   Status Check(etcdclient::Pipeline& pipeline, std::uint64_t slot) override {
     etcdserverpb::TxnResponse answer;
-    if (!pipeline.Parse(answer)) return Error{Code::kDataLoss, "not the answer to a txn"};
+    if (!pipeline.Parse(answer)) return Error{Code::kDataLoss, "cannot parse the txn response"};
     std::int64_t& revision = revisions_[under_way_[slot]];
     if (answer.succeeded()) {
       revision = answer.header().revision();
@@ -107,7 +107,7 @@ class Swaps final : public Requests {
     const auto& kvs = answer.responses(0).response_range().kvs();
     revision = kvs.empty() ? 0 : kvs[0].mod_revision();
     if (first) return {};
-    return Error{Code::kAborted, "a key changed that nobody else writes"};
+    return Error{Code::kAborted, "a key was modified by another client"};
   }
 
  private:

@@ -468,7 +468,7 @@ check::Instant Clients::NoteCalm() {
 
 void Clients::NoteSilence(const std::string& watch) {
   const std::lock_guard lock(mutex_);
-  findings_.push_back("watch " + watch + " heard nothing for 3 s, though nothing was wrong");
+  findings_.push_back("watch " + watch + " received nothing for 3 s while no fault was active");
 }
 
 std::vector<std::string> Clients::findings() {

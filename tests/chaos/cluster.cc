@@ -241,7 +241,7 @@ std::string Cluster::PromoteMember(int slot, const std::function<void()>& meanwh
                              if (!done.ok()) why = done.error().message;
                              return false;
                            }
-                           why = "not in the list";
+                           why = "not in the member list";
                            return false;
                          });
 }

@@ -47,7 +47,7 @@ bool Faults::Make(const std::string& kind) {
   if (kind == "move-leader") made = MoveLeader();
   if (kind == "slow") {
     const int slot = Any();
-    Say("slow links of " + std::to_string(slot));
+    Say("slow down the links of " + std::to_string(slot));
     network_.Slow(slot);
     Last();
     network_.Heal();
@@ -57,8 +57,8 @@ bool Faults::Make(const std::string& kind) {
     const int exit = cluster_.Terminate(slot);
     Say("restart " + std::to_string(slot));
     if (exit != kEndedByRequest && !IsForItsDisk(slot, exit))
-      findings_.push_back("member " + std::to_string(slot) + " ended with " + std::to_string(exit) +
-                          " when it was asked to stop");
+      findings_.push_back("member " + std::to_string(slot) + " exited with code " +
+                          std::to_string(exit) + " when it was asked to stop");
     cluster_.Start(slot);
   }
   ExpectRunning();
@@ -105,7 +105,7 @@ void Faults::ExpectRunning(int except) {
       cluster_.Start(slot);
       continue;
     }
-    findings_.push_back("member " + std::to_string(slot) + " ended by itself with " +
+    findings_.push_back("member " + std::to_string(slot) + " exited unexpectedly with code " +
                         std::to_string(cluster_.ExitOf(slot)) + ", see " + cluster_.log_path(slot));
     Say("FINDING " + findings_.back());
     cluster_.Start(slot);
@@ -144,7 +144,7 @@ void Faults::Isolate() {
 void Faults::OneWay() {
   const int slot = Any();
   const bool mute = draw_.coin;
-  Say((mute ? "nobody hears " : "deaf is ") + std::to_string(slot));
+  Say((mute ? "drop packets from " : "drop packets to ") + std::to_string(slot));
   for (int other = 0; other < cluster_.size(); ++other) {
     if (other == slot) continue;
     if (mute) network_.Block(slot, other);
@@ -158,7 +158,7 @@ void Faults::OneWay() {
 void Faults::Bridge() {
   const int size = cluster_.size();
   const int middle = draw_.slot;
-  Say("two halves, joined by " + std::to_string(middle));
+  Say("partition into two halves, bridged by " + std::to_string(middle));
   for (int a = 1; a < size; ++a)
     for (int b = 1; b < size; ++b) {
       const bool apart = (a <= size / 2) != (b <= size / 2);
@@ -171,17 +171,17 @@ void Faults::Bridge() {
 // The member may stop (13), or refuse writes until there is room again.
 void Faults::FillDisk() {
   const int slot = Any();
-  Say("full disk of " + std::to_string(slot));
+  Say("fill the disk of " + std::to_string(slot));
   was_full_.insert(slot);
   cluster_.FillDisk(slot);
   Last();
   cluster_.EmptyDisk(slot);
   if (cluster_.Running(slot)) return;
   const int exit = cluster_.ExitOf(slot);
-  Say("it stopped with " + std::to_string(exit));
+  Say("the member exited with code " + std::to_string(exit));
   if (exit != 13)
-    findings_.push_back("member " + std::to_string(slot) + " ended with " + std::to_string(exit) +
-                        " on a full disk, not with 13");
+    findings_.push_back("member " + std::to_string(slot) + " exited with code " +
+                        std::to_string(exit) + " on a full disk, expected 13");
   cluster_.Start(slot);
 }
 
@@ -223,8 +223,8 @@ bool Faults::SaveSnapshot() {
       (saved.ok() ? std::to_string(saved->bytes) + " bytes" : saved.error().message));
   if (saved.ok()) return true;
   if (cluster_.Running(slot) && cluster_.AwaitHealthy(slot, 1))  // not one that ended meanwhile
-    findings_.push_back("no snapshot of member " + std::to_string(slot) +
-                        ", which was well: " + saved.error().message);
+    findings_.push_back("cannot save a snapshot of member " + std::to_string(slot) +
+                        ", which was healthy: " + saved.error().message);
   return false;
 }
 
@@ -249,7 +249,7 @@ void Faults::MendAll() {
     ExpectRunning();  // one that ended is started again
     if (cluster_.AwaitHealthy(slot, 60)) continue;
     findings_.push_back("member " + std::to_string(slot) +
-                        " did not come back within 60 s after the faults were over");
+                        " did not recover within 60 s after the last fault");
     Say("FINDING " + findings_.back());
   }
 }

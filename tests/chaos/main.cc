@@ -20,22 +20,22 @@ namespace {
 constexpr const char* kUsage =
     "Usage: tests/chaos/run [--minutes N] [--seed N] [--members N] [--faults KIND,... or N]\n"
     "                       [--kill-all N] [--round-seconds N] [--pause-ms N] [--delays]\n\n"
-    "Runs clusters of quorate-server, each member in a network namespace of its own, breaks them,\n"
-    "and checks what clients saw. Needs root. One round is one cluster; rounds follow each other\n"
-    "until the time is over, with seeds that count up.\n\n"
-    "--minutes N        of faults (2)\n"
-    "--seed N           of the first round (1); `commit`: one that moves with the commit\n"
-    "--members N        3 or 5; 0: in turn (3)\n"
-    "--faults KINDS     only these: kill,pause,isolate,one-way,bridge,slow,disk-full,restart,\n"
+    "Runs quorate-server clusters with each member in its own network namespace, injects faults,\n"
+    "and checks the history that the clients observed. Requires root. Each round uses a new\n"
+    "cluster and the next seed. Rounds repeat until the time is up.\n\n"
+    "--minutes N        total duration of fault injection (2)\n"
+    "--seed N           seed of the first round (1); `commit` derives it from the git commit\n"
+    "--members N        cluster size: 3, 5, or 0 to alternate (3)\n"
+    "--faults KINDS     inject only: kill,pause,isolate,one-way,bridge,slow,disk-full,restart,\n"
     "                   kill-all,replace,compact,snapshot,move-leader\n"
-    "--faults N         all kinds, at least N of them in a round, however long that takes\n"
-    "--kill-all N       N cycles of kill -9 to every member at once, under load, nothing else\n"
-    "--round-seconds N  of faults in one round (120)\n"
-    "--pause-ms N       between two calls of each of the six writers (4)\n"
-    "--delays           background threads of the members pause at random around file operations.\n"
-    "                   The log also grows by 2 MiB a second and little of it is kept, so that\n"
-    "                   segments are cut and purged, and snapshots are sent, all the time\n\n"
-    "Exit code 0: nothing was found, 1: something was, 2: it could not run.\n";
+    "--faults N         inject at least N faults of any kind per round, however long it takes\n"
+    "--kill-all N       only kill -9 all members at once under load, N times\n"
+    "--round-seconds N  duration of fault injection per round (120)\n"
+    "--pause-ms N       pause between the requests of each of the six writers (4)\n"
+    "--delays           pause the members' background threads at random around file operations.\n"
+    "                   The WAL also grows by 2 MiB per second with short retention, so segments\n"
+    "                   are cut and purged, and snapshots are sent, continuously\n\n"
+    "Exit code: 0 if no problem was found, 1 if one was found, 2 if the test could not run.\n";
 
 struct Settings {
   double minutes = 2;
@@ -64,7 +64,7 @@ void TakeFaults(const std::string& value, Settings& settings) {
     const std::size_t end = std::min(value.find(',', begin), value.size());
     const std::string kind = value.substr(begin, end - begin);
     if (std::count(AllFaults().begin(), AllFaults().end(), kind) == 0)
-      Refuse("there is no fault '" + kind + "'");
+      Refuse("unknown fault '" + kind + "'");
     settings.kinds.push_back(kind);
     begin = end + 1;
   }
@@ -99,13 +99,13 @@ Settings Parse(int argc, char** argv) {
     } else if (flag == "--pause-ms") {
       settings.pause_ms = static_cast<int>(std::strtol(value.c_str(), nullptr, 10));
     } else {
-      Refuse("does not know " + flag);
+      Refuse("unknown flag " + flag);
     }
   }
   if (settings.members != 0 && settings.members != 3 && settings.members != 5)
-    Refuse("--members is 3, 5 or 0");
+    Refuse("--members must be 3, 5 or 0");
   if (settings.minutes <= 0 || settings.round_seconds <= 0 || settings.pause_ms <= 0)
-    Refuse("a time is above 0");
+    Refuse("durations must be greater than 0");
   if (settings.delays && !std::filesystem::exists(OurProgram(kDelaysLibrary)))
     Refuse("--delays needs " + OurProgram(kDelaysLibrary));
   return settings;
@@ -135,9 +135,9 @@ void Print(const std::string& title, const RoundReport& report) {
     count += number;
   }
   std::printf(
-      "%s: %zu operations checked (%zu writes, %zu reads, %zu without an answer, of which %zu "
-      "happened), %zu events of %zu watches, %zu leases (%zu ran out)\n  %d faults: %s\n"
-      "  snapshots installed: %zu\n  worst time without a write: %lld ms\n  findings: %zu\n",
+      "%s: %zu operations checked (%zu writes, %zu reads, %zu without a response, of which %zu "
+      "took effect), %zu events of %zu watches, %zu leases (%zu expired)\n  %d faults: %s\n"
+      "  snapshots installed: %zu\n  longest time without a write: %lld ms\n  findings: %zu\n",
       title.c_str(), report.operations, report.writes, report.reads, report.unknown,
       report.happened, report.events, report.watches, report.leases, report.expired, count,
       faults.c_str(), report.snapshots_installed,
@@ -177,8 +177,8 @@ RoundReport RunRound(const Settings& settings, std::uint64_t seed, int round_sec
       for (const auto& kind : options.kinds)
         command += kind + (kind == options.kinds.back() ? "" : ",");
     }
-    std::printf("  history: %s\n  directories and logs: %s.kept\n  again: %s\n", history.c_str(),
-                options.directory.c_str(), command.c_str());
+    std::printf("  history: %s\n  directories and logs: %s.kept\n  to reproduce: %s\n",
+                history.c_str(), options.directory.c_str(), command.c_str());
   }
   Print("round " + std::to_string(seed), report);
   return report;
@@ -188,7 +188,7 @@ int Main(int argc, char** argv) {
   const Settings settings = Parse(argc, argv);
   EnterPrivateNamespaces();
   std::string pattern = (std::filesystem::temp_directory_path() / "quorate-chaos-XXXXXX").string();
-  if (mkdtemp(pattern.data()) == nullptr) Refuse("no scratch directory " + pattern);
+  if (mkdtemp(pattern.data()) == nullptr) Refuse("cannot create directory " + pattern);
   const int total_seconds = static_cast<int>(settings.minutes * 60);
   RoundReport total;
   std::uint64_t seed = settings.seed;

@@ -41,7 +41,7 @@ pid_t StartHolder() {
     for (;;) pause();
   }
   char ok = 0;
-  if (read(ready[0], &ok, 1) != 1 || ok == 0) Die("a network namespace cannot be made");
+  if (read(ready[0], &ok, 1) != 1 || ok == 0) Die("cannot create a network namespace");
   close(ready[0]);
   close(ready[1]);
   return pid;
@@ -51,7 +51,7 @@ pid_t StartHolder() {
 
 void EnterPrivateNamespaces() {
   if (unshare(CLONE_NEWNET | CLONE_NEWNS) != 0)
-    Die(std::string("needs to be root, for network namespaces: ") + std::strerror(errno));
+    Die(std::string("network namespaces require root: ") + std::strerror(errno));
   if (mount(nullptr, "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0)
     Die(std::string("make mounts private: ") + std::strerror(errno));
 }
@@ -59,7 +59,7 @@ void EnterPrivateNamespaces() {
 std::string FindProgram(const std::string& name) {
   for (const char* folder : {"/usr/sbin/", "/sbin/", "/usr/bin/", "/bin/"})
     if (std::filesystem::exists(folder + name)) return folder + name;
-  Die("there is no " + name + "; deploy/packages.sh installs it");
+  Die("cannot find " + name + "; deploy/packages.sh installs it");
 }
 
 std::string OurProgram(const std::string& name) {

@@ -136,7 +136,7 @@ class Round {
     }
     if (!open.empty())
       report_.findings.push_back("L-3: " + std::to_string(open.size()) +
-                                 " leases did not end when nobody renewed them, lease " +
+                                 " leases did not expire without renewal, lease " +
                                  std::to_string(open[0]) + " among them");
   }
 
@@ -156,7 +156,8 @@ class Round {
           },
           seconds(20));
       if (!hash) {
-        report_.findings.push_back("no hash of member " + std::to_string(slot) + ": " + why);
+        report_.findings.push_back("cannot get the hash of member " + std::to_string(slot) + ": " +
+                                   why);
         continue;
       }
       if (!first) first = hash;
@@ -173,7 +174,7 @@ class Round {
       if ((options_.seed + static_cast<std::uint64_t>(slot)) % 2 == 0) {
         cluster_.Kill(slot);
       } else if (const int exit = cluster_.Terminate(slot); exit != kEndedByRequest) {
-        report_.findings.push_back("member " + std::to_string(slot) + " ended with " +
+        report_.findings.push_back("member " + std::to_string(slot) + " exited with code " +
                                    std::to_string(exit) + " when it was asked to stop");
       }
     }
@@ -214,9 +215,9 @@ class Round {
     if (kv.writes == 0 || report_.reads == 0 || watches.events == 0 || txns == 0 ||
         leases.leases == 0)
       report_.findings.push_back(
-          "nothing was written, read, watched, leased or done in a transaction: it was not "
-          "checked");
-    if (kv.undecided) report_.findings.push_back("the history could not be decided");
+          "the check is incomplete: the history lacks writes, reads, watch events, leases or "
+          "transactions");
+    if (kv.undecided) report_.findings.push_back("the history check was inconclusive");
     if (!report_.findings.empty()) Write(history);
   }
 

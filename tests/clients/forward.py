@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""forward.py PORT TARGET: passes on the connections of one port of 127.0.0.1 to another. To cut them all, end this process."""
+"""forward.py PORT TARGET: forwards connections from one port of 127.0.0.1 to another. Kill it to cut them all."""
 
 import asyncio
 import sys

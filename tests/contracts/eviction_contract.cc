@@ -1,4 +1,4 @@
-// An eviction ends a pod unless its disruption budget needs it.
+// An eviction deletes a pod unless its PodDisruptionBudget forbids it.
 #include <gtest/gtest.h>
 
 #include "operator/kube/eviction.h"
@@ -11,7 +11,7 @@ using op::kube::Json;
 using op::kube::Reason;
 namespace resources = op::kube::resources;
 
-// A pod that serves on a node, as far as the API server knows.
+// A pod that the API server sees as ready on a node.
 Json PutServingPod(KubeWorld& world, const std::string& name) {
   Json pod = op::kube::MakeObject(resources::kPods, {world.ns, name});
   pod["metadata"]["labels"]["app"] = "a";

@@ -22,7 +22,7 @@ class AzuriteServer {
 
   AzuriteServer();
 
-  bool AwaitReady() const;       // until it takes connections, or 60 s
+  bool AwaitReady() const;       // waits up to 60 s for it to accept connections
   std::string endpoint() const;  // "http://127.0.0.1:PORT/testaccount"
   std::string Log() const;
 
@@ -32,14 +32,14 @@ class AzuriteServer {
   std::unique_ptr<ChildProcess> process_;
 };
 
-// The emulator of GCS takes requests of anybody. It has one bucket.
+// The GCS emulator does not authenticate requests. It has one bucket.
 class FakeGcsServer {
  public:
   static constexpr const char* kBucket = "backups";
 
   FakeGcsServer();
 
-  bool AwaitReady() const;       // until the bucket is there, or 20 s
+  bool AwaitReady() const;       // waits up to 20 s for the bucket
   std::string endpoint() const;  // "http://127.0.0.1:PORT"
   std::string Log() const;
 

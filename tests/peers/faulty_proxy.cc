@@ -237,7 +237,7 @@ bool FaultyProxy::ReadBody(int client, Request& request, bool crawls) const {
 }
 
 std::string FaultyProxy::Forward(const Request& request) const {
-  // With HTTP/1.0 the answer ends with the connection, and is not cut into chunks.
+  // With HTTP/1.0 the response is not chunked, and ends when the connection closes.
   std::string head = request.head;
   head.replace(head.find(" HTTP/1.1\r\n"), 11, " HTTP/1.0\r\n");
   const std::size_t expect = Lower(head).find("\r\nexpect:");

@@ -1,14 +1,13 @@
-// FaultyProxy: stands between a program and a real HTTP server, and spoils the requests that a test
-// chooses: it answers in the server's place, loses requests or answers, cuts answers short, is slow
-// or dead.
+// FaultyProxy: a proxy in front of a real HTTP server that injects faults into the requests that a
+// test selects: error responses, lost requests or responses, truncation, slowness and hangs.
 //
 //   FaultyProxy proxy(minio.endpoint(), [](int number, const std::string& head) {
 //     return number == 3 ? FaultyProxy::Fault{Kind::kLoseAnswer} : FaultyProxy::Fault{};
 //   });
 //   options.endpoint = proxy.endpoint();
 //
-// Each connection carries one request. Signatures stay right, because the headers that they cover
-// are passed on as they are.
+// Each connection carries one request. Signatures stay valid, because signed headers are forwarded
+// unchanged.
 //
 // Thread: `choose` and the hooks run on the proxy's threads, one at a time; the rest on any.
 #pragma once
@@ -37,12 +36,12 @@ class FaultyProxy {
     kBreakAnswer,  // sends half of the answer and resets the connection
     kShortenBody,  // sends half of the body as if it were whole
     kSkewClock,    // the server's clock seems to be an hour ahead
-    kCrawl,        // takes and gives a kilobyte a second
+    kCrawl,        // transfers one kilobyte per second
   };
   struct Fault {
     Kind kind = Kind::kNone;
     int status = 500;
-    std::string code = "InternalError";  // S3's word for the status
+    std::string code = "InternalError";  // the S3 error code
     // Called before the server gets the request, and after it has carried it out.
     std::function<void()> before{};
     std::function<void()> after{};
@@ -58,7 +57,7 @@ class FaultyProxy {
 
   std::string endpoint() const { return "http://127.0.0.1:" + std::to_string(port_); }
   int requests() const { return requests_; }
-  void SetChoice(Choose choose);  // also counts the requests anew
+  void SetChoice(Choose choose);  // also resets the request count
 
  private:
   struct Request {
@@ -72,7 +71,7 @@ class FaultyProxy {
   Fault Next(const std::string& head);
   static bool ReadHead(int client, Request& request);
   bool ReadBody(int client, Request& request, bool crawls) const;
-  // The server's whole answer; empty: it gave none.
+  // Returns the server's complete response, or "" if there was none.
   std::string Forward(const Request& request) const;
 
   const int server_port_;

@@ -1,6 +1,6 @@
-// What users have stored opens, whole: a member's data directory, a snapshot and a backup store of
-// each released format. A change of a format adds an archive of the one before it, made by the
-// programs that wrote it, with what it holds in expected.json.
+// Data written by each released format must open completely: a member's data directory, a snapshot
+// and a backup store. When a format changes, add an archive of the previous one, written by the old
+// programs, with its content in expected.json.
 #include <gtest/gtest.h>
 
 #include <filesystem>
@@ -42,7 +42,7 @@ class StoredTest : public testing::TestWithParam<Sample> {
     ASSERT_TRUE(expected_.is_object());
   }
 
-  // The member that lives in `directory`, which was made for the peer URL of the sample.
+  // Starts the member in `directory`, which was created for the sample's peer URL.
   void Start(const std::string& directory) {
     endpoint_ = "http://127.0.0.1:" + std::to_string(FreePort());
     member_ = std::make_unique<ChildProcess>(
@@ -66,7 +66,7 @@ class StoredTest : public testing::TestWithParam<Sample> {
     };
     ASSERT_TRUE(WaitFor(serves, std::chrono::seconds(30))) << Log();
   }
-  // Runs a restore command of quoratectl, and starts the member that it makes.
+  // Runs a quoratectl restore command, and starts the restored member.
   void RestoreAndStart(std::vector<std::string> command) {
     const std::string directory = scratch_.path() + "/restored";
     command.insert(command.begin(), Program("quoratectl"));
@@ -120,7 +120,7 @@ class StoredTest : public testing::TestWithParam<Sample> {
   std::unique_ptr<etcdclient::Client> client_;
 };
 
-TEST_P(StoredTest, TheDataDirectoryGoesOnAsTheSameMember) {
+TEST_P(StoredTest, TheDataDirectoryStartsAsTheSameMember) {
   Start(scratch_.path() + "/data-dir");
   ExpectEveryKey();
   const auto status = client_->StatusOf(endpoint_);
@@ -135,7 +135,7 @@ TEST_P(StoredTest, TheSnapshotIsRestored) {
   ExpectEveryKey();
 }
 
-TEST_P(StoredTest, TheBackupIsListedAndSound) {
+TEST_P(StoredTest, TheBackupIsListedAndIntact) {
   const std::string store = "--store=dir://" + scratch_.path() + "/store";
   const CommandResult listed = RunCommand({Program("quoratectl"), "backup", store, "list"});
   ASSERT_EQ(listed.exit, 0) << listed.err;

@@ -1,8 +1,7 @@
-// EtcdServers: the etcd servers that the simulated kubelets run, each in its pod, on the volume of
-// a claim.
+// EtcdServers: the etcd servers that the simulated kubelets run, each in a pod with a PVC.
 //
-// EtcdWorld is a model of them: it is quick, and it notices what an operator must never do.
-// cluster::PodServers runs real members.
+// EtcdWorld is a fast model that detects unsafe operator actions. cluster::PodServers runs real
+// members.
 //
 // Thread: one at a time.
 #pragma once
@@ -34,13 +33,13 @@ class EtcdServers {
 
   virtual ~EtcdServers() = default;
 
-  // The server of a pod starts on the data of the claim with this uid. nullopt: it runs.
+  // Starts a pod's server on the PVC with this uid. Returns nullopt if it is running.
   virtual std::optional<Exit> Start(const op::kube::Json& pod, const std::string& claim_uid) = 0;
   virtual void Stop(const std::string& pod_uid) = 0;
   virtual bool Running(const std::string& pod_uid) const = 0;
-  // It answers a linearizable read.
+  // Whether the server can serve a linearizable read.
   virtual bool Ready(const std::string& pod_uid) const = 0;
-  // Lets them do what they do by themselves. Exits by pod uid.
+  // Runs the servers' background work. Returns the exits by pod uid.
   virtual std::map<std::string, Exit> Tick() = 0;
   virtual void EraseVolume(const std::string& claim_uid) = 0;
 
@@ -49,9 +48,9 @@ class EtcdServers {
   virtual std::unique_ptr<etcdclient::Client> Connect(std::vector<std::string> endpoints,
                                                       std::string user) = 0;
 
-  // Of the cluster that runs, or that was formed first; empty when there is none.
+  // Of the running cluster, or else of the first one formed; empty if there is none.
   virtual std::vector<MemberInfo> members() const = 0;
-  // What must never happen to the data, and did.
+  // The safety violations so far.
   virtual const std::vector<std::string>& violations() const = 0;
 };
 

@@ -29,7 +29,7 @@ class EtcdUsers {
                               google::protobuf::MessageLite& response);
   // Whether the caller may do everything.
   Status CheckRoot(const std::string& caller) const;
-  // Rises with every change of users and roles.
+  // Increases with every change to users or roles.
   std::uint64_t revision() const;
 
  private:

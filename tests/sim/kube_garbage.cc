@@ -1,5 +1,5 @@
-// What the controllers of a Kubernetes delete: objects whose owners are gone, and claims that
-// nobody uses any more.
+// Simulated garbage collection: deletes objects whose owners are gone, and PVCs that are no longer
+// in use.
 #include <algorithm>
 #include <utility>
 
@@ -24,7 +24,7 @@ void KubeStore::CollectGarbage() {
   }
 }
 
-// Whether something was done about the object.
+// Returns whether the object was handled.
 bool KubeStore::CollectOne(const KubeKind& kind, const KubeObjectPtr& stored) {
   const Json& object = stored->json();
   const ObjectRef ref = op::kube::RefOf(object);

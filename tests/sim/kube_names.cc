@@ -12,7 +12,7 @@ namespace {
 
 namespace resources = op::kube::resources;
 
-// Everything but the name is as in an empty object, whose other faults do not count.
+// Validates an empty object with this name, and ignores violations in other fields.
 template <typename Kind>
 std::string RuleAgainst(const std::string& name) {
   Kind object;

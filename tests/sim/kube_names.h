@@ -11,7 +11,7 @@
 
 namespace quorate::sim {
 
-// The message of the broken rule; "": the name is good.
+// Returns the message of the violated rule, or "" if the name is valid.
 std::string RefusedName(const op::kube::Resource& resource, const std::string& name);
 
 }  // namespace quorate::sim

@@ -1,7 +1,6 @@
-// KubeObject: one state of one object in the simulated API server, never changed.
+// KubeObject: an immutable version of one object in the simulated API server.
 //
-// Its text is made when somebody first reads it, and kept: most reads are of objects that did not
-// change.
+// Its JSON text is serialized on first use and cached, because most reads are of unchanged objects.
 //
 // Thread: one at a time; KubeApi locks.
 #pragma once

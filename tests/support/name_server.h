@@ -2,8 +2,8 @@
 //
 //   NameServer dns({{"_etcd-server._tcp.example.com", {{"m0.example.com", 2380}}}});
 //
-// It answers every other question with "no such name", or nothing at all if it is silent. Tests
-// give its port to the code that asks, so that no question reaches the machine's own name servers.
+// It answers every other query with NXDOMAIN, or not at all if it is silent. Tests pass its port to
+// the code under test, so that no query reaches the machine's name servers.
 #pragma once
 
 #include <cstdint>

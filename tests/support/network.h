@@ -1,7 +1,7 @@
-// Network: a network namespace of a test's own, with nothing in it but a loopback interface.
+// Network: a private network namespace for a test, with only a loopback interface.
 //
-// A test that listens on every interface, or on a default port, disturbs nobody there, and nobody
-// reaches it. Needs root, as tests/chaos does; without it the test is skipped.
+// A test that listens on all interfaces or on a default port is isolated there. Like tests/chaos,
+// it requires root; otherwise the test is skipped.
 #pragma once
 
 #include <functional>

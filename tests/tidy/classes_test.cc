@@ -1,4 +1,4 @@
-// No class grows into one that does everything: the number of its data members is limited.
+// Limits the number of data members per class, to keep classes focused.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -15,7 +15,7 @@ namespace {
 
 constexpr std::size_t kDataMembersMax = 25;
 
-// Classes that have more, with what they have now. The figure follows the class down, never up.
+// Classes above the limit, with their current count. A count may only be lowered.
 const std::map<std::string, std::size_t> kLargerClasses = {
     {"server/node::Driver", 30},
 };
@@ -30,8 +30,8 @@ bool IsMacro(std::string_view word) {
   return std::ranges::all_of(word, [](char c) { return (c >= 'A' && c <= 'Z') || c == '_'; });
 }
 
-// Code in words and signs. A text or character counts as one 0; comments and lines for the
-// preprocessor are left out.
+// Splits code into tokens. A string or character literal becomes 0; comments and preprocessor lines
+// are dropped.
 std::vector<std::string_view> TokensOf(const std::vector<std::string>& lines) {
   std::vector<std::string_view> tokens;
   bool continued = false;
@@ -77,7 +77,7 @@ class ClassReader {
     bool Has(std::string_view word) const { return std::ranges::find(words, word) != words.end(); }
   };
 
-  // Reads until behind the brace that closes the scope; owner: the class whose scope it is, if any.
+  // Reads past the scope's closing brace. owner: the class that the scope belongs to, if any.
   void ReadScope(Class* owner) {
     Statement statement;
     for (; at_ < tokens_.size() && tokens_[at_] != "}"; ++at_) {

@@ -1,5 +1,5 @@
-// Comments name only what exists: after a change of a name, the comments that still have the old
-// one are found.
+// Comments may name only things that exist. This finds comments that still use a name after a
+// rename.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -20,11 +20,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// What a "Source:" paragraph names is never looked for, nor a name behind one of these words.
+// Names in a "Source:" paragraph, or after one of these words, are not checked.
 constexpr std::string_view kOwners[] = {"Go's ",      "Kubernetes' ", "OpenSSL's ",
                                         "RocksDB's ", "etcd's ",      "gRPC's "};
 
-// Other names that look like ours and belong to others.
+// External names that look like ours.
 const std::set<std::string_view> kNamesOfOthers = {
     "AddressSanitizer",
     "ChaCha",
@@ -51,13 +51,13 @@ char ToLower(char c) {
 
 using Words = std::unordered_set<std::string_view>;
 
-// Every word of the tree's code, and which files declare it.
+// Every identifier in the repository's code, and the files that declare it.
 class Names {
  public:
   Names() {
     for (const auto* files : {&Files(), &TestFiles()}) {
       for (const File& file : *files) {
-        // Its list would make every name of others one of the tree.
+        // Its list of external names would make them count as ours.
         if (file.path != "tests/tidy/comments_test.cc") AddFile(file);
       }
     }
@@ -123,7 +123,7 @@ class Names {
   std::vector<std::string> paths_;
 };
 
-// A word or path of a comment, with what stands around it.
+// A word or path in a comment, with its context.
 struct Mention {
   std::string_view text;
   std::string_view scope;  // what "::" joins it to
@@ -188,7 +188,7 @@ bool Exists(const Mention& mention, const File& file, const Names& names) {
          IsTitle(mention.text, file);
 }
 
-// The comments of a file, without the paragraphs that name the sources of others.
+// The comments of a file, without the paragraphs that cite external sources.
 std::vector<std::pair<std::size_t, std::string_view>> CommentsOf(const File& file) {
   std::vector<std::pair<std::size_t, std::string_view>> comments;
   bool source = false;

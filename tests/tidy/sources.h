@@ -1,4 +1,4 @@
-// Sources: the C++ files of the tree, line by line, for the tests that read them.
+// Sources: the repository's C++ files, line by line, for the tests that check them.
 #pragma once
 
 #include <cstddef>
@@ -20,7 +20,7 @@ struct File {
 
 std::vector<std::string> LinesOf(const std::filesystem::path& path);
 
-// Every source file of the production trees.
+// Every production source file.
 const std::vector<File>& Files();
 
 // Every source file of the tests.

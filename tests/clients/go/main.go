@@ -1,4 +1,4 @@
-// The claims of tests/clients/run, by etcd's official client for Go.
+// The checks of tests/clients/run, with etcd's official Go client.
 package main
 
 import (
@@ -240,11 +240,11 @@ func refusal(ctx context.Context, client *clientv3.Client) error {
 	return nil
 }
 
-// steady watches one key from the beginning on.
+// steady watches one key for the whole run.
 var steady clientv3.WatchChan
 
-// workAfter disturbs the cluster, writes, and waits until the watch has seen that. A write that was under way may fail, as with any
-// client of etcd; it is repeated.
+// workAfter injects a fault, writes, and waits until the watch has seen the write. As with any etcd client, a write in
+// flight may fail; it is retried.
 func workAfter(ctx context.Context, client *clientv3.Client, event string) error {
 	if output, err := exec.CommandContext(ctx, os.Getenv("DISTURB"), event).CombinedOutput(); err != nil {
 		return fmt.Errorf("%w: %s", err, output)

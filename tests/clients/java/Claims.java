@@ -1,4 +1,4 @@
-// The claims of tests/clients/run, by jetcd, etcd's client for Java.
+// The checks of tests/clients/run, with jetcd, etcd's Java client.
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -91,7 +91,7 @@ public final class Claims {
     }
   }
 
-  // The events of a watch that is there already, such as "PUT value" or "DELETE previous value".
+  // The events of an established watch, such as "PUT value" or "DELETE previous value".
   private BlockingQueue<String> watch(ByteSequence key, WatchOption.Builder options) throws Exception {
     BlockingQueue<String> events = new LinkedBlockingQueue<>();
     CompletableFuture<Void> created = new CompletableFuture<>();
@@ -185,8 +185,8 @@ public final class Claims {
     }
   }
 
-  // Disturbs the cluster, writes, and waits until the watch has seen that. A write that was under way may fail, as with any client
-  // of etcd; it is repeated.
+  // Injects a fault, writes, and waits until the watch has seen the write. As with any etcd client, a write in flight
+  // may fail; it is retried.
   private void workAfter(String event) throws Exception {
     Process disturbance = new ProcessBuilder(System.getenv("DISTURB"), event).inheritIO().start();
     expect("disturb's exit code", disturbance.waitFor(), 0);

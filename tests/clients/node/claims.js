@@ -1,4 +1,4 @@
-// The claims of tests/clients/run, by etcd3, the client for Node.js.
+// The checks of tests/clients/run, with etcd3, the Node.js client.
 'use strict';
 
 const assert = require('node:assert/strict');
@@ -79,8 +79,8 @@ async function refusal() {
 
 let steady; // watches one key from the beginning on
 
-// Disturbs the cluster, writes, and waits until the watch has seen that. A write that was under way may fail, as with any client of
-// etcd; it is repeated.
+// Injects a fault, writes, and waits until the watch has seen the write. As with any etcd client, a write in flight may
+// fail; it is retried.
 async function workAfter(event) {
   await promisify(execFile)(env.DISTURB, [event]);
   const seen = new Promise((resolve) => {

@@ -1,4 +1,4 @@
-"""The claims of tests/clients/run, by etcd-sdk-python, the maintained successor of the package etcd3."""
+"""The checks of tests/clients/run, with etcd-sdk-python, the maintained successor of the package etcd3."""
 
 import os
 import signal
@@ -71,7 +71,7 @@ def lease(client: pyetcd.MultiEndpointEtcd3Client) -> None:
     begin = time.monotonic()
     while time.monotonic() - begin < seconds + 1:
         expect("the lease's new term", granted.refresh()[0].TTL, seconds)
-        threading.Event().wait(seconds / 3)  # this client leaves it to its user to call again in time
+        threading.Event().wait(seconds / 3)  # this client does not renew leases by itself
     expect("the value after the first term", client.get(PREFIX + "leased")[0], b"")
     granted.revoke()
     expect("the value after the lease", client.get(PREFIX + "leased")[0], None)

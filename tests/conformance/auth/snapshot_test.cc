@@ -33,7 +33,7 @@ void Must(etcdclient::Client& client, const etcdclient::Method& method, const Re
   ASSERT_TRUE(response.ok()) << method.path << ": " << response.error().message;
 }
 
-// root, and alice who may write [a, b); then authentication is on.
+// Adds root, and alice with write access to [a, b), and enables authentication.
 void AddUsers(const EtcdServer& server) {
   const auto client = etcdclient::MakeClient({.endpoints = {server.endpoint()}}).value();
   AuthRoleAddRequest role;
@@ -58,7 +58,7 @@ void AddUsers(const EtcdServer& server) {
   Must<AuthEnableResponse>(*client, etcdclient::kAuthEnable, AuthEnableRequest());
 }
 
-// Starts `to` again on a snapshot of `from`.
+// Restarts `to` from a snapshot of `from`.
 void Restore(const EtcdServer& from, EtcdServer& to) {
   const ScratchDirectory scratch;
   const std::string file = scratch.path() + "/snapshot";
@@ -76,7 +76,7 @@ void Restore(const EtcdServer& from, EtcdServer& to) {
   ASSERT_TRUE(to.AwaitHealthy()) << to.Log();
 }
 
-TEST(AuthSnapshotTest, UsersLogInAtTheOtherKindOfServer) {
+TEST(AuthSnapshotTest, UsersCanLogInAfterARestoreOnTheOtherServer) {
   if (Part("etcd").empty() || Part("etcdutl").empty()) FAIL() << kNoEtcd;
   const std::string ours = Program("quorate-server");
   for (const auto& [from, to] : {std::pair(Part("etcd"), ours), std::pair(ours, Part("etcd"))}) {

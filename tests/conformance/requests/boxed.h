@@ -1,4 +1,4 @@
-// Boxed: a request of any type, as a step holds it.
+// Boxed: wraps a request of any type for a Step.
 #pragma once
 
 #include <google/protobuf/message.h>

@@ -19,16 +19,15 @@ namespace {
 
 constexpr auto kStartPatience = std::chrono::seconds(20);
 
-// Elections would answer requests with errors whenever this machine is busy. No token ends by
-// itself.
+// Elections would fail requests whenever this machine is busy. Tokens never expire.
 const std::vector<std::string> kSteady = {"--heartbeat-interval=300", "--election-timeout=3000",
                                           "--log-level=error", "--bcrypt-cost=4",
                                           "--auth-token-ttl=36000"};
 
-// What certificates and keys there are, as files for the members and as texts for the clients.
-class Papers {
+// The certificates and keys, as files for the members and as strings for the clients.
+class CertificateSet {
  public:
-  Papers() {
+  CertificateSet() {
     for (const std::string& holder : kHolders) {
       files_.Issue("of-" + holder, holder, {"127.0.0.1"});
       clients_[holder] = {.ca = Text("ca.pem"),
@@ -50,9 +49,9 @@ class Papers {
   std::map<std::string, etcdclient::TlsOptions> clients_;
 };
 
-const Papers& ThePapers() {
-  static const Papers papers;
-  return papers;
+const CertificateSet& SharedCertificates() {
+  static const CertificateSet certificate_set;
+  return certificate_set;
 }
 
 // A long run starts thousands of members, and a port stays reserved until this program exits. So
@@ -120,18 +119,18 @@ std::vector<std::string> Cluster::FlagsOf(std::size_t member, const std::string&
   flags.push_back("--name=m" + std::to_string(member));
   flags.push_back("--initial-cluster=" + initial);
   flags.emplace_back("--unsafe-no-fsync");
-  const Papers& papers = ThePapers();
+  const CertificateSet& certificate_set = SharedCertificates();
   if (shape_.jwt) {
     flags.push_back("--auth-token=jwt,sign-method=ES256,ttl=10h,priv-key=" +
-                    papers.File("server.key"));
+                    certificate_set.File("server.key"));
   }
   if (!shape_.secure) return flags;
   const std::string client = Url(ports_[member].client);
   const std::string peer = Url(ports_[member].peer);
   for (const std::string flag : {"", "peer-"}) {
-    flags.push_back("--" + flag + "cert-file=" + papers.File("server.pem"));
-    flags.push_back("--" + flag + "key-file=" + papers.File("server.key"));
-    flags.push_back("--" + flag + "trusted-ca-file=" + papers.File("ca.pem"));
+    flags.push_back("--" + flag + "cert-file=" + certificate_set.File("server.pem"));
+    flags.push_back("--" + flag + "key-file=" + certificate_set.File("server.key"));
+    flags.push_back("--" + flag + "trusted-ca-file=" + certificate_set.File("ca.pem"));
     flags.push_back("--" + flag + "client-cert-auth");
   }
   flags.insert(flags.end(),
@@ -143,8 +142,8 @@ std::vector<std::string> Cluster::FlagsOf(std::size_t member, const std::string&
 etcdclient::Options Cluster::Access(int member, const std::string& holder) const {
   etcdclient::Options options;
   options.endpoints = {Url(ports_[static_cast<std::size_t>(member)].client)};
-  if (shape_.secure) options.tls = ThePapers().Of(holder);
-  options.dial_timeout = kStartPatience;  // a port that is open serves in a moment
+  if (shape_.secure) options.tls = SharedCertificates().Of(holder);
+  options.dial_timeout = kStartPatience;  // an open port starts serving quickly
   options.call_timeout = kStartPatience;
   return options;
 }

@@ -3,7 +3,7 @@
 //   Cluster cluster({Part("etcd"), Program("quorate-server")}, shape);
 //   PlainClient client(cluster.Access(1, "u1"));
 //
-// Every cluster of a shape has the same names, users' certificates and key for tokens.
+// All clusters of one shape have the same member names, user certificates and token key.
 //
 // Thread: one for each cluster.
 #pragma once
@@ -27,9 +27,9 @@ class Cluster {
   Cluster& operator=(const Cluster&) = delete;
 
   std::size_t size() const { return members_.size(); }
-  // How a client of this member connects. holder: who its certificate names; one of kHolders.
+  // Client options for this member. holder: the certificate's common name, one of kHolders.
   etcdclient::Options Access(int member, const std::string& holder = "") const;
-  // Whether the member's port takes connections. Calls wait from then on until it serves.
+  // Whether the member's port accepts connections. Calls then block until it serves.
   bool AwaitPort(int member) const;
   std::string Logs() const;
 
@@ -42,7 +42,7 @@ class Cluster {
   std::vector<std::unique_ptr<EtcdServer>> members_;
 };
 
-// Names in clients' certificates: none, two users, and nobody.
+// Common names in client certificates: none, two users, and an unknown user.
 inline const std::vector<std::string> kHolders = {"", "root", "u1", "nobody"};
 
 }  // namespace quorate::test

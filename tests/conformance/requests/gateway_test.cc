@@ -1,4 +1,4 @@
-// The JSON gateway of real etcd and ours side by side: the same bodies, and the answers compared.
+// Sends the same bodies to the JSON gateways of etcd and Quorate, and compares the responses.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -114,16 +114,16 @@ class JsonGatewayTest : public testing::Test {
                              "Access-Control-Allow-Origin"}) {
       text += std::string(name) + ": " + std::string(answer->headers.Get(name)) + "\n";
     }
-    return text + Steady(answer->body);
+    return text + MaskVolatile(answer->body);
   }
 
-  static std::string Steady(std::string body) {
-    // protobuf's Go library puts spaces into JSON and errors, or not, so that nobody relies on it.
+  static std::string MaskVolatile(std::string body) {
+    // Go's protobuf library adds random spaces to JSON and errors, so that nobody relies on them.
     body = std::regex_replace(body, std::regex("([,:]) (?=[\"{\\[])"), "$1");
     body = std::regex_replace(body, std::regex("proto:\\s*(\xc2\xa0)*"), "proto: ");
     body = std::regex_replace(body, std::regex(R"re("(cluster_id|member_id|ID)":"\d{2,}")re"),
                               R"("$1":"*")");
-    // Elections, and the seconds that a lease has left.
+    // Raft terms, and the remaining TTL of leases.
     body = std::regex_replace(body, std::regex(R"re("(raft_term|TTL)":"\d+")re"), R"("$1":"*")");
     return std::regex_replace(body, std::regex(R"(localhost:\d+|127\.0\.0\.1:\d+)"), "HOST");
   }
@@ -133,7 +133,7 @@ class JsonGatewayTest : public testing::Test {
   net::EventLoop loop_{"client"};
 };
 
-TEST_F(JsonGatewayTest, AnswersAreThoseOfEtcd) {
+TEST_F(JsonGatewayTest, ResponsesMatchEtcd) {
   ASSERT_NO_FATAL_FAILURE(StartBoth());
   for (const Post& post : kPosts) {
     EXPECT_EQ(Ask(*ours_, "POST", post), Ask(*etcd_, "POST", post)) << post.path << post.body;
@@ -148,7 +148,7 @@ TEST_F(JsonGatewayTest, AnswersAreThoseOfEtcd) {
   }
 }
 
-// The lines of a watch until there are two: that it was created, and an event.
+// Reads the first two lines of a watch: the created response and one event.
 TEST_F(JsonGatewayTest, AWatchGetsTheSameEvents) {
   ASSERT_NO_FATAL_FAILURE(StartBoth());
   const auto listen = [this](const EtcdServer& server) {
@@ -174,7 +174,7 @@ TEST_F(JsonGatewayTest, AWatchGetsTheSameEvents) {
     const bool ready = future.wait_for(std::chrono::seconds(25)) == std::future_status::ready;
     call->Cancel();
     loop_.RunSync([&call] { call.reset(); });
-    return ready ? Steady(future.get()) : server.Log();
+    return ready ? MaskVolatile(future.get()) : server.Log();
   };
   EXPECT_EQ(listen(*ours_), listen(*etcd_));
 }
@@ -186,7 +186,7 @@ TEST_F(JsonGatewayTest, CanBeTurnedOff) {
   EXPECT_EQ(Ask(*ours_, "POST", range), Ask(*etcd_, "POST", range));
 }
 
-TEST_F(JsonGatewayTest, IsServedToClientsButNotBesideTheMetrics) {
+TEST_F(JsonGatewayTest, IsServedOnTheClientPortButNotTheMetricsPort) {
   const Post range = {"/v3/kv/range", R"({"key":"YQ=="})"};
   const auto answers = [&](const std::string& program) {
     const std::string http = "127.0.0.1:" + std::to_string(FreePort());

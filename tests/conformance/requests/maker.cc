@@ -14,13 +14,13 @@ namespace {
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 
-// The first two are good.
+// The first two are valid.
 const std::array<const char*, 8> kUrls = {
     "http://127.0.0.1:9", "http://127.0.0.1:7",   " http://127.0.0.1:9 ", "http://localhost",
     "ftp://127.0.0.1:9",  "http://127.0.0.1:9/a", "127.0.0.1:9",          ""};
 
-// A transaction that reads a revision which it makes itself, or one that is compacted, fails on the
-// member that was asked and succeeds on the others: etcd's members differ from then on.
+// A transaction that reads a compacted revision, or the revision that it creates itself, fails on
+// the member that received it and succeeds on the others. etcd's members then diverge.
 void ReadWhatIsThere(etcdserverpb::TxnRequest& txn, const ObservedState& known) {
   for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
     for (etcdserverpb::RequestOp& operation : *operations) {
@@ -46,9 +46,8 @@ void SpareKeys(etcdserverpb::TxnRequest& txn) {
   }
 }
 
-// A member of etcd that was not asked leaves the ranges out of a transaction before it checks the
-// user. So it applies what the member that received the request rejects, and their data differ from
-// then on.
+// etcd members other than the one that received a transaction drop its ranges before they check
+// permissions. So they apply what that member rejects, and their data diverges.
 void WriteWithoutReading(etcdserverpb::TxnRequest& txn) {
   for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
     const auto kept = std::remove_if(operations->begin(), operations->end(),
@@ -58,9 +57,9 @@ void WriteWithoutReading(etcdserverpb::TxnRequest& txn) {
 }
 
 // Rewrites requests that would crash the cluster or give nondeterministic results.
-void Tame(Message& message, const ObservedState& known) {
+void Sanitize(Message& message, const ObservedState& known) {
   if (auto* grant = dynamic_cast<etcdserverpb::LeaseGrantRequest*>(&message)) {
-    if (grant->id() == 0) grant->set_id(100);  // the server would draw one
+    if (grant->id() == 0) grant->set_id(100);  // the server would choose a random one
   } else if (auto* add = dynamic_cast<etcdserverpb::MemberAddRequest*>(&message)) {
     add->set_islearner(true);  // a second voter that never starts would stop the cluster
     if (known.shape.members > 1) add->clear_peerurls();
@@ -75,16 +74,16 @@ void Tame(Message& message, const ObservedState& known) {
     });
     if (known.shape.members > 1 || !good) update->set_id(99);
   } else if (auto* alarm = dynamic_cast<etcdserverpb::AlarmRequest*>(&message)) {
-    // etcd crashes when it is asked for an action or for a kind that it does not know.
+    // etcd crashes on an unknown action or type.
     if (!etcdserverpb::AlarmType_IsValid(alarm->alarm())) alarm->clear_alarm();
     if (!etcdserverpb::AlarmRequest::AlarmAction_IsValid(alarm->action())) alarm->clear_action();
   } else if (auto* compact = dynamic_cast<etcdserverpb::CompactionRequest*>(&message)) {
-    // After a compaction at 0 etcd answers every HashKV of the present with the hash of nothing.
+    // After a compaction at 0, etcd's HashKV of the current revision hashes no keys.
     if (compact->revision() == 0) compact->set_revision(1);
   } else if (auto* hash = dynamic_cast<etcdserverpb::HashKVRequest*>(&message)) {
-    if (hash->revision() < 0) hash->clear_revision();  // etcd: the hash of nothing; here: of all
+    if (hash->revision() < 0) hash->clear_revision();  // etcd hashes no keys, Quorate all
   } else if (auto* downgrade = dynamic_cast<etcdserverpb::DowngradeRequest*>(&message)) {
-    // It would lower the cluster version a few seconds later, on each side at another time.
+    // It would lower the cluster version a few seconds later, at a different time on each side.
     if (downgrade->version().starts_with("3.5")) downgrade->clear_action();
   } else if (auto* txn = dynamic_cast<etcdserverpb::TxnRequest*>(&message)) {
     // Beyond any limit, and slow to print.
@@ -109,10 +108,10 @@ Step RequestMaker::Next(const ObservedState& known) {
     return step;
   }
   std::unique_ptr<Message> request = MakeMessage(known, step);
-  if (random_.Draw(12) == 0) Spoil(*request);
-  Tame(*request, known);
-  UserRequests::Tame(*request);
-  if (known.shape.users || known.auth) UserRequests::TameRanges(*request);
+  if (random_.Draw(12) == 0) Corrupt(*request);
+  Sanitize(*request, known);
+  UserRequests::Sanitize(*request);
+  if (known.shape.users || known.auth) UserRequests::SanitizeRanges(*request);
   step.member = static_cast<int>(random_.Draw(known.shape.members));
   auto* txn = dynamic_cast<etcdserverpb::TxnRequest*>(request.get());
   const bool root = user_requests_.Sign(random_, known, step);
@@ -123,7 +122,7 @@ Step RequestMaker::Next(const ObservedState& known) {
 }
 
 std::unique_ptr<Message> RequestMaker::MakeMessage(const ObservedState& known, Step& step) {
-  // Shares in a thousand: of requests for keys, and then of those about users.
+  // Weights per thousand: first for key requests, then for auth requests.
   const int keys = known.shape.users ? 660 : 790;
   const auto dice = random_.Draw(1000);
   if (known.alarmed && dice < 200) {
@@ -143,7 +142,7 @@ std::unique_ptr<Message> RequestMaker::MakeMessage(const ObservedState& known, S
     step.opens = random_.Draw(known.auth ? 4 : 40) == 0;
     return MakeWatch(known);
   }
-  if (dice < 992) return MakeUpkeep(known, step.path);
+  if (dice < 992) return MakeMaintenance(known, step.path);
   return MakeMember(known, step.path);
 }
 
@@ -235,7 +234,8 @@ std::unique_ptr<Message> RequestMaker::MakeWatch(const ObservedState& known) {
   return Boxed(watch);
 }
 
-std::unique_ptr<Message> RequestMaker::MakeUpkeep(const ObservedState& known, std::string& path) {
+std::unique_ptr<Message> RequestMaker::MakeMaintenance(const ObservedState& known,
+                                                       std::string& path) {
   path = "/etcdserverpb.Maintenance/";
   const auto dice = random_.Draw(20);
   if (dice < 9) {
@@ -320,16 +320,16 @@ std::unique_ptr<Message> RequestMaker::MakeMember(const ObservedState& known, st
   }
 }
 
-void RequestMaker::Spoil(Message& message) {
+void RequestMaker::Corrupt(Message& message) {
   const auto* type = message.GetDescriptor();
   if (type->field_count() == 0) return;
   const auto* reflection = message.GetReflection();
   const FieldDescriptor& field = *type->field(static_cast<int>(random_.Draw(type->field_count())));
-  if (field.is_repeated()) return SpoilList(message, field);
+  if (field.is_repeated()) return CorruptList(message, field);
   switch (field.cpp_type()) {
     case FieldDescriptor::CPPTYPE_MESSAGE:
       if (reflection->HasField(message, &field)) {
-        Spoil(*reflection->MutableMessage(&message, &field));
+        Corrupt(*reflection->MutableMessage(&message, &field));
       } else if (random_.Draw(3) == 0) {
         reflection->MutableMessage(&message, &field);
       }
@@ -345,11 +345,11 @@ void RequestMaker::Spoil(Message& message) {
     case FieldDescriptor::CPPTYPE_BOOL:
       return reflection->SetBool(&message, &field, !reflection->GetBool(message, &field));
     default:
-      return SpoilNumber(message, field);
+      return CorruptNumber(message, field);
   }
 }
 
-void RequestMaker::SpoilList(Message& message, const FieldDescriptor& field) {
+void RequestMaker::CorruptList(Message& message, const FieldDescriptor& field) {
   const auto* reflection = message.GetReflection();
   const int size = reflection->FieldSize(message, &field);
   if (field.cpp_type() == FieldDescriptor::CPPTYPE_ENUM) {
@@ -362,16 +362,16 @@ void RequestMaker::SpoilList(Message& message, const FieldDescriptor& field) {
   }
   const int index = static_cast<int>(random_.Draw(size));
   if (random_.Draw(4) > 0)
-    return Spoil(*reflection->MutableRepeatedMessage(&message, &field, index));
+    return Corrupt(*reflection->MutableRepeatedMessage(&message, &field, index));
   const std::unique_ptr<Message> copy(reflection->GetRepeatedMessage(message, &field, index).New());
   copy->CopyFrom(reflection->GetRepeatedMessage(message, &field, index));
-  // Twice the same, or more than a transaction may have.
+  // A duplicate operation, or more operations than a transaction allows.
   for (auto n = random_.Draw(5) == 0 ? 128 : 1; n > 0; --n) {
     reflection->AddMessage(&message, &field)->CopyFrom(*copy);
   }
 }
 
-void RequestMaker::SpoilNumber(Message& message, const FieldDescriptor& field) {
+void RequestMaker::CorruptNumber(Message& message, const FieldDescriptor& field) {
   static const std::array<std::int64_t, 8> kNumbers = {-1,
                                                        -2,
                                                        0,

@@ -1,5 +1,5 @@
-// RequestMaker: a seeded stream of requests of every service that both servers know, valid ones and
-// others. The same seed and the same answers give the same requests.
+// RequestMaker: a seeded stream of valid and invalid requests for every service that both servers
+// implement. The same seed and the same responses give the same requests.
 #pragma once
 
 #include <google/protobuf/message.h>
@@ -15,7 +15,7 @@
 
 namespace quorate::test {
 
-inline constexpr std::int64_t kLongTtl = 1000;  // seconds: no lease ends by itself during a test
+inline constexpr std::int64_t kLongTtl = 1000;  // seconds: no lease expires during a test
 
 class RequestMaker {
  public:
@@ -30,12 +30,12 @@ class RequestMaker {
   std::unique_ptr<Message> MakeLease(std::string& path);
   std::unique_ptr<Message> MakeWatch(const ObservedState& known);
   std::unique_ptr<Message> MakeMessage(const ObservedState& known, Step& step);
-  std::unique_ptr<Message> MakeUpkeep(const ObservedState& known, std::string& path);
+  std::unique_ptr<Message> MakeMaintenance(const ObservedState& known, std::string& path);
   std::unique_ptr<Message> MakeMember(const ObservedState& known, std::string& path);
-  // Sets something in the message to what no proper client would send.
-  void Spoil(Message& message);
-  void SpoilList(Message& message, const google::protobuf::FieldDescriptor& field);
-  void SpoilNumber(Message& message, const google::protobuf::FieldDescriptor& field);
+  // Sets a field to a value that no well-behaved client would send.
+  void Corrupt(Message& message);
+  void CorruptList(Message& message, const google::protobuf::FieldDescriptor& field);
+  void CorruptNumber(Message& message, const google::protobuf::FieldDescriptor& field);
 
   RandomRequests random_;
   QueueRequests queue_requests_;

@@ -75,49 +75,49 @@ void NormalForm::Normalize(Message& answer) {
   const Descriptor& type = *answer.GetDescriptor();
   for (int i = 0; i < type.field_count(); ++i) {
     const FieldDescriptor& field = *type.field(i);
-    const Care care = CareOf(field);
-    if (care == Care::kNone) continue;
+    const Handling handling = HandlingOf(field);
+    if (handling == Handling::kNone) continue;
     const bool there = field.is_repeated() ? reflection->FieldSize(answer, &field) > 0
                                            : reflection->HasField(answer, &field);
-    if (there) NormalizeField(answer, field, care);
+    if (there) NormalizeField(answer, field, handling);
   }
 }
 
-NormalForm::Care NormalForm::CareOf(const FieldDescriptor& field) {
-  const auto known = cares_.find(&field);
-  if (known != cares_.end()) return known->second;
-  cares_[&field] = Care::kDescend;  // for a message that contains itself
-  return cares_[&field] = Decide(field);
+NormalForm::Handling NormalForm::HandlingOf(const FieldDescriptor& field) {
+  const auto known = handlings_.find(&field);
+  if (known != handlings_.end()) return known->second;
+  handlings_[&field] = Handling::kDescend;  // for a message that contains itself
+  return handlings_[&field] = Decide(field);
 }
 
-NormalForm::Care NormalForm::Decide(const FieldDescriptor& field) {
+NormalForm::Handling NormalForm::Decide(const FieldDescriptor& field) {
   static const std::set<std::string> kOwn = {
       "cluster_id",       "raft_term", "raftIndex",   "raftTerm",
       "raftAppliedIndex", "dbSize",    "dbSizeInUse", "token"};
   const bool elected = several_ && field.full_name() == "etcdserverpb.StatusResponse.leader";
-  if (elected || kOwn.contains(field.name())) return Care::kClear;
+  if (elected || kOwn.contains(field.name())) return Handling::kClear;
   if (field.cpp_type() == FieldDescriptor::CPPTYPE_UINT64 && !field.is_repeated()) {
-    return Care::kNumber;
+    return Handling::kNumber;
   }
-  if (field.name() == "peerURLs" || field.name() == "clientURLs") return Care::kUrls;
-  if (field.name() == "errors") return Care::kErrors;
-  if (ComesFromAMap(field)) return Care::kSort;
+  if (field.name() == "peerURLs" || field.name() == "clientURLs") return Handling::kUrls;
+  if (field.name() == "errors") return Handling::kErrors;
+  if (ComesFromAMap(field)) return Handling::kSort;
   const bool matters =
       field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE && Matters(*field.message_type());
-  return matters ? Care::kDescend : Care::kNone;
+  return matters ? Handling::kDescend : Handling::kNone;
 }
 
 bool NormalForm::Matters(const Descriptor& type) {
   for (int i = 0; i < type.field_count(); ++i) {
-    if (CareOf(*type.field(i)) != Care::kNone) return true;
+    if (HandlingOf(*type.field(i)) != Handling::kNone) return true;
   }
   return false;
 }
 
-void NormalForm::NormalizeField(Message& message, const FieldDescriptor& field, Care care) {
+void NormalForm::NormalizeField(Message& message, const FieldDescriptor& field, Handling handling) {
   const auto* reflection = message.GetReflection();
-  if (care == Care::kClear) return reflection->ClearField(&message, &field);
-  if (care == Care::kNumber) {
+  if (handling == Handling::kClear) return reflection->ClearField(&message, &field);
+  if (handling == Handling::kNumber) {
     return reflection->SetUInt64(&message, &field,
                                  NumberOf(reflection->GetUInt64(message, &field)));
   }
@@ -125,15 +125,15 @@ void NormalForm::NormalizeField(Message& message, const FieldDescriptor& field, 
   for (int i = 0; i < reflection->FieldSize(message, &field); ++i) {
     if (field.cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {
       Normalize(*reflection->MutableRepeatedMessage(&message, &field, i));
-    } else if (care == Care::kUrls || care == Care::kErrors) {
+    } else if (handling == Handling::kUrls || handling == Handling::kErrors) {
       const std::string text = reflection->GetRepeatedString(message, &field, i);
-      // Ports are each server's own.
+      // Ports differ between servers.
       const bool own =
-          care == Care::kUrls && text.size() > std::string("http://127.0.0.1:9999").size();
+          handling == Handling::kUrls && text.size() > std::string("http://127.0.0.1:9999").size();
       reflection->SetRepeatedString(&message, &field, i, own ? "its own" : WithoutIds(text));
     }
   }
-  if (care == Care::kSort || ComesFromAMap(field)) Sort(message, field);
+  if (handling == Handling::kSort || ComesFromAMap(field)) Sort(message, field);
 }
 
 }  // namespace quorate::test

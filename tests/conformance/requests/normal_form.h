@@ -1,9 +1,8 @@
-// NormalForm: answers of one cluster in a form in which those of another can be compared with them.
+// NormalForm: normalizes a cluster's responses so that they can be compared with another cluster's.
 //
-// Left out, since two runs of the same server differ in it: cluster ids, raft's terms and indexes
-// (elections), tokens, sizes of files, the seconds that a lease has left, and the order of rows
-// that etcd takes from a Go map (keys and ids of leases, alarms). Ids of members become numbers, in
-// the order in which they joined, and back.
+// It removes what differs between two runs of the same server: cluster ids, Raft terms and indexes,
+// tokens, file sizes, remaining lease TTLs, and the order of rows that etcd takes from a Go map
+// (lease keys and ids, alarms). It maps member ids to and from numbers, in the order of joining.
 //
 // Thread: one.
 #pragma once
@@ -23,10 +22,10 @@ class NormalForm {
  public:
   using Message = google::protobuf::Message;
 
-  // several: more than one member runs, so that the leader is left out as well.
+  // several: the cluster has more than one member, so the leader is removed as well.
   explicit NormalForm(bool several) : several_(several) {}
 
-  // The member that joined next.
+  // Registers the next member that joined.
   void Joined(std::uint64_t id) { ids_.push_back(id); }
   std::uint64_t IdOf(int member) const { return ids_[static_cast<std::size_t>(member)]; }
 
@@ -38,19 +37,19 @@ class NormalForm {
  private:
   using Field = google::protobuf::FieldDescriptor;
 
-  // What is done with a field.
-  enum class Care { kNone, kClear, kNumber, kUrls, kErrors, kSort, kDescend };
+  // How a field is normalized.
+  enum class Handling { kNone, kClear, kNumber, kUrls, kErrors, kSort, kDescend };
 
-  Care CareOf(const Field& field);
-  Care Decide(const Field& field);
-  // Whether any field in the message, or below, needs care.
+  Handling HandlingOf(const Field& field);
+  Handling Decide(const Field& field);
+  // Whether any field of the message or of its submessages needs normalizing.
   bool Matters(const google::protobuf::Descriptor& type);
-  void NormalizeField(Message& message, const Field& field, Care care);
+  void NormalizeField(Message& message, const Field& field, Handling handling);
   std::uint64_t NumberOf(std::uint64_t id) const;
 
   const bool several_;
   std::vector<std::uint64_t> ids_;  // of members, in the order in which they joined
-  std::unordered_map<const Field*, Care> cares_;
+  std::unordered_map<const Field*, Handling> handlings_;
 };
 
 }  // namespace quorate::test

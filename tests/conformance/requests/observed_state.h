@@ -17,7 +17,7 @@ struct ObservedState {
   int leader = 0;  // among several members
   bool alarmed = false;
   bool auth = false;  // authentication is on
-  // For each user the number of the login whose token is good; 0: the password was wrong.
+  // For each user, the number of the login with a valid token; 0: the password was wrong.
   std::map<std::string, int> logins;
 };
 

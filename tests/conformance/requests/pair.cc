@@ -19,8 +19,8 @@ constexpr auto kPatience = std::chrono::seconds(10);
 // etcd syncs lagging watchers every 100 ms.
 constexpr auto kCaughtUpAfter = std::chrono::seconds(2);
 
-// What a member answers from its own state.
-bool OnlyHere(const std::string& path) {
+// Requests that a member serves from its local state.
+bool IsServedLocally(const std::string& path) {
   return path.starts_with("/etcdserverpb.Lease/") || path == "/etcdserverpb.Cluster/MemberList" ||
          path.starts_with("/etcdserverpb.Maintenance/") || path == "/etcdserverpb.KV/Range" ||
          path == "/etcdserverpb.KV/Txn" || path == "/etcdserverpb.Watch/Watch";
@@ -33,7 +33,7 @@ bool Reads(const std::string& path) {
          path == etcdclient::kStatus.path;
 }
 
-// A transaction that only reads is answered from the member's own state, as it is.
+// A read-only transaction is served from the member's local state.
 bool OnlyReads(const etcdserverpb::TxnRequest& txn) {
   const auto reads = [](const etcdserverpb::RequestOp& operation) {
     return operation.has_request_range() ||
@@ -45,7 +45,7 @@ bool OnlyReads(const etcdserverpb::TxnRequest& txn) {
 // Whether the member had to apply all entries before this one to answer.
 bool HasApplied(const Step& step, const Answer& theirs, const Answer& ours) {
   if (theirs.message == nullptr || ours.message == nullptr) return false;  // refused at once
-  // Alarms are entries of the log, and the other calls of this service are not.
+  // Alarms go through the log; the other calls of this service do not.
   if (step.path.starts_with("/etcdserverpb.Maintenance/")) return step.path.ends_with("/Alarm");
   const auto* txn = dynamic_cast<const etcdserverpb::TxnRequest*>(step.request.get());
   return txn == nullptr || !OnlyReads(*txn);
@@ -103,13 +103,13 @@ std::string Pair::Do(const Step& given) {
   if (given.watches()) return DoWatch(given);
   const bool moves = given.path == etcdclient::kMoveLeader.path && known_.shape.members > 1;
   if (moves) {
-    // An election of its own may have come between.
+    // A spontaneous election may have happened in between.
     if (std::string why = Lead(known_.leader); !why.empty()) return why;
   }
   if (given.path != etcdclient::kCompact.path) return DoCall(given);
   // A watcher that is still catching up would see the compaction or not, depending on timing.
   if (std::string difference = Settle(); !difference.empty()) return difference;
-  // A compaction that overtakes another keeps no hash, and whether it does is chance too.
+  // A compaction that overtakes another stores no hash, and that also depends on timing.
   if (known_.compacted > 0) {
     for (Side* side : {&etcd_, &ours_}) side->AwaitCompaction(known_.compacted);
   }
@@ -172,13 +172,12 @@ std::string Pair::DoCall(const Step& step) {
   return grant != nullptr && grant->ttl() < kLongTtl ? Revoke(step, grant->id()) : "";
 }
 
-// Each member asks its own state whether authentication is on, and whether a caller may do
-// something.
+// Each member checks authentication and permissions against its local state.
 void Pair::CatchUp(const Step& step) {
   const bool on_stream = step.watches() && !step.opens;
   const int member = on_stream ? etcd_.MemberOf(step.stream) : step.member;
   if (known_.shape.members == 1 || newest_[static_cast<std::size_t>(member)]) return;
-  if (!had_users_ && !OnlyHere(step.path)) return;
+  if (!had_users_ && !IsServedLocally(step.path)) return;
   etcd_.CatchUp(member);
   ours_.CatchUp(member);
   newest_[static_cast<std::size_t>(member)] = true;
@@ -245,7 +244,7 @@ void Pair::LearnOfUsers(const Step& step) {
   had_users_ = had_users_ || enables;
   const bool looks = step.path.ends_with("Get") || step.path.ends_with("List") ||
                      step.path == etcdclient::kAuthStatus.path;
-  // Signed tokens name the revision of users and roles, and every change raises that.
+  // Signed tokens contain the auth revision, which every change increases.
   if (switches || (known_.shape.jwt && !looks)) return known_.logins.clear();
   if (const auto* add = dynamic_cast<const AuthUserAddRequest*>(&request)) {
     known_.logins.erase(add->name());
@@ -272,7 +271,8 @@ std::string Pair::DoWatch(const Step& step) {
   if (request.has_cancel_request()) return DoCancel(step, request.cancel_request().watch_id());
   if (request.has_progress_request()) return DoProgress(step);
   const std::size_t controls = etcd_.heard(step.stream).controls;
-  if (!etcd_.Tell(step.stream, request) || !ours_.Tell(step.stream, request)) {
+  if (!etcd_.SendWatchRequest(step.stream, request) ||
+      !ours_.SendWatchRequest(step.stream, request)) {
     return step.ToString() + ": a stream has ended";
   }
   if (!request.has_create_request()) return {};
@@ -299,19 +299,20 @@ std::string Pair::DoCancel(const Step& step, std::int64_t watch) {
   if (std::string difference = Settle(); !difference.empty()) return difference;
   const std::size_t controls = etcd_.heard(step.stream).controls;
   const auto& request = dynamic_cast<const etcdserverpb::WatchRequest&>(*step.request);
-  if (!etcd_.Tell(step.stream, request) || !ours_.Tell(step.stream, request)) {
+  if (!etcd_.SendWatchRequest(step.stream, request) ||
+      !ours_.SendWatchRequest(step.stream, request)) {
     return step.ToString() + ": a stream has ended";
   }
-  // An unknown one has no answer.
+  // An unknown watch id gets no response.
   const std::pair place(step.stream, watch);
   if (watchers_.erase(place) + compacted_.erase(place) == 0) return {};
   std::string difference = AwaitControl(step, controls + 1);
   for (Side* side : {&etcd_, &ours_})
-    side->heard(step.stream).events.erase(watch);  // ids come again
+    side->heard(step.stream).events.erase(watch);  // ids are reused
   return difference;
 }
 
-// One answer when every watcher of the stream has heard all there is, and none otherwise.
+// There is one response if every watcher of the stream is up to date, and none otherwise.
 std::string Pair::DoProgress(const Step& step) {
   if (std::string difference = Settle(); !difference.empty()) return difference;
   std::size_t watchers = 0;
@@ -328,7 +329,8 @@ std::string Pair::DoProgress(const Step& step) {
   }
   const std::size_t controls = etcd_.heard(step.stream).controls;
   const auto& request = dynamic_cast<const etcdserverpb::WatchRequest&>(*step.request);
-  if (!etcd_.Tell(step.stream, request) || !ours_.Tell(step.stream, request)) {
+  if (!etcd_.SendWatchRequest(step.stream, request) ||
+      !ours_.SendWatchRequest(step.stream, request)) {
     return step.ToString() + ": a stream has ended";
   }
   return watchers > 0 && all_there ? AwaitControl(step, controls + 1) : "";
@@ -352,7 +354,7 @@ std::string Pair::AwaitControl(const Step& step, std::size_t count) {
   return {};
 }
 
-std::string Pair::Look() {
+std::string Pair::CompareState() {
   std::string difference = Settle();
   return difference.empty() ? CompareContents() : difference;
 }
@@ -369,10 +371,10 @@ std::string Pair::Settle() {
              std::to_string(watcher.expected) + "\n" + watcher.request.DebugString();
     }
   }
-  return CompareHeard();
+  return CompareEvents();
 }
 
-// Every member of a cluster holds the same.
+// All members of a cluster must hold the same data.
 std::string Pair::CompareContents() {
   if (known_.shape.members == 1) return {};
   for (Side* side : {&etcd_, &ours_}) {
@@ -386,11 +388,11 @@ std::string Pair::CompareContents() {
   return {};
 }
 
-std::string Pair::CompareHeard() {
+std::string Pair::CompareEvents() {
   for (int stream = 0; stream <= kStreams; ++stream) {
     auto& theirs = etcd_.heard(stream).by_watch;
     auto& ours = ours_.heard(stream).by_watch;
-    for (const auto& [watch, entries] : ours) theirs[watch];  // also what only ours has heard
+    for (const auto& [watch, entries] : ours) theirs[watch];  // add Quorate-only watches
     for (auto& [watch, entries] : theirs) {
       if (entries == ours[watch]) continue;
       const auto [a, b] =
@@ -414,7 +416,7 @@ std::string Pair::CompareHeard() {
   return {};
 }
 
-// All that has changed, as etcd tells it to the watcher of everything.
+// All changes, as etcd reports them to the watcher on all keys.
 void Pair::ReadHistory() {
   const auto take = [&] {
     TakeHistory();

@@ -4,11 +4,11 @@
 //   Pair pair({.members = 3});
 //   ASSERT_EQ(pair.Begin(), "");
 //   EXPECT_EQ(pair.Do(step), "");  // otherwise: the request and both answers
-//   EXPECT_EQ(pair.Look(), "");  // what the watchers have heard, and what the members hold
+//   EXPECT_EQ(pair.CompareState(), "");  // watch events and stored data
 //
 // Events arrive asynchronously. To compare them, a watcher on all keys records what happened, and
-// Look waits until every other watcher has received its part of that. Revisions in event headers
-// are ignored, because a watcher that is catching up gets the store's current revision.
+// CompareState waits until every other watcher has received its part of that. Revisions in event
+// headers are ignored, because a watcher that is catching up gets the store's current revision.
 //
 // Thread: one.
 #pragma once
@@ -32,10 +32,10 @@ class Pair {
 
   std::string Begin();
   std::string Do(const Step& step);
-  std::string Look();
+  std::string CompareState();
 
   const ObservedState& known() const { return known_; }
-  // A server said that it is not available: what came after says nothing.
+  // A server reported that it is unavailable, so later results are meaningless.
   bool inconclusive() const { return inconclusive_; }
   std::string Logs() const { return etcd_.Logs() + ours_.Logs(); }
 
@@ -44,10 +44,10 @@ class Pair {
 
   struct Watcher {
     etcdserverpb::WatchCreateRequest request;
-    std::int64_t from = 0;      // the first revision that it wants
-    std::size_t looked_at = 0;  // of the history
-    std::size_t expected = 0;   // events of these
-    bool past = false;          // it had something to catch up with
+    std::int64_t from = 0;      // the start revision
+    std::size_t looked_at = 0;  // position in the history
+    std::size_t expected = 0;   // events expected up to there
+    bool past = false;          // it started at a past revision
     Instant created;
   };
 
@@ -56,7 +56,7 @@ class Pair {
   static std::string Compare(const Step& step, const Answer& theirs, const Answer& ours);
   void Learn(const Step& step, const google::protobuf::Message& answer);
   void LearnOfUsers(const Step& step);
-  // Before the step, the member that is asked knows all that came before, if that matters.
+  // If the step depends on it, waits until its member has applied all earlier changes.
   void CatchUp(const Step& step);
   std::string Lead(int member);
   std::string Settle();
@@ -66,12 +66,12 @@ class Pair {
   std::string DoCancel(const Step& step, std::int64_t watch);
   std::string DoProgress(const Step& step);
   std::string AwaitControl(const Step& step, std::size_t count);
-  std::string CompareHeard();
+  std::string CompareEvents();
   void ReadHistory();
   void TakeHistory();
   void Expect(Watcher& watcher) const;
   bool Await(Side& side, int stream, std::int64_t watch, std::size_t events);
-  // It may still be reading the past: nothing has shown that it is through.
+  // Whether it may still be catching up.
   static bool MayCatchUp(const Watcher& watcher);
   std::int64_t Compactable() const;
 
@@ -83,7 +83,7 @@ class Pair {
   bool inconclusive_ = false;
   bool had_users_ = false;  // authentication has been on
   std::vector<mvccpb::Event> history_;
-  std::size_t taken_ = 0;  // entries of the observer that are in it
+  std::size_t taken_ = 0;  // observer entries already added to the history
   std::map<std::pair<int, std::int64_t>, Watcher> watchers_;  // by stream and id
   // Those that ended because their history was compacted. etcd still counts them as watchers of
   // their stream: their ids stay taken, a cancel is answered once more, and no request for progress

@@ -40,7 +40,7 @@ void PlainClient::Start(const std::string& path, const Message& request, const M
   running_ = std::make_unique<Running>();
   grpc::ClientContext& context = running_->context;
   context.set_deadline(std::chrono::system_clock::now() + timeout_);
-  context.set_wait_for_ready(true);  // the members are there; one that starts is waited for
+  context.set_wait_for_ready(true);  // wait for a member that is still starting
   for (const auto& [name, value] : metadata) context.AddMetadata(name, value);
   grpc::ByteBuffer bytes;
   bool own = false;

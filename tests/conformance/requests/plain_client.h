@@ -1,10 +1,10 @@
-// PlainClient: a connection to one member that sends each call once, as it is.
+// PlainClient: a connection to one member that sends each call once, unmodified.
 //
 //   client.Start(step.path, request, {{"token", "wrong"}});
 //   const Status done = client.Finish(response);
 //
-// It adds no token, looks for no other member and tries nothing twice. So several members can work
-// on a call at the same time, each asked through a PlainClient of its own.
+// It adds no token, does not fail over and never retries. Several members can work on a call at the
+// same time, each through its own PlainClient.
 //
 // Thread: one. Only Start and Finish read from the connection.
 #pragma once
@@ -31,10 +31,10 @@ class PlainClient {
   PlainClient(const PlainClient&) = delete;
   PlainClient& operator=(const PlainClient&) = delete;
 
-  // REQUIRES: the call before is finished.
+  // REQUIRES: the previous call has finished.
   void Start(const std::string& path, const google::protobuf::Message& request,
              const Metadata& metadata);
-  // Waits for the answer of the call that was started.
+  // Waits for the response to the call that was started.
   Status Finish(google::protobuf::Message& response);
 
   Status Call(const std::string& path, const google::protobuf::Message& request,
@@ -46,7 +46,7 @@ class PlainClient {
 
   const std::chrono::milliseconds timeout_;
   std::unique_ptr<Connection> connection_;
-  std::unique_ptr<Running> running_;  // null: no call is under way
+  std::unique_ptr<Running> running_;  // null: no call is in flight
 };
 
 }  // namespace quorate::test

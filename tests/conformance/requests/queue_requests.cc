@@ -12,12 +12,12 @@ namespace {
 
 constexpr std::int64_t kFirstLease = 200;  // the other requests use 100 to 103
 constexpr std::int64_t kUnknownLease = 999;
-constexpr std::int64_t kTtl = 1000;  // seconds: no lease ends by itself while a test runs
+constexpr std::int64_t kTtl = 1000;  // seconds: no lease expires during a test
 
 }  // namespace
 
 Step QueueRequests::Next(RandomRequests& random, int members, std::int64_t revision) {
-  if (std::exchange(took_place_, false) && created_ == 0) created_ = revision;
+  if (std::exchange(may_have_key_, false) && created_ == 0) created_ = revision;
   Step step;
   if (!running()) {
     left_ = 3 + random.Draw(8);
@@ -91,7 +91,7 @@ QueueRequests::MessagePtr QueueRequests::MakeLock(RandomRequests& random, std::s
   v3lockpb::LockRequest lock;
   lock.set_name(name_);
   lock.set_lease(random.Draw(8) > 0 ? lease_ : kUnknownLease);
-  took_place_ = lock.lease() == lease_;
+  may_have_key_ = lock.lease() == lease_;
   return Boxed(lock);
 }
 
@@ -101,11 +101,11 @@ QueueRequests::MessagePtr QueueRequests::MakeCampaign(RandomRequests& random, st
   campaign.set_name(name_);
   campaign.set_lease(random.Draw(8) > 0 ? lease_ : kUnknownLease);
   campaign.set_value(std::to_string(random.Draw(3)));
-  took_place_ = campaign.lease() == lease_;
+  may_have_key_ = campaign.lease() == lease_;
   return Boxed(campaign);
 }
 
-// Never without a lease: the servers would draw different ones.
+// Always pass a lease, or the servers would choose different ones.
 v3electionpb::LeaderKey QueueRequests::Leader(RandomRequests& random) const {
   v3electionpb::LeaderKey leader;
   leader.set_name(name_);

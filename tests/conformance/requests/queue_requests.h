@@ -19,9 +19,9 @@ namespace quorate::test {
 
 class QueueRequests {
  public:
-  // Whether a run has begun and not ended. Then the next request must be from here as well.
+  // Whether a run is in progress. If so, the next request must also come from this class.
   bool running() const { return left_ > 0; }
-  // revision: of the store, as the answers so far have told it.
+  // revision: the store's revision according to the responses so far.
   Step Next(RandomRequests& random, int members, std::int64_t revision);
 
  private:
@@ -37,8 +37,8 @@ class QueueRequests {
   std::int64_t left_ = 0;  // requests of this run that are still to come
   std::int64_t lease_ = 0;
   std::string name_;
-  std::int64_t created_ = 0;  // the revision at which the run's key was created, as far as known
-  bool took_place_ = false;   // the last request may have created the key
+  std::int64_t created_ = 0;   // the revision at which the run's key was created, as far as known
+  bool may_have_key_ = false;  // the last request may have created the key
 };
 
 }  // namespace quorate::test

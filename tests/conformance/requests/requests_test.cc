@@ -3,8 +3,8 @@
 //
 //   QUORATE_SEED=7 QUORATE_REQUESTS=200000 build/release/tests/requests_test --gtest_filter=Req*
 //
-// A difference is followed by the fewest requests found that show it on new servers, and by the
-// command that repeats it.
+// On a difference, the test prints the shortest sequence it found that reproduces it on new
+// servers, and the command to replay it.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -23,9 +23,9 @@
 namespace quorate::test {
 namespace {
 
-constexpr int kPerServers = 5000;  // requests, then new servers
+constexpr int kPerServers = 5000;  // requests before the servers are replaced
 constexpr int kBetweenLooks = 250;
-// Side by side, each with servers of its own: some answers take a while in which nobody works.
+// Runs are parallel, each with its own servers, because some responses involve idle waiting.
 constexpr int kWorkers = 3;
 
 using ShapeOf = Shape (*)(unsigned seed);
@@ -35,7 +35,7 @@ int Setting(const char* name, int otherwise) {
   return value == nullptr ? otherwise : static_cast<int>(std::strtol(value, nullptr, 10));
 }
 
-// What differs after these requests on new servers; "" when nothing does.
+// Replays these requests on new servers and returns the difference, or "".
 std::string Repeat(const std::vector<Step>& steps, const Shape& shape) {
   Pair pair(shape);
   if (!pair.Begin().empty()) return {};
@@ -44,10 +44,10 @@ std::string Repeat(const std::vector<Step>& steps, const Shape& shape) {
     if (pair.inconclusive()) return {};
     if (!difference.empty()) return difference;
   }
-  return pair.Look();
+  return pair.CompareState();
 }
 
-// Leaves out what is not needed for a difference, for as many tries as are worth the wait.
+// Removes requests that are not needed to reproduce a difference, within a limited number of tries.
 std::vector<Step> Shrink(std::vector<Step> steps, const Shape& shape) {
   int tries = 40;
   const auto differs = [&](const std::vector<Step>& fewer) {
@@ -90,15 +90,15 @@ Run Follow(unsigned seed, const Shape& shape, int count) {
     run.steps.push_back(maker.Next(pair.known()));
     run.difference = pair.Do(run.steps.back());
     if (run.difference.empty() && run.steps.size() % kBetweenLooks == 0) {
-      run.difference = pair.Look();
+      run.difference = pair.CompareState();
     }
   }
-  if (run.difference.empty()) run.difference = pair.Look();
+  if (run.difference.empty()) run.difference = pair.CompareState();
   run.inconclusive = pair.inconclusive();
   return run;
 }
 
-// Follows one seed after another, and keeps the first difference.
+// Runs seeds in sequence, and keeps the first difference.
 class Search {
  public:
   Search(ShapeOf shape, unsigned first, int requests)
@@ -148,8 +148,8 @@ class Search {
   std::optional<Run> found_;
 };
 
-// Quorate syncs its WAL for every write, which would be most of the time here. Nothing of this
-// outlives the test, so that memory is as good as a disk.
+// Quorate syncs its WAL for every write, which would dominate the run time. The data is temporary,
+// so it is kept in memory.
 void KeepFilesInMemory() {
   constexpr std::uintmax_t kEnough = std::uintmax_t{4} << 30;
   std::error_code none;
@@ -172,16 +172,16 @@ void FollowAll(ShapeOf shape, int requests) {
          << ToString(Shrink(found->steps, found->shape));
 }
 
-TEST(RequestsTest, OneMemberAnswersAsEtcd) {
+TEST(RequestsTest, OneMemberMatchesEtcd) {
   FollowAll([](unsigned) { return Shape{}; }, 10'000);
 }
 
-TEST(RequestsTest, ThreeMembersAnswerAsEtcd) {
+TEST(RequestsTest, ThreeMembersMatchEtcd) {
   FollowAll([](unsigned) { return Shape{.members = 3}; }, 5'000);
 }
 
 // With TLS; calls without a token are made by the user whom the certificate names.
-TEST(RequestsTest, UsersWithFewRightsAreAnsweredAsByEtcd) {
+TEST(RequestsTest, RequestsOfRestrictedUsersMatchEtcd) {
   FollowAll(
       [](unsigned seed) { return Shape{.secure = true, .users = true, .jwt = seed % 2 == 0}; },
       10'000);
@@ -189,7 +189,7 @@ TEST(RequestsTest, UsersWithFewRightsAreAnsweredAsByEtcd) {
 
 // One etcd member and two Quorate members respond like three etcd members and hold the same data,
 // whichever is asked and whichever leads.
-TEST(RequestsTest, AClusterOfBothKindsAnswersAsEtcd) {
+TEST(RequestsTest, AMixedClusterMatchesEtcd) {
   FollowAll(
       [](unsigned seed) {
         return Shape{

@@ -1,4 +1,4 @@
-// Shape: what the two clusters of a comparison are like.
+// Shape: the configuration of the two clusters in a comparison.
 #pragma once
 
 namespace quorate::test {
@@ -6,9 +6,9 @@ namespace quorate::test {
 struct Shape {
   int members = 1;
   bool mixed = false;   // the first member of our cluster is a real etcd
-  bool secure = false;  // TLS with a certificate at both ends, between members too
-  bool users = false;   // most requests come from users with few rights, or change these
-  bool jwt = false;     // users get signed tokens, which name the auth revision; else simple ones
+  bool secure = false;  // mutual TLS for clients and peers
+  bool users = false;   // most requests come from users with few permissions, or change those
+  bool jwt = false;     // signed tokens, which contain the auth revision, instead of simple ones
 };
 
 }  // namespace quorate::test

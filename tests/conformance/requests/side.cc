@@ -49,7 +49,7 @@ std::string Side::Begin(int streams) {
         kCallPatience);
     if (!serves) return Logs() + members.error().message;
   }
-  // Until there is a cluster version, some answers depend on the moment.
+  // Until the cluster version is set, some responses depend on timing.
   DowngradeRequest validate;
   validate.set_version("1.0");
   const bool versioned = WaitFor([&] {
@@ -57,7 +57,7 @@ std::string Side::Begin(int streams) {
     return !asked.ok() && asked.error().message != errors::kClusterVersionUnavailable;
   });
   if (!versioned) return Logs() + "there is no cluster version";
-  // Each member of etcd moves its store to that version by itself, up to five seconds later.
+  // Each etcd member upgrades its storage to that version up to five seconds later.
   for (int i = 0; i < size; ++i) {
     const bool stored = WaitFor(
         [&] {
@@ -75,7 +75,7 @@ std::string Side::Begin(int streams) {
   if (std::string why = size == 1 ? "" : Lead(0); !why.empty()) return why;
   heard_.resize(static_cast<std::size_t>(streams));
   streams_.resize(heard_.size());
-  places_.resize(heard_.size());
+  stream_members_.resize(heard_.size());
   Step open;
   for (open.stream = 0; open.stream < streams; ++open.stream) {
     open.member = open.stream % size;
@@ -109,7 +109,7 @@ Answer Side::Finish() {
   return answer;
 }
 
-// Who joined is known by its id from now on, who is gone as well.
+// Records the id of an added member, or the token of a login.
 void Side::Learn(const Message& message) {
   if (const auto* added = dynamic_cast<const MemberAddResponse*>(&message)) {
     normal_form_.Joined(added->member().id());
@@ -236,15 +236,15 @@ std::string Side::Reopen(const Step& step) {
   const auto client = etcdclient::MakeClient(options).value();
   const auto place = static_cast<std::size_t>(step.stream);
   streams_[place] = nullptr;
-  heard_[place] = Heard();
-  places_[place] = step.member;
+  heard_[place] = ReceivedEvents();
+  stream_members_[place] = step.member;
   auto stream = client->Open(etcdclient::kWatch, {});
   if (!stream.ok()) return name_ + ": " + stream.error().message;
   streams_[place] = std::move(*stream);
   return {};
 }
 
-bool Side::Tell(int stream, const WatchRequest& request) {
+bool Side::SendWatchRequest(int stream, const WatchRequest& request) {
   return streams_[static_cast<std::size_t>(stream)]->Write(request).ok();
 }
 
@@ -252,7 +252,7 @@ bool Side::Listen(int stream, Ms patience) {
   WatchResponse response;
   const auto read = streams_[static_cast<std::size_t>(stream)]->Next(response, patience);
   if (!read.ok() || *read != etcdclient::Stream::Read::kMessage) return false;
-  Heard& heard = heard_[static_cast<std::size_t>(stream)];
+  ReceivedEvents& heard = heard_[static_cast<std::size_t>(stream)];
   auto& entries = heard.by_watch[response.watch_id()];
   if (response.created() || response.canceled() || response.events().empty()) {
     normal_form_.Normalize(response);

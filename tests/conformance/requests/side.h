@@ -28,8 +28,8 @@ struct Answer {
   bool unavailable = false;                            // the cluster, or this machine, is too slow
 };
 
-// What one watch stream has heard and nobody has compared yet.
-struct Heard {
+// What one watch stream has received that is not yet compared.
+struct ReceivedEvents {
   std::map<std::int64_t, std::vector<std::string>> by_watch;
   std::map<std::int64_t, std::size_t> events;  // how many, since the start
   std::size_t controls = 0;                    // created and canceled, since the start
@@ -43,30 +43,30 @@ class Side {
   // One member for each program.
   Side(std::string name, const std::vector<std::string>& programs, const Shape& shape);
 
-  // Every member serves, the first one leads, and the streams are open. An explanation when not.
+  // Waits until all members serve, the first is leader, and the streams are open. Returns an error
+  // text, or "".
   std::string Begin(int streams);
   void Start(const Step& step);
   // Waits for the answer to the step that was started.
   Answer Finish();
 
-  // Everything that was written before is there on this member.
+  // Waits until this member has applied all earlier writes.
   void CatchUp(int member);
-  // Makes the member the leader, and waits until all know that. An explanation when that fails.
+  // Makes the member the leader, and waits until all members know. Returns an error text, or "".
   std::string Lead(int member);
-  // What each member holds: the keys' hash at this revision, users and roles. root's password is
-  // "root".
+  // Each member's data: the KV hash at this revision, users and roles. root's password is "root".
   std::vector<std::string> Contents(std::int64_t revision);
   // Waits until every member answers HashKV at this revision with the hash that its compaction
   // took.
   void AwaitCompaction(std::int64_t revision);
 
-  // Closes the stream and opens it for the user whom the step shows.
+  // Reopens the stream as the step's user.
   std::string Reopen(const Step& step);
-  int MemberOf(int stream) const { return places_[static_cast<std::size_t>(stream)]; }
-  bool Tell(int stream, const etcdserverpb::WatchRequest& request);
+  int MemberOf(int stream) const { return stream_members_[static_cast<std::size_t>(stream)]; }
+  bool SendWatchRequest(int stream, const etcdserverpb::WatchRequest& request);
   // Waits up to `patience` for one response; false: nothing came.
   bool Listen(int stream, Ms patience);
-  Heard& heard(int stream) { return heard_[static_cast<std::size_t>(stream)]; }
+  ReceivedEvents& heard(int stream) { return heard_[static_cast<std::size_t>(stream)]; }
 
   const std::string& name() const { return name_; }
   std::string Logs() const { return name_ + ":\n" + cluster_.Logs(); }
@@ -91,8 +91,8 @@ class Side {
   std::map<std::pair<int, std::string>, std::unique_ptr<PlainClient>> clients_;  // by holder
   std::map<int, std::string> tokens_;                                            // by login
   std::vector<std::unique_ptr<etcdclient::Stream>> streams_;
-  std::vector<Heard> heard_;
-  std::vector<int> places_;  // by stream: the member at which it is open
+  std::vector<ReceivedEvents> heard_;
+  std::vector<int> stream_members_;  // by stream: the member at which it is open
 
   // The step that was started.
   PlainClient* asked_ = nullptr;

@@ -14,7 +14,7 @@ namespace {
 const google::protobuf::Message& PrototypeFor(const std::string& path) {
   std::string name = path.substr(1);
   std::replace(name.begin(), name.end(), '/', '.');
-  etcdserverpb::RangeRequest::descriptor();  // the file is known from here on
+  etcdserverpb::RangeRequest::descriptor();  // registers the proto file
   const auto* method = google::protobuf::DescriptorPool::generated_pool()->FindMethodByName(name);
   CHECK(method != nullptr);
   return *google::protobuf::MessageFactory::generated_factory()->GetPrototype(

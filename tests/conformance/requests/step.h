@@ -15,11 +15,11 @@ struct Step {
   std::string path;  // "/etcdserverpb.KV/Put"
   // Ids of members are numbers from 1 on here, in the order in which they joined.
   std::shared_ptr<const google::protobuf::Message> request;
-  int member = 0;  // who is asked
-  // What the call shows about its user. A value "#7" stands for the token that login 7 got, which
-  // is another text on each side.
+  int member = 0;  // the member that receives the request
+  // The call's credentials. A value "#7" stands for the token from login 7, which differs between
+  // the two sides.
   Metadata metadata;
-  std::string holder;  // of the connection's certificate, where there is TLS
+  std::string holder;  // common name of the client certificate, with TLS
   int login = 0;       // Authenticate: the number of its token, from 1 on
   int stream = 0;      // watch requests: on which stream
   // A watch stream is reopened, for this user; without a request.

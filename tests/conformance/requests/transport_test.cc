@@ -1,5 +1,4 @@
-// What a client library hides: HTTP answers, and streams whose client sends no more. Real etcd and
-// ours side by side.
+// Compares etcd and Quorate below the client library: HTTP responses and half-closed streams.
 #include <gtest/gtest.h>
 
 #include <future>
@@ -48,7 +47,7 @@ class TransportTest : public testing::Test {
   net::EventLoop loop_{"client"};
 };
 
-TEST_F(TransportTest, HttpAnswersAreThoseOfEtcd) {
+TEST_F(TransportTest, HttpResponsesMatchEtcd) {
   for (const char* target :
        {"/health", "/health?serializable=true", "/livez", "/readyz/non_learner",
         "/livez/serializable_read?verbose", "/livez/nothing", "/nothing"}) {

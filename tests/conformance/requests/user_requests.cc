@@ -16,7 +16,7 @@ using google::protobuf::Message;
 const std::string kRootName = "root";
 const std::array<std::string, 4> kUsers = {kRootName, "u1", "u2", "u3"};
 const std::array<std::string, 4> kRoles = {kRootName, "r1", "r2", "r3"};
-const std::string kZero(1, '\0');  // as an end: everything from the key on
+const std::string kZero(1, '\0');  // as a range end: all keys from the start key on
 
 using Keys = std::pair<std::string, std::string>;
 // etcd sorts more than twelve permissions of a role in an unspecified order. Of ranges with the
@@ -35,31 +35,31 @@ const auto& Pick(RandomRequests& random, const List& list) {
 }
 
 // A zero byte is rejected only by Quorate.
-void TamePassword(const std::string& user, std::string* password) {
+void SanitizePassword(const std::string& user, std::string* password) {
   if (user == kRootName) *password = user;
   password->erase(std::remove(password->begin(), password->end(), '\0'), password->end());
 }
 
-// etcd leaves the names out of its lists that begin with this byte.
-void TameName(std::string* name) {
+// etcd omits names that begin with this byte from its lists.
+void SanitizeName(std::string* name) {
   if (name->starts_with('\xff')) name->insert(0, "r");
 }
 
 template <typename Request>
-void AskForward(Request* request) {
+void OrderBounds(Request* request) {
   const std::string& end = request->range_end();
   if (end.empty() || end == kZero || end > request->key()) return;
   request->set_range_end(request->key() + "z");
 }
 
-void AskForward(etcdserverpb::TxnRequest& txn) {
-  for (auto& compare : *txn.mutable_compare()) AskForward(&compare);
+void OrderBounds(etcdserverpb::TxnRequest& txn) {
+  for (auto& compare : *txn.mutable_compare()) OrderBounds(&compare);
   for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
     for (etcdserverpb::RequestOp& operation : *operations) {
-      if (operation.has_request_range()) AskForward(operation.mutable_request_range());
+      if (operation.has_request_range()) OrderBounds(operation.mutable_request_range());
       if (operation.has_request_delete_range())
-        AskForward(operation.mutable_request_delete_range());
-      if (operation.has_request_txn()) AskForward(*operation.mutable_request_txn());
+        OrderBounds(operation.mutable_request_delete_range());
+      if (operation.has_request_txn()) OrderBounds(*operation.mutable_request_txn());
     }
   }
 }
@@ -71,31 +71,31 @@ bool MayBeGranted(const authpb::Permission& permission) {
 
 }  // namespace
 
-void UserRequests::Tame(Message& message) {
+void UserRequests::Sanitize(Message& message) {
   if (auto* add = dynamic_cast<etcdserverpb::AuthUserAddRequest*>(&message)) {
-    TameName(add->mutable_name());
+    SanitizeName(add->mutable_name());
     if (add->name() == kRootName) add->clear_options();
-    TamePassword(add->name(), add->mutable_password());
+    SanitizePassword(add->name(), add->mutable_password());
   } else if (auto* change = dynamic_cast<etcdserverpb::AuthUserChangePasswordRequest*>(&message)) {
-    TamePassword(change->name(), change->mutable_password());
+    SanitizePassword(change->name(), change->mutable_password());
   } else if (auto* login = dynamic_cast<etcdserverpb::AuthenticateRequest*>(&message)) {
-    TamePassword("", login->mutable_password());
+    SanitizePassword("", login->mutable_password());
   } else if (auto* role = dynamic_cast<etcdserverpb::AuthRoleAddRequest*>(&message)) {
-    TameName(role->mutable_name());
+    SanitizeName(role->mutable_name());
   } else if (auto* grant = dynamic_cast<etcdserverpb::AuthRoleGrantPermissionRequest*>(&message)) {
     if (grant->has_perm() && !MayBeGranted(grant->perm())) grant->mutable_perm()->clear_key();
   }
 }
 
-void UserRequests::TameRanges(Message& message) {
+void UserRequests::SanitizeRanges(Message& message) {
   if (auto* range = dynamic_cast<etcdserverpb::RangeRequest*>(&message)) {
-    AskForward(range);
+    OrderBounds(range);
   } else if (auto* remove = dynamic_cast<etcdserverpb::DeleteRangeRequest*>(&message)) {
-    AskForward(remove);
+    OrderBounds(remove);
   } else if (auto* txn = dynamic_cast<etcdserverpb::TxnRequest*>(&message)) {
-    AskForward(*txn);
+    OrderBounds(*txn);
   } else if (auto* watch = dynamic_cast<etcdserverpb::WatchRequest*>(&message)) {
-    if (watch->has_create_request()) AskForward(watch->mutable_create_request());
+    if (watch->has_create_request()) OrderBounds(watch->mutable_create_request());
   }
 }
 
@@ -128,7 +128,7 @@ bool UserRequests::Sign(RandomRequests& random, const ObservedState& known, Step
     return false;
   }
   if (!known.auth) return false;
-  // Of the usual requests most are root's, so that they still do something.
+  // root makes most ordinary requests, so that they still have an effect.
   const bool root = random.Draw(10) < (known.shape.users ? 4 : 6);
   const std::string& user = root ? kRootName : Pick(random, kUsers);
   const auto login = known.logins.find(user);
@@ -146,7 +146,7 @@ bool UserRequests::Sign(RandomRequests& random, const ObservedState& known, Step
   return user == kRootName;
 }
 
-// Wrong ones, and those of a login that may be outdated.
+// Invalid tokens, and tokens that may be outdated.
 std::string UserRequests::OddToken(RandomRequests& random) const {
   static const std::array<std::string, 8> kWrong = {
       "", "x", "a.b.c", "abcdefghijklmnop.1", "Bearer x", "abcdefghijklmnop.x", ".", "bearer #1"};
@@ -197,7 +197,7 @@ UserRequests::MessagePtr UserRequests::Make(RandomRequests& random, const Observ
   return Boxed(etcdserverpb::AuthUserListRequest());
 }
 
-// One of the steps to authentication.
+// One of the steps that enable authentication.
 UserRequests::MessagePtr UserRequests::Enable(RandomRequests& random, std::string& path) {
   const auto dice = random.Draw(3);
   if (dice == 0) {
@@ -218,7 +218,7 @@ UserRequests::MessagePtr UserRequests::Enable(RandomRequests& random, std::strin
   return Boxed(etcdserverpb::AuthEnableRequest());
 }
 
-// What takes something away from users, and whether they count at all.
+// Requests that revoke access, or turn authentication on or off.
 UserRequests::MessagePtr UserRequests::MakeChange(RandomRequests& random,
                                                   const ObservedState& known, std::string& path) {
   const std::string& user = Pick(random, kUsers);

@@ -23,10 +23,10 @@ class UserRequests {
 
   MessagePtr Make(RandomRequests& random, const ObservedState& known, std::string& path);
   // Changes what would lock out root, or what only one side refuses.
-  static void Tame(google::protobuf::Message& message);
-  // Turns ranges around that end before they begin: which users may ask for them, etcd decides by
-  // the shape of its tree of permissions.
-  static void TameRanges(google::protobuf::Message& message);
+  static void Sanitize(google::protobuf::Message& message);
+  // Swaps the bounds of inverted ranges, for which etcd's permission check depends on the shape of
+  // its interval tree.
+  static void SanitizeRanges(google::protobuf::Message& message);
 
   // Chooses who makes the request. A user who has not logged in yet does that instead. Returns
   // whether it is certainly root.

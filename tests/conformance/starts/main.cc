@@ -1,7 +1,7 @@
-// quorate-starts: does a start that works with etcd work here, too?
+// quorate-starts: checks that Quorate starts with every configuration that etcd starts with.
 //
-// Draws ordinary flags, variables and configuration files from a seed, and starts etcd and
-// quorate-server with them; --help says more.
+// It generates typical flags, environment variables and configuration files from a seed, and starts
+// etcd and quorate-server with them. See --help.
 #include <atomic>
 #include <cstdio>
 #include <cstdlib>
@@ -20,14 +20,14 @@ namespace {
 
 constexpr const char* kUsage =
     "Usage: quorate-starts [--starts N] [--seed N] [--jobs N] [--show]\n\n"
-    "Starts etcd and quorate-server with the same random but ordinary flags, ETCD_* variables and\n"
-    "configuration files, and demands that both start with the same members, or both refuse.\n"
-    "Needs root, for networks of its own, and the etcd of deploy/local/parts.sh.\n\n"
-    "--starts N  setups to try (200)\n"
-    "--seed N    of the first one (1); the next ones count up\n"
-    "--jobs N    side by side (2)\n"
-    "--show      print each setup and what came of it\n\n"
-    "Exit code 0: they agree, 1: they do not, 2: it could not run.\n";
+    "Starts etcd and quorate-server with the same random but typical flags, ETCD_* variables and\n"
+    "configuration files. Both must start with the same members, or both must refuse to start.\n"
+    "Requires root, for network namespaces, and the etcd from deploy/local/parts.sh.\n\n"
+    "--starts N  number of configurations to try (200)\n"
+    "--seed N    seed of the first configuration (1); each further one uses the next seed\n"
+    "--jobs N    number of parallel jobs (2)\n"
+    "--show      print each configuration and its result\n\n"
+    "Exit code: 0 if the servers agree, 1 if they differ, 2 if the test could not run.\n";
 
 struct Arguments {
   std::uint64_t starts = 200;
@@ -62,7 +62,7 @@ Arguments Parse(int argc, char** argv) {
     } else if (flag == "--jobs") {
       settings.jobs = value;
     } else {
-      Refuse("there is no " + flag);
+      Refuse("unknown flag " + flag);
     }
   }
   return settings;
@@ -85,13 +85,14 @@ class Run {
                 static_cast<unsigned long long>(settings_.starts),
                 static_cast<unsigned long long>(refused_),
                 static_cast<unsigned long long>(differences_));
-    if (refused_ == settings_.starts && settings_.starts > 10) Refuse("nothing ever started");
+    if (refused_ == settings_.starts && settings_.starts > 10)
+      Refuse("no server started with any configuration");
     return differences_ == 0 ? 0 : 1;
   }
 
  private:
   void Work() {
-    if (!test::EnterOwnNetwork()) Refuse("a network namespace cannot be made; run it as root");
+    if (!test::EnterOwnNetwork()) Refuse("cannot create a network namespace; run as root");
     test::AddDefaultRoute("10.77.0.5");
     for (std::uint64_t i = 0; (i = next_++) < settings_.starts;) Try(settings_.seed + i);
   }
@@ -109,7 +110,7 @@ class Run {
     }
     if (difference.empty()) return;
     ++differences_;
-    std::printf("DIFFERENCE; to repeat it: %s --seed %llu --starts 1\n%s\n", program_.c_str(),
+    std::printf("DIFFERENCE; to reproduce: %s --seed %llu --starts 1\n%s\n", program_.c_str(),
                 static_cast<unsigned long long>(seed), difference.c_str());
     std::fflush(stdout);
   }

@@ -1,4 +1,4 @@
-// Settings: what people set on a member besides its addresses, with the values they write.
+// Settings: the member settings other than addresses, with typical values.
 #pragma once
 
 #include <span>
@@ -14,11 +14,11 @@ enum class Type { kText, kNumber, kBool, kDuration, kList };
 struct Setting {
   std::string_view flag;
   Type type;
-  // Durations as Go writes them; a file gets nanoseconds, which is all that etcd reads there.
+  // Durations are in Go syntax. A configuration file gets nanoseconds, the only form etcd reads.
   std::vector<std::string_view> values;
-  Parting parting = Parting::kNone;
+  Divergence divergence = Divergence::kNone;
   std::string_view why = {};
-  bool in_file = true;  // etcd has a key of this name
+  bool in_file = true;  // etcd's configuration file has a key of this name
 };
 
 std::span<const Setting> Settings();

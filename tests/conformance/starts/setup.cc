@@ -19,12 +19,12 @@ std::string VariableOf(std::string_view flag) {
   return name;
 }
 
-// How the settings reach the server.
+// How the settings are passed to the server.
 enum class Way { kFlags, kVariables, kBoth, kFile };
 
-class Drawing {
+class SetupGenerator {
  public:
-  explicit Drawing(std::uint64_t seed) : random_(seed) {}
+  explicit SetupGenerator(std::uint64_t seed) : random_(seed) {}
 
   Setup Run() {
     const std::uint64_t way = Below(10);
@@ -47,9 +47,9 @@ class Drawing {
     return items[Below(items.size())];
   }
 
-  void Part(Parting parting, std::string_view why) {
-    if (parting == Parting::kNone || setup_.parting != Parting::kNone) return;
-    setup_.parting = parting;
+  void NoteDivergence(Divergence divergence, std::string_view why) {
+    if (divergence == Divergence::kNone || setup_.divergence != Divergence::kNone) return;
+    setup_.divergence = divergence;
     setup_.why = why;
   }
 
@@ -60,7 +60,7 @@ class Drawing {
     Set("name", Type::kText, name_);
   }
 
-  // A URL of this port, as people write it.
+  // A URL for this port, in one of the common spellings.
   std::string Url(const std::string& host, int port) {
     return (Chance(3) ? "HTTP://" : "http://") + host + ":" + std::to_string(port);
   }
@@ -70,11 +70,12 @@ class Drawing {
                               "[::1]", "10.77.0.5"});
   }
 
-  // One URL, or that twice, or another port too; with or without blanks.
+  // One URL, the same URL twice, or URLs for two ports; with or without spaces.
   std::string List(const std::string& url, const std::string& host) {
     if (Chance(85)) return url;
     const std::string comma = Chance(50) ? "," : ", ";
-    if (way_ == Way::kFile) Part(Parting::kEtcdRefuses, "in a file etcd takes a URL twice for two");
+    if (way_ == Way::kFile)
+      NoteDivergence(Divergence::kEtcdRefuses, "in a file, etcd counts a repeated URL twice");
     return url + comma + (Chance(40) ? url : Url(host, 12379 + static_cast<int>(Below(9))));
   }
 
@@ -96,15 +97,17 @@ class Drawing {
     }
     const bool is_default = name_.empty() || name_ == "default";
     if (advertised.empty() || Chance(40)) {
-      // etcd fills --initial-cluster from what is advertised only for members that have a name.
+      // etcd derives --initial-cluster from the advertised URLs only if the member has a name.
       const bool changed = !advertised.empty() || host == "0.0.0.0";
       if (is_default && changed) {
-        Part(Parting::kEtcdRefuses, "a member without --name forgets its own URLs in etcd");
+        NoteDivergence(Divergence::kEtcdRefuses,
+                       "without --name, etcd ignores the member's own URLs");
       }
       return;
     }
     if (host == "0.0.0.0" && advertised.ends_with("://localhost:2380")) {
-      Part(Parting::kEtcdRefuses, "etcd replaces localhost although --initial-cluster names it");
+      NoteDivergence(Divergence::kEtcdRefuses,
+                     "etcd replaces localhost although --initial-cluster names it");
     }
     DrawCluster(advertised);
   }
@@ -160,10 +163,10 @@ class Drawing {
     if (way_ == Way::kFile && !setting.in_file) return;
     const std::string value(Pick(setting.values));
     if (!Set(setting.flag, setting.type, value)) return;
-    Part(setting.parting, setting.why);
+    NoteDivergence(setting.divergence, setting.why);
   }
 
-  // What stands in an environment besides settings.
+  // Adds environment variables that are not settings.
   void DrawSurroundings() {
     if (Chance(10)) setup_.environment["ETCD_VERSION"] = "3.6.14";
     if (Chance(5)) setup_.environment["ETCD_PORT"] = "tcp://10.0.0.1:2379";
@@ -173,9 +176,9 @@ class Drawing {
     if (Chance(10)) setup_.arguments.emplace_back("--data-dir=void");
   }
 
-  // False: the flag has a value already.
+  // Returns false if the flag already has a value.
   bool Set(std::string_view flag, Type type, const std::string& value) {
-    // One of two spellings, and either a gate or the flag that was there before it.
+    // A setting may have two spellings, or both a feature gate and an older flag.
     std::string plain(flag);
     if (plain.starts_with("experimental-")) plain = plain.substr(13);
     if (flag.starts_with("experimental-") && type == Type::kBool) plain = "feature-gates";
@@ -220,7 +223,8 @@ class Drawing {
         value.find_first_of("*:,#") == std::string::npos || value.starts_with("http:");
     if (plain && !value.empty() && Chance(50)) {
       const bool is_number = value.find_first_not_of("0123456789") == std::string::npos;
-      if (is_number) Part(Parting::kEtcdRefuses, "etcd takes no number for a text");
+      if (is_number)
+        NoteDivergence(Divergence::kEtcdRefuses, "etcd rejects a number where it expects a string");
       return value;
     }
     return Chance(50) ? "'" + value + "'" : "\"" + value + "\"";
@@ -276,7 +280,7 @@ std::string Setup::ToString() const {
 }
 
 Setup Draw(std::uint64_t seed) {
-  return Drawing(seed).Run();
+  return SetupGenerator(seed).Run();
 }
 
 }  // namespace quorate::starts

@@ -1,7 +1,7 @@
-// Setup: one way in which a person might start a member, drawn from a seed.
+// Setup: one member configuration, generated from a seed.
 //
-// settings.cc lists what can be drawn. The same seed gives the same setup; etcd and quorate-server
-// get it word for word.
+// settings.cc lists the possible values. The same seed gives the same setup, and etcd and
+// quorate-server receive it unchanged.
 #pragma once
 
 #include <cstdint>
@@ -12,24 +12,24 @@
 namespace quorate::starts {
 
 // Known, documented differences between the two servers.
-enum class Parting {
+enum class Divergence {
   kNone,
-  kEtcdRefuses  // we start
+  kEtcdRefuses  // only Quorate starts
 };
 
 struct Setup {
   std::vector<std::string> arguments;
   std::map<std::string, std::string> environment;
-  std::string file;                      // of --config-file c.yml; its bytes
-  std::vector<std::string> directories;  // that are there beforehand
+  std::string file;                      // content of --config-file c.yml
+  std::vector<std::string> directories;  // created before the start
   std::vector<std::string> peer_hosts;   // where the peer port may answer
   int peer_port = 2380;
   int client_port = 2379;
   std::size_t members = 1;  // of the initial cluster
-  Parting parting = Parting::kNone;
-  std::string why;  // of the parting
+  Divergence divergence = Divergence::kNone;
+  std::string why;  // the reason for the known difference
 
-  // As a person would type it, for a report.
+  // Formats the setup as shell commands, for a report.
   std::string ToString() const;
 };
 

@@ -20,7 +20,7 @@ namespace quorate::starts {
 namespace {
 
 constexpr std::array<const char*, 3> kHosts = {"127.0.0.1", "::1", "10.77.0.5"};
-// Starts take less than a second; one that waits for names or members has nobody to wait for.
+// A start takes less than a second, unless it waits for DNS names or peers, which never appear.
 constexpr auto kPatience = std::chrono::seconds(20);
 
 int Connect(const std::string& host, int port) {
@@ -39,7 +39,7 @@ int Connect(const std::string& host, int port) {
   return -1;
 }
 
-// The body of GET http://host:port/path; empty when nobody answers with 200.
+// Returns the body of GET http://host:port/path, or "" unless the status is 200.
 std::string Get(const std::string& host, int port, const std::string& path) {
   const int descriptor = Connect(host, port);
   if (descriptor < 0) return "";
@@ -63,8 +63,8 @@ std::string Join(const std::vector<std::string>& parts) {
   return out;
 }
 
-// The members as lines, once there are as many as the flags name and a lone one has said where its
-// clients are; empty before.
+// Returns one line per member. It is empty until all members named by the flags are listed and, in
+// a single-member cluster, the member has published its client URLs.
 std::string MembersOf(const Setup& setup) {
   for (const char* host : kHosts) {
     const auto members = server::membership::ParseMembers(Get(host, setup.peer_port, "/members"));
@@ -80,7 +80,7 @@ std::string MembersOf(const Setup& setup) {
   return "";
 }
 
-// A lone member serves clients; one of several would need the others for that.
+// Only a single-member cluster serves clients; a larger one would need its other members.
 std::string ReachedAt(const Setup& setup) {
   if (setup.members > 1) return "";
   std::string reached;
@@ -93,7 +93,7 @@ std::string ReachedAt(const Setup& setup) {
   return reached;
 }
 
-// The last lines of a log, without what would fill the screen.
+// Returns the last lines of a log, shortened for display.
 std::string Tail(const std::string& log) {
   constexpr std::size_t kBytes = 1500;
   return log.size() <= kBytes ? log : "...\n" + log.substr(log.size() - kBytes);
@@ -103,7 +103,7 @@ std::string Describe(const char* who, const Outcome& outcome) {
   std::string out = std::string(who) + (outcome.started ? " started" : " did not start");
   if (outcome.exit >= 0) out += " (exit code " + std::to_string(outcome.exit) + ")";
   out += "\n" + outcome.members;
-  if (outcome.started) return out + "answers clients at: " + outcome.reached + "\n";
+  if (outcome.started) return out + "serves clients at: " + outcome.reached + "\n";
   return out + Tail(outcome.log) + "\n";
 }
 
@@ -146,7 +146,7 @@ Outcome Start(const std::string& program, const Setup& setup) {
 }
 
 std::string Compare(const Setup& setup, const Outcome& etcd, const Outcome& ours) {
-  if (!etcd.started && ours.started && setup.parting == Parting::kEtcdRefuses) return "";
+  if (!etcd.started && ours.started && setup.divergence == Divergence::kEtcdRefuses) return "";
   if (etcd.started == ours.started && etcd.members == ours.members &&
       etcd.reached == ours.reached) {
     return "";

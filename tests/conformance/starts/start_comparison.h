@@ -3,7 +3,7 @@
 // Both start, or both refuse; and where both start, the peer port reports the same members with the
 // same names, URLs and ids, and clients reach both at the same addresses.
 //
-// Thread: one, in a network of its own (support/network.h) that has the address 10.77.0.5.
+// Thread: one, in its own network namespace (support/network.h) with the address 10.77.0.5.
 #pragma once
 
 #include <string>
@@ -14,9 +14,9 @@ namespace quorate::starts {
 
 struct Outcome {
   bool started = false;
-  int exit = -1;        // when it ended by itself
+  int exit = -1;        // the exit code, if it exited by itself
   std::string members;  // one line each
-  std::string reached;  // addresses at which clients are answered
+  std::string reached;  // addresses that serve clients
   std::string log;
 };
 

@@ -42,7 +42,7 @@ TEST(DurationTest, IsExactToTheNanosecond) {
   EXPECT_EQ(*ParseDuration("9223372036854775807ns"), nanoseconds::max());
 }
 
-TEST(DurationTest, RefusesWhatIsNoDuration) {
+TEST(DurationTest, RejectsInvalidDurations) {
   for (const char* text : {"", "5", "s", ".s", ".", "5 s", " 5s", "5s ", "5x", "5d", "1..5s",
                            "1.2.3s", "1e3s", "0x1s", "00", "1m30", "5S"}) {
     EXPECT_EQ(ParseDuration(text).error().message,
@@ -51,8 +51,8 @@ TEST(DurationTest, RefusesWhatIsNoDuration) {
   }
 }
 
-// The server took "nans" for the smallest number of 64 bits.
-TEST(DurationTest, RefusesSignsAndWordsThatAreNumbersToC) {
+// The server used to parse "nans" as the smallest 64-bit integer.
+TEST(DurationTest, RejectsSignsAndWordsThatCParsesAsNumbers) {
   for (const char* text : {"-5s", "+5s", "-0", "-", "nans", "nan", "infs", "inf"}) {
     EXPECT_FALSE(ParseDuration(text).ok()) << text;
   }

@@ -14,7 +14,7 @@ TEST(JsonNestingTest, ThirtyTwoLevelsAreAllowed) {
   EXPECT_FALSE(CheckNesting(R"({"a":)" + std::string(32, '[')).ok());
 }
 
-TEST(JsonNestingTest, BracketsInTextsDoNotNest) {
+TEST(JsonNestingTest, BracketsInStringsDoNotCount) {
   EXPECT_TRUE(CheckNesting(R"({"a":"\"[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[[["})").ok());
   EXPECT_TRUE(CheckNesting("[[]" + std::string(500, ' ') + ",[]]").ok());
 }

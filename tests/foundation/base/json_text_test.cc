@@ -13,7 +13,7 @@ TEST(JsonTextTest, BrokenTextIsReplacedNotThrown) {
   EXPECT_EQ(DumpJson(nlohmann::ordered_json("a\xff")), "\"a\xEF\xBF\xBD\"");
 }
 
-TEST(JsonTextTest, ATextThatIsNoJsonIsDiscarded) {
+TEST(JsonTextTest, InvalidJsonIsDiscarded) {
   EXPECT_TRUE(ParseJson("{\"a\":").is_discarded());
   EXPECT_TRUE(ParseJson("").is_discarded());
   EXPECT_EQ(ParseJson("{\"a\":1}")["a"], 1);

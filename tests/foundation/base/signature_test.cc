@@ -24,7 +24,7 @@ TEST(SignatureTest, Base64HasTwoAlphabets) {
   EXPECT_EQ(DecodeBase64("+/8A!Q=="), std::nullopt);
 }
 
-TEST(SignatureTest, ATextThatIsNoKeyIsRefusedWithoutBeingShown) {
+TEST(SignatureTest, AnInvalidKeyIsRejectedWithoutBeingPrinted) {
   const auto refused = SignRs256("my secret", "text");
   ASSERT_FALSE(refused.ok());
   EXPECT_EQ(refused.error().message, "the private key is not an RSA key in PEM form");

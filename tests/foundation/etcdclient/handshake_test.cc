@@ -56,7 +56,7 @@ TEST_F(HandshakeTest, FailsIfTheServerRejectsTheClient) {
   }
 }
 
-TEST_F(HandshakeTest, AServerThatIsGoneIsNoHandshakeFailure) {
+TEST_F(HandshakeTest, AnUnreachableServerIsNotAHandshakeFailure) {
   Serve("TLS1.3");
   server_.reset();
   EXPECT_FALSE(FailsInHandshake(FilesOf(ours_)));

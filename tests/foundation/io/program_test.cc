@@ -8,7 +8,7 @@ namespace {
 using std::chrono::milliseconds;
 using ::testing::HasSubstr;
 
-std::string MistakeOf(const ProgramOptions& call) {
+std::string RunErrorOf(const ProgramOptions& call) {
   const auto output = RunProgram(call);
   return output.ok() ? "" : output.error().message;
 }
@@ -23,7 +23,7 @@ TEST(ProgramTest, PassesArgumentsWithoutAShell) {
   EXPECT_EQ(RunProgram({.argv = {"printf", "%s|", "$HOME;  id", "*"}}).value(), "$HOME;  id|*|");
 }
 
-TEST(ProgramTest, ItHasOurVariablesAndItsOwnButNoInput) {
+TEST(ProgramTest, GetsInheritedAndExtraVariablesButNoStdin) {
   EXPECT_EQ(
       RunProgram({.argv = {"sh", "-c", "cat; echo $K-${PATH:+set}"}, .variables = {{"K", "v"}}})
           .value(),
@@ -31,20 +31,20 @@ TEST(ProgramTest, ItHasOurVariablesAndItsOwnButNoInput) {
 }
 
 TEST(ProgramTest, AFailureNamesTheProgramAndNotItsArguments) {
-  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "echo secret; exit 3"}}), "sh exited with code 3");
-  EXPECT_EQ(MistakeOf({.argv = {"sh", "-c", "kill -9 $$"}}), "sh was killed by signal 9");
-  EXPECT_EQ(MistakeOf({.argv = {"no-such-program", "secret"}}),
+  EXPECT_EQ(RunErrorOf({.argv = {"sh", "-c", "echo secret; exit 3"}}), "sh exited with code 3");
+  EXPECT_EQ(RunErrorOf({.argv = {"sh", "-c", "kill -9 $$"}}), "sh was killed by signal 9");
+  EXPECT_EQ(RunErrorOf({.argv = {"no-such-program", "secret"}}),
             "no-such-program cannot be started: No such file or directory");
-  EXPECT_EQ(MistakeOf({.argv = {"cat", "/dev/zero"}, .bytes_max = 10}),
+  EXPECT_EQ(RunErrorOf({.argv = {"cat", "/dev/zero"}, .bytes_max = 10}),
             "cat printed more than 10 bytes");
 }
 
 TEST(ProgramTest, ItIsKilledWhenItTakesTooLong) {
   const auto begin = std::chrono::steady_clock::now();
-  EXPECT_EQ(MistakeOf({.argv = {"sleep", "60"}, .timeout = milliseconds(50)}),
+  EXPECT_EQ(RunErrorOf({.argv = {"sleep", "60"}, .timeout = milliseconds(50)}),
             "sleep did not exit within 50ms");
   EXPECT_THAT(
-      MistakeOf({.argv = {"sh", "-c", "exec >&-; exec sleep 60"}, .timeout = milliseconds(50)}),
+      RunErrorOf({.argv = {"sh", "-c", "exec >&-; exec sleep 60"}, .timeout = milliseconds(50)}),
       HasSubstr("did not exit"))
       << "it prints nothing any more, but runs on";
   EXPECT_LT(std::chrono::steady_clock::now() - begin, std::chrono::seconds(30));

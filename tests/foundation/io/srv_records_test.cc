@@ -25,7 +25,7 @@ TEST(SrvRecordsTest, ComeInTheOrderInWhichTheyShouldBeUsed) {
 }
 
 // 15 of these records are about as much as a datagram of 512 bytes holds.
-TEST(SrvRecordsTest, AnAnswerMayHaveMany) {
+TEST(SrvRecordsTest, AResponseMayHaveManyRecords) {
   std::vector<NameServer::Srv> many;
   many.reserve(15);
   for (std::uint16_t i = 0; i < 15; ++i) many.push_back({"m" + std::to_string(i) + ".example", i});

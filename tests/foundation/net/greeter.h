@@ -1,4 +1,4 @@
-// Greeter: a server that sends the same bytes to everybody who connects, and nothing after them.
+// Greeter: a server that sends fixed bytes on every new connection, and nothing else.
 #pragma once
 
 #include <memory>
@@ -46,8 +46,8 @@ class Greeter final : ConnectionHandler {
   std::unique_ptr<Listener> listener_;
 };
 
-// The first frame of an HTTP/2 server. It says how many bytes a frame may have; fewer than 16,384
-// are illegal.
+// The first frame of an HTTP/2 server. It sets the maximum frame size; values below 16,384 are
+// illegal.
 inline std::string SettingsWithFrameSize(char bytes) {
   const std::string head("\0\0\x06\x04\0\0\0\0\0\0\x05\0\0\0", 14);
   return head + bytes;

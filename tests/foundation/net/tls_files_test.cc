@@ -80,7 +80,7 @@ std::string KeyText(EVP_PKEY* key, Form form) {
   return TextOf(bio.get());
 }
 
-// A list that revokes one certificate. The server does not check its signature, as etcd.
+// A CRL that revokes one certificate. Like etcd, the server does not check its signature.
 std::string RevocationListOf(const std::string& certificate_pem, bool der) {
   const tls::BioHandle in(BIO_new_mem_buf(certificate_pem.data(), -1));
   const tls::CertificateHandle certificate(PEM_read_bio_X509(in.get(), nullptr, nullptr, nullptr));
@@ -116,7 +116,7 @@ void Greet(const std::shared_ptr<http::HttpExchange>& exchange) {
   exchange->Respond({200, {}, "hello"});
 }
 
-// "ok", or why a client that trusts the CA file gets no answer from such a server.
+// Returns "ok", or why a client that trusts the CA file cannot connect to such a server.
 std::string Try(const tls::TlsServerOptions& server, const std::string& ca_file) {
   const auto made = tls::TlsServer::Make(server);
   if (!made.ok()) return made.error().message;
@@ -134,7 +134,7 @@ tls::TlsServerOptions ServerOf(const std::string& certificate, const std::string
   return options;
 }
 
-TEST(TlsFilesTest, AnyKindOfKeyServes) {
+TEST(TlsFilesTest, EveryKeyTypeWorks) {
   const TempFolder folder;
   for (const char* kind : {"RSA", "EC", "ED25519"}) {
     const tls::KeyHandle key = NewKey(kind);
@@ -161,7 +161,7 @@ std::string Utf16(const std::string& text) {
   return wide;
 }
 
-TEST(TlsFilesTest, FilesMayBeSavedAsPeopleSaveThem) {
+TEST(TlsFilesTest, AcceptsCommonFileFormatVariations) {
   const Certificates files;
   const TempFolder& folder = files.folder();
   const std::string certificate = test::ContentOf(folder.File("server.pem"));
@@ -193,7 +193,7 @@ TEST(TlsFilesTest, FilesMayBeSavedAsPeopleSaveThem) {
   EXPECT_EQ(Try(ServerOf(both, with_parameters), folder.File("ca.pem")), "ok");
 }
 
-TEST(TlsFilesTest, AnErrorNamesTheFileTheReasonAndTheCure) {
+TEST(TlsFilesTest, AnErrorNamesTheFileTheReasonAndTheFix) {
   const Certificates files;
   const TempFolder& folder = files.folder();
   const std::string certificate = folder.File("server.pem");
@@ -242,7 +242,7 @@ TEST(TlsFilesTest, MissingOrConflictingOptionsGiveEtcdsErrors) {
 }
 
 // Go trusts whatever the CA file holds, so clusters run with the issuing CA alone.
-TEST(TlsFilesTest, TheChainMayBeginAtTheRootOrAtAnIssuerInBetween) {
+TEST(TlsFilesTest, TrustsARootOrAnIntermediateCa) {
   const TempFolder folder;
   const tls::PemPair root =
       tls::MakeCertificate({.common_name = "root", .organization = "", .hosts = {}, .is_ca = true})
@@ -279,7 +279,7 @@ TEST(TlsFilesTest, ClientsOfEveryCaInTheBundleAreAdmitted) {
 }
 
 // A kubelet replaces a mounted Secret by moving one symbolic link.
-TEST(TlsFilesTest, ASecretThatIsReplacedByItsLinkIsServed) {
+TEST(TlsFilesTest, ReloadsASecretAfterItsSymlinkIsSwapped) {
   Certificates files;
   const TempFolder mount;
   const auto put = [&](const std::string& version) {
@@ -319,7 +319,7 @@ TEST(TlsFilesTest, ADamagedRenewalIsReportedAndTheOldFilesStayInUse) {
   EXPECT_TRUE(harness.Get("/").ok());
 }
 
-TEST(TlsFilesTest, ACertificateThatHasExpiredReplacesNoneThatIsValid) {
+TEST(TlsFilesTest, AnExpiredCertificateDoesNotReplaceAValidOne) {
   const TempFolder folder;
   const auto save = [&](std::chrono::hours validity) {
     const tls::PemPair pair = tls::MakeCertificate({.common_name = "old",
@@ -339,7 +339,7 @@ TEST(TlsFilesTest, ACertificateThatHasExpiredReplacesNoneThatIsValid) {
   EXPECT_TRUE(test::WaitFor(
       [&] { return server->files().refused.find("expired on 20") != std::string::npos; }));
   EXPECT_GT(server->files().not_after, std::chrono::system_clock::now());
-  // At the start there is no better one, and clients may not look at the date.
+  // At startup there is no better certificate, and clients might not check the date.
   EXPECT_TRUE(tls::TlsServer::Make(server->options()).ok());
 }
 

@@ -1,5 +1,5 @@
-// What clients send to log in and to be known: tokens of both kinds, base64, password hashes; the
-// flag --auth-token; and rows of users and roles as a snapshot may bring them.
+// Fuzzes authentication input: simple and signed tokens, base64, password hashes, the --auth-token
+// flag, and user and role rows from a snapshot.
 #include "foundation/base/base64.h"
 #include "foundation/base/check.h"
 #include "server/auth/auth_store.h"
@@ -21,7 +21,7 @@ const SigningKey& Key() {
   return key;
 }
 
-// Claims of any shape behind a valid signature; and what was read can be written again.
+// Arbitrary claims with a valid signature. Claims that parse must also serialize.
 void SignedClaims(std::string_view claims) {
   const std::string text =
       EncodeBase64(R"({"alg":"HS256"})", Base64::kUrl) + '.' + EncodeBase64(claims, Base64::kUrl);
@@ -81,7 +81,7 @@ FUZZ_TARGET(auth) {
       (void)ParseTokenOptions(text, std::chrono::seconds(300));
       return;
     default:
-      // Not the costs of real hashes, each of which takes its time.
+      // Skip realistic bcrypt costs, which are slow.
       if (text.size() < 60) CHECK(!PasswordMatches("secret", text));
       return;
   }

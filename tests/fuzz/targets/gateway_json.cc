@@ -1,5 +1,5 @@
-// The bodies that people send to the JSON gateway: the first letter chooses the message, the rest
-// is the body.
+// Fuzzes JSON gateway request bodies. The first byte selects the message type, and the rest is the
+// body.
 #include <google/protobuf/util/message_differencer.h>
 
 #include <memory>
@@ -32,7 +32,7 @@ const Message& TypeOf(char choice) {
   }
 }
 
-// What was accepted is a message, and its own JSON means the same.
+// Accepted input must be a valid message that survives a JSON round trip.
 void Read(const std::string& json, const Message& type) {
   const auto bytes = MessageFromJson(json, *type.GetDescriptor(), kBytesMax);
   if (!bytes.ok()) return;

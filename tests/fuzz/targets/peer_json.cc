@@ -1,5 +1,5 @@
-// What a stranger can ask of the peer port in JSON, what stands in a member's place can answer, and
-// the file that a member remembers the others by.
+// Fuzzes the JSON requests and responses of the peer port, and the file in which a member records
+// its peers.
 #include "server/guard/peer_json.h"
 
 #include "foundation/base/check.h"

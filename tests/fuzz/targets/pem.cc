@@ -1,4 +1,4 @@
-// The files of TLS: certificates, keys and revocation lists in PEM.
+// Fuzzes TLS files: certificates, keys and revocation lists in PEM.
 #include "foundation/base/check.h"
 #include "foundation/tls/pem_file.h"
 #include "tests/fuzz/target.h"

@@ -1,5 +1,5 @@
-// What a caller without a user, a user without rights and root get from each method while
-// authentication is on.
+// What each method returns to an anonymous caller, a user without permissions and root, with
+// authentication enabled.
 #include <google/protobuf/text_format.h>
 #include <unistd.h>
 
@@ -72,9 +72,9 @@ class AccessTest : public testing::Test {
     EXPECT_TRUE(!stream_->sent.empty() && response.ParseFromString(stream_->sent.front()));
     return response;
   }
-  // What a stream with this one message ends with; "open": it goes on.
-  std::string Tell(const std::string& path, const google::protobuf::Message& message,
-                   const std::string& token) {
+  // Sends one message on a stream and returns its final status, or "open".
+  std::string SendOnStream(const std::string& path, const google::protobuf::Message& message,
+                           const std::string& token) {
     Open(path, token);
     stream_->on_message(message.SerializeAsString());
     member_.node.Run();
@@ -178,7 +178,7 @@ std::vector<Row> Rows() {
   return rows;
 }
 
-TEST_F(AccessTest, EachMethodAsksForTheUserThatItNeeds) {
+TEST_F(AccessTest, EachMethodRequiresTheRightUser) {
   const std::string nobody = member_.Login("nobody");
   const std::vector<Row> rows = Rows();
   const auto ask = [this](const Row& row, const std::string& token) {
@@ -190,7 +190,7 @@ TEST_F(AccessTest, EachMethodAsksForTheUserThatItNeeds) {
     EXPECT_EQ(ask(row, nobody), row.without_rights);
     EXPECT_EQ(ask(row, "nonsense"), kBadToken);
   }
-  // What root does changes the member, so each method gets one of its own.
+  // root's calls change the member, so each method gets a new member.
   for (const Row& row : rows) {
     SCOPED_TRACE(row.path + (" " + row.request->ShortDebugString()));
     WholeMember member;
@@ -208,7 +208,7 @@ TEST_F(AccessTest, EachMethodAsksForTheUserThatItNeeds) {
   }
 }
 
-TEST_F(AccessTest, AUserMayDoWhatHisRoleAllowsAndNothingElse) {
+TEST_F(AccessTest, AUserMayDoOnlyWhatItsRoleAllows) {
   const std::string alice = member_.Login("alice");
   EXPECT_EQ(Put("a", 0, alice), kOk);
   EXPECT_EQ(Put("b", 0, alice), kDenied);
@@ -236,7 +236,7 @@ TEST_F(AccessTest, APermissionCountsAtAnyDepthOfATransaction) {
 
 // In a mixed cluster every Quorate member refused this transaction, and a member of etcd, which had
 // left out the range before it checked the user, put the key (etcd-io/etcd#18667).
-TEST_F(AccessTest, ATransactionThatMayNotReadDoesNotComeIntoTheLog) {
+TEST_F(AccessTest, ATransactionWithoutReadPermissionIsNotProposed) {
   const std::string alice = member_.Login("alice");
   const char* const txn =
       "success { request_range { key: 'b' } } success { request_put { key: 'a' } }";
@@ -249,7 +249,7 @@ TEST_F(AccessTest, ATransactionThatMayNotReadDoesNotComeIntoTheLog) {
 }
 
 // GHSA-xg4h-6gfc-h4m8: a watch to the end of all keys was checked as a watch of one key.
-TEST_F(AccessTest, AWatchNeedsTheRightToAllItsKeys) {
+TEST_F(AccessTest, AWatchNeedsPermissionForAllItsKeys) {
   const std::string alice = member_.Login("alice");
   for (const std::string& end : {std::string(1, '\0'), std::string("b"), std::string("a\1")}) {
     const WatchResponse refused = Watch("a", end, alice);
@@ -274,24 +274,24 @@ TEST_F(AccessTest, AWatchWithoutAUserIsRejectedWithEtcdsMessage) {
             "rpc error: code = Unauthenticated desc = etcdserver: invalid auth token");
 }
 
-// CVE-2026-33413: calls for leases asked for no user.
-TEST_F(AccessTest, OnlyWhoMayWriteItsKeysRenewsALease) {
+// CVE-2026-33413: lease calls did not require authentication.
+TEST_F(AccessTest, RenewingALeaseNeedsWritePermissionForItsKeys) {
   const auto renew = Make<LeaseKeepAliveRequest>("ID: 2");
   const std::string path = "/etcdserverpb.Lease/LeaseKeepAlive";
-  EXPECT_EQ(Tell(path, renew, ""), kEmpty);
-  EXPECT_EQ(Tell(path, renew, member_.Login("alice")), kDenied);
-  EXPECT_EQ(Tell(path, renew, member_.Login("root")), "open");
+  EXPECT_EQ(SendOnStream(path, renew, ""), kEmpty);
+  EXPECT_EQ(SendOnStream(path, renew, member_.Login("alice")), kDenied);
+  EXPECT_EQ(SendOnStream(path, renew, member_.Login("root")), "open");
   EXPECT_EQ(stream_->sent.size(), 1U);
 }
 
 TEST_F(AccessTest, OnlyRootTakesASnapshot) {
   const std::string path = "/etcdserverpb.Maintenance/Snapshot";
-  EXPECT_EQ(Tell(path, SnapshotRequest(), ""), kEmpty);
-  EXPECT_EQ(Tell(path, SnapshotRequest(), member_.Login("alice")), kDenied);
-  EXPECT_EQ(Tell(path, SnapshotRequest(), member_.Login("root")), "open");
+  EXPECT_EQ(SendOnStream(path, SnapshotRequest(), ""), kEmpty);
+  EXPECT_EQ(SendOnStream(path, SnapshotRequest(), member_.Login("alice")), kDenied);
+  EXPECT_EQ(SendOnStream(path, SnapshotRequest(), member_.Login("root")), "open");
 }
 
-// The order in which two faults of one call are found is part of the answer.
+// When a call has two errors, which one is reported is part of the API.
 TEST_F(AccessTest, ABadRequestIsNoticedBeforeABadToken) {
   EXPECT_EQ(Put("", 0, "nonsense"), "etcdserver: key is not provided");
   EXPECT_EQ(member_.Call("/etcdserverpb.KV/Range", RangeRequest(), "nonsense"),
@@ -300,7 +300,7 @@ TEST_F(AccessTest, ABadRequestIsNoticedBeforeABadToken) {
             "etcdserver: given member URLs are invalid");
 }
 
-// A client used its token at another member than the one that gave it, and was refused there.
+// Regression: a token was refused by a member other than the one that issued it.
 TEST_F(AccessTest, ATokenOfAnEntryThatIsNotAppliedYetIsAwaited) {
   const LogIndex entry = member_.node.status().applied + 1;
   member_.node.before_read = [&] {
@@ -319,7 +319,7 @@ TEST_F(AccessTest, ATokenOfAnEntryThatIsNotAppliedYetIsAwaited) {
   loop.Stop();
 }
 
-// A client kept using an expired token for hours, and each call was a line in the log.
+// Regression: a client used an expired token for hours, and every call was logged.
 TEST_F(AccessTest, ManyBadTokensAreAFewLinesInTheLog) {
   std::string path = testing::TempDir() + "access_test_XXXXXX";
   close(mkstemp(path.data()));
@@ -332,8 +332,8 @@ TEST_F(AccessTest, ManyBadTokensAreAFewLinesInTheLog) {
   EXPECT_EQ(lines, 10);
 }
 
-// Lock asks KV for its client.
-TEST_F(AccessTest, ALockNeedsTheRightToItsKeys) {
+// Lock calls KV on behalf of its client.
+TEST_F(AccessTest, ALockNeedsPermissionForItsKeys) {
   const auto request = Make<v3lockpb::LockRequest>("name: 'jobs' lease: 2");
   const auto lock = [&](const std::string& token) {
     return member_.Call("/v3lockpb.Lock/Lock", request, token);
@@ -343,7 +343,7 @@ TEST_F(AccessTest, ALockNeedsTheRightToItsKeys) {
   EXPECT_EQ(lock(member_.Login("root")), kOk);
 }
 
-TEST_F(AccessTest, ACertificateNamesItsUserWhenClientsMustHaveOne) {
+TEST_F(AccessTest, ACertificateIdentifiesTheUserWithClientCertAuth) {
   const auto put = [this](const std::string& name = "alice") {
     const auto call = std::make_shared<TestCall>("/etcdserverpb.KV/Put",
                                                  Make<PutRequest>("key: 'a'").SerializeAsString());
@@ -357,8 +357,8 @@ TEST_F(AccessTest, ACertificateNamesItsUserWhenClientsMustHaveOne) {
   EXPECT_EQ(put(""), kDenied) << "a certificate without a name is somebody without rights";
 }
 
-// Such a certificate granted leases, listed the members and wrote empty transactions to the log.
-TEST_F(AccessTest, ACertificateWhoseNameIsNoUserOpensNothing) {
+// Regression: such a certificate could grant leases, list members and propose empty transactions.
+TEST_F(AccessTest, ACertificateOfAnUnknownUserGrantsNoAccess) {
   member_.context.limits.client_cert_auth = true;
   const auto refused = [this](const std::string& name, const std::string& path,
                               const google::protobuf::Message& request) {
@@ -382,7 +382,7 @@ TEST_F(AccessTest, ACertificateWhoseNameIsNoUserOpensNothing) {
   EXPECT_EQ(Txn("", ""), kEmpty);
 }
 
-// A put of a caller without any right raised the alarm, and then root could not write.
+// Regression: a put without permission raised the alarm, which then blocked root's writes.
 TEST_F(AccessTest, OnlyACallerWhoMayWriteRaisesTheNoSpaceAlarm) {
   const std::string alice = member_.Login("alice");
   member_.context.applier->quota().SetDiskScarce(true);
@@ -436,7 +436,7 @@ TEST_F(LoginTest, ManyFailuresAreAFewShortLinesInTheLog) {
   EXPECT_LT(text.size(), 10'000U);
 }
 
-// A watch of etcd's Go client ended for good when its login met a change of the leader.
+// Regression: a watch of etcd's Go client failed permanently if the leader changed during login.
 TEST_F(LoginTest, AsksTheNewLeaderWhenTheOldOneIsGone) {
   member_.node.leader_changes = 3;
   EXPECT_EQ(Authenticate("alice", "alice"), kOk);
@@ -449,7 +449,7 @@ TEST_F(LoginTest, ClientsTakeTurnsByTheirAddress) {
   EXPECT_EQ(member_.environment.password_client, "10.0.0.7");
 }
 
-TEST_F(LoginTest, BeginsAgainWhenThePasswordIsChangedMeanwhile) {
+TEST_F(LoginTest, RetriesIfThePasswordChangesConcurrently) {
   member_.environment.before_password = [this] { EXPECT_EQ(ChangePassword("alice", "new"), kOk); };
   EXPECT_EQ(Authenticate("alice", "alice"), kWrong);
   EXPECT_EQ(Authenticate("alice", "new"), kOk);
@@ -468,10 +468,9 @@ TEST_F(LoginTest, TheLogHoldsNoPassword) {
   }
 }
 
-// After a restart of a member thousands of clients logged in at once. Each gave up after some
-// seconds and tried again, and the passwords of those who had given up kept the others waiting
-// until they gave up as well.
-TEST_F(LoginTest, ThePasswordOfAClientThatHasGivenUpIsNotWorkedOn) {
+// Regression: after a restart, thousands of clients logged in at once, timed out and retried.
+// Checking the passwords of abandoned calls delayed the other calls until they timed out too.
+TEST_F(LoginTest, SkipsThePasswordCheckOfACancelledCall) {
   const auto give_up_at = [this](const char* method, const google::protobuf::Message& request) {
     const auto call = std::make_shared<TestCall>(std::string("/etcdserverpb.Auth/") + method,
                                                  request.SerializeAsString(),

@@ -1,4 +1,4 @@
-// ClientSnapshotStream: a snapshot on its way to a client that reads, reads slowly, or not at all.
+// ClientSnapshotStream: sending a snapshot to a fast, slow or stalled client.
 #include "server/api/client_snapshot_stream.h"
 
 #include <gtest/gtest.h>
@@ -13,7 +13,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// A client that has taken nothing yet of what was sent.
+// A client that has not read anything yet.
 class FakeStream final : public rpc::Stream {
  public:
   std::string_view path() const override { return {}; }
@@ -50,8 +50,8 @@ class ClientSnapshotStreamTest : public testing::Test {
   const std::string much_ = std::string(8 << 20, 'x');
 };
 
-// Two clients that stopped reading kept both background threads, and a view of the store each, for
-// as long as their connections lived: nothing was installed and nothing sent to other members.
+// Regression: two stalled clients each held a background thread and a store view for as long as
+// they were connected, so no snapshot could be installed or sent to other members.
 TEST_F(ClientSnapshotStreamTest, AClientThatDoesNotReadTimesOut) {
   ClientSnapshotStream sink(stream_, milliseconds(300));
   sink.Begin(much_.size(), enough_);
@@ -73,7 +73,7 @@ TEST_F(ClientSnapshotStreamTest, AClientThatStopsBeforeTheDigestTimesOutToo) {
   EXPECT_EQ(stream_->finished->error().code, Code::kDeadlineExceeded);
 }
 
-TEST_F(ClientSnapshotStreamTest, AClientThatTakesAPieceNowAndThenGetsAll) {
+TEST_F(ClientSnapshotStreamTest, ASlowClientGetsTheWholeSnapshot) {
   ClientSnapshotStream sink(stream_, milliseconds(2000));
   sink.Begin(much_.size(), enough_);
   std::jthread reader([&](const std::stop_token& stop) {
@@ -87,7 +87,7 @@ TEST_F(ClientSnapshotStreamTest, AClientThatTakesAPieceNowAndThenGetsAll) {
   EXPECT_TRUE(stream_->finished.has_value() && stream_->finished->ok());
 }
 
-TEST_F(ClientSnapshotStreamTest, WhatItWaitsForEndsWhenItIsEnough) {
+TEST_F(ClientSnapshotStreamTest, ABlockedWriteEndsWhenTheSnapshotIsCancelled) {
   ClientSnapshotStream sink(stream_, std::chrono::hours(1));
   sink.Begin(much_.size(), enough_);
   std::jthread install([&] { enough_ = true; });

@@ -1,5 +1,4 @@
-// ClientStream: one open stream of a client without a connection; it keeps what the service told
-// it.
+// ClientStream: a fake client stream without a connection. It records the service's responses.
 #pragma once
 
 #include <cstdlib>

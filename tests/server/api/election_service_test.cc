@@ -122,7 +122,7 @@ TEST_F(ElectionTest, TheFirstCandidateLeadsAndTheOthersWait) {
 }
 
 // As in etcd, where the answer has the header of the transaction that created the key.
-TEST_F(ElectionTest, TheAnswerHasTheRevisionAtWhichTheCandidateCame) {
+TEST_F(ElectionTest, TheResponseHasTheCandidatesCreateRevision) {
   const LeaderKey leader = LeaderOf(Campaign(10, "me"));
   const auto second = Campaign(11, "you");
   Resign(leader);
@@ -153,8 +153,8 @@ TEST_F(ElectionTest, ARequestWithoutItsLeaderIsRefused) {
   EXPECT_EQ(End(Begin("/v3electionpb.Election/Resign", v3electionpb::ResignRequest())), refusal);
 }
 
-// etcd answers such a candidate that it leads, while another one does.
-TEST_F(ElectionTest, ACandidateWhoseLeaseEndedDoesNotLead) {
+// etcd tells such a candidate that it is the leader, although another candidate is.
+TEST_F(ElectionTest, ACandidateWithAnExpiredLeaseDoesNotLead) {
   const LeaderKey leader = LeaderOf(Campaign(10, "me"));
   const auto second = Campaign(11, "you");
   Revoke(11);
@@ -199,7 +199,7 @@ TEST_F(ElectionTest, ASlowObserverGetsTheLatestValueLater) {
   EXPECT_TRUE(observer->heard.back().starts_with("jobs/a=4 ")) << observer->heard.back();
 }
 
-TEST_F(ElectionTest, AnObserverThatDemandsALeaderOfTheClusterEndsWithoutOne) {
+TEST_F(ElectionTest, AnObserverWithRequireLeaderFailsWithoutALeader) {
   const auto observer = Observe();
   node_.leads = MemberId{};
   for (int timeout = 0; timeout < 3; ++timeout) leader_watch_.Poll();

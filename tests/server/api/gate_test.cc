@@ -74,7 +74,7 @@ TEST_F(GateTest, AHandlerGetsTheDecodedRequestOrTheBytes) {
   EXPECT_EQ(Call("/test.Service/Always", kGarbage), kGarbage);
 }
 
-TEST_F(GateTest, ALearnerServesOnlyWhatItsOwnDataAnswers) {
+TEST_F(GateTest, ALearnerServesOnlyLocalRequests) {
   node_.state.is_learner = true;
   EXPECT_EQ(Call("/test.Service/ByVoters", Range("a")), kNotForLearner);
   EXPECT_EQ(Call("/test.Service/ByAnyMember", Range("a")), "a");
@@ -82,7 +82,7 @@ TEST_F(GateTest, ALearnerServesOnlyWhatItsOwnDataAnswers) {
   EXPECT_EQ(Call("/test.Service/OwnDataOnly", Range("a", false)), kNotForLearner);
 }
 
-TEST_F(GateTest, ACallThatDemandsALeaderIsRefusedWhileThereIsNone) {
+TEST_F(GateTest, ACallWithRequireLeaderFailsWithoutALeader) {
   node_.state.leader = MemberId{};
   const TestCall::Metadata demands = {{"hasleader", "true"}};
   EXPECT_EQ(Call("/test.Service/ByAnyMember", Range("a")), "a");
@@ -99,7 +99,7 @@ TEST_F(GateTest, ACallIsCountedByItsVersionUnlessItRunsWithoutChecks) {
   EXPECT_EQ(CountedCalls(), 1U);
 }
 
-// The order in which two faults of one call are found is part of the answer.
+// When a call has two errors, which one is reported is part of the API.
 TEST_F(GateTest, OnlyARangeIsDecodedBeforeTheChecks) {
   RegisterKv(router_, context_);
   node_.state.is_learner = true;

@@ -1,5 +1,5 @@
-// LocalNode: a node without raft over a real state machine: it applies each proposal at once. What
-// is posted waits until Run.
+// LocalNode: a node without Raft that applies each proposal to a real state machine immediately.
+// Posted tasks wait until Run.
 #pragma once
 
 #include <deque>
@@ -46,7 +46,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
     state.tokens = &tokens;
     state.random = &random_;
   }
-  // Runs what was posted, and what that posts.
+  // Runs the posted tasks, including those that they post.
   void Run() {
     while (!posted_.empty()) {
       const auto task = std::move(posted_.front());
@@ -105,7 +105,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
   bool refuses = false;               // every proposal times out
   std::vector<std::string> log;       // what was proposed
   std::function<void()> before_read;  // runs once, before the next read
-  int leader_changes = 0;             // so many of the next reads meet one
+  int leader_changes = 0;             // this many upcoming reads see a leader change
 
  private:
   sim::Clock clock_;

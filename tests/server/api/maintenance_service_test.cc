@@ -1,4 +1,4 @@
-// Downgrades of a cluster, step by step as an operator asks for them, and the hash of the content.
+// The steps of a cluster downgrade, and the Hash call.
 #include "proto/raft_internal.pb.h"
 #include "server/apply/request.h"
 #include "tests/server/api/whole_member.h"

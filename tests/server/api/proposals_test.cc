@@ -40,9 +40,9 @@ Proposed MakeProposed(const char* path, RequestField field, const std::string& t
   return {path, field, request};
 }
 
-// A client sent a number where a text belongs. Protobuf takes such a field for one that it does not
-// know, but Go's code for etcd refuses the whole message.
-TEST_F(ProposalsTest, HaveNoFieldOfAnotherType) {
+// A client sends a number in a string field. C++ protobuf treats it as an unknown field, but etcd's
+// Go code rejects the whole message.
+TEST_F(ProposalsTest, ContainNoFieldWithTheWrongWireType) {
   for (const Proposed& row :
        {MakeProposed<PutRequest>("KV/Put", RequestField::kPut, "key: 'a' value: 'v' prev_kv: true"),
         MakeProposed<DeleteRangeRequest>("KV/DeleteRange", RequestField::kDeleteRange, "key: 'b'"),
@@ -64,7 +64,7 @@ TEST_F(ProposalsTest, HaveNoFieldOfAnotherType) {
   }
 }
 
-TEST_F(ProposalsTest, HaveNoneInsideATransactionEither) {
+TEST_F(ProposalsTest, ContainNoWrongWireTypeInsideATransaction) {
   const Proposed good = MakeProposed<TxnRequest>(
       "KV/Txn", RequestField::kTxn,
       "compare { key: 'a' } failure { request_txn { success { request_put { key: 'a' } } } }");
@@ -78,7 +78,7 @@ TEST_F(ProposalsTest, HaveNoneInsideATransactionEither) {
   EXPECT_EQ(Logged(good.path, good.field, bad->SerializeAsString()), bytes);
 }
 
-// Protobuf joins the two puts to one, and Go's code takes the last one alone.
+// C++ protobuf merges the two puts, whereas the Go code keeps only the last.
 TEST_F(ProposalsTest, HaveOneRequestForEachOperation) {
   std::string operation;
   fields::AppendText(operation, 2,

@@ -105,7 +105,7 @@ class RangeStreamTest : public testing::Test {
   std::shared_ptr<Reader> client_;
 };
 
-TEST_F(RangeStreamTest, ItsMessagesTogetherAreTheAnswerOfRange) {
+TEST_F(RangeStreamTest, MergedMessagesEqualTheRangeResponse) {
   for (int i = 10; i < 50; ++i) Put("k" + std::to_string(i), i < 40 ? 200'000 : 10);
   Delete("k20");
   const std::string all = kEverything;
@@ -125,7 +125,7 @@ TEST_F(RangeStreamTest, ItsMessagesTogetherAreTheAnswerOfRange) {
   EXPECT_GE(client_->sent.size(), 6U) << "six megabytes";
 }
 
-TEST_F(RangeStreamTest, AClientThatReadsNothingTakesUpAFewMegabytes) {
+TEST_F(RangeStreamTest, AStalledClientUsesOnlyAFewMegabytes) {
   for (int i = 10; i < 40; ++i) Put("k" + std::to_string(i), 1'000'000);
   Open(kEverything);
   EXPECT_EQ(End(), "goes on");
@@ -196,7 +196,7 @@ TEST_F(RangeStreamTest, EndsWithoutARequest) {
   EXPECT_EQ(End(), "unexpected EOF");
 }
 
-TEST_F(RangeStreamTest, NeedsTheRightToTheWholeRangeUntilTheEnd) {
+TEST_F(RangeStreamTest, NeedsPermissionForTheWholeRangeUntilTheEnd) {
   for (int i = 10; i < 20; ++i) Put("k" + std::to_string(i), 1'000'000);
   member_.AddRole("one", "k10");
   member_.AddUser("alice", "one");

@@ -1,4 +1,4 @@
-// What a member with --quorate-read-only refuses, and whom it lets change something.
+// Which requests a member with --quorate-read-only refuses, and who may still make changes.
 #include <google/protobuf/text_format.h>
 
 #include "proto/lock.pb.h"

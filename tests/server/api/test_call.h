@@ -1,4 +1,4 @@
-// TestCall: one unary call of a client without a connection; it keeps the answer.
+// TestCall: a fake unary call without a connection. It records the response.
 #pragma once
 
 #include <chrono>
@@ -67,7 +67,7 @@ class TestCall final : public rpc::UnaryCall {
   bool cancelled_ = false;
 };
 
-// Lets the method that is registered for the path handle the call.
+// Passes the call to the method that is registered for the path.
 inline std::shared_ptr<TestCall> CallMethod(const rpc::Router& router, const std::string& path,
                                             std::string request, TestCall::Metadata metadata = {}) {
   auto call = std::make_shared<TestCall>(path, std::move(request), std::move(metadata));

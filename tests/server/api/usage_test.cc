@@ -1,4 +1,4 @@
-// What the api counts of its callers, and how it shows it.
+// Metrics about API callers, and their exposition format.
 #include "server/api/usage.h"
 
 #include <gmock/gmock.h>
@@ -29,7 +29,7 @@ TEST(ClientVersionsTest, CallsAreCountedByTheVersionTheirClientNames) {
   EXPECT_EQ(Unary(versions), (std::map<std::string, std::uint64_t>{{"3.5", 1}, {"3.6", 2}}));
 }
 
-TEST(ClientVersionsTest, AClientThatInventsVersionsFillsNoMemory) {
+TEST(ClientVersionsTest, ArbitraryVersionsUseBoundedMemory) {
   ClientVersions versions;
   for (int i = 0; i < 1000; ++i) versions.Count("v" + std::to_string(i), Type::kUnary);
   versions.Count(std::string(1000, 'v'), Type::kUnary);

@@ -1,5 +1,5 @@
-// WholeMember: all services of one member in memory, for tests of who may do what. What is proposed
-// is applied at once.
+// WholeMember: all services of one member in memory, for authorization tests. Proposals are applied
+// immediately.
 //
 //   WholeMember member;
 //   member.EnableAuth();  // root and "nobody", who has no role; their passwords are their names

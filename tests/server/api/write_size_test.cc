@@ -1,4 +1,4 @@
-// Writes that are refused before they are proposed, because of what applying them would take.
+// Writes that are refused before they are proposed, because applying them would cost too much.
 #include <gmock/gmock.h>
 #include <google/protobuf/text_format.h>
 
@@ -9,7 +9,7 @@ namespace {
 
 class WriteSizeTest : public testing::Test {
  protected:
-  // Ten keys of 1,000 bytes, and room in a response for fifteen.
+  // Ten keys of 1,000 bytes, and a response limit that fits fifteen.
   WriteSizeTest() {
     member_.context.limits.request_bytes_max = 2000;
     member_.context.limits.write_response_bytes_max = 16'000;
@@ -76,7 +76,7 @@ TEST_F(WriteSizeTest, ADeletionWithTooManyPreviousValuesDeletesNothing) {
 }
 
 // A request of a few hundred bytes would make every member copy the values, also in each replay.
-TEST_F(WriteSizeTest, PutsThatKeepTheirValuesMayCopyOnlySoMuch) {
+TEST_F(WriteSizeTest, BytesCopiedByIgnoreValuePutsAreLimited) {
   member_.context.limits.request_bytes_max = 1'572'864;
   PutKeys(24, 1'500'000);
   std::string puts;
@@ -87,7 +87,7 @@ TEST_F(WriteSizeTest, PutsThatKeepTheirValuesMayCopyOnlySoMuch) {
   EXPECT_TRUE(member_.node.log.empty());
 }
 
-TEST_F(WriteSizeTest, ACallerWithoutRightsLearnsNothingAboutTheSize) {
+TEST_F(WriteSizeTest, AnUnauthorizedCallerLearnsNothingAboutTheSize) {
   PutKeys(20, 1000);
   member_.EnableAuth();
   const std::string nobody = member_.Login("nobody");

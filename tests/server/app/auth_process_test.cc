@@ -69,7 +69,7 @@ class AuthProcessTest : public testing::Test {
   std::vector<std::string> flags_ = {"--bcrypt-cost=4"};
 };
 
-TEST_F(AuthProcessTest, UsersAndTheirRightsOutliveARestart) {
+TEST_F(AuthProcessTest, UsersAndPermissionsSurviveARestart) {
   Start({"a"});
   for (const bool restarted : {false, true}) {
     SCOPED_TRACE(restarted);
@@ -88,7 +88,7 @@ TEST_F(AuthProcessTest, UsersAndTheirRightsOutliveARestart) {
   EXPECT_EQ(members_.Log("a").find("alice-pw"), std::string::npos);
 }
 
-TEST_F(AuthProcessTest, ATokenEndsWhenItIsNotUsed) {
+TEST_F(AuthProcessTest, AnUnusedTokenExpires) {
   flags_.emplace_back("--auth-token-ttl=1");
   Start({"a"});
   const auto alice = As("alice", "a");

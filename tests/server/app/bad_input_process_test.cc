@@ -1,4 +1,4 @@
-// One request or snapshot that could cost a cluster its members, its backups or its root password.
+// Single requests or snapshots that could crash members, break backups or expose root's account.
 #include <gmock/gmock.h>
 
 #include <filesystem>
@@ -112,7 +112,7 @@ TEST_F(BadInputTest, AStoreWithAnOverlongRoleNameMakesSnapshotsAgainOnceTheRoleI
   EXPECT_EQ(SaveSnapshot(*client_, members_.Endpoint("a")), "");
 }
 
-TEST_F(BadInputTest, ASignedTokenOpensNothingAfterItsPasswordHasChanged) {
+TEST_F(BadInputTest, ASignedTokenIsInvalidAfterAPasswordChange) {
   const ScratchDirectory keys;
   std::ofstream(keys.path() + "/secret") << "a secret";
   const std::vector<std::string> flags = {

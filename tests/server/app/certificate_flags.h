@@ -1,4 +1,4 @@
-// MutualTls: the flags of a member that demands a certificate of its clients and of other members.
+// MutualTls: the flags of a member that requires certificates from clients and peers.
 #pragma once
 
 #include <string>
@@ -8,7 +8,7 @@
 
 namespace quorate::test {
 
-// For connections between members alone.
+// For peer connections only.
 inline std::vector<std::string> PeerTls(const net::Certificates& certificates) {
   const net::TempFolder& folder = certificates.folder();
   return {"--peer-cert-file=" + folder.File("server.pem"),

@@ -1,4 +1,4 @@
-// FairThreadPool: clients take turns, whatever one of them asks for.
+// FairThreadPool: clients take turns, however many tasks one of them submits.
 #include "server/process/fair_thread_pool.h"
 
 #include <gmock/gmock.h>
@@ -31,7 +31,7 @@ class FairThreadPoolTest : public testing::Test {
       ++ran_;
     });
   }
-  // Lets all tasks run: the clients in the order of their tasks.
+  // Runs all tasks, and returns the clients in the order in which their tasks ran.
   std::vector<std::string> Release(std::size_t tasks) {
     released_.set_value();
     EXPECT_TRUE(test::WaitFor([&] { return ran_ == tasks; })) << ran_;
@@ -44,7 +44,7 @@ class FairThreadPoolTest : public testing::Test {
   process::FairThreadPool background_{"test", 1};
 };
 
-// Somebody who guessed passwords kept everybody else from logging in.
+// Regression: a client that guessed passwords blocked all other logins.
 TEST_F(FairThreadPoolTest, AClientWaitsForOneTaskOfEachOther) {
   for (const char* client : {"greedy", "greedy", "greedy", "a", "b", "a"}) {
     ASSERT_TRUE(Ask(client));
@@ -64,7 +64,7 @@ TEST_F(FairThreadPoolTest, OneClientLeavesSlotsForTheOthers) {
   released_.set_value();
 }
 
-TEST_F(FairThreadPoolTest, NothingIsTakenAfterTheStop) {
+TEST_F(FairThreadPoolTest, RejectsTasksAfterStop) {
   ASSERT_TRUE(Ask("a"));
   released_.set_value();
   background_.Stop();

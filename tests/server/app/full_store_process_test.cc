@@ -1,5 +1,5 @@
-// A store that is full, as a user meets it: etcd's runbook (compact, defragment, disarm, write on)
-// has to work, again and again.
+// A full database, as a user sees it: etcd's runbook (compact, defragment, disarm, resume writing)
+// must work repeatedly.
 #include <gmock/gmock.h>
 #include <sys/mount.h>
 
@@ -19,7 +19,7 @@ namespace {
 
 using testing::HasSubstr;
 
-// Of which nothing can be compressed away.
+// An incompressible value.
 std::string RandomValue(std::size_t bytes) {
   static std::mt19937_64 random(1);  // NOLINT: the same bytes each time
   std::string value(bytes, '\0');
@@ -56,7 +56,7 @@ class FullStoreTest : public testing::Test {
     members_.Start(name, names_, flags_);
     ASSERT_TRUE(WaitFor([&] { return Get(*client_, "key0").size() > 6; })) << members_.Log(name);
   }
-  // Rewrites eight keys until that is refused; how often it was not.
+  // Overwrites eight keys until a write is refused, and returns the number of successful writes.
   int Fill(std::size_t value_bytes, int writes_max = 5000) {
     for (int i = 0; i < writes_max; ++i) {
       const std::string refused =
@@ -128,7 +128,7 @@ TEST_F(FullStoreTest, TakesWritesAgainInAClusterOfThreeWhoseMembersAgreeOnTheSiz
   }));
 }
 
-// Compressed bytes let 201 of these pass; etcd stops after 5.
+// Regression: counting compressed bytes admitted 201 of these; etcd stops after 5.
 TEST_F(FullStoreTest, TheQuotaCountsBytesAsTheyWereWritten) {
   Start({"a"}, {"--quota-backend-bytes=53248"});
   int taken = 0;
@@ -138,7 +138,7 @@ TEST_F(FullStoreTest, TheQuotaCountsBytesAsTheyWereWritten) {
   EXPECT_LE(taken, 8);
 }
 
-TEST_F(FullStoreTest, TheSizeIsWhatASnapshotWeighs) {
+TEST_F(FullStoreTest, TheReportedSizeMatchesTheSnapshotSize) {
   Start({"a"}, {});
   for (int i = 0; i < 60; ++i) {
     etcdserverpb::TxnRequest txn;
@@ -162,7 +162,7 @@ TEST_F(FullStoreTest, TheSizeIsWhatASnapshotWeighs) {
   EXPECT_NEAR(static_cast<double>(StatusOf("a").dbsize()), weight, weight / 10);
 }
 
-// A lease weighs something, too.
+// Leases count against the quota too.
 TEST_F(FullStoreTest, ALeaseThatNoLongerFitsRaisesTheAlarm) {
   Start({"a"}, {"--quota-backend-bytes=1"});
   const auto granted = client_->LeaseGrant(std::chrono::seconds(60));
@@ -185,8 +185,8 @@ TEST_F(FullStoreTest, AQuotaThatIsSwitchedOffIsShownAsInEtcd) {
   EXPECT_EQ(Put(*client_, "key", "v"), "");
 }
 
-// The volume is full before the quota is reached: deletions, compaction and defragmentation have to
-// do with what is left of it.
+// The volume fills up before the quota is reached. Deletion, compaction and defragmentation must
+// work in the remaining space.
 class FullVolumeTest : public FullStoreTest {
  protected:
   void SetUp() override {

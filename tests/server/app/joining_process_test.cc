@@ -1,5 +1,5 @@
-// Members as processes: how a cluster begins, grows and moves, without a request that waits for a
-// timeout.
+// Real processes: no request waits for a timeout while a cluster bootstraps, grows or changes
+// addresses.
 #include <gmock/gmock.h>
 
 #include <atomic>
@@ -16,15 +16,15 @@ using std::chrono::seconds;
 using testing::HasSubstr;
 using testing::Not;
 
-// What a lost request would have waited for: --election-timeout twice, and five seconds.
+// The timeout of a lost request: twice --election-timeout plus five seconds.
 constexpr auto kRequestTimeout = seconds(7);
 constexpr const char* kLostConnection = "lost TCP streaming connection with remote peer";
 
 class JoiningTest : public testing::TestWithParam<bool> {};
 
-// While it replayed the entries from the time when the cluster grew, it dropped its connections to
-// members that those did not name yet. Its proposal to publish itself was lost with one of them,
-// and it served nobody for seven seconds.
+// Regression: while replaying old membership changes, a new member dropped its connections to
+// members that those entries did not list yet. That lost its publish proposal, and it served no
+// clients for seven seconds.
 TEST_P(JoiningTest, ANewMemberServesAsSoonAsItHasTheLog) {
   const bool learner = GetParam();
   const std::vector<std::string> first = {"a", "b", "c"};
@@ -71,9 +71,8 @@ class GrownClusterTest : public testing::Test {
   std::string leader_, follower_;
 };
 
-// The connections to the member whose URL was changed were reopened, and what it had just sent was
-// lost with them.
-TEST_F(GrownClusterTest, AnotherPeerUrlLosesNoRequest) {
+// Regression: changing a member's URL reopened its connections, which lost messages in flight.
+TEST_F(GrownClusterTest, ChangingAPeerUrlLosesNoRequest) {
   const auto client = members_.Connect({follower_});
   const std::string away = "http://127.0.0.1:" + std::to_string(FreePort());
   for (const std::string& moves : {follower_, leader_}) {
@@ -93,7 +92,7 @@ TEST_F(GrownClusterTest, AnotherPeerUrlLosesNoRequest) {
   }
 }
 
-// The stream ended with "no leader" and took a lock along, although its lease was alive.
+// Regression: the stream failed with "no leader", which lost a lock although its lease was alive.
 TEST_F(GrownClusterTest, ALeaseIsKeptAliveThroughAnElectionOnOneStream) {
   const auto client = members_.Connect({follower_});
   const auto lease = client->LeaseGrant(seconds(60));

@@ -13,7 +13,7 @@ namespace {
 using std::chrono::milliseconds;
 using Urls = std::optional<std::vector<std::string>>;
 
-// A cluster whose leader the test decides on; what is asked of it goes to `answer`.
+// A cluster whose leader the test chooses. Requests to the leader go to `answer`.
 class LeaderClientTest : public testing::Test {
  protected:
   LeaderClientTest() { loop_.Start(); }
@@ -49,9 +49,9 @@ class LeaderClientTest : public testing::Test {
   std::optional<peerclient::LeaderClient> client_;
 };
 
-// A keep-alive in the gap of an election ended the whole stream, and with it a lock whose lease was
-// alive.
-TEST_F(LeaderClientTest, AQuestionWaitsForTheNextLeader) {
+// Regression: a keep-alive during an election ended the whole stream, which lost a lock although
+// its lease was alive.
+TEST_F(LeaderClientTest, ARequestWaitsForTheNextLeader) {
   auto told = Ask();
   ASSERT_TRUE(test::WaitFor([&] { return looks_ >= 3; }));
   leader_ = 2;
@@ -68,7 +68,7 @@ TEST_F(LeaderClientTest, RetriesWhenTheLeaderWasJustDeposed) {
   EXPECT_EQ(Ask().get().value(), "http://2");
 }
 
-TEST_F(LeaderClientTest, WhatTheLeaderDeniesIsDenied) {
+TEST_F(LeaderClientTest, TheLeadersRejectionIsReturned) {
   leader_ = 1;
   for (const Code code : {Code::kNotFound, Code::kFailedPrecondition}) {
     answer = [code](const std::string&, const std::string&) { return Error{code, "no"}; };

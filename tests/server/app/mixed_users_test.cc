@@ -9,7 +9,7 @@
 namespace quorate::test {
 namespace {
 
-// Makes "q" a voter beside a real etcd. Returns its id; 0 when that fails.
+// Adds "q" as a voter to a real etcd. Returns its id, or 0 on failure.
 MemberId Join(const EtcdServer& etcd, Members& members) {
   const auto client = etcdclient::MakeClient({.endpoints = {etcd.endpoint()}}).value();
   const auto added = client->MemberAdd({members.PeerUrl("q")}, true);
@@ -57,8 +57,7 @@ void MakeUsers(etcdclient::Client& client) {
   Do<AuthEnableResponse>(client, etcdclient::kAuthEnable, AuthEnableRequest());
 }
 
-// Each kind of member applies what the other has put into the log, and a token is the same text on
-// both.
+// etcd and Quorate apply each other's log entries, and a token is the same string on both.
 TEST(MixedUsersTest, BothKnowTheSameUsersAndEachOthersTokens) {
   ASSERT_NE(Part("etcd"), "") << kNoEtcd;
   EtcdServer etcd(Part("etcd"), {"--bcrypt-cost=4"});
@@ -95,8 +94,8 @@ TEST(MixedUsersTest, BothKnowTheSameUsersAndEachOthersTokens) {
   EXPECT_EQ(Put(*ours, "a", "1"), "etcdserver: user name is empty");
 }
 
-// etcd's members leave the ranges out of a transaction that another member was asked for, and check
-// the user only then.
+// etcd members drop the ranges from a transaction that another member received, and only then check
+// permissions.
 TEST(MixedUsersTest, NoMemberAppliesWhatAnotherRejects) {
   ASSERT_NE(Part("etcd"), "") << kNoEtcd;
   EtcdServer etcd(Part("etcd"), {"--bcrypt-cost=4"});

@@ -9,7 +9,7 @@ using Addresses = std::vector<std::string>;
 
 class NameLookupTest : public testing::Test {
  protected:
-  // The names are known once there were so many pauses; the process ends in the last one.
+  // Names resolve after the given number of pauses. The process is stopped during the last pause.
   process::NameLookup Make(int pauses, int known_after, int ends_after = 100) {
     return process::NameLookup([this, ends_after] { return ++pauses_ < ends_after; }, pauses,
                                [this, known_after](const std::string&) -> Result<Addresses> {
@@ -23,8 +23,8 @@ class NameLookupTest : public testing::Test {
   int questions_ = 0;
 };
 
-// The name server of a cluster knows a new pod only after a while.
-TEST_F(NameLookupTest, ANameIsAskedForUntilItIsKnown) {
+// Cluster DNS resolves a new pod only after a delay.
+TEST_F(NameLookupTest, RetriesUntilTheNameResolves) {
   const process::NameLookup look_up = Make(30, 3);
   EXPECT_EQ(look_up("new-pod"), Addresses{"10.0.0.1"});
   EXPECT_EQ(pauses_, 3);
@@ -42,7 +42,7 @@ TEST_F(NameLookupTest, AllUnknownNamesShareOneTimeout) {
   EXPECT_EQ(questions_, 4);
 }
 
-TEST_F(NameLookupTest, AProcessThatIsToEndAsksNoMore) {
+TEST_F(NameLookupTest, StopsRetryingOnShutdown) {
   const process::NameLookup look_up = Make(30, 100, 1);
   EXPECT_EQ(look_up("a"), Addresses());
   EXPECT_EQ(questions_, 1);

@@ -1,4 +1,4 @@
-// What a client notices when members stop in order, as in each restart that the operator makes.
+// What a client notices when members shut down gracefully, as in every restart by the operator.
 #include <gmock/gmock.h>
 
 #include <algorithm>
@@ -17,7 +17,7 @@ using std::chrono::milliseconds;
 using Steady = std::chrono::steady_clock;
 using Names = std::vector<std::string>;
 
-// Writer: puts one key after the other, and notes the longest time between two that succeeded.
+// Writer: puts keys in sequence, and records the longest gap between two successful puts.
 class Writer {
  public:
   explicit Writer(const Members& members, const Names& names)
@@ -49,9 +49,9 @@ class Writer {
   std::thread thread_;
 };
 
-// Without the hand-over, the others would notice after an election timeout, which is a second. One
-// good round shows that they need not; a busy machine may spoil the others.
-TEST(OrderlyStopTest, ALeaderThatStopsCostsAClientNoSecond) {
+// Without a leadership transfer, the other members would wait for the election timeout of one
+// second. One fast round is enough evidence, because a busy machine may slow down the others.
+TEST(OrderlyStopTest, StoppingTheLeaderPausesWritesForUnderASecond) {
   const Names all = {"a", "b", "c"};
   Members members(all);
   members.StartAll();

@@ -11,7 +11,7 @@
 namespace quorate::server::app {
 namespace {
 
-// A peer port on loopback whose member is being formed.
+// A peer port on loopback whose member is still bootstrapping.
 class PeerPortTest : public testing::Test {
  protected:
   PeerPortTest() {

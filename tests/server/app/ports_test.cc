@@ -24,7 +24,7 @@ void AnswerWho(const ExchangePtr& exchange) {
   exchange->Respond(HttpResponse::Text(200, "a member"));
 }
 
-// Ports with one URL for members, clients and metrics each, and somebody who asks there.
+// Ports with one URL each for peers, clients and metrics, and a client that calls them.
 class PortsTest : public testing::Test {
  protected:
   PortsTest() {
@@ -49,7 +49,7 @@ class PortsTest : public testing::Test {
     return answer->get_future();
   }
   // The answer's text; "" when there is none.
-  std::string Told(const std::string& url) {
+  std::string BodyAt(const std::string& url) {
     const auto answer = Ask(url).get();
     return answer.ok() ? answer->body : "";
   }
@@ -72,7 +72,7 @@ TEST_F(PortsTest, ClientsWaitUntilTheyAreServedWhileMetricsAreShown) {
   Bind();
   auto early = Ask(options_.client_urls[0]);
   ports_->ServeMetrics();
-  EXPECT_EQ(Told(options_.metrics_urls[0]), "a member\n");
+  EXPECT_EQ(BodyAt(options_.metrics_urls[0]), "a member\n");
   EXPECT_EQ(early.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
   ports_->ServeClients();
   EXPECT_EQ(early.get()->body, "a member\n");
@@ -86,12 +86,12 @@ TEST_F(PortsTest, AMemberThatAsksEarlyWaitsForItsAnswer) {
   EXPECT_EQ(early.get()->body, "a member\n");
 }
 
-TEST_F(PortsTest, HttpLeavesTheClientUrlsWhenItHasItsOwn) {
+TEST_F(PortsTest, ClientUrlsServeNoHttpWhenHttpHasItsOwnUrls) {
   options_.client_http_urls = {OnLoopback()};
   Bind();
   ports_->ServeClients();
-  EXPECT_EQ(Told(options_.client_http_urls[0]), "a member\n");
-  EXPECT_EQ(Told(options_.client_urls[0]), "");
+  EXPECT_EQ(BodyAt(options_.client_http_urls[0]), "a member\n");
+  EXPECT_EQ(BodyAt(options_.client_urls[0]), "");
 }
 
 TEST_F(PortsTest, OnlyClientsMustNameAnAllowedHost) {
@@ -100,8 +100,8 @@ TEST_F(PortsTest, OnlyClientsMustNameAnAllowedHost) {
   Bind();
   ports_->ServeMetrics();
   ports_->ServeClients();
-  EXPECT_THAT(Told(options_.client_http_urls[0]), HasSubstr("--host-whitelist \"127.0.0.1\""));
-  EXPECT_EQ(Told(options_.metrics_urls[0]), "a member\n");
+  EXPECT_THAT(BodyAt(options_.client_http_urls[0]), HasSubstr("--host-whitelist \"127.0.0.1\""));
+  EXPECT_EQ(BodyAt(options_.metrics_urls[0]), "a member\n");
 }
 
 TEST_F(PortsTest, ACallThatHasBegunIsAnsweredAfterThePortWasClosed) {
@@ -113,7 +113,7 @@ TEST_F(PortsTest, ACallThatHasBegunIsAnsweredAfterThePortWasClosed) {
   auto slow = Ask(options_.client_urls[0], "/slow");
   ExchangePtr exchange = begun.get_future().get();
   ports_->CloseClients();
-  EXPECT_EQ(Told(options_.client_urls[0]), "") << "a new connection was accepted";
+  EXPECT_EQ(BodyAt(options_.client_urls[0]), "") << "a new connection was accepted";
   const auto drained = std::async(std::launch::async, [this] { ports_->DrainClients(); });
   net::EventLoop& loop = exchange->loop();
   loop.Post(
@@ -136,8 +136,8 @@ TEST_F(PortsTest, ClientsChooseBetweenHttpAndHttpsAtOneAddress) {
     options_.metrics_urls = {OnLoopback()};
     Bind();
     ports_->ServeClients();
-    EXPECT_EQ(Told(http), "a member\n");
-    EXPECT_EQ(Told(https), "a member\n");
+    EXPECT_EQ(BodyAt(http), "a member\n");
+    EXPECT_EQ(BodyAt(https), "a member\n");
   }
 }
 
@@ -166,13 +166,13 @@ TEST_F(PortsTest, MembersAndClientsAreServedWithCertificatesOfTheirOwn) {
     http::HttpClientOptions asker;
     asker.tls = tls::TlsClient::Make(certificates.Client(is_member)).value();
     client_ = std::make_unique<http::HttpClient>(loop_.loop, asker);
-    EXPECT_EQ(Told(options_.client_urls[0]), "a member\n");
-    EXPECT_EQ(Told(options_.peer_urls[0]), is_member ? "a member\n" : "");
+    EXPECT_EQ(BodyAt(options_.client_urls[0]), "a member\n");
+    EXPECT_EQ(BodyAt(options_.peer_urls[0]), is_member ? "a member\n" : "");
   }
 }
 
-// Handshakes with strangers held up the raft loop, and the cluster lost its leader.
-TEST_F(PortsTest, HandshakesOfMembersRunBesideTheRaftLoop) {
+// Regression: handshakes with unknown peers blocked the Raft loop, and the cluster lost its leader.
+TEST_F(PortsTest, PeerHandshakesRunOffTheRaftLoop) {
   const net::Certificates certificates;
   options_.peer_urls = {OnLoopback("https")};
   options_.peers.tls = tls::TlsServer::Make(certificates.MutualServer()).value();
@@ -185,12 +185,12 @@ TEST_F(PortsTest, HandshakesOfMembersRunBesideTheRaftLoop) {
   http::HttpClientOptions stranger;
   stranger.tls = tls::TlsClient::Make(certificates.Client(false)).value();
   client_ = std::make_unique<http::HttpClient>(loop_.loop, stranger);
-  EXPECT_EQ(Told(options_.peer_urls[0]), "");
+  EXPECT_EQ(BodyAt(options_.peer_urls[0]), "");
   EXPECT_FALSE(on_raft_loop.get_future().get());
 }
 
-// GHSA-3wh4-j44w-pg92: with a port of its own for HTTP, the one for gRPC checked certificates less
-// strictly, and let revoked ones in. The same function checks names and revocation.
+// GHSA-3wh4-j44w-pg92: with a separate HTTP port, the gRPC port checked certificates less strictly
+// and accepted revoked ones. The same function checks names and revocation.
 TEST_F(PortsTest, EachPortForClientsChecksTheWholeCertificate) {
   const net::Certificates certificates;
   options_.client_urls = {OnLoopback("https")};
@@ -210,7 +210,7 @@ TEST_F(PortsTest, EachPortForClientsChecksTheWholeCertificate) {
   int asked = 0;
   for (const auto& urls :
        {options_.client_urls, options_.client_http_urls, options_.metrics_urls}) {
-    EXPECT_EQ(Told(urls[0]), "");
+    EXPECT_EQ(BodyAt(urls[0]), "");
     EXPECT_TRUE(test::WaitFor([&] { return rejected == asked + 1; })) << urls[0];
     ++asked;
   }

@@ -1,4 +1,4 @@
-// The files of snapshots between members: the sender's copy, and those that were received.
+// Files of snapshots sent between members: the sender's copy, and received files.
 #include <gmock/gmock.h>
 
 #include "foundation/base/bytes.h"
@@ -11,7 +11,7 @@
 namespace quorate::server::app {
 namespace {
 
-TEST(SnapshotFileTest, ACopyThatWouldFillTheDiskIsNotBegun) {
+TEST(SnapshotFileTest, ACopyThatWouldFillTheDiskIsNotStarted) {
   storage::MemoryBackend store(std::make_shared<storage::MemoryStorage>());
   storage::Batch batch;
   batch.Put(storage::Family::kLease, "12345678", std::string(1 << 20, 'v'));
@@ -34,7 +34,7 @@ TEST(SnapshotFileTest, ACopyThatWouldFillTheDiskIsNotBegun) {
 }
 
 // Each is as large as the store. Those that raft had ignored stayed forever.
-TEST(ReceivedSnapshotsTest, AllThatTheStoreHasPassedAreRemoved) {
+TEST(ReceivedSnapshotsTest, ThoseOlderThanTheStoreAreRemoved) {
   sim::Disk disk(1);
   ASSERT_TRUE(disk.MakeDirectories("snap").ok());
   const auto name = [](std::uint64_t index) { return snapshot::ReceivedFileName(LogIndex{index}); };

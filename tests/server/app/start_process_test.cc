@@ -1,5 +1,5 @@
-// How a start begins and ends, as service managers, scripts and old files see it. What etcd starts
-// with, and we do too, is tried by tests/conformance/starts.
+// Startup and exit as seen by service managers, scripts and old data. tests/conformance/starts
+// checks that Quorate starts with the configurations that etcd accepts.
 
 #include <gmock/gmock.h>
 #include <signal.h>
@@ -34,7 +34,7 @@ class StartProcessTest : public testing::Test {
   const std::string log_ = scratch_.path() + "/log";
 };
 
-// A systemd unit with Type=notify was ended by systemd after 90 s: nobody said that it was ready.
+// Regression: systemd killed a Type=notify unit after 90 s because it never reported readiness.
 TEST_F(StartProcessTest, TheServiceManagerIsNotifiedWhenClientsAreServed) {
   const DatagramSocket manager(scratch_.path() + "/notify");
   const ChildProcess server(Command(), log_, {{"NOTIFY_SOCKET", scratch_.path() + "/notify"}});
@@ -51,8 +51,8 @@ TEST_F(StartProcessTest, HttpMayHaveItsOwnPort) {
   EXPECT_EQ(HttpGet(ports_.client, "/health"), "") << "only gRPC is served there now";
 }
 
-// Before texts were checked, a member could get a name that is no UTF-8. It must start again.
-TEST_F(StartProcessTest, ANameThatIsNotUtf8IsForMembersThatExistAlone) {
+// Older releases accepted member names that are not valid UTF-8. Such a member must still restart.
+TEST_F(StartProcessTest, OnlyAnExistingMemberMayHaveANonUtf8Name) {
   const CommandResult refused = RunCommand(Command({"--name=B\xfcro"}));
   EXPECT_EQ(refused.exit, 14);
   EXPECT_THAT(refused.err, testing::HasSubstr("--name: byte 0xfc is not UTF-8"));

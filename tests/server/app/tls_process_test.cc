@@ -1,4 +1,4 @@
-// Members as processes that speak TLS with clients and with each other.
+// Real processes that use TLS with clients and peers.
 
 #include <gmock/gmock.h>
 
@@ -20,8 +20,8 @@ using Names = std::vector<std::string>;
 constexpr auto kPatience = std::chrono::seconds(30);
 
 // A client that knows the CA and has no certificate.
-std::unique_ptr<etcdclient::Client> Stranger(const Members& members, const std::string& name,
-                                             const net::Certificates& certificates) {
+std::unique_ptr<etcdclient::Client> AnonymousClient(const Members& members, const std::string& name,
+                                                    const net::Certificates& certificates) {
   etcdclient::Options options;
   options.endpoints = {members.Endpoint(name)};
   options.tls = ClientTls(certificates.Client(false));
@@ -48,7 +48,7 @@ TEST_F(OneTlsMemberTest, AClientNeedsACertificateOfTheCa) {
   const auto client = members_.Connect({"a"});
   EXPECT_EQ(Put(*client, "k", "v"), "");
   EXPECT_EQ(Get(*client, "k"), "v");
-  EXPECT_NE(Put(*Stranger(members_, "a", certificates_), "k", "w"), "");
+  EXPECT_NE(Put(*AnonymousClient(members_, "a", certificates_), "k", "w"), "");
   EXPECT_EQ(Get(*client, "k"), "v");
   EXPECT_THAT(members_.Log("a"), HasSubstr("rejected connection on client endpoint"));
   const auto list = client->MemberList(true);
@@ -121,7 +121,7 @@ class TlsClusterTest : public testing::Test {
  protected:
   TlsClusterTest() { members_.Secure(MutualTls(certificates_), certificates_.Client(true)); }
 
-  // They keep so few entries that a member which was away for a while needs a snapshot.
+  // The members keep so few entries that one that was down for a while needs a snapshot.
   void SetUp() override {
     for (const std::string& name : kFirst) members_.Start(name, kFirst, kForgetful);
     for (const std::string& name : kFirst) {
@@ -177,7 +177,7 @@ TEST_F(TlsClusterTest, AMemberCanBeAddedLater) {
   EXPECT_TRUE(AwaitValue("d", "k299", "v")) << members_.Log("d");
 }
 
-// A watch of a controller lasts for weeks, and certificates do not.
+// A controller's watch lasts for weeks, and can outlive a certificate.
 TEST_F(TlsClusterTest, AWatchSurvivesCertificateRenewal) {
   const auto watching = members_.Connect({"a"});
   const auto stream = watching->Open(etcdclient::kWatch, {}).value();

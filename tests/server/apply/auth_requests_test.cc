@@ -61,8 +61,8 @@ TEST_F(AuthRequestsTest, AnEntryRunsForTheUserInItsHeader) {
   EXPECT_EQ(machine_.Content(), "a= b=");
 }
 
-// Rights may have changed between the proposal and now, on every member alike.
-TEST_F(AuthRequestsTest, AnEntryFromBeforeAChangeOfRightsIsRefused) {
+// Permissions may change between proposing and applying, identically on every member.
+TEST_F(AuthRequestsTest, AnEntryFromBeforeAPermissionChangeIsRefused) {
   const auth::Caller before = Now("alice");
   etcdserverpb::AuthRoleAddRequest role;
   role.set_name("other");
@@ -87,7 +87,7 @@ TEST_F(AuthRequestsTest, RevokingALeaseNeedsPermissionForItsKeys) {
       << "the leader ends it when its time is over";
 }
 
-// As in etcd, whose alarms stand before its checks of users.
+// As in etcd, which checks alarms before permissions.
 TEST_F(AuthRequestsTest, AFullClusterReportsNoSpaceToEveryUser) {
   etcdserverpb::AlarmRequest alarm;
   alarm.set_action(etcdserverpb::AlarmRequest::ACTIVATE);
@@ -96,8 +96,8 @@ TEST_F(AuthRequestsTest, AFullClusterReportsNoSpaceToEveryUser) {
   EXPECT_EQ(Put("b", {}), "etcdserver: mvcc: database space exceeded");
 }
 
-// An etcd that gets a snapshot without this row counts from 0 instead of 1, and refuses other
-// entries than the rest from then on.
+// An etcd member that gets a snapshot without this row counts from 0 instead of 1, and then refuses
+// different entries than the other members.
 TEST(AuthRevisionTest, IsInTheStoreAfterTheFirstEntry) {
   Machine machine;
   ASSERT_TRUE(machine.ApplyBytes("").fatal.ok());

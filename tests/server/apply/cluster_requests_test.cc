@@ -85,7 +85,7 @@ TEST_F(V2RequestsTest, ItMayBeWrappedInAV3Request) {
   EXPECT_EQ(machine_.cluster().roster()->version, (membership::Version{3, 5, 0}));
 }
 
-TEST_F(V2RequestsTest, AnyOtherRequestOfThatStoreStopsTheProcess) {
+TEST_F(V2RequestsTest, AnyOtherV2RequestStopsTheProcess) {
   etcdserverpb::Request sync = Put("", "");
   sync.set_method("SYNC");
   for (const auto& request :

@@ -169,7 +169,7 @@ TEST_F(AuthStoreTest, RootStaysWhileAuthenticationIsOn) {
   EXPECT_EQ(DeleteUser("root"), kOk);
 }
 
-TEST_F(AuthStoreTest, RefusesWhatCannotBe) {
+TEST_F(AuthStoreTest, RejectsInvalidOperations) {
   const auto failed = [](const char* text) { return Error{Code::kFailedPrecondition, text}; };
   const auto invalid = [](const char* text) { return Error{Code::kInvalidArgument, text}; };
   EXPECT_EQ(AddUser(""), invalid("etcdserver: user name is empty"));
@@ -234,7 +234,7 @@ TEST_F(AuthStoreTest, TheRevisionCountsChangesButNotEnabling) {
   EXPECT_EQ(tokens_->revision(), expected);
 }
 
-TEST_F(AuthStoreTest, AUserMayDoWhatHisRolesAllow) {
+TEST_F(AuthStoreTest, AUserMayDoWhatItsRolesAllow) {
   StartWithAlice();
   EXPECT_EQ(Reads(Now("alice"), "a"), kOk);
   EXPECT_EQ(Reads(Now("alice"), "b"),
@@ -328,7 +328,7 @@ TEST_F(AuthStoreTest, ALoginChecksThePasswordAndGetsAToken) {
   EXPECT_FALSE(tokens_->Identify({.token = *token}).ok()) << "the login was with the old password";
 }
 
-// How long a login takes must not tell whether there is such a user.
+// The duration of a login must not reveal whether the user exists.
 TEST_F(AuthStoreTest, AnUnknownUserCostsAsMuchAsAWrongPassword) {
   StartWithAlice();
   const auto login = auth_store_.BeginLogin("nobody");
@@ -356,7 +356,7 @@ TEST_F(AuthStoreTest, AUserWithoutPasswordCannotLogIn) {
   EXPECT_EQ(auth_store_.Authenticate(request, LogIndex{9}, true).error(), errors::AuthFailed());
 }
 
-TEST_F(AuthStoreTest, DisablingEndsAllSimpleTokens) {
+TEST_F(AuthStoreTest, DisablingInvalidatesAllSimpleTokens) {
   StartWithAlice();
   const std::string token = *tokens_->Assign("alice", "abc", LogIndex{1}, true);
   auth_store_.Disable(batch_);
@@ -386,7 +386,7 @@ TEST_F(AuthStoreTest, AnotherMemberFindsEverythingInTheStore) {
 
 // A member that had missed a change of a password got it with a snapshot, and kept accepting the
 // tokens that the change had invalidated everywhere else.
-TEST_F(AuthStoreTest, TokensEndWithAChangeThatComesInASnapshot) {
+TEST_F(AuthStoreTest, AChangeReceivedInASnapshotInvalidatesTokens) {
   StartWithAlice();
   const auto tokens = MakeTokens();
   AuthStore behind(*tokens);
@@ -404,7 +404,7 @@ TEST_F(AuthStoreTest, TokensEndWithAChangeThatComesInASnapshot) {
   EXPECT_FALSE(tokens->Identify({.token = *token}).ok());
 }
 
-TEST_F(AuthStoreTest, RowsHaveTheBytesOfEtcd) {
+TEST_F(AuthStoreTest, RowsMatchEtcdByteForByte) {
   etcdserverpb::AuthUserAddRequest request;
   request.set_name("bob");
   request.set_hashedpassword(EncodeBase64("hash", Base64::kStandard));

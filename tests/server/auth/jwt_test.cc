@@ -71,7 +71,7 @@ TEST_P(JwtMethodTest, AChangedTokenIsRefused) {
   const Method& method = GetParam();
   const SigningKey key = Load(method.name, KeysFor(method.kind).private_key);
   const std::string token = MustMake(key);
-  // Not the last letter: it has bits that mean nothing.
+  // Skip the last character, which has unused bits.
   for (std::size_t i = 0; i + 1 < token.size(); i += 7) {
     std::string changed = token;
     changed[i] = changed[i] == 'A' ? 'B' : 'A';
@@ -152,7 +152,7 @@ TEST(JwtTest, ReadsTheTokensOfEtcd) {
 
 constexpr std::string_view kHeader = R"({"alg":"HS256","typ":"JWT"})";
 
-TEST(JwtTest, ATokenCannotChooseHowItIsChecked) {
+TEST(JwtTest, ATokenCannotChooseItsAlgorithm) {
   const SigningKey key = Load("HS256", "a secret");
   const std::string claims = R"({"username":"root","revision":7})";
   EXPECT_TRUE(ReadJwt(key, Signed(key, kHeader, claims), kNow).has_value());
@@ -165,9 +165,9 @@ TEST(JwtTest, ATokenCannotChooseHowItIsChecked) {
   }
 }
 
-// A server that let the token choose could be shown one signed by HS256 with the public key, which
-// everybody knows, as the secret.
-TEST(JwtTest, APublicKeyIsNoSecret) {
+// If the token could choose the algorithm, an attacker could sign one with HS256, using the public
+// key as the secret.
+TEST(JwtTest, APublicKeyIsNotAcceptedAsAnHmacSecret) {
   const TestKeys& keys = KeysFor("RSA");
   const SigningKey forger = Load("HS256", keys.public_key);
   const std::string claims = R"({"username":"root","revision":7})";
@@ -217,9 +217,9 @@ TEST(JwtTest, ATokenHasTwoDots) {
   }
 }
 
-// A request without any right could end the process: its token held lists in lists, as many as a
-// header has room for, and copying them needed more stack than a thread has.
-TEST(JwtTest, ATokenMayBeAsDeepAsItLikes) {
+// Regression: an unauthenticated request could crash the process. Its token held deeply nested
+// arrays, and copying them overflowed the stack.
+TEST(JwtTest, ADeeplyNestedTokenDoesNotCrash) {
   const SigningKey key = Load("HS256", "a secret");
   constexpr std::size_t kDepth = 300'000;
   const std::string deep = std::string(kDepth, '[') + std::string(kDepth, ']');
@@ -262,7 +262,7 @@ std::string Utf16(const std::string& text) {
 
 // The member did not start with a key that an editor had saved in UTF-16 or with old line ends,
 // although the same file works for TLS.
-TEST(SigningKeyTest, KeysMayBeSavedAsPeopleSaveThem) {
+TEST(SigningKeyTest, AcceptsCommonKeyFileEncodings) {
   const TestKeys& keys = KeysFor("P-256");
   const auto changed = [](std::string text) {
     std::replace(text.begin(), text.end(), '\n', '\r');

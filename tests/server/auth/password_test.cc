@@ -63,7 +63,7 @@ TEST(PasswordTest, RefusesWhatBcryptWouldCutOff) {
   EXPECT_FALSE(PasswordMatches(zero, MustHash("ab")));
 }
 
-TEST(PasswordTest, NothingMatchesWhatIsNoHash) {
+TEST(PasswordTest, AnInvalidHashMatchesNoPassword) {
   const std::string hash = MustHash("secret");
   const std::string cost = "$2a$99$" + hash.substr(7);
   for (const std::string& text : {std::string(), std::string("*0"), std::string(60, '$'), cost,

@@ -83,7 +83,7 @@ TEST_F(PermissionTest, RangesThatTouchOrOverlapCountAsOne) {
   EXPECT_FALSE(Reads("a", "h"));
 }
 
-TEST_F(PermissionTest, ASingleKeyBetweenTwoRangesLeavesAGapBehindIt) {
+TEST_F(PermissionTest, ASingleKeyBetweenTwoRangesLeavesAGapAfterIt) {
   Grant(Permission::READ, "a", "b");
   Grant(Permission::READ, "b");
   Grant(Permission::READ, "c", "d");
@@ -101,7 +101,7 @@ TEST_F(PermissionTest, AnOpenEndNeedsAnOpenPermission) {
 }
 
 // GHSA-xg4h-6gfc-h4m8: etcd checked a watch from a key to the end as a watch on that one key.
-TEST_F(PermissionTest, ASingleKeyDoesNotAllowEverythingBehindIt) {
+TEST_F(PermissionTest, ASingleKeyDoesNotAllowAllLaterKeys) {
   Grant(Permission::READ, "a");
   EXPECT_TRUE(Reads("a"));
   EXPECT_FALSE(Reads("a", kToTheEnd));
@@ -135,9 +135,9 @@ TEST_F(PermissionTest, OnlyRangesWithKeysCanBeGranted) {
   EXPECT_FALSE(IsGrantable("b", "a"));
 }
 
-// The twin knows two places for each of eight letters: the letter itself, and all keys between it
-// and the next one.
-class Twin {
+// The reference model has two positions for each of eight letters: the letter itself, and all keys
+// between it and the next letter.
+class ReferenceModel {
  public:
   static constexpr std::size_t kLetters = 8;
   using Places = std::bitset<2 * kLetters>;
@@ -173,14 +173,14 @@ TEST(PermissionRandomTest, AllowsExactlyTheRangesWhoseKeysAreAllCovered) {
   for (std::uint64_t seed = 1; seed <= 2000; ++seed) {
     sim::Prng random(seed);
     Permissions permissions;
-    Twin::Places covered;
+    ReferenceModel::Places covered;
     for (std::uint64_t i = random.Below(6); i > 0; --i) {
-      const Twin::Range granted = Twin::Draw(random);
+      const ReferenceModel::Range granted = ReferenceModel::Draw(random);
       permissions.Add(Make(Permission::READ, granted.key, granted.range_end));
       covered |= granted.places;
     }
     for (int i = 0; i < 10; ++i) {
-      const Twin::Range asked = Twin::Draw(random);
+      const ReferenceModel::Range asked = ReferenceModel::Draw(random);
       EXPECT_EQ(permissions.Allow(Access::kRead, KeyRange::FromEtcd(asked.key, asked.range_end)),
                 (asked.places & ~covered).none())
           << "seed " << seed << ", " << asked.key << " to " << ToHex(asked.range_end);

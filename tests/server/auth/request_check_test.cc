@@ -92,7 +92,7 @@ class RequestCheckTest : public testing::Test {
 constexpr const char* kDenied = "etcdserver: permission denied";
 constexpr const char* kNobody = "etcdserver: user name is empty";
 
-TEST_F(RequestCheckTest, APutNeedsItsKeyAndForTheOldValueToReadIt) {
+TEST_F(RequestCheckTest, APutNeedsWritePermissionAndReadPermissionForPrevKv) {
   EXPECT_EQ(Check("alice", Put("a")), "ok");
   EXPECT_EQ(Check("alice", Put("a", /*prev_kv=*/true)), "ok");
   EXPECT_EQ(Check("alice", Put("b")), kDenied);
@@ -101,7 +101,7 @@ TEST_F(RequestCheckTest, APutNeedsItsKeyAndForTheOldValueToReadIt) {
   EXPECT_EQ(Check("", Put("a")), kNobody);
 }
 
-TEST_F(RequestCheckTest, ALeaseWithForeignKeysCannotBeUsedOrEnded) {
+TEST_F(RequestCheckTest, ALeaseWithForbiddenKeysCannotBeUsedOrRevoked) {
   EXPECT_EQ(Check("alice", Put("a", false, 1)), "ok");
   EXPECT_EQ(Check("alice", Put("a", false, 2)), kDenied);
   EXPECT_EQ(Check("root", Put("a", false, 2)), "ok");
@@ -194,7 +194,7 @@ TEST_F(RequestCheckTest, OnlyRootChangesUsersAndRoles) {
   }
 }
 
-TEST_F(RequestCheckTest, AUserMayAskForHimselfAndForHisRoles) {
+TEST_F(RequestCheckTest, AUserMayReadItsOwnRecordAndRoles) {
   InternalRaftRequest user;
   user.mutable_auth_user_get()->set_name("alice");
   EXPECT_EQ(Check("alice", user), "ok");

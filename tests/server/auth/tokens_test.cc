@@ -37,7 +37,7 @@ class TokensTest : public testing::Test {
     return token.ok() ? *token : "";
   }
   Result<Caller> Identify(std::string_view token) { return tokens_->Identify({.token = token}); }
-  // Whose token this is; "": it is refused.
+  // Returns the token's user, or "" if it is refused.
   std::string UserOf(std::string_view token) {
     const auto caller = Identify(token);
     if (caller.ok()) return caller->user;
@@ -51,8 +51,8 @@ class TokensTest : public testing::Test {
   std::unique_ptr<Tokens> tokens_;
 };
 
-// etcd counts so. With the entry's own index, a token of a real etcd was unknown to our members in
-// the same cluster.
+// This matches etcd. With the entry's own index, Quorate members did not recognize tokens issued by
+// etcd members of the same cluster.
 TEST_F(TokensTest, ASimpleTokenHasSixteenLettersAndTheIndexBeforeItsEntry) {
   Start("simple");
   const std::string token = MustAssign("alice", 124);
@@ -70,7 +70,7 @@ TEST_F(TokensTest, ASimpleTokenAlwaysHasTheCurrentRevision) {
   EXPECT_EQ(Identify(token)->revision, 9U);
 }
 
-TEST_F(TokensTest, ASimpleTokenEndsWhenItIsNotUsed) {
+TEST_F(TokensTest, AnUnusedSimpleTokenExpires) {
   Start("simple");
   const std::string token = MustAssign("alice", 1);
   for (int i = 0; i < 3; ++i) {
@@ -81,7 +81,7 @@ TEST_F(TokensTest, ASimpleTokenEndsWhenItIsNotUsed) {
   EXPECT_EQ(UserOf(token), "");
 }
 
-TEST_F(TokensTest, TheTokensOfAChangedUserEnd) {
+TEST_F(TokensTest, ChangingAUserInvalidatesItsTokens) {
   Start("simple");
   const std::string first = MustAssign("alice", 1);
   const std::string second = MustAssign("alice", 2);
@@ -131,7 +131,7 @@ TEST_F(TokensTest, ACertificateNamesTheUserWhenThereIsNoToken) {
 
 // A read waits for the newest state. If a user or a role was changed meanwhile, the caller is
 // looked up again, and the read goes on as in etcd.
-TEST_F(TokensTest, AfterAWaitACallerHasTheNewestRevisionIfHisTokenStillCounts) {
+TEST_F(TokensTest, AValidTokenGetsTheNewestRevisionAfterAWait) {
   Start("simple");
   const std::string token = MustAssign("alice", 1);
   const Result<Caller> before = Identify(token);
@@ -146,7 +146,7 @@ TEST_F(TokensTest, ATokenMayHaveABearerPrefix) {
   EXPECT_EQ(UserOf("Bearer " + MustAssign("alice", 1)), "alice");
 }
 
-TEST_F(TokensTest, SignedTokensNeedNoMemory) {
+TEST_F(TokensTest, SignedTokensAreStateless) {
   const TestKeys keys = MakeKeys("P-256");
   Write("/keys/private.pem", keys.private_key);
   Write("/keys/public.pem", keys.public_key);
@@ -164,8 +164,9 @@ TEST_F(TokensTest, SignedTokensNeedNoMemory) {
   EXPECT_EQ(UserOf(token), "");
 }
 
-// An administrator's old token took snapshots and set root's password after its own had changed.
-TEST_F(TokensTest, ASignedTokenEndsWithItsUsersPasswordButNotWithOtherChanges) {
+// Regression: after an administrator's password changed, the old token could still take snapshots
+// and set root's password.
+TEST_F(TokensTest, ASignedTokenIsInvalidatedWithItsPasswordButSurvivesOtherChanges) {
   Write("/keys/private.pem", MakeKeys("P-256").private_key);
   Start("jwt,sign-method=ES256,priv-key=/keys/private.pem");
   tokens_->ResetAll({"alice", "bob", "carol"}, 7);

@@ -1,4 +1,4 @@
-// The address flags of etcd before 2.0, on command lines of old guides.
+// The address flags of etcd before 2.0, which old guides still use.
 #include "server/config/legacy_address_flags.h"
 
 #include <gmock/gmock.h>
@@ -43,7 +43,7 @@ TEST(LegacyAddressFlagsTest, EachFlagSetsTheUrlsOfItsSuccessor) {
               testing::Contains(HasSubstr("use --listen-client-urls=http://0.0.0.0:4002")));
 }
 
-TEST(LegacyAddressFlagsTest, AnAddressForOthersAloneSaysWhereToListenToo) {
+TEST(LegacyAddressFlagsTest, AnAdvertisedAddressAloneAlsoSetsTheListenAddress) {
   const Options options = Started({"-addr=10.0.0.7:4001", "-peer-addr=10.0.0.7:7001"});
   EXPECT_THAT(options.listen_client_urls, ElementsAre("http://[::]:4001"));
   EXPECT_THAT(options.listen_peer_urls, ElementsAre("http://[::]:7001"));
@@ -76,7 +76,7 @@ TEST(LegacyAddressFlagsTest, AnOldFlagBesideItsSuccessorIsRefused) {
             "Set only one of flags -listen-client-urls and -addr");
 }
 
-TEST(LegacyAddressFlagsTest, WhatCannotBeMappedIsRefusedWithAnAdvice) {
+TEST(LegacyAddressFlagsTest, UnmappableValuesAreRejectedWithAHint) {
   for (const char* value : {"localhost:4001", "10.0.0.7", ":4001", "10.0.0.7:port"}) {
     const ParseError error = Refusal({"-addr", value});
     EXPECT_EQ(error.exit_code, 2) << value;

@@ -146,7 +146,7 @@ TEST(TlsTest, AnHttpUrlBesideCertificatesIsWarnedOfAsInEtcd) {
   EXPECT_THAT(WarningsOf(Secured()), IsEmpty());
 }
 
-// Such a member let everybody in, and its owner believed that revoked clients were refused.
+// Such a member accepts every client, although its administrator expects revocation to apply.
 TEST(TlsTest, WarnsOfCertificateRulesWithoutClientCertAuth) {
   Options options = Secured();
   options.client_tls.crl_file = "/revoked";

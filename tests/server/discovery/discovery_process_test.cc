@@ -14,7 +14,7 @@ using Flags = std::vector<std::string>;
 
 constexpr int kEndedBySigterm = 128 + 15;
 
-// The cluster that they meet in is a real etcd, or one of ours.
+// The discovery cluster is either etcd or Quorate.
 class DiscoveryProcessTest : public testing::TestWithParam<std::string> {
  protected:
   void SetUp() override {
@@ -59,7 +59,7 @@ TEST_P(DiscoveryProcessTest, MembersFindEachOther) {
                                            "initialized; valid logs are found"));
 }
 
-TEST_P(DiscoveryProcessTest, AMemberThatWaitsForOthersEndsAtASignal) {
+TEST_P(DiscoveryProcessTest, AWaitingMemberExitsOnASignal) {
   SetSize("2");
   members_.Start("a", {}, Discovery());
   ASSERT_TRUE(WaitFor([&] {

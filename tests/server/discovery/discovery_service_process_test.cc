@@ -51,7 +51,7 @@ TEST_F(DiscoveryServiceProcessTest, ThreeMembersFindEachOther) {
   EXPECT_THAT(members_.Log("late"), HasSubstr("discovery: cluster is full"));
 }
 
-// Its client waits for the others in another way than ours, by waitIndex.
+// etcd's discovery client waits differently from Quorate's: it uses waitIndex.
 TEST_F(DiscoveryServiceProcessTest, ARealEtcdFindsAQuorateMember) {
   const std::string etcd = Part("etcd");
   if (etcd.empty()) FAIL() << kNoEtcd;

@@ -56,7 +56,7 @@ TEST_F(DnsClusterTest, AMemberThatAdvertisesItsAddressFindsItself) {
             "a=http://a.example.com:2380,0=http://not-there-yet.example.com:2380");
 }
 
-TEST_F(DnsClusterTest, AMemberCalledLikeANumberIsNotTakenForAnother) {
+TEST_F(DnsClusterTest, ANumericNameIsNotConfusedWithAnotherMember) {
   question_.name = "0";
   EXPECT_EQ(
       Find({{"_etcd-server._tcp.example.com", {{"a.example.com", 2380}, {"b.example.com", 2380}}}}),

@@ -87,7 +87,7 @@ TEST_F(JoinTest, TheFirstToRegisterAreTheCluster) {
   EXPECT_EQ(registry_.registrations, 0) << "a member that is too late leaves nothing behind";
 }
 
-TEST_F(JoinTest, TheSizeMustBeThere) {
+TEST_F(JoinTest, TheClusterSizeIsRequired) {
   registry_.size = std::nullopt;
   EXPECT_EQ(Join(),
             "failed to join discovery cluster (discovery: size key not found); write the number "
@@ -98,7 +98,7 @@ TEST_F(JoinTest, TheSizeMustBeThere) {
   }
 }
 
-TEST_F(JoinTest, ARegistryThatDoesNotAnswerIsAskedAgainLessAndLessOften) {
+TEST_F(JoinTest, RetriesAnUnresponsiveRegistryWithBackoff) {
   registry_.members = {others_[0], others_[1]};
   others_.assign(7, {"b2", "b=http://b:1"});
   registry_.size = "20";

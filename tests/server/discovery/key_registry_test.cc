@@ -113,7 +113,7 @@ TEST_F(KeyRegistryTest, KeepsEtcdsKeys) {
   EXPECT_EQ(members[1].id + " " + members[1].urls, "a1 a=http://a:1");
 }
 
-TEST_F(KeyRegistryTest, AskTheNextEndpointWhenOneIsAway) {
+TEST_F(KeyRegistryTest, FailsOverToTheNextEndpoint) {
   FakeCluster cluster;
   std::string gone;
   {
@@ -159,7 +159,7 @@ TEST_F(KeyRegistryTest, SpeaksTls) {
   EXPECT_TRUE(Open({cluster.endpoint()})->Size().ok());
 }
 
-TEST_F(KeyRegistryTest, AServerOfAnotherKindIsNoRegistry) {
+TEST_F(KeyRegistryTest, AnUnrelatedServerIsNotARegistry) {
   const net::HttpHarness web([](const std::shared_ptr<http::HttpExchange>& exchange) {
     exchange->Respond(http::HttpResponse::Text(404, "not here"));
   });
@@ -169,7 +169,7 @@ TEST_F(KeyRegistryTest, AServerOfAnotherKindIsNoRegistry) {
 }
 
 // CVE-2026-33814: Go's client looped forever when a server allowed no bytes in a frame.
-TEST_F(KeyRegistryTest, AServerWithAnIllegalFrameSizeIsNoRegistry) {
+TEST_F(KeyRegistryTest, AServerWithAnIllegalFrameSizeIsRejected) {
   for (const char bytes : {'\0', '\x1'}) {
     const net::Greeter server(net::SettingsWithFrameSize(bytes));
     const auto size = Open({server.address()})->Size();
@@ -198,7 +198,7 @@ TEST_F(KeyRegistryTest, ASignalEndsTheWaitForAnAnswer) {
   EXPECT_TRUE(registry->Size().ok());
 }
 
-TEST_F(KeyRegistryTest, AnEndpointMustBeOne) {
+TEST_F(KeyRegistryTest, RejectsAnInvalidEndpoint) {
   options_.endpoints = {"host-without-port"};
   const auto opened = OpenKeyRegistry(options_, loop_.loop, pause_);
   ASSERT_FALSE(opened.ok());

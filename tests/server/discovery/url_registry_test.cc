@@ -120,7 +120,7 @@ TEST_F(UrlRegistryTest, MayUseAProxy) {
   EXPECT_THAT(secure.error().message, testing::HasSubstr("--discovery-proxy can only be used"));
 }
 
-// Copying such an answer needed more stack than a thread has, and ended the process.
+// Regression: copying such a response overflowed the stack and crashed the process.
 TEST_F(UrlRegistryTest, AnAnswerThatIsNestedVeryDeeplyIsRefused) {
   constexpr std::size_t kLevels = 1'000'000;
   const net::HttpHarness web([](const std::shared_ptr<http::HttpExchange>& exchange) {

@@ -1,4 +1,4 @@
-// The discovery service, asked as the members of new clusters and the guides of etcd 2 ask.
+// The discovery service, called the way bootstrapping members and etcd 2's guides call it.
 #include "server/etcd2/discovery_service.h"
 
 #include <gmock/gmock.h>
@@ -33,9 +33,9 @@ class DiscoveryServiceTest : public testing::Test {
     member_.node.Run();
     return exchanges_.back();
   }
-  std::string Get(const std::string& target) { return Begin("GET", target)->Told(); }
+  std::string Get(const std::string& target) { return Begin("GET", target)->ResponseText(); }
   std::string Put(const std::string& target, const std::string& body) {
-    return Begin("PUT", target, body)->Told();
+    return Begin("PUT", target, body)->ResponseText();
   }
   // Registers a member as etcd's clients do.
   void Join(const std::string& id) {
@@ -67,7 +67,7 @@ TEST_F(DiscoveryServiceTest, ATokenHasASizeAndItsMembers) {
             "\n");
   const Exchange folder = Begin("GET", "/v2/keys/discovery/t/?recursive=true&sorted=true");
   EXPECT_EQ(
-      folder->Told(),
+      folder->ResponseText(),
       R"(200 {"action":"get","node":{"key":"/discovery/t","dir":true,"nodes":[)"
       R"({"key":"/discovery/t/1f","value":"a=http://a:1","modifiedIndex":3,"createdIndex":3}],)"
       R"("modifiedIndex":2,"createdIndex":2}})"
@@ -96,16 +96,16 @@ TEST_F(DiscoveryServiceTest, AWaitingClientGetsOneMemberAfterTheOther) {
   EXPECT_THAT(Get(wait + "3"), HasSubstr(R"("key":"/discovery/t/2a")"));
   const Exchange waiting = Begin("GET", wait + "4");
   const Exchange from_now_on = Begin("GET", "/v2/keys/discovery/t?wait=true");
-  EXPECT_EQ(waiting->Told(), "waits");
+  EXPECT_EQ(waiting->ResponseText(), "waits");
   EXPECT_THAT(Put("/v2/keys/discovery/t/_config/size", "value=3"), StartsWith("201"));
   EXPECT_THAT(Put("/v2/keys/discovery/other/3b", "value=x"), StartsWith("201"));
-  EXPECT_EQ(waiting->Told(), "waits") << "hidden keys and other tokens do not concern it";
+  EXPECT_EQ(waiting->ResponseText(), "waits") << "hidden keys and other tokens do not concern it";
   Join("3b");
-  EXPECT_EQ(waiting->Told(),
+  EXPECT_EQ(waiting->ResponseText(),
             R"(200 {"action":"create","node":{"key":"/discovery/t/3b","value":"3b=http",)"
             R"("modifiedIndex":6,"createdIndex":6}})"
             "\n");
-  EXPECT_EQ(from_now_on->Told(), waiting->Told());
+  EXPECT_EQ(from_now_on->ResponseText(), waiting->ResponseText());
   EXPECT_EQ(member_.node.hub().watcher_count(), 0U);
 }
 
@@ -126,12 +126,12 @@ TEST_F(DiscoveryServiceTest, AClientThatLeavesIsNotWaitedForAnyLonger) {
   waiting->Leave();
   member_.node.Run();
   EXPECT_EQ(member_.node.hub().watcher_count(), 0U);
-  EXPECT_EQ(waiting->Told(), "waits");
+  EXPECT_EQ(waiting->ResponseText(), "waits");
 }
 
 TEST_F(DiscoveryServiceTest, NewAnswersWithTheUrlOfAFreshToken) {
   const auto make = [this](const std::string& query) {
-    return Begin("GET", "/new" + query, "", {{"Host", "h:2379"}})->Told();
+    return Begin("GET", "/new" + query, "", {{"Host", "h:2379"}})->ResponseText();
   };
   const std::string told = make("?size=5");
   const std::string begin = "200 http://h:2379";
@@ -179,7 +179,7 @@ TEST_F(DiscoveryServiceTest, UsersNeedTheirPermissionHereToo) {
   const auto ask = [this](const std::string& token) {
     const http::Headers headers =
         token.empty() ? http::Headers() : http::Headers{{"Authorization", token}};
-    return Begin("PUT", "/v2/keys/discovery/t/1f", "value=1", headers)->Told();
+    return Begin("PUT", "/v2/keys/discovery/t/1f", "value=1", headers)->ResponseText();
   };
   const std::string refusal =
       R"(401 {"errorCode":110,"message":"The request requires user authentication",)"
@@ -191,7 +191,7 @@ TEST_F(DiscoveryServiceTest, UsersNeedTheirPermissionHereToo) {
   EXPECT_THAT(ask(member_.Login("root")), StartsWith("201"));
 }
 
-TEST_F(DiscoveryServiceTest, WithoutALeaderTheClientShallTryAgain) {
+TEST_F(DiscoveryServiceTest, WithoutALeaderTheClientIsToldToRetry) {
   member_.node.refuses = true;
   EXPECT_EQ(Put("/v2/keys/discovery/t/1f", "value=1"),
             R"(500 {"errorCode":300,"message":"Raft Internal Error",)"

@@ -41,7 +41,7 @@ TEST(FormTest, ABrokenEscapeIsRefused) {
   }
 }
 
-TEST(FormTest, BooleansAndNumbersAreGos) {
+TEST(FormTest, BooleansAndNumbersParseAsInGo) {
   const Form form = FormOf("a=true&b=1&c=FALSE&d=maybe&e=&n=12&m=-1&o=1x");
   EXPECT_TRUE(form.IsTrue("a").value() && form.IsTrue("b").value());
   EXPECT_FALSE(form.IsTrue("c").value() || form.IsTrue("none").value());

@@ -1,4 +1,4 @@
-// TestExchange: one HTTP request without a connection; it keeps the answer.
+// TestExchange: a fake HTTP request without a connection. It records the response.
 #pragma once
 
 #include <functional>
@@ -44,7 +44,7 @@ class TestExchange final : public http::HttpExchange {
     if (const auto cancelled = std::exchange(on_cancel_, nullptr)) cancelled();
   }
   // "200 {...}", or "waits".
-  std::string Told() const {
+  std::string ResponseText() const {
     return answer ? std::to_string(answer->status) + " " + answer->body : "waits";
   }
 

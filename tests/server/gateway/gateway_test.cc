@@ -1,4 +1,4 @@
-// The gateway over HTTP, in front of handlers that show what they are given.
+// The gateway over HTTP, in front of handlers that echo their input.
 #include "server/gateway/gateway.h"
 
 #include <atomic>
@@ -32,8 +32,8 @@ class GatewayTest : public testing::Test {
     return response.ok() ? std::move(*response) : HttpResponse{};
   }
   // "200 {...}".
-  std::string Told(const std::string& path, std::string body, http::Headers headers = {},
-                   const std::string& method = "POST") {
+  std::string ResponseText(const std::string& path, std::string body, http::Headers headers = {},
+                           const std::string& method = "POST") {
     const HttpResponse response = Ask(path, std::move(body), std::move(headers), method);
     return std::to_string(response.status) + " " + response.body;
   }
@@ -67,9 +67,9 @@ TEST_F(GatewayTest, ACallReachesItsHandlerWithItsToken) {
   EXPECT_EQ(response.body, R"({"prev_kv":{"key":"YQ==","value":"dA=="}})");
   EXPECT_EQ(response.headers.Get("Content-Type"), "application/json");
   EXPECT_EQ(response.headers.Get("Grpc-Metadata-Content-Type"), "application/grpc");
-  EXPECT_EQ(Told("/v3beta/kv/put", R"({"key":"YQ=="} and more)"),
+  EXPECT_EQ(ResponseText("/v3beta/kv/put", R"({"key":"YQ=="} and more)"),
             R"(200 {"prev_kv":{"key":"YQ=="}})");
-  EXPECT_EQ(Told("/v3/kv/put", ""), R"(200 {"prev_kv":{}})");
+  EXPECT_EQ(ResponseText("/v3/kv/put", ""), R"(200 {"prev_kv":{}})");
   const rpc::MethodCounters& counters =
       *router_->FindMethod("/etcdserverpb.KV/Put")->second.counters;
   EXPECT_EQ(counters.started, 3);
@@ -79,7 +79,7 @@ TEST_F(GatewayTest, ACallReachesItsHandlerWithItsToken) {
 TEST_F(GatewayTest, OtherHeadersBecomeMetadataByTheirPrefix) {
   router_->Unary("/etcdserverpb.KV/Put", Echo("hasleader"));
   Serve();
-  EXPECT_EQ(Told("/v3/kv/put", "{}", {{"Grpc-Metadata-HasLeader", "true"}}),
+  EXPECT_EQ(ResponseText("/v3/kv/put", "{}", {{"Grpc-Metadata-HasLeader", "true"}}),
             R"(200 {"prev_kv":{"value":"dHJ1ZQ=="}})");
 }
 
@@ -96,18 +96,20 @@ TEST_F(GatewayTest, ErrorsHaveEtcdsFormat) {
   EXPECT_EQ(refused.body, R"({"code":16,"message":"etcdserver: invalid auth token"})");
   EXPECT_EQ(refused.headers.Get("WWW-Authenticate"), "etcdserver: invalid auth token");
 
-  EXPECT_EQ(Told("/v3/kv/put", "{}"), R"(500 {"code":13,"message":"handler gave no answer"})");
-  EXPECT_EQ(Told("/v3/kv/nothing", "{}"), R"(404 {"code":5,"message":"Not Found"})");
-  EXPECT_EQ(Told("/v3/kv/put", "", {}, "GET"), R"(501 {"code":12,"message":"Method Not Allowed"})");
-  EXPECT_EQ(Told("/v3/kv/txn", "{}"),
+  EXPECT_EQ(ResponseText("/v3/kv/put", "{}"),
+            R"(500 {"code":13,"message":"handler gave no answer"})");
+  EXPECT_EQ(ResponseText("/v3/kv/nothing", "{}"), R"(404 {"code":5,"message":"Not Found"})");
+  EXPECT_EQ(ResponseText("/v3/kv/put", "", {}, "GET"),
+            R"(501 {"code":12,"message":"Method Not Allowed"})");
+  EXPECT_EQ(ResponseText("/v3/kv/txn", "{}"),
             R"(501 {"code":12,"message":"unknown method Txn for service etcdserverpb.KV"})");
-  EXPECT_EQ(Told("/v3/kv/put", "key=a"),
+  EXPECT_EQ(ResponseText("/v3/kv/put", "key=a"),
             R"(400 {"code":3,"message":"invalid character 'k' looking for beginning of value"})");
-  EXPECT_EQ(Told("/v3/kv/put", "{}", {{"Grpc-Timeout", "soon"}}),
+  EXPECT_EQ(ResponseText("/v3/kv/put", "{}", {{"Grpc-Timeout", "soon"}}),
             R"(400 {"code":3,"message":"invalid grpc-timeout: soon"})");
-  EXPECT_EQ(Told("/v3/kv/put", R"({"key":")" + std::string(200, 'a') + R"("})"),
+  EXPECT_EQ(ResponseText("/v3/kv/put", R"({"key":")" + std::string(200, 'a') + R"("})"),
             R"j(429 {"code":8,"message":"grpc: received message larger than max (153 vs. 100)"})j");
-  EXPECT_EQ(Told("/v3/kv/put", std::string(1000, ' ')),
+  EXPECT_EQ(ResponseText("/v3/kv/put", std::string(1000, ' ')),
             R"(429 {"code":8,"message":"http: request body too large"})");
 }
 
@@ -119,13 +121,13 @@ TEST_F(GatewayTest, ACallEndsAtItsDeadline) {
     kept = std::move(call);
   });
   Serve();
-  EXPECT_EQ(Told("/v3/lock/lock", "{}", {{"Grpc-Timeout", "20m"}}),
+  EXPECT_EQ(ResponseText("/v3/lock/lock", "{}", {{"Grpc-Timeout", "20m"}}),
             R"(504 {"code":4,"message":"context deadline exceeded"})");
   EXPECT_EQ(cancelled, 1);
   harness_->loop.loop.RunSync([&kept] { kept.reset(); });
 }
 
-TEST_F(GatewayTest, AnAnswerMayBeLongerThanAConnectionKeepsWaiting) {
+TEST_F(GatewayTest, AResponseMayExceedTheConnectionsBufferLimit) {
   etcdserverpb::RangeResponse range;
   range.add_kvs()->set_value(std::string(12 << 20, 'v'));
   router_->Unary("/etcdserverpb.KV/Range", [&](const std::shared_ptr<rpc::UnaryCall>& call) {
@@ -176,11 +178,11 @@ TEST_F(GatewayTest, AStreamAnswersInLines) {
   router_->Streaming("/etcdserverpb.Lease/LeaseKeepAlive", RenewAll);
   Serve();
   const std::string lines = "200 {\"result\":{\"ID\":\"1\"}}\n{\"result\":{\"ID\":\"2\"}}\n";
-  EXPECT_EQ(Told("/v3/lease/keepalive", R"({"ID":1}{"ID":"2"})"), lines);
-  EXPECT_EQ(Told("/v3/lease/keepalive", R"({"ID":1} {"ID":2} nonsense)"), lines)
+  EXPECT_EQ(ResponseText("/v3/lease/keepalive", R"({"ID":1}{"ID":"2"})"), lines);
+  EXPECT_EQ(ResponseText("/v3/lease/keepalive", R"({"ID":1} {"ID":2} nonsense)"), lines)
       << "as in etcd, only what comes before counts";
-  EXPECT_EQ(Told("/v3/lease/keepalive", ""), "200 ");
-  EXPECT_EQ(Told("/v3/lease/keepalive", R"({"ID":"x"})"),
+  EXPECT_EQ(ResponseText("/v3/lease/keepalive", ""), "200 ");
+  EXPECT_EQ(ResponseText("/v3/lease/keepalive", R"({"ID":"x"})"),
             "400 {\"error\":{\"code\":3,\"message\":\"proto: (line 1:7): invalid value for int64 "
             "field ID: \\\"x\\\"\"}}\n");
 }
@@ -196,10 +198,11 @@ TEST_F(GatewayTest, AStreamReportsItsErrorInTheLastLine) {
                        });
                      });
   Serve();
-  EXPECT_EQ(Told("/v3/maintenance/snapshot", ""),
+  EXPECT_EQ(ResponseText("/v3/maintenance/snapshot", ""),
             "200 {\"result\":{\"blob\":\"YWJj\"}}\n"
             "{\"error\":{\"code\":14,\"message\":\"etcdserver: no leader\"}}\n");
-  EXPECT_EQ(Told("/v3/maintenance/snapshot", "["), R"(400 {"code":3,"message":"unexpected EOF"})");
+  EXPECT_EQ(ResponseText("/v3/maintenance/snapshot", "["),
+            R"(400 {"code":3,"message":"unexpected EOF"})");
 }
 
 TEST_F(GatewayTest, AStreamWaitsForItsHandlerAndEndsWithItsClient) {

@@ -1,4 +1,4 @@
-// Values cut from a body, and the errors in the words of Go's decoder.
+// Splitting a body into JSON values, with the error messages of Go's decoder.
 #include "server/gateway/json_values.h"
 
 #include <gtest/gtest.h>
@@ -30,7 +30,7 @@ std::string Cut(std::string_view body, std::size_t piece, std::size_t bytes_max 
   }
 }
 
-TEST(JsonValuesTest, EndWhereTheyEndHoweverTheBytesArrive) {
+TEST(JsonValuesTest, BoundariesDoNotDependOnChunking) {
   const std::string body =
       " {\"a\":[1,{\"}\":\"\\\"]\\u00e9\"}],\"b\":{}}[ ]{ }\n\t-0.5e+3 true \"x\"null 10";
   for (std::size_t piece = 1; piece <= body.size(); ++piece) {

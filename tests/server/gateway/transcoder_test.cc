@@ -45,7 +45,7 @@ constexpr std::string_view kHeader =
     R"("header":{"cluster_id":"14841639068965178418","member_id":"10276657743932975437",)"
     R"("revision":"2","raft_term":"2"})";
 
-TEST(JsonAnswerTest, OfARangeHasBase64AndNumbersAsTexts) {
+TEST(JsonAnswerTest, RangeUsesBase64AndQuotedNumbers) {
   etcdserverpb::RangeResponse range;
   Header(*range.mutable_header());
   auto* kv = range.add_kvs();
@@ -60,7 +60,7 @@ TEST(JsonAnswerTest, OfARangeHasBase64AndNumbersAsTexts) {
                              R"("version":"1","value":"YmFy"}],"count":"1"})");
 }
 
-TEST(JsonAnswerTest, OfATransactionNamesTheOperation) {
+TEST(JsonAnswerTest, TxnNamesTheOperation) {
   etcdserverpb::TxnResponse txn;
   txn.set_succeeded(true);
   txn.add_responses()->mutable_response_put()->mutable_header()->set_revision(3);
@@ -70,7 +70,7 @@ TEST(JsonAnswerTest, OfATransactionNamesTheOperation) {
             R"({"response_range":{}}]})");
 }
 
-TEST(JsonAnswerTest, OfAWatchLeavesOutWhatIsAPut) {
+TEST(JsonAnswerTest, WatchOmitsTheTypeOfAPut) {
   etcdserverpb::WatchResponse watch;
   watch.add_events()->mutable_kv()->set_key("a");
   watch.add_events()->set_type(mvccpb::Event::DELETE);

@@ -13,7 +13,7 @@ const Claim kClaim{MemberId{1}, 2, 0xaa, LogIndex{100}, Term{3}};
 const std::map<MemberId, std::vector<std::string>> kOthers = {{MemberId{2}, {"http://b"}},
                                                               {MemberId{3}, {"http://c"}}};
 
-// What each URL answers; absent: silence.
+// The response of each URL. A URL that is absent does not respond.
 AskHello Answering(std::map<std::string, Result<std::string>> answers) {
   return [answers = std::move(answers)](const std::vector<std::string>& urls, const std::string&,
                                         const std::function<void(Result<std::string>)>& done) {
@@ -22,7 +22,7 @@ AskHello Answering(std::map<std::string, Result<std::string>> answers) {
   };
 }
 
-TEST(SayHelloTest, OneContradictionIsEnough) {
+TEST(SendHelloTest, OneContradictionIsEnough) {
   const HelloResult result =
       SendHello(kClaim, kOthers, std::chrono::seconds(5),
                 Answering({{"http://b", ToJson(MemberRecord{})},
@@ -33,7 +33,7 @@ TEST(SayHelloTest, OneContradictionIsEnough) {
   EXPECT_EQ(result.unknown, 0U);
 }
 
-TEST(SayHelloTest, WhoSaysNothingIsCountedAndHoldsNothingUp) {
+TEST(SendHelloTest, ASilentPeerIsCountedAndDoesNotBlock) {
   const HelloResult silent = SendHello(kClaim, kOthers, std::chrono::milliseconds(1),
                                        Answering({{"http://b", ToJson(MemberRecord{})}}));
   EXPECT_FALSE(silent.ending);
@@ -47,7 +47,7 @@ TEST(SayHelloTest, WhoSaysNothingIsCountedAndHoldsNothingUp) {
   EXPECT_EQ(SendHello(kClaim, {}, std::chrono::seconds(5), Answering({})).unknown, 0U);
 }
 
-TEST(BeginLifeTest, IncarnationAndVerdictAreDurableBeforeUse) {
+TEST(BeginIncarnationTest, IncarnationAndVerdictAreDurableBeforeUse) {
   sim::Disk disk(1);
   ASSERT_TRUE(disk.MakeDirectories("/m").ok());
   const auto reopened = [&] { return IncarnationLog::Open(disk, "/m/r.json").value(); };
@@ -103,8 +103,8 @@ TEST_F(AnswerHelloTest, ALeaderReportsWhatWasAcknowledgedAndCommitted) {
   EXPECT_EQ(incarnation_log_->Of(MemberId{4}), MemberRecord{}) << "it has not spoken in this term";
 }
 
-// A leader was told what the others acknowledged, but nobody what the leader had, until five
-// seconds later: a disk that had lost its last writes came back unrecognised.
+// Regression: the leader learned what followers had acknowledged, but they learned its durable
+// index only five seconds later. A disk that had lost its last writes went undetected.
 TEST_F(AnswerHelloTest, AFollowerReportsItsLeadersDurableIndex) {
   status_.role = raft::Role::kFollower;
   status_.term = Term{10};
@@ -126,7 +126,7 @@ TEST_F(AnswerHelloTest, AnIncarnationIsRecordedUnlessItConflicts) {
   EXPECT_EQ(DescribeRollback(kClaim, Ask(kClaim)), "") << "the first one asked again";
 }
 
-TEST_F(AnswerHelloTest, WhoIsNoMemberLeavesNoTrace) {
+TEST_F(AnswerHelloTest, ANonMemberIsNotRecorded) {
   Claim stranger = kClaim;
   stranger.member = MemberId{99};
   EXPECT_EQ(Ask(stranger), MemberRecord{});

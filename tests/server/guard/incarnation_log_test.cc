@@ -21,7 +21,7 @@ class IncarnationLogTest : public testing::Test {
   sim::Disk disk_{1};
 };
 
-TEST(WhyWentBackTest, OnlyWhatAnHonestDiskCannotLoseIsHeldAgainstIt) {
+TEST(RollbackDetectionTest, OnlyTheLossOfDurableStateCounts) {
   const Claim claim{kSelf, 5, 0xabc, LogIndex{100}, Term{3}};
   EXPECT_EQ(DescribeRollback(claim, {}), "") << "nobody knows anything";
   EXPECT_EQ(DescribeRollback(claim, {4, 0xdef, LogIndex{100}, Term{3}}), "");
@@ -33,7 +33,7 @@ TEST(WhyWentBackTest, OnlyWhatAnHonestDiskCannotLoseIsHeldAgainstIt) {
               HasSubstr("already used by another process"));
 }
 
-TEST(WhyWentBackTest, ClaimsAndKnowledgeTravelAsJson) {
+TEST(RollbackDetectionTest, ClaimsAndKnowledgeRoundTripThroughJson) {
   const Claim claim{kSelf, 5, 0xfedcba9876543210U, LogIndex{100}, Term{3}};
   const Claim back = ParseClaim(ToJson(claim)).value();
   EXPECT_EQ(back.member, claim.member);
@@ -58,7 +58,7 @@ TEST_F(IncarnationLogTest, EveryIncarnationHasAUniqueNumberThatSurvivesACrash) {
   EXPECT_EQ(Open()->nonce(), 12U);
 }
 
-TEST_F(IncarnationLogTest, OfEachMemberTheHighestIsKept) {
+TEST_F(IncarnationLogTest, KeepsTheHighestValuesOfEachMember) {
   const auto first = Open();
   ASSERT_TRUE(first->BeginIncarnation(1).ok());
   first->Note(MemberId{8}, {3, 33, LogIndex{50}, Term{4}});

@@ -9,14 +9,14 @@ using Kind = MajorityVote::Kind;
 
 const std::set<MemberId> kThree = {MemberId{1}, MemberId{2}, MemberId{3}};
 
-TEST(MajorityVoteTest, AgreementOfThoseWhoSpokeIsNoDifference) {
+TEST(MajorityVoteTest, NoMismatchIfAllRespondersAgree) {
   EXPECT_EQ(CountVotes({}, kThree).kind, Kind::kEqual);
   EXPECT_EQ(CountVotes({{MemberId{1}, 7}}, kThree).kind, Kind::kEqual);
   EXPECT_EQ(CountVotes({{MemberId{1}, 7}, {MemberId{2}, 7}, {MemberId{3}, 7}}, kThree).kind,
             Kind::kEqual);
 }
 
-TEST(MajorityVoteTest, WhatAMajorityOfAllVotersHoldsIsRight) {
+TEST(MajorityVoteTest, TheValueOfAMajorityOfAllVotersWins) {
   const MajorityVote vote =
       CountVotes({{MemberId{1}, 7}, {MemberId{2}, 8}, {MemberId{3}, 7}}, kThree);
   EXPECT_EQ(vote.kind, Kind::kMinority);
@@ -24,7 +24,7 @@ TEST(MajorityVoteTest, WhatAMajorityOfAllVotersHoldsIsRight) {
   EXPECT_EQ(vote.wrong, std::vector<MemberId>{MemberId{2}});
 }
 
-TEST(MajorityVoteTest, TwoOfThreeThatDifferAreUndecidedUntilTheThirdSpeaks) {
+TEST(MajorityVoteTest, TwoOfThreeThatDifferAreUndecidedUntilTheThirdResponds) {
   EXPECT_EQ(CountVotes({{MemberId{1}, 7}, {MemberId{2}, 8}}, kThree).kind, Kind::kUndecided);
   EXPECT_EQ(CountVotes({{MemberId{1}, 7}, {MemberId{2}, 8}, {MemberId{3}, 9}}, kThree).kind,
             Kind::kUndecided);
@@ -32,7 +32,7 @@ TEST(MajorityVoteTest, TwoOfThreeThatDifferAreUndecidedUntilTheThirdSpeaks) {
             Kind::kUndecided);
 }
 
-TEST(MajorityVoteTest, ALearnerIsJudgedButDoesNotVote) {
+TEST(MajorityVoteTest, ALearnerIsCheckedButDoesNotVote) {
   const MajorityVote vote =
       CountVotes({{MemberId{1}, 7}, {MemberId{2}, 7}, {MemberId{4}, 8}}, kThree);
   EXPECT_EQ(vote.kind, Kind::kMinority);

@@ -12,7 +12,7 @@ namespace {
 
 using testing::HasSubstr;
 
-TEST(OwnershipTest, OneProcessUsesADirectoryUntilItEnds) {
+TEST(OwnershipTest, ADirectoryIsLockedUntilItsProcessExits) {
   sim::Disk disk{1};
   ASSERT_TRUE(disk.MakeDirectories("/member").ok());
   auto first = LockDirectory(disk, "/member").value();
@@ -31,7 +31,7 @@ TEST(OwnershipTest, OnlyTheExpectedClustersDirectoryIsUsed) {
   EXPECT_THAT(ending->message, HasSubstr("belongs to cluster 8, not to the expected 7"));
 }
 
-TEST(OwnershipTest, AnotherMembersDirectoryIsKnownByOurName) {
+TEST(OwnershipTest, AnotherMembersDirectoryIsDetectedByName) {
   membership::Roster roster;
   roster.members[MemberId{1}].name = "a";
   roster.members[MemberId{2}].name = "b";
@@ -57,8 +57,8 @@ raft::Entry Named(std::uint64_t index, std::uint64_t member, const std::string& 
                                            request.SerializeAsString(), 1))};
 }
 
-// A store is flushed every ten thousand entries or so. A young cluster's held no names, and a
-// member went on as another one, which was running too.
+// Regression: the store is flushed about every 10,000 entries, so in a new cluster it held no
+// names. A member then started with the identity of another running member.
 TEST(OwnershipTest, NamesThatOnlyTheLogHasCountToo) {
   raft::Start start;
   start.entries = {Change(1, raft::ConfChangeType::kAddNode, 1),
@@ -74,9 +74,9 @@ TEST(OwnershipTest, NamesThatOnlyTheLogHasCountToo) {
       << "its successor may be called so";
 }
 
-// A member was replaced by one of the same name, which lost power while it was being caught up: it
-// found its predecessor in its store, and took the directory for that one's.
-TEST(OwnershipTest, WhoDoesNotKnowItselfYetIsNotBlamedForItsPredecessor) {
+// Regression: a replacement member with the same name lost power while catching up. It found its
+// predecessor in its store, and concluded that the directory belonged to the predecessor.
+TEST(OwnershipTest, AReplacementIsNotMistakenForItsPredecessor) {
   membership::Roster roster;
   roster.members[MemberId{1}].name = "a";
   roster.members[MemberId{2}].name = "b";

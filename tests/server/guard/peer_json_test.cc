@@ -5,8 +5,8 @@
 namespace quorate::server::guard {
 namespace {
 
-// Each of these ended the process: the first by running out of stack, the others by an exception
-// about a field's type that nobody caught. Any of them needed no more than reach of the peer port.
+// Regression: each of these crashed the process, the first by a stack overflow and the others by an
+// uncaught type exception. Access to the peer port was enough to send them.
 TEST(PeerJsonTest, MalformedMessagesAreRejectedNotFatal) {
   std::string deep = R"({"acknowledged":)";
   for (int i = 0; i < 100'000; ++i) deep += R"({"a":)";
@@ -23,7 +23,7 @@ TEST(PeerJsonTest, MalformedMessagesAreRejectedNotFatal) {
   EXPECT_FALSE(ParseDivergenceVerdict(R"({"at":1,"kind":5})")->hash_kv);
 }
 
-TEST(PeerJsonTest, ReadsWhatIsSaid) {
+TEST(PeerJsonTest, ParsesValidMessages) {
   EXPECT_EQ(*ParseHashKvRequest(R"({"revision":7})"), Revision{7});
   EXPECT_EQ(*ParseHashKvRequest("{}"), Revision{0});
   const auto hash = ParseHashKvAnswer(R"({"hash":5,"compact_revision":2,"hash_revision":3})");

@@ -45,7 +45,7 @@ TEST(DowngradeTest, TheStoreHasEtcdsRowAndKnowsTheDowngradeAfterARestart) {
   EXPECT_EQ(row, R"({"target-version":"","enabled":false})");
 }
 
-TEST(DowngradeTest, ADamagedRowIsNoDowngrade) {
+TEST(DowngradeTest, ADamagedRowIsNotADowngrade) {
   for (const char* row : {"", "{}", "[]", R"({"target-version":3,"enabled":true})",
                           R"({"target-version":"3.5.0","enabled":1})"}) {
     EXPECT_EQ(ParseDowngradeRow(row), std::nullopt) << row;
@@ -85,7 +85,7 @@ TEST_F(NextClusterVersionTest, IsLoweredToTheTargetOfADowngradeAndStaysThere) {
 
 constexpr Version kOlder = kEtcdVersion.OneMinorLower();
 
-TEST(IsDowngradedTest, OnceAllMembersOfEtcdsOwnRunTheTarget) {
+TEST(IsDowngradedTest, OnceAllEtcdMembersRunTheTargetVersion) {
   const MemberVersion ours{kEtcdVersion, true};
   const MemberVersion newer{kEtcdVersion, false};
   const MemberVersion older{{kOlder.major, kOlder.minor, 9}, false};

@@ -1,4 +1,4 @@
-// When a leader keeps back proposals, and when a commit index waits for the next append.
+// When a leader holds back proposals, and when a commit index waits for the next append.
 #include "server/node/batch_policy.h"
 
 #include <gtest/gtest.h>
@@ -61,7 +61,7 @@ TEST_F(BatchPolicyTest, ProposalsThatAreLargeTogetherDoNotWait) {
   EXPECT_FALSE(GatheringDuringAWrite(256 << 10));
 }
 
-TEST_F(BatchPolicyTest, WhereFollowersAreCloseProposalsWaitUntilTheBatchBeforeIsCommitted) {
+TEST_F(BatchPolicyTest, WithNearbyFollowersProposalsWaitForThePreviousCommit) {
   Batch(milliseconds(2));
   Append();
   EXPECT_TRUE(Gathering());
@@ -69,7 +69,7 @@ TEST_F(BatchPolicyTest, WhereFollowersAreCloseProposalsWaitUntilTheBatchBeforeIs
   EXPECT_FALSE(Gathering());
 }
 
-TEST_F(BatchPolicyTest, WhereFollowersAreFarAwayProposalsWaitOnlyForTheWrite) {
+TEST_F(BatchPolicyTest, WithDistantFollowersProposalsWaitOnlyForTheWrite) {
   Batch(milliseconds(3));
   Append();
   EXPECT_FALSE(Gathering());
@@ -93,7 +93,7 @@ TEST_F(BatchPolicyTest, AMemberThatNoLongerLeadsForgetsItsBatch) {
 }
 
 TEST_F(BatchPolicyTest, AfterTwoCloseBatchesTheCommitIndexWaitsForTheNextAppend) {
-  Batches(2);  // the first one follows on nothing
+  Batches(2);  // the first batch has no predecessor
   EXPECT_FALSE(batch_policy_.commit_notice_due());
   Batch();
   EXPECT_TRUE(Delays());

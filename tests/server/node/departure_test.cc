@@ -1,4 +1,4 @@
-// How long a member stays that hands over leadership, stops, or was removed.
+// How long a member keeps running when it transfers leadership, stops, or is removed.
 #include "server/node/departure.h"
 
 #include <gtest/gtest.h>
@@ -56,7 +56,7 @@ TEST_F(DepartureTest, AStoppingMemberWaitsWhileTheNextLeaderNeedsItsVote) {
   EXPECT_FALSE(departure_.AwaitsNextLeader(At(12), true, true)) << "it had its time";
 }
 
-TEST_F(DepartureTest, AStopEndsOnce) {
+TEST_F(DepartureTest, AStopCompletesOnce) {
   int ended = 0;
   departure_.BeginStop([&ended] { ++ended; }, At(10));
   departure_.EndStop()();

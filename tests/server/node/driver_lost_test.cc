@@ -1,4 +1,4 @@
-// Proposals that never arrive: their clients hear of it long before the timeout.
+// Lost proposals: their clients get an error long before the timeout.
 #include <gtest/gtest.h>
 
 #include "foundation/base/etcd_errors.h"
@@ -10,10 +10,10 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// A proposal that was on its way to a leader that died is in doubt for good, and its client hears
-// so as soon as the next leader's first entry is applied. A proposal that came after the leader's
-// end was reported just waits for the next leader.
-TEST(DriverTest, WhenTheLeadersProcessEndsTheDoubtfulIsAnsweredAtOnceAndTheRestGoesThrough) {
+// The outcome of a proposal in flight to a crashed leader is unknown, and its client is told so as
+// soon as the next leader's first entry is applied. A proposal made after the crash was reported
+// waits for the next leader.
+TEST(DriverTest, ALeaderCrashFailsInFlightProposalsFastAndLaterOnesSucceed) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();
   const std::uint64_t one = leader % 3 + 1;
@@ -37,8 +37,8 @@ TEST(DriverTest, WhenTheLeadersProcessEndsTheDoubtfulIsAnsweredAtOnceAndTheRestG
   EXPECT_EQ(cluster.texts(other), std::vector<std::string>{"later"});
 }
 
-// A follower's connection to a leader that was well ended with a write in it. The client waited
-// seven seconds for "request timed out".
+// Regression: a follower's connection to a healthy leader closed with a write in flight. The client
+// waited seven seconds for "request timed out".
 TEST(DriverTest, AProposalLostWithAConnectionIsAnsweredOnceTheLeaderIsHeardAgain) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();
@@ -57,7 +57,7 @@ TEST(DriverTest, AProposalLostWithAConnectionIsAnsweredOnceTheLeaderIsHeardAgain
   EXPECT_EQ(cluster.texts(one), std::vector<std::string>{"later"});
 }
 
-TEST(DriverTest, AProposalThatTheLeaderHadTakenIsNotCalledLost) {
+TEST(DriverTest, AProposalThatTheLeaderAcceptedIsNotReportedLost) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();
   const std::uint64_t one = Other(leader);
@@ -73,7 +73,7 @@ TEST(DriverTest, AProposalThatTheLeaderHadTakenIsNotCalledLost) {
   EXPECT_TRUE((*slow)->ok());
 }
 
-// A leader that hands over takes nothing more, and says so to nobody.
+// During a leadership transfer, the leader silently drops proposals.
 TEST(DriverTest, AProposalLostInATransferIsAnsweredByTheNextLeader) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();

@@ -1,4 +1,4 @@
-// A disk that hangs: whoever leads, the cluster goes on while a majority can write.
+// A stalled disk: the cluster stays available while a majority can write, whichever member leads.
 #include <gtest/gtest.h>
 
 #include "server/node/driver.h"
@@ -13,7 +13,7 @@ bool Succeeded(const Members::Answer& answer) {
   return answer->has_value() && (*answer)->ok();
 }
 
-TEST(DriverTest, TheClusterWritesOnWhileTheLeadersDiskHangs) {
+TEST(DriverTest, WritesContinueWhileTheLeadersDiskHangs) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();
   const std::uint64_t other = Other(leader);
@@ -26,7 +26,7 @@ TEST(DriverTest, TheClusterWritesOnWhileTheLeadersDiskHangs) {
   EXPECT_TRUE(Succeeded(second)) << "it waits for the leader's disk";
 }
 
-TEST(DriverTest, ALeaderWhoseDiskHangsHandsOver) {
+TEST(DriverTest, ALeaderWhoseDiskHangsTransfersLeadership) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();
   const std::uint64_t other = Other(leader);
@@ -46,7 +46,7 @@ TEST(DriverTest, ALeaderWhoseDiskHangsHandsOver) {
   EXPECT_EQ(cluster.texts(leader), (std::vector<std::string>{"own", "later"}));
 }
 
-// Leadership that goes round among slow disks would only cost time.
+// Passing leadership around among slow disks would only cost time.
 TEST(DriverTest, ALeaderStaysWhileNobodyElseCanWriteEither) {
   Members cluster(3);
   const std::uint64_t leader = cluster.Elect();

@@ -17,8 +17,7 @@ FirstElection::Instant At(int time) {
   return FirstElection::Instant(seconds(time));
 }
 
-// How many ticks a member of three waits that is connected from the beginning; 0: it never
-// campaigns.
+// The ticks until a connected member of a three-member cluster campaigns; 0: it never does.
 int TicksUntilCampaign(std::uint64_t self) {
   FirstElection election(MemberId{self}, true);
   for (int tick = 1; tick <= 20; ++tick) {
@@ -33,7 +32,7 @@ TEST(FirstElectionTest, TheOnlyVoterCampaignsAtOnceAndOnce) {
   EXPECT_FALSE(election.CampaignsAlone(At(10), {MemberId{1}}));
 }
 
-TEST(FirstElectionTest, AFounderListensFirst) {
+TEST(FirstElectionTest, AnInitialMemberWaitsBeforeCampaigning) {
   FirstElection election(MemberId{1}, true);
   election.ListenUntil(At(12));
   EXPECT_FALSE(election.CampaignsAlone(At(11), {MemberId{1}}));

@@ -15,7 +15,7 @@ class LostProposalsTest : public testing::Test {
   LostProposals lost_{seconds(1)};
 };
 
-TEST_F(LostProposalsTest, ProposalsSentToALeaderThatEndedAreLostOnceTheNextTermIsApplied) {
+TEST_F(LostProposalsTest, ProposalsToACrashedLeaderAreLostOnceTheNextTermIsApplied) {
   EXPECT_EQ(lost_.TakeLost(Term{3}), std::nullopt);
   lost_.NoteLeaderEnded(Term{3}, 20);
   EXPECT_EQ(lost_.TakeLost(Term{3}), std::nullopt) << "the leader may have committed them";
@@ -23,7 +23,7 @@ TEST_F(LostProposalsTest, ProposalsSentToALeaderThatEndedAreLostOnceTheNextTermI
   EXPECT_EQ(lost_.TakeLost(Term{5}), std::nullopt);
 }
 
-TEST_F(LostProposalsTest, AnotherLeaderMakesForwardedProposalsDoubtful) {
+TEST_F(LostProposalsTest, ALeaderChangeMakesForwardedProposalsUncertain) {
   EXPECT_TRUE(lost_.NoteLeader(MemberId{2}, At(10), 0));
   EXPECT_EQ(lost_.TakeDoubtful(), 0U);
   EXPECT_FALSE(lost_.NoteLeader(MemberId{0}, At(11), 5)) << "none is known";
@@ -44,7 +44,7 @@ TEST_F(LostProposalsTest, AProposalIsMissingOnceEverythingThatTheLeaderHadIsAppl
   EXPECT_EQ(lost_.TakeMissing(LogIndex{41}), std::nullopt);
 }
 
-TEST_F(LostProposalsTest, ARequestFromTwoElectionTimeoutsBeforeTheLeaderMetAFailure) {
+TEST_F(LostProposalsTest, ARequestMadeShortlyBeforeAnElectionSawALeaderFailure) {
   lost_.NoteLeader(MemberId{2}, At(10), 0);
   EXPECT_FALSE(lost_.MetLeaderFailure(At(8)));
   EXPECT_TRUE(lost_.MetLeaderFailure(At(9)));

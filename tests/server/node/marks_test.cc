@@ -24,7 +24,7 @@ class MarksTest : public testing::Test {
   Marks marks_{{.entries = 1000, .log_bytes_max = 500}, LogIndex{40}, LogIndex{50}, Voters(1)};
 };
 
-TEST_F(MarksTest, AMarkIsDueAfterSoManyEntriesAndSoonerWhileTheDiskIsNearlyFull) {
+TEST_F(MarksTest, AMarkIsDueByEntryCountAndSoonerOnANearlyFullDisk) {
   EXPECT_EQ(marks_.Due(false, false), LogIndex{1040});
   EXPECT_EQ(marks_.Due(false, true), LogIndex{140});
   EXPECT_EQ(marks_.Due(true, false), LogIndex{41});

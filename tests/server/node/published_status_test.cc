@@ -6,7 +6,7 @@
 namespace quorate::server::node {
 namespace {
 
-TEST(PublishedStatusTest, SingleFactsAreThoseOfThePublishedStatus) {
+TEST(PublishedStatusTest, AccessorsMatchThePublishedStatus) {
   PublishedStatus board;
   EXPECT_EQ(board.leader(), MemberId{0});
   board.Publish({.leader = MemberId{2}, .term = Term{5}, .is_learner = true});

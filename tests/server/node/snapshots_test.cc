@@ -53,7 +53,7 @@ TEST_F(SnapshotsTest, ANewerSnapshotIsInstalledNext) {
   EXPECT_NE(snapshots_.EndInstalling(LogIndex{200}), std::nullopt);
 }
 
-TEST_F(SnapshotsTest, OnlySoManyAreSentAtTheSameTime) {
+TEST_F(SnapshotsTest, ConcurrentSendsAreLimited) {
   EXPECT_FALSE(snapshots_.sending());
   snapshots_.BeginSending();
   EXPECT_TRUE(snapshots_.MaySend());

@@ -6,7 +6,7 @@
 namespace quorate::server::node {
 namespace {
 
-TEST(WritesTest, RunUntilTheLastOneHasEnded) {
+TEST(WritesTest, AreRunningUntilTheLastOneCompletes) {
   Writes writes;
   EXPECT_FALSE(writes.running());
   writes.NoteSubmitted(1, {});
@@ -19,7 +19,7 @@ TEST(WritesTest, RunUntilTheLastOneHasEnded) {
   EXPECT_FALSE(writes.running());
 }
 
-TEST(WritesTest, AreStalledWhenNoneHasEndedForSomeTime) {
+TEST(WritesTest, AreStalledWhenNoneCompletesForSomeTime) {
   using std::chrono::seconds;
   const Writes::Instant start{};
   Writes writes;
@@ -34,7 +34,7 @@ TEST(WritesTest, AreStalledWhenNoneHasEndedForSomeTime) {
   EXPECT_FALSE(writes.StalledFor(seconds(2), start + seconds(20)));
 }
 
-TEST(WritesTest, OneWriteTakesTheNewestHardStateAlong) {
+TEST(WritesTest, OneWriteIncludesTheNewestHardState) {
   Writes writes;
   EXPECT_EQ(writes.TakeHardState(), std::nullopt);
   writes.KeepHardState({.term = Term{3}, .commit = LogIndex{5}});

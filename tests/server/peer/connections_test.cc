@@ -1,4 +1,4 @@
-// Which connections between members stay, and what is said of those that end.
+// Which peer connections stay open, and how closed ones are reported.
 #include <functional>
 #include <string>
 #include <thread>
@@ -12,14 +12,13 @@ namespace {
 using raft::MessageType;
 using test::WaitFor;
 
-// Connections that are in use when a list of the members changes, and must stay: a message is on
-// its way in them.
-class ListsOfMembersTest : public testing::Test {
+// Connections with a message in flight must stay open when the member list changes.
+class MemberListChangeTest : public testing::Test {
  protected:
   using Since = std::optional<io::Clock::Instant>;
 
   Since Connected() const { return there_.transport().ConnectedSince(here_.id()); }
-  // A message comes to `there_`, by whatever way is open.
+  // Delivers a message to `there_` over any open connection.
   bool Arrives() {
     const std::size_t before = there_.heard().messages().size();
     here_.Send(there_.id(), MessageType::kAppResp, 7);
@@ -30,9 +29,9 @@ class ListsOfMembersTest : public testing::Test {
   mutable Member there_{2};
 };
 
-// A new member was called by the leader while it was still starting. When its own work began it
-// reopened all connections, and lost the proposal that publishes it.
-TEST_F(ListsOfMembersTest, AMemberThatCalledBeforeTheLogNamedItKeepsItsConnections) {
+// Regression: the leader connected to a new member that was still starting. The member then
+// reopened all connections, and lost its publish proposal.
+TEST_F(MemberListChangeTest, AMemberThatCalledBeforeTheLogNamedItKeepsItsConnections) {
   there_.Knows(here_);
   ASSERT_TRUE(WaitFor([&] { return Connected().has_value(); }));
   const Since since = Connected();
@@ -42,7 +41,7 @@ TEST_F(ListsOfMembersTest, AMemberThatCalledBeforeTheLogNamedItKeepsItsConnectio
 }
 
 // The list of an old entry in the log lacks members that were added later.
-TEST_F(ListsOfMembersTest, AMemberThatAListLacksKeepsItsConnectionsUntilItIsRemoved) {
+TEST_F(MemberListChangeTest, AMemberThatAListLacksKeepsItsConnectionsUntilItIsRemoved) {
   there_.Knows(here_);
   here_.Knows(there_);
   ASSERT_TRUE(WaitFor([&] { return Connected().has_value(); }));
@@ -57,7 +56,7 @@ TEST_F(ListsOfMembersTest, AMemberThatAListLacksKeepsItsConnectionsUntilItIsRemo
 }
 
 // The URL is changed first, and the member started at its new address afterwards.
-TEST_F(ListsOfMembersTest, ANewUrlIsForTheNextConnection) {
+TEST_F(MemberListChangeTest, ANewUrlIsForTheNextConnection) {
   there_.Knows(here_);
   here_.Knows(there_);
   ASSERT_TRUE(WaitFor([&] { return Connected().has_value() && here_.Reaches(there_); }));
@@ -75,7 +74,7 @@ MemberTls Certified(const net::Certificates& certificates) {
           .client = tls::TlsClient::Make(certificates.Client(true)).value()};
 }
 
-TEST(TransportTest, MembersTalkWithCertificatesOfOneCaAlone) {
+TEST(TransportTest, PeersConnectOnlyWithCertificatesOfTheSameCa) {
   const net::Certificates ours;
   const net::Certificates others;
   Member a(1, 1, RunNow, nullptr, Certified(ours));
@@ -93,7 +92,7 @@ TEST(TransportTest, MembersTalkWithCertificatesOfOneCaAlone) {
   EXPECT_EQ(foreign.heard().gone, 0U) << "a process that refuses us has not ended";
 }
 
-// Two members that speak both, with TLS and without.
+// Two members that accept both TLS and plaintext.
 class SwitchedTlsTest : public testing::Test {
  protected:
   static MemberTls Optional(const net::Certificates& certificates) {
@@ -124,8 +123,8 @@ class SwitchedTlsTest : public testing::Test {
   Member b_{2, 1, RunNow, nullptr, tls_};
 };
 
-// The old connections may not be used any longer, and nothing in them may be lost.
-TEST_F(SwitchedTlsTest, UnderTheMessagesOfTwoMembers) {
+// The old connections must no longer be used, and no message in flight may be lost.
+TEST_F(SwitchedTlsTest, WhileMessagesAreInFlight) {
   a_.transport().UpdatePeers({{b_.id(), {Plain(b_)}}});
   b_.transport().UpdatePeers({{a_.id(), {Plain(a_)}}});
   ASSERT_TRUE(WaitFor([&] { return b_.HasBothStreamsOf(a_); }));

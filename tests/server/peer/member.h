@@ -1,4 +1,4 @@
-// Member: a peer transport behind a real listener on loopback, and what it hears.
+// Member: a peer transport behind a real listener on loopback, and the events that it receives.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -20,7 +20,7 @@
 
 namespace quorate::server::peer {
 
-// What a member heard from the network.
+// Records the events that a member receives from the network.
 class Heard final : public Events {
  public:
   void OnMessages(std::vector<raft::Message>& messages) override {
@@ -43,7 +43,7 @@ class Heard final : public Events {
   std::atomic<std::uint64_t> gone{0};
   std::atomic<bool> removed_self{false};
   std::atomic<std::uint64_t> removed_member{0};
-  std::atomic<bool> tells{true};  // it so
+  std::atomic<bool> tells{true};  // the result of TellsRemoved()
   std::atomic<std::uint64_t> refused_stranger{0};
 
  private:
@@ -65,7 +65,7 @@ struct MemberTls {
   bool plain_too = false;
 };
 
-// A member with nothing but its network.
+// A member that consists only of its transport.
 class Member {
  public:
   explicit Member(std::uint64_t id, std::uint64_t cluster = 1, Background background = RunNow,
@@ -113,7 +113,7 @@ class Member {
   std::string url() const { return net::ToUrl(listener_->local()); }
   MemberId id() const { return options_.self; }
   Heard& heard() { return heard_; }
-  int rejected() const { return rejected_; }  // connections that failed to prove who they are
+  int rejected() const { return rejected_; }  // connections that failed authentication
   Transport& transport() { return *transport_; }
   std::string directory() const { return scratch_.path(); }
   void Knows(const Member& other) { transport_->UpdatePeers({{other.id(), {other.url()}}}); }

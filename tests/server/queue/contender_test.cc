@@ -83,7 +83,7 @@ TEST(ContenderTest, AClientWaitsForTheOneDirectlyBeforeIt) {
   EXPECT_EQ(Text(contender.Answered(Found(11, "jobs/a", 5))), "jobs/a of 5 is at the front @11");
 }
 
-TEST(ContenderTest, OthersBehindItDoNotMatter) {
+TEST(ContenderTest, LaterContendersDoNotMatter) {
   Contender contender({.name = "jobs", .lease = LeaseId{10}});
   contender.Begin();
   EXPECT_EQ(Text(contender.Answered(Had(5, "", 9))), "who came before 5?");
@@ -126,7 +126,7 @@ TEST(ContenderTest, WithoutALeaseItAsksForOneFirst) {
   EXPECT_EQ(Text(contender.Answered(granted)), "take jobs/ff");
 }
 
-TEST(ContenderTest, ItIsGivenUpOnceAndOnlyIfItWasTaken) {
+TEST(ContenderTest, DeletesItsKeyOnceAndOnlyIfItWasCreated) {
   Contender contender({.name = "jobs", .lease = LeaseId{10}});
   contender.Begin();
   EXPECT_FALSE(contender.Leave().has_value());

@@ -1,5 +1,5 @@
-// What a Core concludes from the log that it starts with, and does with messages that no honest
-// member would send.
+// What a Core infers from its initial log, and how it handles messages that no correct member would
+// send.
 #include <gtest/gtest.h>
 
 #include <memory>
@@ -57,7 +57,7 @@ TEST(CoreTest, IgnoresAMessageMeantForAnotherMember) {
 }
 
 // The leader counts an acknowledgement that this member has no entries for.
-TEST(CoreTest, ACommitIndexBeyondTheLogIsSaidAndNotBelieved) {
+TEST(CoreTest, ACommitIndexBeyondTheLogIsReportedAndIgnored) {
   Core core(MakeOptions(), MakeStart(3));
   core.Step(Append(2, 1, 1, {2}));
   Drive(core);
@@ -70,7 +70,7 @@ TEST(CoreTest, ACommitIndexBeyondTheLogIsSaidAndNotBelieved) {
   EXPECT_EQ(core.committed(), LogIndex{1});
 }
 
-TEST(CoreTest, AnotherLeaderOfOurOwnTermIsNotBelieved) {
+TEST(CoreTest, ASecondLeaderInOurTermIsIgnored) {
   Options options = MakeOptions();
   options.pre_vote = false;
   Core core(options, MakeStart(3));
@@ -87,7 +87,7 @@ TEST(CoreTest, AnotherLeaderOfOurOwnTermIsNotBelieved) {
 }
 
 // After the largest number there is no next term and no next index: both would be 0.
-TEST(CoreTest, NumbersBeyondReasonAndMessagesWithoutATermAreDropped) {
+TEST(CoreTest, MessagesWithHugeNumbersOrNoTermAreDropped) {
   constexpr std::uint64_t kHuge = 1ULL << 63U;
   std::vector<Message> messages = {
       From(2, MessageType::kHeartbeat, kHuge), From(2, MessageType::kVote, kHuge),
@@ -107,7 +107,7 @@ TEST(CoreTest, NumbersBeyondReasonAndMessagesWithoutATermAreDropped) {
   }
 }
 
-TEST(CoreTest, AnAppendWhoseEntriesDoNotFollowOnIsDropped) {
+TEST(CoreTest, AnAppendWithNonConsecutiveEntriesIsDropped) {
   Message gap = Append(3, 1, 1, {3, 3});
   gap.entries[1].index = LogIndex{7};
   const Message back_in_time = Append(3, 1, 1, {3, 2});

@@ -28,7 +28,7 @@ TEST(CoreTest, ASingleVoterLeadsOnceItsVoteIsDurableAndCommitsOnceItsEntryIs) {
   EXPECT_EQ(core.TakeEffects().committed.size(), 1U);
 }
 
-TEST(CoreTest, AVoteLeavesOnlyAfterItIsDurable) {
+TEST(CoreTest, AVoteIsSentOnlyAfterItIsDurable) {
   Core core(MakeOptions(), MakeStart(3));
   Message ask = From(2, MessageType::kVote, 5);
   ask.index = LogIndex{1};
@@ -44,8 +44,8 @@ TEST(CoreTest, AVoteLeavesOnlyAfterItIsDurable) {
   EXPECT_FALSE(after.messages[0].reject);
 }
 
-// A refusal tells others our term. They must not learn a term that a crash would take back.
-TEST(CoreTest, ARefusedVoteLeavesOnlyAfterItsTermIsDurable) {
+// A rejection reveals our term, and other members must not learn a term that a crash could undo.
+TEST(CoreTest, AVoteRejectionIsSentOnlyAfterItsTermIsDurable) {
   Start start = MakeStart(3);
   start.entries.push_back({EntryType::kNormal, Term{1}, LogIndex{2}, Payload("x")});
   Core core(MakeOptions(), start);
@@ -119,7 +119,7 @@ TEST(CoreTest, OnlyVotersOfTheAppliedConfigurationElect) {
   EXPECT_EQ(core.role(), Role::kLeader);
 }
 
-// A member that only asks whether it could win must not change the members that it asks.
+// A pre-vote must not change the state of the members that receive it.
 TEST(CoreTest, AGrantedPreVoteMovesNeitherTermNorVote) {
   Core core(MakeOptions(), MakeStart(3));
   for (const std::uint64_t from : {2U, 3U}) {
@@ -160,7 +160,7 @@ TEST(CoreTest, APreVoteCountsOnlyForTheTermThatItWasAskedFor) {
   Core core(MakeOptions(), MakeStart(3));
   core.Campaign();
   Drive(core);
-  core.Step(From(2, MessageType::kPreVoteResp, 3));  // the answer to another question
+  core.Step(From(2, MessageType::kPreVoteResp, 3));  // the response to a different pre-vote
   EXPECT_EQ(core.role(), Role::kPreCandidate);
   core.Step(From(2, MessageType::kPreVoteResp, 2));
   EXPECT_EQ(core.role(), Role::kCandidate);

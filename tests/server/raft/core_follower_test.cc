@@ -1,4 +1,4 @@
-// What a Core takes over from its leader: entries, commit index, snapshots; and what it answers.
+// How a follower handles entries, commit indexes and snapshots from its leader, and how it replies.
 #include <gtest/gtest.h>
 
 #include <vector>
@@ -53,7 +53,7 @@ TEST(CoreTest, AFollowerDoesNotAnswerABareCommitOfAcknowledgedEntries) {
   core.Step(Append(2, 3, 2, {}, 2));
   EXPECT_TRUE(Drive(core).empty());
   EXPECT_EQ(core.committed(), LogIndex{2});
-  // An append that changes nothing is a question: our acknowledgement may have been lost.
+  // An append that changes nothing is a probe: our acknowledgement may have been lost.
   core.Step(Append(2, 3, 2, {}, 2));
   const std::vector<Message> again = Drive(core);
   ASSERT_EQ(again.size(), 1U);
@@ -91,19 +91,19 @@ TEST(CoreTest, AFollowerCommitsNothingThatItsLeaderHasNotCompared) {
   EXPECT_EQ(core.committed(), LogIndex{1});
 }
 
-TEST(CoreTest, AFollowerRemembersTheMostItsLeaderSaid) {
+TEST(CoreTest, AFollowerKeepsTheHighestIndexItsLeaderReported) {
   Core follower(MakeOptions(), MakeStart(3));
   Message beat = From(2, MessageType::kHeartbeat, 5);
   beat.index = LogIndex{7};
   follower.Step(beat);
   Drive(follower);
   beat.index = LogIndex{6};
-  follower.Step(beat);  // overtaken on its way
+  follower.Step(beat);  // reordered in transit
   Drive(follower);
   EXPECT_EQ(follower.leader_report().leader, MemberId{2});
   EXPECT_EQ(follower.leader_report().term, Term{5});
   EXPECT_EQ(follower.leader_report().durable, LogIndex{7});
-  follower.Step(From(3, MessageType::kHeartbeat, 6));  // etcd's leader says nothing
+  follower.Step(From(3, MessageType::kHeartbeat, 6));  // an etcd leader does not set the field
   Drive(follower);
   EXPECT_EQ(follower.leader_report().leader, MemberId{2});
 }
@@ -120,7 +120,7 @@ TEST(CoreTest, AStaleLeaderIsNotifiedWithPreVoteOrCheckQuorum) {
   EXPECT_EQ(sent[0].to, MemberId{3});
 }
 
-TEST(CoreTest, ASnapshotThatBringsNothingIsIgnored) {
+TEST(CoreTest, AnOutdatedSnapshotIsIgnored) {
   Core core(MakeOptions(), MakeStart(3));
   core.Step(Append(2, 1, 1, {2, 2}, 2));
   Drive(core);

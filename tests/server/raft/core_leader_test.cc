@@ -1,4 +1,4 @@
-// What a Core that leads commits, tells the others and accepts, and where it sets limits.
+// What a leader commits, sends and accepts, and the limits that it enforces.
 #include <gtest/gtest.h>
 
 #include <string>
@@ -52,7 +52,7 @@ TEST(CoreTest, AnEntryOfAnEarlierTermIsNotCommittedByCounting) {
 
 // When a leader loses its disk's last writes, the other members tell it what its disk had. So it
 // must not claim an entry that the others' disks committed before its own had it.
-TEST(CoreTest, ALeaderSaysWhatOfTheCommittedItsDiskHolds) {
+TEST(CoreTest, ALeaderReportsOnlyCommittedEntriesOnItsOwnDisk) {
   Core core = MakeLeader(MakeOptions(), MakeStart(3));
   std::vector<Payload> batch = {Payload("x")};
   core.Propose(batch);
@@ -94,7 +94,7 @@ TEST(CoreTest, ASnapshotsArrivalIsAlsoLearnedFromTheAcknowledgement) {
 
 // An entry waits for the acknowledgement of the second of two voters, and that voter is removed:
 // the entry must not wait forever.
-TEST(CoreTest, ASmallerMajorityCommitsWhatWaited) {
+TEST(CoreTest, ASmallerQuorumCommitsPendingEntries) {
   Core core = MakeLeader(MakeOptions(), MakeStart(2));
   core.Step(Acknowledgement(2, 2, LogIndex{2}));
   Drive(core);
@@ -177,7 +177,7 @@ TEST(CoreTest, WithoutALeaderNothingIsProposedOrRead) {
   EXPECT_FALSE(core.ReadIndex("12345678"));
 }
 
-TEST(CoreTest, CommittedEntriesComeInBoundedPortionsWithoutGaps) {
+TEST(CoreTest, CommittedEntriesComeInBoundedBatchesWithoutGaps) {
   Options options = MakeOptions();
   options.apply_bytes_max = 100;
   Core core(options, MakeStart(1));

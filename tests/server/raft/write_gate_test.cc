@@ -30,7 +30,7 @@ std::vector<std::uint64_t> Released(WriteGate& gate) {
 
 using Indexes = std::vector<std::uint64_t>;
 
-TEST(WriteGateTest, AMessageLeavesWhenItsWriteIsDurable) {
+TEST(WriteGateTest, AMessageIsSentWhenItsWriteIsDurable) {
   WriteGate gate;
   gate.Add(Acknowledge(1));
   EXPECT_EQ(gate.NextWrite(), 1U);
@@ -48,7 +48,7 @@ TEST(WriteGateTest, AMessageLeavesWhenItsWriteIsDurable) {
   EXPECT_TRUE(gate.empty());
 }
 
-TEST(WriteGateTest, WhatNeedsNoNewWriteWaitsForTheLastOne) {
+TEST(WriteGateTest, AMessageWithoutANewWriteWaitsForTheLastWrite) {
   WriteGate gate;
   gate.NextWrite();
   gate.JoinWrite();

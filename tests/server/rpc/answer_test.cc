@@ -12,7 +12,7 @@ void Queue(Answer& answer, std::size_t bytes) {
   answer.queue.Push(std::string(bytes, 'x'), nullptr, false);
 }
 
-TEST(AnswerTest, TheHeadersLeaveOnce) {
+TEST(AnswerTest, HeadersAreSentOnce) {
   Answer answer;
   EXPECT_FALSE(answer.started());
   EXPECT_TRUE(answer.Start());

@@ -1,4 +1,4 @@
-// A call's deadline and its place in the loop's list.
+// A call's deadline and its entry in the event loop's list.
 #include "server/rpc/call_deadline.h"
 
 #include <gtest/gtest.h>

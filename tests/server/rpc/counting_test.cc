@@ -43,7 +43,7 @@ TEST(CountingTest, ACallThatItsClientGivesUpIsCancelled) {
   EXPECT_TRUE(WaitFor([&] { return never.handled[1] == 1 && stream.handled[1] == 1; }));
 }
 
-TEST(CountingTest, TimesAreTakenOnlyWhenAskedFor) {
+TEST(CountingTest, DurationsAreMeasuredOnlyWhenEnabled) {
   for (const bool asked : {false, true}) {
     ServerOptions options;
     options.time_calls = asked;

@@ -1,4 +1,4 @@
-// Compressed requests, and encodings that nobody here knows.
+// Compressed requests, and unsupported encodings.
 #include <nghttp2/nghttp2.h>
 
 #include <map>
@@ -27,7 +27,7 @@ TEST(EncodingTest, AGzipCompressedRequestIsUnpacked) {
   EXPECT_EQ(CallPacked(peer, "s").message, "s") << "too short to be worth it, sent as it is";
 }
 
-TEST(EncodingTest, TheLimitOfARequestHoldsForWhatComesOutOfIt) {
+TEST(EncodingTest, TheSizeLimitAppliesAfterDecompression) {
   ServerOptions options;
   options.message_bytes_max = 100'000;
   RpcHarness harness(options);

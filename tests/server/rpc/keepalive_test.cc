@@ -1,4 +1,4 @@
-// When the server pings a silent client, and when it gives it up.
+// When the server pings an idle client, and when it disconnects it.
 #include "server/rpc/keepalive.h"
 
 #include <gtest/gtest.h>
@@ -25,7 +25,7 @@ class KeepaliveTest : public testing::Test {
   Keepalive keepalive_{seconds(60), seconds(20), At(0)};
 };
 
-TEST_F(KeepaliveTest, AClientThatDoesNotAnswerAPingIsGivenUp) {
+TEST_F(KeepaliveTest, AClientThatDoesNotAnswerAPingIsDisconnected) {
   ExpectNext(60, Step::kPing, 20);
   ExpectNext(80, Step::kGiveUp, 0);
 }
@@ -38,13 +38,13 @@ TEST_F(KeepaliveTest, AClientThatAnswersIsLeftAloneForAnotherInterval) {
   ExpectNext(121, Step::kPing, 20);
 }
 
-TEST_F(KeepaliveTest, AnythingElseThatTheClientSaysIsAsGoodAsAnAnswer) {
+TEST_F(KeepaliveTest, AnyClientTrafficCountsAsAPingResponse) {
   ExpectNext(60, Step::kPing, 20);
   keepalive_.Heard(At(79));
   ExpectNext(80, Step::kWait, 59);
 }
 
-TEST_F(KeepaliveTest, AClientThatTalksIsNotPinged) {
+TEST_F(KeepaliveTest, AnActiveClientIsNotPinged) {
   keepalive_.Heard(At(45));
   ExpectNext(60, Step::kWait, 45);
 }

@@ -34,7 +34,7 @@ TEST(RequestHeadersTest, AHeaderIsFoundByItsNameAndTheFirstValueCounts) {
   EXPECT_EQ(headers.Get("tok"), "");
 }
 
-TEST(RequestHeadersTest, WhatBelongsToHttp2IsNoMetadata) {
+TEST(RequestHeadersTest, Http2HeadersAreNotMetadata) {
   const RequestHeaders headers = Request("application/grpc");
   EXPECT_FALSE(headers.Has("te"));
   EXPECT_FALSE(headers.Has(":path"));

@@ -51,7 +51,7 @@ std::string Prefixed(const std::string& message) {
   return std::string(prefix.begin(), prefix.end()) + message;
 }
 
-TEST(SendQueueTest, MessagesLeaveInOrderHoweverFramesDivideThem) {
+TEST(SendQueueTest, MessagesAreSentInOrderRegardlessOfFraming) {
   const std::string large(20'000, 'x');
   const std::string all = Prefixed("one") + Prefixed("") + Prefixed(large) + Prefixed("last");
   for (const std::size_t frame : {3U, 5U, 8U, 16384U, 100000U}) {

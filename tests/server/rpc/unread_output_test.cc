@@ -1,4 +1,4 @@
-// What waits for a client that reads slowly or not at all.
+// Output that is buffered for a slow or stalled client.
 #include "server/rpc/unread_output.h"
 
 #include <gtest/gtest.h>
@@ -33,7 +33,7 @@ class UnreadOutputTest : public testing::Test {
   UnreadOutput output_{Options(), budget_};
 };
 
-TEST_F(UnreadOutputTest, IsWatchedFromTheMomentWhenMoreThanALittleWaits) {
+TEST_F(UnreadOutputTest, IsMonitoredOnceItExceedsAThreshold) {
   EXPECT_FALSE(output_.Count(kMiB));
   EXPECT_TRUE(output_.Count(1));
   EXPECT_FALSE(output_.Count(1)) << "watched already";
@@ -42,14 +42,14 @@ TEST_F(UnreadOutputTest, IsWatchedFromTheMomentWhenMoreThanALittleWaits) {
   EXPECT_TRUE(output_.Count(1)) << "from the beginning";
 }
 
-TEST_F(UnreadOutputTest, AClientThatTakesNothingOfMuchIsStuck) {
+TEST_F(UnreadOutputTest, AClientThatReadsNoneOfALargeBacklogIsStuck) {
   output_.Count(11 * kMiB);
   Send(1);
   EXPECT_EQ(output_.Check(), Client::kReads) << "one byte is enough";
   EXPECT_EQ(output_.Check(), Client::kStuck);
 }
 
-TEST_F(UnreadOutputTest, LessIsLeftUnreadInPeaceUntilOthersSufferFromIt) {
+TEST_F(UnreadOutputTest, ASmallBacklogIsToleratedUntilItAffectsOthers) {
   output_.Count(5 * kMiB);
   EXPECT_EQ(output_.Check(), Client::kReads);
   EXPECT_EQ(output_.Check(), Client::kReads);
@@ -73,7 +73,7 @@ TEST_F(UnreadOutputTest, AnAnswerMustFitTheLimits) {
   EXPECT_TRUE(output_.full());
 }
 
-TEST_F(UnreadOutputTest, OnlySmallAnswersNeedNothingOfTheBudget) {
+TEST_F(UnreadOutputTest, OnlySmallResponsesBypassTheBudget) {
   AnswerBudget::Share other;
   ASSERT_TRUE(budget_->Take(30 * kMiB, other));
   EXPECT_EQ(WhyNot(65535), "");

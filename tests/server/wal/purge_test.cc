@@ -26,7 +26,7 @@ class ConcurrentPurgeTest : public LogFixture, public testing::WithParamInterfac
 };
 
 // The slower purge failed, and with it the check of the free space that had started it.
-TEST_P(ConcurrentPurgeTest, ASegmentThatTheOtherPurgeRemovedIsNoError) {
+TEST_P(ConcurrentPurgeTest, ASegmentRemovedByTheOtherPurgeIsNotAnError) {
   first_.after_open = [this] { EXPECT_EQ(*PurgeSegments(second_, kDirectory, 1), 4U); };
   const auto purged = PurgeSegments(first_, kDirectory, 1);
   EXPECT_TRUE(purged.ok()) << purged.error().message;

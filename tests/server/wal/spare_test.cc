@@ -38,7 +38,7 @@ class SlowSpareTest : public LogFixture, public testing::WithParamInterface<int>
   std::uint64_t synced_ = 0;
 };
 
-// The second segment took the spare's file, and the spare's zeros went over synced entries.
+// Regression: the second segment reused the spare's file, and zeros overwrote synced entries.
 TEST_P(SlowSpareTest, ItsZerosNeverReachTheLog) {
   PrepareSlowly();
   ExpectAllThatWasSynced();

@@ -177,8 +177,8 @@ void Admin::ReadBackup(Member& from, std::uint64_t token, LogIndex applied, Time
     CHECK(io::WriteFile(disk, "/backup", AsBytes(*bytes)).ok());
     const auto imported = server::snapshot::ReadDatabase(disk, "/backup", restored, {}, applied);
     if (!imported.ok() || imported->position.index != applied) {
-      return cluster_.world().Fail("backup: not what it was taken of: " +
-                                   (imported.ok() ? "another index" : imported.error().message));
+      return cluster_.world().Fail("backup: differs from its source: " +
+                                   (imported.ok() ? "wrong index" : imported.error().message));
     }
     cluster_.checks().StoreReplaced(member->id(), restored);
     ++cluster_.counts().backups;

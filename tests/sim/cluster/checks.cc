@@ -56,13 +56,13 @@ void Checks::SawEntries(MemberId member, Term previous,
                       entry.type != server::raft::EntryType::kNormal};
     const auto [at, fresh] = entries_.try_emplace({entry.index, entry.term}, known);
     if (!fresh && at->second.hash != known.hash) {
-      world_.Fail("log matching: " + Name(member) + " has other bytes at index " +
+      world_.Fail("log matching: " + Name(member) + " has different data at index " +
                   Text(entry.index) + " of term " + Text(entry.term));
     }
     // A log that begins here does not know what was before.
     if (!fresh && previous.value != 0 && at->second.previous.value != 0 &&
         at->second.previous != previous) {
-      world_.Fail("log matching: " + Name(member) + " has another term before index " +
+      world_.Fail("log matching: " + Name(member) + " has a different term before index " +
                   Text(entry.index));
     }
     if (!fresh && at->second.previous.value == 0) at->second.previous = previous;
@@ -93,7 +93,7 @@ void Checks::Applied(MemberId member, const server::raft::Entry& entry) {
   hash ^= entry.term.value * 0x9E3779B97F4A7C15ULL;
   const auto [at, fresh] = applied_.try_emplace(entry.index, hash);
   if (!fresh && at->second != hash) {
-    world_.Fail("state machine safety: " + Name(member) + " applies another entry at index " +
+    world_.Fail("state machine safety: " + Name(member) + " applies a different entry at index " +
                 Text(entry.index));
   }
 }
@@ -101,7 +101,7 @@ void Checks::Applied(MemberId member, const server::raft::Entry& entry) {
 void Checks::Turned(const server::raft::Core& core) {
   Seen& seen = seen_[core.id()];
   if (core.term() < seen.term) {
-    world_.Fail("term went back on " + Name(core.id()));
+    world_.Fail("term decreased on " + Name(core.id()));
   }
   if (core.role() == server::raft::Role::kLeader &&
       (seen.role != server::raft::Role::kLeader || seen.term != core.term())) {
@@ -111,7 +111,7 @@ void Checks::Turned(const server::raft::Core& core) {
                          core.role() == server::raft::Role::kPreCandidate;
   if (campaigns && (seen.role != core.role() || seen.term != core.term())) Campaigns(core);
   if (core.committed() < seen.committed) {
-    world_.Fail("commit went back on " + Name(core.id()));
+    world_.Fail("commit index decreased on " + Name(core.id()));
   }
   if (core.committed() > seen.committed) Advanced(core, seen.committed);
   if (core.applied() > core.committed()) {
@@ -197,7 +197,7 @@ void Checks::Recovered(MemberId member, const Promises& promises, const server::
   const auto changed = changed_.find(member);
   if (changed != changed_.end() && std::max(hard.commit, start.applied) < changed->second) {
     world_.Fail("membership: " + Name(member) + " had applied the change at index " +
-                Text(changed->second) + " and came back without knowing that it is committed");
+                Text(changed->second) + " and restarted without knowing that it is committed");
   }
   const LogIndex first = start.compacted.index + 1;
   const LogIndex last = start.compacted.index + start.entries.size();
@@ -213,7 +213,7 @@ void Checks::Recovered(MemberId member, const Promises& promises, const server::
   }
   if (start.applied < promises.flushed) {
     world_.Fail("store: " + Name(member) + " was flushed up to " + Text(promises.flushed) +
-                " and came back at " + Text(start.applied));
+                " and restarted at " + Text(start.applied));
   }
   if (mark > start.applied) {
     world_.Fail("consistent index: " + Name(member) + " is marked at " + Text(mark) +
@@ -244,7 +244,7 @@ void Checks::Row(MemberId member, std::string_view name, std::string_view value)
   const auto decoded = server::mvcc::DecodeRowName(name);
   server::mvcc::Record record;
   if (!decoded || !server::mvcc::Decode(value, &record)) {
-    return world_.Fail("a row that is no record on " + Name(member));
+    return world_.Fail("cannot decode a row on " + Name(member));
   }
   ++compared_;
   const auto found = history_.find(decoded->id);
@@ -253,13 +253,13 @@ void Checks::Row(MemberId member, std::string_view name, std::string_view value)
     if (decoded->id <
         (history_.empty() ? server::mvcc::RevisionId{} : std::prev(history_.end())->first)) {
       world_.Fail("history: " + Name(member) + " has revision " +
-                  std::to_string(decoded->id.main.value) + ", which nobody else had");
+                  std::to_string(decoded->id.main.value) + ", which no other member had");
     }
     HistoryRow row{decoded->tombstone, std::string(record.key), std::string(value)};
     const auto at = history_.emplace(decoded->id, std::move(row)).first;
     by_key_[at->second.key][decoded->id] = &at->second;
   } else if (found->second.record != value || found->second.tombstone != decoded->tombstone) {
-    world_.Fail("history: " + Name(member) + " has another change at revision " +
+    world_.Fail("history: " + Name(member) + " has a different change at revision " +
                 std::to_string(decoded->id.main.value));
   }
 }
@@ -294,7 +294,7 @@ void Checks::Configured(MemberId member, LogIndex index, const server::raft::Con
   newest = std::max(newest, index);
   const auto [at, fresh] = configurations_.try_emplace(index, state);
   if (!fresh && !(at->second == state)) {
-    world_.Fail("membership: " + Name(member) + " has another configuration at index " +
+    world_.Fail("membership: " + Name(member) + " has a different configuration at index " +
                 Text(index));
   }
   if (!fresh || at == configurations_.begin()) return;

@@ -353,7 +353,7 @@ void Clients::RecordAnswer(const Operation& op, const std::string& bytes) {
       break;
     }
   }
-  if (!read) return cluster_.world().Fail("kv: an answer that cannot be read");
+  if (!read) return cluster_.world().Fail("kv: cannot parse a response");
   if (op.kind < Kind::kGrant) operation.response = response;
   operation.outcome = check::Outcome::kOk;
   operation.returned = cluster_.world().now().count();
@@ -362,10 +362,10 @@ void Clients::RecordAnswer(const Operation& op, const std::string& bytes) {
 void Clients::CheckOrder(const Operation& op, Revision revision) {
   if (op.serializable) return;
   if (revision < op.known) {
-    cluster_.world().Fail("linearizability: an answer of revision " +
+    cluster_.world().Fail("linearizability: a response has revision " +
                           std::to_string(revision.value) + " for \"" + op.key +
                           "\", but revision " + std::to_string(op.known.value) +
-                          " was known before it was asked");
+                          " was known before the request");
   }
   known_ = std::max(known_, revision);
 }
@@ -376,7 +376,7 @@ void Clients::CheckAnswer(Operation& op, const std::string& bytes) {
   switch (op.kind) {
     case Kind::kPut: {
       etcdserverpb::PutResponse response;
-      if (!response.ParseFromString(bytes)) return fail("an answer that cannot be read");
+      if (!response.ParseFromString(bytes)) return fail("cannot parse a response");
       const Revision at{response.header().revision()};
       CheckOrder(op, at);
       const HistoryRow* row = cluster_.checks().ChangeAt(op.key, at);
@@ -390,7 +390,7 @@ void Clients::CheckAnswer(Operation& op, const std::string& bytes) {
     }
     case Kind::kDelete: {
       etcdserverpb::DeleteRangeResponse response;
-      if (!response.ParseFromString(bytes)) return fail("an answer that cannot be read");
+      if (!response.ParseFromString(bytes)) return fail("cannot parse a response");
       const Revision at{response.header().revision()};
       CheckOrder(op, at);
       const HistoryRow* row = cluster_.checks().ChangeAt(op.key, at);
@@ -403,14 +403,14 @@ void Clients::CheckAnswer(Operation& op, const std::string& bytes) {
     }
     case Kind::kGet: {
       etcdserverpb::RangeResponse response;
-      if (!response.ParseFromString(bytes)) return fail("an answer that cannot be read");
+      if (!response.ParseFromString(bytes)) return fail("cannot parse a response");
       const Revision at{response.header().revision()};
       CheckOrder(op, at);
       return CheckRange(op, response, at);
     }
     case Kind::kTxn: {
       etcdserverpb::TxnResponse response;
-      if (!response.ParseFromString(bytes)) return fail("an answer that cannot be read");
+      if (!response.ParseFromString(bytes)) return fail("cannot parse a response");
       return CheckTxn(op, response);
     }
     default:
@@ -422,7 +422,7 @@ void Clients::CheckRange(const Operation& op, const etcdserverpb::RangeResponse&
                          Revision at) {
   const auto fail = [&](const std::string& key) {
     cluster_.world().Fail("kv: a read of \"" + key + "\" at revision " + std::to_string(at.value) +
-                          " is not what it was");
+                          " does not match the history");
   };
   if (op.range_end.empty()) {
     const HistoryRow* row = cluster_.checks().Lookup(op.key, at);
@@ -452,10 +452,10 @@ void Clients::CheckTxn(Operation& op, const etcdserverpb::TxnResponse& response)
   if (row != nullptr && server::mvcc::Decode(row->record, &record)) mod = record.mod_revision.value;
   if (response.succeeded() != (mod == op.expected_mod)) {
     return cluster_.world().Fail("txn: the compare of " + op.key + " at revision " +
-                                 std::to_string(at.value) + " was decided wrongly");
+                                 std::to_string(at.value) + " has the wrong result");
   }
   if (!response.succeeded()) {
-    if (response.responses_size() == 0) return cluster_.world().Fail("txn: no answer");
+    if (response.responses_size() == 0) return cluster_.world().Fail("txn: no response");
     return CheckRange(op, response.responses(0).response_range(), at);
   }
   const HistoryRow* put = cluster_.checks().ChangeAt(op.key, at);
@@ -562,7 +562,7 @@ void Clients::AddRows() {
       event.mutable_kv()->set_key(row.key);
       event.mutable_kv()->set_mod_revision(last);
     } else if (!event.mutable_kv()->ParseFromString(row.record)) {
-      cluster_.world().Fail("kv: a row that cannot be read");
+      cluster_.world().Fail("kv: cannot decode a row");
     }
   }
 }

@@ -211,12 +211,12 @@ void Cluster::AwaitEndsOfLeases() {
              std::to_string(member->machine().lessor().List().front().value);
       const bool late =
           world_.now() > settled + kLeaseLate && member->KeepsLeaseFor(plan_.election + kLeaseLate);
-      if (late) return world_.Fail("lease: nobody renews it, and yet " + open);
+      if (late) return world_.Fail("lease: not renewed, but " + open);
     }
     if (open.empty()) return;
     world_.RunUntil(world_.now() + kLook);
   }
-  if (!world_.violation()) world_.Fail("lease: they do not end; " + open);
+  if (!world_.violation()) world_.Fail("lease: leases do not expire; " + open);
 }
 
 // A fault takes the data of one member at most, and only where three or more vote. Two things may
@@ -240,7 +240,7 @@ bool Cluster::BeyondRepair() {
 }
 
 std::string Cluster::WhyNotConverged() {
-  std::string text = "not recovered within the time after all faults ended;";
+  std::string text = "the cluster did not recover in time after the last fault;";
   text += clients_->WroteSinceHeal() ? " a write was accepted," : " no write was accepted,";
   text += clients_->WatchersCurrent() ? "" : " watchers lag behind,";
   for (Member* member : Present()) {

@@ -286,7 +286,7 @@ void Injector::BringBack(MemberId id, std::shared_ptr<const Directory> directory
   Member* member = cluster_.Find(id);
   if (healed_ || member->retired() || member->up()) return;
   if (OthersAreWell(id) && OthersReach(id)) {
-    cluster_.world().Say("an old directory is put back");
+    cluster_.world().Say("a stale data directory is restored");
     cluster_.world().Trace("old directory", id.value);
     return member->BootFrom(*directory, value % 4 != 0);
   }

@@ -18,16 +18,16 @@ constexpr const char* kUsage =
     "\n"
     "  --seed N        runs one seed, twice, and compares the traces\n"
     "  --seeds A-B     runs the seeds from A to B\n"
-    "  --hours H       runs fresh seeds for so many hours of the wall clock\n"
-    "  --members N     founding voters (otherwise the seed decides, 1 to 5)\n"
+    "  --hours H       runs new seeds for H hours of real time\n"
+    "  --members N     number of initial voters (default: 1 to 5, chosen by the seed)\n"
     "  --seconds S     simulated seconds of faults in each run (40)\n"
-    "  --fault NAME    all faults are of this kind (otherwise the seed draws its kinds)\n"
-    "  --planted NAME  switches a planted bug on; the exit code is 1 when it is caught\n"
+    "  --fault NAME    injects only this kind of fault (default: chosen by the seed)\n"
+    "  --planted NAME  enables a planted bug; the exit code is 1 if it is detected\n"
     "  --only I,J      keeps only these faults of the plan; 'none' keeps none\n"
-    "  --trace         prints everything that happens\n"
-    "  --minimise      makes the list of faults of a failing run as short as it goes\n"
+    "  --trace         prints every event\n"
+    "  --minimise      reduces a failing run to a minimal list of faults\n"
     "  --keep-going    does not stop at the first failure\n"
-    "  --sites         prints every place of the rooms with how often it was reached and hit\n";
+    "  --sites         prints how often each fault injection point was reached and hit\n";
 
 struct Arguments {
   std::uint64_t first = 1;
@@ -129,7 +129,7 @@ bool RunOne(std::uint64_t seed, const Arguments& arguments, Totals& totals) {
     RunOptions silent = arguments.run;
     silent.verbose = false;
     if (RunSeed(seed, silent).trace != outcome.trace) {
-      std::printf("seed %llu gave another trace the second time\n",
+      std::printf("seed %llu is not deterministic: the traces differ\n",
                   static_cast<unsigned long long>(seed));
       ++totals.differ;
     }
@@ -179,7 +179,7 @@ int Main(int count, char** texts) {
     arguments.first = static_cast<std::uint64_t>(
         std::chrono::system_clock::now().time_since_epoch().count() / 1'000'000 % 1'000'000'000);
     arguments.last = ~std::uint64_t{0};
-    std::printf("fresh seeds from %llu\n", static_cast<unsigned long long>(arguments.first));
+    std::printf("new seeds, starting at %llu\n", static_cast<unsigned long long>(arguments.first));
   }
   for (std::uint64_t seed = arguments.first; seed <= arguments.last; ++seed) {
     if (arguments.hours > 0 && wall() > arguments.hours * 3600) break;

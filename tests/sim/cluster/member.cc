@@ -107,7 +107,7 @@ Status Member::Start() {
   const Plan& plan = cluster_.plan();
   ours_ = ours_next_;
   lock_ = TRY(server::guard::LockDirectory(disk_, kDirectory));
-  if (lock_ == nullptr) cluster_.world().Fail("lock: a directory that nobody uses is locked");
+  if (lock_ == nullptr) cluster_.world().Fail("lock: an unused directory is locked");
   incarnation_log_ = TRY(server::guard::IncarnationLog::Open(disk_, kRecollection));
   if (const auto verdict = incarnation_log_->verdict()) {
     exit_ = server::node::Exit::kDataRolledBack;
@@ -256,7 +256,7 @@ void Member::AfterTurn() {
   promises_.flushed = machine_->backend().FlushedIndex();
   cluster_.checks().Turned(core);
   if (machine_->store().revision() < revision_seen_) {
-    cluster_.world().Fail("revision went back on " + self_.name);
+    cluster_.world().Fail("revision decreased on " + self_.name);
   }
   revision_seen_ = machine_->store().revision();
   if (after_turn) after_turn(*this);
@@ -361,7 +361,8 @@ void Member::TearDown() {
   dying_ = false;
   if (exit_ == server::node::Exit::kRemoved) retired_ = true;
   if (exit_ == server::node::Exit::kDataRolledBack) {
-    if (!suspect_) cluster_.world().Fail("time travel: an honest member is blamed: " + why_);
+    if (!suspect_)
+      cluster_.world().Fail("time travel: an intact member is reported as stale: " + why_);
     ++cluster_.counts().recognised;
     unusable_ = true;
     restart_.reset();

@@ -14,7 +14,7 @@
 namespace quorate::sim::cluster {
 namespace {
 
-constexpr auto kTravel = std::chrono::milliseconds(1);  // of a request to the leader's peer port
+constexpr auto kTravel = std::chrono::milliseconds(1);  // latency of a request to the leader
 constexpr std::size_t kHashedRowsPerStep = 2000;
 
 }  // namespace
@@ -41,7 +41,7 @@ MemberApi::MemberApi(Member& member, ClusterId cluster, const server::api::Limit
   server::api::RegisterAuth(router_, context_);
 }
 
-// The checks of api/health.cc, which need an HTTP request.
+// Repeats the checks of api/health.cc, which need an HTTP request.
 void MemberApi::CheckReady(std::function<void(bool ready)> done) {
   if (member_.driver().is_learner() || context_.Raised(server::apply::AlarmKind::kCorrupt)) {
     return done(false);
@@ -65,7 +65,7 @@ void MemberApi::AskLeader(std::string path, std::string /*body*/, Answered done)
   member_.Later(kTravel, [this, learner, done = std::move(done)] {
     const MemberApi* leader = find_(member_.driver().leader());
     if (leader == nullptr) return done(errors::NoLeader());
-    // The answer finds this process only if it still runs.
+    // The response is delivered only if this process is still running.
     const auto back = [asker = &member_, life = member_.life(), done](Result<std::string> answer) {
       if (!asker->up() || asker->life() != life) return;
       asker->Later(kTravel, [done, answer = std::move(answer)] { done(answer); });
@@ -75,7 +75,7 @@ void MemberApi::AskLeader(std::string path, std::string /*body*/, Answered done)
 }
 
 void MemberApi::StreamSnapshot(std::shared_ptr<server::api::SnapshotSink> sink) {
-  sink->End(Error{Code::kUnimplemented, "no streams here"});
+  sink->End(Error{Code::kUnimplemented, "streams are not simulated"});
 }
 
 void MemberApi::HashContent(std::function<void(Result<std::uint32_t>)> done) {

@@ -20,7 +20,7 @@ namespace quorate::sim::cluster {
 
 class MemberApi final : public server::api::Environment {
  public:
-  // find: what another member serves now; null: nothing.
+  // find: returns another member's services, or null if it serves none.
   using Find = std::function<MemberApi*(MemberId member)>;
   MemberApi(Member& member, ClusterId cluster, const server::api::Limits& limits, Find find);
 

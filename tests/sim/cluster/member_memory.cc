@@ -165,7 +165,7 @@ void Member::TryForeign(const Directory& foreign, Time lasts) {
   *storage_ = foreign.storage;
   foreign_ = true;
   Boot();
-  if (up()) cluster_.world().Fail("owner: " + self_.name + " starts with what is not its own");
+  if (up()) cluster_.world().Fail("owner: " + self_.name + " starts with foreign data");
   cluster_.counts().refused += exit_seen_ == server::node::Exit::kWrongIdentity ? 1U : 0U;
   foreign_ = false;
   ++life_;
@@ -194,7 +194,7 @@ Status Member::CheckOwner(const server::statemachine::Replayed& replayed) {
                                               replayed.start, replayed.identity.member, kDirectory);
   }
   if (!ending) return {};
-  if (!foreign_) cluster_.world().Fail("owner: an honest member is refused: " + ending->message);
+  if (!foreign_) cluster_.world().Fail("owner: a legitimate member is refused: " + ending->message);
   exit_ = server::node::Exit::kWrongIdentity;
   return Error{Code::kFailedPrecondition, ending->message};
 }

@@ -1,4 +1,4 @@
-// A member's connections: what it sends and takes, and what callers learn from being refused.
+// A simulated member's peer connections: sending, receiving and refusing callers.
 #include <algorithm>
 #include <utility>
 
@@ -21,7 +21,7 @@ void Member::Send(std::vector<server::raft::Message>& messages) {
       cluster_.checks().SawProposed(driver_->core(), message.entries);
     }
     Promise(message);
-    // A field that only our leaders fill.
+    // Only Quorate leaders set this field.
     if (!ours_ && message.type == server::raft::MessageType::kHeartbeat) message.index = LogIndex{};
     if (!Knows(message.to)) continue;
     cluster_.network().Send(*this, std::move(message));
@@ -86,7 +86,7 @@ void Member::Deliver(MemberId from, std::vector<server::raft::Message> messages)
     }
     return;
   }
-  // As the transport does: a caller that the log does not name yet tells its own address.
+  // As in the real transport, a caller that is not yet in the log supplies its own address.
   if (!peers_.contains(from) && from != id()) {
     if (!TakesStranger(from)) return;
     strangers_.insert(from);

@@ -1,5 +1,5 @@
-// What a member's machine and lessor ask of the process around them: snapshots, timers, the end of
-// a lease.
+// Services that a member's state machine and lessor need from the process: snapshots, timers and
+// lease revocation.
 #include <algorithm>
 #include <utility>
 
@@ -27,7 +27,7 @@ std::shared_ptr<server::node::SnapshotSource> Member::MakeSnapshot(
       std::string(kSnapshots) + "/send-" + std::to_string(++tokens_));
 }
 
-// Reading takes a while, in which the member has turns.
+// Reading takes simulated time, during which the member keeps running.
 void Member::ReadSnapshot(const server::raft::SnapshotMetadata& snapshot,
                           server::storage::Backend& backend,
                           std::function<void(Result<server::statemachine::Incoming>)> done) {
@@ -50,8 +50,8 @@ void Member::RevokeLease(LeaseId lease) {
   if (view && floor != lease_floor_.end()) {
     const auto lived = clock_.Peek() - floor->second;
     if (lived < seconds(view->granted_ttl)) {
-      cluster_.world().Fail("lease: " + self_.name + " ends lease " + std::to_string(lease.value) +
-                            " before its time");
+      cluster_.world().Fail("lease: " + self_.name + " revokes lease " +
+                            std::to_string(lease.value) + " before it expired");
     }
   }
   ++cluster_.counts().expired;

@@ -126,7 +126,7 @@ bool Network::Misdirected(Member& from, const server::raft::Message& message) {
   const bool refused = server::peer::StreamRefusal(other, asked).has_value();
   cluster_.oracle().SetMember(0);
   if (!refused) {
-    cluster_.world().Fail("peer: a stream was given to who had asked another member for it");
+    cluster_.world().Fail("peer: a stream was opened for a request meant for another member");
   }
   return true;
 }
@@ -215,7 +215,7 @@ void Network::SendFramed(Member& from, const server::raft::Message& message) {
     }
     if (cut) {
       if (!messages.empty()) {
-        cluster_.world().Fail("frames: a message was made of the beginning of its frame");
+        cluster_.world().Fail("frames: a message was decoded from a partial frame");
       }
       return Reset(pair.first, pair.second);
     }

@@ -36,8 +36,8 @@ constexpr auto kCallStep = milliseconds(1);
 constexpr auto kCallPause = milliseconds(100);  // between two rounds over the endpoints
 constexpr auto kCallPatience = seconds(5);      // as etcdclient::Options has it
 constexpr int kFailuresMax = 3;                 // of the readiness probe
-// A run has hundreds of writes. In every other one the log is cut as if they were many more, so
-// that members must send snapshots.
+// A run has only hundreds of writes. Every second run truncates the log aggressively, so that
+// members must send snapshots.
 constexpr std::uint64_t kWritesCountAs = 100;
 
 // The faults injected while the operator runs. Omitted are faults that need a machine to stay off
@@ -103,9 +103,9 @@ Exit ExitOf(const Member& member) {
   return {static_cast<int>(member.exit_seen().value_or(code)), member.why()};
 }
 
-// Probe: what the kubelet knows of a server's readiness.
+// Probe: the kubelet's view of a server's readiness.
 struct Probe {
-  bool good = false;  // the last question was answered with yes
+  bool good = false;  // the last probe succeeded
   int failures = kFailuresMax;
 };
 
@@ -114,13 +114,13 @@ struct Process {
   std::string volume;
   server::config::Options options;
   Time started{0};
-  Member* member = nullptr;  // null: it still looks for its cluster
+  Member* member = nullptr;  // null: still bootstrapping
   std::uint64_t life = 0;    // of the member
   std::unique_ptr<MemberApi> api;
   std::shared_ptr<Probe> probe = std::make_shared<Probe>();
 
   bool Lives() const { return api && member->up() && member->life() == life; }
-  // The port for clients opens when the cluster knows the member's name.
+  // The client port opens once the member has published its name.
   bool Serves() const {
     if (!Lives()) return false;
     const server::membership::Member* self =
@@ -159,8 +159,8 @@ struct PodServers::Impl {
   const bool cuts_log = random.Chance(500);
   bool formed = false;
   std::map<std::string, Process> processes;  // by pod uid
-  std::map<std::string, MemberId> volumes;   // by claim uid
-  std::vector<MemberInfo> listed;            // when last asked for
+  std::map<std::string, MemberId> volumes;   // by PVC uid
+  std::vector<MemberInfo> listed;            // result of the last member list
   std::vector<std::string> violations;
   std::uint64_t joined = 0;
 };
@@ -227,8 +227,8 @@ Result<server::boot::RemoteCluster> PodServers::Impl::AskMembersAt(
   return Error{Code::kUnavailable, "connection refused"};
 }
 
-// Nothing while the server would wait and ask again: it does that here in each tick, and time
-// passes for the others too.
+// Returns nothing while the server would wait and retry. Here it retries on each tick, so that time
+// also passes for the other members.
 std::optional<std::variant<server::boot::Formation, server::guard::ExitReason>>
 PodServers::Impl::FindCluster(const Process& process) {
   bool asks_again = false;
@@ -287,7 +287,7 @@ void PodServers::Impl::Look(Process& process) const {
   process.api->CheckReady([kept = process.probe](bool ready) { kept->good = ready; });
 }
 
-// Members whose volume is gone and that the others have removed are no part of the cluster.
+// Members that lost their volume and were removed are no longer part of the cluster.
 void PodServers::Impl::RetireRemoved() {
   const Member* leader = cluster.Leader();
   if (leader == nullptr) return;
@@ -389,7 +389,7 @@ const std::vector<std::string>& PodServers::violations() const {
 
 // ---- calls ----
 
-// The server an endpoint leads to; a Service's name leads to any that is ready.
+// Resolves an endpoint to a server. A Service name resolves to any ready server.
 Process* PodServers::Impl::Answering(const std::string& endpoint) {
   const std::string host = HostOf(endpoint);
   const bool service = host.find("-client.") != std::string::npos;
@@ -437,7 +437,7 @@ class PodServers::Client final : public etcdclient::Client {
         auto answer = servers_.Call(*process, method, request.SerializeAsString(), deadline);
         if (answer.ok()) {
           if (response.ParseFromString(*answer)) return {};
-          return Error{Code::kInternal, "an answer that cannot be read"};
+          return Error{Code::kInternal, "cannot parse the response"};
         }
         last = answer.error();
         if (etcdclient::Decide(method, last, true, false) !=
@@ -453,7 +453,7 @@ class PodServers::Client final : public etcdclient::Client {
   }
   Result<std::unique_ptr<etcdclient::Stream>> Open(const Method& /*method*/,
                                                    const etcdclient::CallOptions&) override {
-    return Error{Code::kUnimplemented, "there are no streams here"};
+    return Error{Code::kUnimplemented, "there are streams are not simulated"};
   }
   std::vector<std::string> endpoints() const override { return endpoints_; }
   void SetEndpoints(std::vector<std::string> endpoints) override {
@@ -470,7 +470,7 @@ std::unique_ptr<etcdclient::Client> PodServers::Connect(std::vector<std::string>
   return std::make_unique<Client>(*impl_, std::move(endpoints));
 }
 
-// ---- the end ----
+// ---- final checks ----
 
 std::string PodServers::Disturb(std::uint64_t seed) {
   impl_->CatchUp();

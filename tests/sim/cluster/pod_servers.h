@@ -5,17 +5,17 @@
 // server/boot/formation.h does, and answers the operator through the production services
 // (member_api.h). Clients write, read and watch all the time (clients.h).
 //
-//   PodServers servers(clock, seed);  // in the place of sim::EtcdWorld
-//   ...                               // the operator works, pods end, volumes are lost
+//   PodServers servers(clock, seed);  // instead of sim::EtcdWorld
+//   ...                               // the operator runs, pods stop, volumes are lost
 //   servers.EndFaults();
-//   servers.EndWrites();              // clients write once more, and no more
+//   servers.EndWrites();              // clients write one last time
 //   if (servers.Agree()) servers.Judge();
 //
-// There is one time: whatever lets it pass moves the given clock, and the members follow. So a call
-// of the operator takes as long as the members need for it.
+// There is a single clock, and the members run whenever it advances. So an operator call takes as
+// much simulated time as the members need for it.
 //
-// With a pod either its process ends or its whole machine, by chance; then the disk loses what was
-// not synced.
+// When a pod stops, the seed decides whether only its process exits or its machine crashes. A crash
+// loses unsynced writes.
 //
 // Ownership: borrows the clock.
 // Thread: one.
@@ -33,7 +33,7 @@ namespace quorate::sim::cluster {
 
 class PodServers final : public EtcdServers {
  public:
-  // verbose: prints everything that happens to the members.
+  // verbose: prints every event of the members.
   PodServers(Clock& clock, std::uint64_t seed, bool verbose = false);
   ~PodServers() override;
 
@@ -51,7 +51,7 @@ class PodServers final : public EtcdServers {
   // Injects one of the simulator's self-healing faults (plan.h) into a member, its machine or the
   // peer network, and returns its description. At most one member per run loses data.
   std::string Disturb(std::uint64_t seed);
-  // From now on nothing happens any more.
+  // Stops injecting faults.
   void EndFaults();
 
   void EndWrites();
@@ -67,7 +67,7 @@ class PodServers final : public EtcdServers {
     std::uint64_t trace = 0;     // a hash of everything that happened
   };
   Figures figures() const;
-  std::string Told() const;  // how the members are, for a test's message
+  std::string Told() const;  // the members' state, for a failure message
 
  private:
   struct Impl;

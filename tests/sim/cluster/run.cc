@@ -66,7 +66,7 @@ std::set<std::size_t> Minimise(std::uint64_t seed, RunOptions options, int runs_
 std::string Story(std::uint64_t seed, const RunOptions& options, const std::string& violation,
                   const std::set<std::size_t>& faults) {
   std::string text = "seed " + std::to_string(seed) + " of commit " + Commit() + " fails\n  " +
-                     violation + "\n  again: tests/sim/run --seed " + std::to_string(seed);
+                     violation + "\n  to reproduce: tests/sim/run --seed " + std::to_string(seed);
   if (options.plan.members > 0) text += " --members " + std::to_string(options.plan.members);
   if (options.plan.seconds != PlanOptions().seconds) {
     text += " --seconds " + std::to_string(static_cast<int>(options.plan.seconds));
@@ -103,10 +103,10 @@ std::string FaultReport(const Counts& counts) {
     text += (text.empty() ? "faults: " : ", ") + std::string(ToString(static_cast<FaultKind>(i))) +
             " " + std::to_string(counts.kinds[i]);
   }
-  return text + "; of " + std::to_string(counts.put_back) + " old directories that were put back " +
-         std::to_string(counts.owed) + " lacked what their members had acknowledged, and " +
-         std::to_string(counts.recognised) + " were recognised; " + std::to_string(counts.refused) +
-         " starts in another's directory were refused; " + std::to_string(counts.backups) +
+  return text + "; of " + std::to_string(counts.put_back) + " restored stale data directories, " +
+         std::to_string(counts.owed) + " lacked acknowledged entries, and " +
+         std::to_string(counts.recognised) + " were detected; " + std::to_string(counts.refused) +
+         " starts in another member's directory were refused; " + std::to_string(counts.backups) +
          " backups were read\n";
 }
 

@@ -110,7 +110,7 @@ void Watcher::Take(const server::watch::Response& response) {
     begun_ = true;
     return;
   }
-  if (!created_) return Fail("an answer before it was created");
+  if (!created_) return Fail("got a response before it was created");
   if (response.canceled) {
     if (response.compact_revision.value == 0) return Fail("canceled: " + response.cancel_reason);
     seen_ = std::max(seen_, response.compact_revision - 1);
@@ -118,11 +118,11 @@ void Watcher::Take(const server::watch::Response& response) {
     member_ = {};
     return;
   }
-  if (response.revision < seen_) return Fail("its header's revision went back");
+  if (response.revision < seen_) return Fail("got a decreasing header revision");
   etcdserverpb::WatchResponse parsed;
   std::string bytes;
   for (const server::watch::EventBytes& event : response.events) bytes += *event;
-  if (!parsed.ParseFromString(bytes)) return Fail("events that cannot be read");
+  if (!parsed.ParseFromString(bytes)) return Fail("got events that cannot be parsed");
   cluster_.counts().watch_events += static_cast<std::uint64_t>(parsed.events_size());
   // Events tell everything up to the last of them; an empty response up to its header.
   Revision until = response.revision;
@@ -132,9 +132,9 @@ void Watcher::Take(const server::watch::Response& response) {
   std::vector<const HistoryRow*> expected;
   Expect(until, expected);
   if (expected.size() != static_cast<std::size_t>(parsed.events_size())) {
-    return Fail("was told " + std::to_string(parsed.events_size()) + " changes from revision " +
-                std::to_string(seen_.value) + " to " + std::to_string(until.value) +
-                ", there were " + std::to_string(expected.size()));
+    return Fail("received " + std::to_string(parsed.events_size()) + " changes from revision " +
+                std::to_string(seen_.value) + " to " + std::to_string(until.value) + ", expected " +
+                std::to_string(expected.size()));
   }
   for (std::size_t i = 0; i < expected.size(); ++i) {
     const mvccpb::Event& event = parsed.events(static_cast<int>(i));
@@ -143,7 +143,7 @@ void Watcher::Take(const server::watch::Response& response) {
     const bool same = deleted ? event.kv().key() == expected[i]->key
                               : event.kv().SerializeAsString() == expected[i]->record;
     if (deleted != expected[i]->tombstone || !same) {
-      return Fail("was told another change than happened at revision " +
+      return Fail("received the wrong change at revision " +
                   std::to_string(event.kv().mod_revision()));
     }
   }

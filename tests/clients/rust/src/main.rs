@@ -1,4 +1,4 @@
-//! The claims of tests/clients/run, by the crate etcd-client.
+//! The checks of tests/clients/run, with the etcd-client crate.
 
 use std::env::var;
 use std::fmt::Debug;
@@ -17,7 +17,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 type AnyError = Box<dyn std::error::Error + Send + Sync>;
 type Holds = Result<(), AnyError>;
 
-/// Fails the claim unless both are equal.
+/// Fails the check unless both are equal.
 fn expect<F: PartialEq<W> + Debug, W: Debug>(what: &str, found: F, wanted: W) -> Holds {
     if found == wanted {
         return Ok(());
@@ -192,8 +192,8 @@ async fn refusal(mut client: Client) -> Holds {
     Ok(())
 }
 
-/// Disturbs the cluster, writes, and reads that from the history with a new watch, because this client's watches end with their
-/// connection. Calls that were under way may fail, as with any client of etcd; they are repeated.
+/// Injects a fault, writes, and reads the write from the history with a new watch, because this client's watches end
+/// with their connection. As with any etcd client, calls in flight may fail; they are retried.
 async fn work_after(mut client: Client, event: &str) -> Holds {
     let before = client.put(own("steady"), "undisturbed", None).await?;
     let begin = before.header().ok_or("an answer without a header")?.revision();

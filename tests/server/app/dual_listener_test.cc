@@ -21,9 +21,9 @@ std::string Plain(const std::string& https) {
   return "http" + https.substr(std::string("https").size());
 }
 
-class BothKindsTest : public testing::Test {
+class DualListenerTest : public testing::Test {
  protected:
-  BothKindsTest() { members_.Secure(MutualTls(certificates_), certificates_.Client(true)); }
+  DualListenerTest() { members_.Secure(MutualTls(certificates_), certificates_.Client(true)); }
 
   // As the operator starts a member while TLS is switched on or off.
   void Start() {
@@ -42,7 +42,7 @@ class BothKindsTest : public testing::Test {
   Members members_{{"a", "b", "c"}};
 };
 
-TEST_F(BothKindsTest, MembersMayCallWithoutTlsAsLongAsTheListHasSuchAnAddress) {
+TEST_F(DualListenerTest, PlaintextPeersAreAcceptedWhileAnHttpUrlIsListed) {
   Start();
   const auto client = members_.Connect({"a"});
   const MemberId self{client->MemberList(true)->members(0).id()};
@@ -55,7 +55,7 @@ TEST_F(BothKindsTest, MembersMayCallWithoutTlsAsLongAsTheListHasSuchAnAddress) {
   EXPECT_THAT(AskPlain("/members"), HasSubstr("use TLS"));
 }
 
-TEST_F(BothKindsTest, EachClientLearnsTheAddressesOfItsOwnKindAndTheStatusNamesIt) {
+TEST_F(DualListenerTest, ClientsGetUrlsOfTheirSchemeAndStatusReportsIt) {
   Start();
   const std::string url = members_.Endpoint("a");
   const auto plain = etcdclient::MakeClient({.endpoints = {Plain(url)}}).value();
@@ -73,8 +73,8 @@ TEST_F(BothKindsTest, EachClientLearnsTheAddressesOfItsOwnKindAndTheStatusNamesI
   }
 }
 
-// The operator gives every member 0.0.0.0 to listen on, in a Kubernetes of either kind.
-TEST_F(BothKindsTest, MembersThatListenOnEveryAddressReachEachOtherOverIpv6) {
+// The operator makes every member listen on 0.0.0.0, on both IPv4 and IPv6 Kubernetes clusters.
+TEST_F(DualListenerTest, MembersThatListenOnEveryAddressReachEachOtherOverIpv6) {
   certificates_.Issue("server", "server", {"localhost", "127.0.0.1", "::1"});
   const Names names = {"a", "b", "c"};
   std::string cluster;
