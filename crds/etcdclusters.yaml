@@ -1153,9 +1153,11 @@ spec:
                       description: >-
                         Recovery from a permanent loss of quorum, in which the cluster continues from the surviving
                         member with the newest data. Manual waits for approval; the status shows how to give it. Auto
-                        recovers once the volumes of the lost members have been gone for gracePeriod, unless a backup or
-                        the archive has a newer revision than that member. "Off" is the same as Manual and must be
-                        quoted.
+                        recovers once the lost members have been down for gracePeriod, for example after their PVCs were
+                        deleted. Auto still waits for approval if a backup or the archive has a newer revision than the
+                        surviving member; if a member is lost because its Node was deleted, or because it exits with
+                        code 11 (data unusable); or if the cluster has bootstrap.migrateFrom and no member can report
+                        whether the source members are gone. "Off" is the same as Manual and must be quoted.
                       enum:
                         - Auto
                         - 'Off'
@@ -1813,7 +1815,7 @@ spec:
                     lastSuccessfulRevision:
                       type: integer
                       format: int64
-                      description: The revision that this backup contains.
+                      description: This backup contains at least this revision.
                     lastVerifiedName:
                       type: string
                       description: Name of the newest EtcdBackup that passed a test restore.

@@ -219,7 +219,9 @@ spec:
                 revision:
                   type: integer
                   format: int64
-                  description: The revision that the backup contains.
+                  description: >-
+                    The backup contains at least this revision. If clients wrote while the backup was starting, it also
+                    contains some later revisions.
                 sizeBytes:
                   type: integer
                   format: int64
