@@ -43,8 +43,12 @@ def from_plain_text(text: str) -> str:
     return "".join(pieces)
 
 
+def read_source(path: Path) -> str:
+    """A C++ file without comment lines, and with adjacent string literals joined."""
+    text = re.sub(r"^ *//.*", "", path.read_text(), flags=re.MULTILINE)
+    return re.sub(r'"\n *"', "", text)
+
+
 def read_sources(directory: str) -> list[str]:
-    """The C++ files below a directory, without comment lines, and with adjacent string literals joined."""
-    paths = sorted(path for path in (ROOT / directory).rglob("*") if path.suffix in (".cc", ".h"))
-    texts = (re.sub(r"^ *//.*", "", path.read_text(), flags=re.MULTILINE) for path in paths)
-    return [re.sub(r'"\n *"', "", text) for text in texts]
+    """The C++ files below a directory, as read_source returns them."""
+    return [read_source(path) for path in sorted((ROOT / directory).rglob("*")) if path.suffix in (".cc", ".h")]
