@@ -90,7 +90,7 @@ class AccountsTest : public testing::Test {
   Accounts accounts_{etcd_};
 };
 
-TEST(PermissionsTest, ReadAsEtcdctlWouldWriteThem) {
+TEST(PermissionsTest, AreConvertedAsEtcdctlWritesThem) {
   EXPECT_THAT(Texts(Of({{.type = PermissionType::kWrite, .key = "k"},
                         {.type = PermissionType::kReadWrite, .prefix = "/app/"},
                         {.prefix = ""},
@@ -99,21 +99,21 @@ TEST(PermissionsTest, ReadAsEtcdctlWouldWriteThem) {
               ElementsAre("READ 0 0", "READWRITE /app/ /app0", "WRITE k ", "READ x z", "READ y 0"));
 }
 
-TEST(PermissionsTest, OfOneRangeAddUp) {
+TEST(PermissionsTest, OfTheSameRangeAreMerged) {
   EXPECT_THAT(Texts(Of({{.type = PermissionType::kWrite, .key = "k"}, {.key = "k"}})),
               ElementsAre("READWRITE k "));
 }
 
-TEST_F(AccountsTest, ARoleBecomesWhatIsDescribedWhateverItWas) {
-  const std::vector<Permissions> wishes = {
+TEST_F(AccountsTest, ARoleConvergesToItsSpecFromAnyState) {
+  const std::vector<Permissions> permission_sets = {
       Of({{.key = "k"}, {.prefix = "k"}}),
       Of({{.type = PermissionType::kReadWrite, .key = "k"}, {.prefix = "k"}}),
       Of({{.key = "k"}, {.type = PermissionType::kWrite, .prefix = "k"}}),
       Of({{.type = PermissionType::kWrite, .prefix = ""}}),
       {},
   };
-  for (const Permissions& from : wishes) {
-    for (const Permissions& to : wishes) {
+  for (const Permissions& from : permission_sets) {
+    for (const Permissions& to : permission_sets) {
       ASSERT_TRUE(accounts_.EnsureRole("app", from).ok());
       ASSERT_TRUE(accounts_.EnsureRole("app", to).ok());
       EXPECT_THAT(RoleOf("app"), testing::UnorderedElementsAreArray(Texts(to)));
@@ -135,7 +135,7 @@ TEST_F(AccountsTest, AUserGetsItsRolesAndLosesOthers) {
   EXPECT_EQ(users_.revision(), revision);
 }
 
-TEST_F(AccountsTest, ACredentialOfEachKindFollowsEachOther) {
+TEST_F(AccountsTest, EveryCredentialTypeCanChangeToEveryOther) {
   SwitchOn();
   const std::vector<std::optional<std::string>> credentials = {"p", "q", std::nullopt};
   for (const auto& from : credentials) {
@@ -148,14 +148,14 @@ TEST_F(AccountsTest, ACredentialOfEachKindFollowsEachOther) {
   }
 }
 
-TEST_F(AccountsTest, APasswordCountsThatWasSetWhileAuthenticationWasOff) {
+TEST_F(AccountsTest, APasswordSetWhileAuthenticationWasOffIsValid) {
   ASSERT_TRUE(accounts_.EnsureUser({"u", {}, "p"}, true).ok());
   ASSERT_TRUE(accounts_.EnsureUser({"u", {}, "q"}, true).ok());
   SwitchOn();
   EXPECT_EQ(LogIn("u", "q"), "");
 }
 
-TEST_F(AccountsTest, AuthenticationIsSwitchedAndRootStays) {
+TEST_F(AccountsTest, TogglingAuthenticationKeepsRoot) {
   EXPECT_FALSE(accounts_.IsAuthEnabled().value());
   EXPECT_FALSE(accounts_.SetAuthEnabled(true).ok()) << "there is no root";
   SwitchOn();
@@ -168,7 +168,7 @@ TEST_F(AccountsTest, AuthenticationIsSwitchedAndRootStays) {
   EXPECT_FALSE(Accounts(stranger).IsAuthEnabled().value());
 }
 
-TEST_F(AccountsTest, WhatIsGoneIsRemovedWithoutAnError) {
+TEST_F(AccountsTest, RemovingAMissingAccountIsNotAnError) {
   ASSERT_TRUE(accounts_.EnsureRole("r", {}).ok());
   ASSERT_TRUE(accounts_.EnsureUser({"u", {"r"}, "p"}, true).ok());
   for (int i = 0; i < 2; ++i) {

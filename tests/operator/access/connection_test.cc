@@ -40,7 +40,7 @@ TEST(CertificateTest, IsReissuedAfterTwoThirdsOfItsLifetime) {
 }
 
 // The phases of a CA rotation: both are trusted, the new one signs, the old one is removed.
-TEST(CertificateTest, FollowsANewCaWhenThatSigns) {
+TEST(CertificateTest, IsReissuedOnceTheNewCaSigns) {
   const tls::PemPair old_ca = MakeCa();
   const tls::PemPair current_ca = MakeCa();
   const std::string both = current_ca.certificate + old_ca.certificate;

@@ -1,5 +1,5 @@
-// Users, roles and authentication of a real member, which demands certificates as the operator's
-// members do.
+// Users, roles and authentication of a real member, which requires client certificates as the
+// operator's members do.
 #include <gmock/gmock.h>
 
 #include "operator/access/accounts.h"
@@ -63,7 +63,7 @@ class LiveAccessTest : public testing::Test {
   test::ScratchDirectory scratch_;
 };
 
-TEST_F(LiveAccessTest, EachCredentialOpensWhatItsRolePermits) {
+TEST_F(LiveAccessTest, EachCredentialGrantsWhatItsRolePermits) {
   Declare();
   const auto app = Connect("anonymous", "app", "secret");
   const auto robot = Connect("robot");
@@ -82,7 +82,7 @@ TEST_F(LiveAccessTest, TheOperatorAndBackupsKeepAccessWhenAuthIsToggled) {
     EXPECT_TRUE(client->MemberList(true).ok());
     EXPECT_TRUE(client->StatusOf(members_.Endpoint("a")).ok());
     EXPECT_TRUE(client->AlarmList().ok());
-    // As a backup's pod does it.
+    // Connects as a backup pod does.
     const auto saved = test::RunCommand(
         {test::Program("quoratectl"), "backup", "save", "--store=dir://" + scratch_.path(),
          "--endpoints=" + members_.Endpoint("a"), "--cacert=" + Files("root").trusted_ca_file,
@@ -99,7 +99,7 @@ TEST_F(LiveAccessTest, TheOperatorAndBackupsKeepAccessWhenAuthIsToggled) {
   EXPECT_EQ(test::Put(*Connect("anonymous"), "/other", "v"), "");
 }
 
-TEST_F(LiveAccessTest, ACredentialFollowsItsDescription) {
+TEST_F(LiveAccessTest, ACredentialFollowsItsSpec) {
   Declare();
   const auto client = Connect("root");
   Accounts accounts(*client);

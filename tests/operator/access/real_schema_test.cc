@@ -1,4 +1,4 @@
-// What a real API server says to EtcdUsers and EtcdRoles with a mistake: at the apply, before any
+// A real API server rejects invalid EtcdUsers and EtcdRoles when they are applied, before any
 // operator sees them.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
@@ -42,7 +42,7 @@ class RealAccessSchemaTest : public testing::Test {
       ASSERT_TRUE(test::WaitFor([&] { return client_->ListAll(kind, "", {}).ok(); }));
     }
   }
-  // What the server says to this object; "": it would take it.
+  // Returns the server's error for this object, or "" if it would be accepted.
   template <typename T>
   std::string Ask(const kube::Resource& resource, T object) {
     object.meta.namespace_name = "default";
@@ -59,7 +59,7 @@ class RealAccessSchemaTest : public testing::Test {
   std::unique_ptr<kube::Client> client_;
 };
 
-TEST_F(RealAccessSchemaTest, MistakesAreRefusedInTheOperatorsWords) {
+TEST_F(RealAccessSchemaTest, InvalidObjectsAreRejectedWithTheOperatorsMessages) {
   EXPECT_EQ(Ask(resources::kEtcdRoles, RoleWith({.prefix = ""})), "");
   EXPECT_EQ(Ask(resources::kEtcdRoles, RoleWith({.range = KeyRangeSpec{"a", ""}})), "");
   EXPECT_EQ(Ask(resources::kEtcdUsers, UserWith({"root", "app"})), "");
@@ -72,7 +72,7 @@ TEST_F(RealAccessSchemaTest, MistakesAreRefusedInTheOperatorsWords) {
   }
 }
 
-TEST_F(RealAccessSchemaTest, AClusterAndANameAreForever) {
+TEST_F(RealAccessSchemaTest, TheClusterAndTheNameAreImmutable) {
   EtcdUser user = UserWith();
   user.meta.namespace_name = "default";
   ASSERT_TRUE(client_->Create(resources::kEtcdUsers, ToJson(user)).ok());

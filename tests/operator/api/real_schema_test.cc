@@ -1,5 +1,5 @@
-// The rules of crds/ as a real API server judges them: at the apply, before any
-// operator sees the object.
+// A real API server enforces the rules of crds/ when an object is applied, before any operator sees
+// it.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
@@ -62,12 +62,12 @@ class RealSchemaTest : public testing::Test {
     object["spec"].merge_patch(spec);
     return object;
   }
-  // What the server says to a new cluster with this in its spec; "": accepted.
+  // Returns the server's error for a new cluster with these spec fields, or "" if it is accepted.
   static std::string Create(const Json& spec) {
     const auto made = client_->Create(resources::kEtcdClusters, Cluster(spec));
     return made.ok() ? "" : made.error().message;
   }
-  // The name of a new cluster that was formed, with this status.
+  // Creates a bootstrapped cluster with this status, and returns its name.
   static std::string Formed(const Json& spec, Json status = Json::object()) {
     const Json object = Cluster(spec);
     const auto made = client_->Create(resources::kEtcdClusters, object);
@@ -93,7 +93,7 @@ class RealSchemaTest : public testing::Test {
   inline static std::unique_ptr<kube::Client> client_;
 };
 
-TEST_F(RealSchemaTest, AVersionThatNoMemberHasRunCanBeTakenBack) {
+TEST_F(RealSchemaTest, AVersionThatNoMemberHasRunCanBeReverted) {
   const std::string typo = Formed({{"version", "0.1.0"}}, {{"newestVersion", "0.1.0"}});
   EXPECT_EQ(Change(typo, {{"version", "0.2.0"}}), "");
   EXPECT_EQ(Change(typo, {{"version", "0.1.0"}}), "");
@@ -107,7 +107,7 @@ TEST_F(RealSchemaTest, AVersionThatNoMemberHasRunCanBeTakenBack) {
   EXPECT_EQ(Change(unknown, {{"version", "0.3.0"}}), "");
 }
 
-TEST_F(RealSchemaTest, BeforeItIsFormedAClusterTakesAnyVersionAndStorage) {
+TEST_F(RealSchemaTest, AnyVersionAndStorageAreAcceptedBeforeBootstrap) {
   const Json cluster = Cluster({{"version", "3.6.14"}});
   ASSERT_TRUE(client_->Create(resources::kEtcdClusters, cluster).ok());
   const Json right = {{"version", "0.1.0"},
@@ -126,7 +126,7 @@ TEST_F(RealSchemaTest, OnceTheClusterWasFormedVolumesMayGrowAndNotShrink) {
   EXPECT_EQ(Change(mistyped, {{"storage", {{"size", "9Gi"}}}}), "");
 }
 
-TEST_F(RealSchemaTest, VolumesThatGrewByThemselvesHoldUpNoEdit) {
+TEST_F(RealSchemaTest, AutomaticallyExpandedVolumesBlockNoEdit) {
   const Json grows = {{"storage", {{"size", "8Gi"}, {"autoGrow", {{"limit", "64Gi"}}}}}};
   const std::string name = Formed(grows, {{"volumeSize", "18Gi"}});
   EXPECT_EQ(Change(name, {{"storage", {{"size", "10Gi"}}}}), "");
@@ -136,7 +136,7 @@ TEST_F(RealSchemaTest, VolumesThatGrewByThemselvesHoldUpNoEdit) {
   EXPECT_EQ(Change(name, {{"config", {{"autoCompaction", {{"retention", "0"}}}}}}), "");
 }
 
-TEST_F(RealSchemaTest, WhatNoPodCanHaveIsRefusedAtTheApply) {
+TEST_F(RealSchemaTest, InvalidPodSettingsAreRejectedOnApply) {
   EXPECT_THAT(Create({{"pod", {{"labels", {{"probe", "/metrics"}}}}}}),
               HasSubstr("pod labels must"));
   EXPECT_THAT(Create({{"pod", {{"annotations", {{"two words", "x"}}}}}}),
@@ -159,7 +159,7 @@ TEST_F(RealSchemaTest, WhatNoPodCanHaveIsRefusedAtTheApply) {
   EXPECT_EQ(Create(good), "") << "a limit below the default request is the request";
 }
 
-TEST_F(RealSchemaTest, AmountsMayBeNumbersAndExponents) {
+TEST_F(RealSchemaTest, QuantitiesMayBeNumbersAndExponents) {
   EXPECT_EQ(Create({{"storage", {{"size", 1073741824}}},
                     {"config", {{"quotaBackend", 536870912}, {"maxRequestBytes", 1048576}}},
                     {"resources", {{"requests", {{"cpu", 1}, {"memory", "129e6"}}}}}}),
@@ -183,7 +183,7 @@ std::string ManifestsOf(const std::string& page) {
   return manifests;
 }
 
-TEST_F(RealSchemaTest, TheStoresOfTheManualAreTaken) {
+TEST_F(RealSchemaTest, TheStoresInTheManualAreAccepted) {
   const auto applied = test::RunCommand(
       {test::Part("kubectl"), "--server=" + server_->url(), "--token=" + server_->token(),
        "--certificate-authority=" + server_->ca_file(), "apply", "--server-side", "-f", "-"},
@@ -229,7 +229,7 @@ TEST_F(RealSchemaTest, AutoCompactionTakesATimeOrANumberOfRevisions) {
   EXPECT_THAT(answer({{"mode", "revision"}, {"retention", "1h"}}), HasSubstr("a number such as"));
 }
 
-TEST_F(RealSchemaTest, ATaskDoesExactlyOneThingAndIsNotChanged) {
+TEST_F(RealSchemaTest, ATaskHasExactlyOneActionAndIsImmutable) {
   ASSERT_TRUE(test::WaitFor([] { return client_->ListAll(resources::kEtcdTasks, "", {}).ok(); }));
   int made = 0;
   const auto create = [&made](Json spec) {
@@ -252,13 +252,13 @@ TEST_F(RealSchemaTest, ATaskDoesExactlyOneThingAndIsNotChanged) {
   EXPECT_THAT(changed.error().message, HasSubstr("a task cannot be changed"));
 }
 
-TEST_F(RealSchemaTest, AWordForNoRepairsNeedsNoQuotes) {
+TEST_F(RealSchemaTest, RepairsCanBeDisabledWithAnUnquotedValue) {
   EXPECT_EQ(Create({{"repair", {{"policy", "Manual"}}}}), "");
   EXPECT_EQ(Create({{"repair", {{"policy", "Off"}}}}), "");
 }
 
-// The answer was "type conversion error from 'string' to 'google.protobuf.Duration'".
-TEST_F(RealSchemaTest, DaysAreAnsweredWithWhatToWrite) {
+// The error used to be "type conversion error from 'string' to 'google.protobuf.Duration'".
+TEST_F(RealSchemaTest, ADurationInDaysIsRejectedWithAdvice) {
   for (const char* field : {"gracePeriod", "nodeLossAfter"}) {
     const std::string answer = Create({{"repair", {{field, "1d"}}}});
     EXPECT_THAT(answer, HasSubstr("a day is 24h"));
@@ -310,7 +310,7 @@ TEST_F(RealSchemaTest, AScheduleNamesOneClusterOrSelectsMany) {
               HasSubstr("a different store"));
 }
 
-TEST_F(RealSchemaTest, ABackupThatExistsMayBeProvenAndCopied) {
+TEST_F(RealSchemaTest, AnExistingBackupMayBeVerifiedAndCopied) {
   Json backup = kube::MakeObject(resources::kEtcdBackups, {"default", "later"});
   backup["spec"] = {{"clusterRef", {{"name", "a"}}}, {"storeRef", {{"name", "s"}}}};
   ASSERT_TRUE(client_->Create(resources::kEtcdBackups, backup).ok());
@@ -329,7 +329,7 @@ TEST_F(RealSchemaTest, ABackupThatExistsMayBeProvenAndCopied) {
 
 // The format date-time admits these spellings, but the status of such an EtcdRestore could not be
 // written, so it stayed Pending without a message.
-TEST_F(RealSchemaTest, ARestoreTimeThatCannotBeProcessedIsRefusedAtTheApply) {
+TEST_F(RealSchemaTest, AnUnsupportedRestoreTimeIsRejectedOnApply) {
   ASSERT_TRUE(
       test::WaitFor([&] { return client_->ListAll(resources::kEtcdRestores, "", {}).ok(); }));
   const auto with = [](const char* time) {
@@ -344,7 +344,7 @@ TEST_F(RealSchemaTest, ARestoreTimeThatCannotBeProcessedIsRefusedAtTheApply) {
   EXPECT_THAT(with("2026-12-26T09:24:45,5Z"), HasSubstr("spec.source.time"));
 }
 
-TEST_F(RealSchemaTest, FlagsThatNoMemberCanHaveAreRefusedAtTheApply) {
+TEST_F(RealSchemaTest, InvalidMemberFlagsAreRejectedOnApply) {
   const auto with = [](const char* flag, const char* value) {
     return Create({{"config", {{"extraArgs", {{flag, value}}}}}});
   };
@@ -354,7 +354,7 @@ TEST_F(RealSchemaTest, FlagsThatNoMemberCanHaveAreRefusedAtTheApply) {
   EXPECT_THAT(with("data-dir", "/x"), HasSubstr("config.extraArgs accepts only server flags"));
 }
 
-TEST_F(RealSchemaTest, PiecesOfAPodAndOfAClusterArriveAsTheyWereWritten) {
+TEST_F(RealSchemaTest, EmbeddedPodAndClusterSpecsArePreserved) {
   const Json piece = {{"affinity", nullptr}, {"containers", {{{"name", "x"}, {"any", 1}}}}};
   const auto cluster =
       client_->Create(resources::kEtcdClusters, Cluster({{"pod", {{"spec", {{"a", {1, "b"}}}}}}}));

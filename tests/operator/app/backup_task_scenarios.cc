@@ -21,7 +21,7 @@ Ended HasPhase(Scene& scene, const kube::Resource& resource, const std::string& 
   return [=, &scene] { return kube::Text(scene.Get(resource, name), "/status/phase") == phase; };
 }
 
-// An EtcdBackup of the cluster, with more in its spec.
+// An EtcdBackup of the cluster, with additional spec fields.
 Ended BackedUp(Scene& scene, const std::string& name, const Json& more = Json::object()) {
   Json spec = {{"clusterRef", kCluster}, {"storeRef", kStore}};
   spec.update(more);

@@ -57,7 +57,7 @@ std::function<Ended(Scene&)> Rolled(const std::function<void(Json&)>& change) {
   };
 }
 
-// An object of the cluster's is gone, and comes back.
+// One of the cluster's objects is deleted, and the operator recreates it.
 std::function<Ended(Scene&)> Lost(const kube::Resource& resource, const std::string& name) {
   return [=](Scene& scene) {
     scene.api.Remove(resource, {"default", name});
@@ -103,15 +103,15 @@ Ended NamespaceRestored(Scene& scene) {
   return Serves(scene, 1);
 }
 
-Ended Asleep(Scene& scene) {
+Ended Hibernated(Scene& scene) {
   scene.Apply(0);
   return [&scene] {
     return scene.Names(resources::kPods).empty() && scene.Condition("Ready") == "True";
   };
 }
 
-Ended Woken(Scene& scene) {
-  scene.Until(Asleep(scene));
+Ended ResumedFromHibernation(Scene& scene) {
+  scene.Until(Hibernated(scene));
   scene.Apply(1);
   return Serves(scene, 1);
 }
@@ -153,7 +153,7 @@ Ended TwoVolumesLost(Scene& scene) {
   return Serves(scene, 3);
 }
 
-// The machine is gone, and with it the pods and the use of its volumes.
+// The machine is lost with its pods, and its volumes become unusable.
 void LoseMachineOf(Scene& scene, const std::string& pod) {
   const std::string node = kube::Text(scene.Get(resources::kPods, pod), "/spec/nodeName");
   scene.nodes.RemoveNode(node);
@@ -178,7 +178,7 @@ void TieVolume(Scene& scene, const std::string& member, const std::string& machi
 
 // Two of three machines are lost, and the cluster is recovered from the third. When they are back,
 // the user undoes the recovery.
-Ended RecoveryTakenBack(Scene& scene) {
+Ended RecoveryUndone(Scene& scene) {
   const std::map<std::string, std::uint64_t> before = scene.Ids();
   std::vector<std::string> lost;
   std::vector<std::string> machines;
@@ -259,7 +259,7 @@ Ended PausedAndResumed(Scene& scene) {
   return ended;
 }
 
-Ended UpdatedByConsent(Scene& scene) {
+Ended UpdatedAfterApproval(Scene& scene) {
   Ended ended = ServesWithAnotherPod(scene);
   scene.ChangeSpec([](Json& spec) {
     spec["update"]["policy"] = "Manual";
@@ -321,11 +321,11 @@ std::vector<Scenario> ClusterScenarios() {
       {"new resources", 1,
        Rolled([](Json& spec) { spec["resources"]["requests"]["memory"] = "300Mi"; })},
       {"new labels of pods", 1, Rolled([](Json& spec) { spec["pod"]["labels"]["team"] = "shop"; })},
-      {"new time for an orderly end", 1,
+      {"a new termination grace period", 1,
        Rolled([](Json& spec) { spec["pod"]["terminationGracePeriodSeconds"] = 60; })},
       {"new heartbeat", 1,
        Rolled([](Json& spec) { spec["config"]["heartbeatInterval"] = "200ms"; })},
-      {"an approved update", 1, UpdatedByConsent},
+      {"an approved update", 1, UpdatedAfterApproval},
       {"paused and resumed", 1, PausedAndResumed},
       {"new labels of the Service", 1,
        Changed([](Json& spec) { spec["services"]["client"]["labels"]["team"] = "shop"; })},
@@ -336,8 +336,8 @@ std::vector<Scenario> ClusterScenarios() {
       {"larger volumes", 1, Changed([](Json& spec) { spec["storage"]["size"] = "16Gi"; })},
       {"another storage class", 1,
        Changed([](Json& spec) { spec["storage"]["storageClassName"] = "fast"; })},
-      {"hibernated", 1, Asleep},
-      {"woken", 1, Woken},
+      {"hibernated", 1, Hibernated},
+      {"woken", 1, ResumedFromHibernation},
       {"deleted", 1, Deleted},
       {"deleted with its volumes", 1, DeletedWithVolumes},
       {"deleted in the foreground", 1, DeletedInForeground},
@@ -348,7 +348,7 @@ std::vector<Scenario> ClusterScenarios() {
       {"PVC deleted under a running pod", 1, ClaimDeleted},
       {"volume lost", 3, VolumeLost},
       {"two of three volumes lost, and an approved recovery", 3, TwoVolumesLost},
-      {"an undone recovery", 3, RecoveryTakenBack},
+      {"an undone recovery", 3, RecoveryUndone},
       {"removed by hand", 3, RemovedByHand},
       {"node cordoned", 1, NodeCordoned},
       {"node restarted", 1, NodeRestarted},

@@ -18,7 +18,7 @@ using World = Scene;
 void Form(World& world, int replicas) {
   world.Apply(replicas);
   ASSERT_TRUE(world.Until([&] { return world.Settled(static_cast<std::size_t>(replicas)); }))
-      << world.Told();
+      << world.Diagnostics();
 }
 
 TEST(OperatorStoryTest, GrowsFromOneToThreeToFiveAndBackToThree) {
@@ -29,7 +29,7 @@ TEST(OperatorStoryTest, GrowsFromOneToThreeToFiveAndBackToThree) {
   for (const int replicas : {3, 5, 3}) {
     world.Apply(replicas);
     ASSERT_TRUE(world.Until([&] { return world.Settled(static_cast<std::size_t>(replicas)); }))
-        << world.Told();
+        << world.Diagnostics();
   }
   EXPECT_EQ(kube::Text(world.Cluster(), "/status/clusterID"), id);
   EXPECT_EQ(world.etcd.clusters_formed(), 1U);
@@ -56,7 +56,7 @@ TEST(OperatorStoryTest, AMissingPodComesBackAsTheSameMemberOnItsVolume) {
   const std::string pod = world.Names(resources::kPods).front();
   world.api.Delete(resources::kPods, {"default", pod});
   world.Pass(3);
-  ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
+  ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Diagnostics();
   EXPECT_EQ(world.Ids(), before);
   EXPECT_EQ(world.Names(resources::kPersistentVolumeClaims), claims);
   EXPECT_EQ(world.Violations(), "");
@@ -70,7 +70,7 @@ TEST(OperatorStoryTest, AllPodsDeletedAtOnceComeBackWithAllData) {
     world.api.Delete(resources::kPods, {"default", pod});
   }
   world.Pass(3);
-  ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
+  ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Diagnostics();
   EXPECT_EQ(world.Ids(), before);
   EXPECT_EQ(world.Violations(), "");
 }
@@ -82,7 +82,7 @@ TEST(OperatorStoryTest, AMemberWithoutItsVolumeIsReplacedByAFreshOne) {
   const std::string claim = world.Names(resources::kPersistentVolumeClaims).front();
   world.nodes.LoseVolume({"default", claim});
   world.Pass(5);
-  ASSERT_TRUE(world.Until([&] { return world.Settled(3); }, 3600)) << world.Told();
+  ASSERT_TRUE(world.Until([&] { return world.Settled(3); }, 3600)) << world.Diagnostics();
   const auto after = world.Ids();
   std::size_t kept = 0;
   for (const auto& [name, id] : before) kept += after.contains(name) ? 1U : 0U;
@@ -99,7 +99,7 @@ TEST(OperatorStoryTest, TwoLostVolumesOfThreeAreAskedAboutNotActedOn) {
   world.nodes.LoseVolume({"default", claims[0]});
   world.nodes.LoseVolume({"default", claims[1]});
   world.Pass(1800);
-  EXPECT_EQ(world.Condition("QuorumLost"), "True") << world.Told();
+  EXPECT_EQ(world.Condition("QuorumLost"), "True") << world.Diagnostics();
   EXPECT_EQ(world.Condition("Available"), "False");
   EXPECT_EQ(world.Ids(), before) << "nobody was removed";
   EXPECT_EQ(world.Names(resources::kPersistentVolumeClaims), claims) << "nothing was deleted";
@@ -114,7 +114,7 @@ TEST(OperatorStoryTest, AnApiServerThatIsAwayIsWaitedFor) {
   world.Pass(300);
   world.api.Resume();
   world.Apply(5);
-  ASSERT_TRUE(world.Until([&] { return world.Settled(5); })) << world.Told();
+  ASSERT_TRUE(world.Until([&] { return world.Settled(5); })) << world.Diagnostics();
   EXPECT_EQ(world.Violations(), "");
 }
 
@@ -124,7 +124,7 @@ TEST(OperatorStoryTest, LostAnswersOfEtcdNeverMakeTwoMembersOfOne) {
     Form(world, 1);
     world.etcd.LoseAnswers(3, after);
     world.Apply(3);
-    ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
+    ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Diagnostics();
     EXPECT_EQ(world.Violations(), "");
   }
 }
@@ -159,7 +159,7 @@ TEST(OperatorStoryTest, ADeletedClusterKeepsItsVolumesByDefault) {
   world.api.Delete(resources::kEtcdClusters, World::kRef);
   ASSERT_TRUE(world.Until([&] {
     return world.Cluster().is_null() && world.Names(resources::kPods).empty();
-  })) << world.Told();
+  })) << world.Diagnostics();
   world.Pass(5);
   EXPECT_EQ(world.Names(resources::kPersistentVolumeClaims), claims);
   EXPECT_TRUE(world.Names(resources::kEtcdMembers).empty());
@@ -170,11 +170,11 @@ TEST(OperatorStoryTest, AnInvalidSpecIsRefusedInWordsAndHealsWhenCorrected) {
   World world;
   world.Apply(11);
   world.Pass(10);
-  EXPECT_EQ(world.Condition("Ready"), "False") << world.Told();
-  EXPECT_NE(world.Told().find("replicas"), std::string::npos);
+  EXPECT_EQ(world.Condition("Ready"), "False") << world.Diagnostics();
+  EXPECT_NE(world.Diagnostics().find("replicas"), std::string::npos);
   EXPECT_TRUE(world.Names(resources::kPods).empty());
   world.Apply(1);
-  EXPECT_TRUE(world.Until([&] { return world.Settled(1); })) << world.Told();
+  EXPECT_TRUE(world.Until([&] { return world.Settled(1); })) << world.Diagnostics();
 }
 
 // Until a cluster had the label, the schedule had nothing to wait for, and looked every ten
@@ -203,7 +203,7 @@ TEST(OperatorStoryTest, EveryStepIsAnEvent) {
   World world;
   Form(world, 1);
   world.Apply(3);
-  ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
+  ASSERT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Diagnostics();
   std::map<std::string, int> reasons;
   for (const Json& event : world.api.All(resources::kEvents, "default")) {
     ++reasons[kube::Text(event, "/reason")];
@@ -219,7 +219,7 @@ TEST(OperatorStoryTest, TwoOperatorsAtOnceDoNoHarm) {
   world.StartSecondOperator();
   for (const std::size_t replicas : {1U, 3U, 1U}) {
     world.Apply(static_cast<int>(replicas));
-    ASSERT_TRUE(world.Until([&] { return world.Settled(replicas); })) << world.Told();
+    ASSERT_TRUE(world.Until([&] { return world.Settled(replicas); })) << world.Diagnostics();
   }
   EXPECT_EQ(world.Violations(), "");
   EXPECT_EQ(world.etcd.clusters_formed(), 1U);
@@ -235,7 +235,7 @@ TEST(OperatorStoryTest, AStandbyTakesOverFromADeadLeader) {
   world.Pass(30);
   world.StopOperator();
   world.Apply(3);
-  EXPECT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Told();
+  EXPECT_TRUE(world.Until([&] { return world.Settled(3); })) << world.Diagnostics();
 }
 
 }  // namespace

@@ -13,7 +13,7 @@ etcd_server_is_learner 0
 etcd_server_version{server_version="3.6.14"} 1
 )";
 
-TEST(EtcdMetricsTest, TellWhichMemberRuns) {
+TEST(EtcdMetricsTest, IdentifyTheRunningMember) {
   const MemberReport answer = ReadEtcdMetrics(kMetrics);
   EXPECT_EQ(answer.version, "3.6.14");
   EXPECT_EQ(answer.server.id.value, 0x8e9e05c52164694d);
@@ -22,7 +22,7 @@ TEST(EtcdMetricsTest, TellWhichMemberRuns) {
 }
 
 // Two of three members of etcd are lost. The third one has restarted, and serves no clients.
-TEST(EtcdMetricsTest, AMemberWithoutQuorumIsNoSilentOne) {
+TEST(EtcdMetricsTest, AMemberWithoutQuorumDoesNotCountAsUnresponsive) {
   plan::Observed observed;
   observed.annotated_cluster_id = "cafe";
   plan::Slot& slot = observed.slots.emplace_back();

@@ -28,10 +28,10 @@ struct ExternalCall {
 
 struct Failure {
   std::string name;
-  int status = 0;                  // of the API server; 0: there is no answer
+  int status = 0;                  // HTTP status; 0 if there is no response
   std::string reason;              // as in a Kubernetes Status
   bool after = false;              // the call takes effect first
-  Code code = Code::kUnavailable;  // without an answer
+  Code code = Code::kUnavailable;  // used if there is no response
 };
 
 class FaultInjector final : public kube::Http {
@@ -56,9 +56,9 @@ class FaultInjector final : public kube::Http {
  private:
   class Members;
 
-  // The failure of a call before it is made; nullptr: it is made.
+  // Returns the failure to inject before the call, or nullptr if the call is made.
   const Failure* Begin(const ExternalCall& call);
-  // Whether the answer arrives.
+  // Whether the response arrives.
   bool Finish(const ExternalCall& call, bool changed);
 
   sim::KubeApi& api_;

@@ -1,5 +1,4 @@
-// Many clusters beside each other: what each of them costs the operator while nothing happens, and
-// when something does.
+// Measures what each of many clusters costs the operator, when it is idle and when it changes.
 //
 // One cluster is formed, and the others are copies of it, each with a schedule's label and old
 // backups. A second operator then finds them all. The processor time is that of the operator alone,
@@ -45,7 +44,7 @@ void Replace(std::string& text, const std::string& from, const std::string& to) 
   }
 }
 
-// The API server and etcd as the operator calls them, with the time that they take.
+// The operator's calls to the API server and etcd, and the time that they take.
 struct Others {
   double time = 0;
   std::size_t api_calls = 0;
@@ -96,7 +95,7 @@ class MeasuredApi final : public kube::Http {
   Others& others_;
 };
 
-// The member of a copied cluster: the one of the first cluster answers, under the other name.
+// The member of a copied cluster. The first cluster's member responds under the copy's name.
 class CopiedMember final : public etcdclient::Client {
  public:
   CopiedMember(sim::EtcdWorld& etcd, std::vector<std::string> endpoints, Others& others)
@@ -175,7 +174,7 @@ class Fleet {
     for (int i = 0; i < size; ++i) AddBackups(i);
   }
 
-  // What one cluster costs. EXPECTs that a quiet one is never written.
+  // Measures the cost of one cluster, and checks that an idle cluster is never written.
   Cost Measure() {
     Cost cost;
     Others others;
@@ -214,11 +213,11 @@ class Fleet {
     if (kube::Name(object).find(kFirst) == std::string::npos) return;
     std::string text = DumpJson(object);
     Replace(text, kFirst, NameOf(number));
-    // UIDs have four digits of the number at their ends.
+    // Each UID ends with the cluster's number, in four digits.
     Json copy = Json::parse(text);
     ChangeUids(copy, NameOf(number).substr(1));
     // The operator that is measured asks no member for its version, and did not write this field,
-    // so it could not take it out.
+    // so it could not remove it.
     if (resource == resources::kEtcdClusters) copy["status"]["members"][0].erase("version");
     Json created = kube::MakeObject(resource, kube::RefOf(copy));
     scene_.api.Put(resource, created);
@@ -254,7 +253,7 @@ class Fleet {
     }
   }
 
-  // The API server makes the texts of its objects when they are first read.
+  // The API server serializes its objects when they are first read.
   static void WarmUp(MeasuredApi& api) {
     for (const char* path :
          {"/apis/quorate.dev/v1alpha1/etcdclusters", "/apis/quorate.dev/v1alpha1/etcdmembers",
@@ -301,7 +300,7 @@ Cost CostAmong(int clusters) {
   return cost;
 }
 
-TEST(ManyClustersTest, AQuietClusterCostsTheSameAmongManyAndIsNeverWritten) {
+TEST(ManyClustersTest, AnIdleClusterCostsTheSameAmongManyAndIsNeverWritten) {
   const auto many = static_cast<int>(test::EnvNumber("QUORATE_CLUSTERS", 200));
   const Cost alone = CostAmong(many / 10);
   const Cost among = CostAmong(many);

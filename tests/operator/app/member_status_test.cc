@@ -16,7 +16,7 @@ plan::Observed OneMember(const char* pod_uid, int restarts = 0) {
   return observed;
 }
 
-TEST(MemberStatusCacheTest, AContainerIsAskedUntilItAnswersOnce) {
+TEST(MemberStatusCacheTest, AContainerIsQueriedUntilItRespondsOnce) {
   std::vector<std::string> answers = {"", "0.1.0"};
   std::size_t asked = 0;
   MemberStatusCache versions([&](const std::vector<std::string>& urls) {
@@ -29,7 +29,7 @@ TEST(MemberStatusCacheTest, AContainerIsAskedUntilItAnswersOnce) {
   };
   EXPECT_EQ(look("a"), "");
   EXPECT_EQ(look("a"), "");
-  EXPECT_EQ(asked, 1U) << "a port that is blocked must not slow down every look";
+  EXPECT_EQ(asked, 1U) << "a port that is blocked must not slow down every pass";
   for (int i = 0; i < 100; ++i) look("a");
   EXPECT_EQ(look("a"), "0.1.0");
   EXPECT_EQ(asked, 2U);
@@ -37,7 +37,7 @@ TEST(MemberStatusCacheTest, AContainerIsAskedUntilItAnswersOnce) {
   EXPECT_EQ(look("a", 1), "0.2.0") << "a container that restarted may have another image";
 }
 
-TEST(MemberStatusCacheTest, FreeSpaceIsAskedInEveryLookWhileItIsLacking) {
+TEST(MemberStatusCacheTest, FreeSpaceIsQueriedInEveryPassWhileItIsLow) {
   std::vector<MemberReport> answers = {{"0.1.0", 7}, {"0.1.0", 8}, {"0.1.0", 9}, {"", {}}};
   std::size_t asked = 0;
   MemberStatusCache versions(
@@ -54,12 +54,13 @@ TEST(MemberStatusCacheTest, FreeSpaceIsAskedInEveryLookWhileItIsLacking) {
   EXPECT_EQ(asked, 1U);
   EXPECT_EQ(look({"NOSPACE"}), 8);
   EXPECT_EQ(look({"NOSPACE"}), 9);
-  EXPECT_EQ(look({"NOSPACE"}), std::nullopt) << "it says nothing, and is not asked for a while";
+  EXPECT_EQ(look({"NOSPACE"}), std::nullopt)
+      << "the member does not respond, and is not queried for a while";
   EXPECT_EQ(look({"NOSPACE"}), std::nullopt);
   EXPECT_EQ(asked, 4U);
 }
 
-TEST(MemberStatusCacheTest, DisksAreLookedAtNowAndThenWhereVolumesMayGrow) {
+TEST(MemberStatusCacheTest, DisksArePolledPeriodicallyIfVolumesMayGrow) {
   std::int64_t asked = 0;
   MemberStatusCache versions([&](const std::vector<std::string>&) {
     return std::vector<MemberReport>{
@@ -77,8 +78,8 @@ TEST(MemberStatusCacheTest, DisksAreLookedAtNowAndThenWhereVolumesMayGrow) {
   EXPECT_EQ(look(false), std::nullopt);
 }
 
-// A cluster without quorum may go on from the member that has most of the log.
-TEST(MemberStatusCacheTest, AMemberWithoutALeaderIsAskedInEveryLookHowFarItsLogGoes) {
+// A cluster without quorum may be recovered from the member with the most recent log.
+TEST(MemberStatusCacheTest, TheLogPositionOfALeaderlessMemberIsQueriedInEveryPass) {
   std::uint64_t index = 0;
   MemberStatusCache versions([&](const std::vector<std::string>&) {
     return std::vector<MemberReport>{
@@ -98,7 +99,7 @@ TEST(MemberStatusCacheTest, AMemberWithoutALeaderIsAskedInEveryLookHowFarItsLogG
 
 // Without a quorum, a member that has restarted serves no client. It may be the one that has all
 // the data that is left.
-TEST(MemberStatusCacheTest, AMemberThatServesNoClientsWithoutAQuorumIsFoundAllTheSame) {
+TEST(MemberStatusCacheTest, AMemberThatServesNoClientsWithoutAQuorumIsStillFound) {
   MemberStatusCache versions([&](const std::vector<std::string>& urls) {
     return std::vector<MemberReport>(
         urls.size(), {.version = "0.1.0", .server = {.id = MemberId{7}, .log_index = LogIndex{9}}});
@@ -117,7 +118,7 @@ TEST(MemberStatusCacheTest, AMemberThatServesNoClientsWithoutAQuorumIsFoundAllTh
   EXPECT_FALSE(observed.slots[0].server) << "there is a quorum, and this one is just starting";
 }
 
-TEST(MemberStatusCacheTest, NobodyIsAskedWithoutAWayToAsk) {
+TEST(MemberStatusCacheTest, NoMemberIsQueriedWithoutAStatusClient) {
   MemberStatusCache versions({});
   plan::Observed observed = OneMember("a");
   versions.Fill("cluster", observed);

@@ -33,7 +33,7 @@ class ObjectEvents {
 
   std::size_t WantedMembers() const;  // spec.replicas
   bool AreTasksFinished() const;
-  // One line for each; "": none.
+  // Returns one line for each violation, or "" if there is none.
   std::string BrokenInvariants() const;
 
  private:
@@ -49,7 +49,7 @@ class ObjectEvents {
   Scene& scene_;
   sim::Prng& dice_;
   const std::string cluster_id_;
-  std::vector<kube::Json> specs_;                // that the cluster has had
+  std::vector<kube::Json> specs_;                // the cluster's earlier specs
   std::map<std::string, std::string> outcomes_;  // phase and time, by "KIND NAME"
   std::set<std::string> broken_;
   int tasks_ = 0;

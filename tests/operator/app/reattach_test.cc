@@ -25,7 +25,7 @@ namespace resources = kube::resources;
 class ReattachTest : public testing::Test {
  protected:
   void Create(int members, bool secured = false) {
-    ASSERT_TRUE(CreateClusterWithHistory(scene_, members, secured)) << scene_.Told();
+    ASSERT_TRUE(CreateClusterWithHistory(scene_, members, secured)) << scene_.Diagnostics();
     Remember();
   }
   void Remember() {
@@ -65,15 +65,17 @@ class ReattachTest : public testing::Test {
     const auto phase = [&] {
       return kube::Text(scene_.Get(resources::kEtcdRestores, "back"), "/status/phase");
     };
-    ASSERT_TRUE(scene_.Until([&] { return phase() == "AwaitingApproval"; })) << scene_.Told();
+    ASSERT_TRUE(scene_.Until([&] { return phase() == "AwaitingApproval"; }))
+        << scene_.Diagnostics();
     scene_.api.Mutate(resources::kEtcdRestores, {"default", "back"}, [](Json& restore) {
       restore["metadata"]["annotations"]["quorate.dev/approve"] = "a";
     });
     ASSERT_TRUE(scene_.Until([&] { return phase() == "Completed" && scene_.Settled(1); }))
-        << scene_.Told();
+        << scene_.Diagnostics();
   }
   void ExpectSameMembers() {
-    ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(ids_.size()); }, 300)) << scene_.Told();
+    ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(ids_.size()); }, 300))
+        << scene_.Diagnostics();
     EXPECT_EQ(scene_.Ids(), ids_);
     EXPECT_EQ(scene_.Violations(), "");
     const std::string uid = kube::Uid(scene_.Cluster());
@@ -175,7 +177,7 @@ TEST_F(ReattachTest, PvcsThatArriveAfterAnEmptyClusterWasFormedAreReported) {
   Create(1);
   RemoveObjects(scene_, saved_);
   ApplyFromGit(Json::object());
-  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Told();
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Diagnostics();
   EXPECT_EQ(scene_.Condition("OtherDataExists"), "");
   Forget(resources::kPods);
   RestoreObjects(scene_, saved_);
@@ -264,7 +266,7 @@ class ReattachAfterRecoveryTest : public ReattachTest {
     }
     scene_.Pass(5);
     scene_.Annotate(std::string(api::kAnnotationRecover), kube::Uid(scene_.Cluster()));
-    ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Told();
+    ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(3); })) << scene_.Diagnostics();
     for (const std::string& name : left_behind_) {
       scene_.api.Mutate(resources::kPersistentVolumeClaims, {"default", name},
                         [](Json& claim) { claim["status"]["phase"] = "Bound"; });
@@ -324,7 +326,7 @@ TEST_F(ReattachTest, BootstrapRestoreSaysWhichBackupItTookAndThatThereIsANewerOn
             R"({"location":"default/a/u/x-7","revision":7,)"
             R"("newerLocation":"default/a/u/y-9","newerRevision":"12"})";
       });
-  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Told();
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(1); })) << scene_.Diagnostics();
   EXPECT_EQ(kube::Annotation(scene_.Cluster(), api::kAnnotationRestoredFrom),
             "default/a/u/x-7, revision 7");
   EXPECT_EQ(scene_.Condition("OtherDataExists"), "True");
@@ -380,7 +382,7 @@ TEST_F(ReattachTest, OtherPeoplesLabelsStayWhenTheOperatorRewritesAnObject) {
     spec["services"]["client"]["labels"]["team"] = "shop";
   });
   scene_.Pass(2);
-  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(4); })) << scene_.Told();
+  ASSERT_TRUE(scene_.Until([&] { return scene_.Settled(4); })) << scene_.Diagnostics();
   for (const auto& [resource, name] : objects) {
     EXPECT_EQ(kube::Label(scene_.Get(resource, name), "cost-center"), "7") << name;
   }

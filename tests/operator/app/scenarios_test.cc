@@ -28,7 +28,7 @@
 namespace quorate::op::app {
 namespace {
 
-const std::array<Failure, 8> kOfApiServer = {{
+const std::array<Failure, 8> kApiServerFailures = {{
     {.name = "connection refused"},
     {.name = "the answer was lost", .after = true},
     {.name = "timeout", .after = true, .code = Code::kDeadlineExceeded},
@@ -38,7 +38,7 @@ const std::array<Failure, 8> kOfApiServer = {{
     {.name = "internal error", .status = 500, .reason = "InternalError"},
     {.name = "unavailable", .status = 503, .reason = "ServiceUnavailable"},
 }};
-const std::array<Failure, 4> kOfEtcd = {{
+const std::array<Failure, 4> kEtcdFailures = {{
     {.name = "connection refused"},
     {.name = "the answer was lost", .after = true},
     {.name = "timeout", .after = true, .code = Code::kDeadlineExceeded},
@@ -68,31 +68,31 @@ class KnownSites {
 class ScenarioRun {
  public:
   ScenarioRun(Scene& scene, const Scenario& scenario, sim::Copies& copies, KnownSites& sites)
-      : scene_(scene), story_(scenario), copies_(copies), sites_(sites) {}
+      : scene_(scene), scenario_(scenario), copies_(copies), sites_(sites) {}
 
-  // What went wrong; "": nothing.
-  std::string Tell() {
-    const Scenario::Ended ended = story_.begin(scene_);
-    scene_.faults().ends = [this](const ExternalCall& call) { return EndsAfter(call); };
+  // Returns a description of the failure, or "" on success.
+  std::string Run() {
+    const Scenario::Ended ended = scenario_.begin(scene_);
+    scene_.faults().ends = [this](const ExternalCall& call) { return CrashesAfter(call); };
     scene_.faults().fails = [this](const ExternalCall& call) { return FailureOf(call); };
-    const bool well = scene_.Until(ended, 3600);
+    const bool converged = scene_.Until(ended, 3600);
     // In a fork the fault is over by now, and the parent process had none.
     scene_.faults().ends = {};
     scene_.faults().fails = {};
-    const std::string crimes = scene_.Violations();
-    if (well && crimes.empty()) return "";
-    return (well ? "" : "it never ends well; ") + crimes + scene_.Told();
+    const std::string violations = scene_.Violations();
+    if (converged && violations.empty()) return "";
+    return (converged ? "" : "the cluster does not converge; ") + violations + scene_.Diagnostics();
   }
 
  private:
   // Events are only for users: no operator reads them.
-  bool EndsAfter(const ExternalCall& call) {
-    if (has_mishap_ || call.site.ends_with(" events")) return false;
+  bool CrashesAfter(const ExternalCall& call) {
+    if (has_fault_ || call.site.ends_with(" events")) return false;
     const std::string fault_point = "after change " + std::to_string(++changes_) + ", " + call.site;
-    if (copies_.Fork("the operator ended " + fault_point)) return has_mishap_ = true;
+    if (copies_.Fork("the operator crashed " + fault_point)) return has_fault_ = true;
     const bool every_eighth = changes_ % 8 == 0;
-    if (every_eighth && copies_.Fork("a second operator came " + fault_point)) {
-      has_mishap_ = true;
+    if (every_eighth && copies_.Fork("a second operator started " + fault_point)) {
+      has_fault_ = true;
       scene_.StartSecondOperator();
     }
     return false;
@@ -103,30 +103,30 @@ class ScenarioRun {
       --left_;
       return failure_;
     }
-    if (has_mishap_ || !sites_.IsNew(call.site)) return nullptr;
+    if (has_fault_ || !sites_.IsNew(call.site)) return nullptr;
     const auto fail = [&](const Failure& failure) {
       if (!copies_.Fork(call.site + " fails: " + failure.name)) return false;
-      has_mishap_ = true;
+      has_fault_ = true;
       failing_ = call.site;
       failure_ = &failure;
       left_ = 1;
       return true;
     };
     if (call.to_etcd) {
-      const auto failed = std::ranges::find_if(kOfEtcd, fail);
-      return failed == kOfEtcd.end() ? nullptr : &*failed;
+      const auto failed = std::ranges::find_if(kEtcdFailures, fail);
+      return failed == kEtcdFailures.end() ? nullptr : &*failed;
     }
-    const auto failed = std::ranges::find_if(kOfApiServer, fail);
-    return failed == kOfApiServer.end() ? nullptr : &*failed;
+    const auto failed = std::ranges::find_if(kApiServerFailures, fail);
+    return failed == kApiServerFailures.end() ? nullptr : &*failed;
   }
 
   Scene& scene_;
-  const Scenario& story_;
+  const Scenario& scenario_;
   sim::Copies& copies_;
   KnownSites& sites_;
   std::size_t changes_ = 0;
-  bool has_mishap_ = false;  // this is a copy that has one
-  std::string failing_;      // site
+  bool has_fault_ = false;  // this process is a fork with an injected fault
+  std::string failing_;     // site
   const Failure* failure_ = nullptr;
   int left_ = 0;
 };
@@ -135,26 +135,25 @@ void RunAll(const std::vector<Scenario>& scenarios) {
   const char* only = std::getenv("QUORATE_SCENARIO");
   KnownSites sites;
   sim::Copies copies;
-  std::size_t told = 0;
+  std::size_t scenario_count = 0;
   for (const int members : {0, 1, 3}) {
     Scene scene;
     if (members > 0) {
       scene.Apply(members);
       const auto count = static_cast<std::size_t>(members);
-      ASSERT_TRUE(scene.Until([&] { return scene.Settled(count); })) << scene.Told();
+      ASSERT_TRUE(scene.Until([&] { return scene.Settled(count); })) << scene.Diagnostics();
     }
     for (const Scenario& scenario : scenarios) {
       if (scenario.members != members) continue;
       if (only != nullptr && scenario.name.find(only) == std::string::npos) continue;
-      ++told;
+      ++scenario_count;
       const std::size_t before = copies.count();
-      if (copies.Fork(scenario.name))
-        copies.End(ScenarioRun(scene, scenario, copies, sites).Tell());
-      std::cout << "story: " << scenario.name << ", told " << copies.count() - before << " times\n"
+      if (copies.Fork(scenario.name)) copies.End(ScenarioRun(scene, scenario, copies, sites).Run());
+      std::cout << "scenario: " << scenario.name << ", " << copies.count() - before << " runs\n"
                 << std::flush;
     }
   }
-  std::cout << told << " stories, told " << copies.count() << " times\n";
+  std::cout << scenario_count << " scenarios, " << copies.count() << " runs\n";
   for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;
 }
 

@@ -9,7 +9,7 @@ namespace {
 using kube::Json;
 namespace resources = kube::resources;
 
-// What the pods of backups report, whatever they were to do.
+// The report of every backup pod, regardless of its command.
 constexpr const char* kReport =
     R"({"location":"default/a/u/20260101T000000Z-7","revision":7,"member":"a-1","clusterId":"abc",)"
     R"("serverVersion":"3.6.0","sha256":"00","sizeBytes":100,"storedBytes":40,"ok":true,)"
@@ -23,7 +23,7 @@ MemberReport AnswerOf(sim::EtcdServers& etcd, const std::string& url) {
   answer.version = "0.1.0";
   answer.disk_free_bytes = answer.disk_total_bytes = std::int64_t{1} << 40;
   plan::ServerFacts& server = answer.server;
-  server.read_only = true;  // counts only where the spec asks for it
+  server.read_only = true;  // has an effect only if the spec asks for it
   server.id = MemberId{status->header().member_id()};
   server.cluster_id = ClusterId{status->header().cluster_id()};
   server.leader = MemberId{status->leader()};
@@ -177,7 +177,7 @@ bool Scene::Settled(std::size_t voters) const {
              static_cast<std::int64_t>(voters);
 }
 
-std::string Scene::Told() const {
+std::string Scene::Diagnostics() const {
   const Json cluster = Cluster();
   const Json* status = kube::Find(cluster, "/status");
   std::string told = (status == nullptr ? "no status" : status->dump(1)) + "\n";

@@ -32,10 +32,10 @@ class Scene {
 
   void StartOperator();
   void StopOperator();
-  // A second one, which works beside the first from now on.
+  // Starts a second operator, which runs alongside the first.
   void StartSecondOperator();
 
-  // One second of everything.
+  // Advances the whole simulation by one second.
   void Second();
   bool Until(const std::function<bool()>& condition, int seconds = 900);
   void Pass(int seconds);
@@ -48,24 +48,24 @@ class Scene {
 
   kube::Json Cluster() const;
   kube::Json Get(const kube::Resource& resource, const std::string& name) const;
-  // The status of this condition; "": there is none.
+  // The status of this condition, or "" if it is absent.
   std::string Condition(const std::string& type) const;
   std::string ConditionOf(const kube::Resource& resource, const std::string& name,
                           const std::string& type) const;
-  // As many voters as asked for, all serving, and nothing left to do.
+  // Whether the requested number of voters is serving, and the operator has nothing left to do.
   bool Settled(std::size_t voters) const;
-  std::string Told() const;        // the status and the violations, for a test's message
-  std::string Violations() const;  // of data safety
+  std::string Diagnostics() const;  // the status and the violations, for a test's message
+  std::string Violations() const;   // of data safety
   std::vector<std::string> Names(const kube::Resource& resource) const;
   std::map<std::string, std::uint64_t> Ids() const;  // of the members, by name
   std::string Metrics() const { return operators_.front()->wiring->metrics().Render(); }
   sim::Clock& clock() { return clock_; }
   sim::EtcdServers& servers() { return servers_; }
-  // Of the operator that runs; replaced when it starts again.
+  // Belongs to the running operator, and is replaced when that restarts.
   FaultInjector& faults() { return *operators_.front()->faults; }
 
   static inline const kube::ObjectRef kRef{"default", "a"};
-  // Changes what a member says about itself; may be empty.
+  // Modifies a member's status response; may be empty.
   std::function<void(MemberReport&)> amend_answer;
   std::function<void()> after_each_second;  // for invariants; may be empty
   bool leader_elect = false;

@@ -32,12 +32,12 @@ class Lifecycle {
   Lifecycle(Scene& scene, std::uint64_t seed)
       : scene_(scene), dice_(seed), objects_(scene, dice_) {}
 
-  // What went wrong; "": nothing.
+  // Returns a description of the failure, or "" on success.
   std::string Live() {
     for (int i = 0; i < 4; ++i) {
-      Trouble();
+      InjectOperatorFault();
       if (dice_.Below(3) == 0) {
-        Tell(objects_.Happen());
+        Trace(objects_.Happen());
       } else {
         Happen();
       }
@@ -45,32 +45,34 @@ class Lifecycle {
     }
     Heal();
     const std::size_t wanted = objects_.WantedMembers();
-    const bool well =
+    const bool converged =
         scene_.Until([&] { return scene_.Settled(wanted) && objects_.AreTasksFinished(); }, 3600);
     const std::string broken = objects_.BrokenInvariants();
-    if (well && broken.empty() && scene_.Violations().empty() &&
+    if (converged && broken.empty() && scene_.Violations().empty() &&
         scene_.etcd.clusters_formed() == 1) {
       return "";
     }
-    return told_ + (well ? "" : "it does not get to " + std::to_string(wanted) + " members\n") +
-           broken + scene_.Told();
+    return trace_ +
+           (converged ? ""
+                      : "the cluster does not reach " + std::to_string(wanted) + " members\n") +
+           broken + scene_.Diagnostics();
   }
 
  private:
-  void Tell(const std::string& what) { told_ += what + "\n"; }
+  void Trace(const std::string& what) { trace_ += what + "\n"; }
 
   // The operator crashes after one of its next writes, or some of its calls fail.
-  void Trouble() {
+  void InjectOperatorFault() {
     auto left = 1 + dice_.Below(6);
     const Failure* const failure = std::array{&kLostCall, &kLostAnswer, &kConflict}[dice_.Below(3)];
     FaultInjector& faults = scene_.faults();
     faults.fails = {};
     faults.ends = {};
     if (dice_.Below(2) == 0) {
-      Tell("the operator ends after " + std::to_string(left) + " changes");
+      Trace("the operator ends after " + std::to_string(left) + " changes");
       faults.ends = [left](const ExternalCall&) mutable { return --left == 0; };
     } else {
-      Tell("calls fail: " + failure->name);
+      Trace("calls fail: " + failure->name);
       faults.fails = [this, left, failure](const ExternalCall& call) mutable -> const Failure* {
         const bool fails = left > 0 && call.changes && dice_.Below(3) == 0;
         if (fails) --left;
@@ -86,42 +88,42 @@ class Lifecycle {
       case 0:
       case 1: {
         const int members = dice_.Below(8) == 0 ? 3 : static_cast<int>(1 + dice_.Below(2));
-        Tell("replicas " + std::to_string(members));
+        Trace("replicas " + std::to_string(members));
         scene_.Apply(members);
         break;
       }
       case 2:
-        Tell("pod deleted: " + pod);
+        Trace("pod deleted: " + pod);
         scene_.api.Delete(resources::kPods, {"default", pod});
         break;
       case 3:
-        Tell("new configuration");
+        Trace("new configuration");
         scene_.ChangeSpec([&](Json& spec) {
           spec["config"]["snapshotCount"] = 1000 + static_cast<int>(dice_.Below(3));
         });
         break;
       case 4:
-        Tell("watches break");
+        Trace("watches break");
         scene_.api.DropWatches();
         break;
       case 5:
-        Tell("the history is compacted");
+        Trace("the history is compacted");
         scene_.api.Compact();
         break;
       case 6:
-        Tell("status wiped");
+        Trace("status wiped");
         scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef,
                           [](Json& cluster) { cluster.erase("status"); });
         break;
       case 7:
         if (twins_) break;
         twins_ = true;
-        Tell("a second operator comes");
+        Trace("a second operator comes");
         scene_.StartSecondOperator();
         break;
       case 8:
         cordoned_ = kube::Text(scene_.Get(resources::kPods, pod), "/spec/nodeName");
-        Tell("node cordoned: " + cordoned_);
+        Trace("node cordoned: " + cordoned_);
         if (!cordoned_.empty()) scene_.nodes.Cordon(cordoned_, true);
         break;
       default:
@@ -143,7 +145,7 @@ class Lifecycle {
   ObjectEvents objects_;
   bool twins_ = false;
   std::string cordoned_;
-  std::string told_;
+  std::string trace_;
 };
 
 std::uint64_t Number(const char* variable, std::uint64_t usual) {
@@ -168,7 +170,8 @@ TEST_P(SeedsTest, EveryRunConverges) {
   // Most runs start small and without TLS, because that is faster.
   for (const Start& start : {Start{1, false, 0, 7}, Start{1, true, 7, 9}, Start{3, false, 9, 10}}) {
     Scene scene(GetParam() + 1);
-    ASSERT_TRUE(CreateClusterWithHistory(scene, start.members, start.secured)) << scene.Told();
+    ASSERT_TRUE(CreateClusterWithHistory(scene, start.members, start.secured))
+        << scene.Diagnostics();
     const std::uint64_t begin = count * start.begin_tenths / 10;
     const std::uint64_t end = count * start.end_tenths / 10;
     for (std::uint64_t i = begin; i < end; ++i) {

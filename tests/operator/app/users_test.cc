@@ -15,9 +15,9 @@ namespace {
 using kube::Json;
 namespace resources = kube::resources;
 
-class UsersStoryTest : public testing::Test {
+class UsersAndRolesTest : public testing::Test {
  protected:
-  UsersStoryTest() {
+  UsersAndRolesTest() {
     WiringOptions wiring;
     wiring.options.leader_elect = false;
     wiring.options.server_image_repository = "quorate";
@@ -65,7 +65,7 @@ class UsersStoryTest : public testing::Test {
   std::unique_ptr<Wiring> operator_;
 };
 
-TEST_F(UsersStoryTest, AllIsReadySoonAndTheOperatorStillRunsTheCluster) {
+TEST_F(UsersAndRolesTest, AllObjectsBecomeReadyAndTheOperatorKeepsAccess) {
   const Json cluster_ref = {{"name", "a"}};
   Apply(resources::kEtcdUsers, "orders", {{"clusterRef", cluster_ref}, {"roles", {"orders"}}});
   Apply(resources::kEtcdRoles, "orders",

@@ -32,7 +32,7 @@ std::string Say(const Health& health) {
   return std::string(api::Word(health.status)) + " " + health.reason + ": " + health.message;
 }
 
-TEST(HealthTest, TheLastRunCounts) {
+TEST(HealthTest, TheLastRunDeterminesTheHealth) {
   const auto good = Ended("good", 1, api::BackupPhase::kCompleted);
   const auto bad = Ended("bad", 2, api::BackupPhase::kFailed);
   EXPECT_EQ(Say(HealthOf({})), "Unknown NoRunYet: no run has finished yet");
@@ -68,7 +68,7 @@ TEST(HealthTest, ABackupThatDoesNotReachItsSecondStoreIsReported) {
   EXPECT_EQ(HealthOf({run}).status, ConditionStatus::kTrue);
 }
 
-TEST(HealthTest, ManyClustersAreOneSentence) {
+TEST(HealthTest, ManyClustersAreSummarizedInOneMessage) {
   const Health well{ConditionStatus::kTrue, "LastRunCompleted", "run x completed"};
   const Health ill{ConditionStatus::kFalse, "AccessDenied", "run y failed: 403"};
   const Health unknown{ConditionStatus::kUnknown, "NoRunYet", ""};

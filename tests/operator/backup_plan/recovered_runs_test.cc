@@ -24,7 +24,7 @@ api::EtcdBackup RunOfDay(int day, std::int64_t revision) {
 }
 
 // Only the last recovery is on record. The backups of day 1 have the highest revisions, but a
-// recovery on day 2 gave these changes up.
+// recovery on day 2 discarded these changes.
 TEST(RecoveredRunsTest, TheNewestBackupStaysAfterTwoRecoveries) {
   api::EtcdCluster cluster;
   cluster.meta.uid = "u";
@@ -75,7 +75,7 @@ TEST_F(ForkedRetentionTest, TheOnlyBackupOfTheCurrentTimelineStays) {
   EXPECT_EQ(Deleted(runs), "day-1 day-4 ");
 }
 
-// It came back on volume snapshots that are older than its last backup.
+// The cluster was restored from volume snapshots that are older than its last backup.
 TEST_F(ForkedRetentionTest, AClusterWithANewUidKeepsItsOwnBackupAndExpiresTheOlderOnes) {
   const std::string identity = api::MakeIdentityRecord(cluster_, "u");
   cluster_.meta.uid = "new";

@@ -40,7 +40,7 @@ std::optional<Time> StartOf(const api::EtcdBackupSchedule& schedule,
   return decision.ok() ? decision->start : std::nullopt;
 }
 
-TEST(ScheduledRunsTest, ASelectorWantsAllOfItsLabelsAndNoneMeansEveryCluster) {
+TEST(ScheduledRunsTest, ASelectorRequiresAllItsLabelsAndAnEmptyOneMatchesEveryCluster) {
   api::BackupScheduleSpec spec;
   spec.cluster_ref.name = "a";
   EXPECT_TRUE(Selects(spec, Cluster("a")));
@@ -66,7 +66,7 @@ TEST(ScheduledRunsTest, DelaysAreFixedWithinTheJitterAndSpread) {
 }
 
 // Each cluster's own runs are its record: a run for another cluster says nothing about this one.
-TEST(ScheduledRunsTest, EachClusterGetsItsRunOnceInItsOwnTime) {
+TEST(ScheduledRunsTest, EachClusterGetsOneRunAfterItsOwnDelay) {
   api::EtcdBackupSchedule schedule = Fleet(minutes(20));
   const Time due = At("2026-11-21T01:00:00Z");
   for (const char* name : {"a", "b", "c", "d"}) {
@@ -84,7 +84,7 @@ TEST(ScheduledRunsTest, EachClusterGetsItsRunOnceInItsOwnTime) {
   }
 }
 
-TEST(ScheduledRunsTest, AClusterThatComesLaterWaitsForTheNextTime) {
+TEST(ScheduledRunsTest, AClusterCreatedLaterWaitsForTheNextScheduledTime) {
   api::EtcdBackupSchedule schedule = Fleet();
   schedule.status.last_schedule_time = At("2026-11-21T01:00:00Z");
   api::EtcdCluster fresh = Cluster("fresh");

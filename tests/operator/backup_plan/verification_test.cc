@@ -79,7 +79,7 @@ TEST(VerificationTest, ATestRestoreWithTheRightHashPasses) {
   EXPECT_TRUE(IsVerificationFinished(driver.backup()));
 }
 
-TEST(VerificationTest, OnlyTwoFindingsInARowAreDamage) {
+TEST(VerificationTest, DamageIsReportedOnlyAfterTwoConsecutiveFindings) {
   VerificationDriver driver;
   driver.Attempt(kDamaged);
   EXPECT_EQ(driver.status().phase, VerificationPhase::kPending) << "one may be a broken read";

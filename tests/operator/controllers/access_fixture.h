@@ -112,12 +112,12 @@ class AccessTest : public testing::Test {
     run(roles_, resources::kEtcdRoles);
     run(users_, resources::kEtcdUsers);
   }
-  // When the controllers ask whether somebody has changed something.
+  // Advances to the controllers' next check for manual changes.
   void Soon() {
     clock_.Advance(std::chrono::seconds(31));
     Pass();
   }
-  // As long as the controllers may rest.
+  // Advances by the longest time that the controllers may stay idle.
   void Later() {
     clock_.Advance(std::chrono::minutes(6));
     Pass();
@@ -129,7 +129,7 @@ class AccessTest : public testing::Test {
     return kube::Text(*one, "/status") + " " + kube::Text(*one, "/reason") + " " +
            kube::Text(*one, "/message");
   }
-  // "REASON NOTE" of each event, one in a line.
+  // "REASON NOTE" of each event, one per line.
   std::string Events() const {
     std::string all;
     for (const Json& event : api_.All(resources::kEvents, "default")) {

@@ -22,8 +22,9 @@ TEST_F(AccessTest, AuthenticationFollowsItsField) {
   EXPECT_EQ(LogIn("root", Value("a-root", "password")), "");
   EXPECT_EQ(kube::Label(Secret("a-root"), api::kLabelClusterUid), cluster_uid_);
   EXPECT_EQ(kube::ControllerUid(Secret("a-root")), "") << "it stays as long as the data";
-  EXPECT_FALSE(Connect("application")->MemberList(true).ok()) << "who is not root may do nothing";
-  EXPECT_TRUE(Connect("root")->MemberList(true).ok()) << "the operator goes on";
+  EXPECT_FALSE(Connect("application")->MemberList(true).ok())
+      << "a client that is not root has no permissions";
+  EXPECT_TRUE(Connect("root")->MemberList(true).ok()) << "the operator keeps its access";
   SetAuthentication(false);
   Pass();
   EXPECT_FALSE(IsAuthEnabled());
@@ -41,8 +42,8 @@ TEST_F(AccessTest, ManuallyEnabledAuthenticationStaysOn) {
   EXPECT_TRUE(IsAuthEnabled());
 }
 
-// A backup brings users and authentication along. The new cluster's spec may say nothing of them.
-TEST_F(AccessTest, ARestoredClusterStaysClosed) {
+// A backup includes users and authentication, which the new cluster's spec may not mention.
+TEST_F(AccessTest, ARestoredClusterKeepsAuthenticationOn) {
   SetAuthentication(true);
   Pass();
   api_.Remove(resources::kSecrets, {"default", "a-root"});
@@ -66,7 +67,7 @@ TEST_F(AccessTest, TheOperatorDoesNotLockItselfOut) {
   EXPECT_THAT(kube::Text(events[0], "/note"), HasSubstr("must have the common name root"));
 }
 
-TEST_F(AccessTest, AuthenticationSwitchedByHandIsPutRight) {
+TEST_F(AccessTest, ManuallyToggledAuthenticationIsReverted) {
   SetAuthentication(true);
   Pass();
   ASSERT_TRUE(access::Accounts(*Connect("root")).SetAuthEnabled(false).ok());
@@ -74,7 +75,7 @@ TEST_F(AccessTest, AuthenticationSwitchedByHandIsPutRight) {
   EXPECT_TRUE(IsAuthEnabled());
 }
 
-TEST_F(AccessTest, AChangedPasswordOfRootIsTaken) {
+TEST_F(AccessTest, AChangedRootPasswordIsApplied) {
   SetAuthentication(true);
   Pass();
   api_.Mutate(resources::kSecrets, {"default", "a-root"},
@@ -83,7 +84,7 @@ TEST_F(AccessTest, AChangedPasswordOfRootIsTaken) {
   EXPECT_EQ(LogIn("root", "hush"), "");
 }
 
-// The operator stops after each of its writes, or loses the answer of a call to etcd.
+// The operator stops after each of its writes, or loses the response to a call to etcd.
 TEST_F(AccessTest, ACrashBetweenAnyTwoCallsIsHarmless) {
   PutRole("reader");
   PutUser("app", {{"roles", {"reader"}}});
@@ -124,7 +125,7 @@ TEST_F(AccessTest, AnApplicationMountsOneSecretAndIsTheUser) {
           .value());
 }
 
-TEST_F(AccessTest, NothingIsWrittenWhenAllIsAsDescribed) {
+TEST_F(AccessTest, NothingIsWrittenWhenEtcdMatchesTheSpecs) {
   SetAuthentication(true);
   PutRole("reader");
   PutUser("app", {{"roles", {"reader"}}});
@@ -164,7 +165,7 @@ TEST_F(AccessTest, ManualChangesInEtcdAreReverted) {
 }
 
 // A reconcile without a login must not postpone the next password verification.
-TEST_F(AccessTest, AnotherPasswordInEtcdIsPutRight) {
+TEST_F(AccessTest, APasswordChangedInEtcdIsReverted) {
   SetAuthentication(true);
   PutUser("app");
   Pass();
@@ -181,7 +182,7 @@ TEST_F(AccessTest, AnotherPasswordInEtcdIsPutRight) {
 }
 
 // The cluster has another id afterwards, and the users and passwords of the backup.
-TEST_F(AccessTest, AReturnToAnEarlierStateIsPutRightAtOnce) {
+TEST_F(AccessTest, AccountsAreReconciledImmediatelyAfterARestore) {
   SetAuthentication(true);
   PutUser("app");
   Pass();
@@ -234,7 +235,8 @@ TEST_F(AccessTest, APausedClusterStillRenewsTheCertificatesOfItsUsers) {
   EXPECT_NE(Value("machine-connection", "tls.crt"), first);
   EXPECT_EQ(access::CommonNameOf(Value("machine-connection", "tls.crt")), "machine");
   EXPECT_EQ(Value("app-connection", "ca.crt"), Value("a-tls", "ca.crt"));
-  EXPECT_EQ(Value("app-connection", "password"), password) << "etcd could not be told another one";
+  EXPECT_EQ(Value("app-connection", "password"), password)
+      << "the password in etcd could not be changed";
   EXPECT_THAT(UserReady("app"), StartsWith("False Paused"));
   EXPECT_TRUE(Secret("late-connection").is_null()) << "etcd has no such user yet";
   SetPaused(false);
@@ -296,7 +298,7 @@ TEST_F(AccessTest, AUserChangesFromPasswordToCertificateAndBack) {
   EXPECT_EQ(access::CommonNameOf(Value("app-connection", "tls.crt")), "");
 }
 
-TEST_F(AccessTest, APasswordOfYourOwnIsFollowed) {
+TEST_F(AccessTest, AUserSuppliedPasswordIsKeptInSync) {
   SetAuthentication(true);
   PutUser("app", {{"passwordSecretRef", {{"name", "mine"}, {"key", "pw"}}}});
   Pass();
@@ -467,7 +469,7 @@ TEST_F(AccessTest, DeletedObjectsLeaveNothingInEtcdUnlessTheyShould) {
       access::Accounts(*Connect("root")).EnsureUser({"x", {"reader"}, "x"}, false)->empty());
 }
 
-TEST_F(AccessTest, ADeletedUserWaitsForItsClusterAndGoesWithIt) {
+TEST_F(AccessTest, ADeletedUserWaitsForItsClusterUnlessThatIsDeletedToo) {
   PutUser("app");
   Pass();
   SetAvailable(false);

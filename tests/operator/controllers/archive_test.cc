@@ -1,4 +1,4 @@
-// spec.archive: the pod that archives a cluster, and what the cluster's status says of it.
+// spec.archive: the pod that archives a cluster, and how the cluster's status reports it.
 #include "operator/controllers/backup/archive_controller.h"
 #include "operator/controllers/backup/archive_pod.h"
 #include "operator/controllers/backup/archive_summary.h"
@@ -190,7 +190,7 @@ TEST_F(ArchivePodTest, TheSummarySaysWhatToDo) {
 }
 
 // The archiver stays with a member that is cut off from the others.
-TEST_F(ArchivePodTest, AnArchiverThatReportsAnErrorIsLateAfterHalfAMinute) {
+TEST_F(ArchivePodTest, AnArchiverThatReportsAnErrorIsLaggingAfterHalfAMinute) {
   Reconcile();
   RunPod();
   Report({{"problem", "context deadline exceeded"}, {"lagSeconds", 20.5}});

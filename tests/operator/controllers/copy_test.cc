@@ -136,7 +136,7 @@ TEST_F(CopyTest, AMissingSecondStoreIsReportedAndBlocksNothing) {
             std::string::npos);
 }
 
-TEST_F(CopyTest, AGoogleFederationIsToldWhereItsTokenIsMounted) {
+TEST_F(CopyTest, GoogleIdentityFederationGetsThePathOfItsToken) {
   Json google = Make(resources::kEtcdBackupStores, "google");
   google["spec"]["gcs"] = {
       {"bucket", "far"},

@@ -19,18 +19,18 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 namespace resources = kube::resources;
 
-enum class Doing { kReady, kAsking, kRolling, kWindow };
+enum class Activity { kReady, kAsking, kRolling, kWindow };
 
-api::EtcdCluster ClusterThat(const std::string& name, Doing doing) {
+api::EtcdCluster ClusterThat(const std::string& name, Activity activity) {
   api::EtcdCluster cluster;
   cluster.meta.name = name;
   cluster.spec.version = "0.1.0";
   cluster.status.replicas = 3;
-  cluster.status.updated_replicas = doing == Doing::kReady ? 3 : 1;
-  cluster.status.phase = doing == Doing::kRolling ? "Rolling" : "Ready";
+  cluster.status.updated_replicas = activity == Activity::kReady ? 3 : 1;
+  cluster.status.phase = activity == Activity::kRolling ? "Rolling" : "Ready";
   cluster.status.current_version = "0.1.0";
   cluster.status.fleet.name = "f";
-  const bool ready = doing != Doing::kRolling;
+  const bool ready = activity != Activity::kRolling;
   const auto add = [&](const char* type, bool holds, const char* reason) {
     cluster.status.conditions.push_back(
         {type,
@@ -41,8 +41,8 @@ api::EtcdCluster ClusterThat(const std::string& name, Doing doing) {
          ""});
   };
   add("Ready", ready, "x");
-  if (doing == Doing::kAsking) add("UpdateWaits", true, "WaitsForFleet");
-  if (doing == Doing::kWindow) add("UpdateWaits", true, "OutsideWindows");
+  if (activity == Activity::kAsking) add("UpdateWaits", true, "WaitsForFleet");
+  if (activity == Activity::kWindow) add("UpdateWaits", true, "OutsideWindows");
   return cluster;
 }
 
@@ -55,9 +55,9 @@ api::EtcdFleet Fleet(std::int32_t most, std::vector<std::string> updating = {}) 
 }
 
 TEST(FleetReportTest, NoMoreClustersUpdateAtOnceThanTheFleetAllows) {
-  const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
-                                                  ClusterThat("b", Doing::kAsking),
-                                                  ClusterThat("c", Doing::kAsking)};
+  const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Activity::kAsking),
+                                                  ClusterThat("b", Activity::kAsking),
+                                                  ClusterThat("c", Activity::kAsking)};
   const fleet::FleetReport report = fleet::ReportOn(Fleet(2), clusters);
   EXPECT_THAT(report.status.updating, ElementsAre("a", "b"));
   EXPECT_EQ(report.status.waiting, 1);
@@ -66,22 +66,22 @@ TEST(FleetReportTest, NoMoreClustersUpdateAtOnceThanTheFleetAllows) {
 }
 
 TEST(FleetReportTest, AClusterKeepsItsTurnUntilItIsReadyWithTheNewSpec) {
-  const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
-                                                  ClusterThat("b", Doing::kRolling)};
+  const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Activity::kAsking),
+                                                  ClusterThat("b", Activity::kRolling)};
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
-  const std::vector<api::EtcdCluster> later = {clusters[0], ClusterThat("b", Doing::kReady)};
+  const std::vector<api::EtcdCluster> later = {clusters[0], ClusterThat("b", Activity::kReady)};
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), later).status.updating, ElementsAre("a"));
 }
 
 TEST(FleetReportTest, AClusterThatWaitsForItsWindowLetsOthersUpdate) {
-  const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kWindow),
-                                                  ClusterThat("b", Doing::kAsking)};
+  const std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Activity::kWindow),
+                                                  ClusterThat("b", Activity::kAsking)};
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"a"}), clusters).status.updating, ElementsAre("b"));
 }
 
 TEST(FleetReportTest, AClusterKeepsItsTurnWhileATaskDisruptsItsMembers) {
-  std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kAsking),
-                                            ClusterThat("b", Doing::kReady)};
+  std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Activity::kAsking),
+                                            ClusterThat("b", Activity::kReady)};
   clusters[1].status.update.tasks = {{"restart", true, ""}};
   EXPECT_THAT(fleet::ReportOn(Fleet(1, {"b"}), clusters).status.updating, ElementsAre("b"));
 }
@@ -90,16 +90,16 @@ TEST(FleetReportTest, InvalidDefaultsLeaveTheClustersWithThePreviousOnes) {
   api::EtcdFleet fleet = Fleet(1);
   fleet.spec.defaults.json = R"({"storage":{"sise":"20Gi"}})";
   fleet.status.defaults.json = R"({"storage":{"size":"20Gi"}})";
-  const fleet::FleetReport report = fleet::ReportOn(fleet, {ClusterThat("a", Doing::kReady)});
+  const fleet::FleetReport report = fleet::ReportOn(fleet, {ClusterThat("a", Activity::kReady)});
   EXPECT_EQ(report.status.defaults, fleet.status.defaults);
   EXPECT_EQ(report.readiness.reason, "InvalidDefaults");
   EXPECT_THAT(report.readiness.message, HasSubstr("storage.sise"));
 }
 
-TEST(FleetReportTest, IsReadyOnceEveryClusterHasTakenTheDefaults) {
+TEST(FleetReportTest, IsReadyOnceEveryClusterHasAppliedTheDefaults) {
   api::EtcdFleet fleet = Fleet(1);
   fleet.spec.defaults.json = R"({"storage":{"size":"20Gi"}})";
-  std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Doing::kReady)};
+  std::vector<api::EtcdCluster> clusters = {ClusterThat("a", Activity::kReady)};
   EXPECT_EQ(fleet::ReportOn(fleet, clusters).readiness.reason, "DefaultsNotTaken");
   clusters[0].status.fleet.defaults.json = R"({"storage":{"size":"20Gi"}})";
   const fleet::FleetReport report = fleet::ReportOn(fleet, clusters);
@@ -143,7 +143,7 @@ class FleetTest : public testing::Test {
   fleet::FleetController controller_{client_, client_, cluster_.clock, events_};
 };
 
-TEST_F(FleetTest, AClusterTakesNewDefaultsInItsTurnAndItsSpecStaysAsItWas) {
+TEST_F(FleetTest, AClusterAppliesNewDefaultsInItsTurnAndItsSpecIsUnchanged) {
   ASSERT_TRUE(cluster_.Converge()) << cluster_.Trouble();
   const Json spec = cluster_.api.Peek(resources::kEtcdClusters, {"db", "a"})["spec"];
   PutFleet({{"config", {{"maxTxnOps", 500}}}}, 0);

@@ -23,7 +23,7 @@ const api::WindowSpec kNight{"0 2 * * *", "UTC", std::chrono::hours(3)};
 const api::WindowSpec kSaturday{"0 10 * * 6", "UTC", std::chrono::hours(48)};
 const api::WindowSpec kWrong{"0 25 * * *", "UTC", std::chrono::hours(4)};
 
-TEST(MaintenanceWindowsTest, WithoutWindowsNothingIsClosed) {
+TEST(MaintenanceWindowsTest, WithoutWindowsMaintenanceIsAlwaysAllowed) {
   EXPECT_EQ(Look({}, "2026-12-24T12:00:00Z"), plan::WindowFacts());
 }
 
@@ -34,7 +34,7 @@ TEST(MaintenanceWindowsTest, AWindowIsOpenFromItsTimeUntilItsEnd) {
   EXPECT_TRUE(Look({kNight}, "2026-12-24T05:00:00Z").closed);
 }
 
-TEST(MaintenanceWindowsTest, TheNextOneIsThatOfAllWindows) {
+TEST(MaintenanceWindowsTest, TheNextOpeningIsTheEarliestOfAllWindows) {
   // A Friday.
   EXPECT_EQ(Look({kNight, kSaturday}, "2026-12-25T12:00:00Z").opens, At("2026-12-26T02:00:00Z"));
   EXPECT_EQ(Look({kSaturday}, "2026-12-25T12:00:00Z").opens, At("2026-12-26T10:00:00Z"));
@@ -50,7 +50,7 @@ TEST(MaintenanceWindowsTest, ATimeZoneMovesTheWindow) {
               HasSubstr("'Europe/Atlantis' is not a time zone"));
 }
 
-TEST(MaintenanceWindowsTest, AWrongWindowNeverOpensAndTheOthersDo) {
+TEST(MaintenanceWindowsTest, AnInvalidWindowNeverOpensAndTheOthersDo) {
   const plan::WindowFacts alone = Look({kWrong}, "2026-12-24T03:00:00Z");
   EXPECT_TRUE(alone.closed);
   EXPECT_EQ(alone.opens, std::nullopt);

@@ -140,7 +140,7 @@ TEST_F(BackupTest, AFolderThatAnotherBackupUsesIsKept) {
 
 // deletionPolicy may change at any time. Only backups that were created with Delete used to get a
 // finalizer.
-TEST_F(BackupTest, APolicyThatBecomesDeleteLaterCounts) {
+TEST_F(BackupTest, APolicyThatIsChangedToDeleteTakesEffect) {
   PutBackup("b", "Retain");
   Complete("b");
   api_.Mutate(resources::kEtcdBackups, {"default", "b"},
@@ -152,7 +152,7 @@ TEST_F(BackupTest, APolicyThatBecomesDeleteLaterCounts) {
 }
 
 // The cluster, which names the image, was deleted before the EtcdBackup.
-TEST_F(BackupTest, WithoutAnImageOnRecordTheOperatorsOwnRemovesIt) {
+TEST_F(BackupTest, WithoutARecordedImageTheRemovalUsesTheOperatorsImage) {
   PutBackup("b", "Retain");
   Complete("b");
   api_.Remove(resources::kEtcdClusters, {"default", "a"});

@@ -269,7 +269,7 @@ class KeptVolumesTest : public RestoreObjectsTest {
     if (!kept_for.empty()) claim["metadata"]["annotations"]["quorate.dev/kept-for"] = kept_for;
     api_.Put(resources::kPersistentVolumeClaims, claim);
   }
-  void ProveBackup() {
+  void MarkBackupVerified() {
     PutBackup("new");
     Complete("new");
     api_.Mutate(resources::kEtcdBackups, {"default", "new"}, [](Json& backup) {
@@ -287,7 +287,7 @@ class KeptVolumesTest : public RestoreObjectsTest {
 };
 
 TEST_F(KeptVolumesTest, ExpiredVolumesAreDeletedOnceANewerBackupIsVerified) {
-  ProveBackup();
+  MarkBackupVerified();
   clock_.Advance(std::chrono::hours(23));
   Run(restores_, "back");
   EXPECT_EQ(Volumes().size(), 4U);
@@ -309,7 +309,7 @@ TEST_F(KeptVolumesTest, VolumesStayWithoutAVerifiedBackupAndDuringAnotherRestore
   clock_.Advance(std::chrono::hours(48));
   Run(restores_, "back");
   EXPECT_EQ(Volumes().size(), 4U);
-  ProveBackup();
+  MarkBackupVerified();
   api_.Mutate(resources::kEtcdClusters, {"default", "a"}, [](Json& cluster) {
     cluster["metadata"]["annotations"]["quorate.dev/restore"] =
         R"({"restore":"r2","name":"undo","revision":1})";

@@ -398,7 +398,7 @@ TEST_F(TestRestoreTest, AStoreThatIsUnavailableNeverEndsTheRestore) {
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
 }
 
-TEST_F(TestRestoreTest, AnAmbiguousSourceEndsItAtOnce) {
+TEST_F(TestRestoreTest, AnAmbiguousSourceFailsTheRestoreAtOnce) {
   RunTest(R"({"reason":"AmbiguousSource","message":"two timelines have this revision"})");
   EXPECT_EQ(phase(), RestorePhase::kFailed);
 }
@@ -422,7 +422,7 @@ TEST_F(TestRestoreTest, ARestorePointBeyondTheArchiveStopsNothing) {
   EXPECT_EQ(phase(), RestorePhase::kPending);
 }
 
-TEST_F(TestRestoreTest, ABackupThatIsDamagedTwiceEndsIt) {
+TEST_F(TestRestoreTest, ABackupFoundDamagedTwiceFailsTheRestore) {
   const char* const damaged = R"({"ok":false,"reason":"BackupDamaged","message":"a byte differs"})";
   EXPECT_EQ(Step(), restore::RestoreAction::kCreatePod);
   EndPod(damaged);
@@ -487,7 +487,7 @@ TEST_F(TestRestoreTest, OnlyAClusterWithoutAnyDataIsRestoredWithoutIt) {
   EXPECT_EQ(Step(), restore::RestoreAction::kIssueOrder);
 }
 
-TEST(RestoreRecordTest, AnOrderCountsOnceAndRestoredDataBeginsAboveAllThatClientsKnow) {
+TEST(RestoreRecordTest, AnOrderRunsOnceAndRestoredRevisionsExceedAllThatClientsHaveSeen) {
   restore::RestoreInput input = Begin();
   std::int64_t floor = 0;
   for (const char* uid : {"r1", "r2", "r3"}) {

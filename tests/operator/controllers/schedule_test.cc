@@ -195,7 +195,7 @@ TEST_F(ScheduleTest, ARunThatCannotStartIsReportedAtOnce) {
   EXPECT_EQ(Of("conditions/0/status"), "True");
 }
 
-TEST_F(ScheduleTest, RunsThatCameTooLateAreCounted) {
+TEST_F(ScheduleTest, MissedRunsAreCounted) {
   PutSchedule();
   Run(schedules_, "n");
   clock_.Advance(std::chrono::minutes(20));
@@ -204,7 +204,7 @@ TEST_F(ScheduleTest, RunsThatCameTooLateAreCounted) {
   EXPECT_EQ(NotesOf("RunsMissed"), "1 run was missed\n");
 }
 
-TEST_F(ScheduleTest, StoppedAfterStartingItDoesNotStartTwice) {
+TEST_F(ScheduleTest, ACrashAfterStartingARunDoesNotStartItTwice) {
   PutSchedule();
   Run(schedules_, "n");
   clock_.Advance(std::chrono::minutes(10));
@@ -229,7 +229,7 @@ TEST_F(ScheduleTest, ASuspendedScheduleStartsNothing) {
 TEST_F(ScheduleTest, EveryNthRunIsVerifiedAndAFailureIsReported) {
   PutSchedule({{"verification", {{"every", 3}}}, {"retention", {{"keepLast", 1}}}});
   Run(schedules_, "n");
-  const auto prove = [this](bool well) {
+  const auto finish_verification = [this](bool well) {
     for (const std::string& pod : Names(resources::kPods)) {
       EndPod(pod, well, well ? kDone : R"({"reason":"BackupDamaged","message":"bad"})");
       Run(backups_, pod.substr(0, pod.find("-verify")));
@@ -239,15 +239,15 @@ TEST_F(ScheduleTest, EveryNthRunIsVerifiedAndAFailureIsReported) {
   for (int i = 0; i < 3; ++i) {
     TenMinutes();
     EXPECT_EQ(Names(resources::kPods).size(), i == 0 ? 1U : 0U) << i;
-    prove(true);
+    finish_verification(true);
     Purge();
   }
   EXPECT_EQ(Names(resources::kEtcdBackups).size(), 3U) << "all since the verified one stay";
   TenMinutes();
-  prove(false);
+  finish_verification(false);
   clock_.Advance(std::chrono::minutes(1));
   Run(backups_, Names(resources::kEtcdBackups).back());
-  prove(false);
+  finish_verification(false);
   EXPECT_EQ(Of("conditions/0/status") + " " + Of("conditions/0/reason"),
             "False VerificationFailed");
   EXPECT_EQ(Names(resources::kEtcdBackups).size(), 4U) << "the verified one is needed now";

@@ -96,7 +96,7 @@ TEST_F(StoreCheckTest, AnUnschedulablePodIsAbandoned) {
   EXPECT_TRUE(Names(resources::kPods).empty());
 }
 
-TEST_F(StoreCheckTest, WhateverHappenedLastDecides) {
+TEST_F(StoreCheckTest, TheLatestCheckOrBackupDeterminesTheStatus) {
   Check(true, kGood);
   clock_.Advance(std::chrono::minutes(1));
   PutBackup("b");

@@ -1,4 +1,4 @@
-// TaskTest: tasks beside the operator that keeps their cluster, with simulated members.
+// TaskTest: runs the task controller alongside the cluster controller, with simulated members.
 #pragma once
 
 #include <gmock/gmock.h>
@@ -22,7 +22,7 @@ namespace resources = kube::resources;
 struct SimStores {
   std::vector<std::string> defragmented;  // names of members, in order
   std::int64_t compacted = 0;
-  std::string damaged;  // name of the member that holds other data
+  std::string damaged;  // name of the member whose data differs
 };
 
 class StoreClient final : public etcdclient::Client {

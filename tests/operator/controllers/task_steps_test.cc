@@ -35,7 +35,7 @@ TEST(TaskStepsTest, TasksOfAClusterComeInTheOrderOfTheirCreation) {
   EXPECT_EQ(task::TaskBefore(second, {first, second}), "z");
   EXPECT_EQ(task::TaskBefore(second, {TaskOf("z", 1, TaskPhase::kFailed), second}), "");
   EXPECT_EQ(task::TaskBefore(first, {first, TaskOf("a", 1, TaskPhase::kRunning)}), "a")
-      << "what has begun goes on";
+      << "a restart that has begun continues";
   api::EtcdTask elsewhere = first;
   elsewhere.spec.cluster_ref.name = "b";
   EXPECT_EQ(task::TaskBefore(second, {elsewhere, second}), "");
@@ -118,7 +118,7 @@ TEST(TaskStepsTest, AMemberLeavesOnlyIfTheOthersAreAQuorum) {
   EXPECT_FALSE(task::MayLeave(scene.members[0], {scene.members[0]})) << "the only one";
 }
 
-TEST(TaskStepsTest, TheMinorityHoldsOtherData) {
+TEST(TaskStepsTest, TheMinorityIsReportedAsInconsistent) {
   EXPECT_THAT(*task::Differing({{"a", 1, 0}, {"b", 1, 0}, {"c", 1, 0}}), IsEmpty());
   EXPECT_THAT(*task::Differing({{"a", 1, 0}, {"b", 2, 0}, {"c", 1, 0}}), ElementsAre("b"));
   EXPECT_THAT(*task::Differing({{"a", 1, 0}, {"b", 2, 0}}), ElementsAre("a", "b"));

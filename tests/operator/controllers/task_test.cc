@@ -1,4 +1,4 @@
-// EtcdTasks beside the operator: what a user who created one would see.
+// EtcdTasks with the cluster controller running, as the user who created them sees them.
 #include <array>
 #include <cstdio>
 
@@ -55,7 +55,7 @@ TEST_F(TaskTest, ACompactionKeepsTheLastHour) {
   EXPECT_THAT(Run("future"), HasSubstr("does not exist yet"));
 }
 
-TEST_F(TaskTest, AMemberWithOtherDataIsNamed) {
+TEST_F(TaskTest, AnInconsistentMemberIsReported) {
   Put("good", {{"checkConsistency", Json::object()}});
   EXPECT_THAT(Run("good"), StartsWith("Succeeded: all 3 members hold the same data"));
   stores_.damaged = cluster_.MemberNames()[1];
@@ -163,11 +163,11 @@ TEST_F(TaskTest, ANewMemberReplacesTheNamedOne) {
   Put("replace", {{"replace", {{"member", old}}}});
   EXPECT_THAT(Run("replace"), AllOf(StartsWith("Succeeded: a-"), HasSubstr("has replaced " + old)));
   EXPECT_THAT(cluster_.MemberNames(), AllOf(SizeIs(3), Not(Contains(old))));
-  EXPECT_GE(fewest_ready_, 3U) << "the old one serves until the fresh one has all data";
+  EXPECT_GE(fewest_ready_, 3U) << "the old one serves until the new one has all data";
   Put("again", {{"replace", {{"member", old}}}});
   EXPECT_THAT(Run("again"), HasSubstr("has no member " + old));
   Put("next", {{"replace", {{"member", cluster_.MemberNames()[0]}}}, {"dryRun", true}});
-  EXPECT_THAT(Run("next"), StartsWith("Succeeded")) << "the one that has left is in nobody's way";
+  EXPECT_THAT(Run("next"), StartsWith("Succeeded")) << "the removed member blocks nothing";
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
@@ -232,7 +232,7 @@ TEST_F(TaskTest, AForeignLearnerIsPromoted) {
   EXPECT_THAT(Run("nobody"), HasSubstr("has no member nobody"));
 }
 
-TEST_F(TaskTest, NothingIsReplacedWhereTheOperatorMayNot) {
+TEST_F(TaskTest, NoMemberIsReplacedIfThePolicyForbidsIt) {
   cluster_.ChangeSpec([](Json& spec) { spec["repair"]["policy"] = "Manual"; });
   ASSERT_TRUE(cluster_.Converge());
   Put("replace", {{"replace", {{"member", cluster_.MemberNames()[0]}}}});
@@ -264,7 +264,7 @@ TEST_F(TaskTest, OnlyARecoveryCanBeUndone) {
   EXPECT_THAT(Run("undo"), AllOf(StartsWith("Failed"), HasSubstr("has no old members")));
 }
 
-TEST_F(TaskTest, ABackupIsMadeAndFollowed) {
+TEST_F(TaskTest, ABackupTaskCreatesABackupAndTracksIt) {
   Put("nightly", {{"backup", {{"storeRef", {{"name", "offsite"}}}}}});
   Look("nightly");
   Look("nightly");
@@ -411,7 +411,7 @@ TEST_F(EncryptedTaskTest, CertificatesAreReissuedWithTheSameCaAndNames) {
   }
   cluster_.clock.Advance(std::chrono::minutes(11));
   for (int i = 0; i < 5; ++i) cluster_.Pass();
-  EXPECT_EQ(secret("a-tls"), after) << "the operator finds nothing to mend";
+  EXPECT_EQ(secret("a-tls"), after) << "the operator finds nothing to repair";
 }
 
 }  // namespace

@@ -11,7 +11,7 @@ constexpr const char* kDamaged = R"({"reason":"BackupDamaged","message":"its SHA
 
 class BackupVerifierTest : public BackupTest {
  protected:
-  void PutProvenBackup(const std::string& name) {
+  void PutBackupToVerify(const std::string& name) {
     PutBackup(name);
     Ask(name, "Restore");
   }
@@ -29,7 +29,7 @@ class BackupVerifierTest : public BackupTest {
 };
 
 TEST_F(BackupVerifierTest, ACompletedBackupIsRestoredInAPodWithEnoughDiskSpace) {
-  PutProvenBackup("b");
+  PutBackupToVerify("b");
   Complete("b");
   EXPECT_EQ(Names(resources::kPods), std::vector<std::string>{"b-verify-1"});
   EXPECT_EQ(Verified("b"), "Unknown");
@@ -68,7 +68,7 @@ TEST(BackupPodTest, LargeScratchSpaceIsRequested) {
 }
 
 TEST_F(BackupVerifierTest, DamageIsAWarningAndAnAttemptThatCouldNotRunIsNot) {
-  PutProvenBackup("b");
+  PutBackupToVerify("b");
   Complete("b");
   EndPod("b-verify-1", false, R"({"reason":"AccessDenied","message":"403"})");
   for (const char* pod : {"b-verify-2", "b-verify-3"}) {
@@ -97,7 +97,7 @@ TEST_F(BackupVerifierTest, AnOlderBackupCanBeVerifiedWithoutItsCluster) {
 }
 
 TEST_F(BackupVerifierTest, TheReasonForABlockedPodIsReported) {
-  PutProvenBackup("b");
+  PutBackupToVerify("b");
   Complete("b");
   api_.Remove(resources::kPods, {"default", "b-verify-1"});
   RefusePods(true);

@@ -52,7 +52,7 @@ TEST_F(CertificateStoreTest, ServesUnderEveryNameOfTheService) {
   }
 }
 
-TEST_F(CertificateStoreTest, WritesNothingThatIsAsItShouldBe) {
+TEST_F(CertificateStoreTest, DoesNotRewriteUpToDateSecrets) {
   Renew();
   const std::size_t before = api_.writes().size();
   Renew();
@@ -89,7 +89,7 @@ TEST_F(CertificateStoreTest, ManyClustersAreReadNoMoreOftenThanAHundred) {
 }
 
 // No pod that mounts the Secret can start while it is missing, so it must come back quickly.
-TEST_F(CertificateStoreTest, ADeletedSecretIsMadeAgainWithTheSameCa) {
+TEST_F(CertificateStoreTest, ADeletedSecretIsRecreatedWithTheSameCa) {
   Renew();
   const std::string ca = Value("a-tls", "ca.crt");
   ASSERT_EQ(cert_store_.Observe(cluster_, {}).value().due, "");
@@ -110,7 +110,7 @@ TEST_F(CertificateStoreTest, ResumesAHalfWrittenChange) {
   EXPECT_EQ(Value("a-tls", "ca.crt"), Value("a-ca", "tls.crt"));
 }
 
-TEST_F(CertificateStoreTest, AWrongCaOfApplicationsIsPutRight) {
+TEST_F(CertificateStoreTest, AWrongCaInTheApplicationsSecretIsCorrected) {
   Renew();
   api_.Mutate(resources::kSecrets, {"db", "a-connection"},
               [](Json& secret) { secret["data"]["ca.crt"] = "b2xk"; });
@@ -195,7 +195,7 @@ TEST_F(CertificateStoreTest, AChangeOfTheCaWaitsForTheLastMember) {
   ASSERT_TRUE(cert_store.Renew(cluster_).ok());
   clock_.Advance(std::chrono::hours(25));
   EXPECT_THAT(cert_store.Observe(cluster_, members).value().waiting, HasSubstr("a-x has reloaded"));
-  ASSERT_TRUE(cert_store.Renew(cluster_).ok()) << "another reason does not start the next pass";
+  ASSERT_TRUE(cert_store.Renew(cluster_).ok()) << "another reason does not start the next phase";
   EXPECT_EQ(fingerprints("ca.crt").size(), 2u);
   EXPECT_EQ(fingerprints("server.crt")[0], told.server);
   read();
@@ -207,7 +207,7 @@ TEST_F(CertificateStoreTest, AChangeOfTheCaWaitsForTheLastMember) {
   EXPECT_THAT(cert_store.Observe(cluster_, members).value().due, HasSubstr("signed by the new CA"));
   ASSERT_TRUE(cert_store.Renew(cluster_).ok());
   EXPECT_THAT(cert_store.Observe(cluster_, members).value().waiting, HasSubstr("no longer trusted"))
-      << "the last pass is verified too";
+      << "the last phase is verified too";
   read();
   EXPECT_EQ(cert_store.Observe(cluster_, members).value().waiting, "");
 }
@@ -241,8 +241,8 @@ TEST_F(CertificateStoreTest, ApplicationsGetTlsOnceAllMembersAcceptIt) {
   EXPECT_NE(Value("a-connection", "ca.crt"), "") << "pods that mount it still have to start";
 }
 
-// Their own mode is gone from the spec, and with it the names of the Secrets.
-TEST_F(CertificateStoreTest, CertificatesFromElsewhereServeUntilTlsIsOff) {
+// The spec no longer has the certificates' mode, or the names of their Secrets.
+TEST_F(CertificateStoreTest, ExternalCertificatesAreUsedUntilTlsIsOff) {
   cluster_.status.cluster_id = "cafe";
   cluster_.spec.tls.mode = api::TlsMode::kSecrets;
   cluster_.spec.tls.secrets = {{"s"}, {"s"}, {"s"}};

@@ -1,4 +1,4 @@
-// What the operator's loop makes of failed handshakes, missing authentication and a deletion.
+// How the reconcile loop handles failed handshakes, missing authentication and a deletion.
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

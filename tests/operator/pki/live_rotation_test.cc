@@ -1,4 +1,4 @@
-// A real member and gRPC's OpenSSL client get through the replacement of a CA. Release 0.2.0 gave
+// A real member and gRPC's OpenSSL client keep working during a CA rotation. Release 0.2.0 gave
 // the new CA the subject of the old one, and the operator was locked out for a day.
 #include "operator/pki/cert_bundle.h"
 #include "operator/pki/chains.h"
@@ -31,7 +31,7 @@ class LiveRotationTest : public CertificateStoreTest {
         .value();
   }
   // As release 0.2.0 issued them: without key identifiers.
-  CertBundle MakeOldWallet(hours ca_age) {
+  CertBundle MakeOldCertBundle(hours ca_age) {
     Renew();
     CertBundle certs = ReadCertBundle({Secret("a-ca"), Secret("a-tls"), Secret("a-connection")});
     certs.authority = MakeOldCa(ca_age);
@@ -89,7 +89,7 @@ class LiveRotationTest : public CertificateStoreTest {
             .certificate = Value("a-connection", "tls.crt"),
             .key = Value("a-connection", "tls.key")};
   }
-  // Over a new connection; "": the member answered.
+  // Uses a new connection. Returns "" if the member responded.
   std::string Ask(const std::optional<etcdclient::TlsOptions>& tls) const {
     const std::vector<std::string> endpoints = {members_.Endpoint("a")};
     const auto status = etcdclient::MakeClient({.endpoints = endpoints, .tls = tls})
@@ -131,18 +131,18 @@ TEST_F(LiveRotationTest, ADeletedCaIsReplaced) {
 }
 
 TEST_F(LiveRotationTest, ADeletedCaOfAnOlderReleaseIsReplaced) {
-  Start(MakeOldWallet(hours(1)));
+  Start(MakeOldCertBundle(hours(1)));
   api_.Remove(resources::kSecrets, {"db", "a-ca"});
   ExpectRotationWithoutLockout();
 }
 
 TEST_F(LiveRotationTest, ACaOfAnOlderReleaseIsRenewedAfterTwoThirdsOfItsLife) {
-  Start(MakeOldWallet(hours(60000)));
+  Start(MakeOldCertBundle(hours(60000)));
   ExpectRotationWithoutLockout();
 }
 
-TEST_F(LiveRotationTest, AClusterThatIsStuckWithTwoCasOfOneSubjectIsFreed) {
-  CertBundle certs = MakeOldWallet(hours(1));
+TEST_F(LiveRotationTest, AClusterThatIsStuckWithTwoCasOfOneSubjectRecovers) {
+  CertBundle certs = MakeOldCertBundle(hours(1));
   certs.authority = MakeOldCa(hours(0));
   certs.trusted = certs.authority.certificate + certs.trusted;
   Start(certs);
@@ -150,9 +150,10 @@ TEST_F(LiveRotationTest, AClusterThatIsStuckWithTwoCasOfOneSubjectIsFreed) {
   ExpectRotationWithoutLockout(/*applications_were_locked_out=*/true);
 }
 
-// The new CA signs already, and stands first. Applications may still need the old one.
+// The new CA is already signing, and is first in the bundle. Applications may still need the old
+// one.
 TEST_F(LiveRotationTest, TheSecondPhaseOfAnOlderReleaseContinues) {
-  CertBundle certs = MakeOldWallet(hours(0));
+  CertBundle certs = MakeOldCertBundle(hours(0));
   certs.trusted += MakeOldCa(hours(1)).certificate;
   Start(certs);
   EXPECT_EQ(Reconcile().ca_phases_done, 1);

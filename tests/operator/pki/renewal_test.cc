@@ -42,7 +42,7 @@ class RenewalTest : public testing::Test {
   api::Time now_;
 };
 
-TEST_F(RenewalTest, AllIsMadeAtOnceForANewCluster) {
+TEST_F(RenewalTest, ANewClusterGetsAllCertificatesAtOnce) {
   EXPECT_EQ(Next().work, RenewalStep::kNothing);
   EXPECT_EQ(Facts(wallet_.trusted).size(), 1u);
   for (const Leaf leaf : kLeaves) EXPECT_TRUE(Accepts(wallet_.trusted, leaf));
@@ -148,7 +148,7 @@ TEST_F(RenewalTest, EquivalentSpellingsOfAnAddressMatch) {
   Do();
   EXPECT_EQ(Next().work, RenewalStep::kNothing);
 }
-TEST_F(RenewalTest, DamagedFilesAreMadeAgain) {
+TEST_F(RenewalTest, DamagedFilesAreReissued) {
   wallet_.trusted = "-----BEGIN CERTIFICATE-----\nMIIB";
   Do();
   EXPECT_EQ(wallet_.trusted, wallet_.authority.certificate);
@@ -158,15 +158,15 @@ TEST_F(RenewalTest, DamagedFilesAreMadeAgain) {
   EXPECT_EQ(Facts(wallet_.trusted).size(), 2u);
 }
 
-TEST_F(RenewalTest, CertificatesOfTheFutureAreReplaced) {
-  now_ -= hours(24 * 30);  // the clock was wrong when they were made
+TEST_F(RenewalTest, CertificatesThatAreNotValidYetAreReplaced) {
+  now_ -= hours(24 * 30);  // the clock was wrong when they were issued
   EXPECT_NE(Next().work, RenewalStep::kNothing);
   Do();
   EXPECT_LT(Facts(wallet_[Leaf::kServer].certificate)[0].dates.not_before, now_);
 }
 
 // At all times, a client that has reloaded the Secret and one that has not accept each other.
-TEST_F(RenewalTest, ACaIsReplacedInThreePasses) {
+TEST_F(RenewalTest, ACaIsRotatedInThreePhases) {
   const CertBundle old = wallet_;
   wish_.spec.ca_generation = 2;
   Do();
@@ -196,7 +196,7 @@ TEST_F(RenewalTest, ACaIsReplacedInThreePasses) {
 }
 
 // With no overlap asked for, a phase still lasts until Kubernetes has delivered the Secret.
-TEST_F(RenewalTest, NoPassIsSkipped) {
+TEST_F(RenewalTest, NoPhaseIsSkipped) {
   wish_.spec.ca_generation = 2;
   wish_.spec.ca_overlap = api::Duration(0);
   Do();
@@ -211,11 +211,11 @@ TEST_F(RenewalTest, ALostCaIsReplacedAsWell) {
   wallet_.authority = {};
   Do();
   EXPECT_EQ(Facts(wallet_.trusted).size(), 2u);
-  EXPECT_TRUE(Accepts(old, Leaf::kServer)) << "clients that trust the old CA go on";
+  EXPECT_TRUE(Accepts(old, Leaf::kServer)) << "clients that trust the old CA keep working";
 }
 
-// A lost key cannot wait for anybody.
-TEST_F(RenewalTest, AMissingCertificateIsMadeAtOnce) {
+// A lost key must be replaced without waiting.
+TEST_F(RenewalTest, AMissingCertificateIsIssuedAtOnce) {
   wish_.spec.ca_generation = 2;
   Do();
   wallet_[Leaf::kPeer] = {};
@@ -270,7 +270,7 @@ TEST_F(RenewalTest, TheFirstCaOfTheChainCountsAndOthersDoNot) {
   EXPECT_EQ(DatesOf(certs).ca_expires, now_ + hours(24 * 300));
 }
 
-TEST_F(RenewalTest, CertificatesFromElsewhereAreTakenOverInTheSamePasses) {
+TEST_F(RenewalTest, ExternalCertificatesAreAdoptedInTheSamePhases) {
   DesiredCerts other = wish_;
   other.spec.ca_generation = 9;
   CertBundle supplied_certs = Renew(CertBundle(), other, now_).value();
@@ -284,7 +284,7 @@ TEST_F(RenewalTest, CertificatesFromElsewhereAreTakenOverInTheSamePasses) {
   Do();
   EXPECT_EQ(wallet_.trusted, supplied_certs.trusted);
 
-  // Renewed there, by the same CA: taken over at once.
+  // An external renewal by the same CA is adopted at once.
   supplied_certs[Leaf::kServer] =
       tls::MakeCertificate({.common_name = "a", .hosts = {}, .now = now_},
                            &supplied_certs.authority)

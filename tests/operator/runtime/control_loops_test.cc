@@ -51,7 +51,7 @@ std::string OutOf(const sim::KubeApi& api, const std::string& name) {
   return kube::Text(api.Peek(resources::kConfigMaps, {"default", name}), "/data/out");
 }
 
-TEST(ControlLoopsTest, PumpDoesEverythingAndThenNothing) {
+TEST(ControlLoopsTest, PumpProcessesAllWorkAndThenIsIdle) {
   sim::Clock clock;
   sim::Prng random(1);
   sim::KubeApi api(clock, 1);
@@ -71,7 +71,7 @@ TEST(ControlLoopsTest, PumpDoesEverythingAndThenNothing) {
 }
 
 // An operator that is newer than the CustomResourceDefinitions still reconciles its clusters.
-TEST(ControlLoopsTest, AKindThatIsMissingHoldsUpOnlyItsOwnController) {
+TEST(ControlLoopsTest, AMissingCrdBlocksOnlyItsOwnController) {
   sim::Clock clock;
   sim::Prng random(1);
   sim::KubeApi api(clock, 1);
@@ -85,7 +85,7 @@ TEST(ControlLoopsTest, AKindThatIsMissingHoldsUpOnlyItsOwnController) {
   loops.Watch(resources::kEtcdRestores, "", loops.AddController("restore", idle), Itself);
   PutMap(api, "a");
   loops.Pump();
-  EXPECT_EQ(copier.calls, 0) << "other kinds are needed";
+  EXPECT_EQ(copier.calls, 0) << "the other CRDs are required";
   loops.MarkOptional(resources::kEtcdRestores);
   loops.Pump();
   EXPECT_EQ(OutOf(api, "a"), "a");
@@ -143,7 +143,7 @@ class WatchedNamespacesTest : public testing::Test {
                       metrics_, nullptr, {.namespaces = {"default", "shop"}}};
 };
 
-TEST_F(WatchedNamespacesTest, ADeletedOneHoldsUpNoOtherAndIsServedWhenItReturns) {
+TEST_F(WatchedNamespacesTest, ADeletedNamespaceBlocksNoOtherAndIsServedWhenRecreated) {
   Forbid("/namespaces/shop/");
   RunFor(1);
   EXPECT_EQ(OutOf(api_, "a"), "a");
@@ -283,8 +283,8 @@ TEST(ControlLoopsTest, ALostLeaseEndsTheRun) {
   EXPECT_EQ(ended.error().code, Code::kFailedPrecondition);
 }
 
-// On a busy machine the lease ran out before the first controller had begun. The process stayed,
-// and never acted again.
+// On a busy machine the lease ran out before the first controller had begun. The process used to
+// keep running without ever acting again.
 TEST(ControlLoopsTest, ALeaseLostBeforeAnythingBeganEndsTheRunToo) {
   io::RealClock clock;
   sim::Prng random(1);
@@ -307,7 +307,7 @@ TEST(ControlLoopsTest, ALeaseLostBeforeAnythingBeganEndsTheRunToo) {
   EXPECT_EQ(copier.calls, 0);
 }
 
-TEST(HealthTest, LivenessAsksNothingOfTheOutsideWorld) {
+TEST(HealthTest, LivenessDoesNotDependOnExternalSystems) {
   Metrics metrics;
   Health health(metrics);
   health.AddReady({"informers", [] { return std::string("pods: not listed yet"); }});
@@ -322,7 +322,7 @@ TEST(HealthTest, LivenessAsksNothingOfTheOutsideWorld) {
   EXPECT_EQ(health.Get("/").status, 404);
 }
 
-TEST(MetricsTest, NamesAreThoseOfDashboards) {
+TEST(MetricsTest, NamesMatchThoseThatDashboardsUse) {
   Metrics metrics;
   metrics.ReconcileDone("cluster", "success", std::chrono::milliseconds(7));
   metrics.ReconcileDone("cluster", "error", std::chrono::milliseconds(7));

@@ -6,7 +6,7 @@ namespace quorate::op::runtime {
 namespace {
 
 // An alert on a backup's age must not fire for a cluster that asks for none, or that is gone.
-TEST(MetricsTest, BackupsOfAClusterAreShownAsLongAsTheyMeanSomething) {
+TEST(MetricsTest, BackupMetricsAreExportedOnlyWhileTheyApply) {
   Metrics metrics;
   const auto has = [&](const char* line) {
     return metrics.Render().find(line) != std::string::npos;

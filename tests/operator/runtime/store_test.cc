@@ -17,7 +17,7 @@ Json Pod(const std::string& ns, const std::string& name, const std::string& clus
   return pod;
 }
 
-// The store keeps objects apart by the labels that are asked for. Whatever changes, a list has
+// The cache indexes objects by the labels that selectors use. After any change, a list has
 // exactly the objects that match.
 TEST(StoreTest, AListBySelectorEqualsAFullScan) {
   std::mt19937_64 random(1);  // NOLINT: a fixed seed replays

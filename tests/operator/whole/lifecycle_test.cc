@@ -31,7 +31,7 @@ using sim::cluster::PodServers;
 namespace resources = kube::resources;
 
 constexpr std::uint64_t kShards = 2;
-constexpr std::uint64_t kLives = 30;  // of all shards, in the usual suite
+constexpr std::uint64_t kDefaultSeeds = 30;  // in total, over all shards
 constexpr int kMembers = 3;
 
 const Failure kLostCall = {.name = "connection refused"};
@@ -43,9 +43,9 @@ std::uint64_t Number(const char* variable, std::uint64_t usual) {
   return text ? std::strtoull(text, nullptr, 10) : usual;
 }
 
-class Whole {
+class FullStack {
  public:
-  explicit Whole(std::uint64_t seed)
+  explicit FullStack(std::uint64_t seed)
       : scene(seed, [this, seed](sim::Clock& clock) {
           auto made = std::make_unique<PodServers>(clock, seed, Number("QUORATE_TRACE", 0) != 0);
           servers = made.get();
@@ -61,14 +61,14 @@ class Whole {
     return scene.Until([&] { return Failed() || scene.Settled(wanted); }, seconds) && !Failed();
   }
   bool Failed() const { return !servers->violations().empty(); }
-  // What is wrong at the end; "": nothing.
+  // Checks the final state. Returns a description of the failure, or "" on success.
   std::string End(int members) {
     if (!Settles(members) && !(FollowAdvice() && Settles(members))) {
-      return "it does not get to " + std::to_string(members) + " members\n" + Told();
+      return "the cluster does not reach " + std::to_string(members) + " members\n" + Diagnostics();
     }
     servers->EndWrites();
     const bool agree = scene.Until([&] { return Failed() || servers->Agree(); }, 300);
-    if (!agree || Failed()) return "its members do not get to one state\n" + Told();
+    if (!agree || Failed()) return "the members do not converge on the same data\n" + Diagnostics();
     servers->Judge();
     return scene.Violations();
   }
@@ -85,7 +85,7 @@ class Whole {
                      {"default", status.substr(name, end - name)});
     return true;
   }
-  std::string Told() const { return servers->Told() + scene.Told(); }
+  std::string Diagnostics() const { return servers->Told() + scene.Diagnostics(); }
 
   PodServers* servers = nullptr;
   Scene scene;
@@ -93,32 +93,32 @@ class Whole {
 
 class Lifecycle {
  public:
-  Lifecycle(Whole& whole, std::uint64_t seed)
-      : whole_(whole), scene_(whole.scene), dice_(seed), objects_(scene_, dice_) {}
+  Lifecycle(FullStack& stack, std::uint64_t seed)
+      : stack_(stack), scene_(stack.scene), dice_(seed), objects_(scene_, dice_) {}
 
-  // What went wrong; "": nothing.
+  // Returns a description of the failure, or "" on success.
   std::string Live() {
-    for (int i = 0; i < 5 && !whole_.Failed(); ++i) {
-      Trouble();
-      if (dice_.Below(2) == 0) Tell(whole_.servers->Disturb(dice_.Next()));
+    for (int i = 0; i < 5 && !stack_.Failed(); ++i) {
+      InjectOperatorFault();
+      if (dice_.Below(2) == 0) Trace(stack_.servers->Disturb(dice_.Next()));
       if (dice_.Below(4) == 0 && silent_.empty()) {
-        Tell(objects_.Happen());
+        Trace(objects_.Happen());
       } else {
         Happen();
       }
       scene_.Pass(static_cast<int>(dice_.Below(std::array{5U, 40U, 40U, 300U}[dice_.Below(4)])));
     }
     Heal();
-    std::string wrong = whole_.End(static_cast<int>(objects_.WantedMembers()));
+    std::string wrong = stack_.End(static_cast<int>(objects_.WantedMembers()));
     wrong += objects_.BrokenInvariants();
-    return wrong.empty() ? "" : told_ + wrong;
+    return wrong.empty() ? "" : trace_ + wrong;
   }
 
  private:
-  void Tell(const std::string& what) { told_ += what + "\n"; }
+  void Trace(const std::string& what) { trace_ += what + "\n"; }
 
   // The operator crashes after one of its next writes, or its calls fail for a while.
-  void Trouble() {
+  void InjectOperatorFault() {
     FaultInjector& faults = scene_.faults();
     faults.ends = {};
     faults.fails = {};
@@ -126,11 +126,11 @@ class Lifecycle {
     const Failure* const failure = std::array{&kLostCall, &kLostAnswer, &kConflict}[dice_.Below(3)];
     switch (dice_.Below(4)) {
       case 0:
-        Tell("the operator ends after " + std::to_string(left) + " changes");
+        Trace("the operator ends after " + std::to_string(left) + " changes");
         faults.ends = [left](const ExternalCall&) mutable { return --left == 0; };
         break;
       case 1:
-        Tell("calls fail: " + failure->name);
+        Trace("calls fail: " + failure->name);
         faults.fails = [this, left, failure](const ExternalCall& call) mutable -> const Failure* {
           const bool fails = left > 0 && call.changes && dice_.Below(3) == 0;
           if (fails) --left;
@@ -149,17 +149,17 @@ class Lifecycle {
     switch (dice_.Below(10)) {
       case 0: {
         const int members = 1 + static_cast<int>(dice_.Below(5));
-        Tell("replicas " + std::to_string(members));
+        Trace("replicas " + std::to_string(members));
         scene_.Apply(members);
         break;
       }
       case 1:
       case 2:
-        Tell("pod deleted: " + pod);
+        Trace("pod deleted: " + pod);
         scene_.api.Delete(resources::kPods, {"default", pod});
         break;
       case 3:
-        Tell("new configuration");
+        Trace("new configuration");
         scene_.ChangeSpec([&](Json& spec) {
           spec["config"]["snapshotCount"] = 1000 + static_cast<int>(dice_.Below(3));
         });
@@ -169,7 +169,7 @@ class Lifecycle {
         break;
       case 5:
         if (node.empty()) break;
-        Tell("node silent: " + node);
+        Trace("node silent: " + node);
         scene_.nodes.StopNode(node);
         silent_.push_back(node);
         break;
@@ -179,16 +179,16 @@ class Lifecycle {
       case 7:
         if (twins_) break;
         twins_ = true;
-        Tell("a second operator comes");
+        Trace("a second operator comes");
         scene_.StartSecondOperator();
         break;
       case 8:
-        Tell("status wiped");
+        Trace("status wiped");
         scene_.api.Mutate(resources::kEtcdClusters, Scene::kRef,
                           [](Json& cluster) { cluster.erase("status"); });
         break;
       default:
-        Tell("watches break");
+        Trace("watches break");
         scene_.api.DropWatches();
         break;
     }
@@ -196,9 +196,9 @@ class Lifecycle {
 
   // Only while all others are healthy, because a cluster tolerates only the loss of a minority.
   void LoseVolume(const std::string& pod) {
-    const std::size_t members = whole_.servers->members().size();
+    const std::size_t members = stack_.servers->members().size();
     if (!silent_.empty() || members < 3 || !scene_.Settled(members)) return;
-    Tell("volume lost: " + pod);
+    Trace("volume lost: " + pod);
     for (const auto& volume : scene_.Get(resources::kPods, pod)["spec"]["volumes"]) {
       const std::string claim = kube::Text(volume, "/persistentVolumeClaim/claimName");
       if (!claim.empty()) scene_.nodes.LoseVolume({"default", claim});
@@ -207,7 +207,7 @@ class Lifecycle {
 
   void BringNodesBack() {
     for (const std::string& node : silent_) {
-      Tell("node back: " + node);
+      Trace("node back: " + node);
       scene_.nodes.StartNode(node);
     }
     silent_.clear();
@@ -215,36 +215,36 @@ class Lifecycle {
 
   void Heal() {
     BringNodesBack();
-    whole_.servers->EndFaults();
+    stack_.servers->EndFaults();
     scene_.faults().ends = {};
     scene_.faults().fails = {};
     scene_.Pass(1);
   }
 
-  Whole& whole_;
+  FullStack& stack_;
   Scene& scene_;
   sim::Prng dice_;
   ObjectEvents objects_;
   bool twins_ = false;
   std::vector<std::string> silent_;  // nodes
-  std::string told_;
+  std::string trace_;
 };
 
-TEST(WholeTest, ADeletedPodComesBackAndNothingIsLost) {
-  Whole whole(1);
-  whole.scene.Apply(kMembers);
-  ASSERT_TRUE(whole.Settles(kMembers)) << whole.Told();
-  const std::string pod = whole.scene.Names(resources::kPods).front();
-  const std::string uid = kube::Uid(whole.scene.Get(resources::kPods, pod));
-  whole.scene.Pass(10);
-  const PodServers::Figures before = whole.servers->figures();
-  whole.scene.api.Delete(resources::kPods, {"default", pod});
-  ASSERT_TRUE(whole.scene.Until([&] {
-    const Json now = whole.scene.Get(resources::kPods, pod);
+TEST(FullStackTest, ADeletedPodComesBackAndNothingIsLost) {
+  FullStack stack(1);
+  stack.scene.Apply(kMembers);
+  ASSERT_TRUE(stack.Settles(kMembers)) << stack.Diagnostics();
+  const std::string pod = stack.scene.Names(resources::kPods).front();
+  const std::string uid = kube::Uid(stack.scene.Get(resources::kPods, pod));
+  stack.scene.Pass(10);
+  const PodServers::Figures before = stack.servers->figures();
+  stack.scene.api.Delete(resources::kPods, {"default", pod});
+  ASSERT_TRUE(stack.scene.Until([&] {
+    const Json now = stack.scene.Get(resources::kPods, pod);
     return !now.is_null() && kube::Uid(now) != uid;
-  })) << whole.Told();
-  EXPECT_EQ(whole.End(kMembers), "");
-  const PodServers::Figures after = whole.servers->figures();
+  })) << stack.Diagnostics();
+  EXPECT_EQ(stack.End(kMembers), "");
+  const PodServers::Figures after = stack.servers->figures();
   EXPECT_EQ(after.starts, before.starts + 1);
   EXPECT_EQ(after.added, before.added);  // the member is the same one, with its data
   EXPECT_GT(after.answered, before.answered + 20);
@@ -252,38 +252,38 @@ TEST(WholeTest, ADeletedPodComesBackAndNothingIsLost) {
 
 // All data is gone. A new cluster would be empty, and its clients would take that for the real
 // state.
-TEST(WholeTest, NoEmptyClusterReplacesOneThatLostAllVolumes) {
-  Whole whole(2);
-  whole.scene.Apply(kMembers);
-  ASSERT_TRUE(whole.Settles(kMembers)) << whole.Told();
-  for (const std::string& claim : whole.scene.Names(resources::kPersistentVolumeClaims)) {
-    whole.scene.nodes.LoseVolume({"default", claim});
+TEST(FullStackTest, NoEmptyClusterReplacesOneThatLostAllVolumes) {
+  FullStack stack(2);
+  stack.scene.Apply(kMembers);
+  ASSERT_TRUE(stack.Settles(kMembers)) << stack.Diagnostics();
+  for (const std::string& claim : stack.scene.Names(resources::kPersistentVolumeClaims)) {
+    stack.scene.nodes.LoseVolume({"default", claim});
   }
-  whole.scene.Pass(1200);
-  EXPECT_EQ(whole.scene.Violations(), "");
-  EXPECT_EQ(whole.scene.Condition("Ready"), "False") << whole.Told();
+  stack.scene.Pass(1200);
+  EXPECT_EQ(stack.scene.Violations(), "");
+  EXPECT_EQ(stack.scene.Condition("Ready"), "False") << stack.Diagnostics();
 }
 
-class WholeLifecycleTest : public testing::TestWithParam<std::uint64_t> {};
+class FullStackLifecycleTest : public testing::TestWithParam<std::uint64_t> {};
 
-TEST_P(WholeLifecycleTest, ConvergeAndLoseNoData) {
+TEST_P(FullStackLifecycleTest, ConvergesAndLosesNoData) {
   const std::uint64_t only = Number("QUORATE_SEED", 0);
-  const std::uint64_t count = Number("QUORATE_SEEDS", kLives) / kShards;
-  Whole whole(GetParam() + 1);
-  whole.scene.Apply(kMembers);
-  ASSERT_TRUE(whole.Settles(kMembers)) << whole.Told();
+  const std::uint64_t count = Number("QUORATE_SEEDS", kDefaultSeeds) / kShards;
+  FullStack stack(GetParam() + 1);
+  stack.scene.Apply(kMembers);
+  ASSERT_TRUE(stack.Settles(kMembers)) << stack.Diagnostics();
   sim::Copies copies;
   for (std::uint64_t i = 0; i < count || only != 0; ++i) {
     const std::uint64_t seed = 1 + GetParam() + i * kShards;
     if (only != 0 && seed > only) break;
     if (only != 0 && seed != only) continue;
-    if (copies.Fork("seed " + std::to_string(seed))) copies.End(Lifecycle(whole, seed).Live());
+    if (copies.Fork("seed " + std::to_string(seed))) copies.End(Lifecycle(stack, seed).Live());
   }
   std::cout << "lives: " << copies.count() << "\n";
   for (const std::string& trouble : copies.troubles()) ADD_FAILURE() << trouble;
 }
 
-INSTANTIATE_TEST_SUITE_P(Shard, WholeLifecycleTest, testing::Range<std::uint64_t>(0, kShards));
+INSTANTIATE_TEST_SUITE_P(Shard, FullStackLifecycleTest, testing::Range<std::uint64_t>(0, kShards));
 
 }  // namespace
 }  // namespace quorate::op::app

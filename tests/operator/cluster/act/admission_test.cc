@@ -38,7 +38,7 @@ TEST(AdmissionTest, AnEditThatExceedsTheQuotaBlocks) {
                                                     "requests.memory=1Gi")));
 }
 
-TEST(AdmissionTest, EveryOtherRefusalStands) {
+TEST(AdmissionTest, EveryOtherRejectionBlocks) {
   const Json present = Pod("{}");
   for (const char* text :
        {"pods \"a\" is forbidden: failed quota: q: must specify limits.cpu for: server",

@@ -33,7 +33,7 @@ using ::testing::HasSubstr;
 using SharedClient = std::shared_ptr<etcdclient::Client>;
 namespace resources = kube::resources;
 
-// Writes one key after the other, each until it is acknowledged, and watches them on another
+// Writes keys one at a time, retrying each until it is acknowledged, and watches them on another
 // connection. Both may be given another client at any time, as when an application is restarted
 // with another address.
 class Application {
@@ -83,8 +83,8 @@ class Application {
     }
   }
 
-  // A write may have been repeated after a lost answer, so a value may come twice, but never a
-  // later one before an earlier one, and none may be missing.
+  // A write may have been repeated after a lost response, so a value may arrive twice. Values must
+  // arrive in order, and none may be missing.
   void Watch(const std::stop_token& stop) {
     std::int64_t next = 1;
     while (!stop.stop_requested()) {
@@ -184,7 +184,7 @@ class EncryptionTest : public testing::Test {
           std::this_thread::sleep_for(milliseconds(20));  // the servers need the processor too
           return condition();
         },
-        seconds(200));  // far less on a machine that has time
+        seconds(200));  // an idle machine needs far less
   }
   bool Reaches(const char* phase) {
     return Until([&] {

@@ -90,7 +90,7 @@ TEST_F(EtcdPodTest, TheGuardsOfAQuorateMemberComeFirst) {
 }
 
 // The flag tables are those of each release's server/etcdmain/config.go.
-TEST_F(EtcdPodTest, EachReleaseGetsItsOwnNames) {
+TEST_F(EtcdPodTest, EachReleaseGetsItsOwnFlagNames) {
   const Words args = {"--name=a", "--initial-corrupt-check=true", "--corrupt-check-time=1h",
                       "--feature-gates=LeaseCheckpoint=true",
                       "--peer-cert-allowed-hostname=a.svc,b.example"};

@@ -115,7 +115,8 @@ TEST_F(LastBackupTest, AClusterIsBackedUpBeforeItHibernates) {
   ASSERT_TRUE(Until([&] { return cluster_.MemberNames().empty(); })) << cluster_.Trouble();
   cluster_.ChangeSpec([](Json& spec) { spec["config"]["logLevel"] = "Debug"; });
   Pass(20);
-  EXPECT_THAT(cluster_.MemberNames(), IsEmpty()) << "it sleeps on\n" << cluster_.Trouble();
+  EXPECT_THAT(cluster_.MemberNames(), IsEmpty()) << "the cluster stays hibernated\n"
+                                                 << cluster_.Trouble();
   EXPECT_TRUE(Backup("a-sleep-2").is_null());
 
   cluster_.clock.Advance(std::chrono::hours(1));

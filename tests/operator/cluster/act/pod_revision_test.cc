@@ -20,7 +20,7 @@
 namespace quorate::op::act {
 namespace {
 
-// Edit: gives another value to one field that has no fields of its own, the one with this number.
+// Edit: changes the value of the leaf field with the given index.
 // An absent optional value, an empty list or an empty map gets one item for it.
 class Edit {
  public:
@@ -34,45 +34,45 @@ class Edit {
     path_ = outer;
   }
 
-  // The edited field, such as "image.tag"; "": there are fewer fields.
+  // The edited field, such as "image.tag", or "" if the index is out of range.
   const std::string& field() const { return field_; }
 
  private:
-  bool IsIt() {
+  bool IsTargetField() {
     if (left_-- != 0) return false;
     field_ = path_;
     return true;
   }
 
   void Visit(std::string& text) {
-    if (IsIt()) text += "x";
+    if (IsTargetField()) text += "x";
   }
   void Visit(bool& flag) {
-    if (IsIt()) flag = !flag;
+    if (IsTargetField()) flag = !flag;
   }
   void Visit(std::int32_t& number) {
-    if (IsIt()) ++number;
+    if (IsTargetField()) ++number;
   }
   void Visit(std::int64_t& number) {
-    if (IsIt()) ++number;
+    if (IsTargetField()) ++number;
   }
   void Visit(api::Quantity& quantity) {
-    if (IsIt()) quantity.text = quantity.text == "3Gi" ? "5Gi" : "3Gi";
+    if (IsTargetField()) quantity.text = quantity.text == "3Gi" ? "5Gi" : "3Gi";
   }
   void Visit(api::RawObject& object) {
-    if (IsIt()) object.json = R"({"runtimeClassName":"sandboxed"})";
+    if (IsTargetField()) object.json = R"({"runtimeClassName":"sandboxed"})";
   }
   void Visit(api::Duration& duration) {
-    if (IsIt()) duration += std::chrono::seconds(1);
+    if (IsTargetField()) duration += std::chrono::seconds(1);
   }
   void Visit(api::PreciseTime& time) {
-    if (IsIt()) time += std::chrono::seconds(1);
+    if (IsTargetField()) time += std::chrono::seconds(1);
   }
   template <typename E>
   requires std::is_enum_v<E>
   void Visit(E& value) {
     constexpr std::size_t kCount = api::EnumWords<E>::kWords.size();
-    if (IsIt()) value = static_cast<E>((static_cast<std::size_t>(value) + 1) % kCount);
+    if (IsTargetField()) value = static_cast<E>((static_cast<std::size_t>(value) + 1) % kCount);
   }
   template <typename T>
   void Visit(std::optional<T>& member) {
@@ -169,7 +169,7 @@ TEST_F(PodRevisionTest, EveryEditThatReachesThePodChangesItsRevision) {
 }
 
 // Here every optional value is present, and every list and map has an item.
-TEST_F(PodRevisionTest, SoDoesEveryEditOfASpecThatSaysEverything) {
+TEST_F(PodRevisionTest, EveryEditOfAFullyPopulatedSpecChangesTheRevisionToo) {
   api::ClusterSpec spec;
   spec.version = "0.1.0";
   for (int number = 0;; ++number) {

@@ -59,7 +59,7 @@ TEST(PodTemplateTest, InitContainersOfTheSpecComeBeforeTheOperatorsOwn) {
   EXPECT_EQ(pod["spec"]["initContainers"], Json::parse(R"([{"name":"agent"},{"name":"restore"}])"));
 }
 
-TEST(PodTemplateTest, AStoreAddsToWhateverPodUsesIt) {
+TEST(PodTemplateTest, AStoresPodSpecAppliesToEveryPodThatUsesIt) {
   api::BackupStoreSpec store;
   store.pod.annotations = {{"sidecar.istio.io/inject", "false"}};
   store.pod.spec.json = R"({"tolerations":[{"key":"backup"}],

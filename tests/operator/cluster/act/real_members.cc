@@ -185,7 +185,7 @@ void RealMembers::Tick() {
       member.serves = false;
       continue;
     }
-    // Before it has joined, its ports are open and nobody answers there.
+    // Before a member has joined, its ports are open but it does not respond.
     member.serves =
         member.serves || TextOf(LogOf(name)).find("ready to serve") != std::string::npos;
     const bool ready = member.serves &&

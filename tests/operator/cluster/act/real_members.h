@@ -1,7 +1,7 @@
 // RealMembers: runs the member pods of a simulated Kubernetes as processes of quorate-server, or of
 // etcd after its guard.
 //
-// Each process gets the arguments of its pod. Only the names are others: where a pod says
+// Each process gets the arguments of its pod. Only the addresses differ: where a pod says
 // "a-x1.a-peer.db.svc:2380", its process has a port of 127.0.0.1. So the clients that Connect()
 // makes translate these names on their way to etcd, and back. Members that are not pods keep their
 // addresses.
@@ -27,22 +27,23 @@ class RealMembers {
 
   // Takes the member pods over from the simulated kubelets.
   void Serve(sim::KubeApi& api, sim::KubeNodes& nodes);
-  // After each step of the nodes: pods that answer become ready, processes without a pod end.
+  // After each step of the nodes: responding pods become ready, and processes without a pod are
+  // stopped.
   void Tick();
 
-  // "a-x1.a-peer.db.svc:2380" becomes "127.0.0.1:43210", wherever it stands in the text.
+  // "a-x1.a-peer.db.svc:2380" becomes "127.0.0.1:43210", wherever it occurs in the text.
   std::string ToReal(std::string text);
   std::string ToNames(std::string text) const;
-  // False for a pod's server that does not serve yet. To ask it would cost the whole timeout.
+  // False for a pod's server that does not serve yet. A request to it would take the whole timeout.
   bool Serves(const std::string& endpoint) const;
   std::string Logs() const;
   std::string StatusOf(const std::string& name);  // GET /quorate/status
 
  private:
   struct Member {
-    std::map<int, int> ports;  // by that of the pod
+    std::map<int, int> ports;  // keyed by the pod's port
     std::unique_ptr<test::ChildProcess> process;
-    bool is_guard = false;  // that of the init container, before etcd itself
+    bool is_guard = false;  // the process is the init container, which runs before etcd
     bool serves = false;
   };
 

@@ -162,7 +162,7 @@ TEST_F(RestoreInPlaceTest, ACopyOfAFinishedRestoreWaitsForANewApproval) {
   EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u);
 }
 
-TEST_F(RestoreInPlaceTest, AnOperatorThatDiesAfterEveryWriteCarriesItOutOnce) {
+TEST_F(RestoreInPlaceTest, ARestoreRunsOnceDespiteACrashAfterEveryWrite) {
   Order("back", kToMonday);
   ASSERT_TRUE(Finish("back", /*dies=*/true)) << Of("back", "message") << cluster_.Trouble();
   EXPECT_EQ(cluster_.etcd.clusters_formed(), 2u);

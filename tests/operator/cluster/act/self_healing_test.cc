@@ -92,7 +92,7 @@ class AutoGrowTest : public testing::Test {
       for (plan::Slot& slot : observed.slots) {
         if (!slot.server || !slot.volume) continue;
         const auto size = slot.volume->present.Units().value_or(0);
-        slot.server->disk_total_bytes = size / 100 * 97;  // the file system's own part is missing
+        slot.server->disk_total_bytes = size / 100 * 97;  // minus the file system's overhead
         slot.server->disk_free_bytes = *slot.server->disk_total_bytes - (used_gi_ << 30);
       }
     };
@@ -150,7 +150,7 @@ TEST_F(AutoGrowTest, ANewMemberGetsAVolumeAsLargeAsTheOthers) {
   used_gi_ = 7;
   ASSERT_TRUE(Get("12Gi")) << cluster_.Trouble();
   cluster_.ChangeSpec([](Json& spec) {
-    spec["storage"].erase("autoGrow");  // what has grown stays
+    spec["storage"].erase("autoGrow");  // expanded volumes keep their size
     spec["replicas"] = 4;
   });
   EXPECT_TRUE(Get("12Gi", 4)) << cluster_.Trouble();
@@ -184,7 +184,7 @@ TEST_F(RollbackTest, OnlyTheFirstMemberThatFailsIsRolledBack) {
     const auto after = PodUidsOf(cluster);
     std::ptrdiff_t same = 0;
     for (const auto& [name, uid] : after) same += before.contains(name) && before.at(name) == uid;
-    EXPECT_EQ(same, replicas - 1) << "only one was made again, under its own name";
+    EXPECT_EQ(same, replicas - 1) << "only one pod was recreated, under its own name";
     EXPECT_EQ(PodsWith(cluster, "quorate:0.1.0"), replicas);
     EXPECT_EQ(kube::Text(cluster.Status(), "/phase"), "UpdateFailed");
     EXPECT_THAT(FieldOfCondition(cluster, "Stalled", "message"),

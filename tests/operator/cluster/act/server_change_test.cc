@@ -52,7 +52,7 @@ class ServerChangeTest : public testing::Test {
         [&] {
           cluster_.Pass();
           real_.Tick();
-          if (writer_ && Urls() != told_) writer_->MoveTo(told_ = Urls());
+          if (writer_ && Urls() != writer_endpoints_) writer_->MoveTo(writer_endpoints_ = Urls());
           const auto now = std::chrono::steady_clock::now();
           cluster_.clock.JumpWall(speed_ * (now - before) - std::chrono::seconds(1));
           before = now;
@@ -84,7 +84,7 @@ class ServerChangeTest : public testing::Test {
   OperatedCluster cluster_{1, 3, api::TlsMode::kNone, [this](etcdclient::Options options) {
                              return real_.Connect(std::move(options));
                            }};
-  std::vector<std::string> told_;  // to the writer
+  std::vector<std::string> writer_endpoints_;
   std::optional<CheckedWriter> writer_;
 };
 

@@ -39,7 +39,7 @@ TEST(SpecChangeTest, AnEqualQuantityInAnotherNotationRestartsNoMember) {
   EXPECT_TRUE(cluster.IsReady());
 }
 
-// A pull policy alone was accepted, and then nothing happened.
+// A change of only the pull policy used to be accepted without any effect.
 TEST(SpecChangeTest, APullPolicyChangeIsApplied) {
   OperatedCluster cluster(2);
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
@@ -50,7 +50,8 @@ TEST(SpecChangeTest, APullPolicyChangeIsApplied) {
   }
 }
 
-// An annotation that made a load balancer internal stayed after it was taken out of the manifest.
+// An annotation that made a load balancer internal used to stay after it was removed from the
+// manifest.
 TEST(SpecChangeTest, OnlyWhatTheManifestDropsIsRemovedFromTheService) {
   OperatedCluster cluster(3, 1);
   const auto client = [](Json& spec) -> Json& { return spec["services"]["client"]; };
@@ -111,8 +112,8 @@ void MakeClass(OperatedCluster& cluster, const std::string& name, bool expandabl
   cluster.api.Put(resources::kStorageClasses, made);
 }
 
-// Larger volumes needed a new cluster and a backup.
-TEST(SpecChangeTest, VolumesGrowUnderTheirMembersOrComeWithNewOnes) {
+// Larger volumes used to require a new cluster and a backup.
+TEST(SpecChangeTest, VolumesAreExpandedInPlaceOrByReplacingMembers) {
   for (const bool expandable : {true, false}) {
     OperatedCluster cluster(6);
     MakeClass(cluster, "disk", expandable);
@@ -141,7 +142,8 @@ TEST(SpecChangeTest, MembersMoveToAnotherStorageClass) {
   EXPECT_EQ(cluster.etcd.violations(), std::vector<std::string>());
 }
 
-// With as many nodes as members, a replacement landed on any node, and two members stayed there.
+// With as many nodes as members, a replacement used to land on any node, which left two members on
+// one.
 TEST(SpecChangeTest, ReplacementsLeaveOneMemberOnEachNode) {
   OperatedCluster cluster(9);
   cluster.ChangeSpec([](Json& spec) { spec["scheduling"]["rebalance"] = "Manual"; });
@@ -180,7 +182,7 @@ TEST(SpecChangeTest, ASizeThatIsNotGrantedIsNotRecordedAndRestartsNoMember) {
 }
 
 // The status must blame the class, not the nodes, and a corrected class must be tried at once.
-TEST(SpecChangeTest, AMistypedStorageClassIsNamedAndItsCorrectionCountsAtOnce) {
+TEST(SpecChangeTest, AMistypedStorageClassIsReportedAndItsFixAppliesAtOnce) {
   for (const bool given_up : {false, true}) {
     OperatedCluster cluster(8, 1);
     ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();

@@ -101,7 +101,7 @@ TEST_F(TotalLossTest, TheUserChoosesAmongTheBackups) {
 
 // An EtcdRestore's name may have 40 characters. The name that is derived from the cluster's and the
 // backup's must fit, also for the long backup names of a schedule with a selector.
-TEST_F(TotalLossTest, ABackupWithALongNameBringsTheClusterBack) {
+TEST_F(TotalLossTest, ABackupWithALongNameCanBeRestored) {
   Begin("Manual");
   const char* longest = "nightly.of-all-clusters-in-production-20261224021500-k3j4h5n6";
   const std::string backup(longest, 57);
@@ -163,7 +163,7 @@ TEST_F(TotalLossTest, TheRestorePromisesNoUndoAndAnUndoIsRefused) {
   EXPECT_EQ(kube::Annotation(cluster, "quorate.dev/restore"), "");
 }
 
-TEST_F(TotalLossTest, TheSameBackupBringsTheClusterBackASecondTime) {
+TEST_F(TotalLossTest, TheSameBackupCanBeRestoredASecondTime) {
   Begin("Manual");
   for (const unsigned formed : {2U, 3U}) {
     LoseAll();

@@ -250,7 +250,7 @@ TEST_F(UpdateTest, ARevertedChangeWaitsForNothing) {
   EXPECT_TRUE(cluster_.Converge()) << cluster_.Trouble();
 }
 
-TEST_F(UpdateTest, ABackupComesBeforeAnotherVersion) {
+TEST_F(UpdateTest, ABackupIsTakenBeforeAVersionChange) {
   Begin({{"update", {{"backupStoreRef", {{"name", "s3"}}}}}});
   LogMore();
   ASSERT_TRUE(Until([&] { return MembersWith("--log-level=debug") == 3; }));
@@ -275,7 +275,7 @@ TEST_F(UpdateTest, ABackupComesBeforeAnotherVersion) {
   EXPECT_THAT(Message(), HasSubstr("kubectl -n db delete etcdbackup " + name));
   cluster_.api.Delete(resources::kEtcdBackups, {"db", name});
   Pass(5);
-  ASSERT_EQ(Backups().size(), 1u) << "it is made again";
+  ASSERT_EQ(Backups().size(), 1u) << "the policy is recreated";
 
   EndBackup("Completed", "");
   ASSERT_TRUE(Until([&] { return MembersWith("quorate:0.2.0") == 3; })) << cluster_.Trouble();
@@ -301,7 +301,7 @@ class NetworkPolicyTest : public UpdateTest {
   }
   Json Policy() { return cluster_.api.Peek(resources::kNetworkPolicies, {"db", "a"}); }
   // The permissions of the previous chart.
-  void TakeRights() {
+  void RevokePermissions() {
     cluster_.api.Inject({.target_part = "networkpolicies",
                          .status = 403,
                          .times = 1'000'000,
@@ -325,7 +325,7 @@ TEST_F(NetworkPolicyTest, ThePolicyIsCreatedKeptInSyncAndDeleted) {
                       [](Json& policy) { policy["spec"]["ingress"].erase(1); });
   cluster_.clock.Advance(minutes(1));
   Pass(5);
-  EXPECT_EQ(Policy()["spec"], made["spec"]) << "an edit by hand is put right";
+  EXPECT_EQ(Policy()["spec"], made["spec"]) << "a manual edit is reverted";
 
   Ask(false);
   Pass(5);
@@ -334,14 +334,14 @@ TEST_F(NetworkPolicyTest, ThePolicyIsCreatedKeptInSyncAndDeleted) {
 }
 
 TEST_F(NetworkPolicyTest, WithoutPermissionAClusterWithoutAPolicyIsUnaffected) {
-  TakeRights();
+  RevokePermissions();
   Begin(Json::object());
   EXPECT_THAT(cluster_.errors, testing::IsEmpty());
   EXPECT_EQ(ConditionText("NetworkPolicyMissing"), "");
 }
 
 TEST_F(NetworkPolicyTest, WithoutPermissionTheStatusReportsItAndNothingElseIsBlocked) {
-  TakeRights();
+  RevokePermissions();
   Begin({{"networkPolicy", {{"enabled", true}}}});
   EXPECT_THAT(ConditionText("NetworkPolicyMissing"), HasSubstr("upgrade its chart"));
   LogMore();

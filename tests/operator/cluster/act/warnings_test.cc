@@ -53,7 +53,7 @@ bool Settle(OperatedCluster& cluster) {
   return converged;
 }
 
-void StayPut(OperatedCluster& cluster) {
+void DisableRebalancing(OperatedCluster& cluster) {
   cluster.ChangeSpec([](Json& spec) { spec["scheduling"]["rebalance"] = "Manual"; });
 }
 
@@ -61,7 +61,7 @@ void StayPut(OperatedCluster& cluster) {
 // an event that names the cause.
 TEST(WarningsTest, ABlockedDrainIsOneEventWithMemberNodeAndRemedy) {
   OperatedCluster cluster(1, 2);
-  StayPut(cluster);
+  DisableRebalancing(cluster);
   ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
   const std::string member = cluster.MemberNames()[0];
   const std::string node = NodeOf(cluster, member);
@@ -80,7 +80,7 @@ TEST(WarningsTest, ABlockedDrainIsOneEventWithMemberNodeAndRemedy) {
 // A condition that was removed kept its last value in the metrics, so an alert on it never ended.
 TEST(WarningsTest, AConditionThatIsGoneIsZeroInTheMetrics) {
   OperatedCluster cluster(3, 2);
-  StayPut(cluster);
+  DisableRebalancing(cluster);
   ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
   const std::string held = R"({condition="DrainHeld",name="a",namespace="db"} )";
   const std::string node = NodeOf(cluster, cluster.MemberNames()[0]);
@@ -178,7 +178,7 @@ TEST(WarningsTest, AMemberWhoseZoneHasNoNodesIsReplacedAtTheTimeThatTheStatusNam
 }
 
 // The pod of a single member was evicted at once, and clients waited until it had started again.
-TEST(WarningsTest, ASingleMemberMovesWhileTheBudgetHoldsTheDrain) {
+TEST(WarningsTest, ASingleMemberMovesWhileThePdbBlocksTheDrain) {
   OperatedCluster cluster(8, 1);
   ASSERT_TRUE(Settle(cluster)) << cluster.Trouble();
   const auto budget = [&] {
@@ -197,7 +197,7 @@ TEST(WarningsTest, ASingleMemberMovesWhileTheBudgetHoldsTheDrain) {
   EXPECT_EQ(budget(), 1);
 }
 
-TEST(WarningsTest, AKubernetesWithOneNodeIsNotWarnedOfIt) {
+TEST(WarningsTest, ASingleNodeKubernetesGetsNoPlacementWarning) {
   OperatedCluster cluster(5, 1);
   cluster.nodes.RemoveNode("node-2");
   cluster.nodes.RemoveNode("node-3");
@@ -238,7 +238,7 @@ TEST(WarningsTest, AnEvenNumberOfMembersAndAnOomKillAreReported) {
     spec["replicas"] = 3;
   });
   ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
-  EXPECT_EQ(ConditionOf(cluster, "OutOfMemory"), "") << "the pod was made again with more memory";
+  EXPECT_EQ(ConditionOf(cluster, "OutOfMemory"), "") << "the pod was recreated with more memory";
   EXPECT_EQ(ConditionOf(cluster, "EvenNumberOfMembers"), "");
 }
 

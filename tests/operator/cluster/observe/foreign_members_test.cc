@@ -122,7 +122,7 @@ TEST_F(ForeignMembersTest, OneEndpointLeadsToAllMembers) {
   EXPECT_EQ(outside.servers[1].facts.version, "") << "that is Quorate's";
 }
 
-TEST_F(ForeignMembersTest, SaysWhyNothingIsKnown) {
+TEST_F(ForeignMembersTest, ReportsWhyTheMembersAreUnknown) {
   etcd_.answering.clear();
   EXPECT_THAT(Observe().problem, HasSubstr("no member is responding: connection refused"));
   EXPECT_FALSE(observed_.members);

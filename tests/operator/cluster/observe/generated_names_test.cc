@@ -21,7 +21,7 @@ namespace {
 const std::string kLongest(40, 'a');
 
 template <typename Kind>
-std::string TroubleWith(const std::string& name) {
+std::string NameErrorOf(const std::string& name) {
   Kind object;
   object.meta.name = name;
   for (const api::Violation& violation : api::Validate(object)) {
@@ -53,14 +53,14 @@ class GeneratedNamesTest : public testing::Test {
 TEST_F(GeneratedNamesTest, TheRestoreAfterATotalLossHasAValidName) {
   const auto by_policy = FindRestoreCandidates(desired_, observed_, reader_);
   ASSERT_TRUE(by_policy.ok()) << by_policy.error().message;
-  EXPECT_EQ(TroubleWith<api::EtcdRestore>(by_policy->restore), "") << by_policy->restore;
+  EXPECT_EQ(NameErrorOf<api::EtcdRestore>(by_policy->restore), "") << by_policy->restore;
 
   auto& annotations = desired_.cluster.meta.annotations;
   annotations[std::string(api::kAnnotationRecover)] = "nightly.1-20261224021500-k3j4h5n6";
-  const auto by_person = FindRestoreCandidates(desired_, observed_, reader_);
-  ASSERT_TRUE(by_person.ok()) << by_person.error().message;
-  EXPECT_EQ(TroubleWith<api::EtcdRestore>(by_person->restore), "") << by_person->restore;
-  EXPECT_NE(by_person->restore, by_policy->restore);
+  const auto by_user = FindRestoreCandidates(desired_, observed_, reader_);
+  ASSERT_TRUE(by_user.ok()) << by_user.error().message;
+  EXPECT_EQ(NameErrorOf<api::EtcdRestore>(by_user->restore), "") << by_user->restore;
+  EXPECT_NE(by_user->restore, by_policy->restore);
 }
 
 TEST_F(GeneratedNamesTest, TheBackupBeforeAnUpdateHasAValidName) {
@@ -69,7 +69,7 @@ TEST_F(GeneratedNamesTest, TheBackupBeforeAnUpdateHasAValidName) {
   observed_.slots.front().pod = pod;
   const auto first = FindUpdateBackup(desired_, observed_, reader_, {});
   ASSERT_TRUE(first.ok()) << first.error().message;
-  EXPECT_EQ(TroubleWith<api::EtcdBackup>(first->name), "") << first->name;
+  EXPECT_EQ(NameErrorOf<api::EtcdBackup>(first->name), "") << first->name;
   EXPECT_TRUE(first->name.starts_with(kLongest));
 }
 

@@ -80,7 +80,7 @@ TEST_F(RestoreCandidatesTest, TheBackupThatTheUserNamesIsFoundHoweverOldItIs) {
 }
 
 // The first loss was restored from a backup and the archive. No backup has followed yet.
-TEST_F(RestoreCandidatesTest, ASecondLossIsOfferedAllThatTheFirstRestoreBroughtBack) {
+TEST_F(RestoreCandidatesTest, AfterASecondLossAllDataOfTheFirstRestoreIsOffered) {
   MakeBackup("monday", "1");
   MakeBackup("tuesday", "1");
   desired_.cluster.meta.annotations[std::string(api::kAnnotationIncarnation)] =

@@ -96,7 +96,8 @@ TEST(RevisionTest, OldClustersKeepAllHistoryAndNewOnesKeepADay) {
   const auto for_ever = [](api::ClusterSpec& spec) {
     spec.config.auto_compaction = {api::CompactionMode::kPeriodic, "0"};
   };
-  EXPECT_EQ(Want(for_ever).revision, Want().revision) << "to say so restarts nobody";
+  EXPECT_EQ(Want(for_ever).revision, Want().revision)
+      << "setting the value explicitly restarts no member";
   api::EtcdCluster fresh;
   fresh.meta.name = "a";
   fresh.spec.version = "0.1.0";
@@ -124,7 +125,7 @@ TEST(RevisionTest, ARollbackHasTheRevisionOfThePreviousSpec) {
     EXPECT_EQ(back.revision, previous.revision);
     EXPECT_EQ(back.given_up, cluster.status.update.failed);
     EXPECT_EQ(back.image, previous.image);
-    EXPECT_EQ(back.spec().replicas, 5) << "what no pod is made from counts at once";
+    EXPECT_EQ(back.spec().replicas, 5) << "a field that does not affect pods applies at once";
     cluster.spec.update.rollback = api::Automation::kManual;
     EXPECT_EQ(MakeDesired(cluster, kRepository)->given_up, "");
   }
@@ -137,14 +138,14 @@ TEST(RevisionTest, APullPolicyChangeIsApplied) {
 }
 
 // A wrong mirror in the operator's values stopped every cluster of one within seconds.
-TEST(RevisionTest, AnotherDefaultRepositoryCountsForNewPodsOnly) {
+TEST(RevisionTest, ANewDefaultRepositoryAppliesOnlyToNewPods) {
   const Desired now = Want({}, "mirror.example.com/quorate");
   EXPECT_TRUE(IsMadeFrom(now, PodOf(Want())));
   EXPECT_TRUE(IsMadeFrom(now, OldPod("bc4fed521f")));
-  EXPECT_FALSE(IsMadeFrom(now, PodOf(Want(AskForMuch)))) << "other changes arrive as ever";
+  EXPECT_FALSE(IsMadeFrom(now, PodOf(Want(AskForMuch)))) << "other changes are still applied";
   PodOrigin stuck = PodOf(Want());
   stuck.pulled = false;
-  EXPECT_FALSE(IsMadeFrom(now, stuck)) << "the new repository may be its cure";
+  EXPECT_FALSE(IsMadeFrom(now, stuck)) << "the new repository may fix the pod";
 }
 
 TEST(RevisionTest, SettingOrClearingTheRepositoryIsApplied) {
@@ -156,7 +157,7 @@ TEST(RevisionTest, SettingOrClearingTheRepositoryIsApplied) {
 }
 
 // The schema of the first release accepted such a spec. Its members still need their operator.
-TEST(DesiredTest, WhatKubernetesItselfRefusesDoesNotStopTheOperator) {
+TEST(DesiredTest, ASpecThatGivesAnInvalidPodDoesNotStopTheOperator) {
   const Desired desired = Want([](api::ClusterSpec& s) {
     s.pod.labels = {{"probe", "/metrics"}};
     s.resources.requests["cpu"] = {"2"};
@@ -166,7 +167,7 @@ TEST(DesiredTest, WhatKubernetesItselfRefusesDoesNotStopTheOperator) {
   EXPECT_FALSE(desired.revision.empty());
 }
 
-TEST(DesiredTest, ManualIsOffByAnotherName) {
+TEST(DesiredTest, ManualIsAnAliasOfOff) {
   const Desired desired =
       Want([](api::ClusterSpec& s) { s.repair.policy = api::Automation::kManual; });
   EXPECT_EQ(desired.spec().repair.policy, api::Automation::kOff);
@@ -182,7 +183,7 @@ TEST(DesiredTest, NewDefaultsDoNotApplyToOldClustersUnlessTheSpecSetsThem) {
   });
   EXPECT_EQ(asked.spec().scheduling.rebalance, api::Automation::kAuto);
   EXPECT_EQ(asked.spec().maintenance.no_space, api::Automation::kAuto);
-  EXPECT_EQ(asked.revision, Want().revision) << "to say so restarts nobody";
+  EXPECT_EQ(asked.revision, Want().revision) << "setting the value explicitly restarts no member";
 
   api::EtcdCluster cluster;
   cluster.meta.name = "a";
@@ -191,10 +192,10 @@ TEST(DesiredTest, NewDefaultsDoNotApplyToOldClustersUnlessTheSpecSetsThem) {
   // It took over the data of another cluster, whose history must be kept.
   cluster.status.defaults = model::DefaultsRecord(cluster, /*newborn=*/false);
   cluster.status.cluster_id = "cafe";
-  const Desired heir = MakeDesired(cluster, kRepository).value();
-  EXPECT_EQ(heir.spec().config.auto_compaction, std::nullopt);
-  EXPECT_EQ(heir.spec().maintenance.no_space, std::nullopt);
-  EXPECT_EQ(heir.spec().scheduling.rebalance, api::Automation::kAuto);
+  const Desired adopting = MakeDesired(cluster, kRepository).value();
+  EXPECT_EQ(adopting.spec().config.auto_compaction, std::nullopt);
+  EXPECT_EQ(adopting.spec().maintenance.no_space, std::nullopt);
+  EXPECT_EQ(adopting.spec().scheduling.rebalance, api::Automation::kAuto);
 }
 
 TEST(DesiredTest, UserIdsComeFromTheOperatorUnlessTheSpecSetsThem) {

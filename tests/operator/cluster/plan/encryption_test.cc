@@ -60,7 +60,7 @@ class SwitchedCluster {
   // One operator pass. The pods that it creates run immediately.
   void Pass() {
     const Desired& desired = WhatIsDesired();
-    const Observed seen = Look(desired);
+    const Observed seen = Observe(desired);
     const Plan plan = MakePlan(desired, seen, now_);
     last_ = plan::Describe(plan);
     if (plan.next) std::visit([&](const auto& step) { Do(step); }, *plan.next);
@@ -111,7 +111,7 @@ class SwitchedCluster {
     });
   }
 
-  Observed Look(const Desired& desired) const {
+  Observed Observe(const Desired& desired) const {
     Observed seen;
     seen.has_finalizer = seen.peer_service = seen.client_service = true;
     seen.annotated_cluster_id = ToHex(kClusterId);
@@ -218,7 +218,7 @@ TEST(SwitchTlsTest, OnAndOffTakesTwoRestartsOfEachMember) {
   }
 }
 
-TEST(SwitchTlsTest, AClientThatKeepsComingIsServed) {
+TEST(SwitchTlsTest, AClientThatKeepsConnectingIsServed) {
   SwitchedCluster cluster(3);
   cluster.Ask(true);
   for (int i = 0; i < 200; ++i) {

@@ -12,7 +12,7 @@ namespace quorate::op::plan {
 namespace {
 
 // Keys of changes (SymbolTable::Edited).
-constexpr std::uint32_t kReplicasEdit = 0x100;  // and how many
+constexpr std::uint32_t kReplicasEdit = 0x100;  // plus the number of replicas
 constexpr std::uint32_t kConfigEdit = 0x200;
 constexpr std::uint32_t kRevertEdit = 0x201;
 constexpr std::uint32_t kSizeEdit = 0x300;
@@ -25,11 +25,11 @@ constexpr std::uint32_t kWithdrawEdit = 0x600;
 constexpr std::uint32_t kFailingEdit = 0x700;
 constexpr std::uint32_t kAutoGrowEdit = 0x701;
 constexpr std::uint32_t kTotalLossEdit = 0x702;
-constexpr std::uint32_t kTlsEdit = 0x800;               // and the mode
-constexpr std::uint32_t kPlaintextClientsEdit = 0x900;  // and the answer
+constexpr std::uint32_t kTlsEdit = 0x800;               // plus the mode
+constexpr std::uint32_t kPlaintextClientsEdit = 0x900;  // plus the value
 
-bool IsWhole(const Model& model, const MemberState& spot) {
-  const VolumeState& volume = spot.volume;
+bool IsWhole(const Model& model, const MemberState& member) {
+  const VolumeState& volume = member.volume;
   return volume.data == model.state.formed && !volume.corrupt && !volume.terminating &&
          volume.lag == 0;
 }
@@ -40,8 +40,8 @@ bool CanSpare(const Model& model, Name name) {
   const MemberState* spared = model.Find(name);
   if (spared == nullptr) return false;
   if (!model.IsMember(*spared) || spared->learner) return model.state.formed != 0;
-  const auto whole = std::ranges::count_if(model.state, [&](const MemberState& spot) {
-    return &spot != spared && model.IsMember(spot) && !spot.learner && IsWhole(model, spot);
+  const auto whole = std::ranges::count_if(model.state, [&](const MemberState& member) {
+    return &member != spared && model.IsMember(member) && !member.learner && IsWhole(model, member);
   });
   return model.state.lost == 0 && whole >= View::Quorum(model.Voters());
 }
@@ -59,14 +59,14 @@ Event Once(std::string name, std::function<bool(Model&)> happen) {
 Event Edit(std::string name, std::uint32_t key,
            const std::function<void(api::EtcdCluster&)>& change, bool when_formed = false) {
   return Once(std::move(name), [=](Model& model) {
-    if (when_formed && model.state.told == 0) return false;
+    if (when_formed && model.state.status_id == 0) return false;
     const Word before = model.state.variant;
     model.Edit(key, change);
     return model.state.variant != before;
   });
 }
 
-// An edit that ends these approvals.
+// An edit that invalidates these approvals.
 bool EditPastApproval(Model& model, std::uint32_t key, std::uint8_t approvals,
                       const std::function<void(api::EtcdCluster&)>& change) {
   const Word before = model.state.variant;
@@ -81,7 +81,7 @@ bool SetSnapshotCount(Model& model, std::uint32_t key, std::int64_t count) {
 }
 
 bool SetClass(Model& model, std::uint32_t key, const char* name) {
-  return model.state.told != 0 &&
+  return model.state.status_id != 0 &&
          EditPastApproval(model, key, kVolumesApproved, [=](api::EtcdCluster& one) {
            one.spec.storage.storage_class_name = name;
          });
@@ -90,12 +90,12 @@ bool SetClass(Model& model, std::uint32_t key, const char* name) {
 // The voters that are lost with these, which are more than the cluster tolerates.
 bool LoseMajority(Model& model) {
   const int voters = model.Voters();
-  const bool whole = model.HasAsManyAsAskedFor() && model.state.lost == 0;
+  const bool whole = model.HasDesiredSize() && model.state.lost == 0;
   if (!whole || voters < 3 || !model.variant().may_recover) return false;
   int left = voters / 2 + 1;
   std::vector<Name> victims;
-  for (const MemberState& spot : model.state) {
-    if (model.IsMember(spot) && !spot.learner && left-- > 0) victims.push_back(spot.name);
+  for (const MemberState& member : model.state) {
+    if (model.IsMember(member) && !member.learner && left-- > 0) victims.push_back(member.name);
   }
   for (const Name victim : victims) model.LoseVolume(victim);
   return true;
@@ -142,8 +142,8 @@ std::vector<Event> NodeEvents() {
   for (std::size_t node = 0; node < kNodes; ++node) {
     const std::string name = "node n" + std::to_string(node + 1);
     const auto runs_pods = [node](const Model& model) {
-      return std::ranges::any_of(model.state, [&](const MemberState& spot) {
-        return spot.pod.created != 0 && spot.pod.node == node + 1;
+      return std::ranges::any_of(model.state, [&](const MemberState& member) {
+        return member.pod.created != 0 && member.pod.node == node + 1;
       });
     };
     events.push_back(Once(name + " cordoned", [=](Model& model) {
@@ -160,8 +160,8 @@ std::vector<Event> NodeEvents() {
       return true;
     }));
     events.push_back(Once(name + " deleted", [=](Model& model) {
-      const bool doomed = std::ranges::any_of(model.state, [&](const MemberState& spot) {
-        return spot.pod.node == node + 1 && spot.volume.terminating;
+      const bool doomed = std::ranges::any_of(model.state, [&](const MemberState& member) {
+        return member.pod.node == node + 1 && member.volume.terminating;
       });
       return !doomed && model.RemoveNode(node);
     }));
@@ -220,39 +220,40 @@ std::vector<Event> UndoEvents() {
   return {Once("the machines of a majority are gone, and a recovery is approved",
                [](Model& model) {
                  if (!model.LoseMachines()) return false;
-                 model.AgreeToRecovery();
+                 model.ApproveRecovery();
                  return true;
                }),
           Once("the recovery is undone", [](Model& model) { return model.UndoRecovery(); })};
 }
 
 std::vector<Event> RestoreEvents() {
-  return {Once("return to a backup",
-               [](Model& model) {
-                 if (model.variant().returns) return false;
-                 api::RestoreSpec source;
-                 source.backup_ref = api::LocalRef{"monday"};
-                 model.Order(std::move(source));
-                 return true;
-               }),
-          Once("return taken back",
-               [](Model& model) { return !model.variant().returns && model.TakeBack(); }),
-          Once("return withdrawn",
-               [](Model& model) {
-                 if (!model.variant().returns) return false;
-                 model.Edit(kWithdrawEdit, [](api::EtcdCluster& one) {
-                   one.meta.annotations.erase(std::string(api::kAnnotationRestore));
-                 });
-                 return true;
-               }),
-          Once("backup damaged",
-               [](Model& model) { return !std::exchange(model.state.backup_damaged, true); })};
+  return {
+      Once("return to a backup",
+           [](Model& model) {
+             if (model.variant().restore_pending) return false;
+             api::RestoreSpec source;
+             source.backup_ref = api::LocalRef{"monday"};
+             model.Order(std::move(source));
+             return true;
+           }),
+      Once("return taken back",
+           [](Model& model) { return !model.variant().restore_pending && model.UndoRestore(); }),
+      Once("return withdrawn",
+           [](Model& model) {
+             if (!model.variant().restore_pending) return false;
+             model.Edit(kWithdrawEdit, [](api::EtcdCluster& one) {
+               one.meta.annotations.erase(std::string(api::kAnnotationRestore));
+             });
+             return true;
+           }),
+      Once("backup damaged",
+           [](Model& model) { return !std::exchange(model.state.backup_damaged, true); })};
 }
 
 std::vector<Event> SelfHealingEvents() {
   return {Once("a configuration with which no server starts",
                [](Model& model) {
-                 if (model.state.told == 0 || model.state.broken != 0) return false;
+                 if (model.state.status_id == 0 || model.state.broken != 0) return false;
                  model.Edit(kFailingEdit,
                             [](api::EtcdCluster& one) { one.spec.config.snapshot_count = 700; });
                  model.state.broken = model.variant().revision;
@@ -271,9 +272,9 @@ std::vector<Event> SelfHealingEvents() {
                [](api::EtcdCluster& one) { one.spec.repair.total_loss = api::Automation::kAuto; }),
           Once("all volumes lost", [](Model& model) {
             const bool comes_back = model.spec().repair.total_loss == api::Automation::kAuto;
-            if (!comes_back || model.state.came_back || !model.HasAsManyAsAskedFor()) return false;
+            if (!comes_back || model.state.came_back || !model.HasDesiredSize()) return false;
             std::vector<Name> victims;
-            for (const MemberState& spot : model.state) victims.push_back(spot.name);
+            for (const MemberState& member : model.state) victims.push_back(member.name);
             for (const Name victim : victims) model.LoseVolume(victim);
             return true;
           })};
@@ -295,7 +296,7 @@ std::vector<Event> EncryptionEvents() {
     const Variant& present = model.variant();
     const bool ends = model::AcceptsBoth(present.phase) &&
                       model::Prefers(present.phase, api::IsEncrypted(model.spec()));
-    return ends && std::exchange(model.state.former_client, std::uint16_t{1}) != 1;
+    return ends && std::exchange(model.state.old_protocol_client, std::uint16_t{1}) != 1;
   }));
   return events;
 }

@@ -34,7 +34,7 @@ void DrainOne(World& world) {
 
 // The cluster was returned to a backup, and serves.
 void Return(World& world) {
-  world.Return();
+  world.RestoreInPlace();
   EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
 }
 
@@ -88,10 +88,10 @@ const std::vector<Story>& Stories() {
          Operate(w, 20);
          w.cluster.spec.replicas = 3;
        }},
-      {"two of three on one node", Crowd},
+      {"two of three on one node", ColocateTwoMembers},
       {"two of three on one node, and then a new configuration",
        [](World& w) {
-         Crowd(w);
+         ColocateTwoMembers(w);
          w.Pass(minutes(20));
          Operate(w, 3);
          w.cluster.spec.config.snapshot_count = 500;
@@ -114,7 +114,7 @@ const std::vector<Story>& Stories() {
        [](World& w) {
          w.LoseVolume(w.names[1]);
          w.LoseVolume(w.names[0]);
-         w.AgreeToRecovery();
+         w.ApproveRecovery();
        }},
       {"three of five volumes lost, and the spec allows to go on",
        [](World& w) {
@@ -125,7 +125,7 @@ const std::vector<Story>& Stories() {
       {"two of three machines gone, and a person agrees to go on",
        [](World& w) {
          EXPECT_TRUE(w.LoseMachines());
-         w.AgreeToRecovery();
+         w.ApproveRecovery();
        }},
       {"a recovery that is taken back", [](World& w) { TakeRecoveryBack(w); }},
       {"a recovery that is taken back, and then preferred",
@@ -152,39 +152,39 @@ const std::vector<Story>& Stories() {
          DrainOne(w);
        },
        1},
-      {"a return to a backup", [](World& w) { w.Return(); }},
-      {"a return to a backup of a single member", [](World& w) { w.Return(); }, 1},
+      {"a return to a backup", [](World& w) { w.RestoreInPlace(); }},
+      {"a return to a backup of a single member", [](World& w) { w.RestoreInPlace(); }, 1},
       {"a return to a backup after the quorum was lost",
        [](World& w) {
          w.LoseVolume(w.names[1]);
          w.LoseVolume(w.names[0]);
-         w.Return();
+         w.RestoreInPlace();
        }},
       {"a return that is taken back",
        [](World& w) {
          Return(w);
-         EXPECT_TRUE(w.TakeBack());
+         EXPECT_TRUE(w.UndoRestore());
        }},
       {"a return that is taken back, because the backup is damaged",
        [](World& w) {
          w.backup_damaged = true;
-         w.Return();
+         w.RestoreInPlace();
          Operate(w, 30);
          EXPECT_EQ(w.HealthyVoters(), 0);
-         EXPECT_TRUE(w.TakeBack());
+         EXPECT_TRUE(w.UndoRestore());
        }},
       {"a return to another backup, because the first one is damaged",
        [](World& w) {
          w.backup_damaged = true;
-         w.Return();
+         w.RestoreInPlace();
          Operate(w, 30);
          w.backup_damaged = false;
-         w.Return();
+         w.RestoreInPlace();
        }},
       {"a second return to the same backup",
        [](World& w) {
          Return(w);
-         w.Return();
+         w.RestoreInPlace();
        }},
   };
   return stories;
@@ -222,8 +222,8 @@ bool RunWithMishap(World& world, int at, Mishap mishap, int later) {
                        (mishap == Mishap::kDoneLate && i == at + later);
     if (again && stale) world.Do(*stale, false);
     if (!plan.next && world.IsConverged() && i > at + later) return true;
-    world.Breathe(static_cast<std::uint64_t>(i) * 7919);
-    world.Breathe(static_cast<std::uint64_t>(i) * 104729);
+    world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
+    world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
     world.Pass(PauseAfter(plan, world));
   }
   return false;
@@ -253,7 +253,7 @@ TEST(ExploreTest, AStepLostDoubledOrLateNeverHarmsAndTheStoryStillEndsWell) {
 void Happen(World& world, std::mt19937_64& random, int& faults) {
   const auto pick = [&](std::uint64_t n) { return random() % n; };
   if (pick(12) != 0 || faults == 0 || world.names.empty()) {
-    world.Breathe(random());
+    world.StepEnvironment(random());
     return;
   }
   --faults;
@@ -327,10 +327,10 @@ void Happen(World& world, std::mt19937_64& random, int& faults) {
 void MaybeReturn(World& world, std::mt19937_64& random) {
   switch (random() % 40) {
     case 0:
-      world.Return();
+      world.RestoreInPlace();
       break;
     case 1:
-      static_cast<void>(world.TakeBack());
+      static_cast<void>(world.UndoRestore());
       break;
     case 2:
       world.Withdraw();

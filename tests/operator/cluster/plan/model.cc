@@ -19,8 +19,8 @@ constexpr std::int64_t kEpoch = 1'700'000'000;
 constexpr std::uint32_t kPreferredEdit =
     0x10000;  // key of a change (SymbolTable::Edited), and its age
 
-bool IsEmpty(const MemberState& spot) {
-  return spot.pod.created == 0 && spot.record.created == 0 && spot.volume.uid == 0;
+bool IsEmpty(const MemberState& member) {
+  return member.pod.created == 0 && member.record.created == 0 && member.volume.uid == 0;
 }
 
 }  // namespace
@@ -56,8 +56,8 @@ void Model::Edit(std::uint32_t key, const std::function<void(api::EtcdCluster&)>
 // ---- members
 
 const MemberState* Model::Find(Name name) const {
-  for (const MemberState& spot : state) {
-    if (spot.name == name) return &spot;
+  for (const MemberState& member : state) {
+    if (member.name == name) return &member;
   }
   return nullptr;
 }
@@ -70,7 +70,7 @@ MemberState& Model::Insert(Name name) {
   if (MemberState* known = Find(name)) return *known;
   CHECK(state.member_count < kMaxMembers);
   MemberState* at = std::ranges::find_if(
-      state, [&](const MemberState& spot) { return symbols_.IsBefore(name, spot.name); });
+      state, [&](const MemberState& member) { return symbols_.IsBefore(name, member.name); });
   std::move_backward(at, state.end(), state.end() + 1);
   ++state.member_count;
   *at = MemberState{};
@@ -81,35 +81,36 @@ MemberState& Model::Insert(Name name) {
 // The members of a replaced cluster are kept while its data exists, because an undo can bring it
 // back. So are the members that a recovery left behind.
 void Model::Tidy() {
-  const bool may_return = std::ranges::any_of(state, [](const MemberState& spot) {
-    return spot.volume.uid != 0 && spot.volume.era == kLeftBehind;
+  const bool may_return = std::ranges::any_of(state, [](const MemberState& member) {
+    return member.volume.uid != 0 && member.volume.era == kLeftBehind;
   });
-  for (MemberState& spot : state) {
-    if (!may_return) spot.then = 0;
+  for (MemberState& member : state) {
+    if (!may_return) member.then = 0;
   }
   const auto serves_again = [&](Formation formation) {
-    return formation == state.formed || std::ranges::any_of(state, [&](const MemberState& spot) {
-             return spot.volume.data == formation;
+    return formation == state.formed || std::ranges::any_of(state, [&](const MemberState& member) {
+             return member.volume.data == formation;
            });
   };
-  const auto is_over = [&](const MemberState& spot) {
-    return IsEmpty(spot) && spot.then == 0 && (spot.member == 0 || !serves_again(spot.member));
+  const auto is_over = [&](const MemberState& member) {
+    return IsEmpty(member) && member.then == 0 &&
+           (member.member_of == 0 || !serves_again(member.member_of));
   };
   for (std::size_t i = state.member_count; i > 0; --i) {
-    MemberState* spot = state.spots.data() + i - 1;
-    if (!is_over(*spot)) continue;
-    std::move(spot + 1, state.end(), spot);
+    MemberState* member = state.members.data() + i - 1;
+    if (!is_over(*member)) continue;
+    std::move(member + 1, state.end(), member);
     --state.member_count;
   }
 }
 
-std::uint16_t Model::FreshUid(const MemberState& spot, std::uint16_t taken) {
+std::uint16_t Model::FreshUid(const MemberState& member, std::uint16_t taken) {
   if (!canonical) return ++serial_;
   const LateStep& late = symbols_.StepOf(state.late);
-  const bool is_meant = (late.names >> spot.name & 1U) != 0;
+  const bool is_meant = (late.names >> member.name & 1U) != 0;
   std::uint16_t uid = 1;
   const auto is_on_record = [&] {
-    return variant().desired.former.Has(UidText('v', spot.name, uid));
+    return variant().desired.former.Has(UidText('v', member.name, uid));
   };
   while (uid == taken || (is_meant && uid == late.uid) || is_on_record()) ++uid;
   return uid;
@@ -125,23 +126,23 @@ bool Model::IsSilent(const PodState& pod) const {
   return pod.silent || (pod.node != 0 && state.nodes[pod.node - 1U].silent_since != 0);
 }
 
-bool Model::IsUp(const MemberState& spot) const {
-  return spot.pod.running && !IsSilent(spot.pod);
+bool Model::IsUp(const MemberState& member) const {
+  return member.pod.running && !IsSilent(member.pod);
 }
 
 int Model::Voters() const {
   return static_cast<int>(std::ranges::count_if(
-      state, [&](const MemberState& spot) { return IsMember(spot) && !spot.learner; }));
+      state, [&](const MemberState& member) { return IsMember(member) && !member.learner; }));
 }
 
 int Model::Members() const {
   return static_cast<int>(
-      std::ranges::count_if(state, [&](const MemberState& spot) { return IsMember(spot); }));
+      std::ranges::count_if(state, [&](const MemberState& member) { return IsMember(member); }));
 }
 
 int Model::HealthyVoters() const {
-  return static_cast<int>(std::ranges::count_if(state, [&](const MemberState& spot) {
-    return IsMember(spot) && !spot.learner && IsUp(spot);
+  return static_cast<int>(std::ranges::count_if(state, [&](const MemberState& member) {
+    return IsMember(member) && !member.learner && IsUp(member);
   }));
 }
 
@@ -150,12 +151,12 @@ bool Model::HasQuorum() const {
   return voters > 0 && HealthyVoters() >= View::Quorum(voters);
 }
 
-bool Model::HasAsManyAsAskedFor() const {
+bool Model::HasDesiredSize() const {
   return HealthyVoters() == spec().replicas && Members() == spec().replicas;
 }
 
-bool Model::GivesWay() const {
-  return variant().returns || IsPast(state.formed);
+bool Model::IsBeingReplaced() const {
+  return variant().restore_pending || IsPast(state.formed);
 }
 
 bool Model::IsPast(Formation formation) const {
@@ -165,12 +166,12 @@ bool Model::IsPast(Formation formation) const {
 Formation Model::Recorded() const {
   const Formation latched = variant().recorded;
   if (latched != 0 && !IsPast(latched)) return latched;
-  return IsPast(state.told) ? Formation{0} : state.told;
+  return IsPast(state.status_id) ? Formation{0} : state.status_id;
 }
 
 bool Model::IsDoomed(Name name) const {
-  const MemberState* spot = Find(name);
-  return spot != nullptr && spot->volume.terminating;
+  const MemberState* member = Find(name);
+  return member != nullptr && member->volume.terminating;
 }
 
 const MemberState* Model::Leader() const {
@@ -182,58 +183,57 @@ const MemberState* Model::Leader() const {
 
 Addresses Model::ListedAddresses() const {
   Addresses addresses;
-  for (const MemberState& spot : state) {
-    if (!IsMember(spot)) continue;
-    addresses.names |= std::uint64_t{1} << spot.name;
-    if (spot.encrypted) addresses.encrypted |= std::uint64_t{1} << spot.name;
+  for (const MemberState& member : state) {
+    if (!IsMember(member)) continue;
+    addresses.names |= std::uint64_t{1} << member.name;
+    if (member.encrypted) addresses.encrypted |= std::uint64_t{1} << member.name;
   }
   return addresses;
 }
 
-void Model::Unlist(MemberState& spot) {
-  spot.member = 0;
-  spot.learner = false;
-  spot.started = false;
-  spot.encrypted = false;
+void Model::Unlist(MemberState& member) {
+  member.member_of = 0;
+  member.learner = false;
+  member.started = false;
+  member.encrypted = false;
 }
 
-bool Model::Answers(const MemberState& spot) const {
-  return IsUp(spot) && symbols_.Accepts(spot.pod.revision, variant().speaks_tls);
+bool Model::Answers(const MemberState& member) const {
+  return IsUp(member) && symbols_.Accepts(member.pod.revision, variant().speaks_tls);
 }
 
 bool Model::IsListKnown() const {
-  return HasQuorum() && std::ranges::any_of(state, [&](const MemberState& spot) {
-           return IsMember(spot) && !spot.learner && Answers(spot);
+  return HasQuorum() && std::ranges::any_of(state, [&](const MemberState& member) {
+           return IsMember(member) && !member.learner && Answers(member);
          });
 }
 
 bool Model::IsSwitched() const {
   const Variant& present = variant();
-  return present.is_switched && std::ranges::all_of(state, [&](const MemberState& spot) {
-           if (!IsMember(spot)) return true;
+  return present.is_switched && std::ranges::all_of(state, [&](const MemberState& member) {
+           if (!IsMember(member)) return true;
            const auto accepts_as_asked = [&](bool tls) {
-             return symbols_.Accepts(spot.pod.revision, tls) ==
+             return symbols_.Accepts(member.pod.revision, tls) ==
                     symbols_.Accepts(present.revision, tls);
            };
-           return spot.encrypted == present.speaks_tls && accepts_as_asked(false) &&
+           return member.encrypted == present.speaks_tls && accepts_as_asked(false) &&
                   accepts_as_asked(true);
          });
 }
 
 // The pod that bootstraps a cluster serves no clients yet, and is recreated.
-void Model::JudgeEncryption() {
+void Model::CheckEncryption() {
   if (variant().recorded == 0) return;
   const bool alone = Members() == 1;
-  for (const MemberState& spot : state) {
-    if (!IsMember(spot) || !IsUp(spot)) continue;
-    if (spot.pod.start != static_cast<std::uint8_t>(plan::Start::kExisting)) continue;
-    if (!alone && !symbols_.Accepts(spot.pod.revision, spot.encrypted)) {
-      Violate("a member refuses the others, who speak as its address in the member list says",
-              spot.name);
+  for (const MemberState& member : state) {
+    if (!IsMember(member) || !IsUp(member)) continue;
+    if (member.pod.start != static_cast<std::uint8_t>(plan::Start::kExisting)) continue;
+    if (!alone && !symbols_.Accepts(member.pod.revision, member.encrypted)) {
+      Violate("a member rejects peers that use the protocol of its peer URL", member.name);
     }
-    if (!Answers(spot)) {
-      Violate("a member refuses the operator and new clients, who speak as they are told",
-              spot.name);
+    if (!Answers(member)) {
+      Violate("a member rejects the operator and new clients, which use the advertised protocol",
+              member.name);
     }
   }
 }
@@ -241,7 +241,7 @@ void Model::JudgeEncryption() {
 // ---- Kubernetes
 
 // The scheduler prefers the node with the fewest members, as their anti-affinity asks.
-bool Model::Place(MemberState& spot) {
+bool Model::Place(MemberState& member) {
   std::array<int, kNodes> members{};
   int placed = 0;
   for (const MemberState& other : state) {
@@ -249,31 +249,31 @@ bool Model::Place(MemberState& spot) {
     ++placed;
     ++members[other.pod.node - 1U];
   }
-  if (placed >= state.room || spot.volume.terminating || spot.volume.away) return false;
+  if (placed >= state.room || member.volume.terminating || member.volume.away) return false;
   std::size_t best = kNodes;
   for (std::size_t node = 0; node < kNodes; ++node) {
     if (state.nodes[node].cordoned || state.nodes[node].silent_since != 0) continue;
     if (best == kNodes || members[node] < members[best]) best = node;
   }
   if (best == kNodes) return false;
-  spot.pod.node = static_cast<std::uint8_t>(best + 1);
-  spot.volume.bound = true;
+  member.pod.node = static_cast<std::uint8_t>(best + 1);
+  member.volume.bound = true;
   return true;
 }
 
 // Evicts a pod from a drained node if the PodDisruptionBudget allows it. A pod whose PVC is being
 // deleted is skipped, because the budget may not reflect that yet.
 bool Model::EvictOne() {
-  const auto serves = [&](const MemberState& spot) {
-    return spot.pod.role == kVoter && IsUp(spot) && spot.pod.ready_since != 0;
+  const auto serves = [&](const MemberState& member) {
+    return member.pod.role == kVoter && IsUp(member) && member.pod.ready_since != 0;
   };
   const auto ready = std::ranges::count_if(state, serves);
-  for (MemberState& spot : state) {
-    if (spot.pod.created == 0 || spot.pod.node == 0 || spot.volume.terminating) continue;
-    if (!state.nodes[spot.pod.node - 1U].drained) continue;
-    const bool guarded = spot.pod.role == kVoter && state.budget > 0;
-    if (guarded && ready - (serves(spot) ? 1 : 0) < state.budget) continue;
-    End(spot);
+  for (MemberState& member : state) {
+    if (member.pod.created == 0 || member.pod.node == 0 || member.volume.terminating) continue;
+    if (!state.nodes[member.pod.node - 1U].drained) continue;
+    const bool guarded = member.pod.role == kVoter && state.budget > 0;
+    if (guarded && ready - (serves(member) ? 1 : 0) < state.budget) continue;
+    End(member);
     Tidy();
     return true;
   }
@@ -282,8 +282,8 @@ bool Model::EvictOne() {
 
 bool Model::GrowVolumes() {
   bool changed = false;
-  for (MemberState& spot : state) {
-    VolumeState& volume = spot.volume;
+  for (MemberState& member : state) {
+    VolumeState& volume = member.volume;
     if (volume.asked == volume.present || volume.resize_pending_since != 0) continue;
     if (state.grows_offline) {
       volume.resize_pending_since = state.now;
@@ -295,27 +295,27 @@ bool Model::GrowVolumes() {
   return changed;
 }
 
-bool Model::IsMovable(const MemberState& spot) const {
-  const PodState& pod = spot.pod;
+bool Model::IsMovable(const MemberState& member) const {
+  const PodState& pod = member.pod;
   if (pod.created == 0) return false;
   if (pod.node != 0 && state.nodes[pod.node - 1U].silent_since != 0) return false;
   return pod.terminating || pod.node == 0 || (pod.running && pod.ready_since == 0) ||
-         (!pod.running && spot.volume.uid != 0);
+         (!pod.running && member.volume.uid != 0);
 }
 
-bool Model::MovePod(MemberState& spot) {
-  if (!IsMovable(spot)) return false;
-  if (spot.pod.terminating) {
-    End(spot);
+bool Model::MovePod(MemberState& member) {
+  if (!IsMovable(member)) return false;
+  if (member.pod.terminating) {
+    End(member);
     Tidy();
     return true;
   }
-  if (spot.volume.uid == 0) return false;
-  if (spot.pod.node == 0) return Place(spot);
-  if (spot.pod.running) {
-    spot.pod.ready_since = state.now;
+  if (member.volume.uid == 0) return false;
+  if (member.pod.node == 0) return Place(member);
+  if (member.pod.running) {
+    member.pod.ready_since = state.now;
   } else {
-    Start(spot);
+    Start(member);
   }
   return true;
 }
@@ -331,7 +331,7 @@ bool Model::Move(std::size_t which) {
     case kTaskMove:
       return RunTask();
     default:
-      return MovePod(state.spots[which - kPodMoves]);
+      return MovePod(state.members[which - kPodMoves]);
   }
 }
 
@@ -340,16 +340,16 @@ std::string Model::DescribeMove(std::size_t which) const {
   if (which == kGrowMove) return "volumes grow";
   if (which == kReplicateMove) return "members replicate";
   if (which == kTaskMove) return "the task takes its next step";
-  return "the pod of " + symbols_.TextOf(state.spots[which - kPodMoves].name) + " goes on";
+  return "the pod of " + symbols_.TextOf(state.members[which - kPodMoves].name) + " advances";
 }
 
-void Model::Breathe(std::uint64_t choice) {
+void Model::StepEnvironment(std::uint64_t choice) {
   EvictOne();
   GrowVolumes();
   std::array<Name, kMaxMembers> movable{};
   std::size_t count = 0;
-  for (const MemberState& spot : state) {
-    if (IsMovable(spot)) movable[count++] = spot.name;
+  for (const MemberState& member : state) {
+    if (IsMovable(member)) movable[count++] = member.name;
   }
   const auto pick = static_cast<std::size_t>(choice % (count + 1));
   if (pick == count) {
@@ -360,7 +360,7 @@ void Model::Breathe(std::uint64_t choice) {
 }
 
 void Model::Settle() {
-  for (std::uint64_t i = 0; i < 40; ++i) Breathe(i);
+  for (std::uint64_t i = 0; i < 40; ++i) StepEnvironment(i);
   Replicate();
 }
 
@@ -377,18 +377,18 @@ void Model::PassTime(std::chrono::seconds time) {
     age(*model_time);
   }
   for (NodeState& node : state.nodes) age(node.silent_since);
-  for (MemberState& spot : state) {
-    age(spot.pod.created);
-    age(spot.pod.ready_since);
-    age(spot.record.created);
-    age(spot.record.left);
-    age(spot.record.unhealthy_since);
-    age(spot.volume.resize_pending_since);
+  for (MemberState& member : state) {
+    age(member.pod.created);
+    age(member.pod.ready_since);
+    age(member.record.created);
+    age(member.record.left);
+    age(member.record.unhealthy_since);
+    age(member.volume.resize_pending_since);
   }
-  if (state.former_client != 0) {
-    ModelTime seen = state.now - (state.former_client - 1U);
+  if (state.old_protocol_client != 0) {
+    ModelTime seen = state.now - (state.old_protocol_client - 1U);
     age(seen);
-    state.former_client = static_cast<std::uint16_t>(state.now - seen + 1);
+    state.old_protocol_client = static_cast<std::uint16_t>(state.now - seen + 1);
   }
   ModelTime preferred = variant().preferred_since;
   age(preferred);
@@ -400,29 +400,29 @@ void Model::PassTime(std::chrono::seconds time) {
 }
 
 // PVC protection ends with the last scheduled pod that uses the PVC.
-void Model::End(MemberState& spot) {
-  spot.pod = {};
-  if (spot.volume.terminating) spot.volume = {};
+void Model::End(MemberState& member) {
+  member.pod = {};
+  if (member.volume.terminating) member.volume = {};
 }
 
 std::string Model::Describe() const {
   std::string text = "cluster " + std::to_string(state.formed) + ", " +
                      std::string(api::Word(variant().phase)) + "\n";
-  for (const MemberState& spot : state) {
-    text += "  " + symbols_.TextOf(spot.name) + ":";
-    if (IsMember(spot)) text += spot.learner ? " learner" : " voter";
-    if (IsMember(spot)) text += IsUp(spot) ? " up" : " down";
-    if (IsMember(spot)) text += spot.encrypted ? " at https" : " at http";
-    if (spot.record.created != 0) text += spot.record.left != 0 ? " leaving" : " recorded";
-    if (spot.pod.created != 0) text += " pod on n" + std::to_string(spot.pod.node);
-    if (spot.pod.terminating) text += " (stopping)";
-    if (spot.pod.exit != 0) text += " exit " + std::to_string(spot.pod.exit);
-    if (spot.volume.uid != 0) text += " volume";
-    if (spot.volume.data != 0) text += " of cluster " + std::to_string(spot.volume.data);
-    if (spot.volume.retained) text += " kept";
-    if (spot.volume.era != kPresent) text += " left behind";
-    if (spot.volume.away) text += " on a machine that is gone";
-    if (spot.volume.terminating) text += " claim-being-deleted";
+  for (const MemberState& member : state) {
+    text += "  " + symbols_.TextOf(member.name) + ":";
+    if (IsMember(member)) text += member.learner ? " learner" : " voter";
+    if (IsMember(member)) text += IsUp(member) ? " up" : " down";
+    if (IsMember(member)) text += member.encrypted ? " at https" : " at http";
+    if (member.record.created != 0) text += member.record.left != 0 ? " leaving" : " recorded";
+    if (member.pod.created != 0) text += " pod on n" + std::to_string(member.pod.node);
+    if (member.pod.terminating) text += " (stopping)";
+    if (member.pod.exit != 0) text += " exit " + std::to_string(member.pod.exit);
+    if (member.volume.uid != 0) text += " volume";
+    if (member.volume.data != 0) text += " of cluster " + std::to_string(member.volume.data);
+    if (member.volume.retained) text += " kept";
+    if (member.volume.era != kPresent) text += " left behind";
+    if (member.volume.away) text += " on a machine that is gone";
+    if (member.volume.terminating) text += " claim-being-deleted";
     text += "\n";
   }
   return text;

@@ -35,7 +35,7 @@ class Model {
   bool canonical = false;
   std::vector<std::string> violations;
 
-  static Time TimeOf(ModelTime moment);
+  static Time TimeOf(ModelTime model_time);
   static ModelTime ModelTimeOf(Time time);
 
   const Variant& variant() const { return symbols_.VariantOf(state.variant); }
@@ -46,9 +46,9 @@ class Model {
   // ---- the operator's side
   // Everything that can be observed; borrowed until the next call. It also writes the members'
   // statuses, as the operator does.
-  Observed& Look();
+  Observed& Observe();
   const Observed& seen() const { return seen_; }
-  // Carries out a step; false when a guard refused it. `fresh`: it was planned on this very state.
+  // Executes a step. Returns false if a guard refused it. `fresh`: it was planned on this state.
   bool Do(const Step& step, bool fresh);
   bool Refuses(const Step& step) const;
 
@@ -57,8 +57,8 @@ class Model {
   bool Move(std::size_t which);
   std::string DescribeMove(std::size_t which) const;
   // Evictions, growth, and then one pod or the replication, as `choice` picks.
-  void Breathe(std::uint64_t choice);
-  // Everything that can happen without the operator has happened.
+  void StepEnvironment(std::uint64_t choice);
+  // Runs the environment until nothing more can happen without the operator.
   void Settle();
   // Ages everything by `time` while the clock stands still. To limit the states, ages are rounded
   // down to three values: none, 7 minutes and 3 hours. These lie between the timeouts that the
@@ -75,15 +75,15 @@ class Model {
   bool RemoveByHand(Name name);
   bool LoseRecord(Name name);
   void WipeStatus();
-  void AgreeToRecovery();
-  // The machines of a majority are gone with their volumes, and come back; false: not now.
+  void ApproveRecovery();
+  // The machines of a majority are gone with their volumes, and come back. False: not possible now.
   bool LoseMachines();
   bool BringMachinesBack();
-  // Approves an undo of the recovery. Returns false if there are no former members.
+  // Approves an undo of the recovery. Returns false if there are no old members.
   bool UndoRecovery();
   // An approved restore of a backup, or an undo of the last restore.
   void Order(std::optional<api::RestoreSpec> source);
-  bool TakeBack();
+  bool UndoRestore();
   bool RemoveNode(std::size_t node);  // kubectl delete node, and its machine is off
 
   // Objects are deleted and created again, with new UIDs and without status. Annotations and data
@@ -106,24 +106,24 @@ class Model {
   bool OpenGate();
 
   // Checks that no member or client is cut off while TLS is switched on or off.
-  void JudgeEncryption();
+  void CheckEncryption();
 
   // ---- queries
   const MemberState* Find(Name name) const;
   MemberState* Find(Name name);
   const std::string& TextOf(Name name) const { return symbols_.TextOf(name); }
-  bool IsMember(const MemberState& spot) const {
-    return spot.member != 0 && spot.member == state.formed;
+  bool IsMember(const MemberState& member) const {
+    return member.member_of != 0 && member.member_of == state.formed;
   }
-  bool IsUp(const MemberState& spot) const;
+  bool IsUp(const MemberState& member) const;
   int Voters() const;
   int Members() const;
   int HealthyVoters() const;
   bool HasQuorum() const;
-  bool HasAsManyAsAskedFor() const;
+  bool HasDesiredSize() const;
   // Whether every peer URL and pod uses and accepts the protocol that spec.tls requests.
   bool IsSwitched() const;
-  bool GivesWay() const;
+  bool IsBeingReplaced() const;
   // Whether another cluster has replaced this one.
   bool IsPast(Formation formation) const;
   bool IsDoomed(Name name) const;
@@ -137,11 +137,11 @@ class Model {
   static constexpr std::size_t kPodMoves = 4;
 
   // facts
-  void KeepStatus(MemberState& spot, bool list_known);
-  void FillSlot(const MemberState& spot, Slot& slot) const;
-  void FillPod(const MemberState& spot, PodFacts& facts) const;
-  void FillVolume(const MemberState& spot, VolumeFacts& facts) const;
-  void FillServer(const MemberState& spot, ServerFacts& facts) const;
+  void KeepStatus(MemberState& member, bool list_known);
+  void FillSlot(const MemberState& member, Slot& slot) const;
+  void FillPod(const MemberState& member, PodFacts& facts) const;
+  void FillVolume(const MemberState& member, VolumeFacts& facts) const;
+  void FillServer(const MemberState& member, ServerFacts& facts) const;
   void FillMembers(bool list_known);
   void FillRest();
   Name FreshName() const;
@@ -150,38 +150,38 @@ class Model {
   // members
   MemberState& Insert(Name name);
   void Tidy();  // removes empty entries
-  std::uint16_t FreshUid(const MemberState& spot, std::uint16_t taken);
+  std::uint16_t FreshUid(const MemberState& member, std::uint16_t taken);
   void Violate(const char* what, Name who);
-  void Unlist(MemberState& spot);  // it is no member any more
+  void Unlist(MemberState& member);  // removes it from the member list
 
   // the environment
   bool IsSilent(const PodState& pod) const;
-  bool MovePod(MemberState& spot);
-  bool IsMovable(const MemberState& spot) const;
-  bool Place(MemberState& spot);
+  bool MovePod(MemberState& member);
+  bool IsMovable(const MemberState& member) const;
+  bool Place(MemberState& member);
   bool EvictOne();
   bool GrowVolumes();
   bool Replicate();
   const MemberState* Leader() const;
   Addresses ListedAddresses() const;
   // Whether the operator reaches it with the protocol that is recorded on the cluster.
-  bool Answers(const MemberState& spot) const;
+  bool Answers(const MemberState& member) const;
   bool IsListKnown() const;  // to the operator
-  void Start(MemberState& spot);
-  void StartAlone(MemberState& spot);
-  void Form(MemberState& spot);
+  void Start(MemberState& member);
+  void StartAlone(MemberState& member);
+  void Form(MemberState& member);
   void SwitchTo(Formation formation);
   void LeaveBehind(const MemberState& alone);
-  bool ChangePlaces(const MemberState& starting);
-  void End(MemberState& spot);  // the pod object is gone
-  void CountLoss(const MemberState& spot);
-  void JudgeStop(const MemberState& spot);
-  void JudgeInitialCluster(const MemberState& spot, Word initial_cluster);
+  bool SwapMemberSets(const MemberState& starting);
+  void End(MemberState& member);  // the pod object is gone
+  void CountLoss(const MemberState& member);
+  void CheckStop(const MemberState& member);
+  void CheckInitialCluster(const MemberState& member, Word initial_cluster);
   bool RunTask();
   // `approval`: the bit of GateState::approved that it needs; 0: none.
-  void JudgeDisruption(const MemberState& spot, std::uint8_t approval);
-  void JudgeUpdate(const MemberState& spot);
-  void JudgePodSpec(MemberState& spot, Word revision, bool forms);
+  void CheckDisruption(const MemberState& member, std::uint8_t approval);
+  void CheckUpdate(const MemberState& member);
+  void CheckPodSpec(MemberState& member, Word revision, bool forms);
   MemberState* WithClaim(const std::string& uid);
 
   template <typename T>
@@ -198,7 +198,7 @@ bool IsUpdate(const Step& step);
 // The IDs as servers and records report them.
 ClusterId IdOf(Formation formation);
 MemberId IdOf(Formation formation, Name name);
-// The cluster of such an id.
+// The cluster that such an ID belongs to.
 Formation FormationOf(ClusterId id);
 Formation FormationOf(MemberId id);
 

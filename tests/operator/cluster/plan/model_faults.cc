@@ -10,64 +10,64 @@ namespace quorate::op::plan {
 namespace {
 
 // Keys of changes (SymbolTable::Edited).
-constexpr std::uint32_t kConsentEdit = 0x2001;
+constexpr std::uint32_t kRecoveryApprovalEdit = 0x2001;
 constexpr std::uint32_t kUndoEdit = 0x2002;
 constexpr std::uint32_t kRecreateEdit = 0x2003;
 
 }  // namespace
 
-void Model::CountLoss(const MemberState& spot) {
-  if (spot.volume.data == 0 || !IsMember(spot) || spot.learner) return;
-  if (spot.volume.era != kPresent) return;
+void Model::CountLoss(const MemberState& member) {
+  if (member.volume.data == 0 || !IsMember(member) || member.learner) return;
+  if (member.volume.era != kPresent) return;
   if (++state.lost > (Voters() - 1) / 2) state.majority_lost = true;
 }
 
 bool Model::DeletePod(Name name) {
-  MemberState* spot = Find(name);
-  if (spot == nullptr || spot->pod.created == 0) return false;
-  if (spot->pod.node != 0 && state.nodes[spot->pod.node - 1U].silent_since != 0) {
-    spot->pod.terminating = true;  // until its node answers or is deleted
+  MemberState* member = Find(name);
+  if (member == nullptr || member->pod.created == 0) return false;
+  if (member->pod.node != 0 && state.nodes[member->pod.node - 1U].silent_since != 0) {
+    member->pod.terminating = true;  // until its node answers or is deleted
     return true;
   }
-  if (spot->volume.terminating) CountLoss(*spot);
-  End(*spot);
+  if (member->volume.terminating) CountLoss(*member);
+  End(*member);
   Tidy();
   return true;
 }
 
 bool Model::LoseVolume(Name name) {
-  MemberState* spot = Find(name);
-  if (spot == nullptr || spot->volume.uid == 0) return false;
-  CountLoss(*spot);
-  spot->volume = {};
-  spot->pod = {};
+  MemberState* member = Find(name);
+  if (member == nullptr || member->volume.uid == 0) return false;
+  CountLoss(*member);
+  member->volume = {};
+  member->pod = {};
   Tidy();
   return true;
 }
 
 bool Model::DeleteClaim(Name name) {
-  MemberState* spot = Find(name);
-  if (spot == nullptr || spot->volume.uid == 0 || spot->pod.created == 0) return false;
-  if (spot->pod.node == 0 || spot->pod.terminating) return false;
+  MemberState* member = Find(name);
+  if (member == nullptr || member->volume.uid == 0 || member->pod.created == 0) return false;
+  if (member->pod.node == 0 || member->pod.terminating) return false;
   // In a member's first seconds, before its volume is annotated, nothing protects its data.
-  if (spot->volume.data != 0 && spot->volume.owner == 0) return false;
-  spot->volume.terminating = true;
+  if (member->volume.data != 0 && member->volume.owner == 0) return false;
+  member->volume.terminating = true;
   return true;
 }
 
 bool Model::CorruptData(Name name) {
-  MemberState* spot = Find(name);
-  if (spot == nullptr || spot->volume.data == 0) return false;
-  spot->volume.corrupt = true;
-  spot->pod.running = false;
-  spot->pod.ready_since = 0;
+  MemberState* member = Find(name);
+  if (member == nullptr || member->volume.data == 0) return false;
+  member->volume.corrupt = true;
+  member->pod.running = false;
+  member->pod.ready_since = 0;
   return true;
 }
 
 bool Model::Silence(Name name) {
-  MemberState* spot = Find(name);
-  if (spot == nullptr || spot->pod.created == 0) return false;
-  spot->pod.silent = true;
+  MemberState* member = Find(name);
+  if (member == nullptr || member->pod.created == 0) return false;
+  member->pod.silent = true;
   return true;
 }
 
@@ -79,20 +79,20 @@ void Model::FillStore(bool with_keys) {
 }
 
 bool Model::RemoveByHand(Name name) {
-  MemberState* spot = Find(name);
-  if (spot == nullptr || !IsMember(*spot) || !HasQuorum() || Members() < 3) return false;
-  if (HealthyVoters() - (IsUp(*spot) ? 1 : 0) < 2) return false;
-  Unlist(*spot);
-  spot->pod.running = false;
+  MemberState* member = Find(name);
+  if (member == nullptr || !IsMember(*member) || !HasQuorum() || Members() < 3) return false;
+  if (HealthyVoters() - (IsUp(*member) ? 1 : 0) < 2) return false;
+  Unlist(*member);
+  member->pod.running = false;
   Tidy();
   return true;
 }
 
 bool Model::LoseRecord(Name name) {
-  MemberState* spot = Find(name);
+  MemberState* member = Find(name);
   // Without an EtcdMember and a volume it counts as foreign, and is left alone.
-  if (spot == nullptr || spot->volume.uid == 0 || spot->record.created == 0) return false;
-  spot->record = {};
+  if (member == nullptr || member->volume.uid == 0 || member->record.created == 0) return false;
+  member->record = {};
   return true;
 }
 
@@ -101,43 +101,44 @@ void Model::WipeStatus() {
   state.plan_member = 0;
   state.plan_since = state.full_since = state.compacted = state.disarmed = 0;
   state.full_revision = 0;
-  state.told = 0;
-  for (MemberState& spot : state) {
-    spot.record.unhealthy_since = 0;
-    spot.record.volume = 0;
-    spot.record.member = 0;
+  state.status_id = 0;
+  for (MemberState& member : state) {
+    member.record.unhealthy_since = 0;
+    member.record.volume = 0;
+    member.record.member = 0;
   }
 }
 
 bool Model::Recreate(const Recreation& what) {
   // In a member's first seconds, before its volume is annotated, nothing identifies its data.
-  const bool unsafe = std::ranges::any_of(state, [](const MemberState& spot) {
-    return spot.volume.terminating || (spot.volume.data != 0 && spot.volume.owner == 0);
+  const bool unsafe = std::ranges::any_of(state, [](const MemberState& member) {
+    return member.volume.terminating || (member.volume.data != 0 && member.volume.owner == 0);
   });
   if (unsafe || variant().recorded == 0) return false;
   if (what.cluster) {
-    state.operation = state.plan_member = state.told = 0;
+    state.operation = state.plan_member = state.status_id = 0;
     state.plan_since = 0;
     state.recreated = true;
     Edit(kRecreateEdit, [](api::EtcdCluster& cluster) { cluster.status = {}; });
   }
-  for (MemberState& spot : state) {
-    RecordState& record = spot.record;
+  for (MemberState& member : state) {
+    RecordState& record = member.record;
     if (what.slots && record.created != 0) {
       record.created = state.now;
       record.unhealthy_since = record.volume = record.member = 0;
     }
-    if (what.volumes && spot.volume.uid != 0) spot.volume.uid = FreshUid(spot, spot.volume.uid);
-    if (what.volumes && spot.pod.created != 0) {
-      PodState& pod = spot.pod;
-      pod.uid = FreshUid(spot, pod.uid);
+    if (what.volumes && member.volume.uid != 0)
+      member.volume.uid = FreshUid(member, member.volume.uid);
+    if (what.volumes && member.pod.created != 0) {
+      PodState& pod = member.pod;
+      pod.uid = FreshUid(member, pod.uid);
       pod.created = state.now;
       pod.ready_since = pod.node = pod.exit = pod.restarts = 0;
       pod.running = pod.terminating = pod.silent = false;
     }
     if (what.drops_owned) {
       record = {};
-      spot.pod = {};
+      member.pod = {};
     }
   }
   if (what.drops_owned) {
@@ -148,26 +149,26 @@ bool Model::Recreate(const Recreation& what) {
   return true;
 }
 
-void Model::AgreeToRecovery() {
-  Edit(kConsentEdit, [](api::EtcdCluster& cluster) {
+void Model::ApproveRecovery() {
+  Edit(kRecoveryApprovalEdit, [](api::EtcdCluster& cluster) {
     cluster.meta.annotations[std::string(api::kAnnotationRecover)] = cluster.meta.uid;
   });
 }
 
 bool Model::LoseMachines() {
   int left = Voters() / 2 + 1;
-  if (!HasAsManyAsAskedFor() || state.lost != 0 || Voters() < 3) return false;
-  for (MemberState& spot : state) {
-    if (!IsMember(spot) || left-- <= 0) continue;
-    spot.volume.away = true;
-    End(spot);
+  if (!HasDesiredSize() || state.lost != 0 || Voters() < 3) return false;
+  for (MemberState& member : state) {
+    if (!IsMember(member) || left-- <= 0) continue;
+    member.volume.away = true;
+    End(member);
   }
   return true;
 }
 
 bool Model::BringMachinesBack() {
   bool back = false;
-  for (MemberState& spot : state) back |= std::exchange(spot.volume.away, false);
+  for (MemberState& member : state) back |= std::exchange(member.volume.away, false);
   return back;
 }
 
@@ -182,7 +183,7 @@ bool Model::UndoRecovery() {
 
 void Model::Order(std::optional<api::RestoreSpec> source) {
   model::RestoreOrder order;
-  order.restore = UidOfRestore(++state.returns);
+  order.restore = UidOfRestore(++state.restores);
   order.name = "back";
   order.source = std::move(source);
   order.revision = HasQuorum() ? static_cast<std::int64_t>(state.revision) : 0;
@@ -191,12 +192,12 @@ void Model::Order(std::optional<api::RestoreSpec> source) {
   state.variant = symbols_.Put(cluster);
 }
 
-bool Model::TakeBack() {
+bool Model::UndoRestore() {
   const auto& past = variant().desired.incarnation.past;
   if (past.empty()) return false;
   const auto last = static_cast<Formation>(ParseHex(past.back()).value_or(0));
-  const bool possible = std::ranges::any_of(state, [&](const MemberState& spot) {
-    return spot.volume.kept_for != 0 && spot.volume.owner == last;
+  const bool possible = std::ranges::any_of(state, [&](const MemberState& member) {
+    return member.volume.kept_for != 0 && member.volume.owner == last;
   });
   if (possible) Order(std::nullopt);
   return possible;
@@ -204,8 +205,8 @@ bool Model::TakeBack() {
 
 bool Model::RemoveNode(std::size_t node) {
   if (state.nodes[node].silent_since == 0) return false;
-  for (MemberState& spot : state) {
-    if (spot.pod.created != 0 && spot.pod.node == node + 1) End(spot);
+  for (MemberState& member : state) {
+    if (member.pod.created != 0 && member.pod.node == node + 1) End(member);
   }
   state.nodes[node] = {};  // another machine takes its place
   Tidy();

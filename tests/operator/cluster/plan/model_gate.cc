@@ -36,18 +36,19 @@ bool Model::Approve() {
 bool Model::OpenGate() {
   const bool window = std::exchange(state.gate.window_closed, false);
   const bool fleet = std::exchange(state.gate.fleet_holds, false);
-  return (state.gate.judged && Approve()) || window || fleet;
+  return (state.gate.checked && Approve()) || window || fleet;
 }
 
 bool Model::HasTask() const {
-  return std::ranges::any_of(state, [](const MemberState& spot) { return spot.record.task != 0; });
+  return std::ranges::any_of(state,
+                             [](const MemberState& member) { return member.record.task != 0; });
 }
 
 bool Model::StartTask(std::uint8_t task, Name name) {
   if (HasTask()) return false;
-  for (MemberState& spot : state) {
-    const bool stays = IsMember(spot) && spot.record.created != 0 && spot.record.left == 0;
-    if (stays && (name == 0 || spot.name == name)) spot.record.task = task;
+  for (MemberState& member : state) {
+    const bool stays = IsMember(member) && member.record.created != 0 && member.record.left == 0;
+    if (stays && (name == 0 || member.name == name)) member.record.task = task;
   }
   return HasTask();
 }
@@ -56,35 +57,36 @@ bool Model::StartTask(std::uint8_t task, Name name) {
 bool Model::RunTask() {
   const auto& admissions = variant().cluster.status.update.tasks;
   if (admissions.empty() || !admissions.front().admitted) return false;
-  const bool ready = std::ranges::all_of(state, [&](const MemberState& spot) {
-    return !IsMember(spot) || (spot.pod.ready_since != 0 && spot.volume.owner != 0);
+  const bool ready = std::ranges::all_of(state, [&](const MemberState& member) {
+    return !IsMember(member) || (member.pod.ready_since != 0 && member.volume.owner != 0);
   });
   const bool idle = state.operation == static_cast<std::uint8_t>(api::Operation::kNone);
-  if (!ready || !idle || !HasAsManyAsAskedFor()) return false;
-  for (MemberState& spot : state) {
-    const std::uint8_t task = std::exchange(spot.record.task, std::uint8_t{0});
+  if (!ready || !idle || !HasDesiredSize()) return false;
+  for (MemberState& member : state) {
+    const std::uint8_t task = std::exchange(member.record.task, std::uint8_t{0});
     if (task == 0) continue;
-    JudgeDisruption(spot, 0);
-    if (task == kReplaceTask) spot.volume.terminating = true;
-    if (task == kRestartTask) End(spot);
+    CheckDisruption(member, 0);
+    if (task == kReplaceTask) member.volume.terminating = true;
+    if (task == kRestartTask) End(member);
     return true;
   }
   return false;
 }
 
-void Model::JudgeDisruption(const MemberState& spot, std::uint8_t approval) {
-  const bool healthy = IsMember(spot) && IsUp(spot) && spot.pod.ready_since != 0;
-  if (!state.gate.judged || !healthy) return;
-  if (state.gate.window_closed) Violate("a member was disrupted outside the windows", spot.name);
-  if (state.gate.fleet_holds) Violate("a member was disrupted out of the fleet's turn", spot.name);
+void Model::CheckDisruption(const MemberState& member, std::uint8_t approval) {
+  const bool healthy = IsMember(member) && IsUp(member) && member.pod.ready_since != 0;
+  if (!state.gate.checked || !healthy) return;
+  if (state.gate.window_closed) Violate("a member was disrupted outside the windows", member.name);
+  if (state.gate.fleet_holds)
+    Violate("a member was disrupted out of the fleet's turn", member.name);
   const bool manual = spec().update.policy != api::Automation::kAuto;
   if (manual && (state.gate.approved & approval) != approval) {
-    Violate("a member was disrupted without approval", spot.name);
+    Violate("a member was disrupted without approval", member.name);
   }
 }
 
-void Model::JudgeUpdate(const MemberState& spot) {
-  if (!state.gate.judged || !IsUp(spot) || spot.pod.ready_since == 0) return;
+void Model::CheckUpdate(const MemberState& member) {
+  if (!state.gate.checked || !IsUp(member) || member.pod.ready_since == 0) return;
   int updated = 0;
   bool watched = false;
   const auto canary = std::chrono::ceil<std::chrono::seconds>(spec().update.canary).count();
@@ -96,18 +98,18 @@ void Model::JudgeUpdate(const MemberState& spot) {
   }
   const bool reverted = variant().cluster.status.update.served == variant().desired.revision;
   if (reverted && updated == Voters() - 1) return;  // the only updated member is rolled back
-  JudgeDisruption(spot, kPodsApproved);
-  if (updated > 0 && !watched) Violate("a member was updated beside a new canary", spot.name);
+  CheckDisruption(member, kPodsApproved);
+  if (updated > 0 && !watched) Violate("a member was updated beside a new canary", member.name);
 }
 
 // A new member may have the spec of any other one.
-void Model::JudgePodSpec(MemberState& spot, Word revision, bool forms) {
-  if (!state.gate.judged) return;
-  const bool allowed = spot.admitted != 0
-                           ? spot.admitted == revision
+void Model::CheckPodSpec(MemberState& member, Word revision, bool forms) {
+  if (!state.gate.checked) return;
+  const bool allowed = member.admitted != 0
+                           ? member.admitted == revision
                            : std::ranges::count(state, revision, &MemberState::admitted) > 0;
-  if (!forms && !allowed) Violate("a pod got a spec that has not passed the gate", spot.name);
-  spot.admitted = revision;
+  if (!forms && !allowed) Violate("a pod got a spec that has not passed the gate", member.name);
+  member.admitted = revision;
 }
 
 }  // namespace quorate::op::plan

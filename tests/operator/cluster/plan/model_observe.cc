@@ -9,7 +9,7 @@ namespace quorate::op::plan {
 namespace {
 
 constexpr std::int64_t kQuotaBytes = std::int64_t{1} << 30;
-constexpr std::uint64_t kLogEntries = 1000;  // that a member with a lag of 0 has
+constexpr std::uint64_t kLogEntries = 1000;  // the log length of a member without lag
 
 std::optional<Time> TimeIf(ModelTime model_time) {
   return model_time == 0 ? std::nullopt : std::optional(Model::TimeOf(model_time));
@@ -26,15 +26,16 @@ std::string HexOf(Formation formation, Name name) {
 }  // namespace
 
 // What the status library keeps for the planner.
-void Model::KeepStatus(MemberState& spot, bool list_known) {
-  RecordState& record = spot.record;
+void Model::KeepStatus(MemberState& member, bool list_known) {
+  RecordState& record = member.record;
   if (record.created == 0) return;
-  const bool listed = IsMember(spot);
-  if (listed && list_known) record.member = spot.member;
-  if (spot.volume.uid != 0 && record.volume == 0 && spot.volume.owner != 0) {
-    record.volume = spot.volume.uid;
+  const bool listed = IsMember(member);
+  if (listed && list_known) record.member = member.member_of;
+  if (member.volume.uid != 0 && record.volume == 0 && member.volume.owner != 0) {
+    record.volume = member.volume.uid;
   }
-  const bool healthy = spot.volume.uid != 0 && Answers(spot) && list_known && Leader() != nullptr;
+  const bool healthy =
+      member.volume.uid != 0 && Answers(member) && list_known && Leader() != nullptr;
   if (healthy || !listed) {
     record.unhealthy_since = 0;
   } else if (record.unhealthy_since == 0) {
@@ -42,16 +43,16 @@ void Model::KeepStatus(MemberState& spot, bool list_known) {
   }
 }
 
-void Model::FillPod(const MemberState& spot, PodFacts& facts) const {
-  const PodState& pod = spot.pod;
+void Model::FillPod(const MemberState& member, PodFacts& facts) const {
+  const PodState& pod = member.pod;
   const bool silent = pod.node != 0 && state.nodes[pod.node - 1U].silent_since != 0;
-  facts.name = symbols_.TextOf(spot.name);
-  facts.uid = UidText('p', spot.name, pod.uid);
+  facts.name = symbols_.TextOf(member.name);
+  facts.uid = UidText('p', member.name, pod.uid);
   facts.phase = pod.node == 0 ? PodPhase::kPending : PodPhase::kRunning;
   facts.node_cordoned = pod.node != 0 && state.nodes[pod.node - 1U].cordoned;
   facts.node_silent_since = silent ? TimeIf(state.nodes[pod.node - 1U].silent_since) : std::nullopt;
   facts.terminating = pod.terminating;
-  facts.ready = IsUp(spot) && pod.ready_since != 0;
+  facts.ready = IsUp(member) && pod.ready_since != 0;
   facts.ready_changed = TimeIf(pod.ready_since);
   facts.created = TimeOf(pod.created);
   facts.problem = pod.node == 0 ? "0/4 nodes are available" : "";
@@ -67,20 +68,20 @@ void Model::FillPod(const MemberState& spot, PodFacts& facts) const {
   if (pod.exit != 0) facts.last_exit = Exit{pod.exit, "", false};
 }
 
-void Model::FillVolume(const MemberState& spot, VolumeFacts& facts) const {
-  const VolumeState& volume = spot.volume;
-  facts.name = symbols_.VolumeOf(spot.name);
-  facts.uid = UidText('v', spot.name, volume.uid);
-  facts.member = symbols_.TextOf(spot.name);
+void Model::FillVolume(const MemberState& member, VolumeFacts& facts) const {
+  const VolumeState& volume = member.volume;
+  facts.name = symbols_.VolumeOf(member.name);
+  facts.uid = UidText('v', member.name, volume.uid);
+  facts.member = symbols_.TextOf(member.name);
   facts.bound = volume.bound;
   facts.never_bound = !volume.bound;
   facts.cluster_id = HexOf(volume.owner);
-  facts.member_id = HexOf(volume.owner, spot.name);
+  facts.member_id = HexOf(volume.owner, member.name);
   facts.retained = volume.retained;
   facts.kept_for = UidOfRestore(volume.kept_for);
   facts.terminating = volume.terminating;
   facts.node_gone = volume.away;
-  facts.encrypted = volume.era == kPresent ? spot.encrypted : (spot.then & kWasEncrypted) != 0;
+  facts.encrypted = volume.era == kPresent ? member.encrypted : (member.then & kWasEncrypted) != 0;
   facts.storage_class = symbols_.Text(volume.storage_class);
   facts.asked.text = symbols_.Text(volume.asked);
   facts.present.text = symbols_.Text(volume.present);
@@ -88,12 +89,12 @@ void Model::FillVolume(const MemberState& spot, VolumeFacts& facts) const {
   facts.resize_pending_since = TimeIf(volume.resize_pending_since);
 }
 
-void Model::FillServer(const MemberState& spot, ServerFacts& facts) const {
-  const VolumeState& volume = spot.volume;
+void Model::FillServer(const MemberState& member, ServerFacts& facts) const {
+  const VolumeState& volume = member.volume;
   const MemberState* leader = Leader();
-  facts.id = IdOf(volume.data, spot.name);
+  facts.id = IdOf(volume.data, member.name);
   facts.cluster_id = IdOf(volume.data);
-  facts.leader = leader == nullptr ? MemberId{} : IdOf(leader->member, leader->name);
+  facts.leader = leader == nullptr ? MemberId{} : IdOf(leader->member_of, leader->name);
   const std::uint64_t entries =
       volume.lag == kEmptyLog ? 0 : kLogEntries - std::uint64_t{20} * volume.lag;
   facts.applied = LogIndex{entries};
@@ -114,10 +115,10 @@ void Model::FillServer(const MemberState& spot, ServerFacts& facts) const {
   if (state.space_alarm) facts.alarms.emplace_back("NOSPACE");
 }
 
-void Model::FillSlot(const MemberState& spot, Slot& slot) const {
-  const RecordState& record = spot.record;
+void Model::FillSlot(const MemberState& member, Slot& slot) const {
+  const RecordState& record = member.record;
   api::EtcdMember& object = slot.object;
-  object.meta.name = symbols_.TextOf(spot.name);
+  object.meta.name = symbols_.TextOf(member.name);
   object.meta.created = TimeOf(record.created);
   if (record.pod_parts == 0) {
     object.meta.annotations.clear();
@@ -135,25 +136,25 @@ void Model::FillSlot(const MemberState& spot, Slot& slot) const {
   }
   object.spec.leave.reset();
   if (record.left != 0) {
-    const auto message = symbols_.messages.find(spot.name);
+    const auto message = symbols_.messages.find(member.name);
     object.spec.leave = api::LeaveSpec{static_cast<api::SlotReason>(record.leave_reason),
                                        message == symbols_.messages.end() ? "" : message->second,
-                                       HexOf(record.leaving, spot.name), TimeOf(record.left)};
+                                       HexOf(record.leaving, member.name), TimeOf(record.left)};
   }
-  object.status.member_id = HexOf(record.member, spot.name);
-  object.status.pvc_uid = record.volume == 0 ? "" : UidText('v', spot.name, record.volume);
+  object.status.member_id = HexOf(record.member, member.name);
+  object.status.pvc_uid = record.volume == 0 ? "" : UidText('v', member.name, record.volume);
   object.status.unhealthy_since = TimeIf(record.unhealthy_since);
   object.status.server_report.reset();
-  if (spot.volume.corrupt) object.status.server_report = api::ServerReport{11, ""};
-  const bool has_pod = spot.pod.created != 0;
-  const bool has_volume = spot.volume.uid != 0;
+  if (member.volume.corrupt) object.status.server_report = api::ServerReport{11, ""};
+  const bool has_pod = member.pod.created != 0;
+  const bool has_volume = member.volume.uid != 0;
   if (!has_pod) slot.pod.reset();
-  if (has_pod) FillPod(spot, slot.pod ? *slot.pod : slot.pod.emplace());
+  if (has_pod) FillPod(member, slot.pod ? *slot.pod : slot.pod.emplace());
   if (!has_volume) slot.volume.reset();
-  if (has_volume) FillVolume(spot, slot.volume ? *slot.volume : slot.volume.emplace());
-  const bool answers = has_pod && has_volume && Answers(spot);
+  if (has_volume) FillVolume(member, slot.volume ? *slot.volume : slot.volume.emplace());
+  const bool answers = has_pod && has_volume && Answers(member);
   if (!answers) slot.server.reset();
-  if (answers) FillServer(spot, slot.server ? *slot.server : slot.server.emplace());
+  if (answers) FillServer(member, slot.server ? *slot.server : slot.server.emplace());
 }
 
 void Model::FillMembers(bool list_known) {
@@ -164,13 +165,13 @@ void Model::FillMembers(bool list_known) {
   if (!seen_.members) seen_.members.emplace();
   seen_.members->resize(static_cast<std::size_t>(Members()));
   auto listed = seen_.members->begin();
-  for (const MemberState& spot : state) {
-    if (!IsMember(spot)) continue;
-    listed->id = IdOf(spot.member, spot.name);
-    listed->name = spot.started ? symbols_.TextOf(spot.name) : "";
+  for (const MemberState& member : state) {
+    if (!IsMember(member)) continue;
+    listed->id = IdOf(member.member_of, member.name);
+    listed->name = member.started ? symbols_.TextOf(member.name) : "";
     listed->peer_urls.resize(1);
-    listed->peer_urls.front() = symbols_.UrlOf(spot.name, spot.encrypted);
-    listed->learner = spot.learner;
+    listed->peer_urls.front() = symbols_.UrlOf(member.name, member.encrypted);
+    listed->learner = member.learner;
     ++listed;
   }
 }
@@ -178,7 +179,7 @@ void Model::FillMembers(bool list_known) {
 void Model::FillRest() {
   const Variant& present = variant();
   seen_.restore_candidates = {};
-  const auto has_claim = [](const MemberState& spot) { return spot.volume.uid != 0; };
+  const auto has_claim = [](const MemberState& member) { return member.volume.uid != 0; };
   if (present.recorded != 0 && std::ranges::none_of(state, has_claim)) {
     seen_.restore_candidates = {
         .backups = {{.name = "monday", .time = TimeOf(state.now), .verified = true}},
@@ -200,8 +201,8 @@ void Model::FillRest() {
   if (state.budget != 0) seen_.budget = state.budget;
   seen_.member_nodes = static_cast<std::int32_t>(kNodes);
   std::array<bool, kNodes> used{};
-  for (const MemberState& spot : state) {
-    if (spot.pod.created != 0 && spot.pod.node != 0) used[spot.pod.node - 1U] = true;
+  for (const MemberState& member : state) {
+    if (member.pod.created != 0 && member.pod.node != 0) used[member.pod.node - 1U] = true;
   }
   seen_.free_nodes = 0;
   for (std::size_t node = 0; node < kNodes; ++node) {
@@ -209,15 +210,15 @@ void Model::FillRest() {
     if (!used[node] && !one.cordoned && one.silent_since == 0) ++seen_.free_nodes;
   }
   seen_.fresh_name = symbols_.TextOf(FreshName());
-  if (present.recorded != 0) state.told = present.recorded;
+  if (present.recorded != 0) state.status_id = present.recorded;
 }
 
 // The first name that nothing refers to.
 Name Model::FreshName() const {
   std::uint64_t taken = symbols_.StepOf(state.late).names | variant().left_behind;
-  for (const MemberState& spot : state) {
-    taken |= std::uint64_t{1} << spot.name | std::uint64_t{1} << spot.record.replaces |
-             symbols_.AddressesIn(spot.pod.initial_cluster).names;
+  for (const MemberState& member : state) {
+    taken |= std::uint64_t{1} << member.name | std::uint64_t{1} << member.record.replaces |
+             symbols_.AddressesIn(member.pod.initial_cluster).names;
   }
   const std::uint32_t begin = canonical ? 0 : serial_;
   for (std::uint32_t i = 0; i < SymbolTable::kFreshNames; ++i) {
@@ -227,22 +228,22 @@ Name Model::FreshName() const {
   return 0;
 }
 
-Observed& Model::Look() {
+Observed& Model::Observe() {
   const bool list_known = IsListKnown();
-  for (MemberState& spot : state) KeepStatus(spot, list_known);
+  for (MemberState& member : state) KeepStatus(member, list_known);
   seen_.slots.resize(static_cast<std::size_t>(std::ranges::count_if(
-      state, [](const MemberState& spot) { return spot.record.created != 0; })));
+      state, [](const MemberState& member) { return member.record.created != 0; })));
   seen_.stray_pods.clear();
   seen_.stray_volumes.clear();
   seen_.refusals.clear();
   auto slot = seen_.slots.begin();
-  for (const MemberState& spot : state) {
-    if (spot.record.created != 0) {
-      FillSlot(spot, *slot++);
+  for (const MemberState& member : state) {
+    if (member.record.created != 0) {
+      FillSlot(member, *slot++);
       continue;
     }
-    if (spot.pod.created != 0) FillPod(spot, seen_.stray_pods.emplace_back());
-    if (spot.volume.uid != 0) FillVolume(spot, seen_.stray_volumes.emplace_back());
+    if (member.pod.created != 0) FillPod(member, seen_.stray_pods.emplace_back());
+    if (member.volume.uid != 0) FillVolume(member, seen_.stray_volumes.emplace_back());
   }
   FillMembers(list_known);
   FillRest();

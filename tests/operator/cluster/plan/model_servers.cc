@@ -11,19 +11,19 @@
 namespace quorate::op::plan {
 namespace {
 
-std::uint8_t PlaceOf(const MemberState& spot, bool is_member) {
+std::uint8_t PlaceOf(const MemberState& member, bool is_member) {
   if (!is_member) return 0;
-  return static_cast<std::uint8_t>(kListed | (spot.learner ? kAsLearner : 0) |
-                                   (spot.started ? kHadStarted : 0) |
-                                   (spot.encrypted ? kWasEncrypted : 0));
+  return static_cast<std::uint8_t>(kListed | (member.learner ? kAsLearner : 0) |
+                                   (member.started ? kHadStarted : 0) |
+                                   (member.encrypted ? kWasEncrypted : 0));
 }
 
 }  // namespace
 
 // What a server does when its container starts.
-void Model::Start(MemberState& spot) {
-  PodState& pod = spot.pod;
-  VolumeState& volume = spot.volume;
+void Model::Start(MemberState& member) {
+  PodState& pod = member.pod;
+  VolumeState& volume = member.volume;
   pod.ready_since = 0;
   const auto fail = [&](std::uint8_t code) {
     pod.running = false;
@@ -41,70 +41,71 @@ void Model::Start(MemberState& spot) {
       SwitchTo(volume.data);
       std::swap(state.revision, state.former_revision);
     }
-    if (volume.era != kPresent && !ChangePlaces(spot)) return fail(10);
-    if (pod.start == static_cast<std::uint8_t>(plan::Start::kRecover)) StartAlone(spot);
-    if (!IsMember(spot)) return fail(10);
+    if (volume.era != kPresent && !SwapMemberSets(member)) return fail(10);
+    if (pod.start == static_cast<std::uint8_t>(plan::Start::kRecover)) StartAlone(member);
+    if (!IsMember(member)) return fail(10);
     pod.running = true;
     pod.initial_cluster = 0;
     return;
   }
   if (pod.start != static_cast<std::uint8_t>(plan::Start::kExisting)) {
     if (state.backup_damaged && symbols_.IncarnationOf(pod.forms).source) return fail(1);
-    Form(spot);
+    Form(member);
     pod.running = true;
     return;
   }
-  if (!IsMember(spot) || !HasQuorum()) return fail(1);
-  if (spot.started) return fail(15);
+  if (!IsMember(member) || !HasQuorum()) return fail(1);
+  if (member.started) return fail(15);
   if (symbols_.AddressesIn(pod.initial_cluster) != ListedAddresses()) return fail(1);
-  spot.started = true;
+  member.started = true;
   volume.data = state.formed;
   volume.lag = kEmptyLog;
   pod.running = true;
   pod.initial_cluster = 0;
 }
 
-void Model::Form(MemberState& spot) {
-  const model::Incarnation& incarnation = symbols_.IncarnationOf(spot.pod.forms);
-  if (state.formed != 0 && HasQuorum()) Violate("a second cluster was formed", spot.name);
+void Model::Form(MemberState& member) {
+  const model::Incarnation& incarnation = symbols_.IncarnationOf(member.pod.forms);
+  if (state.formed != 0 && HasQuorum()) Violate("a second cluster was formed", member.name);
   if (state.formed != 0 && variant().recorded != 0) {
-    Violate("a cluster was formed although its id was on record", spot.name);
+    Violate("a cluster was formed although its id was on record", member.name);
   }
   const bool has_data = std::ranges::any_of(state, [&](const MemberState& other) {
     return other.volume.owner != 0 && other.volume.data == state.formed;
   });
   if (has_data && !IsPast(state.formed)) {
-    Violate("a cluster was formed beside newer data, and nobody had asked for that", spot.name);
+    Violate("a cluster was formed beside newer data, and nobody had asked for that", member.name);
   }
-  if (NumberOfRestore(incarnation.restore) > state.returns) {
-    Violate("nobody had approved this return", spot.name);
+  if (NumberOfRestore(incarnation.restore) > state.restores) {
+    Violate("a restore ran without approval", member.name);
   }
   if (incarnation.restore != variant().desired.incarnation.restore) {
-    Violate("a cluster was formed too late", spot.name);
+    Violate("a cluster was formed too late", member.name);
   }
   SwitchTo(++state.formations);
   state.former_revision = state.revision;
   if (incarnation.source) {
     state.revision = static_cast<std::uint64_t>(incarnation.floor) + 3;
     if (state.revision <= state.newest_revision) {
-      Violate("restored data has revisions that clients know", spot.name);
+      Violate("restored data reuses revisions that clients have seen", member.name);
     }
     state.newest_revision = state.revision;
   }
-  spot.member = state.formed;
-  spot.learner = false;
-  spot.started = true;
-  spot.encrypted = symbols_.AddressesIn(spot.pod.initial_cluster).encrypted != 0;
-  spot.volume.data = state.formed;
-  spot.volume.lag = 0;
-  spot.volume.corrupt = false;
-  spot.pod.initial_cluster = 0;
+  member.member_of = state.formed;
+  member.learner = false;
+  member.started = true;
+  member.encrypted = symbols_.AddressesIn(member.pod.initial_cluster).encrypted != 0;
+  member.volume.data = state.formed;
+  member.volume.lag = 0;
+  member.volume.corrupt = false;
+  member.pod.initial_cluster = 0;
 }
 
 void Model::SwitchTo(Formation formation) {
-  for (const MemberState& spot : state) {
-    const bool other = spot.pod.running && spot.volume.data != 0 && spot.volume.data != formation;
-    if (other) Violate("two clusters ran at once", spot.name);
+  for (const MemberState& member : state) {
+    const bool other =
+        member.pod.running && member.volume.data != 0 && member.volume.data != formation;
+    if (other) Violate("two clusters ran at once", member.name);
   }
   state.formed = formation;
   state.leader = 0;
@@ -114,17 +115,17 @@ void Model::SwitchTo(Formation formation) {
 // --force-new-cluster: the member keeps its data and is the only one from now on.
 void Model::StartAlone(MemberState& alone) {
   int whole = 0;
-  for (MemberState& spot : state) {
-    if (!IsMember(spot)) continue;
-    const VolumeState& volume = spot.volume;
+  for (MemberState& member : state) {
+    if (!IsMember(member)) continue;
+    const VolumeState& volume = member.volume;
     const bool has_data = volume.data == state.formed && volume.data != 0 && !volume.corrupt &&
-                          !spot.learner && !volume.away && !volume.given_up &&
+                          !member.learner && !volume.away && !volume.given_up &&
                           volume.era == kPresent;
     if (has_data) ++whole;
-    if (&spot == &alone) continue;
-    if (spot.pod.created != 0) Violate("a member started alone beside another one", spot.name);
+    if (&member == &alone) continue;
+    if (member.pod.created != 0) Violate("a member started alone beside another one", member.name);
     if (has_data && volume.lag < alone.volume.lag) {
-      Violate("a member started alone, although another one has newer data", spot.name);
+      Violate("a member started alone, although another one has newer data", member.name);
     }
   }
   const int voters = Voters();
@@ -132,13 +133,13 @@ void Model::StartAlone(MemberState& alone) {
     Violate("a member started alone, although the quorum could have come back", alone.name);
   }
   if (voters > 1 && !variant().may_recover) {
-    Violate("a member started alone, and nobody had agreed", alone.name);
+    Violate("a member started alone without approval", alone.name);
   }
   LeaveBehind(alone);
-  for (MemberState& spot : state) {
-    if (IsMember(spot) && &spot != &alone) Unlist(spot);
+  for (MemberState& member : state) {
+    if (IsMember(member) && &member != &alone) Unlist(member);
   }
-  alone.member = state.formed;
+  alone.member_of = state.formed;
   alone.learner = false;
   alone.started = true;
   alone.volume.lag = 0;
@@ -149,41 +150,42 @@ void Model::StartAlone(MemberState& alone) {
 // A member starts alone. The other listed members are left behind with their volumes.
 void Model::LeaveBehind(const MemberState& alone) {
   if (Members() <= 1) return;
-  for (MemberState& spot : state) {
-    spot.then = PlaceOf(spot, IsMember(spot));
-    if (spot.volume.uid == 0) continue;
-    if (spot.volume.era != kPresent) spot.volume.era = kForgotten;
-    if (IsMember(spot) && &spot != &alone) spot.volume.era = kLeftBehind;
+  for (MemberState& member : state) {
+    member.then = PlaceOf(member, IsMember(member));
+    if (member.volume.uid == 0) continue;
+    if (member.volume.era != kPresent) member.volume.era = kForgotten;
+    if (IsMember(member) && &member != &alone) member.volume.era = kLeftBehind;
   }
 }
 
 // A server starts with data that was left behind, and has the member list from that time.
-bool Model::ChangePlaces(const MemberState& starting) {
+bool Model::SwapMemberSets(const MemberState& starting) {
   const std::string uid = UidText('v', starting.name, starting.volume.uid);
   if (starting.volume.era == kForgotten || variant().desired.former.Has(uid)) {
     Violate("a member was started on a volume that was left behind", starting.name);
     return false;
   }
-  for (const MemberState& spot : state) {
-    const bool other = spot.pod.running && spot.volume.data != 0 && spot.volume.era == kPresent;
-    if (other) Violate("two states of one cluster ran at once", spot.name);
+  for (const MemberState& member : state) {
+    const bool other =
+        member.pod.running && member.volume.data != 0 && member.volume.era == kPresent;
+    if (other) Violate("two states of one cluster ran at once", member.name);
   }
-  for (MemberState& spot : state) {
-    const std::uint8_t now = PlaceOf(spot, IsMember(spot));
-    if (spot.volume.era == kLeftBehind) {
-      spot.volume.era = kPresent;
-      spot.volume.given_up = false;
-    } else if (IsMember(spot) && spot.volume.uid != 0) {
-      spot.volume.era = kLeftBehind;
+  for (MemberState& member : state) {
+    const std::uint8_t now = PlaceOf(member, IsMember(member));
+    if (member.volume.era == kLeftBehind) {
+      member.volume.era = kPresent;
+      member.volume.given_up = false;
+    } else if (IsMember(member) && member.volume.uid != 0) {
+      member.volume.era = kLeftBehind;
     }
-    Unlist(spot);
-    if ((spot.then & kListed) != 0) {
-      spot.member = state.formed;
-      spot.learner = (spot.then & kAsLearner) != 0;
-      spot.started = (spot.then & kHadStarted) != 0;
-      spot.encrypted = (spot.then & kWasEncrypted) != 0;
+    Unlist(member);
+    if ((member.then & kListed) != 0) {
+      member.member_of = state.formed;
+      member.learner = (member.then & kAsLearner) != 0;
+      member.started = (member.then & kHadStarted) != 0;
+      member.encrypted = (member.then & kWasEncrypted) != 0;
     }
-    spot.then = now;
+    member.then = now;
   }
   state.leader = 0;
   state.lost = 0;
@@ -196,9 +198,9 @@ bool Model::Replicate() {
   const Name led_by = state.leader;
   if (Leader() == nullptr) {
     const MemberState* best = nullptr;
-    for (const MemberState& spot : state) {
-      if (!IsMember(spot) || spot.learner || !IsUp(spot)) continue;
-      if (best == nullptr || spot.volume.lag < best->volume.lag) best = &spot;
+    for (const MemberState& member : state) {
+      if (!IsMember(member) || member.learner || !IsUp(member)) continue;
+      if (best == nullptr || member.volume.lag < best->volume.lag) best = &member;
     }
     if (best->volume.lag > 0 && !state.majority_lost) {
       Violate("a leader was elected without committed entries", best->name);
@@ -206,22 +208,22 @@ bool Model::Replicate() {
     state.leader = best->name;
   }
   std::uint32_t ranks = 0;  // a bit for each lag of those that are down
-  for (const MemberState& spot : state) {
-    if (spot.volume.era != kPresent || !IsMember(spot) || IsUp(spot)) continue;
-    ranks |= 1U << spot.volume.lag;
+  for (const MemberState& member : state) {
+    if (member.volume.era != kPresent || !IsMember(member) || IsUp(member)) continue;
+    ranks |= 1U << member.volume.lag;
   }
   bool changed = state.leader != led_by;
   bool all_up = true;
-  for (MemberState& spot : state) {
-    if (!IsMember(spot)) continue;
-    all_up = all_up && IsUp(spot);
-    if (spot.volume.data == 0 || spot.volume.era != kPresent) continue;
+  for (MemberState& member : state) {
+    if (!IsMember(member)) continue;
+    all_up = all_up && IsUp(member);
+    if (member.volume.data == 0 || member.volume.era != kPresent) continue;
     const auto fewer =
-        static_cast<std::uint8_t>(std::popcount(ranks & ((1U << spot.volume.lag) - 1U)) + 1);
-    std::uint8_t lag = spot.volume.lag == kEmptyLog ? kEmptyLog : fewer;
-    if (IsUp(spot)) lag = 0;
-    changed = changed || lag != spot.volume.lag;
-    spot.volume.lag = lag;
+        static_cast<std::uint8_t>(std::popcount(ranks & ((1U << member.volume.lag) - 1U)) + 1);
+    std::uint8_t lag = member.volume.lag == kEmptyLog ? kEmptyLog : fewer;
+    if (IsUp(member)) lag = 0;
+    changed = changed || lag != member.volume.lag;
+    member.volume.lag = lag;
   }
   if (all_up && state.lost != 0) {
     state.lost = 0;

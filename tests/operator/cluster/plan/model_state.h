@@ -17,7 +17,7 @@
 namespace quorate::op::plan {
 
 using ModelTime = std::uint32_t;
-using Word = std::uint16_t;  // a text; 0: none
+using Word = std::uint16_t;  // an interned string; 0: none
 using Name = std::uint8_t;   // of a slot, and of its pod, volume and member; 0: none
 // The id of a cluster that was formed, counted from 1; 0: none. A member's id is that of its
 // cluster and its name.
@@ -35,10 +35,10 @@ struct PodState {
   std::uint8_t role = 0;     // kNoRole, kVoter or kLearner
   bool running = false;
   bool terminating = false;
-  bool silent = false;        // its server does not answer
+  bool silent = false;        // its server does not respond
   Formation expects = 0;      // 0: any
   std::uint8_t forms = 0;     // the incarnation that it may form the cluster for
-  std::uint8_t exit = 0;      // code of the last one; 0: none
+  std::uint8_t exit = 0;      // the last exit code; 0: none
   std::uint8_t restarts = 0;  // none, 1, or kManyRestarts
   std::uint16_t unused = 0;
 };
@@ -48,9 +48,9 @@ struct RecordState {              // an EtcdMember
   ModelTime left = 0;             // spec.leave; 0: it stays
   ModelTime unhealthy_since = 0;  // in its status, as the next three
   std::uint16_t volume = 0;       // UID of its PVC
-  Word size = 0;                  // that its volume was recorded with
+  Word size = 0;                  // the recorded size of its volume
   Word storage_class = 0;
-  Formation member = 0;   // the cluster whose member it is on record as
+  Formation member = 0;   // the cluster in which it is recorded as a member
   Formation leaving = 0;  // the same in spec.leave
   Name replaces = 0;
   std::uint8_t join_mode = 0;     // api::JoinMode
@@ -100,17 +100,17 @@ struct MemberState {
   RecordState record;
   VolumeState volume;
   Name name = 0;
-  Formation member = 0;  // of this cluster, in its member list
+  Formation member_of = 0;  // the cluster whose member list contains it
   bool learner = false;
   bool started = false;    // the member list has its name
   bool encrypted = false;  // its address there begins with https://
   std::uint8_t then = 0;   // its place in the member list of the state that was left behind
-  Word admitted = 0;       // the revision that its pods may have; only with GateState::judged
+  Word admitted = 0;       // the revision that its pods may have; only with GateState::checked
 };
 
 // What holds planned disruptions, as the user sees it.
 struct GateState {
-  bool judged = false;  // the invariants of the gate are checked
+  bool checked = false;  // the invariants of the gate are checked
   bool window_closed = false;
   bool fleet_holds = false;   // other clusters have the turn
   std::uint8_t approved = 0;  // kPodsApproved and kVolumesApproved, since the last edit of these
@@ -146,22 +146,22 @@ struct ModelState {
   ModelTime now = 0;
   std::array<NodeState, kNodes> nodes;
   ModelTime plan_since = 0;    // status.plan, with the next three; only while the operator waits
-  std::uint32_t disk_use = 0;  // MiB on each volume; 0: the members do not tell
+  std::uint32_t disk_use = 0;  // MiB on each volume; 0: the members do not report it
   Word variant = 0;            // the EtcdCluster's spec and annotations
   Word broken = 0;             // revision of the spec with which no server starts; 0: none
   Word late = 0;               // a step that another operator planned and may still take
   // Seconds since a client used the old protocol (TLS or plaintext), plus one; 0: none.
-  std::uint16_t former_client = 0;
+  std::uint16_t old_protocol_client = 0;
   std::uint8_t operation = 0;  // api::Operation
   Name plan_member = 0;
-  Formation told = 0;    // status.clusterID
-  Formation formed = 0;  // the cluster that runs
+  Formation status_id = 0;  // status.clusterID
+  Formation formed = 0;     // the cluster that runs
   std::uint8_t formations = 0;
   Name leader = 0;
-  std::uint8_t returns = 0;  // approved so far
-  std::uint8_t room = 99;    // pods that the nodes can take
-  std::uint8_t budget = 0;   // minAvailable; 0: there is no budget
-  std::uint8_t lost = 0;     // voters whose data is gone, since all were whole
+  std::uint8_t restores = 0;  // the number of approved restores
+  std::uint8_t room = 99;     // pods that the nodes can take
+  std::uint8_t budget = 0;    // minAvailable; 0: there is no budget
+  std::uint8_t lost = 0;      // voters whose data is gone, since all were last healthy
   bool majority_lost = false;
   bool finalizer = false;
   bool services = false;
@@ -179,15 +179,15 @@ struct ModelState {
   bool recreated = false;  // the EtcdCluster has a new UID, which is not on record yet
   std::array<std::uint8_t, 3> unused{};
   std::uint8_t member_count = 0;
-  std::array<MemberState, kMaxMembers> spots;
+  std::array<MemberState, kMaxMembers> members;
 
   std::size_t bytes() const {
     return sizeof(ModelState) - (kMaxMembers - member_count) * sizeof(MemberState);
   }
-  MemberState* begin() { return spots.data(); }
-  MemberState* end() { return spots.data() + member_count; }
-  const MemberState* begin() const { return spots.data(); }
-  const MemberState* end() const { return spots.data() + member_count; }
+  MemberState* begin() { return members.data(); }
+  MemberState* end() { return members.data() + member_count; }
+  const MemberState* begin() const { return members.data(); }
+  const MemberState* end() const { return members.data() + member_count; }
 };
 
 static_assert(std::has_unique_object_representations_v<ModelState>, "there is padding");

@@ -12,7 +12,7 @@ namespace quorate::op::plan {
 using std::chrono::seconds;
 
 Plan PlanFor(World& world) {
-  Observed seen = world.Look();
+  Observed seen = world.Observe();
   Plan plan = MakePlan(world.WhatIsDesired(), seen, world.now);
   while (plan.next && world.Refuses(*plan.next)) {
     const std::string refused = plan::Describe(*plan.next);

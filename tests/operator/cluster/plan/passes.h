@@ -15,7 +15,7 @@ Plan PlanFor(World& world);
 void Trace(const Plan& plan, const World& world);
 // How long nothing happens if nobody but the operator acts.
 std::chrono::seconds PauseAfter(const Plan& plan, const World& world);
-// Plans and acts until nothing changes; true when the world is as asked for.
+// Plans and acts until nothing changes; returns true if the world matches the spec.
 bool Converge(World& world, int rounds = 600);
 std::string Violations(const World& world);
 

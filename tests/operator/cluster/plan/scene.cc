@@ -127,7 +127,7 @@ class Scene {
                                   false});
   }
 
-  // A healthy member whose pod runs on its volume; the words change that.
+  // A healthy member whose pod runs on its volume; the keywords modify it.
   void Member(const Words& words) {
     slot_ = Slot();
     listed_ = ListedMember();
@@ -346,7 +346,7 @@ class Scene {
     } else if (word == "unbound") {
       slot_.volume->bound = false;
       slot_.volume->never_bound = true;
-    } else if (word == "size") {  // that it was recorded with
+    } else if (word == "size") {  // the recorded volume size
       slot_.object.spec.storage_size = {value};
     } else if (word == "asks") {
       slot_.volume->asked = {value};

@@ -2,11 +2,11 @@
 //
 //   cluster replicas=3 [unformed] [deleted] [paused] [policy=Off] [keep] [drop] [restore=PROBLEM]
 //   [no-finalizer] ...
-//   list unknown                    nobody answered the question who is a member
-//   member a voter leader           a healthy voter that leads; words change one thing each
+//   list unknown                    no member returned the member list
+//   member a voter leader           a healthy voter that leads; each keyword changes one fact
 //   stray c id=3                    a volume of this cluster whose slot is gone
 //
-// The words are in scene_cluster.cc for the cluster, and in scene.cc for members.
+// The keywords are in scene_cluster.cc for the cluster, and in scene.cc for members.
 //
 // Thread: pure function.
 #pragma once

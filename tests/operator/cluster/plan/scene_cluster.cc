@@ -19,7 +19,7 @@ namespace quorate::op::plan {
 using std::chrono::minutes;
 
 void SceneCluster::Word(const std::string& word, const std::string& value) {
-  if (Wish(word, value) || Record(word, value) || Observation(word, value)) return;
+  if (Request(word, value) || Record(word, value) || Observation(word, value)) return;
   ADD_FAILURE() << "unknown word: " << word;
 }
 
@@ -31,7 +31,7 @@ bool SceneCluster::Tell(const Meanings& meanings, const std::string& word) {
 }
 
 // The spec, and the metadata that users write.
-bool SceneCluster::Wish(const std::string& word, const std::string& value) {
+bool SceneCluster::Request(const std::string& word, const std::string& value) {
   api::EtcdCluster& cluster = desired_.cluster;
   const Meanings meanings = {
       {"replicas", [&] { cluster.spec.replicas = Number(value); }},
@@ -188,14 +188,15 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
          cluster.spec.deletion.backup_store_ref = api::LocalRef{"s3"};
          observed_.last_backup = {"x-last", api::FromWord<api::BackupPhase>(value), ""};
        }},
-      {"comeback", [&] { Comeback(value); }},  // names of backups; one with ! is verified
+      {"comeback",
+       [&] { AddRestoreCandidates(value); }},  // names of backups; one with ! is verified
       {"comeback-is",
        [&] { observed_.restore_candidates.phase = api::FromWord<api::RestorePhase>(value); }},
       {"opens-in",
        [&] {
          observed_.window = {true, kNow + minutes(Number(value)), ""};
        }},
-      {"fleet-allows",  // so many clusters, and this is not one of them
+      {"fleet-allows",  // the number of clusters; this one has no turn
        [&] {
          observed_.fleet = {{.name = "f"}, true, Number(value)};
        }},
@@ -218,7 +219,7 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
   return Tell(meanings, word);
 }
 
-void SceneCluster::Comeback(const std::string& names) {
+void SceneCluster::AddRestoreCandidates(const std::string& names) {
   observed_.restore_candidates.restore = "x-total-loss";
   std::istringstream words(names);
   for (std::string name; words >> name;) {

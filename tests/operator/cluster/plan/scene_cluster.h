@@ -1,4 +1,4 @@
-// SceneCluster: what the words of a "cluster ..." line say about the cluster of a scene.
+// SceneCluster: applies the keywords of a "cluster ..." line to the cluster of a scene.
 //
 // Ownership: borrows what the planner is given; the scene owns it.
 // Thread: one.
@@ -24,7 +24,7 @@ class SceneCluster {
 
   SceneCluster(Desired& desired, Observed& observed) : desired_(desired), observed_(observed) {}
 
-  // An unknown word fails the test.
+  // An unknown keyword fails the test.
   void Word(const std::string& word, const std::string& value);
 
   // Whether the scene is about the PodDisruptionBudget. Otherwise the budget is correct.
@@ -35,13 +35,13 @@ class SceneCluster {
  private:
   using Meanings = std::map<std::string, std::function<void()>>;
 
-  // The three tables. False: the word is not in this one.
-  bool Wish(const std::string& word, const std::string& value);
+  // The three tables. Each returns false if it lacks the keyword.
+  bool Request(const std::string& word, const std::string& value);
   bool Record(const std::string& word, const std::string& value);
   bool Observation(const std::string& word, const std::string& value);
   static bool Tell(const Meanings& meanings, const std::string& word);
 
-  void Comeback(const std::string& names);
+  void AddRestoreCandidates(const std::string& names);
   void Order(const std::string& name, std::optional<api::RestoreSpec> source);
   static std::vector<model::FormerVolume> VolumesOf(const std::string& names);
   void LeaveBehind(const std::string& names, std::int32_t voters);

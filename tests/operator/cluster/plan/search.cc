@@ -16,13 +16,13 @@ namespace quorate::op::plan {
 namespace {
 
 // Transitions. Those from kFirstEvent on are events, with kNamesEach for each of them.
-constexpr std::uint16_t kStepWay = 0;
-constexpr std::uint16_t kMinutesWay = 1;
-constexpr std::uint16_t kHoursWay = 2;
-constexpr std::uint16_t kHealWay = 3;
-constexpr std::uint16_t kLateWay = 4;      // the late step is taken
-constexpr std::uint16_t kNeverWay = 5;     // it never will be
-constexpr std::uint16_t kRememberWay = 6;  // an event: another operator has planned this step
+constexpr std::uint16_t kOperatorStep = 0;
+constexpr std::uint16_t kMinutesPass = 1;
+constexpr std::uint16_t kHoursPass = 2;
+constexpr std::uint16_t kFaultsHeal = 3;
+constexpr std::uint16_t kTakeLateStep = 4;  // the late step is taken
+constexpr std::uint16_t kDropLateStep = 5;  // the late step is dropped
+constexpr std::uint16_t kPlanLateStep = 6;  // an event: another operator has planned this step
 constexpr std::uint16_t kFirstMove = 16;
 constexpr std::uint16_t kFirstEvent = 64;
 constexpr std::uint16_t kNamesEach = 16;
@@ -30,14 +30,14 @@ constexpr std::uint16_t kNamesEach = 16;
 // Keys of changes (SymbolTable::Edited).
 constexpr std::uint32_t kResumeEdit = 0x5000;
 constexpr std::uint32_t kCorrectEdit = 0x5001;
-constexpr std::uint32_t kTellEdit = 0x5002;
+constexpr std::uint32_t kEndpointEdit = 0x5002;
 constexpr std::uint32_t kForgetUndoEdit = 0x5003;
 
-std::size_t EventOf(std::uint16_t way) {
-  return static_cast<std::size_t>(way - kFirstEvent) / kNamesEach;
+std::size_t EventOf(std::uint16_t transition) {
+  return static_cast<std::size_t>(transition - kFirstEvent) / kNamesEach;
 }
-std::size_t SpotOf(std::uint16_t way) {
-  return static_cast<std::size_t>(way - kFirstEvent) % kNamesEach;
+std::size_t MemberIndexOf(std::uint16_t transition) {
+  return static_cast<std::size_t>(transition - kFirstEvent) % kNamesEach;
 }
 
 // Every byte counts, whatever the size: two states that differ only in the last member's address
@@ -86,9 +86,9 @@ Search::StateId Search::Stack::Pop(ModelState& state) {
 }
 
 // Reservoir sampling: keeps each outcome with the same probability.
-void Search::Outcomes::Add(const ModelState& state, StateId from, Way by) {
-  dice_ = dice_ * 6364136223846793005ULL + 1442695040888963407ULL;
-  const std::size_t place = (dice_ >> 20U) % ++seen_;
+void Search::Outcomes::Add(const ModelState& state, StateId from, Transition by) {
+  random_ = random_ * 6364136223846793005ULL + 1442695040888963407ULL;
+  const std::size_t place = (random_ >> 20U) % ++seen_;
   if (place >= kOutcomesMax) return;
   Outcome outcome{{reinterpret_cast<const char*>(&state), state.bytes()}, from, by};
   if (outcomes_.size() < kOutcomesMax) {
@@ -99,7 +99,7 @@ void Search::Outcomes::Add(const ModelState& state, StateId from, Way by) {
   }
 }
 
-bool Search::Outcomes::Take(ModelState& state, StateId& from, Way& by) {
+bool Search::Outcomes::Take(ModelState& state, StateId& from, Transition& by) {
   if (outcomes_.empty()) return false;
   const Outcome& outcome = outcomes_.back();
   std::memcpy(static_cast<void*>(&state), outcome.bytes.data(), outcome.bytes.size());
@@ -118,7 +118,7 @@ SearchResult Search::Run(const ModelState& start) {
   start_ = start;
   hashes_.assign(1 << 16, 0);
   ids_.assign(1 << 16, 0);
-  Find(start, kNobody, 0, 0);
+  Find(start, kNoState, 0, 0);
   VisitAll();
   result_.complete = true;
   for (int events = 1; events <= options_.events_max; ++events) {
@@ -129,8 +129,8 @@ SearchResult Search::Run(const ModelState& start) {
     const int rounds = options_.events_max - events + 1;
     const std::size_t enough = known_.size() + left / static_cast<std::size_t>(rounds);
     StateId from = 0;
-    Way by = 0;
-    while (result_.trouble.empty() && outcomes.Take(model_.state, from, by)) {
+    Transition by = 0;
+    while (result_.counterexample.empty() && outcomes.Take(model_.state, from, by)) {
       if (known_.size() >= enough) {
         result_.complete = false;
         break;
@@ -140,13 +140,13 @@ SearchResult Search::Run(const ModelState& start) {
     }
   }
   result_.states = known_.size();
-  result_.ways = ways_.size() / 2;
-  if (result_.trouble.empty()) ShowConvergence();
+  result_.transitions = edges_.size() / 2;
+  if (result_.counterexample.empty()) CheckConvergence();
   return result_;
 }
 
 void Search::VisitAll() {
-  while (!waiting_.empty() && result_.trouble.empty()) {
+  while (!waiting_.empty() && result_.counterexample.empty()) {
     const StateId id = waiting_.Pop(model_.state);
     if (std::exchange(known_[id].visited, true)) continue;
     Visit(id);
@@ -157,13 +157,13 @@ void Search::VisitAll() {
 
 void Search::MakePass() {
   ModelState& state = model_.state;
-  Observed& seen = model_.Look();
+  Observed& seen = model_.Observe();
   Desired& desired = symbols_.VariantOf(state.variant).desired;
   api::ClusterStatus& status = desired.cluster.status;
   const auto time = [](ModelTime model_time) {
     return model_time == 0 ? std::nullopt : std::optional(Model::TimeOf(model_time));
   };
-  status.cluster_id = state.told == 0 ? "" : ToHex(IdOf(state.told).value);
+  status.cluster_id = state.status_id == 0 ? "" : ToHex(IdOf(state.status_id).value);
   status.plan.operation = static_cast<api::Operation>(state.operation);
   status.plan.member = symbols_.TextOf(state.plan_member);
   status.plan.since = time(state.plan_since);
@@ -172,9 +172,10 @@ void Search::MakePass() {
   status.full_store.disarmed = time(state.disarmed);
   status.full_store.revision = static_cast<std::int64_t>(state.full_revision);
   status.encryption.reset();
-  if (state.former_client != 0) {
-    status.encryption = {.phase = model_.variant().phase,
-                         .last_client = Model::TimeOf(state.now - (state.former_client - 1U))};
+  if (state.old_protocol_client != 0) {
+    status.encryption = {
+        .phase = model_.variant().phase,
+        .last_client = Model::TimeOf(state.now - (state.old_protocol_client - 1U))};
   }
   plan_ = MakePlan(desired, seen, Model::TimeOf(state.now));
   while (plan_.next && model_.Refuses(*plan_.next)) {
@@ -184,8 +185,8 @@ void Search::MakePass() {
     if (plan_.next && plan::Describe(*plan_.next) == refused) break;
   }
   RememberPass();
-  if (model_.variant().is_told) return;
-  model_.Edit(kTellEdit, [](api::EtcdCluster& cluster) {
+  if (model_.variant().has_endpoint) return;
+  model_.Edit(kEndpointEdit, [](api::EtcdCluster& cluster) {
     cluster.status.endpoints.client = model::ServiceUrl(cluster);
   });
 }
@@ -224,10 +225,10 @@ bool Search::IsConverged() const {
   if (plan_.next) return false;
   const ModelState& state = model_.state;
   const bool runs =
-      std::ranges::any_of(state, [](const MemberState& spot) { return spot.pod.created; });
+      std::ranges::any_of(state, [](const MemberState& member) { return member.pod.created; });
   if (model_.variant().cluster.meta.deleted) return !state.finalizer && !runs;
   if (model_.spec().replicas == 0) return plan_.operation == api::Operation::kHibernate && !runs;
-  return plan_.waiting_for.empty() && model_.HasAsManyAsAskedFor() && model_.IsSwitched() &&
+  return plan_.waiting_for.empty() && model_.HasDesiredSize() && model_.IsSwitched() &&
          !model_.HasTask();
 }
 
@@ -250,9 +251,9 @@ bool Search::Heal() {
     ill = ill || node.silent_since != 0 || node.cordoned || node.drained;
     node = {};
   }
-  for (MemberState& spot : state) {
-    ill = ill || spot.pod.silent;
-    spot.pod.silent = false;
+  for (MemberState& member : state) {
+    ill = ill || member.pod.silent;
+    member.pod.silent = false;
   }
   ill |= model_.BringMachinesBack();
   ill |= model_.OpenGate();
@@ -275,122 +276,125 @@ bool Search::IsOutOfDate(const LateStep& late) const {
          symbols_.VariantOf(late.variant).incarnation != model_.variant().incarnation;
 }
 
-bool Search::Take(Way way) {
+bool Search::Take(Transition transition) {
   ModelState& state = model_.state;
-  switch (way) {
-    case kStepWay:
+  switch (transition) {
+    case kOperatorStep:
       return plan_.next && model_.Do(*plan_.next, /*fresh=*/true);
-    case kMinutesWay:
+    case kMinutesPass:
       model_.PassTime(std::chrono::minutes(7));
       return true;
-    case kHoursWay:
+    case kHoursPass:
       model_.PassTime(std::chrono::hours(3));
       return true;
-    case kHealWay:
+    case kFaultsHeal:
       return Heal();
-    case kLateWay: {
+    case kTakeLateStep: {
       const LateStep late = symbols_.StepOf(state.late);
       const bool done = !IsOutOfDate(late) && model_.Do(late.step, /*fresh=*/false);
       state.late = 0;
       return done;
     }
-    case kNeverWay:
+    case kDropLateStep:
       state.late = 0;
       return true;
-    case kRememberWay:
+    case kPlanLateStep:
       if (!plan_.next || state.late != 0) return false;
       state.late = symbols_.Put(*plan_.next, state.variant);
       return true;
     default:
       break;
   }
-  if (way < kFirstEvent) return model_.Move(static_cast<std::size_t>(way - kFirstMove));
-  const Event& event = events_[EventOf(way)];
-  return event.happen(model_, event.each ? state.spots[SpotOf(way)].name : Name{0});
+  if (transition < kFirstEvent)
+    return model_.Move(static_cast<std::size_t>(transition - kFirstMove));
+  const Event& event = events_[EventOf(transition)];
+  return event.happen(model_, event.each ? state.members[MemberIndexOf(transition)].name : Name{0});
 }
 
-std::string Search::DescribeWay(Way way) const {
-  switch (way) {
-    case kStepWay:
+std::string Search::DescribeTransition(Transition transition) const {
+  switch (transition) {
+    case kOperatorStep:
       return "the operator: " + (plan_.next ? plan::Describe(*plan_.next) : std::string("waits"));
-    case kMinutesWay:
+    case kMinutesPass:
       return "minutes pass";
-    case kHoursWay:
+    case kHoursPass:
       return "hours pass";
-    case kHealWay:
-      return "what was broken works again";
-    case kLateWay:
+    case kFaultsHeal:
+      return "the faults heal";
+    case kTakeLateStep:
       return "a late operator: " + plan::Describe(symbols_.StepOf(model_.state.late).step);
-    case kNeverWay:
+    case kDropLateStep:
       return "the late operator gives up";
-    case kRememberWay:
+    case kPlanLateStep:
       return "EVENT: another operator plans the same step";
     default:
       break;
   }
-  if (way < kFirstEvent) {
-    return model_.DescribeMove(static_cast<std::size_t>(way - kFirstMove));
+  if (transition < kFirstEvent) {
+    return model_.DescribeMove(static_cast<std::size_t>(transition - kFirstMove));
   }
-  const Event& event = events_[EventOf(way)];
+  const Event& event = events_[EventOf(transition)];
   return "EVENT: " + event.name +
-         (event.each ? ": " + symbols_.TextOf(model_.state.spots[SpotOf(way)].name) : "");
+         (event.each ? ": " + symbols_.TextOf(model_.state.members[MemberIndexOf(transition)].name)
+                     : "");
 }
 
 // ---- states
 
 void Search::Visit(StateId id) {
-  model_.JudgeEncryption();
-  if (!model_.violations.empty() && known_[id].from != kNobody) {
-    result_.trouble = DescribePath(known_[id].from, known_[id].by, model_.violations.front());
+  model_.CheckEncryption();
+  if (!model_.violations.empty() && known_[id].from != kNoState) {
+    result_.counterexample =
+        DescribePath(known_[id].from, known_[id].by, model_.violations.front());
     return;
   }
   MakePass();
   Assign(base_, model_.state);
   known_[id].converges = IsConverged();
   if (known_[id].converges) ++result_.converged;
-  const std::size_t before = ways_.size();
-  if (plan_.next) Follow(id, kStepWay, false);
+  const std::size_t before = edges_.size();
+  if (plan_.next) Follow(id, kOperatorStep, false);
   const std::size_t moves = model_.moves();
   for (std::size_t i = 0; i < moves; ++i) {
-    Follow(id, static_cast<Way>(kFirstMove + i), false);
+    Follow(id, static_cast<Transition>(kFirstMove + i), false);
   }
   // Time passes while nothing else can happen; as an event, also sooner.
-  if (ways_.size() == before && !known_[id].converges) {
-    Follow(id, kMinutesWay, false);
-    Follow(id, kHoursWay, false);
+  if (edges_.size() == before && !known_[id].converges) {
+    Follow(id, kMinutesPass, false);
+    Follow(id, kHoursPass, false);
   }
-  Follow(id, kHealWay, false);
+  Follow(id, kFaultsHeal, false);
   if (base_.late != 0) {
-    Follow(id, kLateWay, false);
-    Follow(id, kNeverWay, false);
+    Follow(id, kTakeLateStep, false);
+    Follow(id, kDropLateStep, false);
   }
   if (known_[id].events >= options_.events_max) return;
-  if (options_.late_steps) Follow(id, kRememberWay, true);
+  if (options_.late_steps) Follow(id, kPlanLateStep, true);
   for (std::size_t i = 0; i < events_.size(); ++i) {
     const std::size_t count =
         events_[i].each ? std::min<std::size_t>(base_.member_count, kNamesEach) : 1;
-    for (std::size_t spot = 0; spot < count; ++spot) {
-      Follow(id, static_cast<Way>(kFirstEvent + i * kNamesEach + spot), true);
+    for (std::size_t index = 0; index < count; ++index) {
+      Follow(id, static_cast<Transition>(kFirstEvent + i * kNamesEach + index), true);
     }
   }
 }
 
-void Search::Follow(StateId from, Way way, bool is_event) {
-  if (!result_.trouble.empty()) return;
+void Search::Follow(StateId from, Transition transition, bool is_event) {
+  if (!result_.counterexample.empty()) return;
   Assign(model_.state, base_);
-  if (!Take(way)) return;
+  if (!Take(transition)) return;
   if (!model_.violations.empty()) {
-    result_.trouble = DescribePath(from, way, model_.violations.front());
+    result_.counterexample = DescribePath(from, transition, model_.violations.front());
     return;
   }
   if (is_event) {
-    outcomes_.Add(model_.state, from, way);
+    outcomes_.Add(model_.state, from, transition);
     return;
   }
-  const StateId to = Find(model_.state, from, way, known_[from].events);
+  const StateId to = Find(model_.state, from, transition, known_[from].events);
   if (to == from) return;
-  ways_.push_back(from);
-  ways_.push_back(to);
+  edges_.push_back(from);
+  edges_.push_back(to);
 }
 
 // The slot of this hash in the table, or where it belongs.
@@ -399,7 +403,7 @@ Search::StateId& Search::EntryOf(std::uint64_t hash) {
   while (hashes_[at] != 0 && hashes_[at] != hash) at = (at + 1) & (hashes_.size() - 1);
   if (hashes_[at] == 0) {
     hashes_[at] = hash;
-    ids_[at] = kNobody;
+    ids_[at] = kNoState;
   }
   return ids_[at];
 }
@@ -414,12 +418,13 @@ void Search::Grow() {
   }
 }
 
-Search::StateId Search::Find(const ModelState& state, StateId from, Way way, std::uint8_t events) {
+Search::StateId Search::Find(const ModelState& state, StateId from, Transition transition,
+                             std::uint8_t events) {
   StateId& entry = EntryOf(HashOf(state));
-  if (entry == kNobody) {
+  if (entry == kNoState) {
     entry = static_cast<StateId>(known_.size());
     const StateId id = entry;
-    known_.push_back({from, way, events});
+    known_.push_back({from, transition, events});
     waiting_.Push(state, id);
     if (known_.size() * 2 > hashes_.size()) Grow();
     return id;
@@ -427,44 +432,44 @@ Search::StateId Search::Find(const ModelState& state, StateId from, Way way, std
   return entry;
 }
 
-void Search::ShowConvergence() {
+void Search::CheckConvergence() {
   // Most transitions lead to states that were found later, so few rounds are needed.
   for (bool changed = true; changed;) {
     changed = false;
-    for (std::size_t i = ways_.size(); i > 0; i -= 2) {
-      if (!known_[ways_[i - 1]].converges || known_[ways_[i - 2]].converges) continue;
-      known_[ways_[i - 2]].converges = true;
+    for (std::size_t i = edges_.size(); i > 0; i -= 2) {
+      if (!known_[edges_[i - 1]].converges || known_[edges_[i - 2]].converges) continue;
+      known_[edges_[i - 2]].converges = true;
       changed = true;
     }
   }
   std::size_t stuck = 0;
-  StateId first = kNobody;
+  StateId first = kNoState;
   for (StateId id = 0; id < known_.size(); ++id) {
     if (known_[id].converges) continue;
     ++stuck;
-    if (first == kNobody || known_[id].events < known_[first].events) first = id;
+    if (first == kNoState || known_[id].events < known_[first].events) first = id;
   }
   if (stuck == 0) return;
-  result_.trouble = DescribePath(
-      first, kStepWay,
+  result_.counterexample = DescribePath(
+      first, kOperatorStep,
       "from here the cluster never converges, as from " + std::to_string(stuck) + " states");
 }
 
-std::string Search::DescribePath(StateId id, Way last, const std::string& end) {
-  std::vector<Way> ways = {last};
-  for (StateId at = id; known_[at].from != kNobody; at = known_[at].from) {
-    ways.push_back(known_[at].by);
+std::string Search::DescribePath(StateId id, Transition last, const std::string& end) {
+  std::vector<Transition> transitions = {last};
+  for (StateId at = id; known_[at].from != kNoState; at = known_[at].from) {
+    transitions.push_back(known_[at].by);
   }
-  std::ranges::reverse(ways);
+  std::ranges::reverse(transitions);
   const Plan plan = plan_;
   std::string text;
   Assign(model_.state, start_);
   model_.violations.clear();
-  for (std::size_t i = 0; i < ways.size(); ++i) {
+  for (std::size_t i = 0; i < transitions.size(); ++i) {
     MakePass();
-    text += DescribeWay(ways[i]) + "\n";
-    if (i + 1 == ways.size()) text += plan::Describe(plan_);
-    Take(ways[i]);
+    text += DescribeTransition(transitions[i]) + "\n";
+    if (i + 1 == transitions.size()) text += plan::Describe(plan_);
+    Take(transitions[i]);
   }
   text += model_.Describe() + end + "\n";
   model_.violations.clear();

@@ -45,10 +45,10 @@ struct SearchOptions {
 
 struct SearchResult {
   std::size_t states = 0;
-  std::size_t ways = 0;  // transitions between states
+  std::size_t transitions = 0;  // transitions between states
   std::size_t converged = 0;
-  bool complete = false;  // all events were followed from all states
-  std::string trouble;    // the path to a violation, or to a state that does not converge
+  bool complete = false;       // all events were followed from all states
+  std::string counterexample;  // the path to a violation, or to a state that does not converge
 };
 
 class Search {
@@ -58,11 +58,11 @@ class Search {
   SearchResult Run(const ModelState& start);
 
  private:
-  using Way = std::uint16_t;  // a transition
+  using Transition = std::uint16_t;  // a transition
   using StateId = std::uint32_t;
-  static constexpr StateId kNobody = 0xffffffff;
+  static constexpr StateId kNoState = 0xffffffff;
 
-  // The states that wait to be visited, the last one first.
+  // The states that have not been visited yet.
   class Stack {
    public:
     bool empty() const { return bytes_.empty(); }
@@ -72,28 +72,28 @@ class Search {
    private:
     std::vector<char> bytes_;
   };
-  // What came out of events: a sample of at most kOutcomesMax, in random order.
+  // The states that events led to: a sample of at most kOutcomesMax, in random order.
   class Outcomes {
    public:
     static constexpr std::size_t kOutcomesMax = 200'000;
 
-    void Add(const ModelState& state, StateId from, Way by);
-    bool Take(ModelState& state, StateId& from, Way& by);
+    void Add(const ModelState& state, StateId from, Transition by);
+    bool Take(ModelState& state, StateId& from, Transition& by);
     bool complete() const { return seen_ <= kOutcomesMax; }
 
    private:
     struct Outcome {
       std::string bytes;
       StateId from = 0;
-      Way by = 0;
+      Transition by = 0;
     };
     std::vector<Outcome> outcomes_;
     std::size_t seen_ = 0;
-    std::uint64_t dice_ = 1;
+    std::uint64_t random_ = 1;
   };
   struct Known {
-    StateId from = kNobody;
-    Way by = 0;
+    StateId from = kNoState;
+    Transition by = 0;
     std::uint8_t events = 0;  // on the path to this state
     bool visited = false;
     bool converges = false;
@@ -105,19 +105,19 @@ class Search {
   void RememberFullStore(const View& view);
   bool IsConverged() const;
   // Takes a transition from the current state, after MakePass(); false if it is not enabled.
-  bool Take(Way way);
+  bool Take(Transition transition);
   bool Heal();
   bool IsOutOfDate(const LateStep& late) const;
-  std::string DescribeWay(Way way) const;
+  std::string DescribeTransition(Transition transition) const;
 
-  void VisitAll();  // that wait
+  void VisitAll();  // visits all waiting states
   void Visit(StateId id);
-  void Follow(StateId from, Way way, bool is_event);
-  StateId Find(const ModelState& state, StateId from, Way way, std::uint8_t events);
+  void Follow(StateId from, Transition transition, bool is_event);
+  StateId Find(const ModelState& state, StateId from, Transition transition, std::uint8_t events);
   StateId& EntryOf(std::uint64_t hash);
   void Grow();
-  void ShowConvergence();
-  std::string DescribePath(StateId id, Way last, const std::string& end);
+  void CheckConvergence();
+  std::string DescribePath(StateId id, Transition last, const std::string& end);
 
   SymbolTable& symbols_;
   const std::vector<Event> events_;
@@ -128,7 +128,7 @@ class Search {
   std::vector<std::uint64_t> hashes_;
   std::vector<StateId> ids_;
   std::vector<Known> known_;
-  std::vector<StateId> ways_;  // without events: from, to, from, to, ...
+  std::vector<StateId> edges_;  // without events: from, to, from, to, ...
   Stack waiting_;
   Outcomes outcomes_;  // of events in the states that are visited now
   ModelState start_;

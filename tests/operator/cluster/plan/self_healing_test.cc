@@ -18,8 +18,8 @@ void PassBy(World& world, int passes) {
   for (int i = 0; i < passes; ++i) {
     const Plan plan = PlanFor(world);
     if (plan.next) world.Do(*plan.next);
-    world.Breathe(static_cast<std::uint64_t>(i) * 7919);
-    world.Breathe(static_cast<std::uint64_t>(i) * 104729);
+    world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
+    world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
     world.Pass(seconds(5));
   }
 }
@@ -62,7 +62,7 @@ TEST(SelfHealingTest, VolumesGrowInPlaceOrWithNewMembersAndTheQuorumServes) {
       ASSERT_TRUE(world.HasQuorum()) << world.Describe();
     }
     ASSERT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
-    for (const Slot& slot : world.Look().slots) EXPECT_EQ(slot.volume->present.text, "12Gi");
+    for (const Slot& slot : world.Observe().slots) EXPECT_EQ(slot.volume->present.text, "12Gi");
     EXPECT_EQ(Violations(world), "");
   }
 }
@@ -78,10 +78,10 @@ TEST(SelfHealingTest, ASmallVolumeGrowsBeforeItsMemberRefusesWrites) {
   world.disk_use = 60 * kMi;
   ASSERT_TRUE(Converge(world));
   PassBy(world, 10);
-  EXPECT_EQ(world.Look().slots[0].volume->present.text, "256Mi");
+  EXPECT_EQ(world.Observe().slots[0].volume->present.text, "256Mi");
   world.disk_use = 125 * kMi;
   PassBy(world, 400);
-  EXPECT_EQ(world.Look().slots[0].volume->present.text, "384Mi") << Describe(PlanFor(world));
+  EXPECT_EQ(world.Observe().slots[0].volume->present.text, "384Mi") << Describe(PlanFor(world));
 }
 
 TEST(SelfHealingTest, AfterATotalLossTheClusterIsRestoredAutomaticallyOnce) {

@@ -1,4 +1,4 @@
-// Operate, Crowd, Recover: bring a World into a situation that several tests need.
+// Operate, ColocateTwoMembers, Recover: put a World into states that several tests need.
 //
 // Thread: one.
 #pragma once
@@ -19,8 +19,8 @@ inline void Operate(World& world, int passes) {
   }
 }
 
-// Two of three members come to run on one node, because the other nodes are cordoned for a while.
-inline void Crowd(World& world) {
+// Moves two of three members onto one node, by cordoning the other nodes for a while.
+inline void ColocateTwoMembers(World& world) {
   for (const auto& [node, state] : world.nodes) {
     if (node != world.NodeOf(world.names[0])) world.Cordon(node);
   }
@@ -33,7 +33,7 @@ inline void Crowd(World& world) {
 // The machines of a majority are permanently lost, and the cluster is recovered from the survivor.
 inline void Recover(World& world) {
   EXPECT_TRUE(world.LoseMachines());
-  world.AgreeToRecovery();
+  world.ApproveRecovery();
   EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
 }
 

@@ -25,7 +25,7 @@ TEST(ExploreTest, ARestoreIsCarriedOutOnceAndOnlyIfItWasApproved) {
   World world(3);
   ASSERT_TRUE(Converge(world));
   const std::vector<std::string> before = world.names;
-  world.Return();
+  world.RestoreInPlace();
   const std::string key(api::kAnnotationRestore);
   const std::string order = world.cluster.meta.annotations.at(key);
   world.Withdraw();
@@ -46,7 +46,7 @@ TEST(ExploreTest, ARestoreWithoutItsBackupWaitsAndTheClusterServes) {
   World world(3);
   ASSERT_TRUE(Converge(world));
   world.backup_problem = "EtcdBackup monday does not exist";
-  world.Return();
+  world.RestoreInPlace();
   for (int i = 0; i < 20; ++i) {
     Operate(world, 1);
     ASSERT_EQ(world.HealthyVoters(), 3);
@@ -58,7 +58,7 @@ TEST(ExploreTest, ARestoreWithoutItsBackupWaitsAndTheClusterServes) {
 
 // Draining a single member's node must not interrupt its clients, and draining a node of a
 // two-member cluster must finish.
-TEST(ExploreTest, ADrainEndsAndTheQuorumServesAllTheTime) {
+TEST(ExploreTest, ADrainFinishesWithoutLosingQuorum) {
   for (const std::int32_t replicas : {1, 2, 3, 5}) {
     World world(replicas);
     ASSERT_TRUE(Converge(world));
@@ -67,8 +67,8 @@ TEST(ExploreTest, ADrainEndsAndTheQuorumServesAllTheTime) {
     for (int i = 0; i < 100; ++i) {
       const Plan plan = PlanFor(world);
       if (plan.next) world.Do(*plan.next);
-      world.Breathe(static_cast<std::uint64_t>(i) * 7919);
-      world.Breathe(static_cast<std::uint64_t>(i) * 104729);
+      world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
+      world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
       world.Pass(seconds(5));
       ASSERT_TRUE(world.HasQuorum()) << replicas << ", pass " << i << "\n" << world.Describe();
     }
@@ -83,7 +83,7 @@ TEST(ExploreTest, AMemberMovesSoonAfterANodeIsFreeAndOnlyIfItMay) {
     World world(3);
     ASSERT_TRUE(Converge(world));
     world.cluster.spec.scheduling.rebalance = rebalance;
-    Crowd(world);
+    ColocateTwoMembers(world);
     const std::vector<std::string> members = world.names;
     for (int i = 0; i < 5; ++i) {
       Operate(world, 1);
@@ -109,14 +109,14 @@ TEST(ExploreTest, VolumesReachTheSpecWhileTheQuorumServes) {
       for (int i = 0; i < 300; ++i) {
         const Plan plan = PlanFor(world);
         if (plan.next) world.Do(*plan.next);
-        world.Breathe(static_cast<std::uint64_t>(i) * 7919);
-        world.Breathe(static_cast<std::uint64_t>(i) * 104729);
+        world.StepEnvironment(static_cast<std::uint64_t>(i) * 7919);
+        world.StepEnvironment(static_cast<std::uint64_t>(i) * 104729);
         world.Pass(seconds(5));
         ASSERT_TRUE(world.HasQuorum()) << replicas << "\n" << world.Describe();
       }
       ASSERT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
       EXPECT_EQ(world.names == before, expandable);
-      for (const Slot& slot : world.Look().slots) EXPECT_EQ(slot.volume->present.text, "16Gi");
+      for (const Slot& slot : world.Observe().slots) EXPECT_EQ(slot.volume->present.text, "16Gi");
       EXPECT_EQ(Violations(world), "");
     }
   }
@@ -161,7 +161,7 @@ TEST(ExploreTest, AnEditThatKubernetesRejectsStopsNoMemberAndItsFixIsApplied) {
 }
 
 // A recovery can be undone, because all volumes are retained.
-TEST(ExploreTest, ARecoveryIsUndoneAndTheFormerMembersServeAgain) {
+TEST(ExploreTest, ARecoveryIsUndoneAndTheOldMembersServeAgain) {
   World world(3);
   ASSERT_TRUE(Converge(world));
   const std::vector<std::string> before = world.names;
@@ -178,7 +178,7 @@ TEST(ExploreTest, ARecoveryIsUndoneAndTheFormerMembersServeAgain) {
   EXPECT_EQ(std::ranges::count_if(before, is_among(world.names)), 2);
   EXPECT_EQ(std::ranges::count_if(between, is_among(world.names)), 0);
   int kept = 0;
-  for (const VolumeFacts& volume : world.Look().stray_volumes) kept += volume.retained ? 1 : 0;
+  for (const VolumeFacts& volume : world.Observe().stray_volumes) kept += volume.retained ? 1 : 0;
   EXPECT_EQ(kept, 3) << "those of the members in between";
   EXPECT_EQ(Violations(world), "");
 }
@@ -215,7 +215,7 @@ TEST(ExploreTest, ADeletedClusterStopsItsPodsAndKeepsItsVolumes) {
     world.Settle();
   }
   EXPECT_TRUE(removed);
-  EXPECT_EQ(world.Look().stray_volumes.size(), 3u);
+  EXPECT_EQ(world.Observe().stray_volumes.size(), 3u);
   EXPECT_EQ(Violations(world), "");
 }
 

@@ -73,7 +73,7 @@ ModelState NewCluster(SymbolTable& symbols, std::int32_t replicas,
   cluster.spec.tls.ca_overlap = std::chrono::minutes(5);  // for clients to change over
   cluster.spec.update = update.value_or(api::UpdateSpec());
   ModelState state;
-  state.gate.judged = update.has_value();
+  state.gate.checked = update.has_value();
   state.variant = symbols.Put(cluster);
   state.now = kModelNow;
   return state;
@@ -93,11 +93,11 @@ TEST_P(StatesTest, KeepTheInvariantsAndConverge) {
                                   .Run(NewCluster(symbols, task.replicas, task.tls, task.update));
   const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begin;
   std::cout << "states: " << task.name << ": " << result.states << " states, " << result.converged
-            << " with nothing left to do, " << result.ways << " ways"
+            << " with nothing left to do, " << result.transitions << " transitions"
             << (result.complete ? ", all there are, " : ", ")
             << static_cast<std::uint64_t>(static_cast<double>(result.states) / took.count())
             << " states/s\n";
-  EXPECT_EQ(result.trouble, "") << task.name;
+  EXPECT_EQ(result.counterexample, "") << task.name;
 }
 
 SearchResult SearchWith(Event event) {
@@ -110,37 +110,40 @@ SearchResult SearchWith(Event event) {
 TEST(SearchTest, PrintsThePathToAStateThatNeverConverges) {
   const SearchResult result =
       SearchWith({"two volumes lost", [](Model& model, Name) {
-                    if (!model.HasAsManyAsAskedFor()) return false;
-                    const Name first = model.state.spots[0].name;
-                    const Name second = model.state.spots[1].name;
+                    if (!model.HasDesiredSize()) return false;
+                    const Name first = model.state.members[0].name;
+                    const Name second = model.state.members[1].name;
                     return model.LoseVolume(first) && model.LoseVolume(second);
                   }});
-  EXPECT_NE(result.trouble.find("EVENT: two volumes lost"), std::string::npos) << result.trouble;
-  EXPECT_NE(result.trouble.find("never converges"), std::string::npos) << result.trouble;
+  EXPECT_NE(result.counterexample.find("EVENT: two volumes lost"), std::string::npos)
+      << result.counterexample;
+  EXPECT_NE(result.counterexample.find("never converges"), std::string::npos)
+      << result.counterexample;
 }
 
 // As if the planner had restarted two members at once.
 TEST(SearchTest, PrintsThePathToABrokenInvariant) {
   const SearchResult result =
       SearchWith({"two restarts at once", [](Model& model, Name) {
-                    if (!model.HasAsManyAsAskedFor() || model.spec().replicas != 3) return false;
-                    for (const std::size_t spot : {0U, 1U}) {
-                      const MemberState& one = model.state.spots[spot];
+                    if (!model.HasDesiredSize() || model.spec().replicas != 3) return false;
+                    for (const std::size_t index : {0U, 1U}) {
+                      const MemberState& one = model.state.members[index];
                       const std::string uid = UidText('p', one.name, one.pod.uid);
                       model.Do(DeletePod{model.TextOf(one.name), uid}, /*fresh=*/true);
                     }
                     return true;
                   }});
-  EXPECT_NE(result.trouble.find("restarted while another one was missing"), std::string::npos)
-      << result.trouble;
+  EXPECT_NE(result.counterexample.find("restarted while another one was missing"),
+            std::string::npos)
+      << result.counterexample;
 }
 
 // As if a rule had not asked the gate.
 TEST(SearchTest, PrintsThePathPastAClosedGate) {
   const auto restart = [](Model& model, Name) {
-    if (!model.HasAsManyAsAskedFor()) return false;
+    if (!model.HasDesiredSize()) return false;
     model.state.gate.window_closed = true;
-    const MemberState& one = model.state.spots[0];
+    const MemberState& one = model.state.members[0];
     return model.Do(DeletePod{model.TextOf(one.name), UidText('p', one.name, one.pod.uid)},
                     /*fresh=*/true);
   };
@@ -149,8 +152,8 @@ TEST(SearchTest, PrintsThePathPastAClosedGate) {
       Search(symbols, {{"a restart outside the windows", restart}},
              {.states_max = 30'000, .events_max = 1})
           .Run(NewCluster(symbols, 1, api::TlsMode::kSelfSigned, api::UpdateSpec()));
-  EXPECT_NE(result.trouble.find("disrupted outside the windows"), std::string::npos)
-      << result.trouble;
+  EXPECT_NE(result.counterexample.find("disrupted outside the windows"), std::string::npos)
+      << result.counterexample;
 }
 
 INSTANTIATE_TEST_SUITE_P(Search, StatesTest, testing::Range<std::size_t>(0, Tasks().size()));

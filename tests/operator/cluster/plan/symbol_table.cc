@@ -16,7 +16,7 @@
 namespace quorate::op::plan {
 namespace {
 
-constexpr std::string_view kReturnPrefix = "uid-of-restore-";
+constexpr std::string_view kRestoreUidPrefix = "uid-of-restore-";
 
 api::EtcdCluster WithMode(const api::EtcdCluster& cluster, api::TlsMode mode) {
   api::EtcdCluster other = cluster;
@@ -32,7 +32,7 @@ void ReadEncryption(Variant& variant) {
   variant.speaks_tls = model::Prefers(variant.phase, true);
   variant.needs_certificates = wanted || model::AcceptsTls(cluster);
   variant.is_switched = variant.speaks_tls == wanted && model::AcceptsBoth(variant.phase) == open;
-  variant.is_told = cluster.status.endpoints.client == model::ServiceUrl(cluster);
+  variant.has_endpoint = cluster.status.endpoints.client == model::ServiceUrl(cluster);
   const auto since = model::PreferredSince(cluster);
   variant.preferred_since = since ? Model::ModelTimeOf(*since) : 0;
 }
@@ -50,12 +50,12 @@ std::uint16_t UidIn(const Step& step) {
 }  // namespace
 
 std::string UidOfRestore(std::uint8_t number) {
-  return number == 0 ? "" : std::string(kReturnPrefix) + std::to_string(number);
+  return number == 0 ? "" : std::string(kRestoreUidPrefix) + std::to_string(number);
 }
 
 std::uint8_t NumberOfRestore(std::string_view uid) {
-  if (!uid.starts_with(kReturnPrefix)) return 0;
-  uid.remove_prefix(kReturnPrefix.size());
+  if (!uid.starts_with(kRestoreUidPrefix)) return 0;
+  uid.remove_prefix(kRestoreUidPrefix.size());
   std::uint8_t number = 0;
   std::from_chars(uid.data(), uid.data() + uid.size(), number);
   return number;
@@ -175,11 +175,11 @@ Word SymbolTable::Put(const api::EtcdCluster& cluster) {
     made->past |= std::uint64_t{1} << (ParseHex(id).value_or(0) % 64);
   }
   made->incarnation = Put(made->desired.incarnation);
-  made->returns = made->desired.order.has_value();
+  made->restore_pending = made->desired.order.has_value();
   made->may_recover = cluster.spec.repair.quorum_loss == api::Automation::kAuto ||
                       cluster.meta.annotations.contains(std::string(api::kAnnotationRecover));
   const model::FormerMembers& former = made->desired.former;
-  made->changes_places =
+  made->swaps_member_sets =
       !former.returning.empty() ||
       cluster.meta.annotations.contains(std::string(model::kAnnotationUndoRecovery));
   for (const auto* volumes : {&former.volumes, &former.returning}) {

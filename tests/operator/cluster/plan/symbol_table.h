@@ -38,16 +38,16 @@ struct Variant {
   Formation recorded = 0;  // the cluster id in its annotation
   std::uint64_t past = 0;  // a bit for each replaced cluster
   std::uint8_t incarnation = 0;
-  bool returns = false;  // a restore is pending
+  bool restore_pending = false;
   api::Encryption phase = api::Encryption::kTls;
   bool speaks_tls = false;
   bool needs_certificates = false;
-  bool is_switched = false;  // the phase is the last one on the way to what the spec asks for
-  bool is_told = false;      // the status has the address for clients
+  bool is_switched = false;   // the TLS switch has reached its last phase
+  bool has_endpoint = false;  // the status has the address for clients
   ModelTime preferred_since = 0;
-  bool may_recover = false;       // a quorum recovery is approved
-  bool changes_places = false;    // an undo swaps it with its former members
-  std::uint64_t left_behind = 0;  // a bit for each name in the record of these
+  bool may_recover = false;        // a quorum recovery is approved
+  bool swaps_member_sets = false;  // an undo swaps the current and the old members
+  std::uint64_t left_behind = 0;   // a bit for each name in the record of these
   Word revision = 0;
   Word image = 0;
 };
@@ -62,9 +62,9 @@ struct PodRecipe {
 // A step that is taken later than it was planned.
 struct LateStep {
   Step step;
-  std::uint64_t names = 0;  // that it speaks of
+  std::uint64_t names = 0;  // a bit for each name that the step refers to
   std::uint16_t uid = 0;    // of the pod or PVC
-  Word variant = 0;         // that it was planned for
+  Word variant = 0;         // the variant that the step was planned for
 };
 
 class SymbolTable {
@@ -141,7 +141,7 @@ class SymbolTable {
 std::string UidOfRestore(std::uint8_t number);
 std::uint8_t NumberOfRestore(std::string_view uid);
 
-// UIDs of pods and claims: "p7.2": the second one with name 7.
+// UIDs of pods and PVCs: "p7.2": the second one with name 7.
 std::string UidText(char kind, Name name, std::uint16_t uid);
 std::uint16_t UidOf(std::string_view text);
 

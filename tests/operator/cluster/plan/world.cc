@@ -27,7 +27,7 @@ void World::Enter() {
                     known.status.endpoints.client == cluster.status.endpoints.client;
   if (!same) state.variant = symbols_->Put(cluster);
   state.now = Model::ModelTimeOf(now);
-  state.told = static_cast<Formation>(ParseHex(cluster.status.cluster_id).value_or(0));
+  state.status_id = static_cast<Formation>(ParseHex(cluster.status.cluster_id).value_or(0));
   for (std::size_t i = 0; i < kNodes; ++i) {
     const Node& node = nodes["n" + std::to_string(i + 1)];
     state.nodes[i].cordoned = node.cordoned;
@@ -46,14 +46,14 @@ void World::Enter() {
 void World::Leave() {
   cluster.meta.annotations = model_.variant().cluster.meta.annotations;
   const auto is_recorded = [&](const std::string& name) {
-    const MemberState* spot = Find(name);
-    return spot != nullptr && spot->record.created != 0;
+    const MemberState* member = Find(name);
+    return member != nullptr && member->record.created != 0;
   };
   std::erase_if(names, [&](const std::string& name) { return !is_recorded(name); });
-  for (const MemberState& spot : model_.state) {
-    const std::string& name = symbols_->TextOf(spot.name);
+  for (const MemberState& member : model_.state) {
+    const std::string& name = symbols_->TextOf(member.name);
     const bool known = std::ranges::find(names, name) != names.end();
-    if (spot.record.created != 0 && !known) names.push_back(name);
+    if (member.record.created != 0 && !known) names.push_back(name);
   }
 }
 
@@ -79,9 +79,9 @@ const Desired& World::WhatIsDesired() {
   return desired;
 }
 
-Observed& World::Look() {
+Observed& World::Observe() {
   Enter();
-  Observed& seen = model_.Look();
+  Observed& seen = model_.Observe();
   seen.restore.problem = backup_problem;
   if (model_.variant().recorded != 0) {
     cluster.status.cluster_id = ToHex(IdOf(model_.variant().recorded).value);
@@ -103,8 +103,8 @@ bool World::Refuses(const Step& step) {
   return model_.Refuses(step);
 }
 
-void World::Breathe(std::uint64_t choice) {
-  In([&] { model_.Breathe(choice); });
+void World::StepEnvironment(std::uint64_t choice) {
+  In([&] { model_.StepEnvironment(choice); });
 }
 
 void World::Settle() {
@@ -134,14 +134,14 @@ bool World::LoseSlotRecord(const std::string& name) {
 }
 
 void World::Unsilence() {
-  for (MemberState& spot : model_.state) spot.pod.silent = false;
+  for (MemberState& member : model_.state) member.pod.silent = false;
 }
 
 void World::FillStore(std::int64_t keys) {
   In([&] { model_.FillStore(keys >= kQuota); });
 }
 
-void World::AgreeToRecovery() {
+void World::ApproveRecovery() {
   cluster.meta.annotations[std::string(api::kAnnotationRecover)] = cluster.meta.uid;
 }
 
@@ -155,14 +155,14 @@ bool World::UndoRecovery() {
   return In([&] { return model_.UndoRecovery(); });
 }
 
-void World::Return() {
+void World::RestoreInPlace() {
   api::RestoreSpec source;
   source.backup_ref = api::LocalRef{"monday"};
   In([&] { model_.Order(std::move(source)); });
 }
 
-bool World::TakeBack() {
-  return In([&] { return model_.TakeBack(); });
+bool World::UndoRestore() {
+  return In([&] { return model_.UndoRestore(); });
 }
 
 void World::Withdraw() {
@@ -183,15 +183,15 @@ bool World::IsDoomed(const std::string& name) const {
 }
 
 std::string World::NodeOf(const std::string& name) const {
-  const MemberState* spot = Find(name);
-  const bool placed = spot != nullptr && spot->pod.created != 0 && spot->pod.node != 0;
-  return placed ? "n" + std::to_string(spot->pod.node) : "";
+  const MemberState* member = Find(name);
+  const bool placed = member != nullptr && member->pod.created != 0 && member->pod.node != 0;
+  return placed ? "n" + std::to_string(member->pod.node) : "";
 }
 
 bool World::IsConverged() {
   Enter();
-  if (!model_.HasAsManyAsAskedFor()) return false;
-  const Plan plan = MakePlan(WhatIsDesired(), Look(), now);
+  if (!model_.HasDesiredSize()) return false;
+  const Plan plan = MakePlan(WhatIsDesired(), Observe(), now);
   return !plan.next && plan.waiting_for.empty();
 }
 

@@ -24,7 +24,7 @@ class World {
 
   // ---- the operator's side
   const Desired& WhatIsDesired();
-  Observed& Look();  // borrowed until the next call
+  Observed& Observe();  // borrowed until the next call
   // Carries out a step; false when a guard refused it. `fresh`: it was planned on this very state.
   bool Do(const Step& step, bool fresh = true);
   bool Refuses(const Step& step);
@@ -32,7 +32,7 @@ class World {
   // ---- the environment's side
   // Lets one thing happen (a pod is placed, starts, stops; members replicate). `choice` picks
   // which.
-  void Breathe(std::uint64_t choice);
+  void StepEnvironment(std::uint64_t choice);
   // Everything that can happen without the operator has happened.
   void Settle();
   void Pass(std::chrono::seconds time) { now += time; }
@@ -49,7 +49,7 @@ class World {
   void FillStore(std::int64_t keys);
   bool RemoveByHand(const std::string& name);
   // A person agrees that the cluster goes on without its quorum.
-  void AgreeToRecovery();
+  void ApproveRecovery();
   // The machines of a majority are gone with their volumes; and they are back.
   bool LoseMachines();
   bool BringMachinesBack();
@@ -57,8 +57,8 @@ class World {
   bool UndoRecovery();
   // A person has approved an EtcdRestore, and its controller hands it over: to a backup, or to the
   // state before the last return. False if there was none.
-  void Return();
-  bool TakeBack();
+  void RestoreInPlace();
+  bool UndoRestore();
   // The approved return is withdrawn, if it was not carried out yet.
   void Withdraw();
   bool LoseSlotRecord(const std::string& name);

@@ -60,7 +60,7 @@ class OperationStatusTest : public testing::TestWithParam<int> {
 
   void Start(const Json& more = Json::object()) {
     Create(more);
-    ASSERT_TRUE(scene_.Until([this] { return IsIdle(); })) << scene_.Told();
+    ASSERT_TRUE(scene_.Until([this] { return IsIdle(); })) << scene_.Diagnostics();
     scene_.Pass(15);
     Record();
   }
@@ -316,7 +316,7 @@ TEST_P(OperationStatusTest, RestoreAndUndo) {
     ASSERT_TRUE(scene_.Until([&] {
       return kube::Text(scene_.Get(resources::kEtcdRestores, name), "/status/phase") ==
              "AwaitingApproval";
-    })) << scene_.Told();
+    })) << scene_.Diagnostics();
     Record();
     scene_.api.Mutate(resources::kEtcdRestores, {"default", name}, [](Json& object) {
       object["metadata"]["annotations"]["quorate.dev/approve"] = "a";

@@ -21,7 +21,7 @@ using std::chrono::seconds;
 // it.
 api::ClusterStatus Look(World& world, const Outcome& outcome = {},
                         const BackupSummary& backups = {}) {
-  const plan::Observed seen = world.Look();
+  const plan::Observed seen = world.Observe();
   const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
   world.cluster.status = MakeStatus(world.WhatIsDesired(), seen, plan, outcome, backups, world.now);
   return world.cluster.status;
@@ -29,7 +29,7 @@ api::ClusterStatus Look(World& world, const Outcome& outcome = {},
 
 void Advance(World& world, int passes = 200) {
   for (int i = 0; i < passes; ++i) {
-    const plan::Observed seen = world.Look();
+    const plan::Observed seen = world.Observe();
     const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
     world.cluster.status = MakeStatus(world.WhatIsDesired(), seen, plan, {}, {}, world.now);
     if (plan.next) world.Do(*plan.next);
@@ -49,7 +49,7 @@ TEST(StatusTest, ACaOfYourOwnThatEndsSoonIsTold) {
   Advance(world);
   world.cluster.spec.tls.mode = api::TlsMode::kSecrets;
   world.cluster.spec.tls.secrets = {{"s"}, {"s"}, {"s"}};
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   const auto told = [&](int days) {
     seen.certificates.dates.ca_expires = world.now + std::chrono::hours(24 * days);
     const api::ClusterStatus status =
@@ -80,7 +80,7 @@ TEST(StatusTest, ForMakingTheSeedsPodAgainNoQuorumIsCalledLost) {
   World world(1);
   bool restarted = false;
   for (int i = 0; i < 100 && !world.IsConverged(); ++i) {
-    const plan::Observed seen = world.Look();
+    const plan::Observed seen = world.Observe();
     const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
     Look(world);
     if (plan.next) world.Do(*plan.next);
@@ -123,7 +123,7 @@ TEST(StatusTest, AConvergedClusterIsReadyAndIdle) {
 TEST(StatusTest, VersionsAreThoseOfQuorateAndTheNewestIsRemembered) {
   World world(3);
   Advance(world);
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   const auto look = [&](const char* a, const char* b) {
     seen.slots[0].server->version = a;
     seen.slots[1].server->version = b;
@@ -231,7 +231,7 @@ TEST(StatusTest, AVolumeClaimThatIsBeingDeletedIsDegradedWhileItsMemberRuns) {
 TEST(StatusTest, TheAlarmNospaceNamesWhatIsFull) {
   World world(3);
   Advance(world);
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   const auto complaint = [&](std::optional<std::int64_t> free) {
     for (plan::Slot& slot : seen.slots) {
       slot.server->alarms = {"NOSPACE"};
@@ -265,7 +265,7 @@ TEST(StatusTest, AnEditThatKubernetesRefusesIsSaidAndTheClusterServesOn) {
   Advance(world);
   world.cluster.spec.config.snapshot_count = 500;
   world.Pass(minutes(1));
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   seen.refusals.push_back({"DeletePod", world.names[0], "exceeded quota: q"});
   const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
   const api::ClusterStatus status =
@@ -283,7 +283,7 @@ TEST(StatusTest, AnEditThatKubernetesRefusesIsSaidAndTheClusterServesOn) {
 TEST(StatusTest, AReplacedMemberOnALostNodeDoesNotKeepTheClusterFromReady) {
   World world(3);
   Advance(world);
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   plan::Slot lost = seen.slots[0];
   lost.object.meta.name = "a-lost";
   lost.object.spec.leave =
@@ -310,7 +310,7 @@ TEST(StatusTest, APlannedRestartThatDoesNotComeBackInTimeIsDegraded) {
   world.Pass(minutes(1));
   std::string restarted;
   for (int i = 0; i < 10 && (restarted.empty() || world.HealthyVoters() < 3); ++i) {
-    const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Look(), world.now);
+    const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Observe(), world.now);
     restarted = Look(world).operation.value().member;
     if (plan.next) world.Do(*plan.next);
     world.Settle();
@@ -331,7 +331,7 @@ TEST(StatusTest, APlannedRestartThatDoesNotComeBackInTimeIsDegraded) {
 TEST(StatusTest, AFailedTlsHandshakeIsNotALostQuorum) {
   World world(3);
   Advance(world);
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   seen.members.reset();
   for (plan::Slot& slot : seen.slots) seen.tls_problem = slot.tls_error = "unknown CA";
   for (plan::Slot& slot : seen.slots) slot.server.reset();
@@ -349,7 +349,7 @@ TEST(StatusTest, AClusterThatAsksForAuthenticationIsNotReadyWithoutIt) {
   World world(3);
   Advance(world);
   Look(world);
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   seen.auth_problem = "Secret a-root has no password";
   const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
   const api::ClusterStatus status =
@@ -364,7 +364,7 @@ TEST(StatusTest, AMemberWhosePodIsNotReadyIsNamed) {
   World world(3);
   Advance(world);
   Look(world);
-  plan::Observed seen = world.Look();
+  plan::Observed seen = world.Observe();
   seen.slots[0].pod->ready = false;
   const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), seen, world.now);
   const api::ClusterStatus status =
@@ -390,7 +390,7 @@ TEST(StatusTest, ZeroReplicasAreReadyOnceThePodsAreGone) {
   EXPECT_EQ(StatusOf(Look(world), "Ready"), "False");
   EXPECT_EQ(Look(world).phase, "Hibernating") << "clients are still served";
   for (int i = 0; i < 10; ++i) {
-    const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Look(), world.now);
+    const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Observe(), world.now);
     if (plan.next) world.Do(*plan.next);
     world.Settle();
   }
@@ -412,7 +412,7 @@ TEST(StatusTest, SinceIsKeptWhileTheStepIsTheSame) {
   const api::ClusterStatus first = Look(world);
   world.Pass(minutes(3));
   EXPECT_EQ(Look(world).plan.since, first.plan.since);
-  const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Look(), world.now);
+  const plan::Plan plan = plan::MakePlan(world.WhatIsDesired(), world.Observe(), world.now);
   world.Do(*plan.next);
   EXPECT_EQ(Look(world).plan.since, world.now);
 }
@@ -448,17 +448,17 @@ TEST(MemberStatusTest, IdsAreLatchedAndIllnessHasABeginning) {
   Advance(world);
   const std::string name = world.names[0];
   const api::MemberStatus well =
-      MakeMemberStatus(world.WhatIsDesired(), world.Look(), name, world.now);
+      MakeMemberStatus(world.WhatIsDesired(), world.Observe(), name, world.now);
   EXPECT_EQ(well.phase, api::MemberPhase::kReady);
   EXPECT_FALSE(well.member_id.empty());
   EXPECT_FALSE(well.pvc_uid.empty());
   EXPECT_EQ(well.unhealthy_since, std::nullopt);
   world.Silence(name);
   const api::Time since = world.now;
-  world.Look();
+  world.Observe();
   world.Pass(minutes(2));
   const api::MemberStatus ill =
-      MakeMemberStatus(world.WhatIsDesired(), world.Look(), name, world.now);
+      MakeMemberStatus(world.WhatIsDesired(), world.Observe(), name, world.now);
   EXPECT_EQ(ill.phase, api::MemberPhase::kUnhealthy);
   EXPECT_EQ(ill.unhealthy_since, since);
   EXPECT_EQ(ill.member_id, well.member_id);
