@@ -43,7 +43,7 @@ TEST_F(AccessTest, ManuallyEnabledAuthenticationStaysOn) {
 }
 
 // A backup includes users and authentication, which the new cluster's spec may not mention.
-TEST_F(AccessTest, ARestoredClusterKeepsAuthenticationOn) {
+TEST_F(AccessTest, ARestoredClusterKeepsAuthOn) {
   SetAuthentication(true);
   Pass();
   api_.Remove(resources::kSecrets, {"default", "a-root"});
