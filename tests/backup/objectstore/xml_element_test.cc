@@ -22,6 +22,12 @@ TEST(XmlElementTest, ResolvesCharactersOfEveryLength) {
             "A\u00e9\u20ac\U0001f4a5");
 }
 
+TEST(XmlElementTest, DropsIllegalCharacterReferences) {
+  EXPECT_EQ(XmlElement::Parse("<K>a&#x110000;&#0;b</K>").Text("K"), "ab");
+  EXPECT_EQ(XmlElement::Parse("<K>a&#4294967296;&#x1;b</K>").Text("K"), "a\1b");
+  EXPECT_EQ(XmlElement::Parse("<K><![CDATA[&#0;]]></K>").Text("K"), "&#0;");
+}
+
 TEST(XmlElementTest, KeepsWhitespaceInKeys) {
   EXPECT_EQ(XmlElement::Parse("<K> </K>").Text("K"), " ");
   EXPECT_EQ(XmlElement::Parse("<K> a\r\n</K>").Text("K"), " a\r\n");
