@@ -30,10 +30,6 @@ void SetCopied(api::BackupStatus& status, std::int64_t generation, api::Time now
 
 }  // namespace
 
-BackupCopy::BackupCopy(kube::Client& live, kube::Reader& cached, runtime::EventRecorder& events,
-                       OwnedPods& pods)
-    : live_(live), cached_(cached), events_(events), pods_(pods) {}
-
 Result<PendingWork> BackupCopy::Advance(const api::EtcdBackup& backup, api::BackupStatus& status,
                                         api::Time now) {
   PendingWork next;

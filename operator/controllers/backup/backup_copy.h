@@ -12,35 +12,23 @@
 
 #include "operator/api/backup_kinds.h"
 #include "operator/backup_plan/copy.h"
-#include "operator/controllers/backup/owned_pods.h"
-#include "operator/kube/client.h"
-#include "operator/runtime/events.h"
+#include "operator/controllers/backup/backup_job.h"
 
 namespace quorate::op::controllers::backup {
 
-class BackupCopy {
+class BackupCopy : public BackupJob {
  public:
-  BackupCopy(kube::Client& live, kube::Reader& cached, runtime::EventRecorder& events,
-             OwnedPods& pods);
+  using BackupJob::BackupJob;
 
-  // Takes the next step for a completed backup, and updates status.copy and the condition Copied.
-  // The caller writes the status.
+  // Updates status.copy and the condition Copied.
   Result<PendingWork> Advance(const api::EtcdBackup& backup, api::BackupStatus& status,
                               api::Time now);
-
-  // Records events for what has changed.
   void Announce(const api::EtcdBackup& backup, const api::BackupStatus& status);
 
  private:
   // Since when both stores have been Ready; nullopt if one of them is not Ready or does not exist.
   Result<std::optional<api::Time>> StoresReadySince(const api::EtcdBackup& backup);
-  // Returns an empty string if the pod exists now, and otherwise why it could not be created.
   Result<std::string> CreatePod(const api::EtcdBackup& backup, const std::string& name);
-
-  kube::Client& live_;
-  kube::Reader& cached_;
-  runtime::EventRecorder& events_;
-  OwnedPods& pods_;
 };
 
 }  // namespace quorate::op::controllers::backup

@@ -36,10 +36,6 @@ void SetVerified(api::BackupStatus& status, std::int64_t generation, api::Time n
 
 }  // namespace
 
-BackupVerifier::BackupVerifier(kube::Client& live, kube::Reader& cached,
-                               runtime::EventRecorder& events, OwnedPods& pods)
-    : live_(live), cached_(cached), events_(events), pods_(pods) {}
-
 Result<PendingWork> BackupVerifier::Advance(const api::EtcdBackup& backup,
                                             api::BackupStatus& status, api::Time now) {
   PendingWork next;
