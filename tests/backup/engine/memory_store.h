@@ -1,4 +1,4 @@
-// MemoryStore: an object store in memory that can fail in the ways of real ones.
+// MemoryStore: an in-memory object store with fault injection.
 //
 // Thread: any. Several handles share one Bucket.
 #pragma once
@@ -20,10 +20,10 @@ enum class Request { kPut, kPutAnswer, kRead, kHead, kList, kDelete };
 struct Bucket {
   Mutex mutex;
   std::map<std::string, std::string> objects;
-  // An error fails the request. kPutAnswer: the object has been stored all the same.
+  // An error fails the request. kPutAnswer: the object is stored nevertheless.
   std::function<Status(Request, const std::string& key)> fault;
   bool write_once = false;  // nothing can be replaced or deleted
-  std::size_t listed = 0;   // names
+  std::size_t listed = 0;   // number of names that listings returned
   std::map<std::string, int> reads;
 };
 
@@ -48,7 +48,8 @@ class MemoryStore final : public objectstore::ObjectStore {
     return sink(std::string_view(bytes).substr(offset));
   }
   Result<objectstore::ObjectInfo> Head(const std::string& key) override {
-    return objectstore::ObjectInfo{key, TRY(Object(Request::kHead, key)).size()};
+    const std::string bytes = TRY(Object(Request::kHead, key));
+    return objectstore::ObjectInfo{key, bytes.size()};
   }
   Result<std::vector<objectstore::ObjectInfo>> List(const std::string& prefix) override {
     std::vector<objectstore::ObjectInfo> objects;
