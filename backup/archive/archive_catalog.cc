@@ -117,6 +117,13 @@ std::int64_t ArchiveLine::last() const {
   return last;
 }
 
+bool ArchiveLine::CanVerifyAfter(std::int64_t revision) const {
+  return std::ranges::binary_search(key_changes, revision + 1) ||
+         std::ranges::none_of(segments, [&](const StoredSegment& segment) {
+           return segment.key_missing && segment.last == revision;
+         });
+}
+
 std::string FolderOfArchive(const std::string& folder) {
   return snapshot::PrefixOf(folder) + kArchiveFolder;
 }

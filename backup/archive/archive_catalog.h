@@ -97,6 +97,10 @@ struct ArchiveLine {
   std::optional<snapshot::ArchiveTime> begin() const;
   snapshot::ArchiveTime end() const;  // the latest time that the line covers
   std::int64_t last() const;          // the newest revision in it; 0: none
+  // Whether a restore can check that the next revision continues a backup of `revision`. It cannot
+  // if the segment that ends there has a missing key, unless a key-change marker shows that the
+  // next segment has a RevisionDigest.
+  bool CanVerifyAfter(std::int64_t revision) const;
 };
 
 std::string FolderOfArchive(const std::string& folder);

@@ -64,6 +64,7 @@ Result<Resumed> ResumeAt(objectstore::ObjectStore& store, const ArchiveLine& lin
   const auto newest = std::ranges::find(line.segments, position.last, &StoredSegment::last);
   if (newest != line.segments.end()) {
     position.known_until = std::max(position.known_until, newest->until);
+    position.last_stored = newest->last;
     const std::string object = TRY(GetSegment(store, newest->key()));
     if (const auto key = ParseSegmentKey(object); key.ok()) position.last_key = *key;
     const auto segment = ParseStoredSegment(store, newest->key(), object, find_key);

@@ -36,6 +36,7 @@ struct ArchivePosition {
   // gap if that part has been compacted.
   std::int64_t optional_until = 0;
   std::optional<KeyRef> last_key{};  // of the line's last segment; nullopt: none, or unknown
+  std::int64_t last_stored = 0;      // the last revision of that segment; 0: unknown
 };
 
 // Resumed: the end of the newest line.

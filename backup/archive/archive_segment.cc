@@ -28,6 +28,7 @@ enum Field : std::uint32_t {
   kPut = 12,
   kDeletion = 13,
   kTimeline = 14,
+  kPrevious = 15,
 };
 
 // The field of mvccpb.KeyValue with this name.
@@ -102,6 +103,7 @@ std::string SegmentWriter::Finish(SegmentHead& head, int compression_level) cons
   fields::AppendNumber(front, kLate, static_cast<std::uint64_t>(head.late));
   fields::AppendNumber(front, kAuthRevision, static_cast<std::uint64_t>(head.auth_revision));
   if (!head.timeline.empty()) fields::AppendText(front, kTimeline, head.timeline);
+  if (!head.previous.empty()) fields::AppendText(front, kPrevious, head.previous.bytes());
   front += leases_;
   std::string object(kSegmentMagic);
   const auto keep = [&](std::string_view bytes) -> Status {
@@ -149,6 +151,7 @@ Status Segment::Check() {
     if (reader.field() == kLate) head_.late = reader.signed_number();
     if (reader.field() == kAuthRevision) head_.auth_revision = reader.signed_number();
     if (reader.field() == kTimeline) head_.timeline = reader.text();
+    if (reader.field() == kPrevious) head_.previous = RevisionDigest(std::string(reader.text()));
     if (reader.field() == kLeaseId) lease = reader.signed_number();
     if (reader.field() == kLeaseTtl) leases_[lease] = reader.signed_number();
   }

@@ -24,6 +24,7 @@
 #include <string_view>
 #include <vector>
 
+#include "backup/archive/revision_digest.h"
 #include "backup/codec/zstd_stream.h"
 #include "backup/snapshot/archive_time.h"
 #include "foundation/base/result.h"
@@ -43,6 +44,8 @@ struct SegmentHead {
   std::int64_t late = 0;
   std::int64_t auth_revision = 0;  // of users and roles at the end of the segment; 0: unknown
   std::string timeline{};          // as known to the archiver; empty in segments of 0.2.0
+  // Of the revision before `first`. Empty in segments of 0.2.0, and if that revision was compacted.
+  RevisionDigest previous{};
 
   bool operator==(const SegmentHead&) const = default;
 };

@@ -196,8 +196,10 @@ LineCoverage ArchiveSurvey::CoverageOf(const StoreContents& view, const std::str
     reached = std::max(reached, segment.last);
   }
   if (reached < last) coverage.first_revision = 0;
-  const std::int64_t oldest_base =
-      coverage.first_revision == 0 ? last : coverage.first_revision - 1;
+  std::int64_t oldest_base = last;
+  if (const std::int64_t first = coverage.first_revision; first != 0) {
+    oldest_base = line->CanVerifyAfter(first - 1) ? first - 1 : first;
+  }
   coverage.has_base = std::ranges::any_of(view.entries, [&](const snapshot::Entry& entry) {
     // After a key change, a new base backup is needed so that the old key can be retired.
     const bool before_key_change = keys_since_ && entry.manifest.key_id != key_.id &&

@@ -112,18 +112,12 @@ Status Archiver::FindPosition(const ClusterState& state, const snapshot::Timelin
     MoveTo(*std::move(resumed.position));
     progress_.complete_until = position_->known_until;
     if (resumed.last_segment.ok()) return {};
+    // The archiver cannot compare the line with the cluster now. A restore does that instead, with
+    // the digest in the next segment.
     hooks_.log(resumed.last_segment.error().message +
                "; restoring to a later point needs a new base backup");
     if (resumed.last_segment.error().code != Code::kFailedPrecondition) {
       survey_.DiscardUpTo(LinePath(), position_->last);
-      return {};
-    }
-    // A restore checks its base backup against the segment with the same revision. If that is the
-    // unreadable one, nothing can verify that the changes made in the meantime continue the backup.
-    const bool base_is_unverifiable = newest && newest->manifest.revision == position_->last;
-    if (base_is_unverifiable && state.revision > position_->last) {
-      MoveTo(NewLine(state.cluster, position_->next_line, position_->timeline, state.revision,
-                     state.at));
     }
     return {};
   }
@@ -189,6 +183,7 @@ Status Archiver::Follow() {
   if (opened_.revision < position_->last || backup_is_lost) BeginLine();
   // The last revision is read again for comparison. That also ensures that the next one is not the
   // compact revision, whose deletions may be gone.
+  reread_ = {};
   watch_ = TRY(ChangeStream::Open(member_.client(), member_.endpoint(), position_->last));
   progress_.problem.clear();
   Report();
@@ -226,7 +221,10 @@ Result<bool> Archiver::HandleResponse(const etcdserverpb::WatchResponse& respons
     const std::int64_t revision = event.kv().mod_revision();
     PastChange change{event.type() == mvccpb::Event::DELETE, RecordOf(event)};
     if (revision <= position_->last && revision != unfinished_) {
-      if (tail.empty()) continue;
+      if (tail.empty()) {
+        if (revision == position_->last) reread_.Add(change.deleted, change.record);
+        continue;
+      }
       // Some changes may be missing from the response, because compaction removes superseded ones.
       while (compared < tail.size() && tail[compared] != change) ++compared;
       if (compared < tail.size()) continue;
@@ -246,7 +244,14 @@ Status Archiver::BeginRevision(std::int64_t revision) {
   ArchivePosition& position = *position_;
   unfinished_ = 0;  // the revision before this one is complete
   if (revision != position.last + 1 || writer_.bytes() >= options_.segment_bytes) TRY(Store());
-  if (writer_.empty()) due_.store = clock_.Now() + options_.interval;
+  if (writer_.empty()) {
+    due_.store = clock_.Now() + options_.interval;
+    before_writer_ = std::exchange(reread_, {});
+    for (const PastChange& change : position.tail) {
+      before_writer_.Add(change.deleted, change.record);
+    }
+    if (revision != position.last + 1) before_writer_ = {};
+  }
   // A slow store may have delayed the rest of a response, so the current time would be too late.
   writer_.Begin(revision,
                 revision <= opened_.revision ? opened_.at : std::max(received_at_, opened_.at));
@@ -376,6 +381,13 @@ Status Archiver::PutLabel() {
   return {};
 }
 
+// The marker also tells readers that a restore can do without the previous segment's key. That is
+// not so if this segment follows it directly and has no digest.
+bool Archiver::NeedsKeyMarker(const KeyRef& key) const {
+  if (!position_->last_key || *position_->last_key == key) return false;
+  return !before_writer_.empty() || writer_.first() != position_->last_stored + 1;
+}
+
 Status Archiver::PutMarkers(const ArchiveLine& markers) {
   TRY(PutLabel());
   for (const UntimedSpan& span : markers.untimed) {
@@ -420,7 +432,8 @@ Status Archiver::Store() {
                    .from = position_->known_until,
                    .until = {},
                    .auth_revision = auth_revision_,
-                   .timeline = position_->timeline};
+                   .timeline = position_->timeline,
+                   .previous = before_writer_};
   ArchiveLine stored = EmptyLine();
   if (writer_.first() <= opened_.revision) {
     head.late = std::min(opened_.revision, writer_.last());
@@ -431,9 +444,7 @@ Status Archiver::Store() {
     }
   }
   const auto encryption_key = std::make_shared<const KeyRef>(KeyRefOf(options_.key));
-  if (position_->last_key && *position_->last_key != *encryption_key) {
-    stored.key_changes.push_back(writer_.first());
-  }
+  if (NeedsKeyMarker(*encryption_key)) stored.key_changes.push_back(writer_.first());
   std::string object = writer_.Finish(head, options_.compression_level);
   const std::string key = KeyOf(folder_, head);
   object = SealSegment(std::move(object), key, options_.key);
@@ -446,6 +457,7 @@ Status Archiver::Store() {
   TRY(Retry(put));
   writer_.Clear();
   position_->last_key = *encryption_key;
+  position_->last_stored = head.last;
   position_->known_until = std::max(position_->known_until, head.until);
   known_is_stored_ = true;
   ++progress_.segments;

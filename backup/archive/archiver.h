@@ -147,6 +147,7 @@ class Archiver {
   // The line without any objects.
   ArchiveLine EmptyLine() const;
   Status PutLabel();
+  bool NeedsKeyMarker(const KeyRef& key) const;
   // Stores the markers that must exist before the next segment does.
   Status PutMarkers(const ArchiveLine& markers);
   void StoreHeartbeat();
@@ -170,6 +171,8 @@ class Archiver {
   std::int64_t unfinished_ = 0;
   std::int64_t before_unfinished_ = 0;
   SegmentWriter writer_;               // changes that are not stored yet
+  RevisionDigest before_writer_;       // of the revision before the first one in writer_
+  RevisionDigest reread_;              // of the watch's first revision, if the tail is unknown
   ClusterState opened_;                // when the watch was opened
   snapshot::ArchiveTime received_at_;  // when the last response came
   Stall stall_;

@@ -293,6 +293,8 @@ SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot:
   const auto take_best = [&] {
     if (best == nullptr || best->last <= chain.last) return false;
     if (best->key_missing && best->last > revision) return false;
+    const bool follows_missing_key = !chain.segments.empty() && chain.segments.back().key_missing;
+    if (follows_missing_key && !line.CanVerifyAfter(revision)) return false;
     chain.segments.push_back(*best);
     chain.last = best->last;
     chain.until = std::max(chain.until, best->until);

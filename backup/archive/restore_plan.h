@@ -25,7 +25,8 @@ struct SegmentChain {
   std::int64_t auth_revision = 0;  // from a heartbeat after the last segment; 0: unknown
 };
 // Returns the changes of the line after a backup with this revision and time. The first segment
-// also contains that revision, if any does. The chain ends before a segment whose key is missing.
+// also contains that revision, if any does. The chain ends before a segment whose key is missing,
+// and before one that a restore could not check against the backup.
 SegmentChain ChainFrom(const ArchiveLine& line, std::int64_t revision, snapshot::ArchiveTime at);
 
 // RecoveryRange: every revision from first to last can be restored, and every time from `from` to

@@ -11,6 +11,7 @@
 #include <map>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "backup/offline/later_history.h"
 
@@ -30,10 +31,15 @@ class ContinuityCheck {
   }
 
   // compacted: the snapshot's compact revision; up to it, rows may be gone. Errors: kAborted.
-  Status Check(std::int64_t compacted) const {
+  // REQUIRES: `later` has been replayed.
+  Status Check(std::int64_t compacted, const LaterHistory& later) const {
+    std::vector<LaterRow> rows;
+    rows.reserve(snapshot_.size());
+    for (const auto& [sub, row] : snapshot_)
+      rows.push_back({revision_, sub, row.first, row.second});
     const bool same =
         compacted >= revision_ ? std::ranges::includes(archive_, snapshot_) : archive_ == snapshot_;
-    if (same || archive_.empty()) return {};
+    if ((same || archive_.empty()) && later.Follows(rows)) return {};
     return Error{
         Code::kAborted,
         "the backup and the archive belong to different histories: at revision " +

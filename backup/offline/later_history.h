@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <string_view>
+#include <vector>
 
 #include "foundation/base/result.h"
 
@@ -31,6 +32,9 @@ class LaterHistory {
   // first if they are available, so that the caller can compare them.
   virtual Status Replay(std::int64_t revision,
                         const std::function<Status(const LaterRow&)>& visit) = 0;
+  // After Replay: whether the visited changes were made after `rows`, which are the snapshot's rows
+  // of the revision passed to Replay. True if the history has no record of that.
+  virtual bool Follows(const std::vector<LaterRow>& rows) const = 0;
   // After Replay: the ID and granted TTL in seconds of each lease in the rows; 0: unknown.
   virtual const std::map<std::int64_t, std::int64_t>& leases() const = 0;
   // Receives the auth revision of the snapshot, whose users and roles are the ones restored.

@@ -72,7 +72,7 @@ Result<std::int64_t> ReadPast(io::Disk& disk, const std::string& path, LaterHist
     reached = std::max(reached, row.revision);
     return visit(row);
   }));
-  TRY(continuity.Check(compacted));
+  TRY(continuity.Check(compacted, *later));
   // An empty store is at revision 1, which has no row.
   if (std::max<std::int64_t>(reached, 1) >= last) return reached;
   return Error{Code::kDataLoss, "the archive ends at revision " + std::to_string(reached)};

@@ -188,7 +188,7 @@ class Rewrite {
       return out_.Put(server::mvcc::RowName({Revision{row.revision}, row.sub}, row.deleted).text(),
                       row.record);
     }));
-    TRY(continuity.Check(compacted));
+    TRY(continuity.Check(compacted, later));
     // An empty store is at revision 1, which has no row.
     if (later.last() <= std::max({revisions_.latest, compacted, std::int64_t{1}})) return {};
     return Error{Code::kDataLoss,

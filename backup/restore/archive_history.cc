@@ -21,6 +21,27 @@ Error Gap(std::int64_t expected, const archive::RevisionChanges& changes) {
                                " follows where " + std::to_string(expected) + " is expected"};
 }
 
+Error Diverged(std::int64_t revision) {
+  return {Code::kAborted, "the archive's segments belong to different histories: at revision " +
+                              std::to_string(revision) +
+                              " their changes differ, as after a recovery that lost changes; "
+                              "restore to an earlier revision, or use a later backup"};
+}
+
+Error Unverifiable(std::int64_t revision, const Error& cause) {
+  return {cause.code, "cannot verify that the archive continues the backup at revision " +
+                          std::to_string(revision) +
+                          "; restore the backup alone, use a later backup, or make this segment "
+                          "readable: " +
+                          cause.message};
+}
+
+archive::RevisionDigest DigestOf(const archive::RevisionChanges& changes) {
+  archive::RevisionDigest digest;
+  for (const archive::Change& change : changes.changes) digest.Add(change.deleted, change.record);
+  return digest;
+}
+
 }  // namespace
 
 ArchivedHistory::ArchivedHistory(objectstore::ObjectStore& store, archive::RestorePlan plan,
@@ -100,7 +121,10 @@ Result<std::optional<archive::Segment>> ArchivedHistory::Read(std::size_t index,
   }
   const Code code = segment.error().code;
   const bool lacks_key = code == Code::kFailedPrecondition || code == Code::kUnauthenticated;
-  if (lacks_key && !needed) return std::optional<archive::Segment>();
+  if (lacks_key && !needed) {
+    skipped_ = segment.error();
+    return std::optional<archive::Segment>();
+  }
   stage_ = snapshot::Stage::kBackup;
   return std::move(segment).error();
 }
@@ -110,6 +134,9 @@ Status ArchivedHistory::Replay(std::int64_t revision,
   // The backup has everything up to its own revision.
   const std::int64_t begin = plan_.backup.manifest.revision + 1;
   std::int64_t next = revision;
+  archive::RevisionDigest replayed;  // of the revision before `next`, from the previous segment
+  skipped_.reset();
+  base_digest_ = {};
   for (std::size_t i = 0; i < plan_.chain.segments.size(); ++i) {
     const archive::StoredSegment& stored = plan_.chain.segments[i];
     if (stored.last < next || stored.first > last_) continue;
@@ -117,13 +144,26 @@ Status ArchivedHistory::Replay(std::int64_t revision,
         TRY(Read(i, std::min(stored.last, last_) >= begin));
     if (!read) continue;
     const archive::Segment& segment = *read;
+    const archive::SegmentHead& head = segment.head();
+    if (skipped_ && head.first >= begin && head.previous.empty()) {
+      stage_ = snapshot::Stage::kBackup;
+      return Unverifiable(begin - 1, *skipped_);
+    }
+    skipped_.reset();
+    if (head.first == revision + 1) base_digest_ = head.previous;
+    if (head.first == next && !head.previous.Matches(replayed)) return Diverged(next - 1);
     for (const auto& [id, ttl] : segment.leases()) {
       if (ttl != 0 || !leases_.contains(id)) leases_[id] = ttl;
     }
     const Status passed = segment.ForEach([&](const archive::RevisionChanges& changes) -> Status {
+      // The segments of two concurrent archivers overlap.
+      if (changes.revision == next - 1 && !DigestOf(changes).Matches(replayed)) {
+        return Diverged(changes.revision);
+      }
       if (changes.revision < next || changes.revision > last_) return {};
       if (changes.revision > std::max(next, begin)) return Gap(std::max(next, begin), changes);
       next = changes.revision + 1;
+      if (changes.revision == std::min(head.last, last_)) replayed = DigestOf(changes);
       at_ = changes.at;
       std::int64_t sub = 0;
       for (const archive::Change& change : changes.changes) {
@@ -134,6 +174,13 @@ Status ArchivedHistory::Replay(std::int64_t revision,
     if (!passed.ok()) return passed;
   }
   return {};
+}
+
+bool ArchivedHistory::Follows(const std::vector<offline::LaterRow>& rows) const {
+  if (base_digest_.empty()) return true;
+  archive::RevisionDigest digest;
+  for (const offline::LaterRow& row : rows) digest.Add(row.deleted, row.record);
+  return digest.Matches(base_digest_);
 }
 
 }  // namespace quorate::backup::restore

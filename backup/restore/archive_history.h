@@ -5,6 +5,9 @@
 //   options.later = history.get();
 //   TRY(Restore(store, plan.backup, disk, options, ...));
 //
+// Each segment is checked against the revision before it. If the backup's revision is in a segment
+// that cannot be decrypted, the next segment must have a RevisionDigest, or Replay fails.
+//
 // Only one segment is decompressed at a time. SegmentFetcher prefetches the next ones.
 //
 // Ownership: borrows the store and the stage.
@@ -15,6 +18,7 @@
 #include <memory>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "backup/archive/archive_object.h"
 #include "backup/archive/restore_plan.h"
@@ -38,6 +42,7 @@ class ArchivedHistory final : public offline::LaterHistory {
   std::int64_t last() const override { return last_; }
   Status Replay(std::int64_t revision,
                 const std::function<Status(const offline::LaterRow&)>& visit) override;
+  bool Follows(const std::vector<offline::LaterRow>& rows) const override;
   const std::map<std::int64_t, std::int64_t>& leases() const override { return leases_; }
   void NoteAuthRevision(std::int64_t revision) override { auth_revision_ = revision; }
 
@@ -54,7 +59,7 @@ class ArchivedHistory final : public offline::LaterHistory {
                   archive::FindKey find_key, snapshot::Stage& stage,
                   std::unique_ptr<archive::StorePool> pool);
 
-  // Returns nullopt if the segment cannot be decrypted and the restore does not need it.
+  // Returns nullopt if the segment cannot be decrypted and the restore does not need its changes.
   Result<std::optional<archive::Segment>> Read(std::size_t index, bool needed);
   Status FindRevisionAt(snapshot::ArchiveTime time);
 
@@ -67,6 +72,8 @@ class ArchivedHistory final : public offline::LaterHistory {
   std::int64_t last_ = 0;
   std::optional<snapshot::ArchiveTime> at_;
   archive::LeaseTtls leases_;
+  std::optional<Error> skipped_;           // why Read last returned nullopt
+  archive::RevisionDigest base_digest_;    // what the archive expects of the snapshot's revision
   std::int64_t auth_revision_ = 0;         // of the backup
   std::int64_t newest_auth_revision_ = 0;  // the highest one recorded in the archive
 };

@@ -24,6 +24,33 @@ class MissingKeysTest : public testing::Test {
   }
   void Destroy(const std::string& key) { ASSERT_TRUE(world_.keys_disk.Remove("keys/" + key).ok()); }
 
+  // Loses revision 3, and writes revisions 3 to 5 while no archiver runs.
+  void RecoverWithoutTimeline() {
+    world_.clock.Advance(std::chrono::seconds(4));
+    world_.cluster.Recover(2);
+    world_.Write(3);
+  }
+
+  // Rewrites the readable segments as release 0.2.0 wrote them.
+  void RemoveDigests() {
+    const archive::FindKey& find_key = world_.options.find_key;
+    for (auto& [name, object] : world_.bucket.objects) {
+      const auto segment = archive::ParseStoredSegment(world_.store, name, object, find_key);
+      if (!segment.ok()) continue;
+      archive::SegmentWriter writer;
+      const auto copy = [&](const archive::RevisionChanges& changes) -> Status {
+        writer.Begin(changes.revision, changes.at);
+        for (const archive::Change& change : changes.changes) writer.Add(change);
+        return {};
+      };
+      ASSERT_TRUE(segment->ForEach(copy).ok());
+      archive::SegmentHead head = segment->head();
+      head.previous = {};
+      const archive::KeyRef key = archive::ParseSegmentKey(object).value();
+      object = archive::SealSegment(writer.Finish(head), name, find_key(key.name, key.id).value());
+    }
+  }
+
   // Returns the ranges in the archiver's status, after restoring every revision and both ends.
   Revisions Advertised() {
     Revisions advertised;
@@ -61,12 +88,74 @@ TEST_F(MissingKeysTest, ARangeEndsBeforeSegmentsWhoseKeyIsGone) {
   EXPECT_EQ(AdvertisedAfterRestart(), (Revisions{{1, 3}, {5, 7}}));
   EXPECT_EQ(world_.Restore({.revision = 4}).reason, "KeyMissing");
 
-  // Earlier releases stored no key-change markers.
+  // Earlier releases stored no key-change markers, and no digests to check revision 6 with.
   EXPECT_EQ(std::erase_if(
                 world_.bucket.objects,
                 [](const auto& object) { return object.first.find("/key-") != std::string::npos; }),
             2U);
-  EXPECT_EQ(AdvertisedAfterRestart(), (Revisions{{1, 3}, {5, 7}}));
+  RemoveDigests();
+  EXPECT_EQ(AdvertisedAfterRestart(), (Revisions{{1, 3}, {5, 5}}));
+  EXPECT_EQ(world_.progress.needs_base_backup, true);
+  const Outcome refused = world_.Restore({.revision = 6});
+  EXPECT_EQ(refused.reason, "KeyMissing");
+  EXPECT_THAT(refused.message, testing::HasSubstr("cannot verify that the archive continues"));
+}
+
+TEST_F(MissingKeysTest, SegmentsWithoutDigestsAreRestoredIfTheirKeysExist) {
+  world_.SetKey("b");
+  world_.Backup();  // 3
+  Archive(2);
+  RemoveDigests();
+  EXPECT_EQ(AdvertisedAfterRestart(), (Revisions{{1, 5}}));
+}
+
+TEST_F(MissingKeysTest, AnArchiverWithoutItsLastKeyContinuesTheNewestBackup) {
+  world_.SetKey("b");
+  world_.Backup();  // 3
+  Destroy("a");
+  world_.Write(2);
+  EXPECT_EQ(AdvertisedAfterRestart(), (Revisions{{3, 5}}));
+}
+
+TEST_F(MissingKeysTest, ABackupIsNotContinuedWithAnotherHistory) {
+  world_.SetKey("b");
+  const std::string lost = world_.Backup();  // 3
+  Destroy("a");
+  RecoverWithoutTimeline();
+  world_.Backup();  // 5
+  Archive(1);
+  const Outcome refused = world_.Restore({.revision = 4}, lost);
+  EXPECT_THAT(refused.message, testing::HasSubstr("different histories: at revision 3"));
+  EXPECT_EQ(world_.Restore({.revision = 6}).state, world_.cluster.current().StateAt(6));
+}
+
+TEST_F(MissingKeysTest, SegmentsOfTwoHistoriesAreNotCombinedWhenAKeyIsAddedAgain) {
+  world_.SetKey("b");
+  ASSERT_TRUE(world_.keys_disk.Rename("keys/a", "a").ok());
+  RecoverWithoutTimeline();
+  Archive(1);
+  ASSERT_TRUE(world_.keys_disk.Rename("a", "keys/a").ok());
+  const Outcome refused = world_.Restore({.revision = 6});
+  EXPECT_THAT(refused.message, testing::HasSubstr("different histories: at revision 3"));
+  EXPECT_EQ(world_.Restore({.revision = 2}).message, "");
+}
+
+TEST_F(MissingKeysTest, ARangeEndsIfTheRevisionToCompareWasCompacted) {
+  world_.Play({[] {},
+               [&] {
+                 world_.cluster.Write({{"gone", "v"}});
+               },
+               [&] {
+                 world_.cluster.Write({{"gone", ""}});
+               },
+               [] {}});
+  world_.SetKey("b");
+  world_.Backup();  // 5
+  Destroy("a");
+  world_.cluster.Compact(5);
+  Archive(2);
+  EXPECT_EQ(AdvertisedAfterRestart(), (Revisions{{5, 5}}));
+  EXPECT_EQ(world_.Restore({.revision = 6}).reason, "KeyMissing");
 }
 
 TEST_F(MissingKeysTest, FindsAKeyThatWasUsedOnlyBriefly) {
