@@ -1,6 +1,6 @@
 // EnvNumber: reads the length and first seed of a randomized test from environment variables.
 //
-//   QUORATE_SEED=7 QUORATE_RUNS=1000 build/release/tests/ctl_backup_stores_test
+//   QUORATE_SEED=7 QUORATE_RUNS=1000 build/release/tests/backup_databases_test
 #pragma once
 
 #include <cstdint>

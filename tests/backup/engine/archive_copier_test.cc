@@ -101,14 +101,14 @@ class ArchiveCopierTest : public StoredBackups {
 
   io::RealClock clock_;
   const snapshot::ArchiveTime now_ = std::chrono::floor<milliseconds>(clock_.WallNow());
-  FailingStore far_{other_};
+  FailingStore second_store_{other_};
   const archive::CopierOptions options_{.names_max = 3, .pause_min = milliseconds(10)};
 };
 
 // Regression: the second store had the backups, but none of the changes between them.
 TEST_F(ArchiveCopierTest, CopiesExistingAndNewSegments) {
   std::vector<std::string> keys = {PutSegment(5, now_ - seconds(30))};
-  archive::ArchiveCopier copier(store_, far_, options_, clock_);
+  archive::ArchiveCopier copier(store_, second_store_, options_, clock_);
   EXPECT_EQ(copier.progress(), archive::CopyProgress());
   copier.Enqueue(PutHeartbeat(5, now_ - seconds(20)), now_ - seconds(20));
   ASSERT_TRUE(test::WaitFor([&] { return copier.progress().complete_until.has_value(); }));
@@ -123,8 +123,8 @@ TEST_F(ArchiveCopierTest, CopiesExistingAndNewSegments) {
 }
 
 TEST_F(ArchiveCopierTest, ResumesWhenTheSecondStoreIsBack) {
-  far_.off = true;
-  archive::ArchiveCopier copier(store_, far_, options_, clock_);
+  second_store_.off = true;
+  archive::ArchiveCopier copier(store_, second_store_, options_, clock_);
   std::vector<std::string> keys;
   for (int revision = 5; revision < 12; ++revision) {  // more than its queue holds
     keys.push_back(PutSegment(revision, now_ + milliseconds(revision)));
@@ -132,7 +132,7 @@ TEST_F(ArchiveCopierTest, ResumesWhenTheSecondStoreIsBack) {
   }
   ASSERT_TRUE(test::WaitFor([&] { return copier.progress().problem == "no route"; }));
   EXPECT_EQ(copier.progress().complete_until, std::nullopt);
-  far_.off = false;
+  second_store_.off = false;
   ASSERT_TRUE(
       test::WaitFor([&] { return copier.progress().complete_until == now_ + milliseconds(11); }));
   EXPECT_EQ(copier.progress().problem, "");
@@ -140,8 +140,8 @@ TEST_F(ArchiveCopierTest, ResumesWhenTheSecondStoreIsBack) {
 }
 
 TEST_F(ArchiveCopierTest, AnUnavailableStoreDoesNotDelayShutdown) {
-  far_.off = true;
-  archive::ArchiveCopier copier(store_, far_, {.pause_min = hours(1)}, clock_);
+  second_store_.off = true;
+  archive::ArchiveCopier copier(store_, second_store_, {.pause_min = hours(1)}, clock_);
   copier.Enqueue(PutSegment(5, now_), now_);
   ASSERT_TRUE(test::WaitFor([&] { return !copier.progress().problem.empty(); }));
   const auto begin = clock_.Now();
@@ -156,7 +156,7 @@ TEST_F(ArchiveCopierTest, TheSecondStoreKeepsWhatItsOwnBackupsNeed) {
   PutHeartbeat(7, now_);
   PutBackup(store_, 5, now_ - hours(60));
   ASSERT_TRUE(CopyNow(hours(1)).ok());
-  EXPECT_THAT(Segments(other_), testing::IsEmpty()) << "no backup there leads into it";
+  EXPECT_THAT(Segments(other_), testing::IsEmpty()) << "that store has no base backup";
   PutBackup(other_, 5, now_ - hours(60));
   ASSERT_TRUE(CopyNow(hours(1)).ok());
   EXPECT_THAT(Segments(other_), testing::ElementsAre(first, second, third));

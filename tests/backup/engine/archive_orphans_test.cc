@@ -53,7 +53,7 @@ TEST_F(ArchiveOrphansTest, KeepsOnlySegmentsThatHaveABaseBackup) {
                   .Put(archive::KeyOfHeartbeat(archive::FolderOfLine("db/cafe", 0xcafe, 1)),
                        archive::ToJson(heartbeat))
                   .ok());
-  EXPECT_EQ(DeleteAfter(first, hours(6)), 0U) << "an archiver may be at work";
+  EXPECT_EQ(DeleteAfter(first, hours(6)), 0U) << "an archiver may be running";
   EXPECT_EQ(archive::DeleteOrphans(store_, first, begun_ + hours(48), false).value(), 1U);
   EXPECT_EQ(Segments(), 3U);
   EXPECT_EQ(DeleteAfter(second, hours(6), /*cluster_gone=*/true), 3U);

@@ -59,18 +59,18 @@ TEST(SegmentTest, KeepsEveryChangeInItsOrder) {
   EXPECT_EQ(head.last, 8);
   EXPECT_EQ(head.until, AtCount(100));
   EXPECT_EQ(segment->leases(), (archive::LeaseTtls{{-5, 60}}));
-  std::vector<std::string> told;
+  std::vector<std::string> visited;
   const Status read = segment->ForEach([&](const archive::RevisionChanges& changes) -> Status {
     EXPECT_EQ(changes.at, AtCount(100));
     for (const archive::Change& change : changes.changes) {
-      told.push_back(std::to_string(changes.revision) + (change.deleted ? " deleted " : " put ") +
-                     std::string(change.record));
+      visited.push_back(std::to_string(changes.revision) +
+                        (change.deleted ? " deleted " : " put ") + std::string(change.record));
     }
     return {};
   });
   ASSERT_TRUE(read.ok());
-  EXPECT_THAT(told, testing::ElementsAre("7 put " + Put("b", 7), "7 deleted " + Deletion("a"),
-                                         "8 put " + Put("", 8)));
+  EXPECT_THAT(visited, testing::ElementsAre("7 put " + Put("b", 7), "7 deleted " + Deletion("a"),
+                                            "8 put " + Put("", 8)));
 }
 
 TEST(SegmentTest, CanDropAPartlyReceivedRevision) {
@@ -98,7 +98,7 @@ TEST(SegmentTest, RefusesEveryFlippedByteAndEveryShorterOrLongerObject) {
   EXPECT_FALSE(archive::Segment::Parse(object + "x").ok());
 }
 
-TEST(SegmentTest, ALaterFormatAsksForANewerTool) {
+TEST(SegmentTest, ANewerFormatIsReportedAsUnsupported) {
   const auto segment = archive::Segment::Parse("quorate archive 2\nsomething");
   ASSERT_FALSE(segment.ok());
   EXPECT_EQ(segment.error().code, Code::kUnimplemented);

@@ -23,17 +23,17 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// ShakyStore: a store that a test can break, also at one specific write.
-class ShakyStore final : public objectstore::ObjectStore {
+// FlakyStore: a store that a test can break, also at one specific write.
+class FlakyStore final : public objectstore::ObjectStore {
  public:
-  explicit ShakyStore(objectstore::ObjectStore& store) : store_(store) {}
+  explicit FlakyStore(objectstore::ObjectStore& store) : store_(store) {}
 
   std::string AddressOf(std::string_view key) const override { return store_.AddressOf(key); }
   Status Put(const std::string& key, std::string_view bytes) override {
     const int left = --writes_left;
     if (before_put) before_put();
     if (broken || left < 0) return Broken();
-    if (left > 0 || effect_of_last) TRY(store_.Put(key, bytes));
+    if (left > 0 || last_write_is_applied) TRY(store_.Put(key, bytes));
     return left > 0 ? Status() : Broken();
   }
   Result<std::unique_ptr<objectstore::Upload>> BeginUpload(const std::string& key) override {
@@ -51,7 +51,7 @@ class ShakyStore final : public objectstore::ObjectStore {
 
   std::atomic<bool> broken = false;
   std::atomic<int> writes_left = 1 << 30;  // the last of them fails
-  bool effect_of_last = false;             // it fails after it has had its effect
+  bool last_write_is_applied = false;      // the failing write is stored nevertheless
   std::function<void()> before_put;
 
  private:
@@ -60,13 +60,15 @@ class ShakyStore final : public objectstore::ObjectStore {
   objectstore::ObjectStore& store_;
 };
 
-// LeapingClock: the real clock, which a test can advance.
-class LeapingClock final : public io::Clock {
+// OffsetClock: the real clock, which a test can advance.
+class OffsetClock final : public io::Clock {
  public:
-  Instant Now() const override { return real_.Now() + leap; }
-  std::chrono::system_clock::time_point WallNow() const override { return real_.WallNow() + leap; }
+  Instant Now() const override { return real_.Now() + offset; }
+  std::chrono::system_clock::time_point WallNow() const override {
+    return real_.WallNow() + offset;
+  }
 
-  std::chrono::minutes leap{0};
+  std::chrono::minutes offset{0};
 
  private:
   io::RealClock real_;
@@ -108,16 +110,16 @@ class ArchiveTest : public testing::Test {
     return hash.ok() ? Recorded{hash->hash(), hash->compact_revision()} : Recorded{};
   }
 
-  // Archives until `enough`, or until the store has broken for good.
+  // Archives until `enough` returns true, or until the store has failed permanently.
   archive::ArchiveProgress ArchiveUntil(
       const std::function<bool(const archive::ArchiveProgress&)>& enough,
       std::size_t segment_bytes = 1500) {
     archive::ArchiveProgress last;
     bool done = false;
     const auto deadline = clock_.Now() + std::chrono::seconds(10);
-    const archive::ArchiverHooks doors{
+    const archive::ArchiverHooks hooks{
         [&](milliseconds wait) {
-          if (done || shaky_.writes_left <= 0) return true;
+          if (done || flaky_.writes_left <= 0) return true;
           std::this_thread::sleep_for(std::min(wait, milliseconds(20)));
           return clock_.Now() > deadline;
         },
@@ -125,16 +127,16 @@ class ArchiveTest : public testing::Test {
           last = progress;
           done = done || enough(progress);
         },
-        [&](const std::string& note) { notes_ += note + "\n"; }};
+        [&](const std::string& note) { log_ += note + "\n"; }};
     archive::ArchiveOptions options;
     options.cluster_name = "db";
     options.cluster_uid = "u";
     options.interval = milliseconds(50);
     options.segment_bytes = segment_bytes;
     options.keep_for = keep_for_;
-    const Status run = archive::Archiver(*client_, shaky_, archive_clock_, options, doors).Run();
-    EXPECT_TRUE(run.ok() || shaky_.writes_left <= 0) << run.error().message;
-    EXPECT_TRUE(done || shaky_.writes_left <= 0) << "not archived in time: " << notes_;
+    const Status run = archive::Archiver(*client_, flaky_, archive_clock_, options, hooks).Run();
+    EXPECT_TRUE(run.ok() || flaky_.writes_left <= 0) << run.error().message;
+    EXPECT_TRUE(done || flaky_.writes_left <= 0) << "not archived in time: " << log_;
     return last;
   }
   archive::ArchiveProgress ArchiveUpTo(std::int64_t revision) {
@@ -142,8 +144,8 @@ class ArchiveTest : public testing::Test {
         [=](const archive::ArchiveProgress& now) { return now.revision >= revision; });
   }
 
-  // The restored data directory; an Error's text otherwise.
-  Result<std::string> Return(const archive::RestoreTarget& target) {
+  // Returns the restored data directory.
+  Result<std::string> RestoreTo(const archive::RestoreTarget& target) {
     snapshot::Stage stage = snapshot::Stage::kArguments;
     auto plan = TRY(archive::PlanRestore(store_, "db/u", target, stage));
     const snapshot::Entry entry = plan.backup;
@@ -157,12 +159,12 @@ class ArchiveTest : public testing::Test {
     revision_ = restored.restored.revision;
     return options.data_directory;
   }
-  std::string WhyNot(const archive::RestoreTarget& target) {
-    const auto returned = Return(target);
-    return returned.ok() ? "" : returned.error().message;
+  std::string RestoreError(const archive::RestoreTarget& target) {
+    const auto restored = RestoreTo(target);
+    return restored.ok() ? "" : restored.error().message;
   }
   void ExpectSame(std::int64_t revision, const Recorded& recorded) {
-    const auto data = Return({.revision = revision});
+    const auto data = RestoreTo({.revision = revision});
     ASSERT_TRUE(data.ok()) << data.error().message;
     EXPECT_EQ(revision_, revision);
     const auto hash = offline::HashKvOfFile(disk_, *data + "/member/snap/db", Revision{revision},
@@ -174,13 +176,13 @@ class ArchiveTest : public testing::Test {
   test::ScratchDirectory scratch_;
   io::RealDisk disk_;
   io::RealClock clock_;
-  LeapingClock archive_clock_;
+  OffsetClock archive_clock_;
   std::chrono::hours keep_for_{0};
   objectstore::DirectoryStore store_{disk_, scratch_.path() + "/store"};
-  ShakyStore shaky_{store_};
+  FlakyStore flaky_{store_};
   std::unique_ptr<test::EtcdServer> server_;
   std::unique_ptr<etcdclient::Client> client_;
-  std::string notes_;
+  std::string log_;
   offline::RestoreOptions options_;
   int restores_ = 0;
   std::int64_t revision_ = 0;  // of the last restore
@@ -238,7 +240,7 @@ class Writer {
   std::int64_t lease_ = 0;
 };
 
-TEST_F(ArchiveTest, EveryRevisionIsWhatARecorderSaw) {
+TEST_F(ArchiveTest, EveryRevisionRestoresToItsRecordedHash) {
   Writer writer(*client_);
   std::map<std::int64_t, Recorded> seen;
   const auto write = [&](int changes) {
@@ -256,8 +258,8 @@ TEST_F(ArchiveTest, EveryRevisionIsWhatARecorderSaw) {
   const std::int64_t last = seen.rbegin()->first;
   // The archiver starts late, at the compacted revision; the earlier history is lost.
   ArchiveUpTo(last);
-  EXPECT_THAT(notes_, testing::HasSubstr("were compacted before they were archived"));
-  EXPECT_THAT(WhyNot({.revision = last}), testing::HasSubstr("the archive does not reach"));
+  EXPECT_THAT(log_, testing::HasSubstr("were compacted before they were archived"));
+  EXPECT_THAT(RestoreError({.revision = last}), testing::HasSubstr("the archive does not reach"));
   SaveBackup();
   write(60);
   ArchiveUpTo(seen.rbegin()->first);
@@ -275,11 +277,11 @@ TEST_F(ArchiveTest, ARestoredClusterHasTheKeysAndTheirLeases) {
   const std::int64_t revision = Put("other", "2");
   Put("other", "3");
   ArchiveUpTo(revision + 1);
-  const auto data = Return({.revision = revision});
+  const auto data = RestoreTo({.revision = revision});
   ASSERT_TRUE(data.ok()) << data.error().message;
-  const test::EtcdServer reborn(test::Program("quorate-server"), {"--data-dir=" + *data});
-  const auto client = *etcdclient::MakeClient({.endpoints = {reborn.endpoint()}});
-  ASSERT_TRUE(test::WaitFor([&] { return client->Get("other").ok(); })) << reborn.Log();
+  const test::EtcdServer restored_server(test::Program("quorate-server"), {"--data-dir=" + *data});
+  const auto client = *etcdclient::MakeClient({.endpoints = {restored_server.endpoint()}});
+  ASSERT_TRUE(test::WaitFor([&] { return client->Get("other").ok(); })) << restored_server.Log();
   EXPECT_EQ(*client->Get("other"), "2");
   const auto found = client->LeaseTimeToLive(LeaseId{lease}, true);
   ASSERT_TRUE(found.ok()) << found.error().message;
@@ -288,7 +290,7 @@ TEST_F(ArchiveTest, ARestoredClusterHasTheKeysAndTheirLeases) {
   EXPECT_EQ(found->keys(0), "leased");
 }
 
-// ElectingClient: the members have no leader when they are first asked for a lease.
+// ElectingClient: fails the first lease query because the cluster has no leader.
 class ElectingClient final : public etcdclient::Client {
  public:
   explicit ElectingClient(std::unique_ptr<etcdclient::Client> client)
@@ -341,17 +343,17 @@ TEST_F(ArchiveTest, OutdatedChangesAreLeftOutWhenTheHistoryCountsAsCompacted) {
   ArchiveUpTo(last);
   options_.bump_revision = 1000;
   options_.mark_compacted = true;
-  const auto data = Return({.revision = last});
+  const auto data = RestoreTo({.revision = last});
   ASSERT_TRUE(data.ok()) << data.error().message;
   EXPECT_LT(std::filesystem::file_size(*data + "/member/snap/db"), 100000U);
-  const test::EtcdServer reborn(test::Program("quorate-server"), {"--data-dir=" + *data});
-  const auto client = *etcdclient::MakeClient({.endpoints = {reborn.endpoint()}});
-  ASSERT_TRUE(test::WaitFor([&] { return client->Get("k").ok(); })) << reborn.Log();
+  const test::EtcdServer restored_server(test::Program("quorate-server"), {"--data-dir=" + *data});
+  const auto client = *etcdclient::MakeClient({.endpoints = {restored_server.endpoint()}});
+  ASSERT_TRUE(test::WaitFor([&] { return client->Get("k").ok(); })) << restored_server.Log();
   EXPECT_TRUE((*client->Get("k"))->starts_with("59x"));
   EXPECT_EQ(*client->Get("gone"), std::nullopt);
 }
 
-// A compaction leaves nothing of a deletion, not even its revision.
+// Compaction removes a deletion completely, including the row with its revision.
 TEST_F(ArchiveTest, ABackupWhoseLastChangeWasCompactedCanBeRestored) {
   Put("kept", "1");
   Put("gone", "1");
@@ -360,11 +362,11 @@ TEST_F(ArchiveTest, ABackupWhoseLastChangeWasCompactedCanBeRestored) {
   const std::int64_t last = client_->DeleteRange(deletion)->header().revision();
   ASSERT_TRUE(client_->Compact(Revision{last}, true).ok());
   SaveBackup();
-  EXPECT_EQ(WhyNot({.revision = last}), "");
+  EXPECT_EQ(RestoreError({.revision = last}), "");
 }
 
 // A backup that the archive no longer continues must not count as the first recoverable point.
-TEST_F(ArchiveTest, OldChangesAreDeletedAndTheProgressSaysSo) {
+TEST_F(ArchiveTest, TheProgressReflectsDeletedSegments) {
   const std::int64_t begin = Put("k", "begin");
   SaveBackup();
   std::int64_t last = 0;
@@ -372,19 +374,20 @@ TEST_F(ArchiveTest, OldChangesAreDeletedAndTheProgressSaysSo) {
   ArchiveUpTo(last);
   SaveBackup(std::chrono::minutes(1));
   const std::int64_t after = Put("k", "end");
-  archive_clock_.leap = std::chrono::hours(48);
+  archive_clock_.offset = std::chrono::hours(48);
   keep_for_ = std::chrono::hours(1);
   const archive::ArchiveProgress end = ArchiveUntil([&](const archive::ArchiveProgress& now) {
     return now.revision >= after && now.first_revision > begin + 1;
   });
-  EXPECT_LE(end.first_revision, last + 1) << "the second backup leads on";
-  EXPECT_EQ(WhyNot({.revision = begin}), "");
-  EXPECT_THAT(WhyNot({.revision = begin + 5}), testing::HasSubstr("the archive does not reach"));
-  EXPECT_EQ(WhyNot({.revision = after}), "");
+  EXPECT_LE(end.first_revision, last + 1) << "the archive continues the second backup";
+  EXPECT_EQ(RestoreError({.revision = begin}), "");
+  EXPECT_THAT(RestoreError({.revision = begin + 5}),
+              testing::HasSubstr("the archive does not reach"));
+  EXPECT_EQ(RestoreError({.revision = after}), "");
 }
 
-// Members split what is longer than a request, also within one revision.
-TEST_F(ArchiveTest, LongResponsesComeInParts) {
+// Members fragment a response that exceeds the request size limit, even within one revision.
+TEST_F(ArchiveTest, ArchivesFragmentedWatchResponses) {
   Put("k", "begin");
   SaveBackup();
   std::int64_t last = 0;
@@ -398,7 +401,7 @@ TEST_F(ArchiveTest, LongResponsesComeInParts) {
     last = client_->Txn(request)->header().revision();
   }
   const archive::ArchiveProgress end = ArchiveUpTo(last);
-  EXPECT_GE(end.segments, 12U) << "a segment has little more than its size";
+  EXPECT_GE(end.segments, 12U) << "a segment barely exceeds the size limit";
   ExpectSame(last, Record(last));
   ExpectSame(last - 7, Record(last - 7));
 }
@@ -413,10 +416,10 @@ TEST_F(ArchiveTest, ACrashAtAnyWriteLeavesNoGap) {
       const std::int64_t revision = Put("k" + std::to_string(i), std::string(600, 'a'));
       seen[revision] = Record(revision);
     }
-    shaky_.writes_left = 1 + crash / 2;
-    shaky_.effect_of_last = crash % 2 == 1;
+    flaky_.writes_left = 1 + crash / 2;
+    flaky_.last_write_is_applied = crash % 2 == 1;
     ArchiveUpTo(seen.rbegin()->first);
-    shaky_.writes_left = 1 << 30;
+    flaky_.writes_left = 1 << 30;
   }
   ArchiveUpTo(seen.rbegin()->first);
   const auto ranges = archive::FindRecoveryRanges(*archive::ReadContents(store_, "db"));
@@ -428,16 +431,16 @@ TEST_F(ArchiveTest, ACrashAtAnyWriteLeavesNoGap) {
   }
 }
 
-TEST_F(ArchiveTest, ADeadStoreOnlyDelaysTheArchive) {
+TEST_F(ArchiveTest, AStoreOutageOnlyDelaysTheArchive) {
   Put("k", "begin");
   SaveBackup();
   Put("k", "1");
-  shaky_.broken = true;
+  flaky_.broken = true;
   std::int64_t last = 0;
   const archive::ArchiveProgress end = ArchiveUntil([&](const archive::ArchiveProgress& now) {
-    if (shaky_.broken && now.problem == "connection reset") {
+    if (flaky_.broken && now.problem == "connection reset") {
       for (int i = 0; i < 30; ++i) last = Put("k", std::string(500, 'b'));
-      shaky_.broken = false;
+      flaky_.broken = false;
     }
     return last != 0 && now.revision >= last;
   });
@@ -448,20 +451,20 @@ TEST_F(ArchiveTest, ADeadStoreOnlyDelaysTheArchive) {
 }
 
 // A change that was queued while the store was saving a segment has no reliable arrival time.
-TEST_F(ArchiveTest, ASlowStoreDoesNotMakeChangesLater) {
+TEST_F(ArchiveTest, ASlowStoreDoesNotCauseWrongTimestamps) {
   Put("k", "begin");
   SaveBackup();
   const std::int64_t first = Put("k", "1");
   std::int64_t last = 0;
-  shaky_.before_put = [&] {
+  flaky_.before_put = [&] {
     if (last != 0) return;
     last = Put("k", "2");
-    archive_clock_.leap = std::chrono::minutes(30);
+    archive_clock_.offset = std::chrono::minutes(30);
   };
   ArchiveUntil(
       [&](const archive::ArchiveProgress& now) { return last != 0 && now.revision >= last; });
   const snapshot::ArchiveTime now = std::chrono::floor<milliseconds>(clock_.WallNow());
-  EXPECT_THAT(WhyNot({.time = now + std::chrono::minutes(15)}),
+  EXPECT_THAT(RestoreError({.time = now + std::chrono::minutes(15)}),
               testing::HasSubstr("the archiver was not running from"));
   ExpectSame(first, Record(first));
   ExpectSame(last, Record(last));
@@ -487,11 +490,11 @@ TEST_F(ArchiveTest, ATimeBetweenTwoRevisionsGivesTheEarlierOne) {
     }
     return false;
   });
-  ASSERT_EQ(WhyNot({.time = between}), "");
+  ASSERT_EQ(RestoreError({.time = between}), "");
   EXPECT_EQ(revision_, first);
-  ASSERT_EQ(WhyNot({.time = end}), "");
+  ASSERT_EQ(RestoreError({.time = end}), "");
   EXPECT_EQ(revision_, first + 1);
-  EXPECT_THAT(WhyNot({.time = end + std::chrono::hours(1)}),
+  EXPECT_THAT(RestoreError({.time = end + std::chrono::hours(1)}),
               testing::HasSubstr("the archive does not reach"));
 }
 
@@ -526,7 +529,7 @@ TEST_F(ArchiveTest, StoresALastHeartbeatWhenTheClusterIsLost) {
   });
   ASSERT_TRUE(end.complete_until);
   EXPECT_GT(*end.complete_until, alive - std::chrono::seconds(1));
-  EXPECT_EQ(WhyNot({.time = end.complete_until}), "");
+  EXPECT_EQ(RestoreError({.time = end.complete_until}), "");
 }
 
 // A cluster that is recovered from an old copy has a different history under the same IDs.
@@ -550,7 +553,7 @@ TEST_F(ArchiveTest, AnotherHistoryBeginsANewLine) {
   ArchiveUntil([&](const archive::ArchiveProgress&) {
     return archive::ListArchive(store_, "db/u")->size() == 2;
   });
-  EXPECT_THAT(notes_, testing::HasSubstr("the cluster's history differs from the archive"));
+  EXPECT_THAT(log_, testing::HasSubstr("the cluster's history differs from the archive"));
   SaveBackup();
   const std::int64_t last = Put("k", "newest");
   ArchiveUpTo(last);
@@ -565,11 +568,11 @@ TEST_F(ArchiveTest, AnExpiredLeaseIsNotRestored) {
   ArchiveUpTo(Put("b", "1", alive));
   const std::int64_t last = client_->LeaseRevoke(LeaseId{ended})->header().revision();
   ArchiveUpTo(last);
-  const auto data = Return({.revision = last});
+  const auto data = RestoreTo({.revision = last});
   ASSERT_TRUE(data.ok()) << data.error().message;
-  const test::EtcdServer reborn(test::Program("quorate-server"), {"--data-dir=" + *data});
-  const auto client = *etcdclient::MakeClient({.endpoints = {reborn.endpoint()}});
-  ASSERT_TRUE(test::WaitFor([&] { return client->Get("b").ok(); })) << reborn.Log();
+  const test::EtcdServer restored_server(test::Program("quorate-server"), {"--data-dir=" + *data});
+  const auto client = *etcdclient::MakeClient({.endpoints = {restored_server.endpoint()}});
+  ASSERT_TRUE(test::WaitFor([&] { return client->Get("b").ok(); })) << restored_server.Log();
   const auto leases = client->LeaseLeases();
   ASSERT_EQ(leases->leases_size(), 1);
   EXPECT_EQ(leases->leases(0).id(), alive);

@@ -15,7 +15,7 @@ class ArchiverFaultsTest : public testing::Test {
   void SetUp() override {
     world_.Play({[&] { world_.Backup(); }, [&] { world_.Write(2); }, [] {}});
   }
-  // Plays the steps, and then lets this much time pass with the same archiver.
+  // Runs the steps, and then lets this much time pass with the same archiver.
   void PlayAndWait(std::vector<BackupWorld::Step> steps, seconds wait) {
     steps.insert(steps.end(), static_cast<std::size_t>(wait / world_.pause), [] {});
     world_.Play(steps);
@@ -24,7 +24,7 @@ class ArchiverFaultsTest : public testing::Test {
   BackupWorld world_;
 };
 
-TEST_F(ArchiverFaultsTest, LeavesAMemberThatIsCutOff) {
+TEST_F(ArchiverFaultsTest, SwitchesAwayFromAPartitionedMember) {
   PlayAndWait(
       {[&] { world_.cluster.cut_off = world_.cluster.watched(); }, [&] { world_.Write(5); }},
       seconds(24));
@@ -34,11 +34,11 @@ TEST_F(ArchiverFaultsTest, LeavesAMemberThatIsCutOff) {
 
 TEST_F(ArchiverFaultsTest, KeepsArchivingInAWriteOnceBucket) {
   world_.bucket.write_once = true;
-  int lost_answers = 1;
+  int lost_responses = 1;
   world_.bucket.fault = [&](Request request, const std::string& key) -> Status {
     const bool lost =
         request == Request::kPutAnswer && archive::ParseSegmentName(snapshot::NameIn(key));
-    return lost && lost_answers-- > 0 ? Status(Error{Code::kUnavailable, "500"}) : Status();
+    return lost && lost_responses-- > 0 ? Status(Error{Code::kUnavailable, "500"}) : Status();
   };
   PlayAndWait({[&] { world_.Write(1); }, [] {}, [] {}, [] {}, [] {}, [&] { world_.Write(1); }},
               seconds(400));
@@ -85,7 +85,7 @@ TEST_F(ArchiverFaultsTest, AsksForABaseBackupUnderANewKey) {
   EXPECT_EQ(world_.progress.needs_base_backup, true);
 }
 
-TEST_F(ArchiverFaultsTest, ARestoreSaysAtOnceThatUsersHaveChanged) {
+TEST_F(ArchiverFaultsTest, ARestoreReportsChangedUsersImmediately) {
   EXPECT_FALSE(world_.Restore({.revision = 3}).users_changed);
   PlayAndWait({[] {}, [&] { ++world_.cluster.auth_revision; }, [&] { world_.Write(1); }},
               seconds(16));
@@ -94,16 +94,16 @@ TEST_F(ArchiverFaultsTest, ARestoreSaysAtOnceThatUsersHaveChanged) {
 
 TEST_F(ArchiverFaultsTest, ATimeDuringAnOutageIsNeitherAdvertisedNorRestored) {
   world_.archiver_off = true;
-  snapshot::ArchiveTime away;
-  PlayAndWait({[&] { world_.Write(1); }, [&] { away = world_.Now(); }}, seconds(20));
+  snapshot::ArchiveTime during_outage;
+  PlayAndWait({[&] { world_.Write(1); }, [&] { during_outage = world_.Now(); }}, seconds(20));
   world_.archiver_off = false;
   world_.Wait(seconds(20));
-  EXPECT_THAT(world_.Restore({.time = away}).message,
+  EXPECT_THAT(world_.Restore({.time = during_outage}).message,
               HasSubstr("the archiver was not running from"));
   const archive::UntimedSpan span = world_.Ranges().at(0).untimed.at(0);
-  EXPECT_TRUE(span.from < away && away < span.until);
+  EXPECT_TRUE(span.from < during_outage && during_outage < span.until);
   // The refusal names the outage, and the alternatives that it offers can be restored.
-  EXPECT_THAT(world_.Restore({.time = away}).message,
+  EXPECT_THAT(world_.Restore({.time = during_outage}).message,
               HasSubstr(snapshot::ToText(span.from) + " to " + snapshot::ToText(span.until)));
   EXPECT_EQ(world_.Restore({.time = span.from}).revision, 3);
   EXPECT_EQ(world_.Restore({.time = span.until}).revision, 4);

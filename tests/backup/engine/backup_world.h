@@ -2,8 +2,8 @@
 //
 //   world.Play({[&] { world.Write(3); }, [&] { world.Backup(); }});
 //
-// The archiver runs on the test's thread, in simulated time. Whenever it waits, the world either
-// moves the clock or plays the next step.
+// The archiver runs on the test's thread, in simulated time. Whenever it waits, BackupWorld either
+// advances the clock or runs the next step.
 //
 // Thread: one.
 #pragma once
@@ -21,7 +21,7 @@
 
 namespace quorate::backup {
 
-// Outcome: what a restore gave.
+// Outcome: the result of a restore.
 struct Outcome {
   std::string reason{};  // as in the report; empty: it succeeded
   std::string message{};
@@ -38,9 +38,9 @@ class BackupWorld {
 
   BackupWorld();
 
-  // Plays the steps, with `pause` before each. An archiver runs meanwhile, unless it is off.
+  // Runs the steps, with `pause` before each. An archiver runs meanwhile, unless it is off.
   void Play(const std::vector<Step>& steps);
-  // Steps that do nothing, until this much time has passed.
+  // Runs empty steps until this much time has passed.
   void Wait(std::chrono::seconds duration);
 
   snapshot::ArchiveTime Now() const;
@@ -56,10 +56,10 @@ class BackupWorld {
   // Encrypts with an existing key from now on.
   void UseKey(const std::string& name);
 
-  // As `backup restore` does it. pool: as for ArchivedHistory.
+  // Restores like `backup restore`. pool: as for ArchivedHistory.
   Outcome Restore(const archive::RestoreTarget& target, const std::string& location = kFolder,
                   std::unique_ptr<archive::StorePool> pool = nullptr);
-  // As `backup moments` lists them when it is given the keys.
+  // Returns the ranges that `backup moments` lists when it is given the keys.
   std::vector<archive::RecoveryRange> Ranges();
 
   sim::Clock clock;
@@ -87,7 +87,7 @@ class BackupWorld {
                      snapshot::Stage& stage);
 
   std::vector<Step> steps_;
-  std::size_t half_steps_ = 0;  // played of `steps_`: each is a pause and then the step
+  std::size_t half_steps_ = 0;  // each step counts twice: its pause, and the step itself
   bool restart_ = false;
   std::string key_name_;
   int counter_ = 0;  // makes values and keys unique

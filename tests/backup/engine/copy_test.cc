@@ -66,7 +66,7 @@ TEST_F(CopyTest, ReplacesADamagedCopy) {
 
 // Regression: the source's manifest was overwritten, and the next run would have broken the good
 // copy.
-TEST_F(CopyTest, AGoodCopyOutlivesAChangedOriginal) {
+TEST_F(CopyTest, AGoodCopyIsKeptIfTheOriginalIsModified) {
   const std::string location = SaveOne(false);
   ASSERT_TRUE(Run(location).ok());
   std::string manifest = Read(location + "/manifest.json");

@@ -20,10 +20,10 @@ class DamageTest : public StoredBackups, public testing::WithParamInterface<bool
 };
 
 INSTANTIATE_TEST_SUITE_P(Stored, DamageTest, testing::Bool(), [](const auto& stored) {
-  return stored.param ? std::string("Encrypted") : std::string("Open");
+  return stored.param ? std::string("Encrypted") : std::string("Unencrypted");
 });
 
-TEST_P(DamageTest, EveryChangedCutOrSwappedRegionOfTheSnapshot) {
+TEST_P(DamageTest, RefusesAModifiedTruncatedOrReorderedSnapshot) {
   const std::string location = SaveOne(GetParam());
   const std::string key = location + "/snapshot.db.zst";
   const std::string good = Read(key);
@@ -46,7 +46,7 @@ TEST_P(DamageTest, EveryChangedCutOrSwappedRegionOfTheSnapshot) {
   ExpectRefused(location, "is damaged: ");
 }
 
-TEST_P(DamageTest, MissingParts) {
+TEST_P(DamageTest, RefusesABackupWithMissingObjects) {
   const std::string location = SaveOne(GetParam());
   ASSERT_TRUE(store_.Delete(location + "/snapshot.db.zst").ok());
   ExpectRefused(location, "is damaged: snapshot.db.zst is missing");
@@ -55,7 +55,7 @@ TEST_P(DamageTest, MissingParts) {
   EXPECT_EQ(FetchFrom(store_, other).error().code, Code::kNotFound);
 }
 
-TEST_P(DamageTest, TheSnapshotOfAnotherBackup) {
+TEST_P(DamageTest, RefusesTheSnapshotOfAnotherBackup) {
   const std::string first = SaveOne(GetParam(), 7, 0);
   member_.content = 'b';
   const std::string second = SaveOne(GetParam(), 8, 1);
@@ -63,7 +63,7 @@ TEST_P(DamageTest, TheSnapshotOfAnotherBackup) {
   ExpectRefused(second, "its SHA-256 is [0-9a-f]+ where its manifest says");
 }
 
-TEST_P(DamageTest, AnOlderBackupUnderTheNameOfANewerOne) {
+TEST_P(DamageTest, RefusesAnOlderBackupUnderANewerName) {
   const std::string first = SaveOne(GetParam(), 7, 0);
   const std::string second = SaveOne(GetParam(), 8, 1);
   for (const std::string name : {"/snapshot.db.zst", "/manifest.json"}) {
@@ -74,7 +74,7 @@ TEST_P(DamageTest, AnOlderBackupUnderTheNameOfANewerOne) {
                 "revision 7; use another backup");
 }
 
-TEST_P(DamageTest, AChangedManifest) {
+TEST_P(DamageTest, RefusesAModifiedManifest) {
   const std::string location = SaveOne(GetParam());
   std::string manifest = Read(location + "/manifest.json");
   manifest.replace(manifest.find("\"sizeBytes\": 1056"), 17, "\"sizeBytes\": 1057");

@@ -24,7 +24,7 @@ class DiskSpaceTest : public testing::Test {
     entry.manifest.size_bytes = bytes;
     return entry;
   }
-  void Leave(const std::string& path, std::uint64_t bytes) {
+  void WriteLeftover(const std::string& path, std::uint64_t bytes) {
     ASSERT_TRUE(volume_.MakeDirectories(io::ParentOf(path)).ok());
     ASSERT_TRUE(io::WriteFile(volume_, path, AsBytes(std::string(bytes, 'x'))).ok());
   }
@@ -32,7 +32,7 @@ class DiskSpaceTest : public testing::Test {
   sim::Disk volume_{1};
 };
 
-TEST_F(DiskSpaceTest, IsNeededForTheSnapshotAndTheStore) {
+TEST_F(DiskSpaceTest, IsNeededForTheSnapshotAndTheDatabase) {
   volume_.SetCapacity(10 * kMebibyte);
   EXPECT_TRUE(restore::CheckDiskSpace(volume_, "data", BackupOf(5 * kMebibyte)).ok());
   const Status refused = restore::CheckDiskSpace(volume_, "data", BackupOf(5 * kMebibyte + 1));
@@ -44,13 +44,13 @@ TEST_F(DiskSpaceTest, IsNeededForTheSnapshotAndTheStore) {
 }
 
 TEST_F(DiskSpaceTest, CountsWhatAnInterruptedRestoreHasLeftAsFree) {
-  Leave("data/backup.fetched", 5 * kMebibyte);
-  Leave("data/member.restoring/snap/db", 3 * kMebibyte);
+  WriteLeftover("data/backup.fetched", 5 * kMebibyte);
+  WriteLeftover("data/member.restoring/snap/db", 3 * kMebibyte);
   volume_.SetCapacity(10 * kMebibyte);
   EXPECT_TRUE(restore::CheckDiskSpace(volume_, "data", BackupOf(5 * kMebibyte)).ok());
 }
 
-TEST_F(DiskSpaceTest, IsJudgedByTheStoredSizeOfASnapshotFile) {
+TEST_F(DiskSpaceTest, UsesTheStoredSizeOfASnapshotFile) {
   volume_.SetCapacity(10 * kMebibyte);
   snapshot::Entry file;
   file.plain = true;
@@ -69,7 +69,7 @@ TEST_F(DiskSpaceTest, IsCheckedBeforeTheSnapshotIsFetched) {
   ASSERT_TRUE(saved.ok()) << saved.error().message;
   const auto entry = snapshot::Find(store, saved->location);
   ASSERT_TRUE(entry.ok()) << entry.error().message;
-  // Reading it would now end with another error.
+  // A download would now fail with a different error.
   ASSERT_TRUE(store.Delete(saved->location + "/" + std::string(snapshot::kSnapshotName)).ok());
 
   volume_.SetCapacity(entry->manifest.size_bytes);

@@ -40,7 +40,7 @@ class FakeMember final : public etcdclient::Client {
       return {};
     }
     if (std::string_view(method.path) != etcdclient::kStatus.path)
-      return Error{Code::kUnimplemented, "not played"};
+      return Error{Code::kUnimplemented, "not implemented by the fake"};
     auto& status = dynamic_cast<etcdserverpb::StatusResponse&>(response);
     status.mutable_header()->set_cluster_id(cluster);
     status.mutable_header()->set_revision(revision);
@@ -56,9 +56,9 @@ class FakeMember final : public etcdclient::Client {
   void SetEndpoints(std::vector<std::string>) override {}
 
   std::int64_t revision = 7;
-  std::int64_t behind = 0;  // how many changes a linearizable read makes it catch up
-  bool serves = false;      // it answers reads, for which it has to catch up
-  char content = 'a';       // of the store
+  std::int64_t behind = 0;  // revisions that a linearizable read makes it apply
+  bool serves = false;      // whether it serves linearizable reads
+  char content = 'a';       // the byte that fills its database
   std::size_t size = 1024;
   std::uint64_t cluster = 0xcafe;
 };

@@ -331,14 +331,14 @@ TEST(BackupHistoriesTest, ATimeBetweenABackupAndTheStartOfALineIsNotGuessed) {
 
 // In this history the last segment's key is destroyed, and the cluster then loses changes while
 // nothing records its timelines.
-TEST(BackupHistoriesTest, ALineThatCannotBeVerifiedIsNotContinued) {
+TEST(BackupHistoriesTest, ADestroyedKeyDoesNotHideAnUnrecordedRecovery) {
   std::map<std::string, int> counts;
   RandomHistory history(7225, counts);
   history.Play();
   EXPECT_FALSE(HasFailure()) << history.log();
 }
 
-TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForATrueReason) {
+TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForAValidReason) {
   const std::uint64_t first = NumberFromEnvironment("QUORATE_SEED", 1);
   const std::uint64_t histories = NumberFromEnvironment("QUORATE_HISTORIES", 200);
   std::map<std::string, int> counts;
@@ -346,7 +346,7 @@ TEST(BackupHistoriesTest, EveryRestoreIsExactOrRefusedForATrueReason) {
     RandomHistory history(seed, counts);
     history.Play();
     ASSERT_FALSE(HasFailure()) << history.log() << "replay: QUORATE_SEED=" << seed
-                               << " QUORATE_HISTORIES=1 ctl_backup_histories_test";
+                               << " QUORATE_HISTORIES=1 backup_histories_test";
   }
   for (const auto& [outcome, count] : counts) std::cout << outcome << ": " << count << "\n";
   EXPECT_GE(counts["restored"], static_cast<int>(histories)) << "too little was checked";

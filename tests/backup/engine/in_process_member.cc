@@ -24,10 +24,10 @@ constexpr std::uint64_t kClusterOfTest = 0xc;
 constexpr std::uint64_t kTermOfTest = 2;
 const std::string kAllKeys(1, '\0');
 
-// PiecesStream: a snapshot in messages, as a server sends it.
-class PiecesStream final : public etcdclient::Stream {
+// ChunkedSnapshotStream: a snapshot in messages, as a server sends it.
+class ChunkedSnapshotStream final : public etcdclient::Stream {
  public:
-  explicit PiecesStream(std::string bytes) : bytes_(std::move(bytes)) {}
+  explicit ChunkedSnapshotStream(std::string bytes) : bytes_(std::move(bytes)) {}
 
   Status Write(const MessageLite&) override { return {}; }
   Status CloseWrites() override { return {}; }
@@ -90,9 +90,9 @@ class HistoryStream final : public etcdclient::Stream {
   std::int64_t next_ = 0;
 };
 
-class WholeClient final : public etcdclient::Client {
+class InProcessClient final : public etcdclient::Client {
  public:
-  explicit WholeClient(InProcessMember& member) : member_(member) {}
+  explicit InProcessClient(InProcessMember& member) : member_(member) {}
 
   Status Unary(const etcdclient::Method& method, const MessageLite& request, MessageLite& response,
                const etcdclient::CallOptions&) override {
@@ -138,7 +138,7 @@ class WholeClient final : public etcdclient::Client {
         alarm.set_alarm(static_cast<etcdserverpb::AlarmType>(kind));
       }
     } else {
-      return Error{Code::kUnimplemented, "not played"};
+      return Error{Code::kUnimplemented, "not implemented by the fake"};
     }
     return {};
   }
@@ -147,7 +147,8 @@ class WholeClient final : public etcdclient::Client {
     if (std::string_view(method.path) == etcdclient::kWatch.path) {
       return std::unique_ptr<etcdclient::Stream>(std::make_unique<HistoryStream>(member_));
     }
-    return std::unique_ptr<etcdclient::Stream>(std::make_unique<PiecesStream>(member_.Snapshot()));
+    return std::unique_ptr<etcdclient::Stream>(
+        std::make_unique<ChunkedSnapshotStream>(member_.Snapshot()));
   }
   std::vector<std::string> endpoints() const override { return {"http://a:2379"}; }
   void SetEndpoints(std::vector<std::string>) override {}
@@ -243,7 +244,7 @@ std::string InProcessMember::Snapshot() const {
 }
 
 std::unique_ptr<etcdclient::Client> InProcessMember::client() {
-  return std::make_unique<WholeClient>(*this);
+  return std::make_unique<InProcessClient>(*this);
 }
 
 Result<std::unique_ptr<InProcessMember>> StartRestored(io::Disk& disk, const std::string& data) {
@@ -367,7 +368,7 @@ void RandomChanges::Compact() {
   request.set_revision(begin + 1 +
                        static_cast<std::int64_t>(random_.Below(static_cast<std::uint64_t>(room))));
   member_.Apply(RequestField::kCompaction, request);
-  // Most have ended before the next change; a backup may also come in the middle of one.
+  // Most compactions finish before the next change, but a backup may also run during one.
   for (std::uint64_t steps = random_.Below(30); steps > 0; --steps) {
     member_.Maintain(1 + random_.Below(10));
   }

@@ -31,7 +31,7 @@ class InProcessMember : public server::apply::Waiters {
 
   bool Waits(std::uint64_t) const override { return true; }
 
-  // "ok", or the text of the refusal.
+  // Returns "ok" or the error message.
   std::string Apply(server::apply::RequestField field, const google::protobuf::Message& request,
                     const server::auth::Caller& caller = {});
   // One step of a compaction.
@@ -72,10 +72,11 @@ class InProcessMember : public server::apply::Waiters {
   std::uint64_t index_ = 0;
 };
 
-// A member that starts with the data directory that a restore has made.
+// Starts a member from a restored data directory.
 Result<std::unique_ptr<InProcessMember>> StartRestored(io::Disk& disk, const std::string& data);
 
-// Changes of every kind, drawn from a seed: keys, transactions, leases, users, roles, compactions.
+// RandomChanges: makes seeded random changes to keys, leases, users and roles, including
+// transactions and compactions.
 class RandomChanges {
  public:
   RandomChanges(InProcessMember& member, sim::Prng& random) : member_(member), random_(random) {}
@@ -83,7 +84,7 @@ class RandomChanges {
   void Make(int count) {
     for (int i = 0; i < count; ++i) One();
   }
-  // Perhaps an alarm, or authentication. Afterwards the member may refuse changes.
+  // May raise an alarm or enable authentication. Afterwards the member may refuse changes.
   void Close();
   void Compact();
 

@@ -43,7 +43,7 @@ TEST_F(IncompleteBackupsTest, TheNextBackupDeletesWhatAKilledOneLeftBehind) {
   EXPECT_EQ(store_.Head(killed + "/snapshot.db.zst").error().code, Code::kNotFound);
 }
 
-TEST_F(IncompleteBackupsTest, WhatARunningProgramWritesStays) {
+TEST_F(IncompleteBackupsTest, KeepsTheObjectsOfARunningBackup) {
   const std::string folder = "db/cafe/20261121T000000Z-7-5d0c81fa";
   auto running = store_.BeginUpload(folder + "/snapshot.db.zst").value();
   ASSERT_TRUE(running->Write("x").ok());

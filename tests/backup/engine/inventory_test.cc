@@ -29,16 +29,16 @@ using testing::HasSubstr;
 constexpr std::int64_t kWithKey = 0x7a;
 constexpr std::int64_t kWithoutKey = 0x7b;
 
-// MeddlingClient: forwards the member's responses, and runs actions between requests.
-class MeddlingClient final : public etcdclient::Client {
+// InterceptingClient: forwards the member's responses, and runs actions between requests.
+class InterceptingClient final : public etcdclient::Client {
  public:
-  explicit MeddlingClient(std::unique_ptr<etcdclient::Client> member)
+  explicit InterceptingClient(std::unique_ptr<etcdclient::Client> member)
       : member_(std::move(member)) {}
 
   Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite& request,
                google::protobuf::MessageLite& response,
                const etcdclient::CallOptions& options) override {
-    if (meanwhile) meanwhile();
+    if (before_request) before_request();
     if (method.path == refused) return Error{refusal, "etcdserver: permission denied"};
     if (many_leases > 0 && std::string_view(method.path) == etcdclient::kLeaseLeases.path) {
       auto& answer = dynamic_cast<etcdserverpb::LeaseLeasesResponse&>(response);
@@ -46,7 +46,7 @@ class MeddlingClient final : public etcdclient::Client {
       return {};
     }
     TRY(member_->Unary(method, request, response, options));
-    if (others_answer && std::string_view(method.path) == etcdclient::kLeaseLeases.path) {
+    if (behind_proxy && std::string_view(method.path) == etcdclient::kLeaseLeases.path) {
       auto& answer = dynamic_cast<etcdserverpb::LeaseLeasesResponse&>(response);
       answer.mutable_header()->set_member_id(0xb);
     }
@@ -54,19 +54,19 @@ class MeddlingClient final : public etcdclient::Client {
   }
   Result<std::unique_ptr<etcdclient::Stream>> Open(
       const etcdclient::Method& method, const etcdclient::CallOptions& options) override {
-    if (meanwhile) meanwhile();
+    if (before_request) before_request();
     if (!snapshot) return member_->Open(method, options);
     return std::unique_ptr<etcdclient::Stream>(std::make_unique<SnapshotStream>(snapshot()));
   }
   std::vector<std::string> endpoints() const override { return member_->endpoints(); }
   void SetEndpoints(std::vector<std::string>) override {}
 
-  std::function<void()> meanwhile;  // before each request
-  std::string_view refused;         // the path of a request
+  std::function<void()> before_request;
+  std::string_view refused;  // the path of a request
   Code refusal = Code::kPermissionDenied;
   std::function<std::string()> snapshot;  // empty: the member's own
-  int many_leases = 0;                    // that it says it has; 0: its own
-  bool others_answer = false;             // the endpoint is that of a proxy
+  int many_leases = 0;                    // the number that it reports; 0: the real leases
+  bool behind_proxy = false;              // the endpoint is that of a proxy
 
  private:
   std::unique_ptr<etcdclient::Client> member_;
@@ -188,7 +188,7 @@ class InventoryTest : public testing::Test {
     return restore::Verify(store_, SaveOne(), disk_, "scratch", false, Ignore, stage_);
   }
   // The test restore's error for a snapshot that lacks this row; "" if it finds nothing.
-  std::string WhyNotWithout(const std::string& bucket, const std::string& row) {
+  std::string VerifyErrorWithout(const std::string& bucket, const std::string& row) {
     client_.snapshot = [&] { return Without(member_.Snapshot(), bucket, row); };
     const auto verified = SaveAndVerify();
     if (verified.ok()) return "";
@@ -198,7 +198,7 @@ class InventoryTest : public testing::Test {
   sim::Disk disk_{1};
   objectstore::DirectoryStore store_{disk_, "store"};
   InProcessMember member_;
-  MeddlingClient client_{member_.client()};
+  InterceptingClient client_{member_.client()};
   snapshot::SaveOptions options_;
   std::chrono::system_clock::time_point now_{std::chrono::hours(490'000)};
   snapshot::Stage stage_ = snapshot::Stage::kArguments;
@@ -214,7 +214,7 @@ TEST_F(InventoryTest, ATestRestoreReportsWhatItCompared) {
   }
 }
 
-TEST_F(InventoryTest, WhatIsMissingIsNamed) {
+TEST_F(InventoryTest, TheErrorNamesWhatIsMissing) {
   RaiseCorrupt(0xa);
   etcdserverpb::AlarmMember alarm;
   alarm.set_memberid(0xa);
@@ -223,7 +223,7 @@ TEST_F(InventoryTest, WhatIsMissingIsNamed) {
   const std::string suffix = " is missing; use another backup";
   const auto expect = [&](const std::string& bucket, const std::string& row,
                           const std::string& what) {
-    const std::string why = WhyNotWithout(bucket, row);
+    const std::string why = VerifyErrorWithout(bucket, row);
     EXPECT_THAT(why, testing::StartsWith("BackupDamaged: backup "));
     EXPECT_THAT(why, testing::EndsWith(prefix + what + suffix));
   };
@@ -232,15 +232,16 @@ TEST_F(InventoryTest, WhatIsMissingIsNamed) {
   expect("authUsers", "alice", "user alice");
   expect("authRoles", "reader", "role reader");
   expect("alarm", alarm.SerializeAsString(), "the alarm CORRUPT of member a");
-  EXPECT_THAT(WhyNotWithout("auth", "authRevision"),
+  EXPECT_THAT(VerifyErrorWithout("auth", "authRevision"),
               HasSubstr("users and roles are of auth revision 0 where the cluster was at 4"));
 }
 
 // On a busy cluster, a lease without keys may briefly be absent. A lease with keys may not.
-TEST_F(InventoryTest, OnABusyClusterALeaseWithKeysIsStillMissed) {
-  client_.meanwhile = [&] { Put("busy"); };
-  EXPECT_THAT(WhyNotWithout("lease", LeaseRowOf(kWithKey)), HasSubstr(": lease 7a is missing;"));
-  EXPECT_EQ(WhyNotWithout("lease", LeaseRowOf(kWithoutKey)), "");
+TEST_F(InventoryTest, DetectsAMissingLeaseWithKeysOnABusyCluster) {
+  client_.before_request = [&] { Put("busy"); };
+  EXPECT_THAT(VerifyErrorWithout("lease", LeaseRowOf(kWithKey)),
+              HasSubstr(": lease 7a is missing;"));
+  EXPECT_EQ(VerifyErrorWithout("lease", LeaseRowOf(kWithoutKey)), "");
 }
 
 // A restarting application revokes its lease and grants it again with the same ID.
@@ -250,7 +251,7 @@ TEST_F(InventoryTest, ConcurrentChangesAreNotDamage) {
   std::size_t absent = 0;  // leases in both responses, but not in the snapshot
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {
     sim::Prng random(seed);
-    client_.meanwhile = [&] {
+    client_.before_request = [&] {
       for (std::uint64_t changes = random.Below(9); changes > 0; --changes) ChangeOne(random);
     };
     const snapshot::Entry entry = SaveOne();
@@ -276,23 +277,23 @@ TEST_F(InventoryTest, ARefusedQueryOmitsOnlyItsPart) {
   EXPECT_EQ(same_without(etcdclient::kAlarm), "leases (2), users (2) and roles (1)");
 }
 
-// Such a snapshot may be older than the answers.
-TEST_F(InventoryTest, BehindAProxyNothingIsKnown) {
-  client_.others_answer = true;
+// The snapshot may come from another member, and be older than the responses.
+TEST_F(InventoryTest, NoInventoryIsRecordedBehindAProxy) {
+  client_.behind_proxy = true;
   EXPECT_TRUE(SaveOne().manifest.inventory.empty());
 }
 
 // Otherwise each query would wait for its timeout.
-TEST_F(InventoryTest, AMemberThatDoesNotAnswerIsAskedOnce) {
+TEST_F(InventoryTest, AnUnresponsiveMemberIsQueriedOnce) {
   int asked = 0;
   client_.refused = etcdclient::kAlarm.path;
   client_.refusal = Code::kDeadlineExceeded;
-  client_.meanwhile = [&] { ++asked; };
-  snapshot::InventoryCollector questions(client_, "http://a:2379");
-  questions.CollectBefore();
-  questions.CollectAfter();
+  client_.before_request = [&] { ++asked; };
+  snapshot::InventoryCollector collector(client_, "http://a:2379");
+  collector.CollectBefore();
+  collector.CollectAfter();
   EXPECT_EQ(asked, 1);
-  EXPECT_TRUE(questions.known().empty());
+  EXPECT_TRUE(collector.known().empty());
 }
 
 TEST_F(InventoryTest, AMillionLeasesAreCountedAndAHundredNamed) {

@@ -19,10 +19,10 @@ using nlohmann::json;
 using ::testing::HasSubstr;
 using ::testing::StartsWith;
 
-// ShakyClient: loses the answer of one transaction, after it was carried out.
-class ShakyClient final : public etcdclient::Client {
+// FlakyClient: loses the response to one transaction after it was applied.
+class FlakyClient final : public etcdclient::Client {
  public:
-  explicit ShakyClient(etcdclient::Client& client) : client_(client) {}
+  explicit FlakyClient(etcdclient::Client& client) : client_(client) {}
 
   Status Unary(const etcdclient::Method& method, const google::protobuf::MessageLite& request,
                google::protobuf::MessageLite& response,
@@ -187,8 +187,8 @@ TEST_F(KeyRestoreTest, SkipsKeysWhoseLeaseExpiredOrChanged) {
   EXPECT_EQ(Get("/l/registered"), "new");
 }
 
-// The server takes ten operations and 100 kB at once, and one answer is lost.
-TEST_F(KeyRestoreTest, SmallTransactionsAndLostAnswersGiveTheSameResult) {
+// The server accepts ten operations and 100 kB per request, and one response is lost.
+TEST_F(KeyRestoreTest, SizeLimitsAndLostResponsesDoNotChangeTheResult) {
   const std::string large(30000, 'x');
   for (int i = 0; i < 60; ++i) Put("/m/" + std::to_string(i), i % 10 == 0 ? large : "old");
   ASSERT_EQ(Backup({"save"}).exit, 0);
@@ -206,15 +206,15 @@ TEST_F(KeyRestoreTest, SmallTransactionsAndLostAnswersGiveTheSameResult) {
   ASSERT_TRUE(past.ok()) << past.error().message;
   ASSERT_EQ(past->keys().size(), 60U);
 
-  ShakyClient shaky(*client_);
-  shaky.lost = 9;  // after a few that were refused for their size
+  FlakyClient flaky(*client_);
+  flaky.lost = 9;  // after a few that were refused for their size
   restore::KeyRestoreOptions options{.keys = keys, .planned_at = planned};
-  int looks = 0;
-  options.interrupted = [&](std::chrono::milliseconds) { return ++looks > 12; };
-  EXPECT_EQ(restore::RestoreKeys(shaky, *past, options).error().code, Code::kCancelled);
+  int polls = 0;
+  options.interrupted = [&](std::chrono::milliseconds) { return ++polls > 12; };
+  EXPECT_EQ(restore::RestoreKeys(flaky, *past, options).error().code, Code::kCancelled);
   EXPECT_EQ(Get("/m/new"), "new") << "deletions come last";
   options.interrupted = {};
-  const auto result = restore::RestoreKeys(shaky, *past, options);
+  const auto result = restore::RestoreKeys(flaky, *past, options);
   ASSERT_TRUE(result.ok()) << result.error().message;
   EXPECT_EQ(result->created, 30);
   EXPECT_EQ(result->changed, 30);

@@ -31,7 +31,7 @@ TEST_F(KeysTest, AKeyIsRawOrBase64OrHex) {
   EXPECT_EQ(keys_.Read("hex").value().bytes, bytes);
 }
 
-TEST_F(KeysTest, AnythingElseIsRefusedWithoutShowingIt) {
+TEST_F(KeysTest, AnInvalidKeyIsRefusedWithoutPrintingIt) {
   for (const std::string content :
        {"", "secret", "0123456789abcdef0123456789abcdef0",
         "MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0",
@@ -78,14 +78,14 @@ class KeyCommandTest : public KeysTest {
   }
   std::string Folder() const { return scratch_.path() + "/"; }
   // The error when the command is run for the key k.
-  std::string MistakeOf(const std::string& command) {
+  std::string ErrorOfCommand(const std::string& command) {
     codec::KeySource source{.command = command, .timeout = std::chrono::milliseconds(200)};
     const auto key = codec::Keys(disk_, source).Read("k");
     return key.ok() ? "" : key.error().message;
   }
 };
 
-TEST_F(KeyCommandTest, PrintsWhatAKeyFileHas) {
+TEST_F(KeyCommandTest, AcceptsTheSameEncodingsAsAKeyFile) {
   const std::string bytes = "0123456789abcdefghijklmnopqrst\xff\n";
   Write("raw", bytes);
   Write("base64", "MDEyMzQ1Njc4OWFiY2RlZmdoaWprbG1ub3BxcnN0/wo=\r\n");
@@ -96,13 +96,13 @@ TEST_F(KeyCommandTest, PrintsWhatAKeyFileHas) {
   }
 }
 
-TEST_F(KeyCommandTest, IsAskedOnceForEachKey) {
+TEST_F(KeyCommandTest, RunsOnceForEachKey) {
   Write("old", std::string(32, 'a'));
   Write("new", std::string(32, 'b'));
   const codec::Keys keys =
       With("sh -c 'cd " + Folder() + "; echo $QUORATE_KEY_NAME >>asked; cat {key}'");
   const auto find = [keys](const std::string& name,
-                           const std::string& id) {  // as the archive has it
+                           const std::string& id) {  // a copy, as in the archiver
     return keys.Find(name, id);
   };
   const std::string id = keys.Read("new").value().Id();
@@ -116,17 +116,18 @@ TEST_F(KeyCommandTest, IsAskedOnceForEachKey) {
 TEST_F(KeyCommandTest, AFailureSaysWhatHappenedAndShowsNoSecret) {
   const std::string none = "--encryption-key-command has no key \"k\": ";
   const std::string hint = "; see the command's standard error";
-  EXPECT_EQ(MistakeOf("sh -c 'echo secret; exit 7'"), none + "sh exited with code 7" + hint);
-  EXPECT_EQ(MistakeOf("sleep 60"), none + "sleep did not exit within 200ms" + hint);
-  EXPECT_THAT(MistakeOf("no-such-program"), testing::StartsWith(none + "no-such-program cannot"));
-  EXPECT_THAT(MistakeOf("true"),
+  EXPECT_EQ(ErrorOfCommand("sh -c 'echo secret; exit 7'"), none + "sh exited with code 7" + hint);
+  EXPECT_EQ(ErrorOfCommand("sleep 60"), none + "sleep did not exit within 200ms" + hint);
+  EXPECT_THAT(ErrorOfCommand("no-such-program"),
+              testing::StartsWith(none + "no-such-program cannot"));
+  EXPECT_THAT(ErrorOfCommand("true"),
               testing::HasSubstr("--encryption-key-command for \"k\" is not a key: it has 0 b"));
-  EXPECT_THAT(MistakeOf("echo secret"), testing::HasSubstr("it has 7 bytes, but a key is 32"));
-  EXPECT_THAT(MistakeOf(" "), testing::EndsWith("names no program"));
+  EXPECT_THAT(ErrorOfCommand("echo secret"), testing::HasSubstr("it has 7 bytes, but a key is 32"));
+  EXPECT_THAT(ErrorOfCommand(" "), testing::EndsWith("names no program"));
 }
 
 // Anyone with write access to the store controls the key names in manifests.
-TEST_F(KeyCommandTest, GetsOnlyHarmlessNames) {
+TEST_F(KeyCommandTest, RefusesUnsafeKeyNames) {
   for (const char* name : {"x;id", "$(id)", "-rf", "a b", "a'b", "../k", "a/b", ".k", ""}) {
     const auto key = With("sh -c 'touch " + Folder() + "ran; echo {key}'").Read(name);
     EXPECT_EQ(key.error().code, Code::kInvalidArgument) << name;

@@ -1,4 +1,4 @@
-// ModelCluster: three members as a client sees them, and the record of all that they ever had.
+// ModelCluster: a client's view of three members, with a record of every state they ever had.
 //
 // It shares no code with the server, so it is the reference for restores. Each restore, undo and
 // recovery starts an Era, and the earlier ones stay on record.
@@ -27,10 +27,10 @@ using KeyState = std::map<std::string, std::string>;
 struct ModelRevision {
   std::vector<mvccpb::Event> events;
   snapshot::ArchiveTime made;
-  snapshot::ArchiveTime sent{};  // to a watcher, the last time
+  snapshot::ArchiveTime sent{};  // when it was last sent to a watcher
 };
 
-// Era: one timeline.
+// Era: the history of one timeline.
 struct Era {
   std::string timeline = backup_contract::kInitialTimeline;
   snapshot::ArchiveTime start{};
@@ -76,7 +76,7 @@ class ModelCluster final : public etcdclient::Client {
   std::vector<std::string> endpoints() const override { return endpoints_; }
   void SetEndpoints(std::vector<std::string> all) override { endpoints_ = std::move(all); }
 
-  std::string cut_off;  // this endpoint keeps its connections, but hears nothing of the others
+  std::string cut_off;  // this endpoint keeps its clients, but is partitioned from its peers
   std::uint64_t auth_revision = 1;
   std::function<void()> idle;  // called when a watch has nothing to send
 

@@ -7,7 +7,7 @@ namespace {
 
 using std::chrono::milliseconds;
 
-class PlayedClock final : public io::Clock {
+class ManualClock final : public io::Clock {
  public:
   Instant Now() const override { return now; }
   std::chrono::system_clock::time_point WallNow() const override { return {}; }
@@ -27,7 +27,7 @@ class RateLimiterTest : public testing::Test {
     return std::chrono::floor<milliseconds>(clock_.now - io::Clock::Instant());
   }
 
-  PlayedClock clock_;
+  ManualClock clock_;
   bool interrupted_ = false;
 };
 
@@ -37,7 +37,7 @@ TEST_F(RateLimiterTest, LimitsTheRate) {
   EXPECT_EQ(Passed(), milliseconds(5000));
 }
 
-TEST_F(RateLimiterTest, AfterAPauseItCatchesUpByOneSecond) {
+TEST_F(RateLimiterTest, AllowsABurstOfOneSecondAfterAPause) {
   codec::RateLimiter limiter = Make(1000);
   clock_.now += std::chrono::hours(1);
   ASSERT_TRUE(limiter.Acquire(1000).ok());
@@ -46,7 +46,7 @@ TEST_F(RateLimiterTest, AfterAPauseItCatchesUpByOneSecond) {
   EXPECT_EQ(Passed(), milliseconds(3601'000));
 }
 
-TEST_F(RateLimiterTest, WithoutALimitItOnlyListensForSignals) {
+TEST_F(RateLimiterTest, WithoutALimitItOnlyChecksForInterruption) {
   codec::RateLimiter limiter = Make(0);
   ASSERT_TRUE(limiter.Acquire(1'000'000'000'000).ok());
   EXPECT_EQ(Passed(), milliseconds(0));

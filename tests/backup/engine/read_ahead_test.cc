@@ -11,9 +11,9 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// A store needed four minutes for a part of 16 MiB. Meanwhile nobody read the snapshot, and the
-// member ended it.
-TEST(ReadAheadTest, BytesAreTakenWhileTheSinkIsBusy) {
+// Regression: a store needed four minutes for a part of 16 MiB. Nothing read the snapshot stream in
+// that time, so the member closed it.
+TEST(ReadAheadTest, AcceptsBytesWhileTheSinkIsBusy) {
   std::atomic<bool> busy = true;
   std::string got;
   codec::ReadAhead ahead(
@@ -34,7 +34,7 @@ TEST(ReadAheadTest, BytesAreTakenWhileTheSinkIsBusy) {
   EXPECT_EQ(got, sent);
 }
 
-TEST(ReadAheadTest, AnErrorOfTheSinkEndsTheReading) {
+TEST(ReadAheadTest, ASinkErrorFailsLaterWrites) {
   int calls = 0;
   const auto fail = [&](std::string_view) -> Status {
     ++calls;

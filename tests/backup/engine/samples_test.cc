@@ -1,5 +1,5 @@
-// Snapshots that real etcd 3.4 to 3.7 saved (tests/samples/etcd) are restored whole. The other
-// direction, and more versions, have tests/peers/etcd-versions.
+// Snapshots saved by real etcd 3.4 to 3.7 (tests/samples/etcd) are restored completely.
+// tests/peers/etcd-versions covers the other direction and more versions.
 #include <gmock/gmock.h>
 
 #include <fstream>
@@ -42,11 +42,11 @@ TEST_P(EtcdSampleTest, IsRestoredWithKeysLeasesAndUsers) {
   const auto member = StartRestored(disk, "data");
   ASSERT_TRUE(member.ok()) << member.error().message;
 
-  // What etcd said: revision, HashKV, compact revision.
-  std::ifstream said(folder + "/" + GetParam() + ".hash");
+  // The values that etcd reported: revision, HashKV and compact revision.
+  std::ifstream hash_file(folder + "/" + GetParam() + ".hash");
   std::int64_t revision = 0;
   InProcessMember::Hash hash;
-  ASSERT_TRUE(said >> revision >> hash.hash >> hash.compact_revision);
+  ASSERT_TRUE(hash_file >> revision >> hash.hash >> hash.compact_revision);
   EXPECT_EQ((*member)->revision(), revision);
   EXPECT_EQ((*member)->HashAt(revision), hash);
   const std::string keys = (*member)->Content();

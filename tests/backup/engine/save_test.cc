@@ -51,9 +51,9 @@ class StoredBackupTest : public testing::Test {
 // Regression: two schedules due at midnight started in the same second and wrote into one folder.
 // The later snapshot ended up next to the earlier manifest, and one schedule's retention deleted
 // the other's backup, which still said Completed.
-TEST_F(StoredBackupTest, TwoBackupsOfOneSecondDoNotShareAnything) {
+TEST_F(StoredBackupTest, TwoBackupsInTheSameSecondShareNoObjects) {
   const std::string first = SaveNow();
-  member_.content = 'b';  // written to before the second snapshot, but after its revision was asked
+  member_.content = 'b';  // a write between the revision query and the second snapshot
   const std::string second = SaveNow();
   EXPECT_NE(first, second);
   EXPECT_THAT(first, testing::MatchesRegex("db/u/20261121T000000Z-7-[0-9a-f]+"));
@@ -126,10 +126,10 @@ TEST_F(StoredBackupTest, OnlyBackupsSinceTheRecoveryAreCompared) {
   EXPECT_THAT(SaveNow(), testing::HasSubstr(" is at revision 5, and the newest backup"));
 }
 
-// GuardedStore: counts what it lists, and may show nothing.
-class GuardedStore final : public objectstore::ObjectStore {
+// RestrictedStore: counts listed objects, and can deny all reads.
+class RestrictedStore final : public objectstore::ObjectStore {
  public:
-  explicit GuardedStore(objectstore::ObjectStore& store) : store_(store) {}
+  explicit RestrictedStore(objectstore::ObjectStore& store) : store_(store) {}
 
   std::string AddressOf(std::string_view key) const override { return store_.AddressOf(key); }
   Status Put(const std::string& key, std::string_view bytes) override {
@@ -140,16 +140,16 @@ class GuardedStore final : public objectstore::ObjectStore {
   }
   Status Read(const std::string& key, std::uint64_t offset,
               const objectstore::Sink& sink) override {
-    if (shows_nothing) return Denied();
+    if (write_only) return Denied();
     return store_.Read(key, offset, sink);
   }
   Result<objectstore::ObjectInfo> Head(const std::string& key) override {
-    if (shows_nothing) return Denied();
+    if (write_only) return Denied();
     return store_.Head(key);
   }
   Result<std::vector<objectstore::ObjectInfo>> List(const std::string& prefix) override {
     std::this_thread::sleep_for(delay);
-    if (shows_nothing) return Denied();
+    if (write_only) return Denied();
     auto found = TRY(store_.List(prefix));
     listed += found.size();
     return found;
@@ -157,7 +157,7 @@ class GuardedStore final : public objectstore::ObjectStore {
   Status Delete(const std::string& key) override { return store_.Delete(key); }
 
   std::chrono::milliseconds delay{0};  // before it lists
-  bool shows_nothing = false;
+  bool write_only = false;
   std::size_t listed = 0;
 
  private:
@@ -169,15 +169,15 @@ class GuardedStore final : public objectstore::ObjectStore {
 // The archive beside the backups grows by thousands of objects a day.
 TEST_F(StoredBackupTest, TheNewestBackupIsFoundWithoutListingTheArchive) {
   SaveNow();
-  GuardedStore guarded(store_);
+  RestrictedStore restricted(store_);
   ASSERT_TRUE(store_.Put("db/u/archive/cafe-1/1-2-3-4", "x").ok());
-  const auto newest = snapshot::Newest(guarded, "db/u", ToHex(member_.cluster));
+  const auto newest = snapshot::Newest(restricted, "db/u", ToHex(member_.cluster));
   ASSERT_TRUE(newest.ok()) << newest.error().message;
   EXPECT_TRUE(newest->has_value());
-  EXPECT_EQ(guarded.listed, 2U) << "manifest and snapshot";
+  EXPECT_EQ(restricted.listed, 2U) << "manifest and snapshot";
 }
 
-// Two schedules began together, and the follower of the second was a write behind.
+// Two schedules started together, and the second one used a follower that was one write behind.
 TEST_F(StoredBackupTest, AMemberThatOnlyHasToCatchUpIsNotRefused) {
   SaveNow();
   member_.revision = 5;
@@ -188,29 +188,30 @@ TEST_F(StoredBackupTest, AMemberThatOnlyHasToCatchUpIsNotRefused) {
 
 // A restore to the first of these seconds must not use this backup, which may have later changes.
 TEST_F(StoredBackupTest, ABackupIsNotOlderThanItsRevision) {
-  GuardedStore guarded(store_);
-  guarded.delay = std::chrono::milliseconds(1100);
+  RestrictedStore restricted(store_);
+  restricted.delay = std::chrono::milliseconds(1100);
   const auto saved = snapshot::Save(
-      member_, guarded, options_, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
+      member_, restricted, options_, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
   ASSERT_TRUE(saved.ok()) << saved.error().message;
   EXPECT_GE(saved->manifest.created, "2026-11-21T00:00:01Z");
   EXPECT_FALSE(snapshot::IsMisplaced(saved->location, saved->manifest));
 }
 
 // Such credentials protect the backups from an attacker who takes over the cluster.
-TEST_F(StoredBackupTest, CredentialsThatOnlyWriteAreEnough) {
-  GuardedStore guarded(store_);
-  guarded.shows_nothing = true;
+TEST_F(StoredBackupTest, WriteOnlyCredentialsAreEnough) {
+  RestrictedStore restricted(store_);
+  restricted.write_only = true;
   const auto saved = snapshot::Save(
-      member_, guarded, options_, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
+      member_, restricted, options_, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
   ASSERT_TRUE(saved.ok()) << saved.error().message;
   EXPECT_TRUE(FetchFrom(saved->location).ok());
 }
 
-// An object store may finish an upload and fail to say so: nobody would ever remove the snapshot.
-class UnluckyStore final : public objectstore::ObjectStore {
+// FaultyUploadStore: loses bytes of an upload, or completes it and loses the response. Nothing else
+// would delete such a snapshot.
+class FaultyUploadStore final : public objectstore::ObjectStore {
  public:
-  explicit UnluckyStore(objectstore::ObjectStore& store, bool loses_bytes = false)
+  explicit FaultyUploadStore(objectstore::ObjectStore& store, bool loses_bytes = false)
       : store_(store), loses_bytes_(loses_bytes) {}
 
   std::string AddressOf(std::string_view key) const override { return store_.AddressOf(key); }
@@ -219,7 +220,7 @@ class UnluckyStore final : public objectstore::ObjectStore {
   }
   Result<std::unique_ptr<objectstore::Upload>> BeginUpload(const std::string& key) override {
     return std::unique_ptr<objectstore::Upload>(
-        std::make_unique<LostAnswer>(TRY(store_.BeginUpload(key)), loses_bytes_));
+        std::make_unique<FaultyUpload>(TRY(store_.BeginUpload(key)), loses_bytes_));
   }
   Status Read(const std::string& key, std::uint64_t offset,
               const objectstore::Sink& sink) override {
@@ -232,9 +233,9 @@ class UnluckyStore final : public objectstore::ObjectStore {
   Status Delete(const std::string& key) override { return store_.Delete(key); }
 
  private:
-  class LostAnswer final : public objectstore::Upload {
+  class FaultyUpload final : public objectstore::Upload {
    public:
-    LostAnswer(std::unique_ptr<objectstore::Upload> upload, bool loses_bytes)
+    FaultyUpload(std::unique_ptr<objectstore::Upload> upload, bool loses_bytes)
         : upload_(std::move(upload)), loses_bytes_(loses_bytes) {}
     Status Write(std::string_view bytes) override {
       return upload_->Write(bytes.substr(loses_bytes_ ? 1 : 0));
@@ -255,25 +256,25 @@ class UnluckyStore final : public objectstore::ObjectStore {
 };
 
 TEST_F(StoredBackupTest, AFailedBackupLeavesNothingInTheStore) {
-  UnluckyStore unlucky(store_);
+  FaultyUploadStore faulty(store_);
   snapshot::Stage stage = snapshot::Stage::kArguments;
   const auto saved = snapshot::Save(
-      member_, unlucky, {}, now_, [](std::uint64_t, std::uint64_t) {}, stage);
+      member_, faulty, {}, now_, [](std::uint64_t, std::uint64_t) {}, stage);
   ASSERT_FALSE(saved.ok());
   EXPECT_EQ(snapshot::ReasonOf(stage, saved.error().code), "StoreUnreachable");
   EXPECT_TRUE(store_.List("").value().empty());
 }
 
-TEST_F(StoredBackupTest, AStoreThatDidNotStoreAllBytesIsNoticed) {
-  UnluckyStore unlucky(store_, true);
+TEST_F(StoredBackupTest, DetectsAnIncompletelyStoredObject) {
+  FaultyUploadStore faulty(store_, true);
   const auto saved = snapshot::Save(
-      member_, unlucky, {}, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
+      member_, faulty, {}, now_, [](std::uint64_t, std::uint64_t) {}, stage_);
   ASSERT_FALSE(saved.ok());
   EXPECT_THAT(saved.error().message, testing::ContainsRegex(" has [0-9]+ bytes after [0-9]+ were"));
   EXPECT_TRUE(store_.List("").value().empty());
 }
 
-// At its deadline a backup's pod gets SIGTERM, and half a minute later it is gone.
+// At its deadline a backup's pod gets SIGTERM, and is killed 30 seconds later.
 TEST_F(StoredBackupTest, AnInterruptedBackupDiscardsItsUpload) {
   snapshot::Stage stage = snapshot::Stage::kArguments;
   const auto saved = snapshot::Save(

@@ -53,12 +53,12 @@ TEST(SealTest, ObjectsOfTheFirstFormatStayReadable) {
   EXPECT_EQ(codec::Open(Key('k'), "c", codec::FromHex(sealed).value()).value(), "kept readable");
 }
 
-TEST(SealTest, TheSameBytesNeverLookTheSame) {
+TEST(SealTest, EncryptingTwiceGivesDifferentCiphertexts) {
   EXPECT_NE(codec::Seal(Key('a'), "c", "text"), codec::Seal(Key('a'), "c", "text"));
   EXPECT_THAT(codec::Seal(Key('a'), "c", "text"), testing::Not(testing::HasSubstr("text")));
 }
 
-TEST(SealTest, AnotherKeyIsNamedAndIsNoDamage) {
+TEST(SealTest, AWrongKeyIsNotReportedAsDamage) {
   const auto opened = codec::Open(Key('b', "new"), "c", codec::Seal(Key('a'), "c", "text"));
   EXPECT_EQ(opened.error().code, Code::kFailedPrecondition);
   EXPECT_EQ(opened.error().message, "it was encrypted with the key that has the id " +
@@ -66,7 +66,7 @@ TEST(SealTest, AnotherKeyIsNamedAndIsNoDamage) {
                                         Key('b').Id());
 }
 
-TEST(SealTest, EveryChangedByteIsNoticed) {
+TEST(SealTest, DetectsEveryModifiedByte) {
   const std::string sealed = codec::Seal(Key('a'), "c", "some text");
   for (std::size_t i = 0; i < sealed.size(); ++i) {
     std::string changed = sealed;
@@ -75,7 +75,7 @@ TEST(SealTest, EveryChangedByteIsNoticed) {
   }
 }
 
-TEST(SealTest, SwappedRepeatedAndMissingFramesAreNoticed) {
+TEST(SealTest, DetectsSwappedRepeatedAndMissingFrames) {
   const std::string sealed = codec::Seal(Key('a'), "c", Text(3 * 65536 + 100));
   const std::string header = sealed.substr(0, kHeader);
   const std::string first = sealed.substr(kHeader, kFrame);
@@ -91,7 +91,7 @@ TEST(SealTest, SwappedRepeatedAndMissingFramesAreNoticed) {
   EXPECT_THAT(ErrorOf(header + first + second + last), testing::HasSubstr("were modified"));
 }
 
-TEST(SealTest, ACutOrLengthenedStreamIsNoticed) {
+TEST(SealTest, DetectsATruncatedOrExtendedStream) {
   const std::string sealed = codec::Seal(Key('a'), "c", Text(131072));
   const std::string early = "the encrypted object ends too early";
   for (const std::size_t size : {0UL, 10UL, kHeader, kHeader + 15, kHeader + kFrame}) {

@@ -1,4 +1,5 @@
-// A store that cannot be read now is not a damaged backup, and never leads to an older one.
+// A temporarily unreadable backup is not reported as damaged, and never causes a fallback to an
+// older one.
 #include <gmock/gmock.h>
 
 #include "backup/restore/archive_history.h"
@@ -31,7 +32,7 @@ class StoreErrorsTest : public testing::Test {
     return entry.ok() ? entry->location : snapshot::ReasonOf(stage, entry.error().code);
   }
   // The reason why `backup verify --revision=5` fails.
-  std::string WhyNotVerified() {
+  std::string VerifyFailureReason() {
     snapshot::Stage stage = snapshot::Stage::kArguments;
     const archive::RestoreTarget target{.revision = 5};
     const archive::RestorePlan plan =
@@ -70,15 +71,15 @@ TEST_F(StoreErrorsTest, LatestReportsThatItSkipsADamagedManifest) {
 }
 
 TEST_F(StoreErrorsTest, AnErrorOfASegmentKeepsItsReason) {
-  EXPECT_EQ(WhyNotVerified(), "");
+  EXPECT_EQ(VerifyFailureReason(), "");
   FailReads("/0000", Code::kUnavailable);
-  EXPECT_EQ(WhyNotVerified(), "StoreUnreachable");
+  EXPECT_EQ(VerifyFailureReason(), "StoreUnreachable");
   world_.bucket.fault = {};
   for (auto& [key, bytes] : world_.bucket.objects) {
     if (archive::ParseSegmentName(snapshot::NameIn(key)))
       bytes = archive::SealSegment(bytes, key, codec::SealKey{"k", std::string(32, 'k')});
   }
-  EXPECT_EQ(WhyNotVerified(), "KeyMissing");
+  EXPECT_EQ(VerifyFailureReason(), "KeyMissing");
 }
 
 TEST_F(StoreErrorsTest, ABackupWithoutItsSnapshotIsNotAdvertised) {
@@ -87,7 +88,7 @@ TEST_F(StoreErrorsTest, ABackupWithoutItsSnapshotIsNotAdvertised) {
   EXPECT_EQ(world_.Ranges().at(0).first, 3);
 }
 
-// Some stores answer for a folder as for an empty object.
+// Some stores report a folder as an empty object.
 TEST_F(StoreErrorsTest, AnEmptyObjectIsNotASnapshotFile) {
   world_.bucket.objects[BackupWorld::kFolder] = "";
   EXPECT_EQ(world_.Restore({.revision = 5}).reason, "");

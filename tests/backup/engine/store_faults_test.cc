@@ -1,8 +1,8 @@
 // Any call to an object store may fail, before or after taking effect. In every case, reported
 // successes are real, listed backups can be restored, and no garbage stays forever.
 //
-// Each run draws an operation, a kind of fault and the call that it spoils from its seed:
-//   QUORATE_SEED=7 QUORATE_RUNS=5000 build/release/tests/ctl_backup_faults_test
+// The seed of a run selects an operation, a kind of fault and the call that fails:
+//   QUORATE_SEED=7 QUORATE_RUNS=5000 build/release/tests/backup_faults_test
 #include <gmock/gmock.h>
 
 #include <mutex>
@@ -30,13 +30,13 @@ using test::FaultyProxy;
 using test::MinioServer;
 using Kind = FaultyProxy::Kind;
 
-enum class Operation { kSave, kCopyThere, kCopyBack, kRestore, kDelete, kArchive };
+enum class Operation { kSave, kCopyToRemote, kCopyToLocal, kRestore, kDelete, kArchive };
 
-constexpr std::array kOperations = {Operation::kSave,     Operation::kCopyThere,
-                                    Operation::kCopyBack, Operation::kRestore,
-                                    Operation::kDelete,   Operation::kArchive};
+constexpr std::array kOperations = {Operation::kSave,        Operation::kCopyToRemote,
+                                    Operation::kCopyToLocal, Operation::kRestore,
+                                    Operation::kDelete,      Operation::kArchive};
 constexpr std::array<const char*, kOperations.size()> kOperationNames = {
-    "save", "copy there", "copy back", "restore", "delete", "archive"};
+    "save", "copy to remote", "copy to local", "restore", "delete", "archive"};
 
 struct NamedFault {
   const char* name;
@@ -73,10 +73,10 @@ std::unique_ptr<ObjectStore> OpenAt(const std::string& endpoint, const std::stri
   return objectstore::MakeS3Store(options).value();
 }
 
-// SpoiledRun: one operation with one fault, in a part of the bucket of its own.
-class SpoiledRun {
+// FaultRun: one operation with one fault, under its own prefix in the bucket.
+class FaultRun {
  public:
-  SpoiledRun(const std::string& server, std::uint64_t seed)
+  FaultRun(const std::string& server, std::uint64_t seed)
       : random_(seed),
         operation_(kOperations.at(seed % kOperations.size())),
         fault_(Faults().at(seed / kOperations.size() % Faults().size())),
@@ -90,22 +90,22 @@ class SpoiledRun {
   void Check() {
     ASSERT_NO_FATAL_FAILURE(Prepare());
     // How many calls the operation makes is known only when it has run.
-    const int spoiled = static_cast<int>(1 + random_.Below(12));
-    const bool lasting = random_.Chance(500);
+    const int failing_call = static_cast<int>(1 + random_.Below(12));
+    const bool persistent = random_.Chance(500);
     proxy_.SetChoice([=, this](int number, const std::string&) {
-      const bool hit = number == spoiled || (lasting && number > spoiled);
+      const bool hit = number == failing_call || (persistent && number > failing_call);
       return hit ? fault_.fault : FaultyProxy::Fault{};
     });
     const Status done = Do();
     proxy_.SetChoice({});
     const std::string what = std::string(kOperationNames.at(static_cast<std::size_t>(operation_))) +
-                             ", " + fault_.name + " at call " + std::to_string(spoiled) +
-                             (lasting ? " and all after it" : "") + ": " +
+                             ", " + fault_.name + " at call " + std::to_string(failing_call) +
+                             (persistent ? " and all after it" : "") + ": " +
                              (done.ok() ? "done" : done.error().message);
     const testing::ScopedTrace trace(__FILE__, __LINE__, what);
     if (done.ok()) CheckEffect();
-    CheckWhole(*direct_);
-    CheckWhole(local_);
+    CheckListedBackups(*direct_);
+    CheckListedBackups(local_);
     const Status again = Do();
     EXPECT_TRUE(again.ok()) << "the next run: " << (again.ok() ? "" : again.error().message);
     if (again.ok()) CheckEffect();
@@ -122,7 +122,7 @@ class SpoiledRun {
         .location;
   }
   void Prepare() {
-    const bool there = operation_ != Operation::kCopyThere;
+    const bool there = operation_ != Operation::kCopyToRemote;
     const auto saved = SaveTo(there ? *direct_ : static_cast<ObjectStore&>(local_));
     ASSERT_TRUE(saved.ok()) << saved.error().message;
     location_ = *saved;
@@ -133,9 +133,9 @@ class SpoiledRun {
       case Operation::kSave:
         location_ = TRY(SaveTo(*faulty_));
         return {};
-      case Operation::kCopyThere:
+      case Operation::kCopyToRemote:
         return CopyOne(local_, *faulty_);
-      case Operation::kCopyBack:
+      case Operation::kCopyToLocal:
         return CopyOne(*faulty_, local_);
       case Operation::kRestore:
         return RestoreOne();
@@ -160,7 +160,7 @@ class SpoiledRun {
     const auto restored = restore::Restore(*faulty_, entry, disk_, options, false, Ignore, stage_);
     if (!restored.ok()) {
       const auto left = disk_.List(options.data_directory);
-      EXPECT_TRUE(!left.ok() || left->empty()) << "half a data directory";
+      EXPECT_TRUE(!left.ok() || left->empty()) << "a partial data directory was left";
       return restored.error();
     }
     ++restores_;
@@ -169,7 +169,7 @@ class SpoiledRun {
   Status Archive() {
     const std::int64_t target = member_.revision();
     int waits = 0;
-    const archive::ArchiverHooks doors{
+    const archive::ArchiverHooks hooks{
         [&](std::chrono::milliseconds wait) {
           // Only failures wait for long.
           if (wait >= std::chrono::milliseconds(500)) ++waits;
@@ -182,7 +182,7 @@ class SpoiledRun {
     options.interval = std::chrono::milliseconds(1);
     options.segment_bytes = 1000;
     archived_ = 0;
-    Status run = archive::Archiver(*client_, *faulty_, clock_, options, doors).Run();
+    Status run = archive::Archiver(*client_, *faulty_, clock_, options, hooks).Run();
     if (run.ok() && archived_ < target) return Error{Code::kUnavailable, "not archived in time"};
     return run;
   }
@@ -190,11 +190,11 @@ class SpoiledRun {
   void CheckEffect() {
     switch (operation_) {
       case Operation::kSave:
-      case Operation::kCopyThere:
-        EXPECT_TRUE(Good(*direct_, location_));
+      case Operation::kCopyToRemote:
+        EXPECT_TRUE(IsFetchable(*direct_, location_));
         break;
-      case Operation::kCopyBack:
-        EXPECT_TRUE(Good(local_, location_));
+      case Operation::kCopyToLocal:
+        EXPECT_TRUE(IsFetchable(local_, location_));
         break;
       case Operation::kRestore:
         EXPECT_TRUE(io::Exists(disk_, "data" + std::to_string(restores_ - 1) + "/member").value());
@@ -214,7 +214,7 @@ class SpoiledRun {
     }
   }
 
-  bool Good(ObjectStore& store, const std::string& location) {
+  bool IsFetchable(ObjectStore& store, const std::string& location) {
     const auto entry = snapshot::Find(store, location);
     snapshot::Stage stage = snapshot::Stage::kStore;
     const Status fetched = entry.ok()
@@ -224,11 +224,11 @@ class SpoiledRun {
     return fetched.ok();
   }
   // Every listed backup can be restored.
-  void CheckWhole(ObjectStore& store) {
+  void CheckListedBackups(ObjectStore& store) {
     const auto entries = snapshot::List(store, "").value();
     for (const snapshot::Entry& entry : entries) {
       EXPECT_EQ(entry.problem, "") << entry.location;
-      Good(store, entry.location);
+      IsFetchable(store, entry.location);
     }
   }
   // A day later, the next backup has removed what was not complete.
@@ -260,8 +260,8 @@ class SpoiledRun {
   std::int64_t archived_ = 0;
 };
 
-// Most runs wait for a timeout, so several go on at once.
-TEST(StoreFaultsTest, NothingIsReportedThatIsNotDoneAndNothingStaysBehind) {
+// Most runs wait for a timeout, so several run in parallel.
+TEST(StoreFaultsTest, ReportsOnlyRealSuccessesAndLeavesNoGarbage) {
   if (test::Part("minio").empty()) FAIL() << test::kNoMinio;
   MinioServer minio(test::Part("minio"));
   ASSERT_TRUE(minio.AwaitReady()) << minio.Log();
@@ -272,7 +272,7 @@ TEST(StoreFaultsTest, NothingIsReportedThatIsNotDoneAndNothingStaysBehind) {
   const auto work = [&] {
     for (std::uint64_t seed = next++; seed < end; seed = next++) {
       const testing::ScopedTrace trace(__FILE__, __LINE__, test::ReplayHint(seed));
-      SpoiledRun(minio.endpoint(), seed).Check();
+      FaultRun(minio.endpoint(), seed).Check();
     }
   };
   std::array<std::thread, 8> workers;

@@ -23,7 +23,7 @@ class StoredBackups : public testing::Test {
     ASSERT_TRUE(io::WriteFile(disk_, scratch_.path() + "/keys/k", AsBytes(key_.bytes)).ok());
   }
 
-  // Returns its location. `seconds` after the first one.
+  // Saves a backup that is `seconds` newer than the first one, and returns its location.
   std::string SaveOne(bool encrypted, std::int64_t revision = 7, int seconds = 0) {
     member_.revision = revision;
     snapshot::SaveOptions options{.cluster_name = "db"};
@@ -35,7 +35,7 @@ class StoredBackups : public testing::Test {
     return saved.ok() ? saved->location : "";
   }
 
-  // Into the file Fetched().
+  // Downloads the snapshot into the file Fetched().
   Status FetchFrom(objectstore::ObjectStore& store, const std::string& location) {
     stage_ = snapshot::Stage::kBackup;
     snapshot::Entry entry = TRY(snapshot::Find(store, location));

@@ -1,5 +1,5 @@
-// Every block of what is stored may be changed, cut, swapped or dropped: a restore refuses it,
-// names the object, and leaves no half data directory.
+// If any stored block is modified, truncated, swapped or dropped, a restore fails, names the
+// object, and leaves no partial data directory.
 #include <gmock/gmock.h>
 
 #include "backup/archive/archiver.h"
@@ -111,12 +111,12 @@ class TamperedTest : public testing::Test {
   snapshot::Stage stage_ = snapshot::Stage::kArguments;
 };
 
-TEST_F(TamperedTest, ACompressedBackup) {
+TEST_F(TamperedTest, RefusesAModifiedCompressedBackup) {
   const std::string location = SaveOne(std::nullopt);
   CheckObject(location + "/snapshot.db.zst", location);
 }
 
-TEST_F(TamperedTest, AnEncryptedBackupAndItsKey) {
+TEST_F(TamperedTest, RefusesAModifiedEncryptedBackupOrAWrongKey) {
   ASSERT_TRUE(disk_.MakeDirectories("keys").ok());
   ASSERT_TRUE(io::WriteFile(disk_, "keys/k", AsBytes(key_.bytes)).ok());
   const std::string location = SaveOne(key_);
@@ -125,13 +125,14 @@ TEST_F(TamperedTest, AnEncryptedBackupAndItsKey) {
   EXPECT_THAT(RestoreFrom(location), testing::StartsWith("KeyMissing: encrypted backup "));
 }
 
-TEST_F(TamperedTest, ASnapshotFileOfEtcdctl) {
+TEST_F(TamperedTest, RefusesAModifiedEtcdctlSnapshot) {
   ASSERT_TRUE(store_.Put("old.db", member_.Snapshot()).ok());
   CheckObject("old.db", "old.db");
 }
 
-// A changed word that says nothing about the data does no harm; everything else is refused.
-TEST_F(TamperedTest, EveryByteOfAManifest) {
+// In an unencrypted manifest, a change to a field that does not describe the data is harmless.
+// Every other change is refused.
+TEST_F(TamperedTest, RefusesEveryModifiedByteOfAnEncryptedManifest) {
   ASSERT_TRUE(disk_.MakeDirectories("keys").ok());
   ASSERT_TRUE(io::WriteFile(disk_, "keys/k", AsBytes(key_.bytes)).ok());
   for (const bool sealed : {false, true}) {
@@ -140,7 +141,7 @@ TEST_F(TamperedTest, EveryByteOfAManifest) {
     const std::string good = Read(key);
     for (std::size_t at = 0; at < good.size(); at += sealed ? 1 : 7) {
       std::string changed = good;
-      // Not the bit that makes a capital, which means the same in a hexadecimal number.
+      // Skips the bit for upper case, which does not change a hexadecimal number.
       changed[at] = static_cast<char>(changed[at] ^ (1 << random_.Below(5)));
       ASSERT_TRUE(store_.Put(key, changed).ok());
       const std::string why = RestoreFrom(location);
@@ -149,7 +150,7 @@ TEST_F(TamperedTest, EveryByteOfAManifest) {
   }
 }
 
-TEST_F(TamperedTest, EverySegmentOfTheArchive) {
+TEST_F(TamperedTest, RefusesAModifiedSegment) {
   for (const std::optional<codec::SealKey>& key :
        {std::optional<codec::SealKey>(), std::optional(key_)}) {
     const std::string location = SaveOne(std::nullopt);

@@ -44,7 +44,7 @@ TEST_F(TimelinesTest, ATimeAfterARecoveryNeverGivesTheLostHistory) {
   EXPECT_THAT(named.message, HasSubstr("the cluster was on timeline t1"));
 }
 
-TEST_F(TimelinesTest, TheArchiverFindsARecoveryThatNobodyAnnounced) {
+TEST_F(TimelinesTest, TheArchiverDetectsAnUnrecordedRecovery) {
   LoseTheBackedUpChanges(/*announce=*/false);
   EXPECT_THAT(world_.notes, HasSubstr("recovered without its last changes"));
   EXPECT_EQ(world_.Restore({.time = after_recovery_}).reason, "BackupNotFound");
@@ -63,7 +63,7 @@ TEST_F(TimelinesTest, ALostBackupIsNotMixedWithTheArchiveOfTheNewHistory) {
   EXPECT_EQ(world_.Restore({.revision = 20}).reason, "TimelineMismatch");
 }
 
-TEST_F(TimelinesTest, ARevisionOfTwoTimelinesIsRefusedWithBoth) {
+TEST_F(TimelinesTest, ARevisionOnTwoTimelinesIsAmbiguous) {
   world_.Play({[&] { world_.Backup(); }, [&] { world_.Write(10); }, [] {},
                [&] { world_.cluster.Recover(6); }, [&] { world_.Announce(); },
                [&] { world_.Backup(); }, [&] { world_.Write(10); }, [] {}});
@@ -99,10 +99,10 @@ TEST_F(TimelinesTest, TheArchiverReportsItsRangesWhileTheClusterIsDown) {
   EXPECT_EQ(world_.progress.ranges->front().last, 6);
 }
 
-TEST_F(TimelinesTest, RecordsAreCopiedWithTheArchiveAndGoWithTheLastBackup) {
+TEST_F(TimelinesTest, RecordsAreCopiedWithTheArchiveAndDeletedWithTheLastBackup) {
   LoseTheBackedUpChanges(/*announce=*/true);
-  Bucket far;
-  MemoryStore copy(far);
+  Bucket second_bucket;
+  MemoryStore copy(second_bucket);
   codec::RateLimiter limiter(0, world_.clock, [](std::chrono::milliseconds) { return false; });
   snapshot::Stage stage = snapshot::Stage::kStore;
   ASSERT_TRUE(archive::CopyArchive(world_.store, BackupWorld::kFolder, copy, limiter, stage).ok());
@@ -110,12 +110,12 @@ TEST_F(TimelinesTest, RecordsAreCopiedWithTheArchiveAndGoWithTheLastBackup) {
   for (const snapshot::Entry& entry : entries) {
     ASSERT_TRUE(snapshot::Delete(world_.store, entry.location).ok());
   }
-  EXPECT_EQ(far.objects, world_.bucket.objects);
+  EXPECT_EQ(second_bucket.objects, world_.bucket.objects);
   ASSERT_TRUE(archive::DeleteOrphans(world_.store, lost_backup_, world_.Now(), true).ok());
   EXPECT_THAT(world_.bucket.objects, testing::IsEmpty());
 }
 
-TEST_F(TimelinesTest, ARestoreKnowsOfNewerData) {
+TEST_F(TimelinesTest, ARestoreDetectsNewerData) {
   std::string base;
   world_.Play({[&] { base = world_.Backup(); }, [&] { world_.Write(5); }, [] {}});
   archive::RestorePoint point{"c0", "initial", 1,

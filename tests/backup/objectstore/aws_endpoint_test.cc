@@ -1,4 +1,4 @@
-// Addresses as botocore 1.43 makes them from AWS's endpoint rules.
+// The expected URLs are those that botocore 1.43 derives from AWS's endpoint rules.
 #include "backup/objectstore/aws_endpoint.h"
 
 #include <gtest/gtest.h>
@@ -34,7 +34,7 @@ TEST(AwsEndpointTest, FollowsTheRegionAndItsVariants) {
 }
 
 TEST(AwsEndpointTest, ChoosesBetweenHostAndPathAsAwsToolsDo) {
-  // AWS's certificates are for one name before the endpoint's.
+  // AWS's wildcard certificates cover only one label before the endpoint's name.
   EXPECT_EQ(Url(In("eu-west-1", "a.b")), "https://s3.eu-west-1.amazonaws.com/a.b");
   S3Options own = In("us-east-1");
   own.endpoint = "https://minio.example.com:9000//";

@@ -27,7 +27,7 @@ Environment EnvironmentOf(const Variables& variables) {
   };
 }
 
-std::string StsAnswer(const std::string& id) {
+std::string StsResponse(const std::string& id) {
   return "<R><Credentials><SessionToken>session-" + id +
          "</SessionToken><SecretAccessKey>s</SecretAccessKey><Expiration>2099-01-01T00:00:00Z"
          "</Expiration><AccessKeyId>" +
@@ -40,8 +40,8 @@ constexpr const char* kMachineKeys =
 
 class AwsIdentityTest : public testing::Test {
  protected:
-  // Stores one object with the credentials that these variables lead to. The played cloud is the
-  // store too.
+  // Stores one object with the credentials that these variables select. The fake cloud also acts as
+  // the store.
   Status Put(const FakeCloud& cloud, Variables variables) {
     variables["AWS_ENDPOINT_URL_S3"] = cloud.url();
     variables["HOME"] = scratch_.path();
@@ -58,13 +58,13 @@ class AwsIdentityTest : public testing::Test {
   io::RealDisk disk_;
 };
 
-// The store refuses the first keys as expired, as it does when an upload lasts longer than they.
+// The store rejects the first keys as expired, as it does when an upload outlasts them.
 TEST_F(AwsIdentityTest, AWebIdentityIsExchangedAgainWhenItsKeysExpire) {
   int exchanged = 0;
   FakeCloud cloud([&](const HttpRequest& request) {
     HttpResponse response;
     if (request.method == "POST") {
-      response.body = StsAnswer("WEB" + std::to_string(++exchanged));
+      response.body = StsResponse("WEB" + std::to_string(++exchanged));
     } else if (exchanged == 1) {
       response.status = 400;
       response.body = "<Error><Code>ExpiredToken</Code><Message>too old</Message></Error>";
@@ -102,7 +102,7 @@ TEST_F(AwsIdentityTest, ARefusedIdentityReportsTheServicesError) {
                                      "sts:AssumeRoleWithWebIdentity");
 }
 
-TEST_F(AwsIdentityTest, APodIdentityShowsItsToken) {
+TEST_F(AwsIdentityTest, APodIdentitySendsItsToken) {
   FakeCloud cloud([](const HttpRequest& request) {
     return HttpResponse{200, {}, request.path() == "/v1/credentials" ? kMachineKeys : ""};
   });
@@ -116,7 +116,7 @@ TEST_F(AwsIdentityTest, APodIdentityShowsItsToken) {
   EXPECT_THAT(requests[1].headers.Get("authorization"), HasSubstr("Credential=MACHINE/"));
 }
 
-TEST_F(AwsIdentityTest, AnInstanceIsAskedWithASessionWhenItsServiceIsNamed) {
+TEST_F(AwsIdentityTest, AConfiguredMetadataServiceIsQueriedWithASessionToken) {
   FakeCloud cloud([](const HttpRequest& request) {
     const std::string folder = "/latest/meta-data/iam/security-credentials/";
     HttpResponse response;
@@ -152,7 +152,7 @@ TEST_F(AwsIdentityTest, AnInstanceWithoutARoleIsDeniedAccessAndNotAMissingObject
 }
 
 // Only the URL is looked at; nothing is sent.
-TEST(ContainerCredentialsUrlTest, KeysTravelInTheClearOnlyWithinTheMachine) {
+TEST(ContainerCredentialsUrlTest, AllowsPlainHttpOnlyForLocalAddresses) {
   const auto url = [](const std::string& full) {
     return ContainerCredentialsUrl(EnvironmentOf({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", full}}));
   };
@@ -168,7 +168,7 @@ TEST(ContainerCredentialsUrlTest, KeysTravelInTheClearOnlyWithinTheMachine) {
   EXPECT_EQ(url("").value(), "");
 }
 
-class SetClock final : public io::Clock {
+class SettableClock final : public io::Clock {
  public:
   io::Clock::Instant Now() const override { return {}; }
   std::chrono::system_clock::time_point WallNow() const override { return wall; }
@@ -176,8 +176,8 @@ class SetClock final : public io::Clock {
   std::chrono::system_clock::time_point wall{std::chrono::hours(1000)};
 };
 
-TEST(CredentialCacheTest, ANewOneIsFetchedInTimeAndTheOldOneServesUntilItExpires) {
-  SetClock clock;
+TEST(CredentialCacheTest, RefreshesEarlyAndUsesTheOldCredentialUntilItExpires) {
+  SettableClock clock;
   int fetched = 0;
   bool down = false;
   CredentialCache<int> credential(

@@ -1,4 +1,4 @@
-// AWS's files as people save them, and what comes before what.
+// Parsing of AWS's configuration files, and the precedence of settings.
 #include "backup/objectstore/aws_settings.h"
 
 #include <gmock/gmock.h>
@@ -38,7 +38,7 @@ std::string Utf16(const std::string& text, bool little) {
   return out;
 }
 
-TEST(AwsFileTest, IsReadAsPeopleSaveIt) {
+TEST(AwsFileTest, ToleratesCommonEncodingsAndFormatting) {
   const std::string clean = kClean;
   const Values keys = {{"aws_access_key_id", "AKIA"}, {"aws_secret_access_key", "a=b/c+d"}};
   const std::vector<std::pair<const char*, std::string>> forms = {
@@ -57,7 +57,7 @@ TEST(AwsFileTest, IsReadAsPeopleSaveIt) {
   for (const auto& [name, text] : forms) EXPECT_EQ(ParseAwsFile(text)["default"], keys) << name;
 }
 
-TEST(AwsFileTest, KnowsProfilesAndNestedLines) {
+TEST(AwsFileTest, ParsesProfilesAndNestedSettings) {
   auto sections = ParseAwsFile(
       "region = early\n[profile dev]\nregion=eu-west-1\ns3 =\n  endpoint_url = http://a:1\n"
       "  addressing_style = path\noutput = json\n[profile \"two words\"]\nregion=x\n");
@@ -95,7 +95,7 @@ class AwsSettingsTest : public testing::Test {
   io::RealDisk disk_;
 };
 
-TEST_F(AwsSettingsTest, ComeFromTheHomeDirectoryAndTheProfileThatIsNamed) {
+TEST_F(AwsSettingsTest, ReadsTheSelectedProfileFromTheHomeDirectory) {
   const AwsSettings usual = Find({});
   EXPECT_EQ(usual.access_key_id + " " + usual.region, "home eu-central-1");
   EXPECT_EQ(usual.endpoint + usual.ca_file + usual.session_token, "");
@@ -109,12 +109,12 @@ TEST_F(AwsSettingsTest, ComeFromTheHomeDirectoryAndTheProfileThatIsNamed) {
 }
 
 // Half of a web identity in a variable is not completed from a file.
-TEST_F(AwsSettingsTest, ARoleAndItsTokenComeFromOnePlace) {
+TEST_F(AwsSettingsTest, ARoleAndItsTokenComeFromOneSource) {
   const AwsSettings found = Find({{"AWS_PROFILE", "dev"}, {"AWS_ROLE_ARN", "arn:mine"}});
   EXPECT_EQ(found.role_arn + found.web_identity_token_file, "arn:mine");
 }
 
-TEST_F(AwsSettingsTest, VariablesComeFirstAndKeysAreNeverMixed) {
+TEST_F(AwsSettingsTest, VariablesTakePrecedenceAndKeysAreNeverMixed) {
   const AwsSettings found = Find({{"AWS_ACCESS_KEY_ID", "id\n"},
                                   {"AWS_SECRET_ACCESS_KEY", "secret"},
                                   {"AWS_PROFILE", "dev"},
@@ -135,7 +135,7 @@ TEST_F(AwsSettingsTest, TheEndpointForAllServicesIsAlsoThatOfSts) {
   EXPECT_NE(Find({{"AWS_ENDPOINT_URL_S3", "http://s3"}}).sts_endpoint, "http://s3");
 }
 
-TEST_F(AwsSettingsTest, SayWhereTheyWereLookedFor) {
+TEST_F(AwsSettingsTest, ReportsWhichFilesWereSearched) {
   const AwsSettings found =
       Find({{"AWS_PROFILE", "prod"}, {"AWS_SHARED_CREDENTIALS_FILE", "~/none"}});
   EXPECT_EQ(found.access_key_id, "");

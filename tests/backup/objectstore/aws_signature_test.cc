@@ -22,7 +22,7 @@ std::string SignatureOf(AwsRequest request, std::string_view body, const AwsKeys
   return line.substr(line.rfind('=') + 1);
 }
 
-TEST(AwsSignatureTest, IsThatOfThePublishedExample) {
+TEST(AwsSignatureTest, MatchesThePublishedExample) {
   EXPECT_EQ(
       SignatureOf({.method = "GET",
                    .path = "/test.txt",
@@ -31,7 +31,7 @@ TEST(AwsSignatureTest, IsThatOfThePublishedExample) {
       "f0e8bdb87c964420e857bd35b5d6ed310bd44f0170aba48dd91039c6036bdb41");
 }
 
-// One of the headers' names is the beginning of another, and ":" comes after "-".
+// One header name is a prefix of another, and ":" sorts after "-".
 TEST(AwsSignatureTest, SortsHeadersByNameAndSignsTheToken) {
   AwsKeys keys = kPublished;
   keys.session_token = "token";
@@ -45,7 +45,7 @@ TEST(AwsSignatureTest, SortsHeadersByNameAndSignsTheToken) {
             "ee67d35022d8e93054cf2f1c7367f9be1e6c807de0ecbd871acf7aee68b63865");
 }
 
-TEST(InstantTest, IsReadAndWrittenAsCloudsDo) {
+TEST(InstantTest, ParsesAndFormatsCloudTimestamps) {
   const Instant time = ParseInstant("2026-02-28T23:59:07.123Z").value();
   EXPECT_EQ(FormatInstant(time), "2026-02-28T23:59:07Z");
   EXPECT_EQ(FormatCompactInstant(time), "20260228T235907Z");

@@ -55,7 +55,7 @@ TEST(AzureIdentityTest, AWorkloadIdentityIsExchangedForAToken) {
   EXPECT_EQ(requests[1].headers.Get("authorization"), "Bearer azure");
 }
 
-TEST(AzureIdentityTest, ASignatureIsPartOfTheAddressAndNotOfTheError) {
+TEST(AzureIdentityTest, ASasTokenIsSentInTheUrlButOmittedFromErrors) {
   FakeCloud cloud([](const HttpRequest&) {
     return HttpResponse{403,
                         {},

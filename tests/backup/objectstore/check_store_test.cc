@@ -47,7 +47,7 @@ class CheckStoreTest : public testing::Test {
   FakeCloud cloud_{[this](const HttpRequest& request) { return Answer(request); }};
 };
 
-TEST_F(CheckStoreTest, ARefusalNamesTheStepAndTheRightThatIsMissing) {
+TEST_F(CheckStoreTest, ARefusalNamesTheStepAndTheMissingPermission) {
   refused_ = "PUT";
   const auto findings = Check();
   ASSERT_FALSE(findings.ok());
@@ -68,7 +68,7 @@ TEST_F(CheckStoreTest, AStoreThatForbidsDeletionIsUsable) {
   EXPECT_TRUE(findings->delete_error.starts_with("cannot delete objects: "));
 }
 
-TEST_F(CheckStoreTest, AWrongClockIsAReasonOfItsOwn) {
+TEST_F(CheckStoreTest, ClockSkewHasItsOwnError) {
   refused_ = "PUT";
   date_ = "Wed, 24 Dec 2098 00:00:00 GMT";
   const auto findings = Check();

@@ -100,7 +100,7 @@ TEST_F(GoogleTest, AFederationExchangesTheTokenOfAnotherIdentity) {
   EXPECT_EQ(requests.at(1).headers.Get("authorization"), "Bearer federated");
 }
 
-TEST_F(GoogleTest, TheMetadataServiceIsAskedWhereItIsNamed) {
+TEST_F(GoogleTest, QueriesTheConfiguredMetadataServer) {
   FakeCloud cloud([](const HttpRequest& request) {
     const bool asked = request.headers.Get("metadata-flavor") == "Google";
     return HttpResponse{asked ? 200 : 403, {}, R"({"access_token":"machine","expires_in":300})"};
@@ -109,7 +109,7 @@ TEST_F(GoogleTest, TheMetadataServiceIsAskedWhereItIsNamed) {
   EXPECT_EQ(Token("OTHER", "").error().message, "nothing is configured");
 }
 
-TEST_F(GoogleTest, AMetadataServerThatDoesNotKnowANewPodYetIsWaitedFor) {
+TEST_F(GoogleTest, RetriesUntilTheMetadataServerKnowsANewPod) {
   int asked = 0;
   FakeCloud cloud([&](const HttpRequest&) {
     return HttpResponse{++asked <= 3 ? 503 : 200, {}, R"({"access_token":"pod"})"};
@@ -159,7 +159,7 @@ TEST_F(GoogleTest, NoOtherHostGetsTheToken) {
 }
 
 // Google may keep only the beginning of a chunk.
-TEST_F(GoogleTest, AChunkThatWasKeptInPartIsCompleted) {
+TEST_F(GoogleTest, ResumesAPartlyStoredChunk) {
   std::string url;
   int chunks = 0;
   FakeCloud cloud([&](const HttpRequest& request) {

@@ -27,10 +27,10 @@ S3Options OptionsFor(const std::string& url) {
   return options;
 }
 
-// DrippingStore: sends an object of 10000 bytes in pieces, ten a second.
-class DrippingStore {
+// ThrottledStore: sends an object of 10000 bytes in pieces, ten a second.
+class ThrottledStore {
  public:
-  explicit DrippingStore(std::size_t piece_bytes) : piece_(piece_bytes, 'x') {}
+  explicit ThrottledStore(std::size_t piece_bytes) : piece_(piece_bytes, 'x') {}
 
   Result<std::string> Read() {
     S3Options options = OptionsFor(net::ToUrl(harness_.listener->local()));
@@ -41,11 +41,11 @@ class DrippingStore {
  private:
   using Exchange = std::shared_ptr<http::HttpExchange>;
 
-  void Drip(const Exchange& exchange) {
+  void SendPiece(const Exchange& exchange) {
     left_ -= std::min(left_, piece_.size());
     exchange->Send(piece_);
     if (left_ == 0) return exchange->Finish();
-    timer_->Set(milliseconds(100), [this, exchange] { Drip(exchange); });
+    timer_->Set(milliseconds(100), [this, exchange] { SendPiece(exchange); });
   }
 
   const std::string piece_;
@@ -55,26 +55,26 @@ class DrippingStore {
     left_ = 10'000;
     timer_ = std::make_unique<net::Timer>(exchange->loop());
     exchange->StartResponse(200, {{"Content-Length", "10000"}});
-    Drip(exchange);
+    SendPiece(exchange);
   }};
 };
 
 // Regression: a store that sent an occasional byte kept a restore waiting for weeks.
 TEST(SlowStoreTest, AbortsAVerySlowTransfer) {
-  const auto read = DrippingStore(10).Read();
+  const auto read = ThrottledStore(10).Read();
   ASSERT_FALSE(read.ok());
   EXPECT_EQ(read.error().message,
             "s3://b/k: the store is too slow: it transfers less than 1000 bytes per second");
 }
 
-TEST(SlowStoreTest, AStoreThatIsSlowButSteadyIsWaitedFor) {
-  const auto read = DrippingStore(400).Read();
+TEST(SlowStoreTest, CompletesASlowButSteadyTransfer) {
+  const auto read = ThrottledStore(400).Read();
   ASSERT_TRUE(read.ok()) << read.error().message;
   EXPECT_EQ(read->size(), 10'000U);
 }
 
-// The time of whoever takes the bytes is not the store's: a copy may be held to a few bytes a
-// second.
+// Time spent in the receiver does not count against the store, because a copy may be limited to a
+// few bytes per second.
 TEST(SlowStoreTest, ASlowReceiverIsNotTheStoresFault) {
   FakeCloud cloud([](const HttpRequest&) {
     return HttpResponse{200, {}, std::string(100'000, 'x')};
@@ -92,7 +92,7 @@ TEST(SlowStoreTest, ASlowReceiverIsNotTheStoresFault) {
 }
 
 // Otherwise the cleanup after a failed backup would also wait for minutes.
-TEST(SlowStoreTest, AStoreThatHangsIsAskedOnlyOnceMoreForEachRequest) {
+TEST(SlowStoreTest, AHangingStoreGetsOnlyOneAttemptForLaterRequests) {
   std::atomic<int> requests = 0;
   std::vector<std::shared_ptr<http::HttpExchange>> held;
   net::HttpHarness harness([&](const std::shared_ptr<http::HttpExchange>& exchange) {
@@ -167,7 +167,7 @@ TEST(ListTest, AScanRequestsNoPageAfterItsEndAndSkipsFolderMarkers) {
 }
 
 // Regression: an incomplete listing was taken as complete, which misled retention and restores.
-TEST(ListTest, APartOfAListIsNotTakenForTheWholeOne) {
+TEST(ListTest, RefusesAnIncompleteListing) {
   std::string answer;
   FakeCloud cloud([&](const HttpRequest&) { return HttpResponse{200, {}, answer}; });
   const auto store = MakeS3Store(OptionsFor(cloud.url())).value();

@@ -23,15 +23,17 @@ HttpResponse StoreFailure(int status, const std::string& code, const std::string
   return response;
 }
 
-// Takes multipart uploads and everything else; a test changes single answers.
-class PlayedStore {
+// FakeS3Server: accepts every request, including multipart uploads. A test can override single
+// responses.
+class FakeS3Server {
  public:
   using Exchange = std::shared_ptr<http::HttpExchange>;
-  // attempt: how often such a request came, from 1. False: answered as usual.
-  using Special =
+  // attempt: counts the requests of this kind, from 1. Returning false selects the default
+  // response.
+  using Override =
       std::function<bool(const Exchange& exchange, const std::string& kind, int attempt)>;
 
-  explicit PlayedStore(Special special) : special_(std::move(special)) {}
+  explicit FakeS3Server(Override handler) : override_(std::move(handler)) {}
 
   S3Options Options() const {
     S3Options options;
@@ -68,7 +70,7 @@ class PlayedStore {
     exchange->ReadBody(64 << 20, [this, exchange](const Result<std::string>& body) {
       if (!body.ok()) return exchange->Abort();
       const std::string kind = KindOf(exchange->request());
-      if (special_ && special_(exchange, kind, ++counts_[kind])) return;
+      if (override_ && override_(exchange, kind, ++counts_[kind])) return;
       HttpResponse response;
       response.headers.Add("ETag", "\"tag\"");
       if (kind == "begin") response.body = "<R><UploadId>u1</UploadId></R>";
@@ -76,21 +78,21 @@ class PlayedStore {
     });
   }
 
-  const Special special_;
+  const Override override_;
   std::map<std::string, int> counts_;  // on the server's loop
   net::HttpHarness harness_{[this](const Exchange& exchange) { Answer(exchange); }};
 };
 
-void RespondTo(const PlayedStore::Exchange& exchange, HttpResponse response) {
+void RespondTo(const FakeS3Server::Exchange& exchange, HttpResponse response) {
   exchange->Respond(std::move(response));
 }
 
 // S3 may take minutes to assemble the parts. Regression: the request was aborted after 30 s below
 // one byte per second, and the retry found the upload gone. The backup failed, and its snapshot
 // stayed forever.
-TEST(S3UploadTest, AStoreThatCompletesSlowlyIsWaitedFor) {
+TEST(S3UploadTest, WaitsForASlowCompletion) {
   std::unique_ptr<net::Timer> timer;
-  PlayedStore store([&](const auto& exchange, const std::string& kind, int) {
+  FakeS3Server store([&](const auto& exchange, const std::string& kind, int) {
     if (kind != "complete") return false;
     exchange->StartResponse(200, {});
     exchange->Send(" ");
@@ -107,8 +109,8 @@ TEST(S3UploadTest, AStoreThatCompletesSlowlyIsWaitedFor) {
 }
 
 // The object's size shows whether the attempt whose response was lost had succeeded.
-Status UploadWithALostAnswer(std::size_t stored) {
-  PlayedStore store([&](const auto& exchange, const std::string& kind, int attempt) {
+Status UploadWithALostResponse(std::size_t stored) {
+  FakeS3Server store([&](const auto& exchange, const std::string& kind, int attempt) {
     if (kind == "complete" && attempt == 1) {
       exchange->Abort();
     } else if (kind == "complete") {
@@ -125,15 +127,15 @@ Status UploadWithALostAnswer(std::size_t stored) {
 }
 
 TEST(S3UploadTest, ChecksACompletionWhoseResponseWasLost) {
-  const Status done = UploadWithALostAnswer(kPartBytes + 7);
+  const Status done = UploadWithALostResponse(kPartBytes + 7);
   EXPECT_TRUE(done.ok()) << done.error().message;
-  const Status other = UploadWithALostAnswer(7);
+  const Status other = UploadWithALostResponse(7);
   ASSERT_FALSE(other.ok());
   EXPECT_NE(other.error().message.find("NoSuchUpload"), std::string::npos);
 }
 
-TEST(S3UploadTest, ACompletionThatSays200AndFailsIsRepeated) {
-  PlayedStore store([](const auto& exchange, const std::string& kind, int attempt) {
+TEST(S3UploadTest, RetriesACompletionThatFailsWithStatus200) {
+  FakeS3Server store([](const auto& exchange, const std::string& kind, int attempt) {
     if (kind != "complete" || attempt > 1) return false;
     RespondTo(exchange, StoreFailure(200, "InternalError"));
     return true;
@@ -145,7 +147,7 @@ TEST(S3UploadTest, ACompletionThatSays200AndFailsIsRepeated) {
 }
 
 TEST(S3UploadTest, AbortsAnUploadThatCannotBeCompleted) {
-  PlayedStore store([](const auto& exchange, const std::string& kind, int) {
+  FakeS3Server store([](const auto& exchange, const std::string& kind, int) {
     if (kind != "complete") return false;
     RespondTo(exchange, StoreFailure(200, "InvalidPart"));
     return true;
@@ -159,9 +161,9 @@ TEST(S3UploadTest, AbortsAnUploadThatCannotBeCompleted) {
 // while.
 class LongUpload {
  public:
-  // Refuses requests of this kind from the first one on for so long.
+  // Refuses requests of this kind for the duration `down`, starting with the first one.
   LongUpload(std::string kind, std::chrono::seconds down) : kind_(std::move(kind)), down_(down) {
-    S3Options options = played_.Options();
+    S3Options options = server_.Options();
     options.clock = &clock_;
     store_ = MakeS3Store(options).value();
     store_->WaitBy([this](std::chrono::milliseconds time) {
@@ -171,14 +173,14 @@ class LongUpload {
     });
   }
 
-  // The object, and then a small one, as the manifest of a backup is.
+  // Uploads the large object and then a small one, like a snapshot and its manifest.
   Status Run() {
     auto upload = store_->BeginUpload("k").value();
     TRY(upload->Write(std::string(kPartBytes + 7, 'x')));
     TRY(upload->Finish());
     return store_->Put("manifest", "m");
   }
-  int Count(const std::string& kind) { return played_.Count(kind); }
+  int Count(const std::string& kind) { return server_.Count(kind); }
   std::chrono::milliseconds waited() const { return waited_; }
 
   std::chrono::milliseconds interrupted_after = std::chrono::hours(1);
@@ -190,7 +192,7 @@ class LongUpload {
   sim::Clock clock_;
   std::chrono::milliseconds waited_{0};
   std::optional<io::Clock::Instant> up_at_;  // on the server's loop
-  PlayedStore played_{[this](const auto& exchange, const std::string& kind, int) {
+  FakeS3Server server_{[this](const auto& exchange, const std::string& kind, int) {
     if (kind != kind_) return false;
     if (!up_at_) up_at_ = clock_.Now() + down_;
     if (clock_.Now() >= *up_at_) return false;
@@ -200,8 +202,8 @@ class LongUpload {
   std::unique_ptr<ObjectStore> store_;
 };
 
-// A store that restarted for six seconds ended the upload of a large backup, and the next run began
-// at its first byte.
+// Regression: a six-second restart of the store aborted the upload of a large backup, and the next
+// run had to start over.
 TEST(LongUploadTest, SurvivesAOneMinuteOutage) {
   for (const std::string kind : {"part", "complete", "PUT"}) {
     LongUpload upload(kind, std::chrono::seconds(60));
@@ -221,7 +223,7 @@ TEST(LongUploadTest, FailsQuicklyIfTheStoreIsDownFromTheStart) {
   EXPECT_EQ(upload.waited(), std::chrono::seconds(3));
 }
 
-TEST(LongUploadTest, AStoreThatThrottlesIsWaitedForHalfAMinute) {
+TEST(LongUploadTest, RetriesThrottledRequestsForHalfAMinute) {
   EXPECT_TRUE(LongUpload("begin", std::chrono::seconds(25)).Run().ok());
   LongUpload upload("begin", std::chrono::hours(1));
   EXPECT_EQ(upload.Run().error().code, Code::kUnavailable);
@@ -251,7 +253,7 @@ TEST(LongUploadTest, AnInterruptionEndsTheWaitAndTheUploadIsDiscarded) {
 // Buckets with Object Lock refuse every object and part that does not carry its digest.
 TEST(S3HttpTest, EveryBodyCarriesItsMd5) {
   std::atomic<int> refused = 0;
-  PlayedStore store([&](const auto& exchange, const std::string& kind, int) {
+  FakeS3Server store([&](const auto& exchange, const std::string& kind, int) {
     const std::string md5(exchange->request().headers.Get("content-md5"));
     if ((kind != "PUT" && kind != "part") || md5.size() == 24) return false;
     ++refused;
@@ -265,7 +267,7 @@ TEST(S3HttpTest, EveryBodyCarriesItsMd5) {
 
 TEST(S3HttpTest, AnonymousRequestsAreNotSigned) {
   std::atomic<int> signatures = 0;
-  PlayedStore store([&](const auto& exchange, const std::string&, int) {
+  FakeS3Server store([&](const auto& exchange, const std::string&, int) {
     if (exchange->request().headers.Has("authorization")) ++signatures;
     return false;
   });
@@ -280,9 +282,9 @@ TEST(S3HttpTest, AnonymousRequestsAreNotSigned) {
 }
 
 // A Secret made with `echo KEY | base64` ends with a line break.
-TEST(S3HttpTest, BlanksAroundCredentialsDoNotCountAndNoneAddsAHeader) {
+TEST(S3HttpTest, TrimsCredentialsAndPreventsHeaderInjection) {
   std::atomic<int> odd = 0;
-  PlayedStore store([&](const auto& exchange, const std::string&, int) {
+  FakeS3Server store([&](const auto& exchange, const std::string&, int) {
     const http::Headers& headers = exchange->request().headers;
     const std::string authorization(headers.Get("authorization"));
     if (authorization.find("Credential=id/") == std::string::npos || headers.Has("x-evil")) ++odd;
@@ -303,7 +305,7 @@ TEST(S3HttpTest, BlanksAroundCredentialsDoNotCountAndNoneAddsAHeader) {
             "the session token (AWS_SESSION_TOKEN) contains a space or line break; remove it");
 }
 
-TEST(S3HttpTest, AnotherRegionIsNamedAtOnce) {
+TEST(S3HttpTest, ReportsAWrongRegionWithoutRetrying) {
   const std::string region = "<Region>eu-north-1</Region>";
   HttpResponse moved = StoreFailure(301, "PermanentRedirect");
   moved.headers.Add("x-amz-bucket-region", "eu-north-1");
@@ -313,7 +315,7 @@ TEST(S3HttpTest, AnotherRegionIsNamedAtOnce) {
       "malformed; the region is wrong; expecting 'eu-north-1'.</Message></Error>";
   for (const HttpResponse& answer :
        {StoreFailure(400, "AuthorizationHeaderMalformed", region), moved, words}) {
-    PlayedStore store([&](const auto& exchange, const std::string&, int) {
+    FakeS3Server store([&](const auto& exchange, const std::string&, int) {
       RespondTo(exchange, answer);
       return true;
     });
@@ -327,8 +329,8 @@ TEST(S3HttpTest, AnotherRegionIsNamedAtOnce) {
   }
 }
 
-TEST(S3HttpTest, ARequestThatTimedOutInTheStoreIsRepeated) {
-  PlayedStore store([](const auto& exchange, const std::string&, int attempt) {
+TEST(S3HttpTest, RetriesAfterRequestTimeout) {
+  FakeS3Server store([](const auto& exchange, const std::string&, int attempt) {
     if (attempt > 1) return false;
     RespondTo(exchange, StoreFailure(400, "RequestTimeout"));
     return true;
@@ -339,8 +341,8 @@ TEST(S3HttpTest, ARequestThatTimedOutInTheStoreIsRepeated) {
 
 // curl has one error code for every broken handshake; here the other side does not speak TLS.
 TEST(S3HttpTest, ABrokenTlsHandshakeIsRetried) {
-  PlayedStore played(nullptr);
-  S3Options options = played.Options();
+  FakeS3Server server(nullptr);
+  S3Options options = server.Options();
   options.endpoint.replace(0, 4, "https");
   const auto store = MakeS3Store(options).value();
   std::chrono::milliseconds waited{0};
@@ -353,7 +355,7 @@ TEST(S3HttpTest, ABrokenTlsHandshakeIsRetried) {
 }
 
 TEST(S3HttpTest, AnExpiredTokenIsDeniedAccessAndNotAnInvalidStore) {
-  PlayedStore store([](const auto& exchange, const std::string&, int) {
+  FakeS3Server store([](const auto& exchange, const std::string&, int) {
     RespondTo(exchange, StoreFailure(400, "ExpiredToken"));
     return true;
   });
@@ -361,7 +363,7 @@ TEST(S3HttpTest, AnExpiredTokenIsDeniedAccessAndNotAnInvalidStore) {
 }
 
 TEST(S3HttpTest, DeletingAMissingObjectSucceedsButNotInAMissingBucket) {
-  PlayedStore store([](const auto& exchange, const std::string&, int attempt) {
+  FakeS3Server store([](const auto& exchange, const std::string&, int attempt) {
     RespondTo(exchange, StoreFailure(404, attempt == 1 ? "NoSuchKey" : "NoSuchBucket"));
     return true;
   });
@@ -370,7 +372,7 @@ TEST(S3HttpTest, DeletingAMissingObjectSucceedsButNotInAMissingBucket) {
 }
 
 TEST(S3HttpTest, ReportsPlainHttpBehindAnHttpsEndpoint) {
-  PlayedStore store(nullptr);
+  FakeS3Server store(nullptr);
   S3Options options = store.Options();
   options.endpoint.replace(0, 4, "https");
   options.attempts = 1;
@@ -384,7 +386,7 @@ TEST(S3HttpTest, ReportsPlainHttpBehindAnHttpsEndpoint) {
 TEST(S3HttpTest, ReportsClockSkewWithAccessDenied) {
   HttpResponse failure = StoreFailure(403, "RequestTimeTooSkewed");
   failure.headers.Add("Date", "Wed, 24 Dec 2098 00:00:00 GMT");
-  PlayedStore store([&](const auto& exchange, const std::string&, int) {
+  FakeS3Server store([&](const auto& exchange, const std::string&, int) {
     RespondTo(exchange, failure);
     return true;
   });
@@ -396,10 +398,10 @@ TEST(S3HttpTest, ReportsClockSkewWithAccessDenied) {
   EXPECT_GT(opened->ClockAhead().value(), std::chrono::hours(24));
 }
 
-TEST(S3HttpTest, ObjectsAreEncryptedAsTheOptionsSay) {
+TEST(S3HttpTest, SendsTheServerSideEncryptionHeaders) {
   std::atomic<int> begun = 0;
   std::atomic<int> wrong = 0;
-  PlayedStore store([&](const auto& exchange, const std::string& kind, int) {
+  FakeS3Server store([&](const auto& exchange, const std::string& kind, int) {
     const http::Headers& headers = exchange->request().headers;
     const bool creates = kind == "PUT" || kind == "begin";
     if (creates) ++begun;

@@ -55,20 +55,20 @@ class EtcdDirectoryTest : public testing::Test {
 
   // "before -> storageVersion", or the error.
   std::string Migrate(server::membership::Version target, bool force = false) {
-    const auto done = MigrateDirectory(disk_, {"data", target, force}, kAtOnce);
+    const auto done = MigrateDirectory(disk_, {"data", target, force}, kNoWait);
     if (!done.ok()) return done.error().message;
     EXPECT_EQ(Read("key"), kHistory);
     return done->before.ToString() + " -> " + Read("meta")["storageVersion"];
   }
 
-  const KeepWaiting kAtOnce = [] { return false; };
+  const KeepWaiting kNoWait = [] { return false; };
   sim::Disk disk_{1};
 };
 
 TEST_F(EtcdDirectoryTest, DefragmentingKeepsEveryRow) {
   const RowsByKey meta = {{"storageVersion", "3.6.0"}, {"term", Number(1)}};
   Make(meta);
-  const auto done = DefragmentDirectory(disk_, "data", kAtOnce);
+  const auto done = DefragmentDirectory(disk_, "data", kNoWait);
   ASSERT_TRUE(done.ok()) << done.error().message;
   EXPECT_EQ(done->bytes, done->bytes_before) << "there was nothing to gain";
   EXPECT_EQ(Read("key"), kHistory);
@@ -104,7 +104,7 @@ TEST_F(EtcdDirectoryTest, ALogThatOnlyANewerEtcdReadsPreventsADowngradeUnlessFor
   EXPECT_EQ(Migrate({3, 5, 0}, true), "3.6.0 -> ");
 }
 
-TEST_F(EtcdDirectoryTest, ADirectoryThatIsInUseStaysAsItIs) {
+TEST_F(EtcdDirectoryTest, ADirectoryInUseIsNotModified) {
   Make({{"term", Number(1)}});
   const auto member = disk_.Open(kDatabase, io::OpenMode::kReadWrite).value();
   ASSERT_TRUE(member->TryLock().value());
@@ -116,13 +116,13 @@ TEST_F(EtcdDirectoryTest, ADirectoryThatIsInUseStaysAsItIs) {
   EXPECT_EQ(tries, 0);
 }
 
-TEST_F(EtcdDirectoryTest, TheDirectoryOfAQuorateMemberIsRefusedWithWhatToDo) {
+TEST_F(EtcdDirectoryTest, AQuorateDataDirectoryIsRefusedWithAdvice) {
   ASSERT_TRUE(disk_.MakeDirectories("data/member/store").ok());
-  EXPECT_EQ(DefragmentDirectory(disk_, "data", kAtOnce).error().message,
+  EXPECT_EQ(DefragmentDirectory(disk_, "data", kNoWait).error().message,
             "data has the database of a Quorate member, which reclaims disk space only while it "
             "runs: start it and call `etcdctl defrag`");
   EXPECT_THAT(Migrate({3, 5, 0}), testing::HasSubstr("`etcdutl snapshot restore`"));
-  EXPECT_THAT(DefragmentDirectory(disk_, "nothing", kAtOnce).error().message,
+  EXPECT_THAT(DefragmentDirectory(disk_, "nothing", kNoWait).error().message,
               testing::HasSubstr("nothing/member/snap/db"));
 }
 

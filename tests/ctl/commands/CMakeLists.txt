@@ -5,10 +5,10 @@ quorate_test(ctl_commands SOURCES command_line_test.cc completion_test.cc number
 quorate_test(ctl_conformance APART SOURCES cluster_health_test.cc etcdctl_test.cc masks.cc waiting_commands_test.cc
   USES base proto test_peers LABELS conformance TIMEOUT 120)
 add_dependencies(ctl_conformance_test quoratectl quorate-server)
-quorate_test(ctl_lines APART SOURCES lines_test.cc masks.cc typed_lines.cc typed_users.cc
+quorate_test(ctl_differential APART SOURCES differential_test.cc masks.cc command_generator.cc command_generator_auth.cc
   USES base etcdclient proto test_peers LABELS conformance TIMEOUT 600 COST 400)
-add_dependencies(ctl_lines_test quoratectl)
-quorate_short_test(ctl_lines ctl_lines_test ENVIRONMENT QUORATE_LINES=160 LABELS conformance)
+add_dependencies(ctl_differential_test quoratectl)
+quorate_short_test(ctl_differential ctl_differential_test ENVIRONMENT QUORATE_LINES=160 LABELS conformance)
 
 # Scripts start the command line for every request, so it binds few libraries, and loads libcurl only for a store.
 add_test(NAME ctl_commands.starts_light COMMAND bash -c

@@ -1,4 +1,4 @@
-// cluster-health as scripts for etcdctl 2 call and read it.
+// cluster-health behaves as scripts written for etcdctl 2 expect.
 #include <gmock/gmock.h>
 #include <signal.h>
 
@@ -59,7 +59,7 @@ TEST_P(ClusterHealthTest, AMemberThatIsDownDegradesTheCluster) {
   EXPECT_THAT(result.out, testing::EndsWith("cluster is degraded\n"));
 }
 
-TEST_P(ClusterHealthTest, AFullStoreIsUnhealthy) {
+TEST_P(ClusterHealthTest, AMemberOverItsQuotaIsUnhealthy) {
   EtcdServer server(program_, {"--quota-backend-bytes=1"});
   ASSERT_TRUE(server.AwaitHealthy()) << server.Log();
   const std::string endpoints = "--endpoints=" + server.endpoint();
@@ -77,7 +77,7 @@ TEST_P(ClusterHealthTest, AFullStoreIsUnhealthy) {
 
 INSTANTIATE_TEST_SUITE_P(OfEtcdAndOfQuorate, ClusterHealthTest, testing::Values("etcd", "quorate"));
 
-TEST(ClusterHealthAloneTest, WithoutAnAnswerTheMembersAreUnknown) {
+TEST(ClusterHealthAloneTest, FailsIfTheMembersCannotBeListed) {
   const CommandResult result =
       Etcdctl({"--endpoints=127.0.0.1:" + std::to_string(test::FreePort()), "cluster-health"});
   EXPECT_EQ(result.exit, 4);

@@ -1,5 +1,4 @@
-// What a user types reaches the command as it was typed, and names the command that it names to
-// etcd's tools.
+// Arguments reach the command unchanged, and select the same command as in etcd's tools.
 #include "ctl/cli/command_line.h"
 
 #include <gmock/gmock.h>
@@ -29,7 +28,7 @@ class CommandLineTest : public testing::Test {
     program_.commands = {put, watch, lease, {.name = "purge", .run = runs}, {.name = cli::kHelp}};
   }
 
-  // The path and the words that came of it, or the first line of what was wrong.
+  // Returns the command path and its arguments, or the first line of the error.
   std::string Read(const Words& words) {
     words_.clear();
     after_.reset();
@@ -51,7 +50,8 @@ class CommandLineTest : public testing::Test {
   std::optional<Words> after_;
 };
 
-// etcdctl del '[a,z]' deleted every key from a up to z: the parser took words in brackets apart.
+// Regression: etcdctl del '[a,z]' deleted every key from a to z, because the parser split arguments
+// in brackets.
 TEST_F(CommandLineTest, ArgumentsAreNeverSplitOrUnquoted) {
   const Words odd = {"[a,z]",    "[]",      "[a",    "{}",      "\"a b\"", "'x'",  "a,b",
                      "%%",       "@file",   "/flag", "a=b",     "\\n",     "a\nb", "",
@@ -68,8 +68,8 @@ TEST_F(CommandLineTest, ArgumentsAreNeverSplitOrUnquoted) {
   }
 }
 
-// The same for words that nobody thought of.
-TEST_F(CommandLineTest, RandomWordsStayWhatTheyAre) {
+// The same holds for random arguments.
+TEST_F(CommandLineTest, RandomArgumentsArePassedUnchanged) {
   std::mt19937 random(7);
   const std::string letters = "[]{}()\"'`\\,;:=-+%@/$#!*? \t\n\rab01\xc3\xa9\xff";
   for (int round = 0; round < 20000; ++round) {
@@ -89,7 +89,7 @@ TEST_F(CommandLineTest, RandomWordsStayWhatTheyAre) {
   }
 }
 
-TEST_F(CommandLineTest, FlagsStandAnywhereBeforeTheDashes) {
+TEST_F(CommandLineTest, FlagsMayAppearAnywhereBeforeTheDoubleDash) {
   EXPECT_EQ(Read({"-w", "json", "put", "k", "--prev-kv", "v", "--rev=0x10"}), " ctl put <k> <v>");
   EXPECT_EQ(format_, "json");
   EXPECT_TRUE(on_);
@@ -104,7 +104,7 @@ TEST_F(CommandLineTest, FlagsStandAnywhereBeforeTheDashes) {
   EXPECT_EQ(wait_, std::chrono::minutes(1));
 }
 
-TEST_F(CommandLineTest, AFlagGivenTwiceHasItsLastValueAndAListHasAll) {
+TEST_F(CommandLineTest, ARepeatedFlagOverridesAndAListAccumulates) {
   Read({"put", "--rev=1", "--endpoints=a,b", "--rev", "2", "--endpoints", "c"});
   EXPECT_EQ(number_, 2);
   EXPECT_EQ(list_, (Words{"a", "b", "c"}));
@@ -122,7 +122,7 @@ TEST_F(CommandLineTest, AUniquePrefixSelectsACommand) {
             "Run 'ctl --help' for usage.");
 }
 
-TEST_F(CommandLineTest, WordsAfterDashesMayBeAProgramsOwn) {
+TEST_F(CommandLineTest, ArgumentsAfterTheDoubleDashCanBePassedToAProgram) {
   EXPECT_EQ(Read({"watch", "k", "--", "sh", "-c", "x"}), " ctl watch <k>");
   EXPECT_EQ(after_, (Words{"sh", "-c", "x"}));
 }
@@ -143,7 +143,7 @@ TEST_F(CommandLineTest, ErrorsMatchEtcdctl) {
             "invalid syntax");
 }
 
-TEST_F(CommandLineTest, HelpIsThereForEveryCommand) {
+TEST_F(CommandLineTest, EveryCommandHasHelp) {
   EXPECT_EQ(Read({"help", "le", "grant"}), "help: ctl lease grant");
   EXPECT_EQ(Read({"lease"}), "help: ctl lease");
   EXPECT_EQ(Read({"put", "--help"}), "help: ctl put");

@@ -1,4 +1,4 @@
-// What a shell offers after a beginning of a command line.
+// Shell completion of partial command lines.
 #include "ctl/cli/completion.h"
 
 #include <gmock/gmock.h>
@@ -35,7 +35,7 @@ class CompletionTest : public testing::Test {
   bool on_ = false;
 };
 
-TEST_F(CompletionTest, CommandsAreOfferedWhereOneMayStand) {
+TEST_F(CompletionTest, OffersCommandsWhereOneIsExpected) {
   EXPECT_EQ(Offered({""}), "help lease put script ");
   EXPECT_EQ(Offered({" "}), "help lease put script ") << "PowerShell's empty word";
   EXPECT_EQ(Offered({"le"}), "lease ");
@@ -46,7 +46,7 @@ TEST_F(CompletionTest, CommandsAreOfferedWhereOneMayStand) {
   EXPECT_EQ(Offered({}), "help lease put script ");
 }
 
-TEST_F(CompletionTest, FlagsAreThoseOfTheCommandAndOfEveryCommand) {
+TEST_F(CompletionTest, OffersLocalAndGlobalFlags) {
   EXPECT_EQ(Offered({"put", "k", "--"}), "--write-out --hex --lease ");
   EXPECT_EQ(Offered({"put", "--l"}), "--lease ");
   EXPECT_EQ(Offered({"lease", "--l"}), "");

@@ -20,7 +20,7 @@ std::string Masked(std::string text) {
   for (const auto& [pattern, replacement] : kMasks) {
     text = std::regex_replace(text, pattern, replacement);
   }
-  // A table is as wide as what was masked in it.
+  // The column widths of a table depend on the masked values.
   if (!text.starts_with("+-") || text.find("TIME") == std::string::npos) return text;
   text = std::regex_replace(text, std::regex(" +"), " ");
   return std::regex_replace(text, std::regex("-+"), "-");
@@ -33,14 +33,14 @@ std::string ErrorLines(const std::string& text) {
   std::string last;
   bool usage = false;  // up to the next error
   for (std::string line; std::getline(in, line);) {
-    // Where etcdutl logs it.
+    // etcdutl writes these messages to its log instead.
     if (line.starts_with("Restored ") || line.starts_with("Defragmented ")) continue;
     if (line.starts_with("Storage version ")) continue;
-    if (line.starts_with("stty: ")) continue;  // etcdctl asks for a password with its help
+    if (line.starts_with("stty: ")) continue;  // etcdctl runs stty to prompt for a password
     usage = (usage && !line.starts_with("Error: ")) || line.starts_with("Usage:");
     if (usage || line.empty() || line.starts_with("Run '") || std::regex_match(line, kLog))
       continue;
-    // etcdutl says twice what is wrong with its flags.
+    // etcdutl prints flag errors twice.
     if (line.starts_with("Error: ") && line == last) continue;
     out += line + "\n";
     last = line;

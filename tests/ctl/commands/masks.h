@@ -1,5 +1,5 @@
-// Masks: what two runs of the same command may print differently: times, ids that a server draws,
-// and how many pages its database file has just then.
+// Masks: hides output that differs between two runs of a command: times, random IDs and database
+// sizes.
 #pragma once
 
 #include <string>
@@ -8,8 +8,8 @@ namespace quorate::test {
 
 std::string Masked(std::string text);
 
-// What a person reads of a program's stderr: neither logs (etcd's client writes them as JSON) nor
-// usage.
+// Returns a program's stderr without usage text and without logs, which etcd's client writes as
+// JSON.
 std::string ErrorLines(const std::string& text);
 
 }  // namespace quorate::test

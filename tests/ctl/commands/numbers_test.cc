@@ -5,7 +5,7 @@
 namespace quorate::ctl {
 namespace {
 
-TEST(NumbersTest, WithoutABaseTheTextSaysIt) {
+TEST(NumbersTest, BaseZeroIsDetectedFromThePrefix) {
   EXPECT_EQ(cli::ParseInt("0x1f", 0).value(), 31);
   EXPECT_EQ(cli::ParseInt("-0b11", 0).value(), -3);
   EXPECT_EQ(cli::ParseInt("017", 0).value(), 15);
@@ -16,7 +16,7 @@ TEST(NumbersTest, WithoutABaseTheTextSaysIt) {
   }
 }
 
-TEST(NumbersTest, TheWholeRangeAndNothingBeyond) {
+TEST(NumbersTest, AcceptsExactlyThe64BitRange) {
   EXPECT_EQ(cli::ParseInt("-9223372036854775808", 10).value(), INT64_MIN);
   EXPECT_EQ(cli::ParseInt("7fffffffffffffff", 16).value(), INT64_MAX);
   EXPECT_EQ(cli::ParseUint("ffffffffffffffff", 16).value(), UINT64_MAX);
@@ -26,7 +26,7 @@ TEST(NumbersTest, TheWholeRangeAndNothingBeyond) {
             "strconv.ParseUint: parsing \"-1\": invalid syntax");
 }
 
-TEST(NumbersTest, DurationsAreRefusedInGosWords) {
+TEST(NumbersTest, DurationErrorsMatchGo) {
   EXPECT_EQ(cli::ParseDuration("-1m30s").value(), -std::chrono::seconds(90));
   EXPECT_EQ(cli::ParseDuration("5").error().message, "time: missing unit in duration \"5\"");
   EXPECT_EQ(cli::ParseDuration("5x").error().message,

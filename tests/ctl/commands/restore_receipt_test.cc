@@ -60,10 +60,10 @@ TEST_F(RestoreReceiptTest, OnlyARecreatedRestoreSeesTheReceipt) {
   EXPECT_EQ(ReportFor("never-approved", false), kPlainReport);
   EXPECT_EQ(ReportFor("first", true), kPlainReport);
   EXPECT_EQ(ReportFor("first", true), kPlainReport) << "its own receipt";
-  const std::string told = ReportFor("copy", true);
-  EXPECT_THAT(told, HasSubstr(R"("ok":true,"restoredAt":"2023-)"));
+  const std::string with_receipt = ReportFor("copy", true);
+  EXPECT_THAT(with_receipt, HasSubstr(R"("ok":true,"restoredAt":"2023-)"));
   clock_.Advance(std::chrono::hours(1));
-  EXPECT_EQ(ReportFor("copy", true), told) << "it is written once";
+  EXPECT_EQ(ReportFor("copy", true), with_receipt) << "it is written once";
 }
 
 TEST_F(RestoreReceiptTest, AStoreThatRefusesTheReceiptDoesNotFailTheRestore) {

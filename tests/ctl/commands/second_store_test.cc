@@ -64,7 +64,7 @@ TEST_F(SecondStoreTest, ABackupThatNoStoreHasIsLookedForInTheFirst) {
   EXPECT_EQ(Found(), "first");
 }
 
-// It may be back soon.
+// The first store may recover soon.
 TEST_F(SecondStoreTest, WaitsForAnUnreachableStore) {
   PutBackup("/second");
   flags_.store.store = "azure://account/container";  // without credentials
@@ -78,7 +78,7 @@ TEST_F(SecondStoreTest, WaitsForAnUnreachableStore) {
 }
 
 // An object in an archive tier has properties, but cannot be read.
-TEST_F(SecondStoreTest, TheCopyIsReadIfTheFirstStoreOnlyDescribesTheBackup) {
+TEST_F(SecondStoreTest, TheCopyIsReadIfTheOriginalIsUnreadable) {
   PutBackup("/first");
   PutBackup("/second");
   disk_.Inject({.operation = sim::Operation::kRead,

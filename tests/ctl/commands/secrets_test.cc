@@ -34,7 +34,7 @@ TEST(SecretsTest, TheNewUsersPasswordIsFoundToo) {
             "user add ann --new-user-password *");
 }
 
-TEST(SecretsTest, OtherWordsStay) {
+TEST(SecretsTest, OtherArgumentsAreNotMasked) {
   EXPECT_EQ(Shown({"put", "a:b", "c:d", "--endpoints=http://h:1"}),
             "put a:b c:d --endpoints=http://h:1");
   EXPECT_EQ(Shown({"user", "get", "ann"}), "user get ann");

@@ -21,7 +21,7 @@ namespace {
 
 class SessionTest : public testing::Test {
  protected:
-  // "user password token", of what the client would be made with; the prompts are in asked_.
+  // Returns "user password token" from the client's options. Prompts are recorded in prompts_.
   std::string Credentials() {
     const auto options = session_.ClientOptions();
     if (!options.ok()) return options.error().message;
@@ -34,11 +34,11 @@ class SessionTest : public testing::Test {
   std::ostringstream out_;
   std::ostringstream err_;
   std::string typed_;  // the answer to every prompt
-  std::string asked_;
+  std::string prompts_;
   cli::Session session_{
       {clock_, disk_, in_, out_, err_, false,
        [this](const std::string& prompt) {
-         asked_ += prompt;
+         prompts_ += prompt;
          return typed_;
        },
        [](const auto&, const auto&) { return 0; }, [](const std::string&) { return std::nullopt; },
@@ -52,7 +52,7 @@ TEST_F(SessionTest, APasswordMayFollowTheNameOrStandAlone) {
   session_.flags().user = "ann:x";
   session_.flags().password = "pw";
   EXPECT_EQ(Credentials(), "ann:x pw ");
-  EXPECT_EQ(asked_, "");
+  EXPECT_EQ(prompts_, "");
 }
 
 TEST_F(SessionTest, AMissingPasswordIsAskedForOnce) {
@@ -60,11 +60,11 @@ TEST_F(SessionTest, AMissingPasswordIsAskedForOnce) {
   typed_ = "pw";
   EXPECT_EQ(Credentials(), "ann pw ");
   EXPECT_EQ(Credentials(), "ann pw ");
-  EXPECT_EQ(asked_, "Password: ");
+  EXPECT_EQ(prompts_, "Password: ");
 }
 
 // As with etcd's client, a user without a password stays anonymous.
-TEST_F(SessionTest, NobodyLogsInWithoutANameAndAPassword) {
+TEST_F(SessionTest, LoginNeedsBothANameAndAPassword) {
   session_.flags().user = "ann:";
   EXPECT_EQ(Credentials(), "  ");
   session_.flags().user = ":pw";
@@ -74,17 +74,17 @@ TEST_F(SessionTest, NobodyLogsInWithoutANameAndAPassword) {
   session_.flags().password = "";
   EXPECT_EQ(Credentials(), "  ");
   EXPECT_EQ(Credentials(), "  ");
-  EXPECT_EQ(asked_, "Password: ");
+  EXPECT_EQ(prompts_, "Password: ");
 }
 
 TEST_F(SessionTest, ATokenTakesPrecedenceOverAUser) {
   session_.flags().auth_jwt_token = "a.b.c";
   session_.flags().user = "ann";
   EXPECT_EQ(Credentials(), "  a.b.c");
-  EXPECT_EQ(asked_, "");
+  EXPECT_EQ(prompts_, "");
 }
 
-// A mistyped --store looked like one without backups, and that one printed nothing.
+// Regression: a mistyped --store looked like an empty store, for which nothing was printed.
 TEST_F(SessionTest, ReportsAStoreWithoutBackups) {
   cli::Command program{.name = "quoratectl"};
   program.commands = {backup_commands::BackupCommands()};
@@ -95,8 +95,8 @@ TEST_F(SessionTest, ReportsAStoreWithoutBackups) {
   EXPECT_EQ(err_.str(), "no complete backup in dir:///bakcups\n");
 }
 
-// The node of a restored member restarted after the backup had been deleted, and the member did
-// not.
+// Regression: the node of a restored member restarted after the backup had been deleted, and the
+// member failed to start.
 TEST_F(SessionTest, AFinishedRestoreNoLongerNeedsItsBackup) {
   ASSERT_TRUE(disk_.MakeDirectories("data/member").ok());
   ASSERT_TRUE(io::WriteFile(disk_, "data/backup.fetched", {}).ok());  // it was killed at its end
@@ -164,14 +164,15 @@ TEST_F(SessionTest, KeysOfBackupsHaveOneSource) {
             "exclusive: use the one that provides all keys");
 }
 
-// gRPC used to read these files. It connected to nobody and did not say why.
+// Regression: gRPC read these files itself, and failed to connect without reporting why.
 class TlsFilesTest : public SessionTest {
  protected:
   void Save(const std::string& name, const std::string& text) {
     ASSERT_TRUE(io::WriteFile(disk_, name, AsBytes(text)).ok());
   }
   // "" when the files can be used.
-  std::string Mistake(const std::string& cacert, const std::string& cert, const std::string& key) {
+  std::string LoadError(const std::string& cacert, const std::string& cert,
+                        const std::string& key) {
     session_.flags().cacert = cacert;
     session_.flags().cert = cert;
     session_.flags().key = key;
@@ -183,35 +184,35 @@ class TlsFilesTest : public SessionTest {
   tls::PemPair bob_ = tls::MakeCertificate({.common_name = "bob"}).value();
 };
 
-TEST_F(TlsFilesTest, MayBeSavedAsPeopleSaveThem) {
+TEST_F(TlsFilesTest, ToleratesByteOrderMarksCommentsAndAnyOrder) {
   Save("chain", "\xef\xbb\xbf" + bob_.certificate + "# Ann\r\n" + ann_.certificate);
   Save("key", "Bag Attributes\n" + ann_.key);
-  ASSERT_EQ(Mistake("chain", "chain", "key"), "");
+  ASSERT_EQ(LoadError("chain", "chain", "key"), "");
   const auto options = session_.ClientOptions();
   EXPECT_EQ(options->tls->certificate, ann_.certificate + bob_.certificate);
   EXPECT_EQ(options->tls->key, ann_.key);
   EXPECT_EQ(options->tls->ca, bob_.certificate + ann_.certificate);
 }
 
-TEST_F(TlsFilesTest, AMistakeNamesTheFileAndWhatToDo) {
+TEST_F(TlsFilesTest, AnErrorNamesTheFileAndTheFix) {
   Save("ann.crt", ann_.certificate);
   Save("bob.key", bob_.key);
   Save("locked.key",
        "-----BEGIN ENCRYPTED PRIVATE KEY-----\nAAAA\n-----END ENCRYPTED PRIVATE KEY-----\n");
-  EXPECT_EQ(Mistake("", "ann.crt", "bob.key"),
+  EXPECT_EQ(LoadError("", "ann.crt", "bob.key"),
             "load bob.key: the private key does not match the certificate in ann.crt (CN \"ann\"); "
             "use the key that the certificate was issued for");
-  EXPECT_THAT(Mistake("", "ann.crt", "locked.key"),
+  EXPECT_THAT(LoadError("", "ann.crt", "locked.key"),
               testing::StartsWith("load locked.key: the private key is encrypted"));
-  EXPECT_EQ(Mistake("bob.key", "", ""),
+  EXPECT_EQ(LoadError("bob.key", "", ""),
             "load bob.key: expected a CERTIFICATE, but it holds only PRIVATE KEY");
-  EXPECT_EQ(Mistake("", "ann.crt", ""),
+  EXPECT_EQ(LoadError("", "ann.crt", ""),
             "--cert needs --key too: the file with the certificate's private key");
-  EXPECT_EQ(Mistake("", "", "bob.key"),
+  EXPECT_EQ(LoadError("", "", "bob.key"),
             "--key needs --cert too: the file with the certificate of this key");
 }
 
-// Sessions whose members stand in these records of example.com.
+// Sessions that discover their endpoints from these SRV records of example.com.
 class DiscoveryTest : public SessionTest {
  protected:
   // The endpoints, or the error's text.

@@ -2,8 +2,9 @@
 // etcd's, each against a real etcd in the same state. The output, the exit code and the resulting
 // data must be the same.
 //
-// QUORATE_LINES=100000 makes it long; QUORATE_SEED=N begins with that seed. A failure prints the
-// line and the command that repeats it. docs/reference/differences.md argues what Excuse lets pass.
+// QUORATE_LINES sets the number of command lines, and QUORATE_SEED the first seed. A failure prints
+// the line and the command that replays it. docs/reference/differences.md explains what
+// IsKnownDifference accepts.
 #include <gtest/gtest.h>
 
 #include <algorithm>
@@ -17,8 +18,8 @@
 #include <vector>
 
 #include "foundation/etcdclient/client.h"
+#include "tests/ctl/commands/command_generator.h"
 #include "tests/ctl/commands/masks.h"
-#include "tests/ctl/commands/typed_lines.h"
 #include "tests/peers/etcd.h"
 #include "tests/support/root.h"
 
@@ -27,7 +28,7 @@ namespace {
 
 using namespace etcdserverpb;  // NOLINT(google-build-using-namespace): for the messages about users
 
-constexpr std::uint64_t kLinesOfASeed = 40;
+constexpr std::uint64_t kLinesPerSeed = 40;
 constexpr std::size_t kWorkers = 6;  // each with two etcds of its own
 
 std::string Replaced(std::string text, const std::string& what, const std::string& with) {
@@ -37,7 +38,7 @@ std::string Replaced(std::string text, const std::string& what, const std::strin
   return text;
 }
 
-// How many entries a server's log has depends on what it was asked before.
+// The length of a server's Raft log depends on its earlier requests.
 std::string WithoutLogIndexes(const std::string& text) {
   static const std::regex kNamed("(\"?[rR]aft(Applied)?Index\"? ?: ?)[0-9]+");
   static const std::regex kListed("\\b([0-9]{2,})(, | +\\| +)\\1\\b");  // index and applied index
@@ -54,7 +55,8 @@ struct Outcome {
   }
 };
 
-// Each tool has its own help and scripts for shells; that it prints them is what must agree.
+// Each tool has its own help text and completion scripts, so the test only compares whether they
+// are printed.
 constexpr const char* kUsage = "USAGE\n";
 constexpr const char* kScript = "SCRIPT\n";
 
@@ -68,7 +70,7 @@ class Side {
                "--initial-advertise-peer-urls=http://127.0.0.1:" + std::to_string(shared.peer),
                "--initial-cluster=default=http://127.0.0.1:" + std::to_string(shared.peer)}) {}
 
-  // Empties the store and fills it with what the lines count on; the revision after that.
+  // Resets the server to the data that the command lines expect, and returns its revision.
   Result<std::int64_t> Begin() {
     if (client_ == nullptr) {
       if (!etcd_.AwaitHealthy()) return Error{Code::kUnavailable, etcd_.Log()};
@@ -106,29 +108,29 @@ class Side {
     std::filesystem::copy_file(path, other.scratch_.path() + "/kept.db");
   }
 
-  Outcome Run(const TypedLine& line) const {
+  Outcome Run(const GeneratedCommand& line) const {
     if (line.program ==
-        "etcdutl") {  // etcd's own hashkv writes to the file, which spoils its digest
+        "etcdutl") {  // etcd's own hashkv writes to the file, which invalidates its digest
       std::filesystem::copy_file(scratch_.path() + "/kept.db", scratch_.path() + "/saved.db",
                                  std::filesystem::copy_options::overwrite_existing);
     }
     // A tool that hangs shows exit code 124.
     std::vector<std::string> command = {"/usr/bin/timeout", "30", programs_ + "/" + line.program};
-    for (const auto& word : line.words) command.push_back(Here(word));
+    for (const auto& word : line.words) command.push_back(WithRealPaths(word));
     auto environment = line.environment;
-    for (auto& [name, value] : environment) value = Here(value);
+    for (auto& [name, value] : environment) value = WithRealPaths(value);
     const CommandResult result = RunCommand(command, line.input, environment);
-    const auto anywhere = [this](const std::string& text) {
+    const auto normalize = [this](const std::string& text) {
       return WithoutLogIndexes(
           Masked(Replaced(Replaced(text, etcd_.endpoint(), kEndpoint), scratch_.path(), kFolder)));
     };
-    Outcome outcome{result.exit, "", anywhere(ErrorLines(result.err))};
+    Outcome outcome{result.exit, "", normalize(ErrorLines(result.err))};
     const bool usage = result.out.find("\nUSAGE:\n") != std::string::npos ||
                        result.out.find("Usage:\n  ") != std::string::npos;
     if (result.out.find(" completion for etcd") != std::string::npos) {
       outcome.out = kScript;
     } else if (!usage) {
-      outcome.out = anywhere(result.out);
+      outcome.out = normalize(result.out);
     } else if (result.exit == 0) {
       outcome.out = kUsage;
     }
@@ -152,7 +154,7 @@ class Side {
     return text + (users.ok() ? *users : users.error().message);
   }
 
-  // Snapshots that were restored: which there are.
+  // Returns the names of the restored data directories, and deletes them.
   std::string Restored() const {
     std::vector<std::string> names;
     for (const auto& entry : std::filesystem::directory_iterator(scratch_.path())) {
@@ -170,53 +172,58 @@ class Side {
 
  private:
   template <typename Response, typename Request>
-  Result<Response> Ask(const etcdclient::Method& method, const Request& request) {
+  Result<Response> CallEtcd(const etcdclient::Method& method, const Request& request) {
     return client_->Call<Response>(method, request);
   }
 
-  // Ends authentication too: the lines of a seed may end while it is enabled.
+  // Also disables authentication, because the lines of a seed may end while it is enabled.
   Status RemoveUsers() {
-    TRY(Ask<AuthDisableResponse>(etcdclient::kAuthDisable, AuthDisableRequest()));
-    const auto users = TRY(Ask<AuthUserListResponse>(etcdclient::kUserList, AuthUserListRequest()));
+    TRY(CallEtcd<AuthDisableResponse>(etcdclient::kAuthDisable, AuthDisableRequest()));
+    const auto users =
+        TRY(CallEtcd<AuthUserListResponse>(etcdclient::kUserList, AuthUserListRequest()));
     for (const auto& name : users.users()) {
       AuthUserDeleteRequest user;
       user.set_name(name);
-      TRY(Ask<AuthUserDeleteResponse>(etcdclient::kUserDelete, user));
+      TRY(CallEtcd<AuthUserDeleteResponse>(etcdclient::kUserDelete, user));
     }
-    const auto roles = TRY(Ask<AuthRoleListResponse>(etcdclient::kRoleList, AuthRoleListRequest()));
+    const auto roles =
+        TRY(CallEtcd<AuthRoleListResponse>(etcdclient::kRoleList, AuthRoleListRequest()));
     for (const auto& name : roles.roles()) {
       AuthRoleDeleteRequest role;
       role.set_role(name);
-      TRY(Ask<AuthRoleDeleteResponse>(etcdclient::kRoleDelete, role));
+      TRY(CallEtcd<AuthRoleDeleteResponse>(etcdclient::kRoleDelete, role));
     }
     return {};
   }
 
   Result<std::string> Users() {
-    const auto status = TRY(Ask<AuthStatusResponse>(etcdclient::kAuthStatus, AuthStatusRequest()));
+    const auto status =
+        TRY(CallEtcd<AuthStatusResponse>(etcdclient::kAuthStatus, AuthStatusRequest()));
     std::string text = "authentication " + std::string(status.enabled() ? "on" : "off") +
                        ", revision " + std::to_string(status.authrevision()) + "\n";
-    const auto users = TRY(Ask<AuthUserListResponse>(etcdclient::kUserList, AuthUserListRequest()));
+    const auto users =
+        TRY(CallEtcd<AuthUserListResponse>(etcdclient::kUserList, AuthUserListRequest()));
     for (const auto& name : users.users()) {
       AuthUserGetRequest user;
       user.set_name(name);
-      const auto found = TRY(Ask<AuthUserGetResponse>(etcdclient::kUserGet, user));
+      const auto found = TRY(CallEtcd<AuthUserGetResponse>(etcdclient::kUserGet, user));
       text += "user " + name + ":";
       for (const auto& role : found.roles()) text += " " + role;
       text += "\n";
     }
-    const auto roles = TRY(Ask<AuthRoleListResponse>(etcdclient::kRoleList, AuthRoleListRequest()));
+    const auto roles =
+        TRY(CallEtcd<AuthRoleListResponse>(etcdclient::kRoleList, AuthRoleListRequest()));
     for (const auto& name : roles.roles()) {
       AuthRoleGetRequest role;
       role.set_role(name);
-      const auto found = TRY(Ask<AuthRoleGetResponse>(etcdclient::kRoleGet, role));
+      const auto found = TRY(CallEtcd<AuthRoleGetResponse>(etcdclient::kRoleGet, role));
       text += "role " + name + ":\n";
       for (const auto& permission : found.perm()) text += permission.ShortDebugString() + "\n";
     }
     return text;
   }
 
-  std::string Here(const std::string& text) const {
+  std::string WithRealPaths(const std::string& text) const {
     return Replaced(Replaced(text, kEndpoint, etcd_.endpoint()), kFolder, scratch_.path());
   }
 
@@ -227,35 +234,38 @@ class Side {
 };
 
 // Intended differences; the manual explains each of them.
-bool Excused(const Outcome& theirs, const Outcome& ours) {
-  const auto told = [](const Outcome& outcome, const char* text) {
+bool IsKnownDifference(const Outcome& theirs, const Outcome& ours) {
+  const auto stderr_has = [](const Outcome& outcome, const char* text) {
     return outcome.err.find(text) != std::string::npos;
   };
-  if (told(theirs, "panic: runtime error")) return true;  // etcdctl ended by its own mistake
-  // Each tool may name another of two mistakes, and etcdctl asks for a password before.
+  if (stderr_has(theirs, "panic: runtime error")) return true;  // etcdctl crashed
+  // With two errors, each tool may report a different one, and etcdctl prompts for a password
+  // first.
   const char* format = "unsupported output format";
-  if ((told(theirs, format) || told(ours, format)) && theirs.exit != 0 && ours.exit != 0) {
+  if ((stderr_has(theirs, format) || stderr_has(ours, format)) && theirs.exit != 0 &&
+      ours.exit != 0) {
     return ours.out.empty();
   }
   if (theirs.exit == ours.exit) {
     // After the URLs that do not match, etcdutl names what they were resolved to.
-    if (told(theirs, " (resolved urls: ") &&
+    if (stderr_has(theirs, " (resolved urls: ") &&
         theirs.err.starts_with(ours.err.substr(0, ours.err.size() - 1))) {
       return true;
     }
     // etcdctl says this in its log.
-    if (told(ours, "conflicting environment variable")) return true;
-    // Of leases etcdctl prints the header alone as protobuf, ours the whole answer.
+    if (stderr_has(ours, "conflicting environment variable")) return true;
+    // For leases, etcdctl prints only the header as protobuf, and ours prints the whole response.
     const bool header = theirs.out.starts_with("\b") && ours.out.starts_with("\n");
     if (header && ours.out.find(theirs.out) != std::string::npos) return true;
-    // Ours names the value that was given, and the flag that a transaction's line has wrong.
-    return (told(theirs, "unknown consistency flag") && told(ours, "unknown consistency flag")) ||
-           (told(theirs, "invalid txn request: ") &&
+    // Our error also names the given value, or the invalid flag in a transaction's line.
+    return (stderr_has(theirs, "unknown consistency flag") &&
+            stderr_has(ours, "unknown consistency flag")) ||
+           (stderr_has(theirs, "invalid txn request: ") &&
             ours.err.starts_with(theirs.err.substr(0, theirs.err.size() - 1)));
   }
-  // etcdctl cannot write this answer as protobuf, and says so after it has done what it was asked.
-  if (told(theirs, "marshal unsupported for type")) return ours.exit == 0;
-  if (theirs.exit == 128) return told(theirs, "--count-only is only for") && ours.exit == 0;
+  // etcdctl cannot print this response as protobuf, and reports that after executing the command.
+  if (stderr_has(theirs, "marshal unsupported for type")) return ours.exit == 0;
+  if (theirs.exit == 128) return stderr_has(theirs, "--count-only is only for") && ours.exit == 0;
   return false;
 }
 
@@ -265,29 +275,29 @@ struct Pair {
   Side ours{std::filesystem::path(Program("etcdctl")).parent_path(), ports};
 };
 
-std::uint64_t Asked(const char* name, std::uint64_t otherwise) {
+std::uint64_t NumberFromEnvironment(const char* name, std::uint64_t otherwise) {
   const char* value = std::getenv(name);
   return value == nullptr ? otherwise : std::strtoull(value, nullptr, 10);
 }
 
-// Runs the lines of one seed; false when the two stores differ from then on.
+// Runs the lines of one seed. Returns false if the data of the two servers has diverged.
 bool RunSeed(Pair& pair, std::uint64_t seed, std::uint64_t count) {
   const auto base = pair.theirs.Begin();
   const auto same = pair.ours.Begin();
   if (!base.ok() || !same.ok() || *base != *same) {
-    ADD_FAILURE() << "the two servers cannot be made alike";
+    ADD_FAILURE() << "cannot reset the two servers to the same state";
     return false;
   }
   pair.theirs.Save(pair.ours);
-  TypedLines lines(seed, *base);
+  CommandGenerator lines(seed, *base);
   for (std::uint64_t i = 0; i < count; ++i) {
-    const TypedLine line = lines.Next();
+    const GeneratedCommand line = lines.Next();
     const Outcome theirs = pair.theirs.Run(line);
     const Outcome ours = pair.ours.Run(line);
     const std::string repeat =
         "\n" + Shown(line) + "\nagain: QUORATE_SEED=" + std::to_string(seed) +
-        " QUORATE_LINES=" + std::to_string(i + 1) + " build/release/tests/ctl_lines_test";
-    if (!Excused(theirs, ours)) {
+        " QUORATE_LINES=" + std::to_string(i + 1) + " build/release/tests/ctl_differential_test";
+    if (!IsKnownDifference(theirs, ours)) {
       EXPECT_EQ(ours.Shown(), theirs.Shown()) << repeat;
     }
     const std::string expected = pair.theirs.State();
@@ -299,17 +309,17 @@ bool RunSeed(Pair& pair, std::uint64_t seed, std::uint64_t count) {
   return true;
 }
 
-TEST(LinesTest, OrdinaryLinesDoWhatTheyDoInEtcdsTools) {
+TEST(DifferentialTest, RandomCommandLinesBehaveAsInEtcdsTools) {
   if (Part("etcd").empty() || Part("etcdctl").empty() || Part("etcdutl").empty()) FAIL() << kNoEtcd;
-  const std::uint64_t lines = Asked("QUORATE_LINES", 2000);
-  const std::uint64_t first = Asked("QUORATE_SEED", 1);
-  const std::uint64_t seeds = (lines + kLinesOfASeed - 1) / kLinesOfASeed;
+  const std::uint64_t lines = NumberFromEnvironment("QUORATE_LINES", 2000);
+  const std::uint64_t first = NumberFromEnvironment("QUORATE_SEED", 1);
+  const std::uint64_t seeds = (lines + kLinesPerSeed - 1) / kLinesPerSeed;
   std::atomic<std::uint64_t> next{0};
   const auto work = [&] {
     std::unique_ptr<Pair> pair;
     for (std::uint64_t seed = next++; seed < seeds; seed = next++) {
       if (pair == nullptr) pair = std::make_unique<Pair>();
-      const auto count = std::min<std::uint64_t>(lines - seed * kLinesOfASeed, kLinesOfASeed);
+      const auto count = std::min<std::uint64_t>(lines - seed * kLinesPerSeed, kLinesPerSeed);
       if (!RunSeed(*pair, first + seed, count)) pair = nullptr;
     }
   };

@@ -8,7 +8,7 @@
 namespace quorate::backup {
 namespace {
 
-class DowngradeTest : public StoredBackups {
+class EncryptionDowngradeTest : public StoredBackups {
  protected:
   void SetUp() override {
     StoredBackups::SetUp();
@@ -39,7 +39,7 @@ class DowngradeTest : public StoredBackups {
   }
 };
 
-TEST_F(DowngradeTest, RefusesAPlainBackupThatReplacedAnEncryptedOne) {
+TEST_F(EncryptionDowngradeTest, RefusesAPlainBackupThatReplacedAnEncryptedOne) {
   const std::string location = SaveOne(true);
   member_.content = 'x';
   const std::string other = SaveOne(false);
@@ -51,7 +51,7 @@ TEST_F(DowngradeTest, RefusesAPlainBackupThatReplacedAnEncryptedOne) {
   EXPECT_TRUE(FetchFrom(store_, location).ok());
 }
 
-TEST_F(DowngradeTest, RefusesASnapshotFileThatReplacedTheFolder) {
+TEST_F(EncryptionDowngradeTest, RefusesASnapshotFileThatReplacedTheFolder) {
   const std::string location = SaveOne(true);
   ASSERT_TRUE(snapshot::Delete(store_, location).ok());
   const std::string database(1024, 'x');
@@ -59,13 +59,13 @@ TEST_F(DowngradeTest, RefusesASnapshotFileThatReplacedTheFolder) {
   ExpectNotEncrypted(FetchFrom(store_, location), "snapshot file dir://");
 }
 
-TEST_F(DowngradeTest, AcceptsPlainBackupsWithoutKeys) {
+TEST_F(EncryptionDowngradeTest, AcceptsPlainBackupsWithoutKeys) {
   const std::string location = SaveOne(false);
   snapshot::Entry entry = snapshot::Find(store_, location).value();
   EXPECT_TRUE(snapshot::Unlock(store_, codec::Keys(disk_, ""), entry).ok());
 }
 
-TEST_F(DowngradeTest, APlainSegmentBehindAnEncryptedBackup) {
+TEST_F(EncryptionDowngradeTest, RefusesAPlainSegmentAfterAnEncryptedBackup) {
   const std::string location = SaveOne(true, 5);
   Archive(5, 7, key_);
   Archive(8, 9, std::nullopt);
@@ -91,7 +91,7 @@ TEST_F(DowngradeTest, APlainSegmentBehindAnEncryptedBackup) {
 }
 
 // Names are not authenticated, so an old backup could be moved into a folder that sorts last.
-TEST_F(DowngradeTest, TheLatestBackupIsTheLatestByItsManifest) {
+TEST_F(EncryptionDowngradeTest, TheLatestBackupIsTheLatestByItsManifest) {
   const std::string old = SaveOne(true, 7, 0);
   const std::string latest = SaveOne(true, 8, 60);
   for (const std::string name : {"/snapshot.db.zst", "/manifest.json"}) {

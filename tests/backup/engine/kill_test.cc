@@ -1,7 +1,7 @@
 // quoratectl is killed before or after each call to the store. Every listed backup can then be
 // restored, the next run of the same command succeeds, and no garbage stays forever.
 //
-// QUORATE_RUNS=80 takes every call of every command, QUORATE_SEED=N begins elsewhere.
+// QUORATE_RUNS=80 covers every call of every command. QUORATE_SEED=N sets the first run.
 #include <gmock/gmock.h>
 #include <signal.h>
 
@@ -29,7 +29,7 @@ using Kind = FaultyProxy::Kind;
 
 constexpr int kCalls = 10;  // at least as many as any of the commands makes
 
-class KilledTest : public testing::Test {
+class KillTest : public testing::Test {
  protected:
   void SetUp() override {
     if (test::Part("minio").empty()) FAIL() << test::kNoMinio;
@@ -76,17 +76,17 @@ class KilledTest : public testing::Test {
             {"AWS_SECRET_ACCESS_KEY", MinioServer::kSecretKey}};
   }
 
-  // after: the store has carried out the call.
+  // after: kills the process once the store has executed the call.
   void KillAt(const std::string& command, int call, bool after) {
     std::atomic<test::ChildProcess*> victim = nullptr;
-    const auto strike = [&] {
+    const auto kill_victim = [&] {
       while (victim == nullptr) std::this_thread::yield();
       victim.load()->Signal(SIGKILL);
     };
     proxy_->SetChoice([&](int number, const std::string&) {
       if (number != call) return FaultyProxy::Fault{};
-      if (after) return FaultyProxy::Fault{.kind = Kind::kLoseAnswer, .after = strike};
-      return FaultyProxy::Fault{.kind = Kind::kLoseRequest, .before = strike};
+      if (after) return FaultyProxy::Fault{.kind = Kind::kLoseAnswer, .after = kill_victim};
+      return FaultyProxy::Fault{.kind = Kind::kLoseRequest, .before = kill_victim};
     });
     test::ChildProcess process(Words(command), scratch_.path() + "/log", Variables());
     victim = &process;
@@ -103,7 +103,7 @@ class KilledTest : public testing::Test {
       EXPECT_TRUE(good.ok()) << good.error().message;
     }
   }
-  void ExpectNothingElse() {
+  void ExpectNoGarbage() {
     const auto later = clock_.WallNow() + std::chrono::hours(25);
     for (const std::string folder : {"db/u", "copy/db/u"}) {
       EXPECT_TRUE(snapshot::DeleteIncompleteBackups(*store_, folder, later).ok());
@@ -122,7 +122,7 @@ class KilledTest : public testing::Test {
   std::string location_;
 };
 
-TEST_F(KilledTest, TheNextRunIsGood) {
+TEST_F(KillTest, TheNextRunSucceedsAndLeavesNoGarbage) {
   const std::vector<std::string> commands = {"save", "copy", "restore", "delete"};
   const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 0);
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 14);
@@ -141,7 +141,7 @@ TEST_F(KilledTest, TheNextRunIsGood) {
     const auto again = test::RunCommand(Words(command), "", Variables());
     EXPECT_EQ(again.exit, 0) << again.err;
     ExpectOnlyGoodBackups();
-    ExpectNothingElse();
+    ExpectNoGarbage();
   }
 }
 

@@ -1,7 +1,7 @@
-// The lines about users, roles and authentication.
+// Generates the command lines for users, roles and authentication.
 #include <utility>
 
-#include "tests/ctl/commands/typed_lines.h"
+#include "tests/ctl/commands/command_generator.h"
 
 namespace quorate::test {
 namespace {
@@ -16,7 +16,7 @@ const Words kPasswords = {"pw", "pw", "pw", "p:w", "other"};
 }  // namespace
 
 // Never gives root another password, so that authentication can always be disabled again.
-Words TypedLines::User(std::string& input) {
+Words CommandGenerator::User(std::string& input) {
   const std::string verb = Pick({"add", "add", "delete", "get", "get", "list", "passwd",
                                  "grant-role", "grant-role", "revoke-role"});
   Words words = {Named("user"), Named(verb)};
@@ -43,7 +43,7 @@ Words TypedLines::User(std::string& input) {
   return words;
 }
 
-Words TypedLines::Role() {
+Words CommandGenerator::Role() {
   const std::string verb = Pick({"add", "add", "delete", "get", "get", "list", "grant-permission",
                                  "grant-permission", "grant-permission", "revoke-permission"});
   const Words command = {Named("role"), Named(verb)};
@@ -64,7 +64,7 @@ Words TypedLines::Role() {
 }
 
 // Adds valid or invalid credentials, in one of the possible forms.
-void TypedLines::AddCredentials(TypedLine& line) {
+void CommandGenerator::AddCredentials(GeneratedCommand& line) {
   const std::string user = Chance(45) ? "root" : Chance(80) ? "ann" : Pick(kUsersAndRoot);
   const std::string password = Chance(5) ? "wrong" : user == "root" ? kRootPassword : "pw";
   const auto way = Draw(10);
@@ -84,21 +84,21 @@ void TypedLines::AddCredentials(TypedLine& line) {
 }
 
 // Authentication is only enabled within such a scenario, which disables it at the end.
-void TypedLines::QueueAuthScenario() {
+void CommandGenerator::QueueAuthScenario() {
   const std::string root = std::string("root:") + kRootPassword;
-  const auto tell = [this](Words words) {
-    TypedLine line{.program = "etcdctl", .words = std::move(words)};
+  const auto enqueue = [this](Words words) {
+    GeneratedCommand line{.program = "etcdctl", .words = std::move(words)};
     AddGlobalFlags(line);
     queued_.push_back(std::move(line));
   };
-  tell({"user", "add", root});
-  tell({"user", "add", "ann:pw"});
-  tell({"role", "add", "reader"});
-  tell({"role", "grant-permission", "reader", Pick({"read", "readwrite"}), "k", "--prefix"});
-  tell({"user", "grant-role", "ann", "reader"});
-  tell({"auth", "enable"});
+  enqueue({"user", "add", root});
+  enqueue({"user", "add", "ann:pw"});
+  enqueue({"role", "add", "reader"});
+  enqueue({"role", "grant-permission", "reader", Pick({"read", "readwrite"}), "k", "--prefix"});
+  enqueue({"user", "grant-role", "ann", "reader"});
+  enqueue({"auth", "enable"});
   for (auto left = 3 + Draw(6); left > 0; --left) {
-    TypedLine line{.program = "etcdctl"};
+    GeneratedCommand line{.program = "etcdctl"};
     const auto dice = Draw(10);
     if (dice < 3) {
       line.words = Get();
@@ -118,7 +118,7 @@ void TypedLines::QueueAuthScenario() {
     AddGlobalFlags(line);
     queued_.push_back(std::move(line));
   }
-  // Without further flags, none of which may prevent it.
+  // This line gets no random flags, because one of them could make it fail.
   queued_.push_back(
       {.program = "etcdctl",
        .words = {std::string("--endpoints=") + kEndpoint, "auth", "disable", "--user=" + root}});

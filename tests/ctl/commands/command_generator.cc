@@ -1,4 +1,4 @@
-#include "tests/ctl/commands/typed_lines.h"
+#include "tests/ctl/commands/command_generator.h"
 
 #include <algorithm>
 #include <cctype>
@@ -21,7 +21,7 @@ const Words kKeys = {"a",        "b",     "k",
                      "a\nb",     "$k",    "*",
                      "-",        "",      "\xe3\x80\x80",
                      "~",        "a:b",   "`b`"};
-// Without -h: a line of a transaction that asks for help stops etcdctl for ever.
+// Omits -h, because etcdctl hangs if a line of a transaction asks for help.
 const Words kDashed = {"-x", "--prefix", "-1", "--", "-w", "---", "-i", "--hex=true"};
 const Words kValues = {"v",
                        "1",
@@ -64,7 +64,7 @@ std::string Quoted(const std::string& word) {
   return text + "'";
 }
 
-// As a transaction's text wants it.
+// Quotes text in the syntax of a transaction.
 std::string InQuotes(const std::string& text) {
   std::string quoted = "\"";
   for (const char c : text) {
@@ -84,7 +84,7 @@ bool IsText(const std::string& word) {
 
 }  // namespace
 
-std::string Shown(const TypedLine& line) {
+std::string Shown(const GeneratedCommand& line) {
   std::string text;
   for (const auto& [name, value] : line.environment) text += name + "=" + Quoted(value) + " ";
   text += line.program;
@@ -92,32 +92,32 @@ std::string Shown(const TypedLine& line) {
   return text + (line.input.empty() ? "" : " <<<" + Quoted(line.input));
 }
 
-std::string TypedLines::Key() {
+std::string CommandGenerator::Key() {
   return Chance(3) ? Pick(kDashed) : Pick(kKeys);
 }
 
-std::string TypedLines::Value() {
+std::string CommandGenerator::Value() {
   return Chance(5) ? Pick(kDashed) : Pick(kValues);
 }
 
-std::string TypedLines::Revision() {
+std::string CommandGenerator::Revision() {
   if (Chance(4)) return Pick({"x", "", "1.5", "99999999999999999999", "0x2", "1_0", "-1"});
   if (Chance(4)) return "999999999";
   if (Chance(10)) return "0";
   return std::to_string(base_ + static_cast<std::int64_t>(Draw(12)) - 2);
 }
 
-std::string TypedLines::LeaseId() {
+std::string CommandGenerator::LeaseId() {
   return Pick({"1234", "1234", "abcd", "ABCD", "0x1234", "77", "zz", "0", "-1", "01234"});
 }
 
-std::string TypedLines::Named(const std::string& command) {
+std::string CommandGenerator::Named(const std::string& command) {
   if (!Chance(15)) return command;
   // etcd's tools treat "h" as "help" in some places.
   return command.substr(0, 2 + Draw(command.size() - 1));
 }
 
-void TypedLines::AddFlag(Words& words, const std::string& name, const std::string& value) {
+void CommandGenerator::AddFlag(Words& words, const std::string& name, const std::string& value) {
   const auto at = words.begin() + static_cast<std::ptrdiff_t>(Draw(words.size() + 1));
   if (Chance(50)) {
     words.insert(at, "--" + name + "=" + value);
@@ -127,13 +127,13 @@ void TypedLines::AddFlag(Words& words, const std::string& name, const std::strin
   }
 }
 
-void TypedLines::AddSwitch(Words& words, const std::string& name) {
+void CommandGenerator::AddSwitch(Words& words, const std::string& name) {
   const auto at = words.begin() + static_cast<std::ptrdiff_t>(Draw(words.size() + 1));
   const std::string value = Chance(85) ? "" : "=" + Pick({"true", "false", "1", "F", "yes", ""});
   words.insert(at, "--" + name + value);
 }
 
-void TypedLines::AddOperands(Words& words, const Words& operands) {
+void CommandGenerator::AddOperands(Words& words, const Words& operands) {
   const bool dashed = std::any_of(operands.begin(), operands.end(), [](const std::string& word) {
     return word.size() > 1 && word[0] == '-';
   });
@@ -149,7 +149,7 @@ void TypedLines::AddOperands(Words& words, const Words& operands) {
   }
 }
 
-Words TypedLines::Get() {
+Words CommandGenerator::Get() {
   Words words;
   if (Chance(35)) AddSwitch(words, Pick({"prefix", "from-key", "keys-only", "count-only"}));
   if (Chance(15)) AddSwitch(words, Pick({"prefix", "print-value-only", "keys-only"}));
@@ -172,7 +172,7 @@ Words TypedLines::Get() {
   return words;
 }
 
-Words TypedLines::Put(std::string& input) {
+Words CommandGenerator::Put(std::string& input) {
   Words words;
   if (Chance(15)) AddSwitch(words, "prev-kv");
   if (Chance(10)) words.push_back("--lease=" + LeaseId());
@@ -188,7 +188,7 @@ Words TypedLines::Put(std::string& input) {
   return words;
 }
 
-Words TypedLines::Delete() {
+Words CommandGenerator::Delete() {
   Words words;
   if (Chance(20)) AddSwitch(words, "prev-kv");
   if (Chance(15)) AddSwitch(words, Pick({"prefix", "from-key"}));
@@ -201,7 +201,7 @@ Words TypedLines::Delete() {
   return words;
 }
 
-std::string TypedLines::Condition() {
+std::string CommandGenerator::Condition() {
   const std::string target =
       Pick({"mod", "m", "create", "c", "version", "ver", "value", "val", "value", "mod", "size"});
   const auto operand = [](const std::string& text) { return InQuotes(IsText(text) ? text : "k"); };
@@ -211,7 +211,7 @@ std::string TypedLines::Condition() {
   return target + "(" + operand(Key()) + ") " + Pick({"=", "!=", ">", "<"}) + " " + value;
 }
 
-std::string TypedLines::Operation() {
+std::string CommandGenerator::Operation() {
   const auto word = [this](std::string text) {
     if (!IsText(text)) text = "k";
     const bool bare = text.find_first_of(" \t\n\"'") == std::string::npos && !text.empty();
@@ -223,7 +223,7 @@ std::string TypedLines::Operation() {
   return "del " + dashes + word(Key()) + Pick({"", " --prev-kv", " --prefix", " --nosuch"});
 }
 
-std::string TypedLines::Transaction() {
+std::string CommandGenerator::Transaction() {
   std::string text;
   const std::string end = Chance(8) ? "\r\n" : "\n";
   for (auto left = Draw(3); left > 0; --left) text += Condition() + end;
@@ -235,7 +235,7 @@ std::string TypedLines::Transaction() {
   return text;
 }
 
-Words TypedLines::Lease() {
+Words CommandGenerator::Lease() {
   const std::string verb =
       Pick({"grant", "revoke", "timetolive", "timetolive", "keep-alive", "list"});
   // Without --once it would go on for ever.
@@ -249,7 +249,7 @@ Words TypedLines::Lease() {
   return words;
 }
 
-Words TypedLines::Member() {
+Words CommandGenerator::Member() {
   const std::string verb = Pick({"list", "list", "list", "add", "remove", "update", "promote"});
   Words words = {Named("member"), Named(verb)};
   if (verb == "list") {
@@ -265,7 +265,7 @@ Words TypedLines::Member() {
   return words;
 }
 
-Words TypedLines::Endpoint() {
+Words CommandGenerator::Endpoint() {
   const std::string verb = Pick({"health", "status", "hashkv", "hashkv"});
   Words words = {Named("endpoint"), Named(verb)};
   if (verb == "hashkv" && Chance(50)) words.push_back("--rev=" + Revision());
@@ -273,8 +273,8 @@ Words TypedLines::Endpoint() {
   return words;
 }
 
-// The key has a past, so an event comes and its command's exit code ends the watch.
-Words TypedLines::Watch() {
+// The key has history, so an event arrives, and the exit code of its command ends the watch.
+Words CommandGenerator::Watch() {
   Words words = {"w"};
   words.push_back("--rev=" + std::to_string(base_));
   if (Chance(20)) AddSwitch(words, "prev-kv");
@@ -287,7 +287,7 @@ Words TypedLines::Watch() {
   return words;
 }
 
-Words TypedLines::Maintenance() {
+Words CommandGenerator::Maintenance() {
   switch (Draw(9)) {
     case 0:
       return {Named("alarm"), Named(Pick({"list", "disarm"}))};
@@ -309,7 +309,7 @@ Words TypedLines::Maintenance() {
   }
 }
 
-Words TypedLines::Mistake() {
+Words CommandGenerator::Mistake() {
   static const std::vector<Words> kLines = {
       {"gett", "k"},
       {"nosuch"},
@@ -356,7 +356,7 @@ Words TypedLines::Mistake() {
   return kLines[Draw(kLines.size())];
 }
 
-Words TypedLines::Offline() {
+Words CommandGenerator::Offline() {
   const std::string file = std::string(kFolder) + "/" + (Chance(90) ? "saved.db" : "nosuch.db");
   if (Chance(15)) return {Named("version")};
   if (Chance(5)) return {Named("completion"), Pick({"bash", "zsh", "fish", "powershell"})};
@@ -376,13 +376,13 @@ Words TypedLines::Offline() {
   if (named) words.emplace_back("--initial-cluster=default=http://localhost:2380");
   if (Chance(20)) words.emplace_back("--bump-revision=10");
   if (Chance(20)) words.emplace_back("--mark-compacted");
-  // Of URLs that do not fit the cluster, etcdutl also tells what their names resolve to.
+  // For URLs that do not match the cluster, etcdutl also prints what their names resolve to.
   if (Chance(10) && !named) words.emplace_back("--initial-advertise-peer-urls=http://127.0.0.1:1");
   return words;
 }
 
 // The endpoint comes first or from its variable, where no other word can swallow it.
-void TypedLines::AddGlobalFlags(TypedLine& line) {
+void CommandGenerator::AddGlobalFlags(GeneratedCommand& line) {
   Words flags;
   if (Chance(40)) {
     const std::string format = Chance(3) ? Pick({"nonsense", "JSON", ""}) : Pick(kFormats);
@@ -413,14 +413,14 @@ void TypedLines::AddGlobalFlags(TypedLine& line) {
   if (Chance(2)) line.environment["ETCDCTL_HEX"] = "true";
 }
 
-TypedLine TypedLines::Next() {
+GeneratedCommand CommandGenerator::Next() {
   if (queued_.empty() && Chance(1)) QueueAuthScenario();
   if (!queued_.empty()) {
-    TypedLine next = std::move(queued_.front());
+    GeneratedCommand next = std::move(queued_.front());
     queued_.pop_front();
     return next;
   }
-  TypedLine line{.program = "etcdctl"};
+  GeneratedCommand line{.program = "etcdctl"};
   const std::uint64_t dice = Draw(100);
   if (dice < 25) {
     line.words = Get();

@@ -1,5 +1,5 @@
-// The machine stops at each single write to a directory store. The next run succeeds, and no
-// garbage remains in the end.
+// The process or machine crashes at each write to a directory store. The next run succeeds and
+// leaves no garbage.
 #include <gmock/gmock.h>
 
 #include "backup/objectstore/directory_store.h"
@@ -15,9 +15,9 @@
 namespace quorate::backup {
 namespace {
 
-class StoppedTest : public testing::TestWithParam<bool> {
+class CrashTest : public testing::TestWithParam<bool> {
  protected:
-  StoppedTest() { RandomChanges(member_, random_).Make(30); }
+  CrashTest() { RandomChanges(member_, random_).Make(30); }
 
   // The process was killed, or the whole machine lost its power.
   void Stop() { GetParam() ? disk_->Crash() : disk_->Kill(); }
@@ -62,11 +62,11 @@ class StoppedTest : public testing::TestWithParam<bool> {
   int saves_ = 0;
 };
 
-INSTANTIATE_TEST_SUITE_P(By, StoppedTest, testing::Bool(), [](const auto& power) {
+INSTANTIATE_TEST_SUITE_P(By, CrashTest, testing::Bool(), [](const auto& power) {
   return power.param ? std::string("PowerLoss") : std::string("Kill");
 });
 
-TEST_P(StoppedTest, SavingAtEveryChange) {
+TEST_P(CrashTest, SaveSurvivesACrashAtEveryWrite) {
   for (std::uint64_t changes = 1;; ++changes) {
     Begin(changes);
     ASSERT_TRUE(SaveOne().ok());
@@ -83,7 +83,7 @@ TEST_P(StoppedTest, SavingAtEveryChange) {
   }
 }
 
-TEST_P(StoppedTest, DeletingAtEveryChange) {
+TEST_P(CrashTest, DeleteSurvivesACrashAtEveryWrite) {
   for (std::uint64_t changes = 1;; ++changes) {
     Begin(changes);
     ASSERT_TRUE(SaveOne().ok() && SaveOne().ok());
@@ -99,7 +99,7 @@ TEST_P(StoppedTest, DeletingAtEveryChange) {
   }
 }
 
-TEST_P(StoppedTest, RestoringAtEveryChange) {
+TEST_P(CrashTest, RestoreSurvivesACrashAtEveryWrite) {
   for (std::uint64_t changes = 1;; ++changes) {
     Begin(changes);
     ASSERT_TRUE(SaveOne().ok());

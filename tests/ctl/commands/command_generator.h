@@ -1,9 +1,9 @@
-// TypedLines: command lines for etcdctl and etcdutl as people and scripts write them, drawn from a
-// seed: odd words, abbreviated commands, flags in every place and spelling, variables, standard
-// input, every output format, and the usual mistakes.
+// CommandGenerator: generates seeded random command lines for etcdctl and etcdutl, with unusual
+// arguments, abbreviated commands, flags in every position and spelling, environment variables,
+// standard input, every output format, and common mistakes.
 //
-// Every line ends by itself and names its endpoint, so none can reach a server that the test did
-// not start.
+// Every command terminates by itself and names its endpoint, so none can reach a server that the
+// test did not start.
 #pragma once
 
 #include <cstdint>
@@ -15,30 +15,30 @@
 
 namespace quorate::test {
 
-// In words, input and variables: where this tool's server and folder are.
+// Placeholders for each tool's server and folder, in arguments, input and variables.
 inline constexpr const char* kEndpoint = "@ENDPOINT@";
 inline constexpr const char* kFolder = "@FOLDER@";
 
 // The password of root, wherever there is a user root.
 inline constexpr const char* kRootPassword = "all";
 
-struct TypedLine {
+struct GeneratedCommand {
   std::string program{};  // "etcdctl" or "etcdutl"
   std::vector<std::string> words{};
   std::string input{};
   std::map<std::string, std::string> environment{};
 };
 
-// For a shell, quoted, so that it can be run again.
-std::string Shown(const TypedLine& line);
+// Returns the command line, quoted for a shell so that it can be run again.
+std::string Shown(const GeneratedCommand& line);
 
-class TypedLines {
+class CommandGenerator {
  public:
   // base: the store's revision before the first line. Leases 1234 and abcd exist, and so do the
   // key "w", last put at `base`, and the snapshot @FOLDER@/saved.db.
-  TypedLines(std::uint64_t seed, std::int64_t base) : random_(seed), base_(base) {}
+  CommandGenerator(std::uint64_t seed, std::int64_t base) : random_(seed), base_(base) {}
 
-  TypedLine Next();
+  GeneratedCommand Next();
 
  private:
   using Words = std::vector<std::string>;
@@ -51,12 +51,12 @@ class TypedLines {
   std::string Value();
   std::string Revision();
   std::string LeaseId();
-  std::string Named(const std::string& command);  // perhaps only its beginning
+  std::string Named(const std::string& command);  // may abbreviate it
 
   void AddFlag(Words& words, const std::string& name, const std::string& value);
   void AddSwitch(Words& words, const std::string& name);
-  void AddGlobalFlags(TypedLine& line);
-  // Puts the words in front or behind, after "--" when they begin with a dash.
+  void AddGlobalFlags(GeneratedCommand& line);
+  // Inserts the operands among the flags, or after "--" if one starts with a dash.
   void AddOperands(Words& words, const Words& operands);
 
   Words Get();
@@ -71,7 +71,7 @@ class TypedLines {
   Words Offline();
   Words User(std::string& input);
   Words Role();
-  void AddCredentials(TypedLine& line);
+  void AddCredentials(GeneratedCommand& line);
   void QueueAuthScenario();
   std::string Transaction();
   std::string Condition();
@@ -79,8 +79,8 @@ class TypedLines {
 
   std::mt19937_64 random_;
   std::int64_t base_;
-  int restored_ = 0;              // folders that snapshots were restored to
-  std::deque<TypedLine> queued_;  // lines that come next, in this order
+  int restored_ = 0;                     // folders that snapshots were restored to
+  std::deque<GeneratedCommand> queued_;  // lines that come next, in this order
 };
 
 }  // namespace quorate::test

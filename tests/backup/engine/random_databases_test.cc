@@ -1,6 +1,5 @@
-// A restored backup is the store that it was made of, whatever that store has been through; with
-// the archive, so is every revision. QUORATE_RUNS=1000 makes it long, QUORATE_SEED=N begins
-// elsewhere.
+// A restored backup equals its source database after any sequence of changes, and so does every
+// archived revision. QUORATE_RUNS sets the number of runs, and QUORATE_SEED the first seed.
 #include <gmock/gmock.h>
 
 #include <map>
@@ -47,9 +46,9 @@ std::string WithoutNoSpace(const std::string& rows) {
   return kept;
 }
 
-class RandomStore {
+class RandomDatabase {
  public:
-  explicit RandomStore(std::uint64_t seed) : random_(seed), disk_(seed) {
+  explicit RandomDatabase(std::uint64_t seed) : random_(seed), disk_(seed) {
     if (random_.Chance(500))
       options_.key = codec::SealKey{"k", std::string(codec::kSealKeyBytes, 'k')};
     options_.compression_level = static_cast<int>(1 + random_.Below(3));
@@ -65,28 +64,28 @@ class RandomStore {
     changes_.Make(static_cast<int>(random_.Below(120)));
     changes_.Close();
     Save();
-    snapshot::Entry entry = TakeKey(snapshot::Find(store_, "latest").value());
+    snapshot::Entry entry = WithKey(snapshot::Find(store_, "latest").value());
     offline::RestoreOptions options;
     options.data_directory = "data";
     const auto restored = restore::Restore(store_, entry, disk_, options, false, Ignore, stage_);
     ASSERT_TRUE(restored.ok()) << restored.error().message;
-    const auto reborn = StartRestored(disk_, "data");
-    ASSERT_TRUE(reborn.ok()) << reborn.error().message;
-    EXPECT_EQ((*reborn)->revision(), member_.revision());
+    const auto restarted = StartRestored(disk_, "data");
+    ASSERT_TRUE(restarted.ok()) << restarted.error().message;
+    EXPECT_EQ((*restarted)->revision(), member_.revision());
     for (const Family family : {Family::kRev, Family::kLease, Family::kAuth}) {
-      EXPECT_EQ((*reborn)->Rows(family), member_.Rows(family));
+      EXPECT_EQ((*restarted)->Rows(family), member_.Rows(family));
     }
-    EXPECT_EQ((*reborn)->Rows(Family::kAlarm), WithoutNoSpace(member_.Rows(Family::kAlarm)));
+    EXPECT_EQ((*restarted)->Rows(Family::kAlarm), WithoutNoSpace(member_.Rows(Family::kAlarm)));
     const std::int64_t first = std::max<std::int64_t>(member_.compact_revision(), 1);
     for (const std::int64_t revision :
          {first, (first + member_.revision()) / 2, member_.revision()}) {
-      EXPECT_EQ((*reborn)->HashAt(revision), member_.HashAt(revision)) << "at " << revision;
+      EXPECT_EQ((*restarted)->HashAt(revision), member_.HashAt(revision)) << "at " << revision;
     }
     const auto verified = restore::Verify(store_, entry, disk_, "scratch", false, Ignore, stage_);
     ASSERT_TRUE(verified.ok()) << verified.error().message;
     EXPECT_EQ(verified->hash, member_.HashAt(member_.revision()).hash);
-    const Status returned = CompareReturned(entry, options, *verified->content_hash);
-    EXPECT_TRUE(returned.ok()) << returned.error().message;
+    const Status bumped = CompareBumped(entry, options, *verified->content_hash);
+    EXPECT_TRUE(bumped.ok()) << bumped.error().message;
   }
 
   // Returns how many revisions were compared.
@@ -123,7 +122,7 @@ class RandomStore {
     std::string content;
   };
 
-  snapshot::Entry TakeKey(snapshot::Entry entry) {
+  snapshot::Entry WithKey(snapshot::Entry entry) {
     if (options_.key) {
       const std::string text =
           objectstore::Get(store_, entry.location + "/manifest.json", 1U << 20U).value();
@@ -136,9 +135,9 @@ class RandomStore {
   void Archive() {
     bool done = false;
     // A compaction may have removed the last change, for which the archiver then waits.
-    int patience = 500;
-    const archive::ArchiverHooks doors{
-        [&](std::chrono::milliseconds) { return done || --patience < 0; },
+    int polls_left = 500;
+    const archive::ArchiverHooks hooks{
+        [&](std::chrono::milliseconds) { return done || --polls_left < 0; },
         [&](const archive::ArchiveProgress& now) {
           done = done || now.revision >= member_.revision();
         },
@@ -148,7 +147,7 @@ class RandomStore {
     options.segment_bytes = 100 + random_.Below(2000);
     options.key = options_.key;
     options.find_key = FindTheKey();
-    const Status run = archive::Archiver(*client_, store_, clock_, options, doors).Run();
+    const Status run = archive::Archiver(*client_, store_, clock_, options, hooks).Run();
     ASSERT_TRUE(run.ok()) << run.error().message;
   }
 
@@ -162,7 +161,7 @@ class RandomStore {
                  const std::vector<archive::ArchiveLine>& lines) {
     archive::RestorePlan plan =
         TRY(archive::ChooseRestorePlan({entries, lines}, {.revision = revision}));
-    plan.backup = TakeKey(plan.backup);
+    plan.backup = WithKey(plan.backup);
     const snapshot::Entry entry = plan.backup;
     const auto later = TRY(restore::ArchivedHistory::Open(
         store_, std::move(plan), {.revision = revision}, FindTheKey(), stage_));
@@ -176,26 +175,26 @@ class RandomStore {
                                                 seen.hash.compact_revision));
     EXPECT_EQ(hash.hash, seen.hash.hash);
     const auto content = TRY(offline::ContentHashOfFile(disk_, "data/member/snap/db"));
-    const auto reborn = TRY(StartRestored(disk_, "data"));
-    EXPECT_EQ(reborn->Content(), seen.content);
-    return CompareReturned(entry, options, content);
+    const auto restarted = TRY(StartRestored(disk_, "data"));
+    EXPECT_EQ(restarted->Content(), seen.content);
+    return CompareBumped(entry, options, content);
   }
 
   // A cluster restored to this state starts at higher revisions, and is compared with the content
   // hash from a test restore of the same state.
-  Status CompareReturned(const snapshot::Entry& entry, offline::RestoreOptions options,
-                         std::uint32_t content) {
+  Status CompareBumped(const snapshot::Entry& entry, offline::RestoreOptions options,
+                       std::uint32_t content) {
     options.bump_revision = 1000;
     options.mark_compacted = true;
     TRY(io::RemoveTree(disk_, "data"));
     TRY(restore::Restore(store_, entry, disk_, options, false, Ignore, stage_));
     EXPECT_EQ(TRY(offline::ContentHashOfFile(disk_, "data/member/snap/db")), content);
-    const auto returned = TRY(StartRestored(disk_, "data"));
-    const std::int64_t begin = returned->revision();
-    EXPECT_EQ(returned->compact_revision(), begin);
-    EXPECT_EQ(returned->HashAt(begin).hash, HashKvOfRestored(content, begin));
-    returned->Maintain(10'000);
-    EXPECT_EQ(returned->HashAt(begin).hash, HashKvOfRestored(content, begin));
+    const auto bumped = TRY(StartRestored(disk_, "data"));
+    const std::int64_t begin = bumped->revision();
+    EXPECT_EQ(bumped->compact_revision(), begin);
+    EXPECT_EQ(bumped->HashAt(begin).hash, HashKvOfRestored(content, begin));
+    bumped->Maintain(10'000);
+    EXPECT_EQ(bumped->HashAt(begin).hash, HashKvOfRestored(content, begin));
     return {};
   }
 
@@ -211,21 +210,21 @@ class RandomStore {
   std::map<std::int64_t, Seen> seen_;
 };
 
-TEST(RandomStoresTest, ARestoredBackupEqualsItsSource) {
+TEST(RandomDatabasesTest, ARestoredBackupEqualsItsSource) {
   const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50);
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {
-    RandomStore(seed).CheckBackup();
+    RandomDatabase(seed).CheckBackup();
     ASSERT_FALSE(HasFailure()) << test::ReplayHint(seed);
   }
 }
 
-TEST(RandomStoresTest, WithTheArchiveEveryRevisionIsWhatARecorderSaw) {
+TEST(RandomDatabasesTest, EveryArchivedRevisionRestoresToItsRecordedState) {
   const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
   const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 50) / 10 + 1;
   std::size_t compared = 0;
   for (std::uint64_t seed = first; seed < first + runs; ++seed) {
-    compared += RandomStore(seed).CheckArchive(10);
+    compared += RandomDatabase(seed).CheckArchive(10);
     ASSERT_FALSE(HasFailure()) << test::ReplayHint(seed);
   }
   EXPECT_GT(compared, runs * 5);

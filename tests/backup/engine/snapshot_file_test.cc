@@ -1,4 +1,4 @@
-// Snapshot files that etcdctl made are taken as they are, or compressed.
+// Snapshot files from etcdctl can be restored, whether or not they are compressed.
 #include <gmock/gmock.h>
 #include <zlib.h>
 
@@ -33,7 +33,7 @@ std::string Gzip(const std::string& bytes) {
   return out;
 }
 
-class PlainTest : public StoredBackups {
+class SnapshotFileTest : public StoredBackups {
  protected:
   std::string ErrorOf(const std::string& bytes) {
     Write("old/etcd.db", bytes);
@@ -46,7 +46,7 @@ class PlainTest : public StoredBackups {
   const std::string snapshot_ = database_ + Sha256::Of(database_);
 };
 
-TEST_F(PlainTest, EveryFormBecomesTheSameFile) {
+TEST_F(SnapshotFileTest, EveryEncodingYieldsTheSameFile) {
   for (const auto& bytes : {snapshot_, database_, Zstd(snapshot_), Gzip(snapshot_), Zstd(database_),
                             Gzip(snapshot_.substr(0, 1000)) + Gzip(snapshot_.substr(1000))}) {
     EXPECT_EQ(ErrorOf(bytes), "");
@@ -59,7 +59,7 @@ TEST_F(PlainTest, EveryFormBecomesTheSameFile) {
 
 // For an object with "Content-Encoding: gzip", GCS reports the compressed size and sends the
 // decompressed bytes.
-TEST_F(PlainTest, AFileThatTheStoreDecompressesIsNotDamaged) {
+TEST_F(SnapshotFileTest, AFileThatTheStoreDecompressesIsNotDamaged) {
   Write("old/etcd.db", Gzip(snapshot_));
   const snapshot::Entry entry = snapshot::Find(store_, "old/etcd.db").value();
   ASSERT_LT(entry.manifest.stored_bytes, snapshot_.size());
@@ -69,7 +69,7 @@ TEST_F(PlainTest, AFileThatTheStoreDecompressesIsNotDamaged) {
   EXPECT_TRUE(io::ReadFile(disk_, Fetched()).value() == snapshot_);
 }
 
-TEST_F(PlainTest, ADamagedFileIsRefused) {
+TEST_F(SnapshotFileTest, ADamagedFileIsRefused) {
   std::string changed = snapshot_;
   changed[5] = 'x';
   EXPECT_THAT(ErrorOf(changed), testing::HasSubstr("does not match the SHA-256 at its end"));
