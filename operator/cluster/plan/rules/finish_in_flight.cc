@@ -17,6 +17,7 @@
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/member_spec.h"
 #include "operator/cluster/plan/placement.h"
+#include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/migration.h"
 #include "operator/cluster/plan/rules/succession.h"
 #include "operator/cluster/plan/server_kind.h"
@@ -167,39 +168,6 @@ Verdict NoteRemovedByHand(const View& view) {
   return std::nullopt;
 }
 
-// Whether the volume belongs to a listed member without a slot. The volume may not have its member
-// id yet.
-bool IsVolumeOfListed(const View& view, const VolumeFacts& volume) {
-  return std::any_of(view.members().begin(), view.members().end(), [&](const MemberView& m) {
-    if (m.slot != nullptr) return false;
-    return api::HasPeerUrl(m.listed->peer_urls, view.desired().cluster, volume.member) &&
-           (volume.member_id.empty() || volume.member_id == ToHex(m.listed->id.value));
-  });
-}
-
-// Creates a slot again that somebody deleted although its member still exists, and ends pods that
-// belong to no member.
-Verdict RecordLostSlot(const View& view) {
-  if (!view.formed()) return std::nullopt;
-  const PlanMaker plans{kFinishRule, api::Operation::kRecreate};
-  for (const VolumeFacts& volume : view.observed().stray_volumes) {
-    if (volume.retained || (volume.terminating && !view.list_known())) continue;
-    if (view.list_known() && !IsVolumeOfListed(view, volume)) continue;
-    return plans.Act(
-        CreateSlot{volume.member, api::JoinMode::kLearner, api::SlotReason::kScaleUp, ""},
-        volume.member, volume.member + " has a PVC but no EtcdMember");
-  }
-  for (const PodFacts& pod : view.observed().stray_pods) {
-    const bool listed =
-        std::any_of(view.members().begin(), view.members().end(),
-                    [&](const MemberView& m) { return m.slot == nullptr && m.name == pod.name; });
-    if (!view.list_known() || listed || pod.terminating) continue;
-    return plans.Act(DeletePod{pod.name, pod.uid}, pod.name,
-                     "pod " + pod.name + " is not a member and has no EtcdMember");
-  }
-  return std::nullopt;
-}
-
 CreatePod JoiningPod(const View& view, const MemberView& member) {
   return {member.name,       Start::kExisting, InitialCluster(view, member.name),
           view.cluster_id(), "learner",        SourceForMissingPod(view, member)};
@@ -318,7 +286,7 @@ Verdict FinishSuccession(const View& view) {
 }  // namespace
 
 Verdict FinishInFlight(const View& view) {
-  if (Verdict lost = RecordLostSlot(view)) return lost;
+  if (Verdict lost = RecordLostSlot(view, kFinishRule)) return lost;
   if (Verdict removed = NoteRemovedByHand(view)) return removed;
   Verdict leaving = FinishLeaving(view);
   if (leaving && (leaving->next || leaving->stopped)) return leaving;

@@ -16,6 +16,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/plan/rules/bootstrap.h"
+#include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/migration.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/verdicts.h"
@@ -166,6 +167,9 @@ Verdict ExecuteOrder(const View& view, const model::RestoreOrder& order) {
   }
   if (IdentityConflict(view)) return std::nullopt;  // the user must resolve that first
   if (Verdict wait = AwaitAnswer(view, kRestoreInPlace, why)) return wait;
+  if (view.list_known()) {
+    if (Verdict lost = RecordLostSlot(view, kRestoreRule)) return lost;
+  }
   if (Verdict ended = StopPods(view, why)) return ended;
   for (const MemberView& member : view.members()) {
     if (member.slot != nullptr) return RemoveSlot(member, why);

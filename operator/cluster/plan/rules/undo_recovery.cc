@@ -12,6 +12,7 @@
 
 #include "foundation/base/bytes.h"
 #include "operator/api/names.h"
+#include "operator/cluster/plan/rules/lost_slot.h"
 #include "operator/cluster/plan/rules/recovery.h"
 #include "operator/cluster/plan/rules/verdicts.h"
 #include "operator/cluster/plan/undo.h"
@@ -137,6 +138,9 @@ Verdict RestartFormerMembers(const View& view) {
 // ---- the swap
 
 Verdict StopAllPods(const View& view) {
+  if (view.list_known()) {
+    if (Verdict lost = RecordLostSlot(view, kUndoRule)) return lost;
+  }
   const std::string why = std::string(kUndoReason) + "; the current members are stopped first";
   const PodFacts* terminating = nullptr;
   for (const MemberView& member : view.members()) {

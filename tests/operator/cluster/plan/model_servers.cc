@@ -54,8 +54,12 @@ void Model::Start(MemberState& member) {
     pod.running = true;
     return;
   }
-  if (!IsMember(member) || !HasQuorum()) return fail(1);
-  if (member.started) return fail(15);
+  // Any running member returns its member list, also without a quorum.
+  const bool peer_is_up =
+      std::ranges::any_of(state, [&](const MemberState& other) { return IsUp(other); });
+  if (!IsMember(member) || !peer_is_up) return fail(1);
+  if (member.started) return fail(11);
+  if (!HasQuorum()) return fail(1);
   if (symbols_.AddressesIn(pod.initial_cluster) != ListedAddresses()) return fail(1);
   member.started = true;
   volume.data = state.formed;

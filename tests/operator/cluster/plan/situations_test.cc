@@ -56,6 +56,35 @@ TEST(ExploreTest, ARestoreWithoutItsBackupWaitsAndTheClusterServes) {
   EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
 }
 
+// The pod of a member whose EtcdMember was deleted gets the same checks as any other.
+TEST(ExploreTest, ARestoreDoesNotStopAnUnrecordedMemberIfItsNextPodIsRefused) {
+  World world(1);
+  ASSERT_TRUE(Converge(world));
+  world.refuses = true;
+  ASSERT_TRUE(world.LoseSlotRecord(world.names[0]));
+  world.RestoreInPlace();
+  Operate(world, 20);
+  EXPECT_EQ(world.HealthyVoters(), 1);
+  world.refuses = false;
+  EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+  EXPECT_EQ(Violations(world), "");
+}
+
+// A user has recreated the PVC of a lost member, so its server starts with an empty volume.
+TEST(ExploreTest, AnEmptyReplacementVolumeDoesNotPreventQuorumRecovery) {
+  World world(3);
+  ASSERT_TRUE(Converge(world));
+  const std::string emptied = world.names[2];
+  world.LoseVolume(world.names[1]);
+  world.LoseVolume(emptied);
+  ASSERT_TRUE(world.Do(CreateVolume{emptied}, /*fresh=*/false));
+  ASSERT_TRUE(world.Do(CreatePod{emptied, Start::kExisting, "", ClusterId{}, "voter"}, false));
+  world.Settle();
+  world.ApproveRecovery();
+  EXPECT_TRUE(Converge(world)) << world.Describe() << Describe(PlanFor(world));
+  EXPECT_EQ(Violations(world), "");
+}
+
 // Draining a single member's node must not interrupt its clients, and draining a node of a
 // two-member cluster must finish.
 TEST(ExploreTest, ADrainFinishesWithoutLosingQuorum) {

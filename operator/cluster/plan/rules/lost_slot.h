@@ -1,0 +1,17 @@
+// RecordLostSlot: recreates an EtcdMember that was deleted although its member still exists.
+//
+// The pod and the volume of such a member are strays, which View::members() does not show. A rule
+// that stops a serving cluster calls this first, so that its checks cover every member.
+//
+// Thread: pure.
+#pragma once
+
+#include "operator/cluster/plan/rules/rules.h"
+#include "operator/cluster/plan/view.h"
+
+namespace quorate::op::plan {
+
+// Also deletes pods that belong to no member. The plan names `rule` as its rule.
+Verdict RecordLostSlot(const View& view, const char* rule);
+
+}  // namespace quorate::op::plan
