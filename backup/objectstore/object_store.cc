@@ -36,6 +36,16 @@ Result<std::string> Get(ObjectStore& store, const std::string& key, std::uint64_
   return bytes;
 }
 
+Result<std::string> GetComplete(ObjectStore& store, const std::string& key,
+                                std::uint64_t bytes_max) {
+  std::string bytes = TRY(Get(store, key, bytes_max));
+  const ObjectInfo info = TRY(store.Head(key));
+  if (info.size == bytes.size()) return bytes;
+  return Error{Code::kUnavailable, store.AddressOf(key) + ": received " +
+                                       std::to_string(bytes.size()) + " of " +
+                                       std::to_string(info.size) + " bytes"};
+}
+
 Status CheckKey(std::string_view key) {
   const Error bad{Code::kInvalidArgument, "\"" + std::string(key) + "\" is not a valid object key"};
   std::string_view rest = key;

@@ -107,6 +107,10 @@ class ObjectStore {
 
 // Reads a whole object. Errors: kResourceExhausted when it is longer than bytes_max.
 Result<std::string> Get(ObjectStore& store, const std::string& key, std::uint64_t bytes_max);
+// Like Get, for bytes that are copied or compared without being parsed: a second request confirms
+// their size. Errors: also kUnavailable when the sizes differ.
+Result<std::string> GetComplete(ObjectStore& store, const std::string& key,
+                                std::uint64_t bytes_max);
 
 // How old an object or an upload is when its program must have ended (ObjectStore::IsAbandoned).
 inline constexpr std::chrono::hours kAbandonedAfter{24};

@@ -67,7 +67,7 @@ Status Send(objectstore::ObjectStore& from, const Entry& entry, const std::strin
 Result<bool> IsComplete(objectstore::ObjectStore& to, const std::string& location,
                         const std::string& manifest, Stage& stage) {
   const std::string description = location + "/" + std::string(kManifestName);
-  const auto there = objectstore::Get(to, description, kManifestBytesMax);
+  const auto there = objectstore::GetComplete(to, description, kManifestBytesMax);
   if (!there.ok() && there.error().code == Code::kNotFound) return false;
   if (!there.ok()) return there.error();
   const auto info = to.Head(location + "/" + std::string(kSnapshotName));
@@ -92,7 +92,7 @@ Result<Copied> Copy(objectstore::ObjectStore& from, const Entry& entry,
   const std::string key = entry.location + "/" + std::string(kSnapshotName);
   const std::string description = entry.location + "/" + std::string(kManifestName);
   stage = Stage::kStore;
-  const std::string manifest = TRY(objectstore::Get(from, description, kManifestBytesMax));
+  const std::string manifest = TRY(objectstore::GetComplete(from, description, kManifestBytesMax));
   TRY(CopyTimelines(from, FolderAbove(entry.location), to));
   if (TRY(IsComplete(to, entry.location, manifest, stage))) return Copied::kWasComplete;
   const bool had = TRY(Has(to, key, entry.manifest, limiter));

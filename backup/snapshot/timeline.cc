@@ -76,7 +76,7 @@ Status CopyTimelines(objectstore::ObjectStore& from, const std::string& folder,
   for (const StoredTimeline& timeline : timelines) {
     if (FindRecord(copied, folder, timeline.id) != nullptr) continue;
     const std::string key = timeline.key();
-    const std::string record = TRY(objectstore::Get(from, key, kTimelineBytesMax));
+    const std::string record = TRY(objectstore::GetComplete(from, key, kTimelineBytesMax));
     TRY(PutOnce(to, key, record));
   }
   return {};

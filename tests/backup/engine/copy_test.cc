@@ -5,6 +5,7 @@
 #include <map>
 
 #include "foundation/io/real_clock.h"
+#include "tests/backup/engine/memory_store.h"
 #include "tests/backup/engine/stored_backups.h"
 
 namespace quorate::backup {
@@ -83,6 +84,30 @@ TEST_F(CopyTest, ADamagedBackupIsNotCopied) {
   EXPECT_THAT(Run(location).error().message, testing::EndsWith("it was not copied"));
   EXPECT_EQ(snapshot::ReasonOf(stage_, Code::kDataLoss), "BackupDamaged");
   EXPECT_EQ(ObjectsInOther(), 0U);
+}
+
+TEST_F(CopyTest, ATruncatedResponseIsNeitherCopiedNorTakenForDamage) {
+  const std::string location = SaveOne(false);
+  const std::string key = location + "/manifest.json";
+  const std::string manifest = Read(key);
+  const snapshot::Entry entry = snapshot::Find(store_, location).value();
+  codec::RateLimiter limiter(0, clock_, [](std::chrono::milliseconds) { return false; });
+  const auto copy = [&](objectstore::ObjectStore& from, objectstore::ObjectStore& to) {
+    return snapshot::Copy(
+        from, entry, to, limiter, [](std::uint64_t, std::uint64_t) {}, stage_);
+  };
+  Bucket bucket;
+  MemoryStore truncating(bucket);
+  ASSERT_TRUE(copy(store_, truncating).ok());
+  bucket.fault = [&](Request request, const std::string& name) {
+    if (name != key) return Status();
+    EXPECT_NE(request, Request::kDelete);
+    bucket.objects[key] = request == Request::kRead ? manifest.substr(0, 40) : manifest;
+    return Status();
+  };
+  EXPECT_EQ(copy(truncating, other_).error().code, Code::kUnavailable);
+  EXPECT_EQ(ObjectsInOther(), 0U);
+  EXPECT_EQ(copy(store_, truncating).error().code, Code::kUnavailable);
 }
 
 TEST(CopyEnvironmentTest, CredentialsOfTheTwoStoresAreNotMixed) {
