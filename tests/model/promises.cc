@@ -50,6 +50,9 @@ std::string Space::CheckLeader(const Member& before, const Member& after, Past& 
   leader = static_cast<std::uint8_t>(core.id().value);
   for (std::size_t index = 1; index <= past.truth.size(); ++index) {
     if (LogIndex{index} < core.first_index() - 1) continue;
+    // Delayed votes can elect a leader after a later term has committed entries. Raft requires it
+    // to have only those that were committed up to its own term.
+    if (Term{past.commits[index - 1]} > core.term()) break;
     if (core.TermAt(LogIndex{index}) != Term{past.truth[index - 1]}) {
       return "leader completeness: " + Name(after) + " leads term " +
              std::to_string(core.term().value) + " without committed entry " +
@@ -72,7 +75,10 @@ std::string Space::CheckCommit(const State& state, const Member& before, const M
     if (at.value > past.truth.size() + 1) {
       return Name(after) + " committed what nobody committed before it";
     }
-    if (at.value == past.truth.size() + 1) past.truth.push_back(term);
+    if (at.value == past.truth.size() + 1) {
+      past.truth.push_back(term);
+      past.commits.push_back(static_cast<std::uint8_t>(core.term().value));
+    }
     if (past.truth[at.value - 1] != term) {
       return "state machine safety: " + Name(after) + " committed another entry " +
              std::to_string(at.value);

@@ -60,7 +60,7 @@ void Space::Begin() {
   }
   state.network = NetworkId({});
   Past past;
-  past.truth = {1};
+  past.truth = past.commits = {1};
   past.leaders.resize(scenario_.term_max.value + 1);
   state.past = PastId(past);
   Enter(state, {kNone, {}, 0});
@@ -91,6 +91,7 @@ void Space::Begin() {
   past.leaders[leader.core().term().value] = static_cast<std::uint8_t>(scenario_.leader.value);
   past.truth.resize(leader.core().committed().value,
                     static_cast<std::uint8_t>(leader.core().term().value));
+  past.commits = past.truth;
   state.past = PastId(past);
   states_.clear();
   origins_.clear();
@@ -248,7 +249,7 @@ Space::Id Space::PastId(Past past) {
 
 std::string Past::Bytes() const {
   std::string bytes;
-  for (const auto* list : {&truth, &leaders, &reads}) {
+  for (const auto* list : {&truth, &commits, &leaders, &reads}) {
     bytes.push_back(static_cast<char>(list->size()));
     bytes.append(list->begin(), list->end());
   }

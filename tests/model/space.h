@@ -62,6 +62,7 @@ struct Found {
 // What the checkers remember beside the members.
 struct Past {
   std::vector<std::uint8_t> truth;    // term of each committed entry, by index
+  std::vector<std::uint8_t> commits;  // term in which each entry was committed, by index
   std::vector<std::uint8_t> leaders;  // by term; 0: none yet
   std::vector<std::uint8_t> reads;    // what each read must at least see
   std::array<std::uint8_t, kMembersMax> crashes{};
