@@ -63,7 +63,9 @@ class FullStack {
   bool Failed() const { return !servers->violations().empty(); }
   // Checks the final state. Returns a description of the failure, or "" on success.
   std::string End(int members) {
-    if (!Settles(members) && !(FollowAdvice() && Settles(members))) {
+    const bool settled = Settles(members) || (DeleteDamagedVolume() && Settles(members)) ||
+                         (RetryUpdateAfterDamage() && Settles(members));
+    if (!settled) {
       return "the cluster does not reach " + std::to_string(members) + " members\n" + Diagnostics();
     }
     servers->EndWrites();
@@ -74,7 +76,7 @@ class FullStack {
   }
   // If data was damaged during a spec change, the operator cannot tell which of the two keeps a
   // member from starting. It asks the user, who deletes the PVC that the status names.
-  bool FollowAdvice() {
+  bool DeleteDamagedVolume() {
     const std::string status = scene.Cluster().dump();
     const std::string_view before = "PVC ";
     const std::size_t end = status.find(" to be deleted if its data is damaged");
@@ -83,6 +85,14 @@ class FullStack {
     const std::size_t name = begin + before.size();
     scene.api.Delete(resources::kPersistentVolumeClaims,
                      {"default", status.substr(name, end - name)});
+    return true;
+  }
+  // If the damage showed when a member was updated, the new spec may have caused it. The operator
+  // replaces the member, but updates no other one until the user retries the update.
+  bool RetryUpdateAfterDamage() {
+    const std::string reason = kube::Text(scene.Cluster(), "/status/update/reason");
+    if (!reason.starts_with("its data is unusable")) return false;
+    scene.ChangeSpec([](Json& spec) { spec["update"]["rollback"] = "Manual"; });
     return true;
   }
   std::string Diagnostics() const { return servers->Told() + scene.Diagnostics(); }
