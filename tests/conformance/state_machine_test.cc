@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <vector>
 
 #include "foundation/etcdclient/client.h"
 #include "foundation/etcdclient/watch.h"
@@ -28,6 +29,31 @@ std::string Comparable(Result<Response> response) {
   response->mutable_header()->clear_member_id();
   response->mutable_header()->clear_raft_term();
   return response->DebugString();
+}
+
+void CollectOperations(etcdserverpb::TxnRequest& txn, std::vector<etcdserverpb::RequestOp*>& all) {
+  for (auto* operations : {txn.mutable_success(), txn.mutable_failure()}) {
+    for (etcdserverpb::RequestOp& operation : *operations) {
+      all.push_back(&operation);
+      if (operation.has_request_txn()) CollectOperations(*operation.mutable_request_txn(), all);
+    }
+  }
+}
+
+// etcd panics on a transaction that deletes all keys from one on, and then puts one of them with
+// ignore_value or ignore_lease. So the deletes of a transaction with such a put get an upper bound.
+etcdserverpb::TxnRequest WithoutEtcdPanic(etcdserverpb::TxnRequest txn) {
+  std::vector<etcdserverpb::RequestOp*> operations;
+  CollectOperations(txn, operations);
+  const bool needs_key = std::ranges::any_of(operations, [](const auto* operation) {
+    return operation->request_put().ignore_value() || operation->request_put().ignore_lease();
+  });
+  for (etcdserverpb::RequestOp* operation : operations) {
+    if (needs_key && operation->request_delete_range().range_end() == std::string(1, '\0')) {
+      operation->mutable_request_delete_range()->set_range_end("z");
+    }
+  }
+  return txn;
 }
 
 class StateMachineTest : public testing::TestWithParam<unsigned> {
@@ -55,7 +81,7 @@ class StateMachineTest : public testing::TestWithParam<unsigned> {
       const auto request = requests_.Delete();
       Compare(request, client_->DeleteRange(request), local_.DeleteRange(request));
     } else if (dice < 65) {
-      const auto request = requests_.Txn(current);
+      const auto request = WithoutEtcdPanic(requests_.Txn(current));
       Compare(request, client_->Txn(request), local_.Txn(request));
     } else if (dice < 90) {
       const auto request = requests_.Range(current);
