@@ -369,6 +369,11 @@ void Walk(std::uint64_t seed, bool returns = false) {
   world.Uncordon();
   world.refuses = false;
   world.backup_damaged = false;
+  // A member that was silent for ten minutes after its update has been rolled back. The user
+  // retries.
+  if (world.cluster.status.update.reason == "its server is not responding") {
+    world.cluster.spec.update.rollback = api::Automation::kManual;
+  }
   ASSERT_TRUE(Converge(world)) << "seed " << seed << "\n"
                                << world.Describe() << Describe(PlanFor(world));
   ASSERT_EQ(Violations(world), "") << "seed " << seed << "\n" << world.Describe();

@@ -79,8 +79,12 @@ bool Model::Act(const DeleteSlot& step, bool fresh) {
   if (member == nullptr || member->record.created == 0) return false;
   const bool returns = member->record.left != 0 &&
                        member->record.leave_reason == static_cast<int>(api::SlotReason::kRestore);
+  // A first member can start just after it was marked for recreation. It has served no client, and
+  // its next slot takes over the volume.
+  const bool reseeds =
+      variant().recorded == 0 && member->record.left != 0 && member->pod.created == 0;
   const bool over =
-      variant().cluster.meta.deleted || (returns && member->volume.uid != 0) ||
+      variant().cluster.meta.deleted || ((returns || reseeds) && member->volume.uid != 0) ||
       ((IsBeingReplaced() || variant().swaps_member_sets) && member->pod.created == 0);
   if (IsMember(*member) && !over) {
     if (fresh) Violate("the slot of a listed member was deleted", member->name);
