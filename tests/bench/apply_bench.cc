@@ -162,7 +162,7 @@ void Run(Member& member, std::size_t count, std::size_t value_bytes, std::size_t
     }
   }
   {
-    const Stage stage("list of 500, per row", 200 * 500);
+    const Stage stage("list of 500, per row", std::size_t{200} * 500);
     for (std::size_t i = 0; i < 200; ++i) {
       etcdserverpb::RangeRequest list;
       list.set_key(keys[i]);
