@@ -90,7 +90,14 @@ std::string ObjectEvents::DeleteSecret() {
 std::string ObjectEvents::JumpPastRenewal() {
   if (kube::Text(scene_.Cluster(), "/spec/tls/mode") == "None") return "no certificate to renew";
   scene_.clock().Advance(api::TlsSpec().cert_duration * 7 / 10);
+  time_jumped_ = true;
   return "the time jumps past the renewal of the certificates";
+}
+
+void ObjectEvents::RetryUpdateAfterTimeJump() {
+  const std::string reason = kube::Text(scene_.Cluster(), "/status/update/reason");
+  if (!time_jumped_ || reason != "its server is not responding") return;
+  scene_.ChangeSpec([](kube::Json& spec) { spec["update"]["rollback"] = "Manual"; });
 }
 
 std::string ObjectEvents::AddTask() {

@@ -35,6 +35,9 @@ class ObjectEvents {
   bool AreTasksFinished() const;
   // Returns one line for each violation, or "" if there is none.
   std::string BrokenInvariants() const;
+  // A member that is starting when the time jumps has exceeded its deadline, so its update is
+  // rolled back. The user retries it, as the status advises.
+  void RetryUpdateAfterTimeJump();
 
  private:
   std::string Recreate();
@@ -53,6 +56,7 @@ class ObjectEvents {
   std::map<std::string, std::string> outcomes_;  // phase and time, by "KIND NAME"
   std::set<std::string> broken_;
   int tasks_ = 0;
+  bool time_jumped_ = false;
 };
 
 // Creates the cluster with a completed EtcdBackup "monday" and a finished EtcdTask "compact", and

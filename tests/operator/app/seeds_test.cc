@@ -44,6 +44,7 @@ class Lifecycle {
       scene_.Pass(static_cast<int>(dice_.Below(6)));
     }
     Heal();
+    objects_.RetryUpdateAfterTimeJump();
     const std::size_t wanted = objects_.WantedMembers();
     const bool converged =
         scene_.Until([&] { return scene_.Settled(wanted) && objects_.AreTasksFinished(); }, 3600);
