@@ -305,11 +305,11 @@ Result<std::shared_ptr<const CertificateStore::Entry>> CertificateStore::Read(
   entry->dates = DatesOf(entry->certs);
   entry->authorities = AuthoritiesIn(entry->certs.trusted);
   MutexLock lock(mutex_);
-  std::erase_if(entries_, [&](const auto& known) {
-    const bool gone = entry->read - known.second->read > kEvictAfter;
-    if (gone) late_.erase(known.first);
-    return gone;
-  });
+  for (auto known = entries_.begin(); known != entries_.end();) {
+    const bool gone = entry->read - known->second->read > kEvictAfter;
+    if (gone) late_.erase(known->first);
+    known = gone ? entries_.erase(known) : std::next(known);
+  }
   entries_[cluster.meta.uid] = entry;
   return std::shared_ptr<const Entry>(std::move(entry));
 }
