@@ -43,7 +43,7 @@ Result<std::string> GetComplete(ObjectStore& store, const std::string& key,
   if (info.size == bytes.size()) return bytes;
   return Error{Code::kUnavailable, store.AddressOf(key) + ": received " +
                                        std::to_string(bytes.size()) + " of " +
-                                       std::to_string(info.size) + " bytes"};
+                                       std::to_string(info.size) + " bytes; run the command again"};
 }
 
 Status CheckKey(std::string_view key) {
