@@ -100,7 +100,7 @@ expect_equal "members to watch" 4 "$(grep -c ' restarts 0 ' "$LOGS/members.txt")
 # expect_undisturbed: the checks after each upgrade or rollback of the operator.
 expect_undisturbed() {
   local before
-  wait_for "the new operator leads" 60 operator_leads "$former"
+  wait_for "the new operator leads" 60 operator_leads "$old_leader"
   wait_for "clusters and store are Ready" 120 all_ready 3
   before=$(scheduled)
   made_another() { [ -n "$(comm -13 <(printf '%s\n' "$before") <(scheduled))" ]; }
@@ -112,16 +112,16 @@ expect_undisturbed() {
 }
 
 tell "--- helm upgrade --reuse-values"
-former=$(lease_holder)
+old_leader=$(lease_holder)
 run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator" --reuse-values
 expect_undisturbed
 
 tell "--- back to the first release, and helm upgrade without the old values"
-former=$(lease_holder)
+old_leader=$(lease_holder)
 run_helm rollback quorate-operator
-wait_for "the old operator leads again" 60 operator_leads "$former"
+wait_for "the old operator leads again" 60 operator_leads "$old_leader"
 nothing_changed
-former=$(lease_holder)
+old_leader=$(lease_holder)
 run_helm upgrade quorate-operator "$ROOT/helm/quorate-operator"
 expect_undisturbed
 

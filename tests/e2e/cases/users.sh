@@ -57,12 +57,12 @@ as_root role grant-permission orders readwrite /other >/dev/null
 is_refused "a key of the application" 'permission denied' as orders put /orders/2 new
 
 tell "--- meanwhile, passwords change: a generated one that is too old, and one in a Secret of your own"
-former=$(secret orders-connection password)
+old_password=$(secret orders-connection password)
 kn annotate secret orders-connection --overwrite quorate.dev/password-generated=2026-01-01T00:00:00Z >/dev/null
 kn patch etcduser orders --type=merge -p '{"spec": {"rotateAfter": "720h"}}' >/dev/null
-has_another() { [ "$(secret orders-connection password)" != "$former" ] && as orders endpoint status; }
+has_another() { [ "$(secret orders-connection password)" != "$old_password" ] && as orders endpoint status; }
 wait_for "the Secret has a new password, and the cluster accepts it" 30 has_another
-is_refused "the old password" 'authentication failed' at orders "orders:$former" get /orders/1
+is_refused "the old password" 'authentication failed' at orders "orders:$old_password" get /orders/1
 wait_for "the guest has the password of the Secret" 60 at guest guest:first endpoint status
 kn patch secret own -p '{"stringData": {"password": "second"}}' >/dev/null
 wait_for "the guest has the new password of the Secret" 60 at guest guest:second endpoint status
