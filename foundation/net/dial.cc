@@ -173,8 +173,8 @@ void Dial(EventLoop& loop, DialOptions options,
           std::function<void(Result<std::shared_ptr<Connection>>)> done) {
   auto dialing = std::make_shared<Dialing>(loop, std::move(options), std::move(done));
   // Even on the loop, do not begin at once, so that the caller can finish its own work before
-  // `done` is called.
-  loop.Post([dialing] { dialing->Begin(); });
+  // `done` is called. This thread keeps no reference, because the dial may end before Post returns.
+  loop.Post([dialing = std::move(dialing)] { dialing->Begin(); });
 }
 
 }  // namespace quorate::net
