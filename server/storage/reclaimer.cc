@@ -1,7 +1,5 @@
 #include "server/storage/reclaimer.h"
 
-#include <rocksdb/env.h>
-
 #include <utility>
 
 namespace quorate::server::storage {
@@ -11,26 +9,24 @@ Reclaimer::Reclaimer(RocksEngine& engine) : engine_(engine) {}
 Reclaimer::~Reclaimer() {
   canceled_ = true;
   engine_.compaction_space().Close();
-  MutexLock lock(mutex_);
-  changed_.notify_all();
-  while (started_) changed_.wait(mutex_);
+  {
+    MutexLock lock(mutex_);
+    changed_.notify_all();
+  }
+  if (thread_.joinable()) thread_.join();
 }
 
 void Reclaimer::Begin() {
   MutexLock lock(mutex_);
   running_ = true;
   changed_.notify_all();
-  if (!std::exchange(started_, true)) rocksdb::Env::Default()->StartThread(&Start, this);
+  if (!thread_.joinable()) thread_ = std::thread([this] { Run(); });
 }
 
 std::optional<Status> Reclaimer::ended() const {
   MutexLock lock(mutex_);
   if (running_) return std::nullopt;
   return last_;
-}
-
-void Reclaimer::Start(void* reclaimer) {
-  static_cast<Reclaimer*>(reclaimer)->Run();
 }
 
 void Reclaimer::Run() {
@@ -43,9 +39,6 @@ void Reclaimer::Run() {
     running_ = false;
     while (!running_ && !canceled_) changed_.wait(mutex_);
   }
-  MutexLock lock(mutex_);
-  started_ = false;
-  changed_.notify_all();
 }
 
 Status Reclaimer::Work() {

@@ -13,6 +13,7 @@
 
 #include <atomic>
 #include <optional>
+#include <thread>
 
 #include "foundation/base/mutex.h"
 #include "foundation/base/result.h"
@@ -32,7 +33,6 @@ class Reclaimer {
   std::optional<Status> ended() const;
 
  private:
-  static void Start(void* reclaimer);
   void Run();
   Status Work();
 
@@ -40,9 +40,9 @@ class Reclaimer {
   std::atomic<bool> canceled_{false};
   mutable Mutex mutex_;
   Condition changed_;
-  bool started_ QUORATE_GUARDED_BY(mutex_) = false;  // the thread runs
-  bool running_ QUORATE_GUARDED_BY(mutex_) = false;  // it has work
+  bool running_ QUORATE_GUARDED_BY(mutex_) = false;  // the thread has work
   Status last_ QUORATE_GUARDED_BY(mutex_);
+  std::thread thread_;
 };
 
 }  // namespace quorate::server::storage

@@ -124,10 +124,12 @@ TEST(TidyTest, VendorHeadersStayWithTheirOwners) {
 }
 
 // Libraries that implement the I/O interfaces or put programs together, and what runs several
-// things side by side: controllers, typed watches, and backups or archives whose store is slow.
+// things side by side: controllers, typed watches, manual RocksDB compactions, and backups or
+// archives whose store is slow.
 bool TouchesTheWorld(const File& file) {
   const std::string path = file.path.string();
   if (path == "operator/runtime/control_loops.cc" || path == "ctl/etcd_commands/watch_command.cc" ||
+      path.starts_with("server/storage/reclaimer.") ||
       path.starts_with("backup/codec/read_ahead.") ||
       path.starts_with("backup/archive/store_pool.") ||
       path.starts_with("backup/archive/archive_copier.")) {
