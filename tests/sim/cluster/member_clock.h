@@ -1,6 +1,8 @@
 // MemberClock: one machine's clock, which runs a little wrong and whose wall time may jump.
 #pragma once
 
+#include <optional>
+
 #include "foundation/io/clock.h"
 #include "tests/sim/cluster/world.h"
 
@@ -28,9 +30,13 @@ class MemberClock final : public io::Clock {
   void SetDrift(std::int64_t ppm) {
     base_ = Elapsed() - skew_;
     since_ = world_.now();
+    if (frozen()) resumed_ = base_;
     ppm_ = ppm;
   }
-  bool stands() const { return ppm_ < -900'000; }
+  // Whether the clock is frozen, or has advanced by at most `span` since it was.
+  bool WasFrozenWithin(Time span) const {
+    return frozen() || (resumed_.has_value() && Elapsed() - *resumed_ <= span);
+  }
   void SetCostOfLook(Time cost) { look_ = cost; }
   // REQUIRES: the world has gone on for what the last turn took.
   void BeginTurn() { skew_ = Time(0); }
@@ -43,6 +49,7 @@ class MemberClock final : public io::Clock {
   }
 
  private:
+  bool frozen() const { return ppm_ < -900'000; }
   Time Elapsed() const {
     const Time passed = world_.now() - since_;
     return base_ + passed + Time(passed.count() / 1000 * ppm_ / 1000) + skew_;
@@ -52,6 +59,7 @@ class MemberClock final : public io::Clock {
   Time base_{std::chrono::seconds(1)};
   Time since_{0};
   std::int64_t ppm_ = 0;
+  std::optional<Time> resumed_;
   Time wall_{0};
   Time look_{0};
   mutable Time skew_{0};

@@ -39,8 +39,10 @@ Status Member::Greet() {
     if (!cluster_.network().Carries(other->id(), id())) return;
     if (random_.Chance(cluster_.network().weather().loss)) return;
     const LogIndex known = other->AcknowledgedBy(id());
-    // What is told is as of the last tick, which does not come while a clock stands.
-    contradicted |= known > driver_->core().durable() && !other->clock().stands();
+    // The answer is as of the last tick. After a frozen clock, the next one is up to a heartbeat
+    // interval away.
+    const bool current = !other->clock().WasFrozenWithin(cluster_.plan().heartbeat);
+    contradicted |= current && known > driver_->core().durable();
     done(server::guard::AnswerHello(*other->incarnation_log_, other->driver().status(),
                                     *other->machine().cluster().roster(), claim));
   };
