@@ -56,6 +56,10 @@ constexpr auto kSuites = std::to_array<Suite>({
     {"TLS_RSA_WITH_RC4_128_SHA", "", Use::kUnused},
 });
 
+// In Go's order. OpenSSL would prefer AES-256, which takes a quarter longer.
+constexpr const char* kTls13Suites =
+    "TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256";
+
 const Suite* FindSuite(std::string_view name) {
   const auto* const found = std::find_if(kSuites.begin(), kSuites.end(),
                                          [name](const Suite& suite) { return suite.go == name; });
@@ -122,6 +126,9 @@ Status SetProtocols(SSL_CTX* context, const std::string& lowest, const std::stri
                  "TLS1.3"};
   }
   if (!ciphers.empty() && SSL_CTX_set_cipher_list(context, ciphers.c_str()) != 1) {
+    return Error{Code::kInvalidArgument, "cipher suites: " + OpenSslError()};
+  }
+  if (SSL_CTX_set_ciphersuites(context, kTls13Suites) != 1) {
     return Error{Code::kInvalidArgument, "cipher suites: " + OpenSslError()};
   }
   const bool only_tls13 = lowest == "TLS1.3" || ciphers.empty();

@@ -1,7 +1,6 @@
 #include "foundation/tls/tls_session.h"
 
 #include <arpa/inet.h>
-#include <openssl/buffer.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
@@ -11,6 +10,7 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/tls/openssl_objects.h"
+#include "foundation/tls/record_queue.h"
 #include "foundation/tls/tls_context.h"
 
 namespace quorate::tls {
@@ -49,26 +49,11 @@ TlsSession::Names NamesOf(X509* certificate) {
   return names;
 }
 
-// An idle connection keeps no larger buffer than this for each direction.
-constexpr std::size_t kIdleBufferMax = std::size_t{64} << 10;
-
-// A memory BIO keeps the room of its largest content, so it gets a new buffer.
-void TrimBuffer(BIO* bio) {
-  if (BIO_ctrl_pending(bio) > 0) return;
-  BUF_MEM* buffer = nullptr;
-  BIO_ctrl(bio, BIO_C_GET_BUF_MEM_PTR, 0, static_cast<void*>(&buffer));
-  if (buffer->max > kIdleBufferMax) BIO_ctrl(bio, BIO_C_SET_BUF_MEM, BIO_CLOSE, BUF_MEM_new());
-}
-
 class OpenSslSession final : public TlsSession {
  public:
   explicit OpenSslSession(std::shared_ptr<const LoadedTls> loaded)
       : loaded_(std::move(loaded)), ssl_(SSL_new(loaded_->context.get())) {
-    in_ = BIO_new(BIO_s_mem());
-    out_ = BIO_new(BIO_s_mem());
-    // An empty buffer means: wait for more.
-    BIO_ctrl(in_, BIO_C_SET_BUF_MEM_EOF_RETURN, -1, nullptr);
-    SSL_set_bio(ssl_.get(), in_, out_);  // ssl_ owns them from here on
+    SSL_set_bio(ssl_.get(), in_.MakeBio(), out_.MakeBio());  // ssl_ owns the BIOs
   }
 
   void BecomeServer() { SSL_set_accept_state(ssl_.get()); }
@@ -92,9 +77,7 @@ class OpenSslSession final : public TlsSession {
     return {};
   }
 
-  void Feed(std::string_view ciphertext) override {
-    BIO_write(in_, ciphertext.data(), static_cast<int>(ciphertext.size()));
-  }
+  void Feed(std::string_view ciphertext) override { in_.Append(ciphertext); }
 
   Result<bool> Handshake() override {
     ERR_clear_error();
@@ -114,7 +97,7 @@ class OpenSslSession final : public TlsSession {
   }
 
   Result<std::size_t> Read(char* buffer, std::size_t size) override {
-    if (BIO_ctrl_pending(in_) == 0 && SSL_has_pending(ssl_.get()) == 0) return std::size_t{0};
+    if (in_.bytes().empty() && SSL_has_pending(ssl_.get()) == 0) return std::size_t{0};
     ERR_clear_error();
     const int count = SSL_read(ssl_.get(), buffer, static_cast<int>(size));
     if (count > 0) return static_cast<std::size_t>(count);
@@ -146,28 +129,15 @@ class OpenSslSession final : public TlsSession {
     ERR_clear_error();
   }
 
-  std::string_view output() const override {
-    char* data = nullptr;
-    const long size = BIO_get_mem_data(out_, &data);
-    return {data, static_cast<std::size_t>(size)};
-  }
-
-  void Consume(std::size_t bytes) override {
-    std::array<char, 16384> discard;
-    while (bytes > 0) {
-      const int count =
-          BIO_read(out_, discard.data(), static_cast<int>(std::min(bytes, discard.size())));
-      if (count <= 0) return;
-      bytes -= static_cast<std::size_t>(count);
-    }
-  }
+  std::string_view output() const override { return out_.bytes(); }
+  void Consume(std::size_t bytes) override { out_.Consume(bytes); }
 
   // OpenSSL could free its buffers after each record (SSL_MODE_RELEASE_BUFFERS), but allocating
   // them again costs a request as much as its encryption.
   void Trim() override {
     SSL_free_buffers(ssl_.get());
-    TrimBuffer(in_);
-    TrimBuffer(out_);
+    in_.Trim();
+    out_.Trim();
   }
 
   TlsPeer peer() const override {
@@ -222,9 +192,9 @@ class OpenSslSession final : public TlsSession {
   }
 
   const std::shared_ptr<const LoadedTls> loaded_;
+  RecordQueue in_;   // ciphertext from the socket
+  RecordQueue out_;  // ciphertext for the socket
   std::unique_ptr<SSL, FreeWith<SSL_free>> ssl_;
-  BIO* in_ = nullptr;   // ciphertext from the socket
-  BIO* out_ = nullptr;  // ciphertext for the socket
 };
 
 }  // namespace
