@@ -51,11 +51,48 @@ Engine ChooseEngine() {
   return Portable;
 }
 
+// A checksum is a polynomial over GF(2), with the coefficient of x^0 in its highest bit.
+constexpr std::uint32_t kPolynomialOne = 0x80000000U;
+
+// The product of two polynomials, modulo Castagnoli's.
+constexpr std::uint32_t MultiplyPolynomials(std::uint32_t a, std::uint32_t b) {
+  std::uint32_t product = 0;
+  for (; a != 0; a <<= 1U) {
+    product ^= b & (0U - (a >> 31U));
+    b = (b >> 1U) ^ (0x82F63B78U & (0U - (b & 1U)));
+  }
+  return product;
+}
+
+// Element [i][n] is x^(8 * n * 256^i): the factor that moves a checksum over n * 256^i bytes.
+constexpr std::array<std::array<std::uint32_t, 256>, 8> MakeShiftFactors() {
+  std::array<std::array<std::uint32_t, 256>, 8> factors{};
+  std::uint32_t unit = kPolynomialOne >> 8U;
+  for (auto& digit : factors) {
+    std::uint32_t power = kPolynomialOne;
+    for (std::uint32_t& factor : digit) {
+      factor = power;
+      power = MultiplyPolynomials(power, unit);
+    }
+    unit = power;
+  }
+  return factors;
+}
+
+constexpr auto kShiftFactors = MakeShiftFactors();
+
 }  // namespace
 
 std::uint32_t Crc32c(std::uint32_t crc, Bytes bytes) {
   static const Engine engine = ChooseEngine();
   return ~engine(~crc, bytes);
+}
+
+std::uint32_t Crc32cConcat(std::uint32_t first, std::uint32_t second, std::uint64_t second_bytes) {
+  for (std::size_t digit = 0; second_bytes != 0; ++digit, second_bytes >>= 8U) {
+    first = MultiplyPolynomials(kShiftFactors[digit][second_bytes & 0xFFU], first);
+  }
+  return first ^ second;
 }
 
 }  // namespace quorate

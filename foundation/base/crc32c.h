@@ -12,4 +12,7 @@ namespace quorate {
 
 std::uint32_t Crc32c(std::uint32_t crc, Bytes bytes);
 
+// The checksum of two texts one after the other, from the checksum of each.
+std::uint32_t Crc32cConcat(std::uint32_t first, std::uint32_t second, std::uint64_t second_bytes);
+
 }  // namespace quorate

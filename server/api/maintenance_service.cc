@@ -17,10 +17,11 @@ namespace quorate::server::api {
 namespace {
 
 constexpr std::size_t kHashRowsPerTurn = 2000;
+constexpr std::size_t kHashBytesPerTurn = std::size_t{512} << 10;
 
 void ContinueHash(const State& state, std::shared_ptr<mvcc::HashTask> task,
                   std::function<void(Result<HashKv>)> done) {
-  const Result<bool> finished = task->Step(kHashRowsPerTurn);
+  const Result<bool> finished = task->Step({kHashRowsPerTurn, kHashBytesPerTurn});
   if (!finished.ok()) return done(finished.error());
   if (*finished) return done(task->result());
   state.OnLoop([task = std::move(task), done = std::move(done)](const State& later) mutable {

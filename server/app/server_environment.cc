@@ -14,10 +14,11 @@ namespace {
 // A connection counts for the strict reconfiguration check when it has been open this long.
 constexpr auto kLongConnected = std::chrono::seconds(5);
 constexpr std::size_t kHashedRowsPerTurn = 2000;
+constexpr std::size_t kHashedBytesPerTurn = std::size_t{512} << 10;
 
 void ContinueContentHash(node::Driver& driver, std::shared_ptr<snapshot::ContentHash> hash,
                          std::function<void(Result<std::uint32_t>)> done) {
-  const Result<bool> finished = hash->Step(kHashedRowsPerTurn);
+  const Result<bool> finished = hash->Step(kHashedRowsPerTurn, kHashedBytesPerTurn);
   if (!finished.ok()) return done(finished.error());
   if (*finished) return done(hash->hash());
   driver.Post([&driver, hash = std::move(hash), done = std::move(done)]() mutable {

@@ -1,19 +1,11 @@
 #include "server/apply/applier.h"
 
-#include <algorithm>
 #include <utility>
 
 #include "foundation/base/site.h"
 #include "server/apply/dispatch.h"
 
 namespace quorate::server::apply {
-namespace {
-
-// For each row that a compaction step may handle, a hash step may read four: hashing a row is far
-// cheaper than looking it up and removing it.
-constexpr std::size_t kHashRowsPerRow = 4;
-
-}  // namespace
 
 Result<std::unique_ptr<Applier>> Applier::Open(const Parts& parts, const Options& options) {
   std::unique_ptr<Applier> applier(new Applier(parts, options));
@@ -25,26 +17,22 @@ Applier::Applier(const Parts& parts, const Options& options)
     : backend_(*parts.backend),
       waiters_(*parts.waiters),
       identity_{options.cluster, options.member},
-      state_{
-          .batch = *parts.batch,
-          .store = *parts.store,
-          .lessor = *parts.lessor,
-          .cluster = *parts.cluster,
-          .quota = Quota(options.quota_bytes),
-          .compaction_hashes = CompactionHashes(*parts.store, [this] { return CommitAt(before_); }),
-          .auth_store = auth::AuthStore(*parts.tokens),
-          .write_response_bytes_max = options.write_response_bytes_max},
+      state_{.batch = *parts.batch,
+             .store = *parts.store,
+             .lessor = *parts.lessor,
+             .cluster = *parts.cluster,
+             .quota = Quota(options.quota_bytes),
+             .auth_store = auth::AuthStore(*parts.tokens),
+             .write_response_bytes_max = options.write_response_bytes_max},
       reads_(*parts.store, identity_),
       reclamation_(*parts.backend, *parts.store, state_.quota),
-      position_(parts.backend->position()),
-      before_(position_) {}
+      position_(parts.backend->position()) {}
 
 Applier::~Applier() = default;
 
 Status Applier::Reload() {
   state_.batch.Clear();
   deferred_.clear();
-  state_.compaction_hashes.Clear();
   position_ = backend_.position();
   return Load();
 }
@@ -59,7 +47,6 @@ Status Applier::Load() {
 
 bool Applier::Skips(const raft::Entry& entry) {
   if (entry.index <= position_.index) return true;
-  before_ = position_;
   position_ = {entry.index, entry.term};
   return false;
 }
@@ -82,9 +69,7 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
   Result<Reply> reply =
       readable.ok() ? ApplyRequest(request, state_) : Result<Reply>(state_.Fail(readable.error()));
   if (!state_.fatal.ok()) outcome.fatal = state_.fatal;
-  // A compaction may have committed the batch, which then has fewer operations than before.
-  state_hash_.Fold(entry.index, entry.term, state_.batch,
-                   std::min(first_op, state_.batch.ops().size()));
+  state_hash_.Fold(entry.index, entry.term, state_.batch, first_op);
   QUORATE_CRASH_SITE("apply.after_entry");
   if (!request.awaited) return outcome;
   if (reply.ok() && reply->compaction != Revision{}) {
@@ -134,12 +119,8 @@ void Applier::SetConfState(std::string_view json) {
 }
 
 Status Applier::Commit() {
-  return CommitAt(position_);
-}
-
-Status Applier::CommitAt(storage::LogPosition position) {
-  if (state_.batch.empty() && position == backend_.position()) return {};
-  TRY(backend_.Commit(state_.batch, position));
+  if (state_.batch.empty() && position_ == backend_.position()) return {};
+  TRY(backend_.Commit(state_.batch, position_));
   state_.batch.Clear();
   state_.store.Committed();
   UpdateQuota();
@@ -150,10 +131,8 @@ void Applier::UpdateQuota() {
   state_.quota.SetUsed(StoreBytes(state_.store.history_bytes(), state_.lessor.size()));
 }
 
-Result<std::vector<Outcome>> Applier::Maintain(std::size_t rows_max) {
-  // The removal begins in the step that ends the hash, so a small compaction is one step.
-  TRY(state_.compaction_hashes.Step(kHashRowsPerRow * rows_max));
-  if (!state_.compaction_hashes.running()) TRY(state_.store.CompactStep(rows_max));
+Result<std::vector<Outcome>> Applier::Maintain(mvcc::StepBudget budget) {
+  TRY(state_.store.CompactStep(std::move(budget)));
   TRY(Commit());
   std::vector<Outcome> finished;
   std::erase_if(deferred_, [&](Deferred& deferred) {

@@ -94,19 +94,17 @@ class Applier {
   // The log position after the entries applied so far.
   storage::LogPosition position() const { return position_; }
 
-  // Whether a compaction, or the hash before it, has work to do.
-  bool maintenance_due() const {
-    return state_.compaction_hashes.running() || state_.store.compaction_due();
-  }
+  // Whether a compaction has work to do.
+  bool maintenance_due() const { return state_.store.compaction_due(); }
   // Does a bounded part of that work and commits it. Call between turns. Returns the answers to
   // physical compactions that have finished.
-  Result<std::vector<Outcome>> Maintain(std::size_t rows_max);
+  Result<std::vector<Outcome>> Maintain(mvcc::StepBudget budget);
 
   // Members compare these two to notice that one of them has diverged.
   const StateHash& state_hash() const { return state_hash_; }
-  const CompactionHashes& compaction_hashes() const { return state_.compaction_hashes; }
-  // Must be called before the store is replaced: drops the hash that reads it.
-  void AbandonWork() { state_.compaction_hashes.Abandon(); }
+  const mvcc::CompactionHashes& compaction_hashes() const {
+    return state_.store.compaction_hashes();
+  }
   // Writes and commits a bounded part of an index checkpoint. Call between turns. Returns true when
   // the checkpoint is complete.
   Result<bool> CheckpointStep(std::size_t keys_max);
@@ -131,7 +129,6 @@ class Applier {
   Applier(const Parts& parts, const Options& options);
   Status Load();
   bool Skips(const raft::Entry& entry);
-  Status CommitAt(storage::LogPosition position);
   void UpdateQuota();
   std::string Answer(const Reply& reply, Term term) const;
 
@@ -142,7 +139,6 @@ class Applier {
   const Reads reads_;
   Reclamation reclamation_;
   storage::LogPosition position_;
-  storage::LogPosition before_;  // the position before the entry that is being applied
   StateHash state_hash_;
   bool auth_revision_owed_ = false;  // the next entry must put the auth revision into the store
   std::vector<Deferred> deferred_;

@@ -47,10 +47,6 @@ Result<Reply> Txn(const etcdserverpb::TxnRequest& request, State& state, Respons
 
 Result<Reply> Compact(const etcdserverpb::CompactionRequest& request, State& state) {
   const Revision at{request.revision()};
-  if (state.compaction_hashes.Wants(at)) {
-    const Status begun = state.compaction_hashes.Begin(at);
-    if (!begun.ok()) return state.Fail(begun.error());
-  }
   TRY(state.store.Compact(at));
   Reply reply{.revision = state.store.revision()};
   if (request.physical() && state.store.finished_compact_revision() < at) reply.compaction = at;

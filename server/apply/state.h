@@ -8,7 +8,6 @@
 
 #include "foundation/base/result.h"
 #include "server/apply/alarms.h"
-#include "server/apply/compaction_hashes.h"
 #include "server/apply/quota.h"
 #include "server/auth/auth_store.h"
 #include "server/lease/lessor.h"
@@ -24,7 +23,6 @@ struct State {
   lease::Lessor& lessor;
   membership::Cluster& cluster;
   Quota quota;
-  CompactionHashes compaction_hashes;
   auth::AuthStore auth_store;
   std::size_t write_response_bytes_max;  // see response_budget.h
   Alarms alarms = {};

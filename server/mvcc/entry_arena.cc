@@ -25,7 +25,7 @@ KeyEntry* EntryArena::NewEntry(std::string_view key) {
 }
 
 void EntryArena::FreeEntry(KeyEntry* entry) {
-  entry->DropHistory(*this, entry->history_count());
+  if (entry->older != nullptr) FreeHistory(*entry);
   Free(entry, sizeof(KeyEntry) + entry->key_bytes);
 }
 
@@ -59,18 +59,34 @@ void EntryArena::Free(void* block, std::size_t bytes) {
   free_[kind] = new (block) FreeBlock{free_[kind]};
 }
 
+void EntryArena::ResizeHistory(KeyEntry& entry, std::size_t capacity) {
+  auto* resized = new (Allocate(HistoryBytes(capacity))) History{};
+  resized->capacity = static_cast<std::uint32_t>(capacity);
+  if (entry.older == nullptr) {
+    resized->slot = static_cast<std::uint32_t>(with_history_.size());
+    with_history_.push_back(&entry);
+  } else {
+    resized->slot = entry.older->slot;
+    resized->count = entry.older->count;
+    std::copy_n(entry.older->stamps(), resized->count, resized->stamps());
+    Free(entry.older, HistoryBytes(entry.older->capacity));
+  }
+  entry.older = resized;
+}
+
+void EntryArena::FreeHistory(KeyEntry& entry) {
+  KeyEntry* last = with_history_.back();
+  last->older->slot = entry.older->slot;
+  with_history_[last->older->slot] = last;
+  with_history_.pop_back();
+  Free(entry.older, HistoryBytes(entry.older->capacity));
+  entry.older = nullptr;
+}
+
 void KeyEntry::AddHistory(EntryArena& arena, Stamp stamp) {
   const std::size_t count = history_count();
-  if (older == nullptr || older->count == older->capacity) {
-    const std::size_t capacity = older == nullptr ? 1 : count + std::max<std::size_t>(2, count / 2);
-    auto* grown = new (arena.Allocate(HistoryBytes(capacity))) History;
-    grown->count = static_cast<std::uint32_t>(count);
-    grown->capacity = static_cast<std::uint32_t>(capacity);
-    if (older != nullptr) {
-      std::copy_n(older->stamps(), count, grown->stamps());
-      arena.Free(older, HistoryBytes(older->capacity));
-    }
-    older = grown;
+  if (older == nullptr || older->dropped + count == older->capacity) {
+    arena.ResizeHistory(*this, count == 0 ? 1 : count + std::max<std::size_t>(2, count / 2));
   }
   older->stamps()[count] = stamp;
   ++older->count;
@@ -79,22 +95,12 @@ void KeyEntry::AddHistory(EntryArena& arena, Stamp stamp) {
 void KeyEntry::DropHistory(EntryArena& arena, std::size_t count) {
   if (count == 0) return;
   CHECK(count <= history_count());
-  const std::size_t left = older->count - count;
-  if (left == 0) {
-    arena.Free(older, HistoryBytes(older->capacity));
-    older = nullptr;
-    return;
-  }
-  History* kept = older;
-  if (left * 2 < older->capacity) {
-    kept = new (arena.Allocate(HistoryBytes(left))) History;
-    kept->capacity = static_cast<std::uint32_t>(left);
-  }
-  std::copy_n(older->stamps() + count, left, kept->stamps());
-  kept->count = static_cast<std::uint32_t>(left);
-  if (kept != older) {
-    arena.Free(older, HistoryBytes(older->capacity));
-    older = kept;
+  older->dropped += static_cast<std::uint32_t>(count);
+  older->count -= static_cast<std::uint32_t>(count);
+  if (older->count == 0 && !latest.tombstone()) {
+    arena.FreeHistory(*this);
+  } else if (std::size_t{older->count} * 2 < older->capacity) {
+    arena.ResizeHistory(*this, older->count);
   }
 }
 

@@ -2,7 +2,7 @@
 //
 // Entries are small, many and long-lived. Cutting them from large chunks saves the allocator's
 // header for each, and does not fragment memory. Sizes are rounded up to 16 bytes; large blocks
-// come from the heap.
+// come from the heap. The arena also lists the entries that have a history, for compaction.
 //
 // Thread: one.
 #pragma once
@@ -11,6 +11,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -49,7 +50,9 @@ class EntryArena;
 struct History {
   std::uint32_t count;
   std::uint32_t capacity;
-  Stamp* stamps() { return reinterpret_cast<Stamp*>(this + 1); }
+  std::uint32_t dropped;  // unused places before the oldest, so that dropping moves no stamp
+  std::uint32_t slot;     // of the entry in EntryArena::with_history()
+  Stamp* stamps() { return reinterpret_cast<Stamp*>(this + 1) + dropped; }
 };
 
 // KeyEntry: one key of the index; its bytes follow the struct.
@@ -58,7 +61,7 @@ struct KeyEntry {
   // The revision that created the key, or created it again after its last deletion.
   Revision create_revision;
   std::int64_t version = 0;  // of the latest record; 0 when it is a tombstone
-  History* older = nullptr;  // null: the latest is the only revision
+  History* older = nullptr;  // null: the latest is the only revision, and is not a tombstone
   std::uint32_t key_bytes = 0;
   bool leased = false;  // KeyIndex knows the lease
 
@@ -81,6 +84,11 @@ class EntryArena {
 
   void* Allocate(std::size_t bytes);
   void Free(void* block, std::size_t bytes);
+  // Moves the entry's history into a block for `capacity` stamps; an entry without one gets one.
+  void ResizeHistory(KeyEntry& entry, std::size_t capacity);
+  void FreeHistory(KeyEntry& entry);
+  // A new one is added at the end, and the last one takes the slot of one that leaves.
+  const std::deque<KeyEntry*>& with_history() const { return with_history_; }
   std::size_t memory_bytes() const { return memory_bytes_; }
 
  private:
@@ -93,6 +101,7 @@ class EntryArena {
 
   std::array<FreeBlock*, kClasses + 1> free_{};
   std::vector<std::unique_ptr<std::byte[]>> chunks_;
+  std::deque<KeyEntry*> with_history_;
   std::byte* at_ = nullptr;
   std::size_t left_ = 0;
   std::size_t memory_bytes_ = 0;

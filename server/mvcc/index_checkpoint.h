@@ -20,7 +20,7 @@
 // was deleted after `begin`. So a compaction that removes such a tombstone writes a note
 // (NoteDropped) in the same batch, which is kept until a newer checkpoint is complete. Revisions
 // that the finished compaction has removed are not loaded. A compaction that had not finished is
-// begun again by Store, over all keys of the index.
+// begun again by Store.
 //
 // Errors: kDataLoss for a head or chunk that is missing, has another version or fails its checksum;
 //   the caller then reads the whole history instead.

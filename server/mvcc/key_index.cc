@@ -59,6 +59,7 @@ KeyIndex::Written KeyIndex::RestoreTombstone(std::string_view key, RevisionId id
   // The key's older rows are gone: a compaction at exactly this revision kept only the tombstone.
   entry = arena_.NewEntry(key);
   entry->latest = Stamp(id, true);
+  arena_.ResizeHistory(*entry, 0);
   history_bytes_ += RowBytes(*entry, entry->latest);
   tree_.Insert(entry);
   return {};
@@ -78,10 +79,11 @@ void KeyIndex::Append(const IndexRow& row, Revision compacted) {
   entry->latest = row.latest;
   entry->create_revision = row.create_revision;
   entry->version = row.version;
+  if (row.latest.tombstone()) arena_.ResizeHistory(*entry, row.history.size());
   for (const Stamp stamp : row.history) entry->AddHistory(arena_, stamp);
   history_bytes_ += RowBytes(*entry);
   const auto ignore = [](RevisionId, bool) {};
-  if (compacted > Revision{0} && CompactEntry(*entry, compacted, ignore)) {
+  if (compacted > Revision{0} && DropOldest(*entry, CountDead(*entry, compacted), ignore)) {
     arena_.FreeEntry(entry);
     return;
   }
@@ -151,21 +153,33 @@ KeyTree::Counted KeyIndex::Count(const KeyRange& range, Revision at, std::size_t
 bool KeyIndex::FindIn(const KeyEntry& entry, Revision at, Stamp* found) {
   *found = entry.latest;
   if (found->main() > at) {
-    // The last of the history at or below `at`.
-    std::size_t low = 0;
-    std::size_t high = entry.history_count();
-    while (low < high) {
-      const std::size_t middle = (low + high) / 2;
-      if (entry.history(middle).main() <= at) {
-        low = middle + 1;
-      } else {
-        high = middle;
-      }
-    }
-    if (low == 0) return false;
-    *found = entry.history(low - 1);
+    const std::size_t count = CountHistoryUpTo(entry, at);
+    if (count == 0) return false;
+    *found = entry.history(count - 1);
   }
   return !found->tombstone();
+}
+
+std::size_t KeyIndex::CountHistoryUpTo(const KeyEntry& entry, Revision at) {
+  std::size_t low = 0;
+  std::size_t high = entry.history_count();
+  while (low < high) {
+    const std::size_t middle = (low + high) / 2;
+    if (entry.history(middle).main() <= at) {
+      low = middle + 1;
+    } else {
+      high = middle;
+    }
+  }
+  return low;
+}
+
+std::size_t KeyIndex::CountDead(const KeyEntry& entry, Revision at) {
+  const bool all = entry.latest.main() <= at;
+  const std::size_t count = all ? entry.history_count() + 1 : CountHistoryUpTo(entry, at);
+  if (count == 0) return 0;
+  const Stamp newest = all ? entry.latest : entry.history(count - 1);
+  return newest.tombstone() && newest.main() < at ? count : count - 1;
 }
 
 void KeyIndex::Push(KeyEntry& entry, Stamp stamp) {

@@ -10,6 +10,7 @@
 // Source: etcd server/storage/mvcc/index.go, key_index.go (behaviour).
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -103,6 +104,14 @@ class KeyIndex {
   // these, and the newest too if it is a tombstone below `at`. Calls dead(id, tombstone) for each.
   template <typename Dead>
   void Compact(std::string_view key, Revision at, Dead dead);
+  // The keys that have an older revision or a tombstone are numbered from 0. One that is added gets
+  // the next number, and the last takes the number of one that leaves. So a walk from the highest
+  // number down visits every key that was there when it began.
+  std::size_t compactable_count() const { return arena_.with_history().size(); }
+  // Like Compact for the key with this number, but removes only the oldest rows_max revisions, and
+  // calls dead(key, id, tombstone). Returns true when none is left to remove.
+  template <typename Dead>
+  bool CompactSome(std::size_t number, Revision at, std::size_t rows_max, Dead dead);
 
   std::size_t key_count() const { return tree_.size(); }  // tombstones included
   std::size_t memory_bytes() const { return arena_.memory_bytes(); }
@@ -123,9 +132,12 @@ class KeyIndex {
   LeaseId TakeLease(KeyEntry& entry);
   void SetLease(KeyEntry& entry, LeaseId lease);
   void Forget(KeyEntry* entry);
-  // Removes the revisions of the entry that a compaction at `at` removes; true: none is left.
+  static std::size_t CountHistoryUpTo(const KeyEntry& entry, Revision at);
+  // How many of the entry's revisions, from the oldest, a compaction at `at` removes.
+  static std::size_t CountDead(const KeyEntry& entry, Revision at);
+  // Removes the entry's oldest `count` revisions; true: none is left.
   template <typename Dead>
-  bool CompactEntry(KeyEntry& entry, Revision at, Dead dead);
+  bool DropOldest(KeyEntry& entry, std::size_t count, Dead dead);
   static std::uint64_t RowBytes(const KeyEntry& entry, Stamp stamp) {
     return kRowOverhead + entry.key_bytes + stamp.value_bytes();
   }
@@ -192,33 +204,30 @@ void KeyIndex::BindLeases(Keep keep) {
 template <typename Dead>
 void KeyIndex::Compact(std::string_view key, Revision at, Dead dead) {
   KeyEntry* entry = tree_.Find(key);
-  if (entry == nullptr || !CompactEntry(*entry, at, dead)) return;
-  Forget(entry);
+  if (entry != nullptr && DropOldest(*entry, CountDead(*entry, at), dead)) Forget(entry);
 }
 
 template <typename Dead>
-bool KeyIndex::CompactEntry(KeyEntry& entry, Revision at, Dead dead) {
-  // Revisions, oldest first: history[0..count), then `latest`. `keep` is the newest at or below
-  // `at`.
-  const std::size_t count = entry.history_count();
-  std::size_t newer = 0;  // how many of the history are at or below `at`
-  while (newer < count && entry.history(newer).main() <= at) ++newer;
-  const bool inline_old = entry.latest.main() <= at;
-  if (newer == 0 && !inline_old) return false;
-  const Stamp keep = inline_old ? entry.latest : entry.history(newer - 1);
-  const bool keep_dead = keep.tombstone() && keep.main() < at;
-  std::size_t drop = inline_old ? newer : newer - 1;
-  if (keep_dead && !inline_old) ++drop;
-  for (std::size_t i = 0; i < drop; ++i) {
-    const Stamp stamp = entry.history(i);
+bool KeyIndex::CompactSome(std::size_t number, Revision at, std::size_t rows_max, Dead dead) {
+  KeyEntry* entry = arena_.with_history()[number];
+  const std::size_t count = CountDead(*entry, at);
+  const auto dead_of_key = [&](RevisionId id, bool tombstone) {
+    dead(entry->key(), id, tombstone);
+  };
+  if (DropOldest(*entry, std::min(count, rows_max), dead_of_key)) Forget(entry);
+  return count <= rows_max;
+}
+
+template <typename Dead>
+bool KeyIndex::DropOldest(KeyEntry& entry, std::size_t count, Dead dead) {
+  const std::size_t older = entry.history_count();
+  for (std::size_t i = 0; i < count; ++i) {
+    const Stamp stamp = i < older ? entry.history(i) : entry.latest;
     history_bytes_ -= RowBytes(entry, stamp);
     dead(stamp.id(), stamp.tombstone());
   }
-  entry.DropHistory(arena_, drop);
-  if (!inline_old || !keep_dead) return false;
-  history_bytes_ -= RowBytes(entry, entry.latest);
-  dead(entry.latest.id(), true);
-  return true;
+  entry.DropHistory(arena_, std::min(count, older));
+  return count > older;
 }
 
 }  // namespace quorate::server::mvcc

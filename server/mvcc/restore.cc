@@ -40,6 +40,7 @@ Status TakeRow(std::string_view name, std::string_view value, Restored* restored
   if (!row || !Decode(value, &record)) return DamagedStore("row " + ToHex(name));
   restored->revision = std::max(restored->revision, row->id.main);
   ++restored->rows;
+  restored->bytes += value.size();
   KeyIndex& index = *restored->index;
   if (restored->checkpoint && index.Knows(record.key, row->id)) return {};
   if (row->tombstone) {

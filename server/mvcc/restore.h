@@ -32,6 +32,7 @@ struct Restored {
   std::optional<CheckpointHead> checkpoint;  // from which the index was loaded
   std::string refused;                       // why an existing checkpoint was not used
   std::uint64_t rows = 0;                    // how many rows of the history were read
+  std::uint64_t bytes = 0;                   // in those rows
 };
 
 Result<Restored> Restore(const storage::Reader& reader);

@@ -48,15 +48,13 @@ void Store::Take(Restored restored) {
   committed_revision_ = revision_;
   compact_revision_ = restored.compact_revision;
   finished_compact_revision_ = restored.finished_compact_revision;
-  compact_from_.clear();
-  if (finished_compact_revision_ > Revision{0}) {
-    compact_from_ = RowName({finished_compact_revision_, 0}, false).text();
-  }
+  digests_ = RowDigests(revision_);
+  compaction_.reset();
+  compaction_hashes_ = CompactionHashes();
   checkpoint_ = restored.checkpoint;
   walk_.reset();
   changes_since_checkpoint_ = restored.rows;
-  compact_by_index_ = checkpoint_ && finished_compact_revision_ < compact_revision_;
-  compact_key_.clear();
+  bytes_since_checkpoint_ = restored.bytes;
 }
 
 void Store::MoveLease(std::string_view key, LeaseId from, LeaseId to) {

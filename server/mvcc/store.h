@@ -30,7 +30,10 @@
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
 #include "server/mvcc/change_listener.h"
+#include "server/mvcc/compaction.h"
+#include "server/mvcc/compaction_hashes.h"
 #include "server/mvcc/counts.h"
+#include "server/mvcc/hash_task.h"
 #include "server/mvcc/index_checkpoint.h"
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/lease_book.h"
@@ -42,7 +45,6 @@
 
 namespace quorate::server::mvcc {
 
-class HashTask;
 class RangeTask;
 class WriteTxn;
 
@@ -106,8 +108,9 @@ class Store {
   // The compaction up to here is complete; less than compact_revision() while steps are due.
   Revision finished_compact_revision() const { return finished_compact_revision_; }
   bool compaction_due() const;
-  // Looks at up to rows_max rows. Does nothing while a task reads rows that it would remove.
-  Status CompactStep(std::size_t rows_max);
+  // Does nothing while a task reads rows that it would remove. Commit the batch after each step.
+  Status CompactStep(StepBudget budget);
+  const CompactionHashes& compaction_hashes() const { return compaction_hashes_; }
 
   // With a checkpoint of the index, a restart reads only the history after it. Due: a restart would
   // by now read too much. Worthwhile: take one if the loop has nothing else to do.
@@ -118,9 +121,8 @@ class Store {
   // Returns true when the checkpoint is complete with this batch.
   bool CheckpointStep(std::size_t keys_max);
 
-  // HashKV at `at` (0: the present) of the rows as they are now; see apply/compaction_hashes.h.
+  // HashKV at `at` (0: the present) of the rows as they are now; see compaction_hashes.h.
   Result<std::unique_ptr<HashTask>> StartHash(Revision at);
-  Result<std::unique_ptr<HashTask>> StartCompactionHash(Revision at);  // before that compaction
 
   // Must be called when the backend has committed the batch.
   void Committed();
@@ -157,9 +159,7 @@ class Store {
   Status ViewMany(std::span<const RevisionId> ids, Visit visit);
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);
   bool HeldBack() const;  // whether a task reads rows that compaction would remove
-  void CompactKey(std::string_view key);
-  void CompactIndexStep(std::size_t keys_max);
-  void FinishCompaction();
+  void NoteWritten(RevisionId id, bool tombstone, std::string_view record);
 
   const Parts parts_;
   ChangeListener* listener_ = nullptr;
@@ -170,14 +170,13 @@ class Store {
   Revision committed_revision_{1};
   Revision compact_revision_{-1};
   Revision finished_compact_revision_{-1};
-  std::string compact_from_;  // row name where the next CompactStep begins; empty: the first
-  // The index came from a checkpoint while a compaction was under way. Rows that name a key to look
-  // at may be gone by then, so CompactStep looks at every key.
-  bool compact_by_index_ = false;
-  std::string compact_key_;                   // the key where that continues
+  RowDigests digests_;
+  std::optional<Compaction> compaction_;  // under way; a later one may be waiting for it
+  CompactionHashes compaction_hashes_;
   std::optional<CheckpointHead> checkpoint_;  // the newest complete one
   std::optional<CheckpointWalk> walk_;        // the next one, under way
   std::size_t changes_since_checkpoint_ = 0;  // rows written since it began
+  std::uint64_t bytes_since_checkpoint_ = 0;  // in those rows
   std::multiset<Revision> readers_;           // the revisions that living tasks read
   std::vector<Written> writing_;              // by the present WriteTxn
   bool in_txn_ = false;
@@ -265,35 +264,6 @@ class RangeTask {
   std::size_t emitted_ = 0;
   std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
   RangeAnswer answer_;
-};
-
-// HashTask: HashKV, computed in steps over a view of the store.
-class HashTask {
- public:
-  struct Hash {
-    std::uint32_t hash = 0;
-    Revision revision;          // the one that was hashed
-    Revision compact_revision;  // of the store when the hash began; -1 when never compacted
-    Revision current;           // of the store when the hash began
-  };
-
-  ~HashTask();
-  HashTask(const HashTask&) = delete;
-  HashTask& operator=(const HashTask&) = delete;
-
-  // Hashes up to rows_max rows. Returns true when the hash is complete.
-  Result<bool> Step(std::size_t rows_max);
-  const Hash& result() const { return hash_; }
-
- private:
-  friend class Store;
-  HashTask(Store& store, Revision at);
-
-  Store& store_;
-  Hash hash_;
-  bool keep_empty_;  // no key exists at the hashed revision: etcd then counts every row
-  std::unique_ptr<storage::Reader> view_;
-  std::unique_ptr<storage::Cursor> cursor_;
 };
 
 }  // namespace quorate::server::mvcc

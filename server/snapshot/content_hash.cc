@@ -15,7 +15,8 @@ bool MayDiffer(storage::Family family, std::string_view key) {
 
 }  // namespace
 
-Result<bool> ContentHash::Step(std::size_t rows_max) {
+Result<bool> ContentHash::Step(std::size_t rows_max, std::size_t bytes_max) {
+  std::size_t bytes = 0;
   while (bucket_ < kBuckets.size()) {
     const BucketRows& rows = kBuckets[bucket_];
     if (cursor_ == nullptr) {
@@ -23,8 +24,9 @@ Result<bool> ContentHash::Step(std::size_t rows_max) {
       cursor_ = view_->Scan(rows.family, rows.begin, rows.end);
     }
     for (; cursor_->Valid(); cursor_->Next()) {
-      if (rows_max == 0) return false;
+      if (rows_max == 0 || bytes >= bytes_max) return false;
       --rows_max;
+      bytes += cursor_->value().size();
       if (MayDiffer(rows.family, cursor_->key())) continue;
       const std::string_view key = cursor_->key().substr(rows.prefix.size());
       hash_ = Crc32c(Crc32c(hash_, AsBytes(key)), AsBytes(cursor_->value()));

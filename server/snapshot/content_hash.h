@@ -24,8 +24,9 @@ class ContentHash {
  public:
   explicit ContentHash(std::shared_ptr<const storage::Reader> view) : view_(std::move(view)) {}
 
-  // Hashes up to rows_max rows. Returns true when the hash is complete.
-  Result<bool> Step(std::size_t rows_max);
+  // Hashes up to rows_max rows, and ends after the row that reaches bytes_max. Returns true when
+  // the hash is complete.
+  Result<bool> Step(std::size_t rows_max, std::size_t bytes_max = SIZE_MAX);
   std::uint32_t hash() const { return hash_; }
 
  private:

@@ -18,6 +18,9 @@ constexpr auto kRevokeRetry = std::chrono::seconds(3);
 constexpr auto kIdlePoll = std::chrono::milliseconds(20);
 // History rows that one turn reads for watchers that catch up.
 constexpr std::size_t kCatchUpRows = 1000;
+// One step of a compaction ends after this much, or after --compaction-batch-limit rows.
+constexpr std::size_t kCompactionStepBytes = std::size_t{2} << 20;
+constexpr auto kCompactionStepTime = std::chrono::milliseconds(2);
 // Keys that one turn writes of an index checkpoint: a fraction of a millisecond.
 constexpr std::size_t kCheckpointKeys = 2000;
 // How often the machine checks whether to give space back to the disk.
@@ -128,7 +131,6 @@ void Machine::Install(const raft::Snapshot& snapshot, std::function<void(Status)
       snapshot.metadata, *backend_,
       [this, metadata = snapshot.metadata, done = std::move(done)](Result<Incoming> incoming) {
         if (!incoming.ok()) return done(incoming.error());
-        applier_->AbandonWork();
         installing_ = true;
         InstallWhenIdle(metadata, std::make_shared<Incoming>(std::move(*incoming)), done);
       });
@@ -217,24 +219,30 @@ Result<bool> Machine::Work(std::vector<node::Outcome>& finished) {
   if (hub_->catch_up_due()) {
     TRY(hub_->CatchUp(QUORATE_SITE("app.catch_up_one_row") ? 1 : kCatchUpRows));
   }
-  if (applier_->maintenance_due()) {
-    const auto now = clock_.Now();
-    if (now >= next_compaction_step_) {
-      const std::size_t rows = QUORATE_SITE("app.compact_one_row") ? 1 : options_.compaction_rows;
-      QUORATE_CRASH_SITE("app.before_compaction_step");
-      for (apply::Outcome& outcome : TRY(applier_->Maintain(rows))) {
-        finished.push_back(std::move(outcome));
-      }
-      if (applier_->maintenance_due()) {  // the next compaction does not wait for this one's pause
-        next_compaction_step_ = now + options_.compaction_pause;
-        services_.After(options_.compaction_pause, [] {});
-      }
-    }
-  }
+  TRY(Compact(finished));
   if (flush_owed_) TRY(StartFlush());
   GiveSpaceBack(clock_.Now());
   TRY(Checkpoint(clock_.Now()));
   return hub_->catch_up_due() || store_->checkpointing();
+}
+
+// Does one step of a compaction, if one is due. A write needs several turns, so the pause counts
+// from the end of the step: however slow that was, the write does not wait for a second one.
+Status Machine::Compact(std::vector<node::Outcome>& finished) {
+  if (!applier_->maintenance_due()) return {};
+  const auto now = clock_.Now();
+  if (now < next_compaction_step_) return {};
+  const std::size_t rows = QUORATE_SITE("app.compact_one_row") ? 1 : options_.compaction_rows;
+  const auto late = [this, until = now + kCompactionStepTime] { return clock_.Now() >= until; };
+  QUORATE_CRASH_SITE("app.before_compaction_step");
+  std::vector<apply::Outcome> outcomes =
+      TRY(applier_->Maintain(mvcc::StepBudget(rows, kCompactionStepBytes, late)));
+  for (apply::Outcome& outcome : outcomes) finished.push_back(std::move(outcome));
+  if (applier_->maintenance_due()) {  // the next compaction does not wait for this one's pause
+    next_compaction_step_ = clock_.Now() + options_.compaction_pause;
+    services_.After(options_.compaction_pause, [] {});
+  }
+  return {};
 }
 
 // Writes one slice of the index checkpoint, if one has begun or should begin.

@@ -124,6 +124,7 @@ class Machine final : public node::StateMachine {
   void InstallWhenIdle(const raft::SnapshotMetadata& snapshot, std::shared_ptr<Incoming> incoming,
                        std::function<void(Status)> done);
   Status Swap(const raft::SnapshotMetadata& snapshot, Incoming& incoming);
+  Status Compact(std::vector<node::Outcome>& finished);
   Status Checkpoint(io::Clock::Instant now);
   void GiveSpaceBack(io::Clock::Instant now);
   void ExpireLeases();

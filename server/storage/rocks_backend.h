@@ -2,7 +2,7 @@
 //
 // A commit is one WriteBatch. Flushes are atomic over the families, so a crash leaves the state
 // after one of our commits, and the consistent_index row says after which one. Old revisions are
-// deleted row by row (Store::CompactStep in mvcc/compaction.cc). The engine gives their space back
+// deleted row by row (see server/mvcc/compaction.h). The engine gives their space back
 // in the background, which is cheap in a family whose keys only grow.
 //
 // Directories:

@@ -23,5 +23,14 @@ TEST(Crc32cTest, RunsOverPiecesAsOverTheWhole) {
   }
 }
 
+TEST(Crc32cTest, TheChecksumsOfTwoTextsGiveThatOfBoth) {
+  const std::uint32_t first = Crc32c(0, AsBytes("first"));
+  for (const std::size_t size : {0U, 1U, 255U, 256U, 6000U, 65'536U, 17'000'000U}) {
+    const std::string second(size, 'q');
+    EXPECT_EQ(Crc32cConcat(first, Crc32c(0, AsBytes(second)), size),
+              Crc32c(first, AsBytes(second)));
+  }
+}
+
 }  // namespace
 }  // namespace quorate

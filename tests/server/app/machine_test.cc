@@ -155,7 +155,7 @@ TEST_F(MachineTest, SmallCompactionsDoNotPauseAndEachKeepsItsHash) {
 }
 
 TEST_F(MachineTest, ALargeCompactionPausesBetweenItsSteps) {
-  PutMany(1500);
+  for (int i = 0; i < 1500; ++i) Put("key");
   Compact(1500);
   WorkAll();
   WorkAll();

@@ -122,10 +122,21 @@ TEST_F(StoreTest, ACompactionHashKnowsTheTombstonesThatStay) {
   Put("a", "2");
   Compact(3);
   Delete("a");
-  const auto task = store_->StartCompactionHash(Revision{4});
-  ASSERT_TRUE(task.ok());
-  EXPECT_TRUE((*task)->Step(100).value());
-  EXPECT_EQ((*task)->result().hash, 1922329996U);
+  Compact(4);
+  const HashTask::Hash* hash = store_->compaction_hashes().Find(Revision{4});
+  ASSERT_NE(hash, nullptr);
+  EXPECT_EQ(hash->hash, 1922329996U);
+}
+
+TEST_F(StoreTest, ACompactionInTheMiddleOfAnotherHasNoHashAndLeavesTheFirstHashUnchanged) {
+  for (int i = 0; i < 10; ++i) Put("a", std::to_string(i));
+  const std::uint32_t expected = Hash(6);
+  ASSERT_TRUE(store_->Compact(Revision{6}).ok());
+  ASSERT_TRUE(store_->CompactStep(1).ok());
+  Compact(9);
+  ASSERT_EQ(store_->compaction_hashes().kept().size(), 1U);
+  EXPECT_EQ(store_->compaction_hashes().kept().front().hash, expected);
+  EXPECT_EQ(Rows(*backend_), 3U);
 }
 
 TEST_F(StoreTest, TheHashIsTheSameBeforeAndAfterTheSpaceIsTaken) {

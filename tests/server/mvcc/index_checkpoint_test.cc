@@ -272,6 +272,17 @@ TEST_F(IndexCheckpointTest, IsDueByChangesAndNotByAge) {
   EXPECT_FALSE(store_->checkpoint_worthwhile());
 }
 
+TEST_F(IndexCheckpointTest, IsDueAfterFewChangesIfTheyAreLarge) {
+  const std::string value(std::size_t{8} << 20, 'v');
+  for (int i = 0; i < 32; ++i) {
+    EXPECT_FALSE(store_->checkpoint_due());
+    Compact(Put("key", value).value, 100);
+  }
+  EXPECT_TRUE(store_->checkpoint_due());
+  Checkpoint();
+  EXPECT_FALSE(store_->checkpoint_due());
+}
+
 // Puts, deletions, transactions, compactions in steps, walks in steps, flushes and crashes in any
 // order.
 class IndexCheckpointPropertyTest : public IndexCheckpointTest,

@@ -1,0 +1,61 @@
+#include "server/mvcc/hash_task.h"
+
+#include <utility>
+
+#include "foundation/base/bytes.h"
+#include "foundation/base/check.h"
+#include "foundation/base/crc32c.h"
+#include "server/mvcc/store.h"
+
+namespace quorate::server::mvcc {
+
+HashTask::HashTask(Store& store, Revision at) : store_(store) {
+  CHECK(store_.settled());
+  hash_ = {Crc32c(0, AsBytes(kHashedBucket)), at, store_.compact_revision_, store_.revision_};
+  view_ = store_.parts_.backend->NewView();
+  cursor_ = view_->Scan(storage::Family::kRev, "", RowName({at + 1, 0}, false).text());
+  store_.readers_.insert(at);
+}
+
+HashTask::~HashTask() {
+  store_.readers_.erase(store_.readers_.find(hash_.revision));
+}
+
+void HashTask::FindKeptKey(StepBudget& budget) {
+  if (!unsearched_) return;
+  std::optional<std::string> next;
+  store_.index_->VisitRows(*unsearched_, [&](const IndexRow& row) {
+    if (budget.spent()) {
+      next.emplace(row.key);
+      return false;
+    }
+    budget.Charge(1);
+    keep_empty_ = !store_.index_->FindKept(row.key, hash_.revision);
+    return keep_empty_;
+  });
+  unsearched_ = std::move(next);
+}
+
+Result<bool> HashTask::Step(StepBudget budget) {
+  FindKeptKey(budget);
+  for (; cursor_->Valid() && !budget.spent(); cursor_->Next()) {
+    const auto row = DecodeRowName(cursor_->key());
+    const std::string_view value = cursor_->value();
+    Record record;
+    if (!row || !Decode(value, &record)) return DamagedStore("row " + ToHex(cursor_->key()));
+    budget.Charge(1, value.size());
+    // The hash must not depend on how far compaction has got. So a row at or below the compact
+    // revision counts only if it is the newest of its key at the hashed revision and that key
+    // exists there.
+    if (row->id.main <= hash_.compact_revision && !keep_empty_) {
+      const auto newest = store_.index_->FindKept(record.key, hash_.revision);
+      if (!newest || *newest != row->id) continue;
+    }
+    if (row->id.main == hash_.compact_revision && row->tombstone) continue;
+    hash_.hash = Crc32c(Crc32c(hash_.hash, AsBytes(cursor_->key())), AsBytes(value));
+  }
+  TRY(cursor_->status());
+  return !cursor_->Valid();
+}
+
+}  // namespace quorate::server::mvcc

@@ -1,0 +1,59 @@
+// HashTask: HashKV, computed in steps over a view of the store.
+//
+// Unlike the hash of a compaction, this one reads every stored row, so it also finds damage on the
+// disk. Store::StartHash creates it.
+//
+// Ownership: borrows the store, which delays a later compaction until the task is destroyed.
+// Thread: the raft+apply loop.
+// Source: etcd server/storage/mvcc/hash.go (behaviour).
+#pragma once
+
+#include <cstdint>
+#include <memory>
+#include <optional>
+#include <string>
+#include <string_view>
+
+#include "foundation/base/ids.h"
+#include "foundation/base/result.h"
+#include "server/mvcc/step_budget.h"
+#include "server/storage/backend.h"
+
+namespace quorate::server::mvcc {
+
+class Store;
+
+// Every hash begins with the name of etcd's bucket.
+inline constexpr std::string_view kHashedBucket = "key";
+
+class HashTask {
+ public:
+  struct Hash {
+    std::uint32_t hash = 0;
+    Revision revision;          // the one that was hashed
+    Revision compact_revision;  // of the store when the hash began; -1 when never compacted
+    Revision current;           // of the store when the hash began
+  };
+
+  ~HashTask();
+  HashTask(const HashTask&) = delete;
+  HashTask& operator=(const HashTask&) = delete;
+
+  // Hashes the next rows. Returns true when the hash is complete.
+  Result<bool> Step(StepBudget budget);
+  const Hash& result() const { return hash_; }
+
+ private:
+  friend class Store;
+  HashTask(Store& store, Revision at);
+  void FindKeptKey(StepBudget& budget);
+
+  Store& store_;
+  Hash hash_;
+  bool keep_empty_ = true;  // no key exists at the hashed revision: etcd then counts every row
+  std::optional<std::string> unsearched_ = std::string();  // the key where FindKeptKey continues
+  std::unique_ptr<storage::Reader> view_;
+  std::unique_ptr<storage::Cursor> cursor_;
+};
+
+}  // namespace quorate::server::mvcc
