@@ -4,6 +4,16 @@
 
 namespace quorate::io {
 
+Status File::Reserve(std::uint64_t bytes) {
+  const std::uint64_t size = TRY(Size());
+  return size < bytes ? ZeroFill(size, bytes - size) : Status();
+}
+
+Status File::WriteDirect(std::uint64_t offset, Bytes bytes, std::uint64_t zeros) {
+  if (zeros > 0) TRY(ZeroFill(offset + bytes.size(), zeros));
+  return WriteAt(offset, bytes);
+}
+
 Result<bool> Exists(Disk& disk, std::string_view path) {
   const auto info = disk.Stat(path);
   if (info.ok()) return true;

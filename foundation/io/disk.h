@@ -57,9 +57,15 @@ class File {
   // durable after Sync.
   virtual Status ZeroFill(std::uint64_t offset, std::uint64_t length) = 0;
 
-  // Gives an empty file this size and allocates its blocks, which read as zeros. Where the file
-  // system supports it, nothing is written. This is for space that is only reserved.
-  virtual Status Reserve(std::uint64_t bytes) { return ZeroFill(0, bytes); }
+  // Grows the file to this size, if it is smaller, and allocates the new blocks, which read as
+  // zeros. Where the file system supports it, nothing is written.
+  virtual Status Reserve(std::uint64_t bytes);
+
+  // Like WriteAt followed by a ZeroFill of `zeros` bytes, for a log that is synced after each write
+  // and not read. Where the file system supports it, the bytes bypass the page cache; the file may
+  // then grow with zeros to a multiple of 4 KiB. Sync is still needed.
+  // REQUIRES: the file has only zeros from the offset on.
+  virtual Status WriteDirect(std::uint64_t offset, Bytes bytes, std::uint64_t zeros);
 
   // Makes content and size durable (fdatasync).
   virtual Status Sync() = 0;

@@ -10,7 +10,10 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <optional>
 #include <system_error>
+
+#include "foundation/io/direct_writer.h"
 
 namespace quorate::io {
 namespace {
@@ -65,11 +68,15 @@ class RealFile final : public File {
  public:
   RealFile(int fd, std::string path, std::uint64_t end)
       : fd_(fd), path_(std::move(path)), end_(end) {}
-  ~RealFile() override { close(fd_); }
+  ~RealFile() override {
+    direct_.reset();
+    close(fd_);
+  }
   RealFile(const RealFile&) = delete;
   RealFile& operator=(const RealFile&) = delete;
 
   Result<std::size_t> ReadAt(std::uint64_t offset, std::span<std::byte> out) override {
+    direct_.reset();
     std::size_t done = 0;
     while (done < out.size()) {
       const ssize_t got = Retry([&] {
@@ -83,6 +90,7 @@ class RealFile final : public File {
   }
 
   Status WriteAt(std::uint64_t offset, Bytes bytes) override {
+    direct_.reset();
     std::size_t done = 0;
     while (done < bytes.size()) {
       const ssize_t put = Retry([&] {
@@ -116,7 +124,26 @@ class RealFile final : public File {
   }
 
   Status Reserve(std::uint64_t bytes) override {
-    return TRY(Allocate(0, bytes)) ? Status() : ZeroFill(0, bytes);
+    if (bytes <= end_) return {};
+    return TRY(Allocate(end_, bytes - end_)) ? Status() : File::Reserve(bytes);
+  }
+
+  Status WriteDirect(std::uint64_t offset, Bytes bytes, std::uint64_t zeros) override {
+    if (direct_unsupported_) return File::WriteDirect(offset, bytes, zeros);
+    if (!direct_ || direct_->offset() != offset) {
+      std::string tail(offset % DirectWriter::kBlockBytes, '\0');
+      TRY(ReadAt(offset - tail.size(), std::as_writable_bytes(std::span(tail))));
+      direct_.emplace(fd_, offset, std::move(tail));
+    }
+    const int error = direct_->Write(AsText(bytes), zeros);
+    if (error == 0) {
+      end_ = std::max(end_, direct_->written_to());
+      return {};
+    }
+    direct_.reset();
+    if (error != EINVAL) return SystemError("write", path_, error);
+    direct_unsupported_ = true;
+    return File::WriteDirect(offset, bytes, zeros);
   }
 
   Status Sync() override {
@@ -127,6 +154,7 @@ class RealFile final : public File {
   }
 
   Status Truncate(std::uint64_t size) override {
+    direct_.reset();
     if (Retry([&] { return ftruncate(fd_, static_cast<off_t>(size)); }) != 0) {
       return SystemError("truncate", path_, errno == EINVAL ? EBADF : errno);
     }
@@ -162,6 +190,8 @@ class RealFile final : public File {
   int fd_;
   std::string path_;
   std::uint64_t end_;
+  std::optional<DirectWriter> direct_;  // from a WriteDirect until the next other read or write
+  bool direct_unsupported_ = false;
 };
 
 int FlagsOf(OpenMode mode) {

@@ -141,13 +141,6 @@ void LogWriter::Chores(LogIndex release) {
       if (!purged.ok()) log::Warn("cannot delete old wal", {{"error", purged.error().message}});
     });
   }
-  if (parts_.writer->WantsSpare()) {
-    Background([writer = parts_.writer] {
-      if (Status made = writer->PrepareSpare(); !made.ok()) {
-        log::Warn("cannot prepare the next wal segment", {{"error", made.error().message}});
-      }
-    });
-  }
 }
 
 void LogWriter::Background(std::function<void()> chore) {

@@ -60,12 +60,11 @@ struct LogWrite {
 class LogWriter {
  public:
   struct Parts {
-    std::shared_ptr<wal::Writer> writer;  // shared with a background chore that may still run
+    std::shared_ptr<wal::Writer> writer;
     io::Disk* disk = nullptr;
     std::string directory;
     std::size_t segments_keep = 5;  // --max-wals
-    // Runs slow chores (making the next segment ready, deleting old ones) beside the wal thread.
-    // When null, the writing thread does them.
+    // Deletes old segments beside the wal thread. When null, the writing thread does that.
     std::function<void(std::function<void()>)> background;
     const io::Clock* clock = nullptr;  // null: the loop never writes by itself
     Observer* observer = nullptr;      // is told how long each sync took; needs a clock

@@ -1,8 +1,7 @@
 // Background: threads for work that may take long.
 //
-// The member has one thread for the log's segments, which are made ready and deleted in the order
-// asked for, two for snapshots between members, and two for snapshots to clients. The last two give
-// way to every other thread that wants a processor.
+// The member has one thread that deletes old WAL segments, two for snapshots between members, and
+// two for snapshots to clients. The last two give way to every other thread that wants a processor.
 //
 // Thread: Run from any. Stop waits for tasks that have begun, and drops the others.
 #pragma once

@@ -11,9 +11,18 @@
 namespace quorate::server::wal {
 namespace {
 
-// A segment is begun under one of these names. Two threads make segments, so each has its own.
-constexpr std::string_view kSpareName = "0.tmp";    // PrepareSpare's, and a new log's first segment
-constexpr std::string_view kNoSpareName = "1.tmp";  // Cut's, when no spare is ready
+// A segment has this name until its header is durable.
+constexpr std::string_view kNewSegmentName = "0.tmp";
+// etcd and earlier releases prepare the next segment in advance, under either name.
+constexpr std::string_view kLeftoverNames[] = {kNewSegmentName, "1.tmp"};
+
+Status RemoveLeftovers(io::Disk& disk, std::string_view directory) {
+  for (const std::string_view name : kLeftoverNames) {
+    const std::string path = io::JoinPath(directory, name);
+    if (TRY(io::Exists(disk, path))) TRY(disk.Remove(path));
+  }
+  return {};
+}
 
 }  // namespace
 
@@ -27,7 +36,7 @@ Result<std::unique_ptr<Writer>> Writer::Create(io::Disk& disk, std::string direc
 
   std::unique_ptr<Writer> writer(new Writer(disk, directory, metadata, options));
   const SegmentName name{0, LogIndex{}};
-  const std::string building = io::JoinPath(directory, kSpareName);
+  const std::string building = io::JoinPath(directory, kNewSegmentName);
   auto file = TRY(disk.Open(building, io::OpenMode::kTruncate));
   TRY(writer->Begin(std::move(file), name));
   writer->Mark(SnapshotMark{});
@@ -61,13 +70,12 @@ Result<std::unique_ptr<Writer>> Writer::Open(io::Disk& disk, std::string directo
 
   // Clears the rest of an unfinished write, because new records go there.
   io::File& file = *writer->segments_.back().file;
-  const std::uint64_t size = TRY(file.Size());
   TRY(file.Truncate(tail.offset));
   QUORATE_CRASH_SITE("wal.open.after_truncate");
-  writer->filled_ = tail.offset;
-  TRY(writer->Fill(std::min(size, options.segment_bytes)));
+  writer->reserved_ = tail.offset;
   TRY(file.Sync());
   QUORATE_CRASH_SITE("wal.open.after_sync");
+  TRY(RemoveLeftovers(disk, writer->directory_));
   // Files that an earlier process created may not have durable names yet.
   TRY(disk.SyncDirectory(writer->directory_));
   TRY(disk.SyncDirectory(io::ParentOf(writer->directory_)));
@@ -103,11 +111,10 @@ Status Writer::Write() {
   if (buffer_.empty()) return {};
   QUORATE_CRASH_SITE("wal.before_write");
   const std::uint64_t end = offset_ + buffer_.size();
-  if (end > filled_) {
-    const std::uint64_t step = std::max<std::uint64_t>(options_.fill_step_bytes, 1);
-    TRY(Poison(Fill(std::min((end / step + 1) * step, std::max(options_.segment_bytes, end)))));
-  }
-  TRY(Poison(segments_.back().file->WriteAt(offset_, AsBytes(buffer_))));
+  write_bytes_average_ = (7 * write_bytes_average_ + buffer_.size()) / 8;
+  const Result<std::uint64_t> zeros = Grow(end);
+  if (!zeros.ok()) return Poison(zeros.error());
+  TRY(Poison(segments_.back().file->WriteDirect(offset_, AsBytes(buffer_), *zeros)));
   offset_ = end;
   unsynced_bytes_ += buffer_.size();
   buffer_.clear();
@@ -146,7 +153,7 @@ Status Writer::Begin(std::unique_ptr<io::File> file, SegmentName name) {
   if (!TRY(file->TryLock())) {
     return Error{Code::kFailedPrecondition, "wal: another process holds " + ToFileName(name)};
   }
-  filled_ = TRY(file->Size());
+  reserved_ = 0;
   offset_ = 0;
   segments_.push_back(Segment{name, std::move(file)});
   AppendHeader();
@@ -154,11 +161,17 @@ Status Writer::Begin(std::unique_ptr<io::File> file, SegmentName name) {
   return segments_.back().file->Sync();
 }
 
-Status Writer::Fill(std::uint64_t end) {
-  if (end <= filled_) return {};
-  TRY(segments_.back().file->ZeroFill(filled_, end - filled_));
-  filled_ = end;
-  return {};
+// Makes room for records up to `end`. Returns how many zeros the write must put after them.
+//
+// The first write to a block that is only allocated changes metadata, so its sync also commits the
+// file system's journal. For small writes that costs more bytes and time than writing zeros once.
+Result<std::uint64_t> Writer::Grow(std::uint64_t end) {
+  if (end <= reserved_) return std::uint64_t{0};
+  const std::uint64_t step = std::max<std::uint64_t>(options_.fill_step_bytes, 1);
+  reserved_ = std::min((end / step + 1) * step, std::max(options_.segment_bytes, end));
+  TRY(segments_.back().file->Reserve(reserved_));
+  const bool small = write_bytes_average_ < options_.small_write_bytes;
+  return small && !QUORATE_SITE("wal.no_zeros") ? reserved_ - end : 0;
 }
 
 // Closes the full segment and continues in the next one.
@@ -168,74 +181,13 @@ Status Writer::Cut() {
   TRY(full.Sync());
   QUORATE_CRASH_SITE("wal.cut.after_truncate");
   const SegmentName name{segment_sequence() + 1, last_index_ + 1};
-  // Closing a segment never waits for the background.
-  auto file = TakeSpare();
-  const bool spare = file != nullptr;
-  const std::string path = io::JoinPath(directory_, spare ? kSpareName : kNoSpareName);
-  if (!spare) file = TRY(disk_.Open(path, io::OpenMode::kTruncate));
+  const std::string path = io::JoinPath(directory_, kNewSegmentName);
+  auto file = TRY(disk_.Open(path, io::OpenMode::kTruncate));
   TRY(Begin(std::move(file), name));
   QUORATE_CRASH_SITE("wal.cut.before_rename");
   TRY(disk_.Rename(path, io::JoinPath(directory_, ToFileName(name))));
   QUORATE_CRASH_SITE("wal.cut.after_rename");
-  TRY(disk_.SyncDirectory(directory_));
-  if (spare) {
-    MutexLock lock(spare_mutex_);
-    spare_name_taken_ = false;
-  }
-  return {};
-}
-
-bool Writer::WantsSpare() const {
-  if (offset_ < options_.segment_bytes / 2 || QUORATE_SITE("wal.no_spare")) return false;
-  MutexLock lock(spare_mutex_);
-  return !spare_name_taken_;
-}
-
-Status Writer::PrepareSpare() {
-  if (!TRY(HasRoomForSpare())) return {};
-  {
-    MutexLock lock(spare_mutex_);
-    if (spare_name_taken_) return {};
-    spare_name_taken_ = true;
-  }
-  const std::string path = io::JoinPath(directory_, kSpareName);
-  auto prepared = [&]() -> Result<std::unique_ptr<io::File>> {
-    auto file = TRY(disk_.Open(path, io::OpenMode::kTruncate));
-    TRY(FillSpare(*file));
-    return file;
-  }();
-  MutexLock lock(spare_mutex_);
-  if (!prepared.ok()) {
-    spare_name_taken_ = false;
-    // The incomplete file must not keep the disk full.
-    if (Status removed = disk_.Remove(path); !removed.ok()) return removed;
-    return std::move(prepared).error();
-  }
-  spare_ = std::move(prepared).value();
-  return {};
-}
-
-// A spare segment only saves time. On a nearly full disk it would take the space that flushes and
-// the log itself need; without a spare, the next segment grows as it is written.
-Result<bool> Writer::HasRoomForSpare() const {
-  const std::uint64_t available = TRY(disk_.FreeSpace(directory_)).available;
-  return available >= options_.segment_bytes + options_.segment_bytes / 2;
-}
-
-Status Writer::FillSpare(io::File& file) const {
-  const std::uint64_t step = std::max<std::uint64_t>(options_.spare_step_bytes, 1);
-  for (std::uint64_t done = 0; done < options_.segment_bytes; done += step) {
-    TRY(file.ZeroFill(done, std::min(step, options_.segment_bytes - done)));
-    QUORATE_CRASH_SITE("wal.spare.before_sync");
-    TRY(file.Sync());
-  }
-  return {};
-}
-
-// nullptr: none is ready.
-std::unique_ptr<io::File> Writer::TakeSpare() {
-  MutexLock lock(spare_mutex_);
-  return std::move(spare_);
+  return disk_.SyncDirectory(directory_);
 }
 
 // Remembers the first error, which every later Write and Sync returns.

@@ -1,16 +1,15 @@
 // Writer: appends to the write-ahead log.
 //
 // Append and Mark only fill a buffer. Sync writes the buffer in one call and makes it durable with
-// one fdatasync. A segment that has reached its size is closed at the end of a Sync. PrepareSpare
-// makes the next segment ready on a background thread, filled with zeros, so that later syncs
-// change no metadata. Without it the next segment is made when it is needed, which costs more.
+// one fdatasync. A segment that has reached its size is closed at the end of a Sync. The file grows
+// in steps ahead of the records, so that most syncs change no metadata (FORMAT.md, "Writing").
 // After any error of Write or Sync the writer is poisoned: both return the first error from then
 // on, because the file's tail is unknown.
 //
-// Invariants: bytes that Sync made durable are never written again. A needed segment is locked
+// Invariants: bytes that Sync made durable never change. A needed segment is locked
 // (flock).
 // Ownership: borrows the Disk, which must outlive it; owns the open segments.
-// Thread: one at a time (the wal thread); PrepareSpare may run beside it on another one.
+// Thread: one at a time (the wal thread).
 // Errors: kFailedPrecondition when another process holds the log; else the Disk's.
 // Source: etcd server/storage/wal (behaviour); FORMAT.md (bytes); Rebello et al., ATC 2020 (why
 // an error is final).
@@ -21,7 +20,6 @@
 #include <string>
 #include <vector>
 
-#include "foundation/base/mutex.h"
 #include "foundation/io/disk.h"
 #include "server/wal/contents.h"
 #include "server/wal/segment.h"
@@ -30,11 +28,9 @@ namespace quorate::server::wal {
 
 struct WriterOptions {
   std::uint64_t segment_bytes = kSegmentBytes;
-  // A segment that was not made ready is filled with zeros in steps of this size.
-  std::uint64_t fill_step_bytes = 4U << 20U;
-  // The spare segment is written and synced in steps of this size, so that a Sync of the log waits
-  // for one step at most.
-  std::uint64_t spare_step_bytes = 1U << 20U;
+  std::uint64_t fill_step_bytes = 512U << 10U;  // a segment grows in steps of this size
+  // A step is filled with zeros while the average write is smaller than this.
+  std::uint64_t small_write_bytes = 32U << 10U;
 };
 
 class Writer {
@@ -73,14 +69,6 @@ class Writer {
   // it, so that PurgeSegments may remove them. REQUIRES: a Mark at or above index was synced.
   void ReleaseTo(LogIndex index);
 
-  // True when a background thread should run PrepareSpare: the segment is half full, and there is
-  // no spare.
-  bool WantsSpare() const;
-  // Makes the next segment ready, unless there is one, or the disk has less room than one segment
-  // and a half. After an error the writer can still be used; the next segment is then made when it
-  // is needed.
-  Status PrepareSpare();
-
   LogIndex last_index() const { return last_index_; }  // of the last entry or mark appended
   const Metadata& metadata() const { return metadata_; }
   std::uint64_t segment_sequence() const { return segments_.back().name.sequence; }
@@ -95,11 +83,8 @@ class Writer {
   Writer(io::Disk& disk, std::string directory, const Metadata& metadata, WriterOptions options);
   void AppendHeader();
   Status Begin(std::unique_ptr<io::File> file, SegmentName name);
-  Status Fill(std::uint64_t end);
-  Result<bool> HasRoomForSpare() const;
-  Status FillSpare(io::File& file) const;
+  Result<std::uint64_t> Grow(std::uint64_t end);
   Status Cut();
-  std::unique_ptr<io::File> TakeSpare();
   Status Poison(Status status);
 
   io::Disk& disk_;
@@ -112,16 +97,12 @@ class Writer {
   std::string buffer_;             // frames not yet handed to the kernel; they belong at offset_
   std::string scratch_;
   std::uint64_t offset_ = 0;
-  std::uint64_t filled_ = 0;  // the segment has blocks up to here
+  std::uint64_t reserved_ = 0;             // the segment has blocks up to here
+  std::uint64_t write_bytes_average_ = 0;  // of the recent writes
   std::size_t unsynced_bytes_ = 0;
   std::uint32_t crc_ = 0;       // after the last frame in buffer_
   raft::HardState hard_state_;  // as of the end of buffer_
   LogIndex last_index_;
-
-  mutable Mutex spare_mutex_;
-  std::unique_ptr<io::File> spare_ QUORATE_GUARDED_BY(spare_mutex_);
-  // From when a spare is begun until it has a segment's name.
-  bool spare_name_taken_ QUORATE_GUARDED_BY(spare_mutex_) = false;
 };
 
 }  // namespace quorate::server::wal

@@ -29,14 +29,14 @@ struct DelayedThread {
   milliseconds delay_max;
 };
 
-// With these delays a spare WAL segment takes about as long as the log takes to need it.
+// With these delays a purge of the WAL takes about as long as the log takes to fill a segment.
 constexpr std::array kDelayedThreads = {
     DelayedThread{"log-chores", milliseconds(3000)}, DelayedThread{"background", milliseconds(300)},
     DelayedThread{"snapshots", milliseconds(300)},   DelayedThread{"rocksdb", milliseconds(300)},
     DelayedThread{"wal", milliseconds(30)},
 };
 constexpr Microseconds kDelayMin{100};
-// One call in so many is delayed. A spare segment alone takes a thousand writes.
+// One call in so many is delayed. Writes are far more frequent than the other calls.
 constexpr unsigned kOneIn = 8;
 constexpr unsigned kOneWriteIn = 128;
 

@@ -109,6 +109,44 @@ TEST_P(DiskContract, ReserveTakesRoomForZeros) {
   EXPECT_EQ(*file->Size(), 300'001U);
 }
 
+TEST_P(DiskContract, ReserveKeepsTheContentAndNeverShrinksTheFile) {
+  auto file = *disk().Open(Path("f"), OpenMode::kCreate);
+  ASSERT_TRUE(file->Append(AsBytes("abc")).ok());
+  ASSERT_TRUE(file->Reserve(10).ok());
+  ASSERT_TRUE(file->Reserve(2).ok());
+  EXPECT_EQ(Read("f"), "abc" + std::string(7, '\0'));
+}
+
+// The sizes end inside, at and after the edges of blocks, and of the real disk's buffer.
+TEST_P(DiskContract, DirectWritesContinueTheFileAndLeaveOnlyZerosAfterThem) {
+  auto file = *disk().Open(Path("f"), OpenMode::kCreate);
+  std::string expected = "written through the cache";
+  ASSERT_TRUE(file->Append(AsBytes(expected)).ok());
+  const auto write = [&](std::size_t size, std::size_t zeros) {
+    std::string bytes(size, '\0');
+    for (std::size_t i = 0; i < size; ++i) bytes[i] = static_cast<char>(1 + (size + i) % 251);
+    ASSERT_TRUE(file->WriteDirect(expected.size(), AsBytes(bytes), zeros).ok());
+    expected += bytes;
+    const std::string found = Read("f");
+    ASSERT_GE(found.size(), expected.size() + zeros);
+    EXPECT_TRUE(found.starts_with(expected)) << size;
+    EXPECT_EQ(found.find_first_not_of('\0', expected.size()), std::string::npos) << size;
+  };
+  for (const std::size_t size : {1U, 100U, 3970U, 4096U, 8U, 4089U, 5000U, 2'500'000U, 3U}) {
+    write(size, 0);
+  }
+  write(10, 1'500'000);
+  write(10, 0);
+
+  expected.resize(5000);
+  ASSERT_TRUE(file->Truncate(5000).ok());
+  write(7, 0);
+  ASSERT_TRUE(file->WriteAt(4999, AsBytes("!")).ok());
+  expected[4999] = '!';
+  write(7, 0);
+  EXPECT_TRUE(file->Sync().ok());
+}
+
 TEST_P(DiskContract, TruncateCutsAndLaterGrowthIsZeros) {
   auto file = *disk().Open(Path("f"), OpenMode::kCreate);
   ASSERT_TRUE(file->Append(AsBytes("abcdef")).ok());

@@ -5,7 +5,8 @@
 namespace quorate::server::wal {
 namespace {
 
-constexpr WriterOptions kSmall{6000, 1500};
+// About half of the steps are filled with zeros.
+constexpr WriterOptions kSmall{6000, 1500, 700};
 
 // What a replay shows.
 struct Log {
@@ -58,7 +59,6 @@ class WalCrashTest : public LogFixture, public testing::WithParamInterface<std::
     log.state = state;
     possible_.push_back(log);
     writer_->Append(entries, &state);
-    if (prng_.Chance(300)) TRY(writer_->PrepareSpare());
     TRY(prng_.Chance(200) ? writer_->Write() : writer_->Sync());
     if (writer_->unsynced_bytes() == 0) possible_.erase(possible_.begin(), possible_.end() - 1);
     return {};

@@ -42,7 +42,6 @@ TEST(WalEtcdTest, TheRealDumpToolReadsOurSegments) {
     const raft::HardState state{Term{2}, MemberId{0x8e9e05c52164694d}, LogIndex{index}};
     writer->Append({&entry, 1}, &state);
     if (index % 100 == 0) {
-      ASSERT_TRUE(writer->PrepareSpare().ok());
       ASSERT_TRUE(writer->Sync().ok());
     }
   }

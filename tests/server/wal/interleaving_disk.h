@@ -18,7 +18,6 @@ class InterleavingDisk final : public io::Disk {
     return file;
   }
   Status Rename(std::string_view from, std::string_view to) override {
-    if (before_rename) std::exchange(before_rename, {})();
     return disk_.Rename(from, to);
   }
   Result<io::FileInfo> Stat(std::string_view path) override { return disk_.Stat(path); }
@@ -33,7 +32,6 @@ class InterleavingDisk final : public io::Disk {
   Result<io::Space> FreeSpace(std::string_view path) override { return disk_.FreeSpace(path); }
 
   std::function<void()> after_open;
-  std::function<void()> before_rename;
   std::function<void()> after_remove;
 
  private:

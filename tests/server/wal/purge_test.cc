@@ -12,7 +12,7 @@ class ConcurrentPurgeTest : public LogFixture, public testing::WithParamInterfac
 
   // Four released segments, and the current one.
   void SetUp() override {
-    Create({8192, 4096, 1024});
+    Create({8192, 4096});
     for (std::uint64_t first = 1; first <= 80; first += 20) {
       Append(first, first + 19, 1, 500);
       ASSERT_TRUE(writer_->Sync().ok());

@@ -212,7 +212,6 @@ TEST_F(WalTest, AFullSegmentIsCutAndTheChainGoesOn) {
   const WriterOptions options{8192, 4096};
   Create(options);
   for (std::uint64_t index = 1; index <= 60; ++index) {
-    ASSERT_TRUE(index % 2 == 0 || writer_->PrepareSpare().ok());
     Append(index, index, 1 + index / 40, 500);
     ASSERT_TRUE(writer_->Sync().ok());
   }
@@ -230,49 +229,53 @@ TEST_F(WalTest, AFullSegmentIsCutAndTheChainGoesOn) {
   EXPECT_EQ(Read().error().code, Code::kDataLoss);
 }
 
-TEST_F(WalTest, APreparedSpareIsAllZerosAndBecomesTheNextSegment) {
-  const WriterOptions options{8192, 4096};
-  Create(options);
-  EXPECT_FALSE(writer_->WantsSpare());  // not before the segment is half full
-  Append(1, 10, 1, 500);
-  ASSERT_TRUE(writer_->Sync().ok());
-  EXPECT_TRUE(writer_->WantsSpare());
-  ASSERT_TRUE(writer_->PrepareSpare().ok());
-  EXPECT_FALSE(writer_->WantsSpare());
-  EXPECT_EQ(Bytes("member/wal/0.tmp"), std::string(8192, '\0'));
-  Append(11, 20, 1, 500);
+TEST_F(WalTest, ANewSegmentHasOnlyZerosAfterItsHeader) {
+  Create({8192, 4096});
+  ASSERT_TRUE(io::WriteFile(disk_, "member/wal/0.tmp", AsBytes(std::string(9000, 'x'))).ok());
+  Append(1, 20, 1, 500);
   ASSERT_TRUE(writer_->Sync().ok());
   EXPECT_FALSE(*io::Exists(disk_, "member/wal/0.tmp"));
-  EXPECT_EQ(Bytes(Path(1, 21)).size(), 8192U);
-  EXPECT_FALSE(writer_->WantsSpare());
+  const std::size_t header = Read()->tail.offset;
+  EXPECT_EQ(Bytes(Path(1, 21)).substr(header), std::string(4096 - header, '\0'));
 }
 
-// On a full disk the half of a spare kept it full, and the next write ended the member.
-TEST_F(WalTest, ASpareIsOnlyMadeWhereThereIsRoomAndAHalfFilledOneGoes) {
-  Create({8192, 4096, 1024});
-  Append(1, 10, 1, 500);
-  ASSERT_TRUE(writer_->Sync().ok());
-  const std::uint64_t used =
-      disk_.FreeSpace("member")->total - disk_.FreeSpace("member")->available;
-  disk_.SetCapacity(used + 12287);
-  ASSERT_TRUE(writer_->PrepareSpare().ok());
-  EXPECT_TRUE(writer_->WantsSpare());
-  EXPECT_FALSE(*io::Exists(disk_, "member/wal/0.tmp"));
-  disk_.SetCapacity(1 << 20);
-  Append(11, 30, 1, 500);  // over the end of the segment: it goes on without one
-  ASSERT_TRUE(writer_->Sync().ok());
-  EXPECT_EQ(ListSegments(disk_, kDirectory)->size(), 2U);
+TEST_F(WalTest, ASegmentGrowsInStepsAndNeedsNoSpaceInAdvance) {
+  Create({65536, 4096});
+  const io::Space space = *disk_.FreeSpace("member");
+  disk_.SetCapacity(space.total - space.available + 65536 + 4096);
+  for (std::uint64_t index = 1; writer_->segment_sequence() == 0; ++index) {
+    EXPECT_LE(Bytes(Path(0, 0)).size(), Read()->tail.offset + 4096);
+    Append(index, index, 1, 500);
+    ASSERT_TRUE(writer_->Sync().ok());
+  }
 }
 
-// A spare was written whole and then synced: 64 MB that the log's next fdatasync queued behind.
-TEST_F(WalTest, ASpareIsNeverFurtherAheadOfTheDiskThanAStep) {
-  Create({8192, 4096, 1024});
-  Append(1, 10, 1, 500);
-  ASSERT_TRUE(writer_->Sync().ok());
-  const std::uint64_t before = disk_.changes();
-  ASSERT_TRUE(writer_->PrepareSpare().ok());
-  EXPECT_EQ(disk_.changes() - before, 1 + 2 * 8U);  // its name, then a write and a sync a step
-  EXPECT_EQ(Bytes("member/wal/0.tmp"), std::string(8192, '\0'));
+TEST_F(WalTest, OnlySmallWritesPutZerosAheadOfTheLog) {
+  Create({kSegmentBytes, 4096, 1000});
+  // How many times 100 writes of this size are followed by zeros.
+  const auto fills = [this](std::size_t bytes) {
+    std::uint64_t count = 0;
+    for (int i = 0; i < 100; ++i) {
+      const std::uint64_t before = disk_.changes();
+      const std::uint64_t index = writer_->last_index().value + 1;
+      Append(index, index, 1, bytes);
+      EXPECT_TRUE(writer_->Sync().ok());
+      if (disk_.changes() - before == 4) ++count;  // the allocation, the zeros, the write, the sync
+    }
+    return count;
+  };
+  EXPECT_GE(fills(400), 10U);
+  EXPECT_EQ(fills(8000), 0U);
+  EXPECT_GE(fills(400), 5U);
+}
+
+TEST_F(WalTest, OpeningRemovesTheSegmentsThatOtherServersPrepared) {
+  Create();
+  for (const char* path : {"member/wal/0.tmp", "member/wal/1.tmp"}) {
+    ASSERT_TRUE(io::WriteFile(disk_, path, AsBytes(std::string(9000, '\0'))).ok());
+  }
+  Reopen();
+  EXPECT_EQ(*disk_.List(kDirectory), std::vector{ToFileName({})});
 }
 
 TEST_F(WalTest, ReleasedSegmentsMayBePurgedAndNoOthers) {
