@@ -1,12 +1,14 @@
 quorate_program(rpc_echo_bench SOURCES rpc_echo_bench.cc USES rpc net base LINKS vendor::nghttp2)
 quorate_program(apply_bench SOURCES apply_bench.cc USES apply base lease membership mvcc proto sim storage watch)
-quorate_program(quorate-bench SOURCES connect.cc failover.cc fan_out.cc load.cc quorate_bench.cc requests.cc
+quorate_program(quorate-bench
+  SOURCES calls.cc connect.cc event_check.cc failover.cc fan_out.cc kube_list.cc kube_load.cc kube_objects.cc kube_steady.cc
+    kube_watch.cc kube_workload.cc load.cc quorate_bench.cc requests.cc
   USES base etcdclient io proto LINKS vendor::cli11 vendor::json)
-quorate_test(bench APART SOURCES latencies_test.cc USES base LABELS unit)
+quorate_test(bench APART SOURCES event_check.cc event_check_test.cc kube_workload.cc kube_workload_test.cc latencies_test.cc
+  USES base LABELS unit)
 
-# Only that it runs and prints: times are for people. Budget: 40 s on a quiet machine.
+# Only that it runs and prints: times are for people. Budget: 90 s on a quiet machine.
 add_test(NAME bench.compare COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compare
   --quick --server $<TARGET_FILE:quorate-server> --bench $<TARGET_FILE:quorate-bench>)
-set_tests_properties(bench.compare PROPERTIES LABELS conformance TIMEOUT 240 COST 300
-  PASS_REGULAR_EXPRESSION "compare: [1-9][0-9]+ rows of 1 pairs measured"
-  SKIP_RETURN_CODE 77)
+set_tests_properties(bench.compare PROPERTIES LABELS conformance TIMEOUT 900 COST 300
+  PASS_REGULAR_EXPRESSION "compare: [1-9][0-9]+ rows of 1 pairs measured")

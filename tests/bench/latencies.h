@@ -17,6 +17,11 @@ class Latencies {
     ++total_;
     max_ = std::max(max_, value);
   }
+  void Merge(const Latencies& other) {
+    for (std::size_t i = 0; i < counts_.size(); ++i) counts_[i] += other.counts_[i];
+    total_ += other.total_;
+    max_ = std::max(max_, other.max_);
+  }
   std::uint64_t total() const { return total_; }
   std::chrono::nanoseconds max() const { return Nanoseconds(max_); }
 

@@ -28,5 +28,16 @@ TEST(LatenciesTest, SmallAndHugeValuesHaveTheirPlaces) {
   EXPECT_EQ(latencies.Quantile(0.99), nanoseconds::max());
 }
 
+TEST(LatenciesTest, MergeCountsTheValuesOfBoth) {
+  Latencies slow;
+  slow.Add(nanoseconds(50));
+  Latencies all;
+  all.Add(nanoseconds(10));
+  all.Merge(slow);
+  EXPECT_EQ(all.total(), 2U);
+  EXPECT_EQ(all.Quantile(0), nanoseconds(10));
+  EXPECT_EQ(all.Quantile(0.5), nanoseconds(50));
+}
+
 }  // namespace
 }  // namespace quorate::bench

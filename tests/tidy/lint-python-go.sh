@@ -9,7 +9,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 
 CACHE=${QUORATE_CACHE:-$HOME/.cache/quorate}/linters
 RUFF=ruff==0.17.8 MYPY=mypy==2.5.0,types-PyYAML==6.0.12.20261223
-EXEMPT=(tests/bench/compare tests/bench/sync_beside tests/tidy/lint.py)  # older than commit f95134ee
+EXEMPT=(tests/bench/sync_beside tests/tidy/lint.py)  # older than commit f95134ee
 
 # run_tool NAME==VERSION[,EXTRA==VERSION...] ARGUMENT...
 run_tool() {

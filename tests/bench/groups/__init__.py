@@ -1,0 +1,1 @@
+"""The groups of measurements of tests/bench/compare."""

@@ -1,0 +1,51 @@
+"""What every group of measurements consists of."""
+import dataclasses
+import pathlib
+from argparse import Namespace
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from members import Certificates, Cluster
+
+Values = dict[str, Any]  # by Row.id; other keys appear only in the log and in --json
+
+
+@dataclasses.dataclass(frozen=True)
+class Row:
+    id: str
+    title: str
+    target: float | None = None  # the lowest acceptable ratio etcd / Quorate
+    at_most: float | None = None  # the highest acceptable value of Quorate
+    more_is_better: bool = False
+    chart: bool = False
+    cell: tuple[str, str] | None = None  # a table's caption and a column; rows with the same title share a line
+
+
+@dataclasses.dataclass(frozen=True)
+class Run:
+    """One server's turn in a pair."""
+    args: Namespace
+    side: str  # "etcd" or "quorate"
+    binary: str
+    folder: pathlib.Path
+
+    @property
+    def is_etcd(self) -> bool:
+        return self.side == "etcd" and not self.args.against
+
+    def certificates(self) -> Certificates:
+        return Certificates(self.folder.parent / "certificates")
+
+    def cluster(self, members: int, *flags: object, tls_only: bool = False) -> Cluster:
+        certificates = self.certificates() if tls_only else None
+        extra = [] if self.is_etcd else self.args.server_flag
+        return Cluster(self.args, self.binary, members, self.folder, certificates, tls_only, [*flags, *extra])
+
+
+@dataclasses.dataclass(frozen=True)
+class Group:
+    name: str
+    rows: Callable[[Namespace], Sequence[Row]]
+    measure: Callable[[Run], Values]
+    disk_gb: Callable[[Namespace], float] | None = None  # the free space that it needs, if that is much
+    sized: bool = False  # the page has a section for each value of --gb

@@ -1,0 +1,54 @@
+"""Runs the phases of quorate-bench's Kubernetes workload against a cluster."""
+import contextlib
+import select
+from collections.abc import Iterator, Sequence
+
+import members
+from members import Answer, Cluster, Process
+
+from groups.group import Run
+
+PHASE_SECONDS_MAX = 4 * 3600  # enough to load 30 GB
+
+
+class KubeClient:
+    def __init__(self, run: Run, cluster: Cluster, workload: dict[str, object]) -> None:
+        """The workload maps flags of quorate-bench to their values; --workload overrides them."""
+        self.run, self.cluster = run, cluster
+        self.workload = workload | run.args.workload
+
+    def start(self, command: str, *flags: object, clients: Sequence[str] = ()) -> Process:
+        clients = clients or self.cluster.clients
+        workload = [word for flag in self.workload.items() if flag[0] not in flags for word in flag]
+        return members.bench_start(self.run.args, clients, command, *self.cluster.client_flags(),
+                                   "--conns", len(clients), "--state", self.cluster.folder / "objects",
+                                   *workload, *flags)
+
+    def announce(self, phase: str) -> None:
+        """Prints the phase with the pids, for attaching a profiler."""
+        leader = self.cluster.leader()
+        pids = ",".join(str(member.pid) for member in self.cluster.members)
+        members.say(f"{self.run.side}: {phase}; pids {pids}, leader {leader.pid}")
+
+    def load(self) -> Answer:
+        return members.bench_end(self.start("kube-load"), timeout=PHASE_SECONDS_MAX)
+
+    def list_pods(self, times: int, *flags: object) -> tuple[float, float]:
+        """Returns the members' CPU time and the duration of one list, in seconds."""
+        before = self.cluster.cpu_us()
+        answer = members.bench_end(self.start("kube-list", "--total", times, *flags), timeout=PHASE_SECONDS_MAX)
+        return (self.cluster.cpu_us() - before) / 1e6 / times, answer["seconds"] / times
+
+    @contextlib.contextmanager
+    def steady(self, seconds: float, *flags: object, clients: Sequence[str] = ()) -> Iterator[Process]:
+        """Yields the client's process as soon as it has connected and the mix has started."""
+        process = self.start("kube-steady", "--seconds", seconds, *flags, clients=clients)
+        with members.killed_at_exit(process):
+            assert process.stderr
+            select.select([process.stderr], [], [], PHASE_SECONDS_MAX)  # results() reports it if this is an error
+            yield process
+
+    @staticmethod
+    def results(steady: Process) -> Answer:
+        """Waits for the end of the mix. Fails if a watch has missed an event; failed requests are only counted."""
+        return members.bench_end(steady, may_fail=True, timeout=PHASE_SECONDS_MAX)

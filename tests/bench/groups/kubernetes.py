@@ -1,0 +1,103 @@
+"""The groups with three members and mutual TLS, as Kubernetes runs them: kubernetes and idle."""
+import time
+from argparse import Namespace
+
+from members import Cluster, Failed, bench_start, killed_at_exit
+
+from groups.group import Group, Row, Run, Values
+from groups.kube_client import KubeClient
+
+PROBE_PERIOD = 10  # seconds; the default of a pod's readiness probe
+
+
+def kubernetes_rows(_: Namespace) -> list[Row]:
+    return [
+        Row("load_cpu", "load: CPU, s", chart=True),
+        Row("steady_cpu", "steady mix: CPU, s", 2.5, chart=True),
+        Row("written", "steady mix: written to disk, MB", 1.2, chart=True),
+        Row("write_p50", "write latency: p50, ms", chart=True),
+        Row("write_p99", "write latency: p99, ms", 3, chart=True),
+        Row("write_max", "write latency: worst, ms"),
+        Row("compaction_max", "write latency: worst during the compaction, ms"),
+        Row("watch_p99", "watch lag: p99, ms", 3, chart=True),
+        Row("get_p99", "get latency: p99, ms"),
+        Row("failed", "steady mix: failed requests"),
+        Row("rss", "memory of a member, MiB", 1.4, chart=True),
+        Row("stored", "disk space of a member, MB"),
+        Row("list500", "list in pages of 500: CPU, ms", 2.5, chart=True),
+        Row("list10000", "list in pages of 10,000: CPU, ms", 2.5, chart=True),
+        Row("keys_only", "keys-only list: CPU, ms", 1.5, chart=True),
+        Row("count_only", "count-only list: CPU, ms", chart=True),
+        Row("join", "a new member serves, s", 1, chart=True),
+        Row("restart", "restart after kill -9, s", chart=True),
+    ]
+
+
+def steady(client: KubeClient, c: Cluster, seconds: float) -> Values:
+    client.announce(f"steady mix for {seconds:g} s")
+    with client.steady(seconds) as process:
+        cpu, written = c.cpu_us(), c.written_bytes()
+        answer = client.results(process)
+    rss = c.rss_mib() / len(c.members)
+    c.settle()  # work that a server has put off counts too
+    return {"steady_cpu": (c.cpu_us() - cpu) / 1e6, "written": (c.written_bytes() - written) / 1e6,
+            "write_p50": answer["writeP50Us"] / 1e3, "write_p99": answer["writeP99Us"] / 1e3,
+            "write_max": answer["writeMaxUs"] / 1e3, "compaction_max": answer["compactionWriteMaxUs"] / 1e3,
+            "watch_p99": answer["watchP99Us"] / 1e3, "get_p99": answer["getP99Us"] / 1e3, "failed": answer["errors"],
+            "rss": rss, "stored": c.stored_bytes() / len(c.members) / 1e6,
+            "events": answer["watchCount"], "compaction_seconds": answer["compactionSeconds"]}
+
+
+def kubernetes(run: Run) -> Values:
+    args = run.args
+    with run.cluster(3, tls_only=True) as c:
+        client = KubeClient(run, c, {"--pods": max(100, int(25000 * args.scale)),
+                                     "--nodes": max(10, int(2000 * args.scale))})
+        client.announce("load")
+        before = c.cpu_us()
+        client.load()
+        c.settle()
+        out = {"load_cpu": (c.cpu_us() - before) / 1e6}
+        out |= steady(client, c, args.seconds or max(1, 40 * args.scale))
+        client.announce("lists")
+        for name, times, flags in (("list500", 3, ("--page", 500)), ("list10000", 3, ("--page", 10000)),
+                                   ("keys_only", 9, ("--page", 0, "--keys-only")),
+                                   ("count_only", 99, ("--page", 0, "--count-only"))):
+            out[name] = client.list_pods(times, *flags)[0] * 1e3
+        # Without any writes, an etcd member that has received a snapshot may never begin to serve.
+        with killed_at_exit(bench_start(args, c.clients[:1], "put", *c.client_flags(), "--conns", 1, "--keys", 1,
+                                        "--rate", 20, "--seconds", 600)):
+            out["join"] = c.join()
+        follower = c.follower()
+        follower.kill()
+        out["restart"] = c.restart(follower)
+    return out
+
+
+def idle_rows(_: Namespace) -> list[Row]:
+    return [
+        Row("cpu", "CPU of three members, millicores", 1),
+        Row("rss", "memory of three members, MiB", 1),
+        Row("stored", "disk space of three members, MB", 1),
+        Row("written", "written to disk, kB per minute", 1),
+    ]
+
+
+def idle(run: Run) -> Values:
+    """Measures a new cluster that gets only health probes."""
+    seconds = run.args.seconds or max(1, 60 * run.args.scale)
+    with run.cluster(3, tls_only=True) as c:
+        time.sleep(seconds / 6)  # the start has its own background work
+        begin, cpu, written = time.monotonic(), c.cpu_us(), c.written_bytes()
+        while (left := begin + seconds - time.monotonic()) > 0:
+            for member in c.members:
+                if not c.is_healthy(member):
+                    raise Failed(f"{c.binary}: member {member.name} failed a health probe")
+            time.sleep(min(left, PROBE_PERIOD))
+        took = time.monotonic() - begin
+        return {"cpu": (c.cpu_us() - cpu) / 1e3 / took, "rss": c.rss_mib(), "stored": c.stored_bytes() / 1e6,
+                "written": (c.written_bytes() - written) / 1e3 * 60 / took}
+
+
+KUBERNETES = Group("kubernetes", kubernetes_rows, kubernetes)
+IDLE = Group("idle", idle_rows, idle)

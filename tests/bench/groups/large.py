@@ -1,0 +1,175 @@
+"""The groups with a database of --gb gigabytes under the Kubernetes mix: large and replace."""
+import pathlib
+import shutil
+import signal
+import threading
+import time
+from argparse import Namespace
+from types import TracebackType
+from typing import Self
+
+from members import Cluster, disk_bytes
+from members import run as run_program
+
+from groups.group import Group, Row, Run, Values
+from groups.kube_client import PHASE_SECONDS_MAX, KubeClient
+
+POD_BYTES = 3000  # so 30 GB are 10 million keys
+# Disk space per byte of values, with a margin.
+BBOLT_FILE = 1.6  # etcd's database, a snapshot, or a restored data directory
+QUORATE_DATABASE = 0.9
+QUORATE_BACKUP = 0.3
+LOG_GB = 1.0  # of a member, whatever its size
+
+
+def large_disk_gb(args: Namespace) -> float:
+    """The peak is during the restore, although the member's old data has been deleted by then."""
+    factor = 2 * BBOLT_FILE if "etcd" in args.sides else QUORATE_BACKUP + BBOLT_FILE + QUORATE_DATABASE
+    return float(args.gb * factor + LOG_GB)
+
+
+def replace_disk_gb(args: Namespace) -> float:
+    factor = 3 * BBOLT_FILE if "etcd" in args.sides else 3 * QUORATE_DATABASE + BBOLT_FILE
+    return float(args.gb * factor + 3 * LOG_GB)
+
+
+def large_cluster(run: Run, members: int) -> Cluster:
+    cluster = run.cluster(members, "--quota-backend-bytes", int((4 * run.args.gb + 2) * 2**30), tls_only=True)
+    cluster.timeout += 120 * run.args.gb
+    return cluster
+
+
+def load(run: Run, c: Cluster) -> tuple[KubeClient, float]:
+    """Returns the client, and the seconds that the load has taken."""
+    pods = max(100, round(run.args.gb * 1e9 / POD_BYTES))
+    client = KubeClient(run, c, {"--pods": pods, "--pod-size": POD_BYTES, "--nodes": min(pods, 2000)})
+    client.announce(f"load of {pods:,} pods")
+    seconds = client.load()["seconds"]
+    c.settle(c.timeout)
+    return client, seconds
+
+
+def large_rows(_: Namespace) -> list[Row]:
+    return [
+        Row("load", "load, s"),
+        Row("load_peak", "load: peak memory, MiB"),
+        Row("stored", "disk space, MB"),
+        Row("steady_cpu", "steady mix with a compaction: CPU, s"),
+        Row("steady_peak", "steady mix: peak memory, MiB", at_most=2048),
+        Row("write_p99", "write latency: p99, ms"),
+        Row("write_max", "write latency: worst, ms"),
+        Row("failed", "steady mix: failed requests"),
+        Row("compaction", "compaction, s"),
+        Row("restart", "start after kill -9, s"),
+        Row("list", "list in pages of 10,000, s"),
+        Row("list_cpu", "list in pages of 10,000: CPU, s"),
+        Row("backup", "backup, s"),
+        Row("backup_mb", "size of the backup, MB"),
+        Row("later_peak", "start, list and backup: peak memory, MiB"),
+        Row("restore", "restore, until the member serves, s"),
+    ]
+
+
+def backup_and_restore(run: Run, c: Cluster) -> Values:
+    """Uses each server's own tools. The member's data is deleted between the two steps."""
+    member, store = c.members[0], c.folder / "backup"
+    store.mkdir()
+    if run.is_etcd:
+        save = [f"{run.args.etcd}/etcdctl", "snapshot", "save", store / "snapshot.db"]
+        restore = [f"{run.args.etcd}/etcdutl", "snapshot", "restore", store / "snapshot.db"]
+    else:
+        save = [run.args.ctl, "backup", "save", f"--store=dir://{store}"]
+        restore = [run.args.ctl, "backup", "restore", "latest", f"--store=dir://{store}"]
+    begin = time.monotonic()
+    run_program(*save, "--endpoints", f"https://{member.client}", *c.client_flags(), timeout=PHASE_SECONDS_MAX)
+    out = {"backup": time.monotonic() - begin, "backup_mb": disk_bytes(store) / 1e6, "later_peak": member.peak_mib()}
+    member.kill()
+    shutil.rmtree(c.folder / member.name)
+    begin = time.monotonic()
+    run_program(*restore, *c.identity_flags(member), timeout=PHASE_SECONDS_MAX)
+    restored = time.monotonic() - begin
+    shutil.rmtree(store)
+    return out | {"restore": restored + c.restart(member)}
+
+
+def large(run: Run) -> Values:
+    with large_cluster(run, 1) as c, DiskPeak(c.folder) as disk:
+        member = c.members[0]
+        client, seconds = load(run, c)
+        out = {"load": seconds, "load_peak": member.peak_mib(), "stored": c.stored_bytes() / 1e6}
+        client.announce("steady mix")
+        member.reset_peak()
+        with client.steady(run.args.seconds or max(1, 120 * run.args.scale)) as process:
+            cpu = c.cpu_us()
+            answer = client.results(process)
+        out |= {"steady_cpu": (c.cpu_us() - cpu) / 1e6, "steady_peak": member.peak_mib(),
+                "write_p99": answer["writeP99Us"] / 1e3, "write_max": answer["writeMaxUs"] / 1e3,
+                "failed": answer["errors"], "compaction": answer["compactionSeconds"]}
+        member.kill()
+        out["restart"] = c.restart(member)
+        client.announce("list, backup and restore")
+        out["list_cpu"], out["list"] = client.list_pods(1, "--page", 10000)
+        out |= backup_and_restore(run, c)
+        client.list_pods(1, "--count-only")  # fails unless every pod was restored
+    return out | {"peak_disk_mb": disk.bytes / 1e6}
+
+
+class DiskPeak:
+    """Samples the size of a directory in the background, and keeps the largest."""
+
+    def __init__(self, folder: pathlib.Path) -> None:
+        self.folder = folder
+        self.bytes = self.first_bytes = disk_bytes(folder)
+        self.stopping = threading.Event()
+        self.thread = threading.Thread(target=self.sample)
+
+    def __enter__(self) -> Self:
+        self.thread.start()
+        return self
+
+    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
+                 traceback: TracebackType | None) -> None:
+        self.stopping.set()
+        self.thread.join()
+
+    def sample(self) -> None:
+        while not self.stopping.wait(0.2):
+            self.bytes = max(self.bytes, disk_bytes(self.folder))
+
+
+def replace_rows(_: Namespace) -> list[Row]:
+    return [
+        Row("serves", "the new member serves, s", 1),
+        Row("write_p99", "write latency meanwhile: p99, ms"),
+        Row("write_max", "write latency meanwhile: worst, ms"),
+        Row("failed", "failed requests"),
+        Row("elections", "elections"),
+        Row("leader_peak", "peak memory of the leader, MiB"),
+        Row("new_peak", "peak memory of the new member, MiB"),
+        Row("leader_disk", "extra disk space on the leader, MB"),
+    ]
+
+
+def replace(run: Run) -> Values:
+    """Removes a follower, adds a learner and promotes it, while the mix runs on the other two members."""
+    with large_cluster(run, 3) as c:
+        client, _ = load(run, c)
+        leader, old, term = c.leader(), c.follower(), c.status()["raftTerm"]
+        client.announce("replacement of a follower")
+        leader.reset_peak()
+        others = [member.client for member in c.members if member is not old]
+        with client.steady(PHASE_SECONDS_MAX, clients=others) as process, DiskPeak(c.folder / leader.name) as disk:
+            c.remove(old)
+            new, seconds = c.add_learner()
+            c.change_members("promote", c.id_of(new))
+            process.send_signal(signal.SIGINT)
+            answer = client.results(process)
+        client.list_pods(3, "--count-only")  # fails unless each member has every pod
+        return {"serves": seconds, "write_p99": answer["writeP99Us"] / 1e3, "write_max": answer["writeMaxUs"] / 1e3,
+                "failed": answer["errors"], "elections": c.status()["raftTerm"] - term,
+                "leader_peak": leader.peak_mib(), "new_peak": new.peak_mib(),
+                "leader_disk": (disk.bytes - disk.first_bytes) / 1e6}
+
+
+LARGE = Group("large", large_rows, large, large_disk_gb, sized=True)
+REPLACE = Group("replace", replace_rows, replace, replace_disk_gb)

@@ -1,0 +1,1 @@
+"""Turns the measurements of tests/bench/compare into tables and a chart."""
