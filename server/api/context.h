@@ -121,6 +121,7 @@ struct Limits {
   bool read_only = false;         // clients may change nothing; see api/read_only.h
 };
 
+class ReadQueue;
 struct State;
 
 // Context: what a handler may use on any thread. It is always the base of a State.
@@ -179,6 +180,7 @@ struct State : Context {
   mvcc::Store* store = nullptr;
   lease::Lessor* lessor = nullptr;
   watch::Hub* hub = nullptr;
+  mutable std::weak_ptr<ReadQueue> read_queue;  // while there are long reads
 
   const auth::AuthStore& auth_store() const { return applier->auth_store(); }
 

@@ -1,11 +1,14 @@
 #include "server/api/kv_service.h"
 
+#include <memory>
+#include <string>
 #include <utility>
 
 #include "proto/rpc.pb.h"
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/range_stream.h"
+#include "server/api/read_queue.h"
 #include "server/apply/auth_requests.h"
 #include "server/apply/check.h"
 #include "server/apply/request.h"
@@ -17,30 +20,25 @@ namespace {
 using rpc::UnaryCall;
 using Caller = Result<auth::Caller>;
 
-// How many keys one turn of the loop may look at for one range.
-constexpr std::size_t kSliceKeys = 1000;
-
 // The read failed because no majority confirmed that this member's state is up to date.
 void FailRead(const Context& context, UnaryCall& call, Status status) {
   context.usage.reads_failed.fetch_add(1, std::memory_order_relaxed);
   call.Fail(std::move(status).error());
 }
 
-// Reads one slice after another, and lets the loop do other work between them. What the caller may
-// read can change meanwhile.
-void ContinueRange(const State& state, CallPtr call, std::shared_ptr<mvcc::RangeTask> task,
-                   auth::Caller caller) {
-  if (call->cancelled()) return;
-  const Result<bool> done = task->Step(kSliceKeys);
-  if (!done.ok()) return call->Fail(done.error());
-  if (*done) {
-    const Status unchanged = state.auth_store().CheckUnchanged(caller);
-    if (!unchanged.ok()) return call->Fail(unchanged.error());
-    return call->Reply(task->Take().body);
-  }
-  state.OnLoop([call = std::move(call), task = std::move(task),
-                caller = std::move(caller)](const State& later) mutable {
-    ContinueRange(later, std::move(call), std::move(task), std::move(caller));
+// Runs the task in slices, and answers the call with its response. What the caller may read can
+// change meanwhile.
+template <typename Task>
+void AnswerInSlices(const State& state, CallPtr call, std::unique_ptr<Task> task,
+                    auth::Caller caller) {
+  ReadQueue::Run(state, [call = std::move(call), task = std::shared_ptr<Task>(std::move(task)),
+                         caller = std::move(caller)](const State& now, mvcc::ReadBudget& budget) {
+    if (call->cancelled()) return true;
+    const Result<bool> done = task->Step(budget);
+    if (done.ok() && !*done) return false;
+    const Status status = done.ok() ? now.auth_store().CheckUnchanged(caller) : done.error();
+    call->Answer(status.ok() ? Result<std::string>(task->Take()) : status.error());
+    return true;
   });
 }
 
@@ -54,10 +52,9 @@ void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeReques
   if (request.range_end().empty()) {
     return call->Answer(state.applier->reads().Range(request, state.node->term()));
   }
-  Result<std::unique_ptr<mvcc::RangeTask>> task =
-      state.applier->reads().StartRange(request, state.node->term());
+  auto task = state.applier->reads().StartRange(request, state.node->term());
   if (!task.ok()) return call->Fail(task.error());
-  ContinueRange(state, std::move(call), std::move(*task), std::move(*caller));
+  AnswerInSlices(state, std::move(call), std::move(*task), std::move(*caller));
 }
 
 Status CheckRights(const State& state, const Caller& caller,
@@ -66,7 +63,7 @@ Status CheckRights(const State& state, const Caller& caller,
   return auth::CheckTxn(state.auth_store(), *caller, request, apply::KeysOfLeases(*state.lessor));
 }
 
-void ReadTxn(const State& state, const CallPtr& call, const etcdserverpb::TxnRequest& request,
+void ReadTxn(const State& state, const CallPtr& call, etcdserverpb::TxnRequest request,
              const Caller& known) {
   const Caller caller = Reidentify(state, *call, known);
   if (!caller.ok()) return call->Fail(caller.error());
@@ -75,7 +72,8 @@ void ReadTxn(const State& state, const CallPtr& call, const etcdserverpb::TxnReq
   // A transaction without keys asks for no permission, but a signed token can still be too old.
   const Status unchanged = state.auth_store().CheckUnchanged(*caller);
   if (!unchanged.ok()) return call->Fail(unchanged.error());
-  call->Answer(state.applier->reads().Txn(request, state.node->term()));
+  AnswerInSlices(state, call,
+                 state.applier->reads().StartTxn(std::move(request), state.node->term()), *caller);
 }
 
 // A learner can answer a range from its own data only.
@@ -124,6 +122,24 @@ apply::WriteLimits WriteLimitsOf(const Context& context) {
           .response_bytes_max = context.limits.write_response_bytes_max};
 }
 
+// Proposes the message if the transaction, which reads as much as the message, is within the
+// limits.
+void ProposeIfSmallEnough(const State& state, CallPtr call, auth::Caller caller,
+                          apply::RequestField field, std::string message,
+                          etcdserverpb::TxnRequest transaction) {
+  auto check = std::make_shared<apply::WriteSizeCheck>(std::move(transaction), *state.store,
+                                                       WriteLimitsOf(state));
+  ReadQueue::Run(state, [call = std::move(call), caller = std::move(caller), field,
+                         message = std::move(message),
+                         check = std::move(check)](const State& now, mvcc::ReadBudget& budget) {
+    if (call->cancelled()) return true;
+    const Result<bool> fits = check->Step(budget);
+    if (!fits.ok()) call->Fail(fits.error());
+    if (fits.ok() && *fits) ProposeAs(caller, now, call, field, message);
+    return !fits.ok() || *fits;
+  });
+}
+
 // Reads the request in place, because puts are the most frequent requests.
 void Put(const Context& context, const CallPtr& call) {
   const auto put = apply::DecodePut(call->request());
@@ -150,11 +166,14 @@ void ProposeLargeDelete(const State& state, const CallPtr& call,
   const Caller caller = Reidentify(state, *call, known);
   if (!caller.ok()) return call->Fail(caller.error());
   const KeyRange keys = KeyRange::FromEtcd(request.key(), request.range_end());
-  if (state.auth_store().CheckAccess(*caller, auth::Access::kRead, keys).ok()) {
-    const Status fits = apply::CheckWriteSize(request, *state.store, WriteLimitsOf(state));
-    if (!fits.ok()) return call->Fail(fits.error());
+  constexpr auto kField = apply::RequestField::kDeleteRange;
+  if (!state.auth_store().CheckAccess(*caller, auth::Access::kRead, keys).ok()) {
+    return ProposeAs(*caller, state, call, kField, request.SerializeAsString());
   }
-  ProposeAs(*caller, state, call, apply::RequestField::kDeleteRange, request.SerializeAsString());
+  etcdserverpb::TxnRequest transaction;
+  *transaction.add_success()->mutable_request_delete_range() = request;
+  ProposeIfSmallEnough(state, call, *caller, kField, request.SerializeAsString(),
+                       std::move(transaction));
 }
 
 void DeleteRange(const Context& context, const CallPtr& call,
@@ -189,10 +208,9 @@ void ProposeAllowed(const State& state, const CallPtr& call,
   if (!AlarmsRefuse(state, request)) {
     const Status allowed = CheckRights(state, caller, request);
     if (!allowed.ok()) return call->Fail(allowed.error());
-    const apply::WriteLimits limits = WriteLimitsOf(state);
-    if (apply::MayBeTooLarge(request, limits)) {
-      const Status fits = apply::CheckWriteSize(request, *state.store, limits);
-      if (!fits.ok()) return call->Fail(fits.error());
+    if (apply::MayBeTooLarge(request, WriteLimitsOf(state))) {
+      return ProposeIfSmallEnough(state, call, *caller, apply::RequestField::kTxn,
+                                  request.SerializeAsString(), request);
     }
   }
   ProposeAs(*caller, state, call, apply::RequestField::kTxn, request.SerializeAsString());
@@ -211,11 +229,12 @@ void Txn(const Context& context, const CallPtr& call, etcdserverpb::TxnRequest r
   if (apply::IsReadOnly(request)) {
     const auto consistency = ConsistencyOf(apply::IsSerializable(request));
     Caller caller = Identify(context, *call);
-    context.Read(consistency, [&context, call, request = std::move(request),
-                               caller = std::move(caller)](Status status, const State* state) {
-      if (!status.ok()) return FailRead(context, *call, std::move(status));
-      ReadTxn(*state, call, request, caller);
-    });
+    context.Read(consistency,
+                 [&context, call, request = std::move(request), caller = std::move(caller)](
+                     Status status, const State* state) mutable {
+                   if (!status.ok()) return FailRead(context, *call, std::move(status));
+                   ReadTxn(*state, call, std::move(request), caller);
+                 });
     return;
   }
   if (!FitsQuota(context, apply::TxnCost(request))) {

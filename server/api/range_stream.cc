@@ -7,7 +7,9 @@
 #include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
 #include "server/api/caller_identity.h"
+#include "server/api/read_queue.h"
 #include "server/apply/check.h"
+#include "server/mvcc/range_task.h"
 
 namespace quorate::server::api {
 namespace {
@@ -16,8 +18,6 @@ namespace {
 constexpr std::size_t kPageBytes = std::size_t{1} << 20;
 // While a client has more than this to read, no further page is read for it.
 constexpr std::size_t kUnreadPagesBytesMax = std::size_t{4} << 20;
-// How many keys one turn of the loop may scan for one stream.
-constexpr std::size_t kPageSliceKeys = 1000;
 
 Status CheckRangeStream(const etcdserverpb::RangeRequest& request) {
   using Request = etcdserverpb::RangeRequest;
@@ -66,17 +66,19 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     query.page_bytes = kPageBytes;
     auto page = state.store->StartRange(query);
     if (!page.ok()) return stream_->Finish(page.error());
-    Read(state, std::move(*page));
+    ReadQueue::Run(
+        state,
+        [self = shared_from_this(), task = std::shared_ptr<mvcc::RangeTask>(std::move(*page))](
+            const State& now, mvcc::ReadBudget& budget) { return self->Read(now, *task, budget); });
   }
 
-  void Read(const State& state, std::shared_ptr<mvcc::RangeTask> page) {
-    if (stream_->cancelled()) return;
-    const Result<bool> done = page->Step(kPageSliceKeys);
-    if (!done.ok()) return stream_->Finish(done.error());
-    if (*done) return Take(state, page->Take());
-    state.OnLoop([self = shared_from_this(), page = std::move(page)](const State& later) mutable {
-      self->Read(later, std::move(page));
-    });
+  // Returns true when the page has been read, or the stream has ended.
+  bool Read(const State& state, mvcc::RangeTask& page, mvcc::ReadBudget& budget) {
+    if (stream_->cancelled()) return true;
+    const Result<bool> done = page.Step(budget);
+    if (!done.ok()) stream_->Finish(done.error());
+    if (done.ok() && *done) Take(state, page.Take());
+    return !done.ok() || *done;
   }
 
   void Take(const State& state, mvcc::RangeAnswer page) {

@@ -6,6 +6,7 @@
 // Thread: values.
 #pragma once
 
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -26,12 +27,16 @@ std::string MakeHeader(const Identity& identity, Revision revision, Term term);
 // The header of an answer inside a transaction's answer: it has the revision alone.
 std::string MakeNestedHeader(Revision revision);
 
+struct WriteResponse;
+
 // Reply: a response without its header, and what the header needs.
 struct Reply {
   Revision revision;
   std::string body = {};  // the response's own fields
   // Not 0: the answer must wait until the compaction at this revision has removed its rows.
   Revision compaction = {};
+  // Not null: the response has ranges that are yet to be read, and `body` is not used.
+  std::shared_ptr<WriteResponse> unread = nullptr;
 };
 
 // A whole response: field 1 with these header bytes, then the body.

@@ -1,11 +1,20 @@
 #include "server/apply/applier.h"
 
+#include <optional>
 #include <utility>
 
 #include "foundation/base/site.h"
 #include "server/apply/dispatch.h"
 
 namespace quorate::server::apply {
+
+struct Applier::Prepared {
+  explicit Prepared(raft::Entry next) : entry(std::move(next)) {}
+
+  const raft::Entry entry;  // the request points into it
+  Request request;
+  std::optional<TxnPath> path;
+};
 
 Result<std::unique_ptr<Applier>> Applier::Open(const Parts& parts, const Options& options) {
   std::unique_ptr<Applier> applier(new Applier(parts, options));
@@ -51,7 +60,31 @@ bool Applier::Skips(const raft::Entry& entry) {
   return false;
 }
 
-Outcome Applier::ApplyEntry(const raft::Entry& entry) {
+// Whatever goes wrong here goes wrong again in ApplyEntry, which reports it.
+bool Applier::Prepare(const raft::Entry& entry) {
+  const bool first = prepared_ == nullptr || prepared_->entry.index != entry.index;
+  if (first) {
+    prepared_.reset();
+    if (entry.index <= position_.index || FieldOf(entry.data.view()) != RequestField::kTxn) {
+      return true;
+    }
+    auto next = std::make_unique<Prepared>(entry);
+    const bool readable = Decode(next->entry.data.view(), &next->request).ok();
+    if (!readable || next->request.field != RequestField::kTxn) return true;
+    next->request.path = &next->path.emplace(next->request.message->txn(), state_.store);
+    prepared_ = std::move(next);
+  }
+  mvcc::ReadBudget budget(first ? mvcc::ReadBudget::kFirstSlice : mvcc::ReadBudget::kSlice);
+  const Result<bool> known = prepared_->path->Step(budget);
+  if (!known.ok()) prepared_.reset();
+  if (!known.ok() || *known) return true;
+  // A caller who will be refused must not make every member scan its keys.
+  return first && !CheckAllowed(prepared_->request, state_).ok();
+}
+
+Outcome Applier::ApplyEntry(const raft::Entry& entry, std::size_t read_units) {
+  std::unique_ptr<Prepared> prepared = std::move(prepared_);
+  if (prepared != nullptr && prepared->entry.index != entry.index) prepared.reset();
   Outcome outcome;
   if (Skips(entry)) return outcome;
   const std::size_t first_op = state_.batch.ops().size();
@@ -60,8 +93,9 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
     state_hash_.Fold(entry.index, entry.term, state_.batch, first_op);
     return outcome;
   }
-  Request request;
-  const Status readable = Decode(entry.data.view(), &request);
+  Request decoded;
+  Request& request = prepared != nullptr ? prepared->request : decoded;
+  const Status readable = prepared != nullptr ? Status() : Decode(entry.data.view(), &request);
   outcome.request_id = request.header.id;
   request.index = entry.index;
   request.awaited = outcome.request_id != 0 && waiters_.Waits(outcome.request_id);
@@ -77,6 +111,11 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
     deferred_.push_back({reply->compaction, outcome.request_id, Answer(*reply, entry.term)});
     return outcome;
   }
+  if (reply.ok() && reply->unread != nullptr) {
+    reply->unread->task.SetHeader(MakeHeader(identity_, reply->revision, entry.term));
+    return responses_.Begin(outcome.request_id, std::move(reply->unread),
+                            mvcc::ReadBudget(read_units));
+  }
   outcome.answered = true;
   if (reply.ok()) {
     outcome.response = Answer(*reply, entry.term);
@@ -84,6 +123,15 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry) {
     outcome.response = std::move(reply).error();
   }
   return outcome;
+}
+
+Status Applier::ContinueResponses(std::vector<Outcome>& finished) {
+  return responses_.Continue(mvcc::ReadBudget(mvcc::ReadBudget::kSlice), finished);
+}
+
+void Applier::AbandonReads() {
+  prepared_.reset();
+  responses_.Clear();
 }
 
 std::string Applier::Answer(const Reply& reply, Term term) const {

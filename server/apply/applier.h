@@ -29,9 +29,9 @@
 #include "server/apply/outcome.h"
 #include "server/apply/reads.h"
 #include "server/apply/reclamation.h"
-#include "server/apply/response_budget.h"
 #include "server/apply/state.h"
 #include "server/apply/state_hash.h"
+#include "server/apply/write_response.h"
 #include "server/auth/auth_store.h"
 #include "server/auth/tokens.h"
 #include "server/lease/lessor.h"
@@ -50,13 +50,6 @@ struct Options {
   std::int64_t quota_bytes = 0;
   // The most that a write reads for its response; above 0.
   std::size_t write_response_bytes_max = kWriteResponseBytesDefault;
-};
-
-// Waiters: tells for which requests a client of this member waits. The others need no answer.
-class Waiters {
- public:
-  virtual ~Waiters() = default;
-  virtual bool Waits(std::uint64_t request_id) const = 0;
 };
 
 class Applier {
@@ -80,9 +73,14 @@ class Applier {
   Applier(const Applier&) = delete;
   Applier& operator=(const Applier&) = delete;
 
-  // Applies one entry. A new leader's first entry is empty and changes nothing. REQUIRES:
-  // entry.type is kNormal; entries come in order.
-  Outcome ApplyEntry(const raft::Entry& entry);
+  // Evaluates a slice of the compares of the next entry, if it is a transaction. Returns true when
+  // none is left. Without this call ApplyEntry evaluates them all at once.
+  bool Prepare(const raft::Entry& entry);
+  // Applies one entry. A new leader's first entry is empty and changes nothing. If the ranges in
+  // the response cost more than read_units (mvcc::ReadBudget), ContinueResponses gives the answer.
+  // REQUIRES: entry.type is kNormal; entries come in order.
+  Outcome ApplyEntry(const raft::Entry& entry,
+                     std::size_t read_units = mvcc::ReadBudget::kUnlimited);
   // `change` is the entry's content, decoded by wire/. The caller then stores the new configuration
   // with SetConfState.
   ChangeOutcome ApplyConfChange(const raft::Entry& entry, raft::ConfChange change);
@@ -99,6 +97,12 @@ class Applier {
   // Does a bounded part of that work and commits it. Call between turns. Returns the answers to
   // physical compactions that have finished.
   Result<std::vector<Outcome>> Maintain(mvcc::StepBudget budget);
+
+  bool responses_due() const { return !responses_.empty(); }
+  // Reads one slice for the responses to applied writes, and appends those that are complete.
+  Status ContinueResponses(std::vector<Outcome>& finished);
+  // Must be called before the store is replaced: drops everything that reads it.
+  void AbandonReads();
 
   // Members compare these two to notice that one of them has diverged.
   const StateHash& state_hash() const { return state_hash_; }
@@ -126,6 +130,8 @@ class Applier {
     std::string response;
   };
 
+  struct Prepared;
+
   Applier(const Parts& parts, const Options& options);
   Status Load();
   bool Skips(const raft::Entry& entry);
@@ -142,6 +148,8 @@ class Applier {
   StateHash state_hash_;
   bool auth_revision_owed_ = false;  // the next entry must put the auth revision into the store
   std::vector<Deferred> deferred_;
+  std::unique_ptr<Prepared> prepared_;  // the next entry, if it is a transaction
+  WriteResponses responses_{waiters_};
 };
 
 }  // namespace quorate::server::apply

@@ -40,8 +40,14 @@ bool Grows(const Request& request) {
   }
 }
 
-ResponseBudget BudgetOf(const Request& request, const State& state) {
-  return ResponseBudget(request.awaited ? state.write_response_bytes_max : 0);
+std::size_t ResponseBytesMax(const Request& request, const State& state) {
+  return request.awaited ? state.write_response_bytes_max : 0;
+}
+
+Result<Reply> DispatchTxn(const Request& request, State& state) {
+  if (request.path != nullptr) return Txn(*request.path, state, ResponseBytesMax(request, state));
+  TxnPath path(request.message->txn(), state.store);
+  return Txn(path, state, ResponseBytesMax(request, state));
 }
 
 // The dispatch table: the handler for each request type.
@@ -50,9 +56,9 @@ Result<Reply> Dispatch(const Request& request, State& state) {
     case RequestField::kPut:
       return Put(request.put, state);
     case RequestField::kDeleteRange:
-      return DeleteRange(request.message->delete_range(), state, BudgetOf(request, state));
+      return DeleteRange(request.message->delete_range(), state, ResponseBytesMax(request, state));
     case RequestField::kTxn:
-      return Txn(request.message->txn(), state, BudgetOf(request, state));
+      return DispatchTxn(request, state);
     case RequestField::kCompaction:
       return Compact(request.message->compaction(), state);
 
@@ -129,12 +135,16 @@ Status Decode(std::string_view entry, Request* request) {
 }
 
 // The order of the checks is etcd's.
-Result<Reply> ApplyRequest(const Request& request, State& state) {
+Status CheckAllowed(const Request& request, const State& state) {
   if (ChangesData(request.field) && state.alarms.Raised(AlarmKind::kCorrupt)) {
     return errors::Corrupt();
   }
   if (state.alarms.Raised(AlarmKind::kNoSpace) && Grows(request)) return errors::NoSpace();
-  TRY(CheckCaller(request, state));
+  return CheckCaller(request, state);
+}
+
+Result<Reply> ApplyRequest(const Request& request, State& state) {
+  TRY(CheckAllowed(request, state));
   return Dispatch(request, state);
 }
 

@@ -15,6 +15,7 @@
 #include "server/apply/answer.h"
 #include "server/apply/request.h"
 #include "server/apply/state.h"
+#include "server/apply/txn_path.h"
 
 namespace quorate::server::apply {
 
@@ -28,13 +29,18 @@ struct Request {
   // `message`, which a put does not have.
   PutView put;
   std::optional<etcdserverpb::InternalRaftRequest> message;
+  TxnPath* path = nullptr;  // of a transaction, if its compares have been evaluated in advance
 };
 
 // Sets the request's header in any case. Errors: this version cannot read the request.
 Status Decode(std::string_view entry, Request* request);
 
+// Whether the alarms and the caller's permissions allow the request. ApplyRequest checks this
+// first.
+Status CheckAllowed(const Request& request, const State& state);
+
 // After an error nothing has changed, unless state.fatal is set, or the error comes from this
-// member's quota or response budget.
+// member's quota.
 Result<Reply> ApplyRequest(const Request& request, State& state);
 
 }  // namespace quorate::server::apply

@@ -8,7 +8,7 @@
 
 namespace quorate::server::apply {
 
-// In all of these, every member makes the change. The quota and the response budget are this
+// In all of these, every member makes the change. The quota and the response limit are this
 // member's own settings, so they may only turn the response into an error.
 
 Result<Reply> Put(const PutView& request, State& state) {
@@ -25,18 +25,15 @@ Result<Reply> Put(const PutView& request, State& state) {
 }
 
 Result<Reply> DeleteRange(const etcdserverpb::DeleteRangeRequest& request, State& state,
-                          ResponseBudget budget) {
-  mvcc::WriteTxn txn(state.store);
-  Result<std::string> fields = ApplyDeleteRange(request, txn, budget);
-  const Revision revision = txn.End();
-  if (!fields.ok()) return state.Fail(fields.error());
-  if (budget.exceeded()) return AppliedWithoutResponse(revision, budget);
-  return Reply{.revision = revision, .body = std::move(*fields)};
+                          std::size_t response_bytes_max) {
+  Result<Reply> reply = ApplyDeleteRange(request, state.store, response_bytes_max);
+  if (!reply.ok()) return state.Fail(reply.error());
+  return reply;
 }
 
-Result<Reply> Txn(const etcdserverpb::TxnRequest& request, State& state, ResponseBudget budget) {
-  const bool fits = state.quota.Admits(TxnCost(request));
-  Result<Reply> reply = ApplyTxn(request, state.store, state.lessor, budget);
+Result<Reply> Txn(TxnPath& path, State& state, std::size_t response_bytes_max) {
+  const bool fits = state.quota.Admits(TxnCost(path.request()));
+  Result<Reply> reply = ApplyTxn(path, state.store, state.lessor, response_bytes_max);
   if (!reply.ok()) {
     if (reply.error().code == Code::kDataLoss) return state.Fail(reply.error());
     return reply;

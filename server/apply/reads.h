@@ -3,33 +3,56 @@
 // A caller that needs a linearizable read has waited for it before (node::Node::Read). Results are
 // complete encoded response messages, header included.
 //
-// Ownership: borrows the store.
+// Ownership: borrows the store, which must also outlive the tasks.
 // Thread: the raft+apply loop.
 #pragma once
 
 #include <memory>
 #include <string>
+#include <string_view>
 
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
 #include "server/apply/answer.h"
+#include "server/apply/response_task.h"
+#include "server/apply/txn_path.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::server::apply {
+
+// ReadTxnTask: a read-only transaction, read in steps. Its compares and its ranges see the store as
+// it was when the task began, even if a compaction passes that revision meanwhile.
+class ReadTxnTask {
+ public:
+  ReadTxnTask(etcdserverpb::TxnRequest request, mvcc::Store& store, std::string_view header);
+
+  // Returns true when the response is complete.
+  Result<bool> Step(mvcc::ReadBudget& budget);
+  // REQUIRES: the last Step returned true.
+  std::string Take() { return response_.Take(); }
+
+ private:
+  const etcdserverpb::TxnRequest request_;
+  mvcc::Store& store_;
+  const mvcc::ReadPin pin_;
+  TxnPath path_;
+  bool described_ = false;
+  ResponseTask response_;
+};
 
 class Reads {
  public:
   Reads(mvcc::Store& store, const Identity& identity) : store_(store), identity_(identity) {}
 
-  // term: the current term, for the header.
+  // These two read everything at once. term: the current term, for the header.
   Result<std::string> Range(const etcdserverpb::RangeRequest& request, Term term) const;
-  // A long range: run the task to completion. The body of its result is the whole response, header
-  // included.
-  Result<std::unique_ptr<mvcc::RangeTask>> StartRange(const etcdserverpb::RangeRequest& request,
-                                                      Term term) const;
-  // REQUIRES: IsReadOnly(request).
   Result<std::string> Txn(const etcdserverpb::TxnRequest& request, Term term) const;
+
+  // The same in steps. Both Txn and StartTxn REQUIRE IsReadOnly(request).
+  Result<std::unique_ptr<ResponseTask>> StartRange(const etcdserverpb::RangeRequest& request,
+                                                   Term term) const;
+  std::unique_ptr<ReadTxnTask> StartTxn(etcdserverpb::TxnRequest request, Term term) const;
 
  private:
   mvcc::Store& store_;

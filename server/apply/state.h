@@ -24,7 +24,7 @@ struct State {
   membership::Cluster& cluster;
   Quota quota;
   auth::AuthStore auth_store;
-  std::size_t write_response_bytes_max;  // see response_budget.h
+  std::size_t write_response_bytes_max;  // see write_response.h
   Alarms alarms = {};
   // Not ok: this state can no longer be trusted, so the process must stop.
   Status fatal = {};

@@ -2,8 +2,7 @@
 
 #include <algorithm>
 #include <string>
-
-#include "server/apply/txn.h"
+#include <utility>
 
 namespace quorate::server::apply {
 namespace {
@@ -25,8 +24,8 @@ std::size_t RowsThatFit(std::size_t bytes, const WriteLimits& limits) {
   return bytes / (limits.request_bytes_max + kPairOverhead);
 }
 
-// Sorting by value holds all values of the range in memory, whatever the limit.
-bool HoldsAllValues(const etcdserverpb::RangeRequest& range) {
+// Sorting by value reads all values of the range, whatever the limit.
+bool ReadsAllValues(const etcdserverpb::RangeRequest& range) {
   return range.sort_target() == etcdserverpb::RangeRequest::VALUE &&
          range.sort_order() != etcdserverpb::RangeRequest::NONE;
 }
@@ -34,7 +33,7 @@ bool HoldsAllValues(const etcdserverpb::RangeRequest& range) {
 std::size_t RowsAtMost(const etcdserverpb::RangeRequest& range) {
   if (range.count_only()) return 0;
   if (range.range_end().empty()) return 1;
-  if (range.limit() <= 0 || HoldsAllValues(range)) return kManyRows;
+  if (range.limit() <= 0 || ReadsAllValues(range)) return kManyRows;
   return std::min(static_cast<std::size_t>(range.limit()), kManyRows);
 }
 
@@ -57,65 +56,33 @@ void CountRows(const etcdserverpb::TxnRequest& request, std::size_t& returned,
   }
 }
 
-// SizeEstimate: adds up what operations would read. It stops scanning at the limit.
-class SizeEstimate {
- public:
-  SizeEstimate(const mvcc::Store& store, const WriteLimits& limits)
-      : store_(store), limits_(limits) {}
+// A query that the index can measure without sorting, and that is about as large as the range.
+// Which rows a sorted range returns is not known then, so the first ones stand in for them.
+mvcc::RangeQuery EstimateOf(const etcdserverpb::RangeRequest& range) {
+  mvcc::RangeQuery query = mvcc::RangeQuery::FromProto(range);
+  query.order = mvcc::RangeQuery::Order::kNone;
+  query.target = mvcc::RangeQuery::Target::kKey;
+  if (ReadsAllValues(range)) {
+    query.limit = 0;
+    query.keys_only = false;
+  }
+  return query;
+}
 
-  void Add(const etcdserverpb::RangeRequest& range) {
-    const bool filtered = range.min_mod_revision() != 0 || range.max_mod_revision() != 0 ||
-                          range.min_create_revision() != 0 || range.max_create_revision() != 0;
-    if (filtered) return;
-    const Revision at = range.revision() > 0 ? Revision{range.revision()} : store_.revision();
-    AddRows(range.key(), range.range_end(), at, RowsAtMost(range),
-            !range.keys_only() || HoldsAllValues(range));
-  }
-  void Add(const etcdserverpb::DeleteRangeRequest& request) {
-    AddRows(request.key(), request.range_end(), store_.revision(), RowsAtMost(request), true);
-  }
-  void Add(const etcdserverpb::PutRequest& put) {
-    if (put.prev_kv()) AddRows(put.key(), "", store_.revision(), 1, true);
-    if (!put.ignore_value()) return;
-    store_.ForEachKey(put.key(), "", store_.revision(),
-                      [this](std::string_view, const mvcc::Stamp& stamp) {
-                        copied_bytes_ += stamp.value_bytes();
-                        return true;
-                      });
-  }
+Error ResponseTooLarge(const WriteLimits& limits) {
+  return Error{Code::kResourceExhausted,
+               "the write was not applied: its ranges and previous values would exceed " +
+                   std::to_string(limits.response_bytes_max) +
+                   " bytes; read them in separate requests, or raise "
+                   "--quorate-max-write-response-bytes"};
+}
 
-  Status Check() const {
-    if (response_bytes_ > limits_.response_bytes_max) {
-      return Error{Code::kResourceExhausted,
-                   "the write was not applied: its ranges and previous values would exceed " +
-                       std::to_string(limits_.response_bytes_max) +
-                       " bytes; read them in separate requests, or raise "
-                       "--quorate-max-write-response-bytes"};
-    }
-    if (copied_bytes_ > CopiedBytesMax(limits_)) {
-      return Error{Code::kResourceExhausted,
-                   "the write was not applied: its puts with ignore_value would copy " +
-                       std::to_string(copied_bytes_) + " bytes, and the limit is " +
-                       std::to_string(CopiedBytesMax(limits_)) + "; split the transaction"};
-    }
-    return {};
-  }
-
- private:
-  void AddRows(std::string_view key, std::string_view range_end, Revision at, std::size_t rows_max,
-               bool with_values) {
-    if (rows_max == 0) return;
-    store_.ForEachKey(key, range_end, at, [&](std::string_view found, const mvcc::Stamp& stamp) {
-      response_bytes_ += kPairOverhead + found.size() + (with_values ? stamp.value_bytes() : 0);
-      return --rows_max > 0 && response_bytes_ <= limits_.response_bytes_max;
-    });
-  }
-
-  const mvcc::Store& store_;
-  const WriteLimits limits_;
-  std::size_t response_bytes_ = 0;
-  std::size_t copied_bytes_ = 0;
-};
+Error CopiesTooMuch(std::size_t bytes, const WriteLimits& limits) {
+  return Error{Code::kResourceExhausted,
+               "the write was not applied: its puts with ignore_value would copy " +
+                   std::to_string(bytes) + " bytes, and the limit is " +
+                   std::to_string(CopiedBytesMax(limits)) + "; split the transaction"};
+}
 
 }  // namespace
 
@@ -131,22 +98,54 @@ bool MayBeTooLarge(const etcdserverpb::DeleteRangeRequest& request, const WriteL
   return RowsAtMost(request) > RowsThatFit(limits.response_bytes_max, limits);
 }
 
-Status CheckWriteSize(const etcdserverpb::TxnRequest& request, mvcc::Store& store,
-                      const WriteLimits& limits) {
-  SizeEstimate estimate(store, limits);
-  for (const etcdserverpb::RequestOp* operation : TRY(ChosenOperations(request, store))) {
-    if (operation->has_request_range()) estimate.Add(operation->request_range());
-    if (operation->has_request_put()) estimate.Add(operation->request_put());
-    if (operation->has_request_delete_range()) estimate.Add(operation->request_delete_range());
+WriteSizeCheck::WriteSizeCheck(etcdserverpb::TxnRequest request, mvcc::Store& store,
+                               const WriteLimits& limits)
+    : request_(std::move(request)),
+      store_(store),
+      limits_(limits),
+      pin_(store.Pin(store.compact_revision())),
+      path_(request_, store) {}
+
+Result<bool> WriteSizeCheck::Step(mvcc::ReadBudget& budget) {
+  if (!TRY(path_.Step(budget))) return false;
+  if (!std::exchange(noted_, true)) {
+    TRY(path_.ForEachOperation(
+        [this](const etcdserverpb::RequestOp& operation) { return Note(operation); }));
   }
-  return estimate.Check();
+  for (; !unmeasured_.empty(); unmeasured_.pop_back()) {
+    const Result<mvcc::RevisionId> at = path_.view().At(unmeasured_.back().revision);
+    if (!at.ok()) continue;  // every member refuses the transaction for that
+    if (!range_) range_.emplace(store_, unmeasured_.back(), path_.view(), *at);
+    if (!TRY(range_->Measure(budget))) return false;
+    response_bytes_ += range_->bytes();
+    range_.reset();
+    if (response_bytes_ > limits_.response_bytes_max) return ResponseTooLarge(limits_);
+  }
+  if (copied_bytes_ > CopiedBytesMax(limits_)) return CopiesTooMuch(copied_bytes_, limits_);
+  return true;
 }
 
-Status CheckWriteSize(const etcdserverpb::DeleteRangeRequest& request, const mvcc::Store& store,
-                      const WriteLimits& limits) {
-  SizeEstimate estimate(store, limits);
-  estimate.Add(request);
-  return estimate.Check();
+Status WriteSizeCheck::Note(const etcdserverpb::RequestOp& operation) {
+  const auto note_previous = [this](std::string_view key, std::string_view range_end) {
+    mvcc::RangeQuery& query = unmeasured_.emplace_back();
+    query.key = key;
+    query.range_end = range_end;
+    query.rows_only = true;
+  };
+  if (operation.has_request_range() && !operation.request_range().count_only()) {
+    unmeasured_.push_back(EstimateOf(operation.request_range()));
+  }
+  const etcdserverpb::DeleteRangeRequest& deletion = operation.request_delete_range();
+  if (deletion.prev_kv()) note_previous(deletion.key(), deletion.range_end());
+  const etcdserverpb::PutRequest& put = operation.request_put();
+  if (put.prev_kv()) note_previous(put.key(), {});
+  if (!put.ignore_value()) return {};
+  store_.ForEachKey(put.key(), "", path_.view().revision(),
+                    [this](std::string_view, const mvcc::Stamp& stamp) {
+                      copied_bytes_ += stamp.value_bytes();
+                      return true;
+                    });
+  return {};
 }
 
 }  // namespace quorate::server::apply

@@ -5,17 +5,21 @@
 // because members of etcd and of earlier releases would apply it. So the member that was asked
 // estimates both from its key index, without reading the values.
 //
-// The store may change before the entry is applied, and ranges with revision filters are not
-// estimated. ResponseBudget bounds the response in those cases.
+// The store may change before the entry is applied, and the estimate does not see the transaction's
+// own changes. WriteResponse has the limit for those cases.
 //
 // Errors: kResourceExhausted: the write is too large. Those of the store, for compares.
-// Thread: MayBeTooLarge from any; CheckWriteSize on the raft+apply loop.
+// Thread: MayBeTooLarge from any; WriteSizeCheck on the raft+apply loop.
 #pragma once
 
 #include <cstddef>
+#include <optional>
+#include <vector>
 
 #include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/txn_path.h"
+#include "server/mvcc/range_task.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::server::apply {
@@ -29,10 +33,28 @@ struct WriteLimits {
 bool MayBeTooLarge(const etcdserverpb::TxnRequest& request, const WriteLimits& limits);
 bool MayBeTooLarge(const etcdserverpb::DeleteRangeRequest& request, const WriteLimits& limits);
 
-// Counts the branches that the transaction would take now.
-Status CheckWriteSize(const etcdserverpb::TxnRequest& request, mvcc::Store& store,
-                      const WriteLimits& limits);
-Status CheckWriteSize(const etcdserverpb::DeleteRangeRequest& request, const mvcc::Store& store,
-                      const WriteLimits& limits);
+// WriteSizeCheck: adds up, in steps, what the branches that a transaction would take now would
+// read. The store must outlive it.
+class WriteSizeCheck {
+ public:
+  WriteSizeCheck(etcdserverpb::TxnRequest request, mvcc::Store& store, const WriteLimits& limits);
+
+  // Returns true when the write is known to be within the limits.
+  Result<bool> Step(mvcc::ReadBudget& budget);
+
+ private:
+  Status Note(const etcdserverpb::RequestOp& operation);
+
+  const etcdserverpb::TxnRequest request_;
+  mvcc::Store& store_;
+  const WriteLimits limits_;
+  const mvcc::ReadPin pin_;
+  TxnPath path_;
+  bool noted_ = false;
+  std::vector<mvcc::RangeQuery> unmeasured_;  // their texts point into request_
+  std::optional<mvcc::RangeTask> range_;      // of the last of those
+  std::size_t response_bytes_ = 0;
+  std::size_t copied_bytes_ = 0;
+};
 
 }  // namespace quorate::server::apply

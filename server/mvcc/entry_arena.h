@@ -64,6 +64,9 @@ struct KeyEntry {
   History* older = nullptr;  // null: the latest is the only revision, and is not a tombstone
   std::uint32_t key_bytes = 0;
   bool leased = false;  // KeyIndex knows the lease
+  // So many of the revisions before the latest, at least, have its create revision and its lease,
+  // and the versions before its version.
+  std::uint16_t alike = 0;
 
   std::string_view key() const { return {reinterpret_cast<const char*>(this + 1), key_bytes}; }
   std::size_t history_count() const { return older == nullptr ? 0 : older->count; }

@@ -25,6 +25,9 @@ KeyIndex::Written KeyIndex::Restore(std::string_view key, const LatestRecord& re
                                     std::size_t value_bytes) {
   KeyEntry* entry = tree_.FindForInsert(key);
   Written written = AddRecord(&entry, key, Stamp(record.id, false, value_bytes), lease);
+  const bool follows = record.version > 0 && record.version - 1 == entry->version &&
+                       record.create_revision == entry->create_revision;
+  if (!follows) entry->alike = 0;
   written.version = entry->version = record.version;
   written.create_revision = entry->create_revision = record.create_revision;
   return written;
@@ -41,6 +44,8 @@ KeyIndex::Written KeyIndex::AddRecord(KeyEntry** entry, std::string_view key, St
   } else {
     if (!(*entry)->latest.tombstone()) written.previous = (*entry)->latest.id();
     written.previous_lease = TakeLease(**entry);
+    const bool alike = (*entry)->version > 0 && written.previous_lease == lease;
+    (*entry)->alike = static_cast<std::uint16_t>(alike ? std::min((*entry)->alike + 1, 0xffff) : 0);
     Push(**entry, stamp);
   }
   SetLease(**entry, lease);
@@ -71,6 +76,7 @@ KeyIndex::Written KeyIndex::Bury(KeyEntry& entry, RevisionId id) {
   written.previous_lease = TakeLease(entry);
   Push(entry, Stamp(id, true));
   entry.version = 0;
+  entry.alike = 0;
   return written;
 }
 
@@ -141,31 +147,48 @@ std::optional<LatestRecord> KeyIndex::Latest(std::string_view key) const {
   return LatestRecord{entry->latest.id(), entry->create_revision, entry->version};
 }
 
-KeyTree::Counted KeyIndex::Count(const KeyRange& range, Revision at, std::size_t steps_max) const {
-  if (range.single) return {.count = Find(range.begin, at) ? 1 : 0, .next = {}};
-  const auto exists = [](const KeyEntry& entry, Revision when) {
-    Stamp found;
-    return FindIn(entry, when, &found);
-  };
-  return tree_.Count(range, at, exists, steps_max);
+std::optional<KeyState> KeyIndex::StateAt(const KeyEntry& entry, RevisionId at) const {
+  KeyState state{&entry, {}};
+  std::size_t age = 0;
+  if (!FindIn(entry, at, &state.stamp, &age)) return std::nullopt;
+  if (age > entry.alike) return state;
+  state.complete = true;
+  state.create_revision = entry.create_revision;
+  state.version = entry.version - static_cast<std::int64_t>(age);
+  if (entry.leased) state.lease = leases_.at(&entry);
+  return state;
 }
 
-bool KeyIndex::FindIn(const KeyEntry& entry, Revision at, Stamp* found) {
+KeyTree::Counted KeyIndex::Count(const KeyRange& range, RevisionId at,
+                                 std::size_t steps_max) const {
+  const auto exists = [](const KeyEntry& entry, RevisionId when) {
+    Stamp found;
+    std::size_t age = 0;
+    return FindIn(entry, when, &found, &age);
+  };
+  if (!range.single) return tree_.Count(range, at, exists, steps_max);
+  const KeyEntry* entry = tree_.Find(range.begin);
+  return {.count = entry != nullptr && exists(*entry, at) ? 1 : 0, .steps = 1, .next = {}};
+}
+
+bool KeyIndex::FindIn(const KeyEntry& entry, RevisionId at, Stamp* found, std::size_t* age) {
   *found = entry.latest;
-  if (found->main() > at) {
+  *age = 0;
+  if (found->id() > at) {
     const std::size_t count = CountHistoryUpTo(entry, at);
     if (count == 0) return false;
     *found = entry.history(count - 1);
+    *age = entry.history_count() - count + 1;
   }
   return !found->tombstone();
 }
 
-std::size_t KeyIndex::CountHistoryUpTo(const KeyEntry& entry, Revision at) {
+std::size_t KeyIndex::CountHistoryUpTo(const KeyEntry& entry, RevisionId at) {
   std::size_t low = 0;
   std::size_t high = entry.history_count();
   while (low < high) {
     const std::size_t middle = (low + high) / 2;
-    if (entry.history(middle).main() <= at) {
+    if (entry.history(middle).id() <= at) {
       low = middle + 1;
     } else {
       high = middle;
@@ -176,7 +199,8 @@ std::size_t KeyIndex::CountHistoryUpTo(const KeyEntry& entry, Revision at) {
 
 std::size_t KeyIndex::CountDead(const KeyEntry& entry, Revision at) {
   const bool all = entry.latest.main() <= at;
-  const std::size_t count = all ? entry.history_count() + 1 : CountHistoryUpTo(entry, at);
+  const std::size_t count =
+      all ? entry.history_count() + 1 : CountHistoryUpTo(entry, RevisionId::EndOf(at));
   if (count == 0) return 0;
   const Stamp newest = all ? entry.latest : entry.history(count - 1);
   return newest.tombstone() && newest.main() < at ? count : count - 1;

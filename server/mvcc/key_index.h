@@ -40,6 +40,21 @@ struct IndexRow {
   std::span<const Stamp> history;  // before the latest, oldest first
 };
 
+// KeyState: what the index knows about a key that exists at some point of the history.
+struct KeyState {
+  const KeyEntry* entry;  // stays in place until a compaction passes that point
+  Stamp stamp;
+  // The index has the following only for the latest revision, and for those directly before it with
+  // the same create revision and lease. If the state is not complete they are 0, and only the
+  // record has them.
+  bool complete = false;
+  Revision create_revision = {};
+  std::int64_t version = 0;
+  LeaseId lease = {};
+
+  std::string_view key() const { return entry->key(); }
+};
+
 class KeyIndex {
  public:
   // Written: what a put or a deletion replaced, and the key's counters after it.
@@ -97,8 +112,16 @@ class KeyIndex {
   template <typename Visit>
   void ScanStamps(std::string_view key, std::string_view range_end, Revision at, Visit visit) const;
 
+  // The entries from `key` on, with those of deleted keys.
+  KeyTree::Cursor Seek(std::string_view key) const { return tree_.LowerBound(key); }
+  // The key after the change `at`; nullopt when it does not exist there.
+  std::optional<KeyState> StateAt(const KeyEntry& entry, RevisionId at) const;
+
   // How many keys of the range exist at `at`. Stops after about steps_max steps.
-  KeyTree::Counted Count(const KeyRange& range, Revision at, std::size_t steps_max) const;
+  KeyTree::Counted Count(const KeyRange& range, RevisionId at, std::size_t steps_max) const;
+  KeyTree::Counted Count(const KeyRange& range, Revision at, std::size_t steps_max) const {
+    return Count(range, RevisionId::EndOf(at), steps_max);
+  }
 
   // Removes what a compaction at `at` removes: all revisions at or below `at` except the newest of
   // these, and the newest too if it is a tombstone below `at`. Calls dead(id, tombstone) for each.
@@ -122,7 +145,12 @@ class KeyIndex {
   std::uint64_t history_bytes() const { return history_bytes_; }
 
  private:
-  static bool FindIn(const KeyEntry& entry, Revision at, Stamp* found);
+  // Returns whether the key exists at `at`. *age: how many revisions of the key are newer.
+  static bool FindIn(const KeyEntry& entry, RevisionId at, Stamp* found, std::size_t* age);
+  static bool FindIn(const KeyEntry& entry, Revision at, Stamp* found) {
+    std::size_t age = 0;
+    return FindIn(entry, RevisionId::EndOf(at), found, &age);
+  }
   // Gives the key a live latest record. `*entry` is the result of FindForInsert; null: makes the
   // entry.
   Written AddRecord(KeyEntry** entry, std::string_view key, Stamp stamp, LeaseId lease);
@@ -132,7 +160,7 @@ class KeyIndex {
   LeaseId TakeLease(KeyEntry& entry);
   void SetLease(KeyEntry& entry, LeaseId lease);
   void Forget(KeyEntry* entry);
-  static std::size_t CountHistoryUpTo(const KeyEntry& entry, Revision at);
+  static std::size_t CountHistoryUpTo(const KeyEntry& entry, RevisionId at);
   // How many of the entry's revisions, from the oldest, a compaction at `at` removes.
   static std::size_t CountDead(const KeyEntry& entry, Revision at);
   // Removes the entry's oldest `count` revisions; true: none is left.

@@ -188,7 +188,7 @@ void KeyTree::Tally(Leaf& leaf) {
   }
 }
 
-KeyTree::Counted KeyTree::Count(const KeyRange& range, Revision at, Exists exists,
+KeyTree::Counted KeyTree::Count(const KeyRange& range, RevisionId at, Exists exists,
                                 std::size_t steps_max) const {
   Counted counted;
   if (!range.unbounded && range.begin >= range.end) return counted;
@@ -197,14 +197,14 @@ KeyTree::Counted KeyTree::Count(const KeyRange& range, Revision at, Exists exist
   const Leaf* last = range.unbounded ? nullptr : Descend(range.end);
   for (; leaf != nullptr; leaf = leaf->next, slot = 0) {
     const std::size_t end = leaf == last ? Search(*leaf, 0, range.end, false) : leaf->count;
-    const bool whole = slot == 0 && end == leaf->count && leaf->newest <= at;
+    const bool whole = slot == 0 && end == leaf->count && RevisionId::EndOf(leaf->newest) <= at;
     const std::size_t steps = whole ? 1 : 1 + end - slot;
-    if (steps > steps_max && counted.count > 0 && slot < end) {
+    if (counted.steps + steps > steps_max && counted.steps > 0 && slot < end) {
       counted.complete = false;
       counted.next.assign(leaf->key(slot));
       return counted;
     }
-    steps_max -= std::min(steps, steps_max);
+    counted.steps += steps;
     if (whole) {
       counted.count += leaf->live;
     } else {

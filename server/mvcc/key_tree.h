@@ -66,16 +66,17 @@ class KeyTree {
   // REQUIRES: the key is there.
   void Erase(std::string_view key);
 
-  // How many entries of etcd's range exist at revision `at`, according to `exists`. A leaf that
+  // How many entries of etcd's range exist at `at`, according to `exists`. A leaf that
   // lies wholly in the range and has not changed since `at` is counted without looking at its
   // entries.
   struct Counted {
     std::int64_t count = 0;
+    std::size_t steps = 0;  // leaves and entries that were looked at
     bool complete = true;
     std::string next;  // where the next call must begin if this one is not complete
   };
-  using Exists = bool (*)(const KeyEntry& entry, Revision at);
-  Counted Count(const KeyRange& range, Revision at, Exists exists, std::size_t steps_max) const;
+  using Exists = bool (*)(const KeyEntry& entry, RevisionId at);
+  Counted Count(const KeyRange& range, RevisionId at, Exists exists, std::size_t steps_max) const;
 
   std::size_t size() const { return size_; }
   // Visits every entry in order; the owner frees them this way.

@@ -1,6 +1,6 @@
 // RangeQuery, RangeAnswer: a read of one key or an ordered range, and what it found.
 //
-// The semantics are those of etcd's RangeRequest, quirks included; range.cc names the quirks.
+// The semantics are those of etcd's RangeRequest, quirks included; range_task.cc names them.
 #pragma once
 
 #include <cstddef>
@@ -27,14 +27,27 @@ struct RangeQuery {
   bool keys_only = false;
   bool count_only = false;
   Revision mod_min, mod_max, create_min, create_max;  // inclusive; 0: no bound
-  // Limit for the answer's body, and for the values by which it is sorted; a longer one fails with
-  // AnswerTooLarge. Inside a write transaction that failure must not stop the writes: every member
-  // must make the same changes.
+  // Limit for the answer's body, and for the values that are held to sort it; a longer one fails
+  // with AnswerTooLarge.
   std::size_t bytes_max = SIZE_MAX;
   // Not 0: the answer is one page of a longer one. It ends before the row that would make its rows
   // longer than this, values included, but has at least one row. Its body has only rows, and keys
   // behind them are not counted. REQUIRES: key order and no filters.
   std::size_t page_bytes = 0;
+  // The defaults are for a RangeResponse. The previous values in the response to a write are rows
+  // too, but in another field, and without `more` and `count`.
+  std::uint32_t rows_field = 2;
+  bool rows_only = false;
+
+  bool filters_create() const { return create_min != Revision{} || create_max != Revision{}; }
+  bool has_filters() const {
+    return filters_create() || mod_min != Revision{} || mod_max != Revision{};
+  }
+  bool AdmitsMod(Revision mod) const { return Within(mod, mod_min, mod_max); }
+  bool AdmitsCreate(Revision create) const { return Within(create, create_min, create_max); }
+  static bool Within(Revision value, Revision min, Revision max) {
+    return (min == Revision{} || value >= min) && (max == Revision{} || value <= max);
+  }
 
   // Borrows the request's texts. REQUIRES: sort order and target are known values.
   static RangeQuery FromProto(const etcdserverpb::RangeRequest& request);
@@ -55,8 +68,7 @@ struct RangeAnswer {
   std::string body;
 };
 
-// Appends one row, given as KeyValue bytes, to the answer's body: without its value for keys_only,
-// and not at all when a filter excludes it.
-Status AppendTo(const RangeQuery& query, std::string_view record, RangeAnswer* answer);
+// Appends the fields of a RangeResponse that follow its rows.
+void AppendMoreAndCount(const RangeAnswer& answer, std::string* out);
 
 }  // namespace quorate::server::mvcc

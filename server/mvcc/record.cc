@@ -60,6 +60,13 @@ std::string Encode(const Record& record) {
   return bytes;
 }
 
+void AppendRecord(std::string& out, std::uint32_t field, const Record& record) {
+  const std::size_t size = EncodedSize(record);
+  fields::AppendLength(out, field, size);
+  out.resize(out.size() + size);
+  EncodeTo(record, out.data() + out.size() - size);
+}
+
 bool Decode(std::string_view bytes, Record* record) {
   *record = Record{};
   fields::Reader reader(bytes);

@@ -30,6 +30,8 @@ std::size_t EncodedSize(const Record& record);
 // Writes exactly EncodedSize(record) bytes and returns their end.
 char* EncodeTo(const Record& record, char* out);
 std::string Encode(const Record& record);
+// Appends the record as a field of a message.
+void AppendRecord(std::string& out, std::uint32_t field, const Record& record);
 // Returns false when the bytes are not a KeyValue. Unknown fields are skipped.
 bool Decode(std::string_view bytes, Record* record);
 

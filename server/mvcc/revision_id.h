@@ -18,6 +18,10 @@ struct RevisionId {
   Revision main;  // 0: no revision
   std::int64_t sub = 0;
 
+  // An upper bound for reads: it is behind every change of the revision.
+  static constexpr RevisionId EndOf(Revision main) { return {main, INT64_MAX}; }
+  constexpr bool ends_revision() const { return sub == INT64_MAX; }
+
   constexpr auto operator<=>(const RevisionId&) const = default;
 };
 

@@ -5,8 +5,8 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
-#include "foundation/base/etcd_errors.h"
 #include "foundation/base/fields.h"
+#include "server/mvcc/range_task.h"
 
 namespace quorate::server::mvcc {
 namespace {
@@ -39,6 +39,7 @@ Store::~Store() {
 
 void Store::Take(Restored restored) {
   index_ = std::move(restored.index);
+  count_cache_ = CountCache();
   index_->BindLeases([this](LeaseId lease, std::string_view key) {
     if (!parts_.leases->Exists(lease)) return false;
     parts_.leases->Attach(lease, key);
@@ -63,51 +64,41 @@ void Store::MoveLease(std::string_view key, LeaseId from, LeaseId to) {
   if (to != LeaseId{}) parts_.leases->Attach(to, key);
 }
 
-Result<Revision> Store::ReadableAt(Revision wanted, Revision current) const {
-  if (wanted > current) return errors::FutureRevision();
-  if (wanted <= Revision{0}) return current;
-  if (wanted < compact_revision_) return errors::Compacted();
-  return wanted;
-}
-
 Result<RangeAnswer> Store::Range(const RangeQuery& query) {
+  const bool plain_get = query.range_end.empty() && !query.keys_only && !query.count_only &&
+                         !query.has_filters() && !query.rows_only && query.page_bytes == 0;
+  if (!plain_get) {
+    const std::unique_ptr<RangeTask> task = TRY(StartRange(query));
+    TRY(task->Step(ReadBudget::kUnlimited));
+    return task->Take();
+  }
+  // Most reads are of this kind, and need no task.
   ++counts_.ranges;
-  return RangeAt(query, revision_);
-}
-
-Result<RangeAnswer> Store::RangeAt(const RangeQuery& query, Revision current) {
-  const Revision at = TRY(ReadableAt(query.revision, current));
-  if (query.range_end.empty()) return RangeOne(query, at, current);
-  RangeTask task(*this, query, at, current);
-  while (!TRY(task.Step(SIZE_MAX))) {
-  }
-  return task.Take();
-}
-
-Result<RangeAnswer> Store::RangeOne(const RangeQuery& query, Revision at, Revision current) {
+  const auto id = index_->Find(query.key, TRY(view().At(query.revision)).main);
   RangeAnswer answer;
-  answer.revision = current;
-  const auto id = index_->Find(query.key, at);
+  answer.revision = revision_;
   if (!id) return answer;
-  answer.count = 1;
-  if (!query.count_only) {
-    const std::string_view record = TRY(View(*id, &scratch_));
-    TRY(AppendTo(query, record, &answer));
-  }
-  fields::AppendUnlessZero(answer.body, 4, answer.count);
+  const std::string_view record = TRY(View(*id, &scratch_));
+  answer.count = answer.rows = 1;
+  answer.body.reserve(fields::TextSize(record.size()) + fields::NumberSize(1));
+  fields::AppendText(answer.body, query.rows_field, record);
+  AppendMoreAndCount(answer, &answer.body);
   return answer;
 }
 
-Result<std::unique_ptr<RangeTask>> Store::StartRange(const RangeQuery& query, std::string head) {
+Result<std::unique_ptr<RangeTask>> Store::StartRange(const RangeQuery& query) {
+  return StartRange(query, view());
+}
+
+Result<std::unique_ptr<RangeTask>> Store::StartRange(const RangeQuery& query,
+                                                     const ReadView& view) {
   ++counts_.ranges;
-  const Revision at = TRY(ReadableAt(query.revision, revision_));
-  std::unique_ptr<RangeTask> task(new RangeTask(*this, query, at, revision_));
-  task->answer_.body = std::move(head);
-  return task;
+  const RevisionId at = TRY(view.At(query.revision));
+  return std::make_unique<RangeTask>(*this, query, view, at);
 }
 
 Result<std::optional<std::string>> Store::Get(std::string_view key, Revision at) {
-  const auto id = index_->Find(key, TRY(ReadableAt(at, revision_)));
+  const auto id = index_->Find(key, TRY(view().At(at)).main);
   if (!id) return std::optional<std::string>();
   return std::optional<std::string>(TRY(View(*id, &scratch_)));
 }

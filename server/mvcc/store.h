@@ -22,7 +22,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,6 +37,8 @@
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/lease_book.h"
 #include "server/mvcc/range.h"
+#include "server/mvcc/range_count.h"
+#include "server/mvcc/read_view.h"
 #include "server/mvcc/record.h"
 #include "server/mvcc/record_cache.h"
 #include "server/mvcc/restore.h"
@@ -64,7 +65,7 @@ class Store {
   // Returns the former index, because freeing a large one takes a while; another thread can do it.
   // REQUIRES: idle(), nothing uncommitted; `restored` was read from what the backend holds now.
   std::unique_ptr<KeyIndex> Reload(Restored restored);
-  // Whether no RangeTask or HashTask is alive.
+  // Whether no ReadPin or HashTask is alive.
   bool idle() const { return readers_.empty(); }
   ~Store();
   Store(const Store&) = delete;
@@ -80,11 +81,15 @@ class Store {
   // See KeyIndex: revisions that a compaction has yet to remove count too.
   std::uint64_t history_bytes() const { return index_->history_bytes(); }
 
-  // Reads the whole answer at once: for ranges known to be small, and inside a transaction.
+  ReadView view() const { return {RevisionId::EndOf(revision_), compact_revision_}; }
+  ReadPin Pin(Revision at) { return {readers_, at}; }
+
+  // Reads the whole answer at once: for ranges known to be small.
   Result<RangeAnswer> Range(const RangeQuery& query);
-  // The same in steps; a query that cannot be answered fails here. The answer's body begins with
-  // `head`, so that a large answer need not be copied to put something before it.
-  Result<std::unique_ptr<RangeTask>> StartRange(const RangeQuery& query, std::string head = {});
+  // The same in steps (range_task.h); a query that cannot be answered fails here.
+  Result<std::unique_ptr<RangeTask>> StartRange(const RangeQuery& query);
+  // REQUIRES: a ReadPin has protected the view since it was taken.
+  Result<std::unique_ptr<RangeTask>> StartRange(const RangeQuery& query, const ReadView& view);
 
   // KeyValue bytes of the key's record at `at` (0: the present); nullopt when it does not exist.
   Result<std::optional<std::string>> Get(std::string_view key, Revision at);
@@ -130,7 +135,9 @@ class Store {
 
  private:
   friend class WriteTxn;
+  friend class CompareTask;
   friend class RangeTask;
+  friend class RecordReader;
   friend class HashTask;
 
   struct Pending {
@@ -146,17 +153,10 @@ class Store {
 
   explicit Store(const Parts& parts) : parts_(parts) {}
   void Take(Restored restored);
-  // The revision that a read of `wanted` sees when `current` is the newest.
-  Result<Revision> ReadableAt(Revision wanted, Revision current) const;
-  Result<RangeAnswer> RangeAt(const RangeQuery& query, Revision current);
-  Result<RangeAnswer> RangeOne(const RangeQuery& query, Revision at, Revision current);
   // KeyValue bytes of a change, in the batch, the cache or *scratch. Valid until the next change.
   Result<std::string_view> View(RevisionId id, std::string* scratch);
   // The same without reading the backend; nullopt when it would have to be read.
   std::optional<std::string_view> FindInMemory(RevisionId id) const;
-  // Calls visit(KeyValue bytes) for each in order. Reads all that are not in memory together.
-  template <typename Visit>
-  Status ViewMany(std::span<const RevisionId> ids, Visit visit);
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);
   bool HeldBack() const;  // whether a task reads rows that compaction would remove
   void NoteWritten(RevisionId id, bool tombstone, std::string_view record);
@@ -165,6 +165,7 @@ class Store {
   ChangeListener* listener_ = nullptr;
   std::unique_ptr<KeyIndex> index_;
   RecordCache cache_;
+  CountCache count_cache_;
   std::vector<Pending> pending_;  // puts in the batch, in revision order
   Revision revision_{1};
   Revision committed_revision_{1};
@@ -196,8 +197,8 @@ class WriteTxn {
   void Put(std::string_view key, std::string_view value, LeaseId lease);
   // Deletes every live key of the range; returns how many.
   std::int64_t DeleteRange(std::string_view key, std::string_view range_end);
-  // Sees the changes made so far.
-  Result<RangeAnswer> Range(const RangeQuery& query);
+  // These see the changes made so far, and no later ones. The task may outlive the transaction.
+  Result<std::unique_ptr<RangeTask>> StartRange(const RangeQuery& query);
   Result<std::optional<std::string>> Get(std::string_view key);
 
   // The revision for a response made now: the transaction's own once it has changed something.
@@ -214,56 +215,6 @@ class WriteTxn {
   Store& store_;
   const Revision main_;
   bool ended_ = false;
-};
-
-// RangeTask: one range, read in steps at one revision.
-class RangeTask {
- public:
-  ~RangeTask();
-  RangeTask(const RangeTask&) = delete;
-  RangeTask& operator=(const RangeTask&) = delete;
-
-  // Looks at up to keys_max keys. Returns true when the answer is complete.
-  Result<bool> Step(std::size_t keys_max);
-  // REQUIRES: the last Step returned true.
-  RangeAnswer Take();
-
- private:
-  friend class Store;
-  struct Candidate {  // a row that waits to be sorted
-    RevisionId id;
-    std::int64_t number = 0;
-    std::string text;
-  };
-  RangeTask(Store& store, const RangeQuery& query, Revision at, Revision current);
-  Status Scan(std::size_t* keys_max);
-  bool FitsPage(std::string_view key, const Stamp& stamp);
-  bool CountsOnly() const;  // no more rows are wanted, only the count
-  Status Look(RevisionId id);
-  Status Admit(RevisionId id, const Record& record);
-  void Sort();
-  Status Emit(std::size_t rows_max);
-  Status AppendGathered();
-  void ReserveBody();
-  Status CheckSize(std::size_t bytes) const;
-
-  Store& store_;
-  const std::string key_;
-  const std::string range_end_;
-  RangeQuery query_;  // its texts point at key_ and range_end_
-  const Revision at_;
-  bool filtered_ = false;
-  bool sorted_ = false;
-  bool scanned_ = false;
-  bool done_ = false;
-  std::string next_;  // where the next Step begins
-  std::string scratch_;
-  std::vector<RevisionId> gathered_;  // rows in order that will be read together
-  std::vector<Candidate> candidates_;
-  std::size_t candidate_bytes_ = 0;  // the length of their texts
-  std::size_t emitted_ = 0;
-  std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
-  RangeAnswer answer_;
 };
 
 }  // namespace quorate::server::mvcc

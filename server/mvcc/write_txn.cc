@@ -1,4 +1,5 @@
 #include "foundation/base/check.h"
+#include "server/mvcc/range_task.h"
 #include "server/mvcc/store.h"
 
 namespace quorate::server::mvcc {
@@ -70,10 +71,11 @@ void WriteTxn::Delete(std::string_view key) {
   store_.MoveLease(key, written.previous_lease, {});
 }
 
-Result<RangeAnswer> WriteTxn::Range(const RangeQuery& query) {
+Result<std::unique_ptr<RangeTask>> WriteTxn::StartRange(const RangeQuery& query) {
   ++store_.counts_.operations;
-  ++store_.counts_.ranges;
-  return store_.RangeAt(query, revision());
+  ReadView view = store_.view();
+  if (changed()) view.last = store_.writing_.back().id;
+  return store_.StartRange(query, view);
 }
 
 Result<std::optional<std::string>> WriteTxn::Get(std::string_view key) {

@@ -86,7 +86,8 @@ void Driver::ApplySome() {
 // that the change is committed. So the commit index that covers the change is made durable before
 // the change is applied.
 bool Driver::MayApply(const raft::Entry& entry) {
-  if (entry.type == raft::EntryType::kNormal || writes_.IsCommitDurable(entry.index)) return true;
+  if (entry.type == raft::EntryType::kNormal) return state_machine_.Prepare(entry);
+  if (writes_.IsCommitDurable(entry.index)) return true;
   if (!writes_.AwaitCommit(entry.index)) return false;
   // The core gave out this commit index before the entry, so the log writer has it with this write.
   LogWrite write;

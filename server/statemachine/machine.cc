@@ -87,7 +87,7 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
 }
 
 node::Outcome Machine::Apply(const raft::Entry& entry) {
-  return applier_->ApplyEntry(entry);
+  return applier_->ApplyEntry(entry, mvcc::ReadBudget::kFirstSlice);
 }
 
 node::ChangeOutcome Machine::ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) {
@@ -131,6 +131,7 @@ void Machine::Install(const raft::Snapshot& snapshot, std::function<void(Status)
       snapshot.metadata, *backend_,
       [this, metadata = snapshot.metadata, done = std::move(done)](Result<Incoming> incoming) {
         if (!incoming.ok()) return done(incoming.error());
+        applier_->AbandonReads();
         installing_ = true;
         InstallWhenIdle(metadata, std::make_shared<Incoming>(std::move(*incoming)), done);
       });
@@ -220,10 +221,11 @@ Result<bool> Machine::Work(std::vector<node::Outcome>& finished) {
     TRY(hub_->CatchUp(QUORATE_SITE("app.catch_up_one_row") ? 1 : kCatchUpRows));
   }
   TRY(Compact(finished));
+  TRY(applier_->ContinueResponses(finished));
   if (flush_owed_) TRY(StartFlush());
   GiveSpaceBack(clock_.Now());
   TRY(Checkpoint(clock_.Now()));
-  return hub_->catch_up_due() || store_->checkpointing();
+  return hub_->catch_up_due() || applier_->responses_due() || store_->checkpointing();
 }
 
 // Does one step of a compaction, if one is due. A write needs several turns, so the pause counts

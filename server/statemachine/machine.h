@@ -81,6 +81,7 @@ class Machine final : public node::StateMachine {
   void SetWaiters(const apply::Waiters* waiters) { waiters_.target = waiters; }
 
   // node::StateMachine
+  bool Prepare(const raft::Entry& entry) override { return applier_->Prepare(entry); }
   node::Outcome Apply(const raft::Entry& entry) override;
   node::ChangeOutcome ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) override;
   void SetConfState(const raft::ConfState& state) override;

@@ -87,6 +87,7 @@ void Use(Store& store, storage::Backend& backend, storage::Batch& batch) {
   RangeQuery query;
   query.key = std::string_view("\0", 1);
   query.range_end = query.key;
+  query.bytes_max = std::size_t{1} << 20U;  // a checkpoint may claim values of any size
   (void)store.Range(query);
   query.revision = Revision{2};
   query.order = RangeQuery::Order::kDescend;

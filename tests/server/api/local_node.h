@@ -48,12 +48,17 @@ class LocalNode final : public node::Node, public apply::Waiters {
   }
   // Runs the posted tasks, including those that they post.
   void Run() {
-    while (!posted_.empty()) {
-      const auto task = std::move(posted_.front());
-      posted_.pop_front();
-      task();
-      while (hub_.catch_up_due()) CHECK(hub_.CatchUp(100).ok());
+    while (RunOne()) {
     }
+  }
+  // Runs the oldest posted task; false: there is none.
+  bool RunOne() {
+    if (posted_.empty()) return false;
+    const auto task = std::move(posted_.front());
+    posted_.pop_front();
+    task();
+    while (hub_.catch_up_due()) CHECK(hub_.CatchUp(100).ok());
+    return true;
   }
   const watch::Hub& hub() const { return hub_; }
   void AddMember(std::uint64_t id) {

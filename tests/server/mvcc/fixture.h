@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "proto/rpc.pb.h"
+#include "server/mvcc/range_task.h"
 #include "server/mvcc/store.h"
 #include "server/storage/memory_backend.h"
 

@@ -26,12 +26,14 @@ class Twin {
   }
 
   // As etcd's server does it: fetch, filter, sort, cut.
-  std::string Range(const RangeRequest& request) const {
+  // `now`: the state inside a transaction.
+  std::string Range(const RangeRequest& request, const State* now = nullptr) const {
     if (request.revision() > revision) return "future";
     if (request.revision() > 0 && request.revision() < compacted) return "compacted";
     RangeResponse response;
     std::vector<mvccpb::KeyValue> rows;
-    const State& state = states.at(request.revision() > 0 ? request.revision() : revision);
+    if (now == nullptr) now = &states.at(revision);
+    const State& state = request.revision() > 0 ? states.at(request.revision()) : *now;
     for (const auto& [key, kv] : state) {
       if (In(key, request.key(), request.range_end())) rows.push_back(kv);
     }
@@ -94,6 +96,8 @@ class StorePropertyTest : public StoreTest, public testing::WithParamInterface<u
  protected:
   std::mt19937 random_{GetParam()};  // NOLINT: a fixed seed replays
   Twin twin_;
+  // Ranges that began inside a transaction, and what they must answer.
+  std::vector<std::pair<std::unique_ptr<RangeTask>, std::string>> unfinished_;
 
   std::int64_t Draw(std::int64_t below) { return static_cast<std::int64_t>(random_()) % below; }
   std::string Key() {
@@ -133,6 +137,10 @@ class StorePropertyTest : public StoreTest, public testing::WithParamInterface<u
         EXPECT_EQ(txn.DeleteRange(key, end), static_cast<std::int64_t>(gone));
         changed = changed || gone > 0;
       }
+      const RangeRequest request = Query();
+      if (Draw(8) > 0 || request.revision() > twin_.revision) continue;
+      auto task = txn.StartRange(RangeQuery::FromProto(request));
+      if (task.ok()) unfinished_.emplace_back(std::move(*task), twin_.Range(request, &state));
     }
     EXPECT_EQ(txn.End().value, changed ? main : main - 1);
     if (changed) twin_.Become(std::move(state));
@@ -153,6 +161,18 @@ class StorePropertyTest : public StoreTest, public testing::WithParamInterface<u
     if (Draw(4) == 0) request.set_min_create_revision(Draw(twin_.revision));
     if (Draw(4) == 0) request.set_max_create_revision(Draw(twin_.revision));
     return request;
+  }
+
+  void StepUnfinished(std::size_t units) {
+    std::erase_if(unfinished_, [units](const auto& range) {
+      RangeTask& task = *range.first;
+      if (!*task.Step(units)) return false;
+      const std::string body = task.Take().body;
+      EXPECT_EQ(body, range.second);
+      EXPECT_LE(task.bytes(), body.size());
+      EXPECT_GE(task.bytes_to_reserve(), body.size());
+      return true;
+    });
   }
 
   // The same question asked at once and in steps.
@@ -191,10 +211,12 @@ TEST_P(StorePropertyTest, AnswersAsTheTwinDoes) {
       Commit();
     } else if (dice < 76) {
       Commit();
+      StepUnfinished(SIZE_MAX);
       Reopen();
       ASSERT_EQ(store_->revision().value, twin_.revision);
       ASSERT_EQ(store_->compact_revision().value, twin_.compacted);
     }
+    StepUnfinished(1 + random_() % 40);
     const RangeRequest request = Query();
     ASSERT_EQ(Ask(request), twin_.Range(request)) << "step " << step << "\n"
                                                   << request.DebugString();

@@ -52,8 +52,9 @@ TEST_F(StoreTest, ARangeWithMoreBytesThanAnAnswerMayHaveEndsBeforeItHoldsThemAll
     const auto done = (*task)->Step(SIZE_MAX);
     ASSERT_FALSE(done.ok());
     EXPECT_EQ(done.error().code, Code::kResourceExhausted);
-    EXPECT_TRUE(done.error().message.starts_with("grpc: trying to send message larger than max (1"))
-        << done.error().message;
+    const std::size_t bytes = store_->Range({.key = "key", .range_end = kAll})->body.size();
+    EXPECT_EQ(done.error().message, "grpc: trying to send message larger than max (" +
+                                        std::to_string(bytes) + " vs. 100000)");
     task->reset();
     query.limit = 50;
     query.target = RangeQuery::Target::kKey;
@@ -100,10 +101,11 @@ TEST_F(StoreTest, ATransactionSeesItsOwnChangesAndIsOneRevision) {
   EXPECT_EQ(txn.DeleteRange("a", kAll), 2);
   txn.Put("a", "3", {});
   RangeQuery query{.key = "a", .range_end = kAll};
-  const auto answer = txn.Range(query);
-  ASSERT_TRUE(answer.ok());
-  EXPECT_EQ(answer->revision, Revision{3});
-  EXPECT_EQ(answer->count, 1);
+  const auto task = txn.StartRange(query);
+  ASSERT_TRUE(*(*task)->Step(SIZE_MAX));
+  const RangeAnswer answer = (*task)->Take();
+  EXPECT_EQ(answer.revision, Revision{3});
+  EXPECT_EQ(answer.count, 1);
   EXPECT_EQ(txn.End(), Revision{3});
   EXPECT_THAT(listener_.heard, ElementsAre("2.0 put a=1 v1", "3.0 put b=2 v1", "3.1 delete a (2.0)",
                                            "3.2 delete b (3.0)", "3.3 put a=3 v1"));

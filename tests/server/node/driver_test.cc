@@ -81,6 +81,24 @@ TEST(DriverTest, AProposalOnAnyMemberIsAppliedOnAllAndAnsweredWhereItWasMade) {
   for (std::uint64_t id = 1; id <= 3; ++id) EXPECT_EQ(members.texts(id).size(), 2U);
 }
 
+TEST(DriverTest, AnEntryThatTakesLongToPrepareHoldsUpLaterEntriesButNotTheLoop) {
+  Members members(3);
+  const std::uint64_t leader = members.Elect();
+  const Term term = members.driver(leader).term();
+  members.at(leader).machine->prepare_steps = 1'000'000;
+  const auto before = members.Propose(leader, "before");
+  members.Propose(leader, "slow");
+  const auto after = members.Propose(leader, "after");
+  const auto read = members.Read(leader, server::node::Consistency::kSerializable);
+  members.Pass(milliseconds(3000));
+  EXPECT_TRUE(before->has_value() && read->has_value());
+  EXPECT_FALSE(after->has_value());
+  EXPECT_EQ(members.driver(Other(leader)).term(), term);
+  members.at(leader).machine->prepare_steps = 3;
+  members.Settle();
+  EXPECT_EQ(members.texts(leader), (std::vector<std::string>{"before", "slow", "after"}));
+}
+
 // While its followers do not answer, a leader takes no more than its bound of uncommitted bytes.
 TEST(DriverTest, UncommittedBytesAreBoundedAndTheRestIsRefused) {
   server::node::Options options;

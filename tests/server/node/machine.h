@@ -59,6 +59,11 @@ class Machine final : public server::node::StateMachine {
     flushed_ = state_;
   }
 
+  bool Prepare(const server::raft::Entry& entry) override {
+    if (prepare_steps == 0 || !entry.data.view().ends_with("slow")) return true;
+    --prepare_steps;
+    return false;
+  }
   server::node::Outcome Apply(const server::raft::Entry& entry) override {
     state_.applied = entry.index;
     server::node::Outcome outcome;
@@ -141,6 +146,7 @@ class Machine final : public server::node::StateMachine {
   int installs = 0;
   int ticks = 0;
   bool leads = false;
+  int prepare_steps = 0;       // that the request "slow" still needs
   bool hold_installs = false;  // an installation ends when held_install is called
   std::function<void(quorate::Status)> held_install;
 

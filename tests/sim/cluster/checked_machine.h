@@ -76,6 +76,7 @@ class CheckedMachine final : public server::node::StateMachine {
                  std::uint64_t hash_every, const bool& dead)
       : inner_(inner), member_(member), checks_(checks), hash_every_(hash_every), dead_(dead) {}
 
+  bool Prepare(const server::raft::Entry& entry) override { return inner_.Prepare(entry); }
   server::node::Outcome Apply(const server::raft::Entry& entry) override;
   server::node::ChangeOutcome ApplyConfChange(const server::raft::Entry& entry,
                                               server::raft::ConfChange change) override;

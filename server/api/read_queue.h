@@ -1,0 +1,36 @@
+// ReadQueue: runs long reads in slices, between the other work of the raft+apply loop.
+//
+// A new read gets a short slice at once, which is enough for most. The others then take turns, and
+// one turn of the loop runs only a few slices, however many reads there are.
+//
+//   ReadQueue::Run(state, [task, call](const State&, mvcc::ReadBudget& budget) { return ...; });
+//
+// Ownership: the queue exists only while it has reads, and belongs to the function that it has
+//   posted to the loop. So the reads end when the node drops that function, before the store does.
+// Thread: the raft+apply loop.
+#pragma once
+
+#include <deque>
+#include <functional>
+#include <memory>
+
+#include "server/api/context.h"
+#include "server/mvcc/read_budget.h"
+
+namespace quorate::server::api {
+
+class ReadQueue {
+ public:
+  // Takes one step of a read. Returns true when the read has ended, for whatever reason.
+  using Step = std::function<bool(const State&, mvcc::ReadBudget&)>;
+
+  static void Run(const State& state, Step step);
+
+ private:
+  static void Post(const State& state, std::shared_ptr<ReadQueue> queue);
+  void RunTurn(const State& state);
+
+  std::deque<Step> reads_;
+};
+
+}  // namespace quorate::server::api

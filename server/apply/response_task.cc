@@ -1,0 +1,104 @@
+#include "server/apply/response_task.h"
+
+#include <utility>
+
+#include "foundation/base/check.h"
+#include "foundation/base/fields.h"
+
+namespace quorate::server::apply {
+
+void ResponseTask::Open(std::uint32_t field) {
+  parts_.push_back({.kind = Kind::kOpen, .before = std::exchange(tail_, {}), .field = field});
+}
+
+void ResponseTask::Close() {
+  CHECK(!parts_.empty());
+  if (parts_.back().kind != Kind::kOpen) {
+    parts_.push_back({.kind = Kind::kClose, .before = std::exchange(tail_, {})});
+    return;
+  }
+  // The message has no range, so it is an ordinary field.
+  fields::AppendText(parts_.back().before, parts_.back().field, tail_);
+  tail_ = std::move(parts_.back().before);
+  parts_.pop_back();
+}
+
+void ResponseTask::Add(std::unique_ptr<mvcc::RangeTask> range) {
+  parts_.push_back({Kind::kRange, std::exchange(tail_, {}), std::move(range)});
+}
+
+void ResponseTask::SetHeader(std::string_view header) {
+  fields::AppendText(out_, 1, header);
+}
+
+Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
+  if (!measured_ && !TRY(Measure(budget))) return false;
+  for (; next_ < parts_.size(); ++next_) {
+    if (!TRY(Write(parts_[next_], budget))) return false;
+  }
+  out_ += std::exchange(tail_, {});
+  if (out_.size() <= mvcc::kAnswerBytesMax) return true;
+  return mvcc::AnswerTooLarge(out_.size(), mvcc::kAnswerBytesMax);
+}
+
+Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
+  for (; next_ < parts_.size(); ++next_) {
+    if (parts_[next_].range && !TRY(parts_[next_].range->Measure(budget))) return false;
+  }
+  TRY(Reserve());
+  measured_ = true;
+  next_ = 0;
+  return true;
+}
+
+// Computes the sizes of the nested messages and of the whole response, and makes room for it.
+Status ResponseTask::Reserve() {
+  std::size_t total = out_.size();
+  std::size_t ranges = 0;
+  std::size_t spare = 0;
+  std::vector<Part*> open;
+  for (Part& part : parts_) {
+    total += part.before.size();
+    if (part.kind == Kind::kOpen) {
+      part.bytes = total;  // where the message begins, until it is closed
+      open.push_back(&part);
+    } else if (part.kind == Kind::kClose) {
+      Part& message = *open.back();
+      open.pop_back();
+      message.bytes = total - message.bytes;
+      total += fields::TextSize(message.bytes) - message.bytes;
+      ++spare;
+    } else {
+      total += part.range->bytes();
+      ranges += part.range->bytes();
+      spare += part.range->bytes_to_reserve() - part.range->bytes();
+    }
+  }
+  total += tail_.size();
+  if (ranges > range_bytes_max_) return mvcc::AnswerTooLarge(ranges, range_bytes_max_);
+  if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);
+  out_.reserve(total + spare);
+  return {};
+}
+
+Result<bool> ResponseTask::Write(Part& part, mvcc::ReadBudget& budget) {
+  out_ += std::exchange(part.before, {});
+  if (part.kind == Kind::kOpen) {
+    fields::AppendLength(out_, part.field, part.bytes);
+    open_.push_back({out_.size() - fields::VarintSize(part.bytes), out_.size()});
+  } else if (part.kind == Kind::kClose) {
+    // The message may be a little longer than measured. It moves only if its length needs one more
+    // byte for that.
+    const Length length = open_.back();
+    open_.pop_back();
+    std::string actual;
+    fields::AppendVarint(actual, out_.size() - length.end);
+    out_.replace(length.begin, length.end - length.begin, actual);
+  } else {
+    if (!TRY(part.range->Write(budget, &out_))) return false;
+    part.range.reset();
+  }
+  return true;
+}
+
+}  // namespace quorate::server::apply

@@ -1,0 +1,94 @@
+// RangeTask: one range, read in steps at one point of the history.
+//
+// A task first measures its answer, and then writes it. Measuring needs only the index, except for
+// a range with a limit that is sorted by value. So an answer that is too large is refused before it
+// takes any memory, and every other one is written once, into a buffer of the right size.
+//
+//   const auto task = TRY(store.StartRange(query));
+//   if (TRY(task->Step(budget))) Send(task->Take().body);  // else step again in a later turn
+//
+// A response with several ranges calls Measure on all of them, and then Write, instead of Step.
+//
+// Ownership: borrows the store, which must outlive it, and pins what it reads. Copies the query.
+// Errors: kDataLoss for a damaged record, and AnswerTooLarge. The task cannot go on after either.
+// Thread: the raft+apply loop.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+
+#include "foundation/base/result.h"
+#include "server/mvcc/range.h"
+#include "server/mvcc/range_count.h"
+#include "server/mvcc/range_scan.h"
+#include "server/mvcc/ranking.h"
+#include "server/mvcc/read_budget.h"
+#include "server/mvcc/store.h"
+
+namespace quorate::server::mvcc {
+
+class RecordReader;
+
+class RangeTask {
+ public:
+  // `at` is the result of view.At(query.revision).
+  RangeTask(Store& store, const RangeQuery& query, const ReadView& view, RevisionId at);
+  RangeTask(const RangeTask&) = delete;
+  RangeTask& operator=(const RangeTask&) = delete;
+
+  // Measures and writes into the task's own answer. Returns true when that is complete.
+  Result<bool> Step(ReadBudget& budget);
+  Result<bool> Step(std::size_t units) {
+    ReadBudget budget(units);
+    return Step(budget);
+  }
+  // REQUIRES: the last Step returned true.
+  RangeAnswer Take();
+
+  // Returns true when the size of the answer is known, and in every later call.
+  Result<bool> Measure(ReadBudget& budget);
+  // The size of the answer's body. It is exact unless the index lacks the counters of some rows
+  // (KeyState), each of which may then need a few bytes more.
+  std::size_t bytes() const { return bytes_; }
+  std::size_t bytes_to_reserve() const;
+  // Appends the next part of the body. Returns true when it is complete. REQUIRES: Measure has
+  // returned true, and Write has not.
+  Result<bool> Write(ReadBudget& budget, std::string* out);
+
+ private:
+  enum class Phase { kSelect, kCount, kMeasured, kWritten };
+
+  Result<bool> Passes(KeyState& key, ReadBudget& budget);
+  Result<bool> Tally(ReadBudget& budget);
+  bool Fits(const KeyState& key);
+  Result<bool> Rank(ReadBudget& budget);
+  Result<bool> ScanIntoRanking(ReadBudget& budget);
+  Result<std::int64_t> SortNumber(KeyState& key, ReadBudget& budget);
+  void BeginCount();
+  std::size_t RowBytes(const KeyState& key) const;
+  Result<bool> WriteRows(ReadBudget& budget, RecordReader& reader, std::string* out);
+  Status WriteRow(KeyState& key, ReadBudget& budget, RecordReader& reader, std::string* out);
+  void AppendSummary(std::string* out) const;
+  Status CheckSize(std::size_t bytes) const;
+
+  Store& store_;
+  const std::string key_;
+  const std::string range_end_;
+  RangeQuery query_;  // its texts point at key_ and range_end_
+  const RevisionId at_;
+  const ReadPin pin_;
+  RangeScan scan_;
+  std::optional<Ranking> ranking_;  // of a sorted range
+  std::optional<RangeCount> rest_;  // of the keys at which the scan stopped
+  Phase phase_ = Phase::kSelect;
+  bool ranked_ = false;
+  std::int64_t scanned_ = 0;    // keys that the scan has passed, whether or not they are returned
+  std::int64_t written_ = 0;    // rows
+  std::size_t bytes_ = 0;       // of the body
+  std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
+  RangeAnswer answer_;
+};
+
+}  // namespace quorate::server::mvcc

@@ -1,0 +1,56 @@
+// RecordReader: reads the records of many keys, in batches, and charges them to a budget.
+//
+//   RecordReader reader(store, budget, visit);
+//   for (const KeyState& key : keys) TRY(reader.Add(key));
+//   TRY(reader.Flush());  // visit has now seen every record, in the order of Add
+//
+// Ownership: borrows the store and the budget. The bytes that visit gets are valid during the call.
+// Thread: the raft+apply loop; the store must not change while a reader lives.
+#pragma once
+
+#include <cstddef>
+#include <functional>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "foundation/base/result.h"
+#include "server/mvcc/read_budget.h"
+#include "server/mvcc/record.h"
+#include "server/mvcc/store.h"
+
+namespace quorate::server::mvcc {
+
+class RecordReader {
+ public:
+  using Visit = std::function<Status(std::string_view record)>;
+
+  RecordReader(Store& store, ReadBudget& budget, Visit visit)
+      : store_(store), budget_(budget), visit_(std::move(visit)) {}
+
+  Status Add(const KeyState& key);
+  Status Flush();
+
+  // Makes the state complete. Reads the key's record at once if the index lacks something.
+  static Status Complete(Store& store, ReadBudget& budget, KeyState* key);
+
+ private:
+  static constexpr std::size_t kBatchRecords = 64;
+
+  Status ReadBatch();
+
+  Store& store_;
+  ReadBudget& budget_;
+  const Visit visit_;
+  std::vector<RevisionId> batch_;
+};
+
+// The key's record without its value. Counters that the index lacks are 0, and take no bytes.
+inline Record WithoutValue(const KeyState& key) {
+  return {key.key(), key.create_revision, key.stamp.main(), key.version, {}, key.lease};
+}
+
+// Errors: kDataLoss when the bytes are not a KeyValue.
+Result<Record> DecodeStored(std::string_view bytes);
+
+}  // namespace quorate::server::mvcc
