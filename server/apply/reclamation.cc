@@ -4,11 +4,23 @@
 #include <utility>
 
 namespace quorate::server::apply {
+namespace {
+
+constexpr std::uint64_t kToleratedBytes = std::uint64_t{256} << 20U;
+
+}  // namespace
+
+// RocksDB estimates deleted bytes from the number of deleted rows, so it can overlook a few very
+// large ones. The quota has the exact size.
+bool Reclamation::FilesTooLarge() const {
+  const std::uint64_t used = quota_.used();
+  return backend_.disk_bytes() > used + used / 2 + kToleratedBytes;
+}
 
 bool Reclamation::Step() {
   if (running_ && !Ended()) return true;
   const Revision finished = store_.finished_compact_revision();
-  const bool by_itself = quota_.disk_scarce() && finished != reclaimed_;
+  const bool by_itself = finished != reclaimed_ && (quota_.disk_scarce() || FilesTooLarge());
   if (pending_.empty() && !by_itself) return false;
   if (finished < store_.compact_revision()) return true;  // the rows must be removed first
   served_ = std::exchange(pending_, {});

@@ -3,7 +3,7 @@
 // Compaction removes rows, which is enough for the quota to admit writes again. The files, however,
 // keep their size until RocksDB rewrites them, and RocksDB decides itself when to do that.
 // Reclamation makes it rewrite them at once: when a client calls Defragment, and after each
-// compaction while the disk is nearly full.
+// compaction while the disk is nearly full or the files are much larger than the database size.
 //
 // Ownership: borrows the parts, which must outlive it.
 // Thread: the raft+apply loop; the work itself is the backend's.
@@ -36,6 +36,7 @@ class Reclamation {
   bool Step();
 
  private:
+  bool FilesTooLarge() const;
   bool Ended();
 
   storage::Backend& backend_;

@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -53,6 +54,12 @@ class Reader {
   virtual ~Reader() = default;
   // True and *value, or false when there is no such row.
   virtual Result<bool> Get(Family family, std::string_view key, std::string* value) const = 0;
+  // Calls `visit` with the value of each row, in the order of `keys`, at less cost than one Get for
+  // each. The value is valid during that call. Errors: kDataLoss when a row is missing; the first
+  // error of `visit`.
+  using VisitValue = std::function<Status(std::string_view value)>;
+  virtual Status ReadMany(Family family, std::span<const std::string_view> keys,
+                          const VisitValue& visit) const;
   // Rows of [begin, end); an empty end means to the last row. The cursor sees the state of the
   // moment of the call and must not outlive the reader.
   virtual std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
@@ -60,6 +67,8 @@ class Reader {
   // An upper bound of what a scan of the whole family finds. Quick, because no row is read.
   virtual Result<Extent> AtMost(Family family) const = 0;
 };
+
+Error MissingRow(std::string_view key);  // kDataLoss
 
 // LogPosition: how far the raft log is contained in the store.
 struct LogPosition {

@@ -14,8 +14,11 @@ struct Options {
   std::size_t write_buffer_bytes = std::size_t{16} << 20;
   // How many write buffers there may be. When all are full, a commit waits for the disk. [2, 64]
   int write_buffers_max = 6;
-  // Blocks, indexes and filters of flushed files. [1 MiB, 1 TiB]
+  // Uncompressed blocks of flushed files. [1 MiB, 1 TiB]
   std::size_t block_cache_bytes = std::size_t{32} << 20;
+  // Whether the database may use a descriptor for each of its files, about 100 per GB. Otherwise it
+  // uses 512, and returns the space of deleted rows later.
+  bool keep_all_files_open = true;
   // How many flushes and compactions run at a time, on threads of the engine. [1, 64]
   int background_jobs_max = 2;
   // A compaction is stopped when it would leave less than this free on the disk.

@@ -45,8 +45,10 @@ Status Reclaimer::Work() {
   rocksdb::CompactRangeOptions options;
   options.exclusive_manual_compaction = false;
   options.canceled = &canceled_;
+  options.allow_write_stall = true;
   for (auto* family : engine_.handles()) {
-    const rocksdb::Status done = engine_.db().CompactRange(options, family, nullptr, nullptr);
+    const rocksdb::Status done = engine_.RunFlushing(
+        [&] { return engine_.db().CompactRange(options, family, nullptr, nullptr); });
     if (!done.ok()) return ToError(done, "compact storage");
   }
   return {};

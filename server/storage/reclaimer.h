@@ -1,6 +1,6 @@
 // Reclaimer: makes the engine rewrite the files in which deleted rows still take space.
 //
-// A manual compaction works through the levels in chunks (sized in rocks_engine.cc), concurrently
+// A manual compaction works through the levels in chunks (sized in rocks_options.cc), concurrently
 // with flushes and the engine's other compactions. The first Begin() starts a thread that waits for
 // it to finish.
 //

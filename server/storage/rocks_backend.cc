@@ -3,6 +3,8 @@
 #include <rocksdb/utilities/checkpoint.h>
 #include <rocksdb/write_batch.h>
 
+#include <algorithm>
+#include <array>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -51,8 +53,7 @@ class RocksCursor final : public Cursor {
 
 Result<bool> Read(const RocksEngine& engine, Family family, std::string_view key,
                   const rocksdb::Snapshot* snapshot, std::string* value) {
-  rocksdb::ReadOptions options;
-  options.snapshot = snapshot;
+  const rocksdb::ReadOptions options = engine.LookupOptions(snapshot);
   rocksdb::PinnableSlice found;
   const rocksdb::Status status =
       engine.db().Get(options, engine.handle(family), {key.data(), key.size()}, &found);
@@ -60,6 +61,31 @@ Result<bool> Read(const RocksEngine& engine, Family family, std::string_view key
   if (!status.ok()) return ToError(status, "read storage");
   value->assign(found.data(), found.size());
   return true;
+}
+
+// Only the blocks of one batch are pinned at a time, so their memory is reused while it is warm.
+Status ReadInBatches(const RocksEngine& engine, Family family,
+                     std::span<const std::string_view> keys, const rocksdb::Snapshot* snapshot,
+                     const Reader::VisitValue& visit) {
+  constexpr std::size_t kBatchRows = 32;  // what RocksDB looks up together
+  const rocksdb::ReadOptions options = engine.LookupOptions(snapshot);
+  std::array<rocksdb::Slice, kBatchRows> slices;
+  std::array<rocksdb::PinnableSlice, kBatchRows> found;
+  std::array<rocksdb::Status, kBatchRows> statuses;
+  while (!keys.empty()) {
+    const std::size_t rows = std::min(keys.size(), kBatchRows);
+    std::copy_n(keys.begin(), rows, slices.begin());
+    engine.db().MultiGet(options, engine.handle(family), rows, slices.data(), found.data(),
+                         statuses.data());
+    for (std::size_t i = 0; i < rows; ++i) {
+      if (statuses[i].IsNotFound()) return MissingRow(keys[i]);
+      if (!statuses[i].ok()) return ToError(statuses[i], "read storage");
+      TRY(visit(found[i].ToStringView()));
+      found[i].Reset();
+    }
+    keys = keys.subspan(rows);
+  }
+  return {};
 }
 
 // A row moves from the active memtable to the full ones, and from there into a file. So counting in
@@ -101,6 +127,10 @@ class RocksView final : public Reader {
   Result<bool> Get(Family family, std::string_view key, std::string* value) const override {
     return Read(*engine_, family, key, snapshot_, value);
   }
+  Status ReadMany(Family family, std::span<const std::string_view> keys,
+                  const VisitValue& visit) const override {
+    return ReadInBatches(*engine_, family, keys, snapshot_, visit);
+  }
   std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
                                std::string_view end) const override {
     return std::make_unique<RocksCursor>(*engine_, family, begin, end, snapshot_);
@@ -138,6 +168,10 @@ class RocksBackend final : public Backend {
 
   Result<bool> Get(Family family, std::string_view key, std::string* value) const override {
     return Read(*engine_, family, key, nullptr, value);
+  }
+  Status ReadMany(Family family, std::span<const std::string_view> keys,
+                  const VisitValue& visit) const override {
+    return ReadInBatches(*engine_, family, keys, nullptr, visit);
   }
   std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
                                std::string_view end) const override {
@@ -259,20 +293,12 @@ Result<std::uint64_t> RocksBackend::ReadNumber(std::string_view row) const {
 
 Status RocksBackend::GetMany(Family family, std::span<const std::string> keys,
                              std::vector<std::string>* values) const {
-  const std::vector<rocksdb::Slice> slices(keys.begin(), keys.end());
-  std::vector<rocksdb::PinnableSlice> found(keys.size());
-  std::vector<rocksdb::Status> statuses(keys.size());
-  engine_->db().MultiGet(rocksdb::ReadOptions(), engine_->handle(family), keys.size(),
-                         slices.data(), found.data(), statuses.data());
-  values->resize(keys.size());
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (statuses[i].IsNotFound()) {
-      return Error{Code::kDataLoss, "storage row " + ToHex(keys[i]) + " is missing"};
-    }
-    if (!statuses[i].ok()) return ToError(statuses[i], "read storage");
-    (*values)[i].assign(found[i].data(), found[i].size());
-  }
-  return {};
+  const std::vector<std::string_view> views(keys.begin(), keys.end());
+  values->clear();
+  return ReadMany(family, views, [values](std::string_view value) {
+    values->emplace_back(value);
+    return Status();
+  });
 }
 
 Status RocksBackend::Commit(const Batch& batch, LogPosition position) {
@@ -281,6 +307,7 @@ Status RocksBackend::Commit(const Batch& batch, LogPosition position) {
   Fill(batch, position);
   rocksdb::WriteOptions options;
   options.disableWAL = true;
+  const WriteGate::Hold hold(engine_->write_gate());
   const rocksdb::Status written = engine_->db().Write(options, &write_);
   if (!written.ok()) return Fail(ToError(written, "write storage"));
   position_ = position;
@@ -318,6 +345,7 @@ void RocksBackend::Fill(const Batch& batch, LogPosition position) {
 
 Status RocksBackend::Flush(Wait wait) {
   TRY(health());
+  const WriteGate::Hold hold(engine_->write_gate());
   if (position_.index > FlushedIndex()) {
     progress_->Committed(engine_->db().GetLatestSequenceNumber(), position_.index, true);
   }

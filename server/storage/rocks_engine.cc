@@ -1,12 +1,8 @@
 #include "server/storage/rocks_engine.h"
 
-#include <rocksdb/cache.h>
 #include <rocksdb/convenience.h>
 #include <rocksdb/env.h>
-#include <rocksdb/filter_policy.h>
 #include <rocksdb/listener.h>
-#include <rocksdb/table.h>
-#include <rocksdb/utilities/table_properties_collectors.h>
 
 #include <algorithm>
 #include <cstdarg>
@@ -16,35 +12,29 @@
 #include <utility>
 
 #include "foundation/base/log.h"
+#include "server/storage/rocks_options.h"
 
 namespace quorate::server::storage {
 namespace {
 
-// RocksDB insists on a family called "default"; kMeta lives there.
-constexpr std::array<const char*, kFamilyCount> kNames = {"rev",   "default", "lease", "auth",
-                                                          "alarm", "member",  "index"};
-// A file is compacted soon if a quarter of so many consecutive rows are deletions.
-constexpr std::size_t kDeletionWindow = 4096;
-constexpr std::uint64_t kCompactionBytes = std::uint64_t{64} << 20;
-constexpr std::uint64_t kMarkEvery = 1024;  // log indexes between two marks
-
-std::uint64_t FileBytes(rocksdb::DB& db) {
-  std::uint64_t bytes = 0;
-  db.GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &bytes);
-  return bytes;
-}
+constexpr std::uint64_t kMarkEvery = 1024;            // log indexes between two marks
+constexpr std::uint64_t kSmallRowBytes = 512;         // on disk, after compression
+constexpr const char* kUnusedRow = "quorate/unused";  // of kMeta; never put
 
 class Listener final : public rocksdb::EventListener {
  public:
   Listener(std::shared_ptr<FlushProgress> progress,
-           std::shared_ptr<CompactionSpace> compaction_space)
-      : progress_(std::move(progress)), compaction_space_(std::move(compaction_space)) {}
+           std::shared_ptr<CompactionSpace> compaction_space, std::shared_ptr<WriteGate> write_gate)
+      : progress_(std::move(progress)),
+        compaction_space_(std::move(compaction_space)),
+        write_gate_(std::move(write_gate)) {}
 
+  void OnMemTableSealed(const rocksdb::MemTableInfo&) override { write_gate_->Sealed(); }
   // Every commit writes kMeta last, so the newest flushed sequence number of this family is the end
   // of a commit. The atomic flush has written the other families up to there before it calls this.
   void OnFlushCompleted(rocksdb::DB* db, const rocksdb::FlushJobInfo& info) override {
-    if (info.cf_name == kNames[Slot(Family::kMeta)]) progress_->Flushed(info.largest_seqno);
-    progress_->SetFileBytes(FileBytes(*db));
+    if (info.cf_name == kFamilyNames[Slot(Family::kMeta)]) progress_->Flushed(info.largest_seqno);
+    progress_->Measure(*db);
   }
   void OnCompactionBegin(rocksdb::DB*, const rocksdb::CompactionJobInfo&) override {
     compaction_space_->Await();
@@ -55,7 +45,7 @@ class Listener final : public rocksdb::EventListener {
     }
   }
   void OnCompactionCompleted(rocksdb::DB* db, const rocksdb::CompactionJobInfo&) override {
-    progress_->SetFileBytes(FileBytes(*db));
+    progress_->Measure(*db);
   }
   void OnBackgroundError(rocksdb::BackgroundErrorReason reason, rocksdb::Status* status) override {
     if (reason == rocksdb::BackgroundErrorReason::kCompaction && status->IsNoSpace()) {
@@ -76,6 +66,7 @@ class Listener final : public rocksdb::EventListener {
  private:
   const std::shared_ptr<FlushProgress> progress_;
   const std::shared_ptr<CompactionSpace> compaction_space_;
+  const std::shared_ptr<WriteGate> write_gate_;
 };
 
 // Discards the engine's log, because a read-only open must write no file.
@@ -100,76 +91,6 @@ class Spoken final : public rocksdb::Logger {
     log::Warn("storage engine", {{"says", line}});
   }
 };
-
-rocksdb::CompressionType Best(std::initializer_list<rocksdb::CompressionType> wanted) {
-  const auto supported = rocksdb::GetSupportedCompressions();
-  for (const auto type : wanted) {
-    if (std::find(supported.begin(), supported.end(), type) != supported.end()) return type;
-  }
-  return rocksdb::kNoCompression;
-}
-
-rocksdb::DBOptions DatabaseOptions(const Options& options) {
-  rocksdb::DBOptions database;
-  database.create_if_missing = true;
-  database.create_missing_column_families = true;
-  database.atomic_flush = true;
-  // Closing is not a commit: only Flush() decides what is durable.
-  database.avoid_flush_during_shutdown = true;
-  database.paranoid_checks = true;
-  database.max_background_jobs = options.background_jobs_max;
-  database.allow_concurrent_memtable_write = false;  // one writer
-  database.enable_write_thread_adaptive_yield = false;
-  database.skip_stats_update_on_db_open = true;
-  database.max_open_files = 512;
-  // Few bytes of a flush or compaction are on their way to the disk at a time, because the log's
-  // sync has to wait for them.
-  database.bytes_per_sync = 256 << 10;
-  database.strict_bytes_per_sync = true;
-  database.avoid_unnecessary_blocking_io = true;  // files are deleted by the background threads
-  database.max_bgerror_resume_count = 0;
-  database.info_log = std::make_shared<Spoken>();
-  database.stats_dump_period_sec = 0;
-  database.stats_persist_period_sec = 0;
-  database.allow_fallocate = false;  // takes room that a nearly full disk does not have
-  return database;
-}
-
-rocksdb::ColumnFamilyOptions FamilyOptions(const Options& options,
-                                           std::shared_ptr<rocksdb::Cache> cache) {
-  rocksdb::BlockBasedTableOptions table;
-  table.block_cache = std::move(cache);
-  table.block_size = 8 << 10;
-  table.format_version = 5;
-  table.data_block_index_type = rocksdb::BlockBasedTableOptions::kDataBlockBinaryAndHash;
-  table.cache_index_and_filter_blocks = true;
-  table.pin_l0_filter_and_index_blocks_in_cache = true;
-
-  rocksdb::ColumnFamilyOptions family;
-  family.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
-  // All families have the same size: an atomic flush writes every family, so the first full one
-  // starts a flush of all.
-  family.write_buffer_size = options.write_buffer_bytes;
-  family.arena_block_size = 64 << 10;
-  family.max_write_buffer_number = options.write_buffers_max;
-  // A commit must not wait for a compaction. The store is seldom read, so it may have many files on
-  // level 0. And a flush that waits for the disk only takes memory, up to the bound above.
-  family.level0_slowdown_writes_trigger = 100;
-  family.level0_stop_writes_trigger = 200;
-  // Compacted revisions are deleted one by one, all over the old files. Files with many such
-  // deletions are compacted soon, which gives the space back.
-  family.table_properties_collector_factories.push_back(
-      rocksdb::NewCompactOnDeletionCollectorFactory(kDeletionWindow, kDeletionWindow / 4));
-  family.level_compaction_dynamic_level_bytes = true;
-  // Until a compaction ends, its output takes space on the disk as well, so compactions are small.
-  family.target_file_size_base = kCompactionBytes / 4;
-  family.max_bytes_for_level_base = kCompactionBytes;
-  family.max_compaction_bytes = kCompactionBytes;
-  // LZ4 on every level, since it is quick: nearly all data is on the last level, and point reads
-  // there have to decompress it.
-  family.compression = Best({rocksdb::kLZ4Compression});
-  return family;
-}
 
 // Creates a new store. DB::Open would write, sync and read back the options once for each family;
 // this does so only twice. After a crash in between, the next Open creates the missing families.
@@ -237,6 +158,14 @@ void FlushProgress::Flushed(std::uint64_t sequence) {
   }
 }
 
+void FlushProgress::Measure(rocksdb::DB& db) {
+  std::uint64_t number = 0;
+  db.GetAggregatedIntProperty(rocksdb::DB::Properties::kLiveSstFilesSize, &number);
+  file_bytes_ = number;
+  db.GetAggregatedIntProperty(rocksdb::DB::Properties::kEstimateNumKeys, &number);
+  rows_ = number;
+}
+
 void FlushProgress::Failed(Error error) {
   MutexLock lock(mutex_);
   if (health_.ok()) health_ = std::move(error);
@@ -269,12 +198,14 @@ Result<std::unique_ptr<RocksEngine>> RocksEngine::Open(const std::string& path,
   }
   if (failed) return Error{Code::kInternal, "create " + path + ": " + failed.message()};
 
-  rocksdb::DBOptions database = DatabaseOptions(options);
+  rocksdb::DBOptions database = MakeDatabaseOptions(options);
+  database.info_log = std::make_shared<Spoken>();
+  auto write_gate = std::make_shared<WriteGate>();
   auto compaction_space = std::make_shared<CompactionSpace>(path, options.disk_kept_bytes);
   std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(MakeFileSystem(compaction_space));
   database.env = env.get();
-  database.listeners.push_back(std::make_shared<Listener>(progress, compaction_space));
-  const auto families = Families(options);
+  database.listeners.push_back(std::make_shared<Listener>(progress, compaction_space, write_gate));
+  const auto families = MakeFamilies(options, [progress] { return progress->rows(); });
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   rocksdb::DB* db = nullptr;
   const bool fresh = !std::filesystem::exists(path + "/CURRENT", failed);
@@ -285,31 +216,53 @@ Result<std::unique_ptr<RocksEngine>> RocksEngine::Open(const std::string& path,
     if (IsHeldElsewhere(opened)) error.code = Code::kUnavailable;
     return error;
   }
-  progress->SetFileBytes(FileBytes(*db));
+  progress->Measure(*db);
   std::unique_ptr<RocksEngine> engine = Own(db, std::move(handles));
   engine->env_ = std::move(env);
   engine->compaction_space_ = std::move(compaction_space);
+  engine->write_gate_ = std::move(write_gate);
+  engine->progress_ = std::move(progress);
+  engine->block_cache_bytes_ = options.block_cache_bytes;
   return engine;
 }
 
 Result<std::unique_ptr<RocksEngine>> RocksEngine::OpenReadOnly(const std::string& path) {
-  rocksdb::DBOptions database = DatabaseOptions({});
+  const Options options{.keep_all_files_open = false};
+  const auto families = MakeFamilies(options, [] { return std::uint64_t{0}; });
+  rocksdb::DBOptions database = MakeDatabaseOptions(options);
   database.create_if_missing = false;
   database.create_missing_column_families = false;
   database.info_log = std::make_shared<Silent>();
   std::vector<rocksdb::ColumnFamilyHandle*> handles;
   rocksdb::DB* db = nullptr;
   const rocksdb::Status opened =
-      rocksdb::DB::OpenForReadOnly(database, path, Families({}), &handles, &db);
+      rocksdb::DB::OpenForReadOnly(database, path, families, &handles, &db);
   if (!opened.ok()) return ToError(opened, "open storage " + path);
   return Own(db, std::move(handles));
 }
 
-std::vector<rocksdb::ColumnFamilyDescriptor> RocksEngine::Families(const Options& options) {
-  auto cache = rocksdb::NewLRUCache(options.block_cache_bytes, 2);
-  std::vector<rocksdb::ColumnFamilyDescriptor> families;
-  for (const char* name : kNames) families.emplace_back(name, FamilyOptions(options, cache));
-  return families;
+rocksdb::Status RocksEngine::RunFlushing(const std::function<rocksdb::Status()>& call) {
+  WriteGate::Hold hold(*write_gate_);
+  // With an empty memtable nothing would be sealed, and commits would wait for the whole call.
+  rocksdb::WriteOptions options;
+  options.disableWAL = true;
+  rocksdb::Status written = db_->Delete(options, handle(Family::kMeta), kUnusedRow);
+  if (!written.ok()) return written;
+  hold.EndAtSeal();
+  return call();
+}
+
+// The kernel's page cache holds the compressed files. A block with one or two large rows is cheaper
+// to decompress again than to pass through a cache that is too small to keep it.
+rocksdb::ReadOptions RocksEngine::LookupOptions(const rocksdb::Snapshot* snapshot) const {
+  rocksdb::ReadOptions options;
+  options.snapshot = snapshot;
+  if (progress_ != nullptr) {
+    const std::uint64_t bytes = progress_->file_bytes();
+    options.fill_cache =
+        bytes <= block_cache_bytes_ / 2 || bytes <= progress_->rows() * kSmallRowBytes;
+  }
+  return options;
 }
 
 std::unique_ptr<RocksEngine> RocksEngine::Own(rocksdb::DB* db,

@@ -10,6 +10,7 @@
 #include <atomic>
 #include <cstdint>
 #include <deque>
+#include <functional>
 #include <memory>
 #include <string>
 #include <vector>
@@ -20,6 +21,7 @@
 #include "server/storage/backend.h"
 #include "server/storage/compaction_space.h"
 #include "server/storage/options.h"
+#include "server/storage/write_gate.h"
 
 namespace quorate::server::storage {
 
@@ -38,9 +40,10 @@ class FlushProgress {
   void Flushed(std::uint64_t sequence);
   void Failed(Error error);
 
-  // The size of the store's files now.
-  void SetFileBytes(std::uint64_t bytes) { file_bytes_ = bytes; }
+  // Updates the size of the files, and the estimated number of rows.
+  void Measure(rocksdb::DB& db);
   std::uint64_t file_bytes() const { return file_bytes_; }
+  std::uint64_t rows() const { return rows_; }
 
   LogIndex flushed_index() const;
   void set_flushed_index(LogIndex index);
@@ -53,6 +56,7 @@ class FlushProgress {
   };
 
   std::atomic<std::uint64_t> file_bytes_{0};
+  std::atomic<std::uint64_t> rows_{0};
   mutable Mutex mutex_;
   std::deque<Mark> marks_ QUORATE_GUARDED_BY(mutex_);
   LogIndex flushed_ QUORATE_GUARDED_BY(mutex_);
@@ -78,16 +82,24 @@ class RocksEngine {
   }
   // REQUIRES: opened with Open, not with OpenReadOnly.
   CompactionSpace& compaction_space() const { return *compaction_space_; }
+  // The committing thread holds this gate while it writes or flushes.
+  WriteGate& write_gate() const { return *write_gate_; }
+  // Runs a call that begins with a flush, on another thread than the committing one. Commits wait
+  // only until that flush has begun. REQUIRES: the call sets allow_write_stall.
+  rocksdb::Status RunFlushing(const std::function<rocksdb::Status()>& call);
+  // The options for reading rows by their keys. snapshot: null reads the current state.
+  rocksdb::ReadOptions LookupOptions(const rocksdb::Snapshot* snapshot) const;
 
  private:
   RocksEngine() = default;
-  // The engine's name and options for each family, in the order of Family.
-  static std::vector<rocksdb::ColumnFamilyDescriptor> Families(const Options& options);
   static std::unique_ptr<RocksEngine> Own(rocksdb::DB* db,
                                           std::vector<rocksdb::ColumnFamilyHandle*> handles);
 
   std::shared_ptr<CompactionSpace> compaction_space_;  // null after OpenReadOnly
-  std::unique_ptr<rocksdb::Env> env_;                  // the database's; null: the default one
+  std::shared_ptr<WriteGate> write_gate_;              // null after OpenReadOnly
+  std::shared_ptr<const FlushProgress> progress_;      // null after OpenReadOnly
+  std::size_t block_cache_bytes_ = 0;
+  std::unique_ptr<rocksdb::Env> env_;  // the database's; null: the default one
   std::unique_ptr<rocksdb::DB> db_;
   std::array<rocksdb::ColumnFamilyHandle*, kFamilyCount> handles_{};
 };

@@ -301,6 +301,31 @@ TEST_P(BackendContract, AtMostIsCloseWhereNothingWasDeleted) {
   EXPECT_LE(most->bytes, bytes + bytes / 8);
 }
 
+TEST_P(BackendContract, ReadManyVisitsValuesInTheOrderOfTheKeys) {
+  std::vector<std::string> names;
+  for (std::uint64_t i = 1; i <= 70; ++i) {
+    names.insert(names.begin(), "key" + std::to_string(i));
+    Put(names.front(), names.front(), i);
+    ASSERT_TRUE(i != 40 || store_->Flush(Backend::Wait::kYes).ok());
+  }
+  const std::vector<std::string_view> keys(names.begin(), names.end());
+  const auto view = store_->NewView();
+  Batch batch;
+  batch.Delete(Family::kRev, "key3");
+  Commit(batch, 71);
+
+  std::vector<std::string> values;
+  const auto collect = [&values](std::string_view value) {
+    values.emplace_back(value);
+    return Status();
+  };
+  ASSERT_TRUE(view->ReadMany(Family::kRev, keys, collect).ok());
+  EXPECT_EQ(values, names);
+  EXPECT_EQ(store_->ReadMany(Family::kRev, keys, collect).error().code, Code::kDataLoss);
+  const auto refuse = [](std::string_view) { return Status(Error{Code::kAborted, "enough"}); };
+  EXPECT_EQ(store_->ReadMany(Family::kRev, keys, refuse).error().code, Code::kAborted);
+}
+
 // Has the store give space back, and waits for the end of that.
 Status Reclaim(Backend& store) {
   store.Reclaim();

@@ -208,6 +208,36 @@ TEST_F(RocksBackendTest, DeletedRowsGiveTheirSpaceBack) {
       << on_disk();
 }
 
+// Each MVCC compaction rewrote the whole database, because its tombstones went straight to the last
+// level, however few rows they deleted there.
+TEST_F(RocksBackendTest, AFewScatteredDeletionsRewriteNoOldFile) {
+  auto store = Open();
+  ASSERT_TRUE(store.ok());
+  constexpr std::uint64_t kRows = 40000;
+  for (std::uint64_t i = 1; i <= kRows; ++i) Put(**store, i, "value");
+  ASSERT_TRUE((*store)->Flush(Backend::Wait::kYes).ok());
+  Batch batch;
+  for (std::uint64_t i = 1; i <= kRows; i += 20)
+    batch.Delete(Family::kRev, "key" + std::to_string(i));
+  ASSERT_TRUE((*store)->Commit(batch, {LogIndex{kRows + 1}, Term{1}}).ok());
+  ASSERT_TRUE((*store)->Flush(Backend::Wait::kYes).ok());
+
+  // A mass deletion in another family starts a compaction. Compactions run one after the other, so
+  // any compaction of the revisions has ended before it.
+  Batch puts;
+  Batch deletions;
+  for (std::uint64_t i = 1; i <= 2 * kRows; ++i) {
+    puts.Put(Family::kLease, std::to_string(i), "");
+    deletions.Delete(Family::kLease, std::to_string(i));
+  }
+  for (const Batch* leases : {&puts, &deletions}) {
+    ASSERT_TRUE((*store)->Commit(*leases, {(*store)->position().index + 1, Term{1}}).ok());
+    ASSERT_TRUE((*store)->Flush(Backend::Wait::kYes).ok());
+  }
+  ASSERT_TRUE(test::WaitFor([&] { return (*store)->AtMost(Family::kLease)->rows < kRows; }));
+  EXPECT_EQ((*store)->AtMost(Family::kRev)->rows_gone, kRows / 20);
+}
+
 TEST_F(RocksBackendTest, SaysWhichFileIsDamaged) {
   {
     auto store = Open();
@@ -427,6 +457,31 @@ TEST_F(RocksBackendTest, CommitsThatAReclaimHasFlushedCountAsFlushed) {
   ASSERT_TRUE(test::WaitFor([&] { return (*store)->reclaimed().has_value(); }));
   ASSERT_TRUE((*store)->Flush(Backend::Wait::kNo).ok());
   EXPECT_TRUE(test::WaitFor([&] { return (*store)->FlushedIndex() == LogIndex{5}; }));
+}
+
+// A reclaim flushes on its own thread. It must neither block commits nor flush a part of one.
+TEST_F(RocksBackendTest, AReclaimBesideCommitsFlushesOnlyWholeCommits) {
+  for (int round = 0; round < 3; ++round) {
+    auto store = Open();
+    ASSERT_TRUE(store.ok());
+    std::uint64_t index = (*store)->position().index.value;
+    for (const Family family : {Family::kRev, Family::kLease, Family::kAuth}) {
+      std::uint64_t rows = 0;
+      for (auto cursor = (*store)->Scan(family, "", ""); cursor->Valid(); cursor->Next()) ++rows;
+      const std::uint64_t every = family == Family::kRev ? 1 : family == Family::kLease ? 7 : 50;
+      EXPECT_EQ(rows, index / every);
+    }
+    (*store)->Reclaim();
+    while (!(*store)->reclaimed()) {
+      const std::string key = std::to_string(++index);
+      Batch batch;
+      batch.Put(Family::kRev, key, "");
+      if (index % 7 == 0) batch.Put(Family::kLease, key, "");
+      if (index % 50 == 0) batch.Put(Family::kAuth, key, "");
+      ASSERT_TRUE((*store)->Commit(batch, {LogIndex{index}, Term{1}}).ok());
+    }
+    EXPECT_TRUE((*store)->reclaimed()->ok());
+  }
 }
 
 }  // namespace
