@@ -205,12 +205,12 @@ spec:
                     'grpc-keepalive-min-time', 'grpc-keepalive-timeout', 'initial-corrupt-check',
                     'initial-election-tick-advance', 'log-format', 'log-outputs', 'log-rotation-config-json', 'logger',
                     'max-concurrent-streams', 'max-learners', 'max-snapshots', 'max-wals', 'memory-mlock', 'metrics',
-                    'peer-crl-file', 'pre-vote', 'quorate-discovery-service', 'quorate-disk-reserve-bytes',
-                    'quorate-max-write-response-bytes', 'quorate-shutdown-delay', 'raft-read-timeout',
-                    'raft-write-timeout', 'snapshot-catchup-entries', 'socket-reuse-address', 'socket-reuse-port',
-                    'stop-grpc-service-on-defrag', 'strict-reconfig-check', 'tls-max-version', 'tls-min-version',
-                    'txn-mode-write-with-shared-buffer', 'unsafe-no-fsync', 'v2-deprecation', 'warning-apply-duration',
-                    'warning-unary-request-duration', 'watch-progress-notify-interval'])
+                    'peer-crl-file', 'pre-vote', 'quorate-cache-bytes', 'quorate-discovery-service',
+                    'quorate-disk-reserve-bytes', 'quorate-max-write-response-bytes', 'quorate-shutdown-delay',
+                    'raft-read-timeout', 'raft-write-timeout', 'snapshot-catchup-entries', 'socket-reuse-address',
+                    'socket-reuse-port', 'stop-grpc-service-on-defrag', 'strict-reconfig-check', 'tls-max-version',
+                    'tls-min-version', 'txn-mode-write-with-shared-buffer', 'unsafe-no-fsync', 'v2-deprecation',
+                    'warning-apply-duration', 'warning-unary-request-duration', 'watch-progress-notify-interval'])
                   fieldPath: .config.extraArgs
                   message: >-
                     config.extraArgs accepts only server flags, without leading dashes, that neither the operator nor

@@ -113,6 +113,7 @@ constexpr auto kServerFlags = std::to_array<ServerFlag>({
     {"peer-skip-client-san-verification", FlagType::kBool, kTls},
     {"peer-trusted-ca-file", FlagType::kText, kTls},
     {"pre-vote", FlagType::kBool},
+    {"quorate-cache-bytes", FlagType::kNumber},
     {"quorate-discovery-service", FlagType::kBool},
     {"quorate-disk-reserve-bytes", FlagType::kNumber},
     {"quorate-expected-cluster-id", FlagType::kText, kOperator},

@@ -25,6 +25,7 @@
 #include "server/config/validate.h"
 #include "server/membership/version.h"
 #include "server/process/exit.h"
+#include "server/process/resource_limits.h"
 
 extern char** environ;  // NOLINT: POSIX's name
 
@@ -162,6 +163,7 @@ int Serve(server::config::Options options) {
   if (options.guard_etcd)
     return server::process::Report(
         server::app::GuardEtcd(options).value_or(server::guard::ExitReason{}));
+  server::process::RaiseOpenFileLimit();
   server::app::Server server(std::move(options));
   const std::optional<server::guard::ExitReason> not_started = server.Start();
   const server::guard::ExitReason ending = not_started ? *not_started : server.Wait();

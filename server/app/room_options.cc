@@ -5,6 +5,7 @@
 
 #include "server/auth/password.h"
 #include "server/boot/boot.h"
+#include "server/boot/storage_budget.h"
 #include "server/duties/rejections.h"
 #include "server/membership/version.h"
 #include "server/process/process_facts.h"
@@ -24,7 +25,8 @@ constexpr std::uint64_t kTokenTtlMax = 1'000'000'000;  // seconds: 30 years
 // that the member needs for itself.
 Result<std::size_t> ConnectionsMax() {
   const std::uint64_t files = process::ReadProcessFacts().open_files_max;
-  if (files > kReservedFiles) return static_cast<std::size_t>(files - kReservedFiles);
+  const std::uint64_t reserved = kReservedFiles + boot::DatabaseFiles(files);
+  if (files > reserved) return static_cast<std::size_t>(files - reserved);
   return Error{Code::kFailedPrecondition,
                "file descriptor limit of etcd process is too low, and should be set higher than "
                "150 (ulimit -n)"};

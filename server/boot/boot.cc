@@ -6,6 +6,7 @@
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
 #include "server/boot/force_new_cluster.h"
+#include "server/boot/storage_budget.h"
 #include "server/guard/ownership.h"
 #include "server/raft/core.h"
 #include "server/snapshot/import.h"
@@ -143,7 +144,11 @@ class Booting {
   }
 
   Status OpenStore() {
-    storage::Options store;
+    const StorageBudget budget = ReadStorageBudget(options_);
+    const storage::Options store{.block_cache_bytes = budget.block_cache_bytes,
+                                 .keep_all_files_open = budget.keep_all_files_open};
+    log::Info("opening the database", {{"block-cache-bytes", budget.block_cache_bytes},
+                                       {"record-cache-bytes", budget.record_cache_bytes}});
     boot_.backend = TRY(storage::OpenRocksBackend(StorePath(), store));
     const bool of_etcd = TRY(io::Exists(disk_, SnapshotDirectory(options_) + "/db"));
     if (!of_etcd) return {};

@@ -1,0 +1,21 @@
+// ResourceLimits: how much memory and how many open files the process may use.
+//
+// Thread: any.
+// Source: Linux, Documentation/admin-guide/cgroup-v2.rst and cgroup-v1/memory.rst.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+
+namespace quorate::server::process {
+
+// The memory limit in bytes of the process's own cgroup (v1 or v2), which in a container is the
+// container's. Limits of parent cgroups do not count, because other processes share them.
+// `root`: the directory that contains proc and sys.
+std::optional<std::uint64_t> ReadMemoryLimit(const std::string& root = "");
+
+// Raises the soft limit of open files to the hard limit, as Go's runtime does for etcd.
+void RaiseOpenFileLimit();
+
+}  // namespace quorate::server::process

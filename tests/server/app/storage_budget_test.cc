@@ -1,0 +1,82 @@
+// How the limits of the process are read, and what the database gets of them.
+#include "server/boot/storage_budget.h"
+
+#include <gtest/gtest.h>
+
+#include "foundation/io/real_disk.h"
+#include "server/process/resource_limits.h"
+#include "tests/peers/process.h"
+
+namespace quorate::server::boot {
+namespace {
+
+constexpr std::uint64_t kBudgetMebibyte = std::uint64_t{1} << 20U;
+
+std::uint64_t CacheMebibytes(std::uint64_t flag, std::optional<std::uint64_t> limit) {
+  const StorageBudget budget = MakeStorageBudget(flag, limit, 1024);
+  EXPECT_GE(budget.block_cache_bytes, kBudgetMebibyte);  // the database refuses less
+  return (budget.block_cache_bytes + budget.record_cache_bytes) / kBudgetMebibyte;
+}
+
+TEST(StorageBudgetTest, TheCachesTakeAnEighthOfTheMemoryLimit) {
+  EXPECT_EQ(CacheMebibytes(0, 128 * kBudgetMebibyte), 16U);
+  EXPECT_EQ(CacheMebibytes(0, 2048 * kBudgetMebibyte), 256U);
+  EXPECT_EQ(CacheMebibytes(0, std::nullopt), 64U);
+}
+
+TEST(StorageBudgetTest, TheFlagOverridesTheLimitWithinTheValidRange) {
+  EXPECT_EQ(CacheMebibytes(500 * kBudgetMebibyte, 128 * kBudgetMebibyte), 500U);
+  EXPECT_EQ(CacheMebibytes(1, std::nullopt), 2U);
+  EXPECT_EQ(CacheMebibytes(UINT64_MAX, std::nullopt), kBudgetMebibyte);
+}
+
+TEST(StorageBudgetTest, AllFilesStayOpenOnlyUnderAHighLimit) {
+  EXPECT_FALSE(MakeStorageBudget(0, std::nullopt, 4096).keep_all_files_open);
+  EXPECT_EQ(DatabaseFiles(4096), 0U);
+  EXPECT_TRUE(MakeStorageBudget(0, std::nullopt, 65536).keep_all_files_open);
+  EXPECT_EQ(DatabaseFiles(65536), 16384U);
+}
+
+class MemoryLimitTest : public testing::Test {
+ protected:
+  void Write(const std::string& path, std::string_view text) {
+    io::RealDisk disk;
+    ASSERT_TRUE(disk.MakeDirectories(io::ParentOf(root_.path() + path)).ok());
+    ASSERT_TRUE(io::WriteFile(disk, root_.path() + path, AsBytes(text)).ok());
+  }
+  std::optional<std::uint64_t> Limit() const { return process::ReadMemoryLimit(root_.path()); }
+
+  const test::ScratchDirectory root_;
+};
+
+TEST_F(MemoryLimitTest, ThereIsNoneWithoutCgroups) {
+  EXPECT_EQ(Limit(), std::nullopt);
+}
+
+TEST_F(MemoryLimitTest, ReadsCgroupV2InAContainer) {
+  Write("/proc/self/cgroup", "0::/\n");
+  Write("/sys/fs/cgroup/memory.max", "536870912\n");
+  EXPECT_EQ(Limit(), 536870912U);
+  Write("/sys/fs/cgroup/memory.max", "max\n");
+  EXPECT_EQ(Limit(), std::nullopt);
+}
+
+TEST_F(MemoryLimitTest, IgnoresTheLimitOfAParentCgroup) {
+  Write("/proc/self/cgroup", "0::/kubepods/pod:1\n");
+  Write("/sys/fs/cgroup/kubepods/memory.max", "68719476736\n");
+  Write("/sys/fs/cgroup/kubepods/pod:1/memory.max", "max\n");
+  EXPECT_EQ(Limit(), std::nullopt);
+  Write("/sys/fs/cgroup/kubepods/pod:1/memory.max", "1000\n");
+  EXPECT_EQ(Limit(), 1000U);
+}
+
+TEST_F(MemoryLimitTest, ReadsCgroupV1WhosePathTheContainerDoesNotSee) {
+  Write("/proc/self/cgroup", "5:cpu,cpuacct:/docker/1\n4:memory:/docker/1\n0::/\n");
+  Write("/sys/fs/cgroup/memory/memory.limit_in_bytes", "536870912\n");
+  EXPECT_EQ(Limit(), 536870912U);
+  Write("/sys/fs/cgroup/memory/memory.limit_in_bytes", "9223372036854771712\n");
+  EXPECT_EQ(Limit(), std::nullopt);
+}
+
+}  // namespace
+}  // namespace quorate::server::boot
