@@ -98,6 +98,7 @@ statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
   machine.max_learners = options.max_learners;
   machine.quota_bytes = options.quota_backend_bytes;
   machine.write_response_bytes_max = options.max_write_response_bytes;
+  machine.record_cache_bytes = boot::ReadStorageBudget(options).record_cache_bytes;
   machine.lease_ttl_min = LeaseTtlMin(options);
   machine.lease_extension = options.election_timeout;
   machine.leases_run_out = !options.read_only;

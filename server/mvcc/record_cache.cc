@@ -1,6 +1,12 @@
 #include "server/mvcc/record_cache.h"
 
+#include <algorithm>
+#include <bit>
+
 namespace quorate::server::mvcc {
+
+RecordCache::RecordCache(std::size_t bytes_max)
+    : places_(std::bit_floor(std::max<std::size_t>(bytes_max / kRecordBytesMax, 1))) {}
 
 void RecordCache::Add(RevisionId id, std::string_view record) {
   if (record.size() > kRecordBytesMax) return;
@@ -14,8 +20,8 @@ const std::string* RecordCache::Find(RevisionId id) const {
   return place.id == id ? &place.record : nullptr;
 }
 
-std::size_t RecordCache::PlaceOf(RevisionId id) {
-  return static_cast<std::size_t>(id.main.value + id.sub) % kPlaces;
+std::size_t RecordCache::PlaceOf(RevisionId id) const {
+  return static_cast<std::size_t>(id.main.value + id.sub) & (places_.size() - 1);
 }
 
 }  // namespace quorate::server::mvcc

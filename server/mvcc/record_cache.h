@@ -16,8 +16,11 @@ namespace quorate::server::mvcc {
 
 class RecordCache {
  public:
-  static constexpr std::size_t kPlaces = 16384;
+  static constexpr std::size_t kBytesDefault = std::size_t{32} << 20U;
   static constexpr std::size_t kRecordBytesMax = 2048;
+
+  // The records take at most `bytes_max` bytes.
+  explicit RecordCache(std::size_t bytes_max = kBytesDefault);
 
   void Add(RevisionId id, std::string_view record);
   const std::string* Find(RevisionId id) const;
@@ -27,9 +30,9 @@ class RecordCache {
     RevisionId id;
     std::string record;
   };
-  static std::size_t PlaceOf(RevisionId id);
+  std::size_t PlaceOf(RevisionId id) const;
 
-  std::vector<Place> places_ = std::vector<Place>(kPlaces);
+  std::vector<Place> places_;  // their number is a power of two
 };
 
 }  // namespace quorate::server::mvcc

@@ -28,7 +28,7 @@ std::unique_ptr<Store> Store::Open(const Parts& parts, Restored restored) {
 std::unique_ptr<KeyIndex> Store::Reload(Restored restored) {
   CHECK(idle() && pending_.empty() && !in_txn_);
   std::unique_ptr<KeyIndex> former = std::move(index_);
-  cache_ = RecordCache();
+  cache_ = RecordCache(parts_.cache_bytes);
   Take(std::move(restored));
   return former;
 }

@@ -55,6 +55,7 @@ class Store {
     storage::Backend* backend;
     storage::Batch* batch;  // the turn's; the applier commits it and then calls Committed()
     LeaseBook* leases;      // already knows every lease; Open attaches the keys
+    std::size_t cache_bytes = RecordCache::kBytesDefault;
   };
 
   // Reads the index. Errors: kDataLoss for a row of the history that is not one.
@@ -151,7 +152,7 @@ class Store {
     RevisionId previous;
   };
 
-  explicit Store(const Parts& parts) : parts_(parts) {}
+  explicit Store(const Parts& parts) : parts_(parts), cache_(parts.cache_bytes) {}
   void Take(Restored restored);
   // KeyValue bytes of a change, in the batch, the cache or *scratch. Valid until the next change.
   Result<std::string_view> View(RevisionId id, std::string* scratch);

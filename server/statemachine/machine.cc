@@ -67,7 +67,10 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
   TRY(cluster_.Load(*backend_));
   mvcc::Restored restored = TRY(mvcc::Restore(*backend_));
   LogRestored(restored);
-  store_ = mvcc::Store::Open({.backend = backend_.get(), .batch = &batch_, .leases = &lessor_},
+  store_ = mvcc::Store::Open({.backend = backend_.get(),
+                              .batch = &batch_,
+                              .leases = &lessor_,
+                              .cache_bytes = options_.record_cache_bytes},
                              std::move(restored));
   hub_ = std::make_unique<watch::Hub>(*store_);
   store_->SetListener(hub_.get());
