@@ -14,8 +14,6 @@
 namespace quorate::ctl::backup_commands {
 namespace {
 
-using backup::snapshot::Stage;
-
 std::string HowVerified(const Source& source, const backup::restore::VerifyResult& verified) {
   std::string how = source.entry.plain ? "the snapshot file is intact, up to revision " +
                                              std::to_string(verified.revision)

@@ -126,7 +126,9 @@ std::optional<Exit> HandleCompletionRequest(const Command& program, const Words&
   const Completion completion = Complete(program, std::move(rest));
   std::string answer;
   for (const auto& [text, meaning] : completion.choices) {
-    answer += text + (brief || meaning.empty() ? "" : "\t" + meaning) + "\n";
+    answer += text;
+    if (!brief && !meaning.empty()) answer.append("\t").append(meaning);
+    answer += '\n';
   }
   session.err() << "Completion ended with directive: ShellCompDirective"
                 << (completion.files ? "Default" : "NoFileComp") << "\n";

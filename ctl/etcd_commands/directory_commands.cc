@@ -41,7 +41,8 @@ cli::Exit DefragMembers(cli::Session& session, bool cluster) {
     const std::string took = FormatDuration(session.clock().Now() - begin);
     if (done.ok()) {
       session.out() << "Finished defragmenting etcd member[" << endpoint << "]. took " << took
-                    << std::endl;
+                    << '\n'
+                    << std::flush;
       continue;
     }
     session.err() << "Failed to defragment etcd member[" << endpoint << "]. took " << took << ". ("

@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
 """lint.py: runs clang-tidy on changed C++, and shellcheck on all scripts.
 
-Usage: tests/tidy/lint.py [--since COMMIT] [--deep] [--jobs N] [FILE...]
+Usage: tests/tidy/lint.py [--since COMMIT] [--added] [--deep] [--jobs N] [FILE...]
 
 It compares the work tree with the commit that last changed tests/tidy/lint-base, or with --since, and follows renames.
 Changes to comments, whitespace and #include lines do not count. Only findings in changed lines are shown. FILE limits the
-check to these files. --deep adds clang's static analyzer, which takes five times as long as all other checks together and
-is not part of the tests.
+check to these files, and --added to those that did not exist at that commit. --deep adds clang's static analyzer, which takes
+five times as long as all other checks together and is not part of the tests.
 
 Needs a built release preset, for its compile commands and the generated protobuf and API headers. A clean result is cached
 in ~/.cache/quorate/lint, under a digest of all the project's files that clang-tidy read, generated ones included.
@@ -60,11 +60,12 @@ def code_of(lines: list[str]) -> str:
     return "".join("".join(code).split())
 
 
-def changed_lines(base: str) -> dict[str, Lines]:
+def changed_lines(base: str, only_added: bool) -> dict[str, Lines]:
     """For each C++ file whose code changed: its new and changed lines. A renamed file is compared with its old version, and a
     file that git does not know yet is new as a whole."""
     changed: dict[str, Lines] = {}
-    diff = run("git", "diff", "--no-ext-diff", "--no-color", "-U0", "--find-renames=30%", "-l0", "--diff-filter=d", base, "--", *CPP)
+    kinds = "--diff-filter=A" if only_added else "--diff-filter=d"
+    diff = run("git", "diff", "--no-ext-diff", "--no-color", "-U0", "--find-renames=30%", "-l0", kinds, base, "--", *CPP)
     for file in re.split(r"^diff --git ", diff, flags=re.MULTILINE)[1:]:
         head, *hunks = re.split(r"^(?=@@ )", file, flags=re.MULTILINE)
         for hunk in hunks:
@@ -232,12 +233,13 @@ class Tidy:
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
     parser.add_argument("--since", metavar="COMMIT")
+    parser.add_argument("--added", action="store_true")
     parser.add_argument("--deep", action="store_true")
     parser.add_argument("--jobs", type=int, default=os.cpu_count() or 1)
     parser.add_argument("files", nargs="*", metavar="FILE")
     options = parser.parse_args()
 
-    changed = changed_lines(base_commit(options.since))
+    changed = changed_lines(base_commit(options.since), options.added)
     names = {str(Path(name).resolve().relative_to(ROOT)) for name in options.files} or set(changed)
     if unchanged := sorted(name for name in names - set(changed) if name.endswith((".cc", ".h"))):
         print(f"lint: no code changed, so not read: {' '.join(unchanged)}", file=sys.stderr)

@@ -17,7 +17,7 @@ quorate_slow_test(conformance.etcd_versions tests/peers/etcd-versions)
 quorate_slow_test(sanitizers.thread tests/sanitizers/run thread --chaos 2)
 quorate_slow_test(sanitizers.address tests/sanitizers/run address --chaos 2)
 
-quorate_slow_test(tidy.lint_all tests/tidy/lint.py --since f95134ee)
+quorate_slow_test(tidy.lint_all tests/tidy/lint.py --since f95134ee --added)
 quorate_slow_test(tidy.thread_safety tests/tidy/thread-safety.sh)
 
 quorate_slow_test(seeds.cluster_sim $<TARGET_FILE:quorate-sim> --hours 0.17)
