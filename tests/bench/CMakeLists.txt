@@ -7,7 +7,10 @@ quorate_program(quorate-bench
 quorate_test(bench APART SOURCES event_check.cc event_check_test.cc kube_workload.cc kube_workload_test.cc latencies_test.cc
   USES base LABELS unit)
 
-# Only that it runs and prints: times are for people. Budget: 90 s on a quiet machine.
+add_test(NAME bench.report COMMAND python3 -B -m unittest report.page_test WORKING_DIRECTORY ${CMAKE_CURRENT_SOURCE_DIR})
+set_tests_properties(bench.report PROPERTIES LABELS unit TIMEOUT 60)
+
+# Only that it runs and prints: times are for people. Budget: 2 minutes on a quiet machine.
 add_test(NAME bench.compare COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/compare
   --quick --server $<TARGET_FILE:quorate-server> --bench $<TARGET_FILE:quorate-bench>)
 set_tests_properties(bench.compare PROPERTIES LABELS conformance TIMEOUT 900 COST 300

@@ -312,7 +312,17 @@ class Cluster:
         return sum(member.proc("io", "write_bytes") for member in self.members)
 
     def stored_bytes(self) -> int:
-        return sum(disk_bytes(self.folder / member.name) for member in self.members)
+        return sum(self.stored_by(member) for member in self.members)
+
+    def stored_by(self, member: Member) -> int:
+        """Includes files that the member has deleted but keeps open, such as a snapshot that it is sending."""
+        deleted = {}
+        with contextlib.suppress(OSError):  # the process has exited
+            for descriptor in pathlib.Path(f"/proc/{member.pid}/fd").iterdir():
+                with contextlib.suppress(OSError):
+                    if (info := descriptor.stat()).st_nlink == 0:
+                        deleted[info.st_ino] = info.st_blocks * 512
+        return disk_bytes(self.folder / member.name) + sum(deleted.values())
 
     def settle(self, seconds_max: float = 30) -> None:
         """Waits until background work has ended, so that the next measurement does not include it."""

@@ -1,11 +1,10 @@
 """The groups with a database of --gb gigabytes under the Kubernetes mix: large and replace."""
-import pathlib
 import shutil
 import signal
 import threading
 import time
 from argparse import Namespace
-from types import TracebackType
+from collections.abc import Callable
 from typing import Self
 
 from members import Cluster, disk_bytes
@@ -16,20 +15,43 @@ from groups.kube_client import PHASE_SECONDS_MAX, KubeClient
 
 POD_BYTES = 3000  # so 30 GB are 10 million keys
 # Disk space per byte of values, with a margin.
-BBOLT_FILE = 1.6  # etcd's database, a snapshot, or a restored data directory
-QUORATE_DATABASE = 0.9
-QUORATE_BACKUP = 0.3
+ETCD_DATABASE = 1.6  # also its snapshot
+QUORATE_DATABASE = 0.6
+QUORATE_BACKUP = 0.2
+QUORATE_SNAPSHOT = 1.15  # the bbolt file that a restore creates, or that a new member receives
 LOG_GB = 1.0  # of a member, whatever its size
 
 
+class DiskPeak:
+    """Samples the used disk space in the background, and keeps the largest value."""
+
+    def __init__(self, measure: Callable[[], int]) -> None:
+        self.measure = measure
+        self.bytes = self.first_bytes = measure()
+        self.stopping = threading.Event()
+        self.thread = threading.Thread(target=self.sample)
+
+    def __enter__(self) -> Self:
+        self.thread.start()
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.stopping.set()
+        self.thread.join()
+
+    def sample(self) -> None:
+        while not self.stopping.wait(0.2):
+            self.bytes = max(self.bytes, self.measure())
+
+
 def large_disk_gb(args: Namespace) -> float:
-    """The peak is during the restore, although the member's old data has been deleted by then."""
-    factor = 2 * BBOLT_FILE if "etcd" in args.sides else QUORATE_BACKUP + BBOLT_FILE + QUORATE_DATABASE
+    quorate = QUORATE_DATABASE + (QUORATE_BACKUP if args.no_restore else QUORATE_SNAPSHOT)
+    factor = 2 * ETCD_DATABASE if "etcd" in args.sides else quorate
     return float(args.gb * factor + LOG_GB)
 
 
 def replace_disk_gb(args: Namespace) -> float:
-    factor = 3 * BBOLT_FILE if "etcd" in args.sides else 3 * QUORATE_DATABASE + BBOLT_FILE
+    factor = 3 * ETCD_DATABASE if "etcd" in args.sides else 2 * (QUORATE_DATABASE + QUORATE_SNAPSHOT)
     return float(args.gb * factor + 3 * LOG_GB)
 
 
@@ -42,14 +64,15 @@ def large_cluster(run: Run, members: int) -> Cluster:
 def load(run: Run, c: Cluster) -> tuple[KubeClient, float]:
     """Returns the client, and the seconds that the load has taken."""
     pods = max(100, round(run.args.gb * 1e9 / POD_BYTES))
-    client = KubeClient(run, c, {"--pods": pods, "--pod-size": POD_BYTES, "--nodes": min(pods, 2000)})
+    client = KubeClient(run, c, {"--pods": pods, "--pod-size": POD_BYTES, "--nodes": min(pods, 2000),
+                                 "--depth": 256})
     client.announce(f"load of {pods:,} pods")
     seconds = client.load()["seconds"]
     c.settle(c.timeout)
     return client, seconds
 
 
-def large_rows(_: Namespace) -> list[Row]:
+def large_rows(args: Namespace) -> list[Row]:
     return [
         Row("load", "load, s"),
         Row("load_peak", "load: peak memory, MiB"),
@@ -66,7 +89,7 @@ def large_rows(_: Namespace) -> list[Row]:
         Row("backup", "backup, s"),
         Row("backup_mb", "size of the backup, MB"),
         Row("later_peak", "start, list and backup: peak memory, MiB"),
-        Row("restore", "restore, until the member serves, s"),
+        *([] if args.no_restore else [Row("restore", "restore, until the member serves, s")]),
     ]
 
 
@@ -83,6 +106,8 @@ def backup_and_restore(run: Run, c: Cluster) -> Values:
     begin = time.monotonic()
     run_program(*save, "--endpoints", f"https://{member.client}", *c.client_flags(), timeout=PHASE_SECONDS_MAX)
     out = {"backup": time.monotonic() - begin, "backup_mb": disk_bytes(store) / 1e6, "later_peak": member.peak_mib()}
+    if run.args.no_restore:
+        return out
     member.kill()
     shutil.rmtree(c.folder / member.name)
     begin = time.monotonic()
@@ -93,7 +118,7 @@ def backup_and_restore(run: Run, c: Cluster) -> Values:
 
 
 def large(run: Run) -> Values:
-    with large_cluster(run, 1) as c, DiskPeak(c.folder) as disk:
+    with large_cluster(run, 1) as c, DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
         member = c.members[0]
         client, seconds = load(run, c)
         out = {"load": seconds, "load_peak": member.peak_mib(), "stored": c.stored_bytes() / 1e6}
@@ -112,29 +137,6 @@ def large(run: Run) -> Values:
         out |= backup_and_restore(run, c)
         client.list_pods(1, "--count-only")  # fails unless every pod was restored
     return out | {"peak_disk_mb": disk.bytes / 1e6}
-
-
-class DiskPeak:
-    """Samples the size of a directory in the background, and keeps the largest."""
-
-    def __init__(self, folder: pathlib.Path) -> None:
-        self.folder = folder
-        self.bytes = self.first_bytes = disk_bytes(folder)
-        self.stopping = threading.Event()
-        self.thread = threading.Thread(target=self.sample)
-
-    def __enter__(self) -> Self:
-        self.thread.start()
-        return self
-
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None,
-                 traceback: TracebackType | None) -> None:
-        self.stopping.set()
-        self.thread.join()
-
-    def sample(self) -> None:
-        while not self.stopping.wait(0.2):
-            self.bytes = max(self.bytes, disk_bytes(self.folder))
 
 
 def replace_rows(_: Namespace) -> list[Row]:
@@ -158,7 +160,8 @@ def replace(run: Run) -> Values:
         client.announce("replacement of a follower")
         leader.reset_peak()
         others = [member.client for member in c.members if member is not old]
-        with client.steady(PHASE_SECONDS_MAX, clients=others) as process, DiskPeak(c.folder / leader.name) as disk:
+        disk = DiskPeak(lambda: c.stored_by(leader))
+        with client.steady(PHASE_SECONDS_MAX, clients=others) as process, disk:
             c.remove(old)
             new, seconds = c.add_learner()
             c.change_members("promote", c.id_of(new))

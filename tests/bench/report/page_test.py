@@ -1,0 +1,62 @@
+"""Tests the verdicts, the tables and the chart that tests/bench/compare writes into a page."""
+import collections
+import pathlib
+import tempfile
+import unittest
+from xml.etree import ElementTree
+
+from groups.group import Row
+from members import Failed
+
+from report.page import write_section
+from report.results import summarize
+
+PAGE = "before\n<!-- compare: mix -->\nold\n<!-- compare: end -->\nafter\n"
+
+
+class PageTest(unittest.TestCase):
+    def setUp(self) -> None:
+        self.page = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory())) / "page.md"
+        self.page.write_text(PAGE)
+
+    def write(self, *rows: tuple[Row, float | None, float], section: str = "mix") -> str:
+        """Each row comes with the values of etcd and of Quorate."""
+        results = []
+        for row, etcd, quorate in rows:
+            pair = {"quorate": {row.id: quorate}} | ({} if etcd is None else {"etcd": {row.id: etcd}})
+            results.append(summarize(row, [pair]))
+        write_section(self.page, section, "compare", collections.defaultdict(str), results)
+        return self.page.read_text()
+
+    def test_replaces_only_its_section(self) -> None:
+        text = self.write((Row("a", "CPU, s", 2), 6, 2))
+        self.assertRegex(text, r"(?s)\Abefore\n<!-- compare: mix -->\n.*\n<!-- compare: end -->\nafter\n\Z")
+        self.assertNotIn("\nold\n", text)
+        self.assertIn("| CPU, s | 6.00 | 2.00 | 3.00 | 3.00 - 3.00 | 2 met |", text)
+        self.assertEqual(self.write((Row("a", "CPU, s", 2), 6, 2)), text)
+
+    def test_refuses_a_page_without_the_section(self) -> None:
+        with self.assertRaises(Failed):
+            self.write(section="other")
+        self.assertEqual(self.page.read_text(), PAGE)
+
+    def test_marks_every_figure_in_which_quorate_is_behind(self) -> None:
+        text = self.write((Row("a", "CPU", 1), 1, 2), (Row("b", "MB/s", more_is_better=True), 4, 1),
+                          (Row("c", "errors"), 0, 0), (Row("d", "sort", cell=("Waits", "read")), 1, 3))
+        self.assertIn("behind in 3 of these 4 figures", text)
+        self.assertIn("| **0.50 behind** | 0.50 - 0.50 | 1 MISSED |", text)
+        self.assertIn("**0.25 behind**", text)
+        self.assertIn("| sort | **1.00 / 3.00** |", text)
+
+    def test_one_side_has_no_ratio_and_no_chart(self) -> None:
+        text = self.write((Row("a", "MiB", at_most=2048, chart=True), None, 3000))
+        self.assertIn("| MiB | - | 3,000 | - |  | at most 2,048 MISSED |", text)
+        self.assertNotIn("behind", text)
+        self.assertNotIn(".svg", text)
+
+    def test_the_chart_has_a_bar_for_each_chosen_row_even_with_extreme_ratios(self) -> None:
+        text = self.write((Row("a", "a < b, s", chart=True), 1, 0), (Row("b", "b, s", chart=True), 0, 1),
+                          (Row("c", "c, s"), 2, 1))
+        self.assertIn("(page-mix.svg)", text)
+        boxes = ElementTree.parse(self.page.with_name("page-mix.svg")).findall("{*}rect")
+        self.assertEqual([box.get("class") for box in boxes], ["page", "ahead", "behind"])
