@@ -10,6 +10,10 @@
 namespace quorate::server::app {
 namespace {
 
+// The guards use GET only for HashKV, for which the other member reads its whole database. It gets
+// enough time for that at this speed.
+constexpr std::uint64_t kHashedBytesPerSecondMin = std::uint64_t{32} << 20;
+
 // ProcessEnvironment: implements guard::Environment for a real process.
 class ProcessEnvironment final : public guard::Environment {
  public:
@@ -21,7 +25,11 @@ class ProcessEnvironment final : public guard::Environment {
   }
   void GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,
                Answered done) override {
-    parts_.peers->GetFrom(std::move(peer_urls), std::move(path), std::move(body), std::move(done));
+    peerclient::AnswerLimits limits;
+    limits.timeout +=
+        std::chrono::seconds(parts_.context->quota().used() / kHashedBytesPerSecondMin);
+    parts_.peers->GetFrom(std::move(peer_urls), std::move(path), std::move(body), std::move(done),
+                          limits);
   }
   void ComputeHashKv(Revision at, std::function<void(Result<guard::HashKv>)> done) override {
     api::ComputeHashKv(*parts_.context, at, std::move(done));

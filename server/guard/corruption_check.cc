@@ -1,5 +1,6 @@
 #include "server/guard/corruption_check.h"
 
+#include <algorithm>
 #include <nlohmann/json.hpp>
 #include <utility>
 
@@ -15,6 +16,10 @@ using Json = nlohmann::ordered_json;
 // The other members may still be starting, or this member may still be catching up.
 constexpr auto kInitialInterval = std::chrono::seconds(2);
 constexpr int kInitialAttempts = 15;
+// Every member reads its whole database for a comparison, so one counts as a further attempt for
+// each such amount of data. Even the largest database is compared twice.
+constexpr std::uint64_t kBytesPerAttempt = std::uint64_t{256} << 20;
+constexpr std::uint64_t kFurtherAttemptsMax = kInitialAttempts / 2;
 
 }  // namespace
 
@@ -46,6 +51,8 @@ void CorruptionCheck::Initial() {
   };
   if (context_.node->leader() == MemberId{}) return again();
   log::Info("starting initial corruption check");
+  const std::uint64_t bytes = context_.applier->quota().used();
+  initial_attempts_ += static_cast<int>(std::min(bytes / kBytesPerAttempt, kFurtherAttemptsMax));
   Run([this, again](bool complete) {
     if (!complete) return again();
     log::Info("initial corruption checking passed; no corruption");

@@ -14,9 +14,6 @@
 namespace quorate::server::peerclient {
 namespace {
 
-constexpr std::size_t kAnswerBytesMax = 4 << 20;
-constexpr auto kPatience = std::chrono::seconds(5);
-
 std::string TextOf(const http::HttpResponse& answer) {
   std::string text = answer.body;
   while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
@@ -98,13 +95,14 @@ struct Attempt : std::enable_shared_from_this<Attempt> {
   std::vector<std::string> urls;
   http::HttpRequest request;
   std::function<void(Result<http::HttpResponse>)> done;
+  AnswerLimits limits;
   std::size_t next = 0;
 
   void Run(Error last) {
     if (next == urls.size()) return done(std::move(last));
     const auto endpoint = net::ParseUrl(urls[next++]);
     if (!endpoint.ok()) return Run(endpoint.error());
-    client->Fetch(*endpoint, request, kPatience, kAnswerBytesMax,
+    client->Fetch(*endpoint, request, limits.timeout, limits.bytes_max,
                   [self = shared_from_this()](Result<http::HttpResponse> answer) {
                     if (!answer.ok()) return self->Run(answer.error());
                     self->done(std::move(answer));
@@ -119,11 +117,12 @@ http::HttpClientOptions OptionsWith(std::shared_ptr<tls::TlsClient> tls) {
 }
 
 void Try(http::HttpClient& client, std::vector<std::string> urls, http::HttpRequest request,
-         std::function<void(Result<http::HttpResponse>)> done) {
+         AnswerLimits limits, std::function<void(Result<http::HttpResponse>)> done) {
   auto attempt = std::make_shared<Attempt>();
   attempt->client = &client;
   attempt->urls = std::move(urls);
   attempt->request = std::move(request);
+  attempt->limits = limits;
   attempt->done = std::move(done);
   attempt->Run(errors::NoLeader());
 }
@@ -162,7 +161,7 @@ void PeerClient::AskMembers(const boot::MembersQuestion& question, const boot::T
     }
     http::HttpRequest request = MakeRequest("GET", "/members", "");
     if (question.forms_anew) request.headers.Set(listeners::kFormsAnewHeader, "true");
-    client_.Fetch(*endpoint, std::move(request), question.patience, kAnswerBytesMax,
+    client_.Fetch(*endpoint, std::move(request), question.patience, AnswerLimits().bytes_max,
                   [answers, url](const Result<http::HttpResponse>& answer) {
                     answers->Add(url, answer.ok() ? ParseMembersAnswer(*answer)
                                                   : Result<boot::RemoteCluster>(answer.error()));
@@ -176,7 +175,7 @@ void PeerClient::AskMembers(const boot::MembersQuestion& question, const boot::T
 
 void PeerClient::AskVersion(std::vector<std::string> peer_urls,
                             std::function<void(Result<membership::MemberVersion>)> done) {
-  Try(client_, std::move(peer_urls), MakeRequest("GET", "/version", ""),
+  Try(client_, std::move(peer_urls), MakeRequest("GET", "/version", ""), {},
       [done = std::move(done)](Result<http::HttpResponse> answer) {
         if (!answer.ok()) return done(answer.error());
         done(ParseVersionAnswer(*answer));
@@ -184,18 +183,20 @@ void PeerClient::AskVersion(std::vector<std::string> peer_urls,
 }
 
 void PeerClient::PostTo(std::vector<std::string> peer_urls, std::string path, std::string body,
-                        std::function<void(Result<std::string>)> done) {
-  Ask(std::move(peer_urls), MakeRequest("POST", std::move(path), std::move(body)), std::move(done));
+                        std::function<void(Result<std::string>)> done, AnswerLimits limits) {
+  Ask(std::move(peer_urls), MakeRequest("POST", std::move(path), std::move(body)), std::move(done),
+      limits);
 }
 
 void PeerClient::GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,
-                         std::function<void(Result<std::string>)> done) {
-  Ask(std::move(peer_urls), MakeRequest("GET", std::move(path), std::move(body)), std::move(done));
+                         std::function<void(Result<std::string>)> done, AnswerLimits limits) {
+  Ask(std::move(peer_urls), MakeRequest("GET", std::move(path), std::move(body)), std::move(done),
+      limits);
 }
 
 void PeerClient::Ask(std::vector<std::string> peer_urls, http::HttpRequest request,
-                     std::function<void(Result<std::string>)> done) {
-  Try(client_, std::move(peer_urls), std::move(request),
+                     std::function<void(Result<std::string>)> done, AnswerLimits limits) {
+  Try(client_, std::move(peer_urls), std::move(request), limits,
       [done = std::move(done)](Result<http::HttpResponse> answer) {
         if (!answer.ok()) return done(answer.error());
         if (answer->status != 200) return done(ToError(*answer));

@@ -22,6 +22,12 @@
 
 namespace quorate::server::peerclient {
 
+// AnswerLimits: how long one URL may take to answer, and how large the answer may be.
+struct AnswerLimits {
+  std::chrono::milliseconds timeout = std::chrono::seconds(5);
+  std::size_t bytes_max = std::size_t{4} << 20;
+};
+
 class PeerClient {
  public:
   // tls: needed for members with https:// URLs.
@@ -38,18 +44,18 @@ class PeerClient {
   // errors with the body's text: 404 NotFound, 412 FailedPrecondition, 408 Unavailable, else
   // Unknown.
   void PostTo(std::vector<std::string> peer_urls, std::string path, std::string body,
-              std::function<void(Result<std::string>)> done);
+              std::function<void(Result<std::string>)> done, AnswerLimits limits = {});
 
   // The same with GET. It has a body too, because etcd asks for /members/hashkv that way.
   void GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,
-               std::function<void(Result<std::string>)> done);
+               std::function<void(Result<std::string>)> done, AnswerLimits limits = {});
 
   // From now on requests carry the cluster's id, so that a member of another cluster refuses them.
   void SetCluster(ClusterId cluster, MemberId self);
 
  private:
   void Ask(std::vector<std::string> peer_urls, http::HttpRequest request,
-           std::function<void(Result<std::string>)> done);
+           std::function<void(Result<std::string>)> done, AnswerLimits limits);
   http::HttpRequest MakeRequest(std::string method, std::string path, std::string body) const;
 
   http::HttpClient client_;
