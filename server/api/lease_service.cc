@@ -2,16 +2,19 @@
 
 #include <atomic>
 #include <deque>
+#include <optional>
 #include <span>
 #include <utility>
 #include <vector>
 
 #include "foundation/base/etcd_errors.h"
+#include "foundation/base/fields.h"
 #include "proto/lease.pb.h"
 #include "proto/rpc.pb.h"
 #include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/kv_service.h"
+#include "server/api/read_queue.h"
 #include "server/apply/auth_requests.h"
 #include "server/apply/request.h"
 
@@ -25,6 +28,8 @@ using etcdserverpb::LeaseTimeToLiveResponse;
 
 constexpr std::uint64_t kLeaseIdMask = 0x7fffffffffffffffU;
 constexpr std::int64_t kUnknownTtl = -1;
+constexpr std::uint32_t kInternalResponseField =
+    leasepb::LeaseInternalResponse::kLeaseTimeToLiveResponseFieldNumber;
 // Requests that one LeaseKeepAlive stream may have waiting.
 constexpr std::uint32_t kUnansweredMax = 16'384;
 // How often Renew looks at an expired lease.
@@ -63,27 +68,84 @@ Result<auth::Caller> CheckLeases(const State& state, const rpc::Call& call,
   return checked;
 }
 
-// REQUIRES: this member leads.
-LeaseTimeToLiveResponse TimeToLiveHere(const State& state, const LeaseTimeToLiveRequest& request) {
-  LeaseTimeToLiveResponse response;
-  state.FillHeader(response, state.store->revision());
-  response.set_id(request.id());
-  const auto view = state.lessor->Find(LeaseId{request.id()}, request.keys());
-  if (!view) {
+// TimeToLiveAnswer: the encoded response to TimeToLive, whose keys are appended in slices.
+class TimeToLiveAnswer {
+ public:
+  enum class Form : std::uint8_t { kForClient, kForPeer };  // a peer gets a LeaseInternalResponse
+
+  // REQUIRES: this member leads.
+  TimeToLiveAnswer(const State& state, const LeaseTimeToLiveRequest& request, Form form) {
+    LeaseTimeToLiveResponse response;
+    state.FillHeader(response, state.store->revision());
+    response.set_id(request.id());
     response.set_ttl(kUnknownTtl);
-    return response;
+    if (auto view = state.lessor->Find(LeaseId{request.id()}, request.keys())) {
+      response.set_ttl(view->remaining_ttl);
+      response.set_grantedttl(view->granted_ttl);
+      keys_ = std::move(view->keys);
+      next_ = keys_.begin();
+    }
+    const std::size_t size = response.ByteSizeLong() + keys_.encoded_bytes();
+    bytes_.reserve(fields::TextSize(size));
+    if (form == Form::kForPeer) fields::AppendLength(bytes_, kInternalResponseField, size);
+    response.AppendToString(&bytes_);
   }
-  response.set_ttl(view->remaining_ttl);
-  response.set_grantedttl(view->granted_ttl);
-  for (const std::string& key : view->keys) response.add_keys(key);
-  return response;
+
+  // Returns true when the answer is complete.
+  bool Step(mvcc::ReadBudget& budget) {
+    const auto end = keys_.end();
+    for (; next_ != end && !budget.spent(); ++next_) {
+      fields::AppendText(bytes_, LeaseTimeToLiveResponse::kKeysFieldNumber, *next_);
+      budget.Spend(1);
+      budget.SpendOnBytes((*next_).size());
+    }
+    return next_ == end;
+  }
+  std::string Take() { return std::move(bytes_); }
+
+ private:
+  lease::KeyList keys_;
+  lease::KeyList::Iterator next_ = keys_.begin();
+  std::string bytes_;
+};
+
+// The answer shows the lease as it is now, also if it changes before `done` is called.
+void TimeToLiveHere(const State& state, const LeaseTimeToLiveRequest& request,
+                    TimeToLiveAnswer::Form form, std::function<void(std::string)> done) {
+  ReadQueue::Run(state, [answer = std::make_shared<TimeToLiveAnswer>(state, request, form),
+                         done = std::move(done)](const State& /*state*/, mvcc::ReadBudget& budget) {
+    if (!answer->Step(budget)) return false;
+    done(answer->Take());
+    return true;
+  });
 }
 
-// Replaces the header of the leader's answer by this member's.
-template <typename Response>
-std::string Relayed(const State& state, Response response) {
-  state.FillHeader(response, state.store->revision());
-  return response.SerializeAsString();
+// The encoded fields of the leader's answer, without its header; nullopt if it is malformed. The
+// keys may be many, so they are not parsed into a message.
+std::optional<std::string_view> FieldsAfterHeader(std::string_view internal_response) {
+  fields::Reader outer(internal_response);
+  if (!outer.Next() || outer.field() != kInternalResponseField) return std::nullopt;
+  std::string_view rest = outer.text();
+  fields::Reader inner(rest);
+  if (inner.Next() && inner.field() == LeaseTimeToLiveResponse::kHeaderFieldNumber &&
+      inner.is_text()) {
+    const std::string_view header = inner.text();
+    rest.remove_prefix(static_cast<std::size_t>(header.data() - rest.data()) + header.size());
+  }
+  while (inner.Next()) {
+  }
+  if (inner.malformed()) return std::nullopt;
+  return rest;
+}
+
+// Answers with this member's header, and the rest of the leader's answer.
+void RelayTimeToLive(const State& state, rpc::UnaryCall& call, std::string_view internal_response,
+                     const auth::Caller& caller) {
+  const std::optional<std::string_view> rest = FieldsAfterHeader(internal_response);
+  if (!rest) return call.Fail(errors::TimedOut());
+  const Status unchanged = state.auth_store().CheckUnchanged(caller);
+  if (!unchanged.ok()) return call.Fail(unchanged.error());
+  call.Reply(apply::MakeAnswer(state.Header(state.store->revision()), *rest));
 }
 
 // The keys in the answer are only for a caller whose rights have not changed since `caller` was
@@ -95,23 +157,18 @@ void AskLeaderForTimeToLive(const Context& context, CallPtr call,
   context.environment->AskLeader(
       "/leases/internal", internal.SerializeAsString(),
       [&context, call, id = request.id(), caller](Result<std::string> body) {
-        leasepb::LeaseInternalResponse response;
-        if (body.ok() && response.ParseFromString(*body)) {
-          context.OnLoop([call, response = std::move(response), caller](const State& state) {
-            const Status unchanged = state.auth_store().CheckUnchanged(caller);
-            if (!unchanged.ok()) return call->Fail(unchanged.error());
-            call->Reply(Relayed(state, response.leasetimetoliveresponse()));
+        if (body.ok()) {
+          return context.OnLoop([call, body = std::move(*body), caller](const State& state) {
+            RelayTimeToLive(state, *call, body, caller);
           });
-          return;
         }
-        if (body.ok() || body.error().code != Code::kNotFound) {
-          return call->Fail(body.ok() ? errors::TimedOut() : body.error());
-        }
+        if (body.error().code != Code::kNotFound) return call->Fail(body.error());
         context.OnLoop([call, id](const State& state) {
           LeaseTimeToLiveResponse unknown;
           unknown.set_id(id);
           unknown.set_ttl(kUnknownTtl);
-          call->Reply(Relayed(state, std::move(unknown)));
+          state.FillHeader(unknown, state.store->revision());
+          call->Reply(unknown.SerializeAsString());
         });
       });
 }
@@ -128,7 +185,8 @@ void AnswerTimeToLiveAsLeader(const Context& context, const CallPtr& call,
                  }
                  const Status unchanged = state->auth_store().CheckUnchanged(caller);
                  if (!unchanged.ok()) return call->Fail(unchanged.error());
-                 call->Reply(TimeToLiveHere(*state, request).SerializeAsString());
+                 TimeToLiveHere(*state, request, TimeToLiveAnswer::Form::kForClient,
+                                [call](std::string answer) { call->Reply(std::move(answer)); });
                });
 }
 
@@ -359,9 +417,7 @@ void AnswerPeerTimeToLive(const Context& context, std::string_view body, PeerAns
                  const auto& wanted = request.leasetimetoliverequest();
                  if (!state->lessor->Exists(LeaseId{wanted.id()}))
                    return done(errors::LeaseNotFound());
-                 leasepb::LeaseInternalResponse response;
-                 *response.mutable_leasetimetoliveresponse() = TimeToLiveHere(*state, wanted);
-                 done(response.SerializeAsString());
+                 TimeToLiveHere(*state, wanted, TimeToLiveAnswer::Form::kForPeer, done);
                });
 }
 

@@ -13,6 +13,8 @@ namespace {
 
 // A connection counts for the strict reconfiguration check when it has been open this long.
 constexpr auto kLongConnected = std::chrono::seconds(5);
+// The answer to TimeToLive has all keys of the lease.
+constexpr std::size_t kLeaderAnswerBytesMax = std::size_t{256} << 20;
 constexpr std::size_t kHashedRowsPerTurn = 2000;
 constexpr std::size_t kHashedBytesPerTurn = std::size_t{512} << 10;
 
@@ -42,7 +44,7 @@ ServerEnvironment::ServerEnvironment(const Parts& parts)
                .post =
                    [peers = parts.peers](auto urls, auto path, auto body, auto done) {
                      peers->PostTo(std::move(urls), std::move(path), std::move(body),
-                                   std::move(done));
+                                   std::move(done), {.bytes_max = kLeaderAnswerBytesMax});
                    },
                .stopped = [driver = parts.driver] { return driver->inbox().closed(); },
                .patience = parts.request_timeout}) {}

@@ -2,7 +2,6 @@
 
 #include <string>
 #include <utility>
-#include <vector>
 
 #include "foundation/base/fields.h"
 
@@ -89,10 +88,8 @@ Result<Reply> ApplyAuthRequest(const Request& request, State& state) {
 }
 
 auth::LeaseKeys KeysOfLeases(const lease::Lessor& lessor) {
-  return [&lessor](LeaseId lease) {
-    auto view = lessor.Find(lease, /*with_keys=*/true);
-    return view ? std::move(view->keys) : std::vector<std::string>();
-  };
+  return
+      [&lessor](LeaseId lease, std::string_view from) { return lessor.FirstKeyFrom(lease, from); };
 }
 
 }  // namespace quorate::server::apply

@@ -1,8 +1,7 @@
 #include "server/apply/lease_requests.h"
 
 #include <cstdint>
-#include <string>
-#include <vector>
+#include <string_view>
 
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/fields.h"
@@ -22,10 +21,9 @@ Result<Reply> GrantLease(const etcdserverpb::LeaseGrantRequest& request, State& 
 }
 
 Result<Reply> RevokeLease(const etcdserverpb::LeaseRevokeRequest& request, State& state) {
-  const std::vector<std::string> keys =
-      TRY(state.lessor.Revoke(LeaseId{request.id()}, state.batch));
+  const lease::KeyList keys = TRY(state.lessor.Revoke(LeaseId{request.id()}, state.batch));
   mvcc::WriteTxn txn(state.store);
-  for (const std::string& key : keys) txn.DeleteRange(key, "");
+  for (const std::string_view key : keys) txn.DeleteRange(key, "");
   return Reply{.revision = txn.End()};
 }
 

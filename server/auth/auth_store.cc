@@ -91,6 +91,11 @@ Status AuthStore::CheckAccess(const Caller& caller, Access access, const KeyRang
   return {};
 }
 
+std::string_view AuthStore::EndOfAccess(const Caller& caller, Access access,
+                                        std::string_view key) const {
+  return PermissionsOf(users_.at(caller.user)).EndOfRange(access, key);
+}
+
 Status AuthStore::CheckRoot(const Caller& caller) const {
   if (!enabled_) return {};
   if (caller.user.empty()) return errors::UserNameEmpty();

@@ -65,6 +65,9 @@ class AuthStore {
   // Checks for requests; all are ok while authentication is off. `keys` are those that the client
   // asked for: pass its range_end as it came.
   Status CheckAccess(const Caller& caller, Access access, const KeyRange& keys) const;
+  // Where the caller's permitted range with this key ends; empty: it has no end. Valid until users
+  // or roles change. REQUIRES: CheckAccess allows the key, and CheckRoot fails.
+  std::string_view EndOfAccess(const Caller& caller, Access access, std::string_view key) const;
   Status CheckRoot(const Caller& caller) const;           // the caller has the role root
   Status CheckAuthenticated(const Caller& caller) const;  // the request has a user
   // After a read: nothing has changed since the caller was identified.

@@ -3,6 +3,8 @@
 #include <iterator>
 #include <utility>
 
+#include "foundation/base/check.h"
+
 namespace quorate::server::auth {
 namespace {
 
@@ -41,6 +43,12 @@ bool KeySet::Covers(std::string_view begin, std::string_view end) const {
   return (covered_end.empty() || begin < covered_end) && Reaches(covered_end, end);
 }
 
+std::string_view KeySet::EndOfRange(std::string_view key) const {
+  const auto next = ranges_.upper_bound(key);
+  CHECK(next != ranges_.begin());
+  return std::prev(next)->second;
+}
+
 void Permissions::Add(const authpb::Permission& permission) {
   // etcd did not always refuse a permission without a key, and such a one allows nothing there.
   if (permission.key().empty()) return;
@@ -64,6 +72,10 @@ bool Permissions::Allow(Access access, const KeyRange& keys) const {
   }
   const std::string_view begin = keys.begin.empty() ? kFirstKey : keys.begin;
   return allowed.Covers(begin, keys.unbounded ? std::string_view() : keys.end);
+}
+
+std::string_view Permissions::EndOfRange(Access access, std::string_view key) const {
+  return (access == Access::kRead ? readable_ : writable_).EndOfRange(key);
 }
 
 bool IsGrantable(std::string_view key, std::string_view range_end) {

@@ -34,6 +34,8 @@ class KeySet {
   // Whether all keys of [begin, end) are in the set. For a range without any key: whether `begin`
   // is.
   bool Covers(std::string_view begin, std::string_view end) const;
+  // The end of the range that has this key; empty: it has no end. REQUIRES: the key is in the set.
+  std::string_view EndOfRange(std::string_view key) const;
 
  private:
   std::map<std::string, std::string, std::less<>> ranges_;  // begin -> end; "": no upper end
@@ -44,6 +46,8 @@ class Permissions {
   // Adds one permission of a role that the user has.
   void Add(const authpb::Permission& permission);
   bool Allow(Access access, const KeyRange& keys) const;
+  // See KeySet::EndOfRange. REQUIRES: the key is allowed.
+  std::string_view EndOfRange(Access access, std::string_view key) const;
 
  private:
   KeySet readable_;

@@ -49,10 +49,14 @@ class Check {
     return {};
   }
 
+  // Looks at one key of the lease in each permitted range, and skips the others in that range.
   Status Lease(Access access, LeaseId lease) const {
     if (auth_store_.CheckRoot(caller_).ok()) return {};
-    for (const std::string& key : lease_keys_(lease)) {
-      TRY(auth_store_.CheckAccess(caller_, access, KeyRange::FromEtcd(key, "")));
+    std::string_view from;
+    while (const std::optional<std::string_view> key = lease_keys_(lease, from)) {
+      TRY(auth_store_.CheckAccess(caller_, access, KeyRange::FromEtcd(*key, "")));
+      from = auth_store_.EndOfAccess(caller_, access, *key);
+      if (from.empty()) break;
     }
     return {};
   }

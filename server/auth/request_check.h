@@ -13,9 +13,8 @@
 #pragma once
 
 #include <functional>
-#include <string>
+#include <optional>
 #include <string_view>
-#include <vector>
 
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
@@ -27,8 +26,9 @@
 
 namespace quorate::server::auth {
 
-// The keys attached to a lease; none when there is no such lease.
-using LeaseKeys = std::function<std::vector<std::string>(LeaseId)>;
+// Returns the first key of a lease at or after some key; nullopt when there is none, or no such
+// lease.
+using LeaseKeys = std::function<std::optional<std::string_view>(LeaseId, std::string_view from)>;
 
 // The caller in the header of an entry.
 Caller CallerOf(const etcdserverpb::InternalRaftRequest& request);

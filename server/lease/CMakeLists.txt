@@ -1,3 +1,3 @@
 quorate_library(lease
-  SOURCES lessor.cc
+  SOURCES attached_keys.cc lessor.cc
   USES base proto io storage mvcc)

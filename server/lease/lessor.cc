@@ -65,12 +65,12 @@ Result<std::int64_t> Lessor::Grant(LeaseId id, std::int64_t ttl, storage::Batch&
   return lease.ttl;
 }
 
-Result<std::vector<std::string>> Lessor::Revoke(LeaseId id, storage::Batch& batch) {
+Result<KeyList> Lessor::Revoke(LeaseId id, storage::Batch& batch) {
   const auto found = leases_.find(id);
   if (found == leases_.end()) return errors::LeaseNotFound();
   Schedule(id, found->second, kNever);
   ++counts_.revoked;
-  std::vector<std::string> keys(found->second.keys.begin(), found->second.keys.end());
+  KeyList keys = found->second.keys.List();
   leases_.erase(found);
   batch.Delete(Family::kLease, RowKey(id));
   return keys;
@@ -94,14 +94,12 @@ bool Lessor::Exists(LeaseId lease) const {
 void Lessor::Attach(LeaseId lease, std::string_view key) {
   const auto found = leases_.find(lease);
   CHECK(found != leases_.end());
-  found->second.keys.emplace(key);
+  found->second.keys.Add(key);
 }
 
 void Lessor::Detach(LeaseId lease, std::string_view key) {
   const auto found = leases_.find(lease);
-  if (found == leases_.end()) return;
-  const auto entry = found->second.keys.find(key);
-  if (entry != found->second.keys.end()) found->second.keys.erase(entry);
+  if (found != leases_.end()) found->second.keys.Remove(key);
 }
 
 void Lessor::Promote(std::chrono::nanoseconds extend) {
@@ -158,8 +156,14 @@ std::optional<Lessor::View> Lessor::Find(LeaseId id, bool with_keys) const {
     // applied.
     view.remaining_ttl = std::max<std::int64_t>(left.count(), 0);
   }
-  if (with_keys) view.keys.assign(lease.keys.begin(), lease.keys.end());
+  if (with_keys) view.keys = lease.keys.List();
   return view;
+}
+
+std::optional<std::string_view> Lessor::FirstKeyFrom(LeaseId id, std::string_view from) const {
+  const auto found = leases_.find(id);
+  if (found == leases_.end()) return std::nullopt;
+  return found->second.keys.FirstFrom(from);
 }
 
 std::vector<LeaseId> Lessor::List() const {

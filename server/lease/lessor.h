@@ -25,6 +25,7 @@
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
 #include "foundation/io/clock.h"
+#include "server/lease/attached_keys.h"
 #include "server/mvcc/lease_book.h"
 #include "server/storage/backend.h"
 #include "server/storage/batch.h"
@@ -61,7 +62,7 @@ class Lessor final : public mvcc::LeaseBook {
   Result<std::int64_t> Grant(LeaseId id, std::int64_t ttl, storage::Batch& batch);
   // Removes the lease. The caller must delete the returned keys, which are sorted, in the same
   // batch. Error: not found.
-  Result<std::vector<std::string>> Revoke(LeaseId id, storage::Batch& batch);
+  Result<KeyList> Revoke(LeaseId id, storage::Batch& batch);
   // Takes over the remaining seconds that a leader recorded. Unknown ids are ignored.
   void Checkpoint(LeaseId id, std::int64_t remaining_ttl, storage::Batch& batch);
 
@@ -81,11 +82,13 @@ class Lessor final : public mvcc::LeaseBook {
   Result<std::int64_t> Renew(LeaseId id);
 
   struct View {
-    std::int64_t granted_ttl;       // seconds
-    std::int64_t remaining_ttl;     // seconds, rounded down; the granted one when not primary
-    std::vector<std::string> keys;  // sorted; only when asked for
+    std::int64_t granted_ttl;    // seconds
+    std::int64_t remaining_ttl;  // seconds, rounded down; the granted one when not primary
+    KeyList keys;                // sorted; only when asked for
   };
   std::optional<View> Find(LeaseId id, bool with_keys) const;
+  // The lease's first key at or after `from`; valid until a key is attached or detached.
+  std::optional<std::string_view> FirstKeyFrom(LeaseId id, std::string_view from) const;
 
   // Ids by the time they end, soonest first.
   std::vector<LeaseId> List() const;
@@ -103,7 +106,7 @@ class Lessor final : public mvcc::LeaseBook {
     std::int64_t remaining_ttl = 0;  // seconds, as checkpointed; 0: none
     Instant expiry = kNever;         // when it expires
     Instant queued = kNever;         // its time in queue_: expiry, or later after TakeExpired
-    std::set<std::string, std::less<>> keys;
+    AttachedKeys keys;
   };
   static constexpr Instant kNever = Instant::max();
 

@@ -132,7 +132,7 @@ class StateMachineTest : public testing::TestWithParam<unsigned> {
       EXPECT_EQ(ours->granted_ttl, theirs->grantedttl());
       std::vector<std::string> keys(theirs->keys().begin(), theirs->keys().end());
       std::sort(keys.begin(), keys.end());
-      EXPECT_EQ(ours->keys, keys);
+      EXPECT_EQ(std::vector<std::string>(ours->keys.begin(), ours->keys.end()), keys);
     }
   }
 

@@ -19,7 +19,9 @@ class LaterEnvironment final : public Environment {
   ProcessFacts process() const override { return {}; }
   storage::Sizes sizes() const override { return {}; }
   std::vector<PeerTraffic> traffic() const override { return {}; }
-  void AskLeader(std::string, std::string, Answered) override {}
+  void AskLeader(std::string, std::string, Answered done) override {
+    leader_answer = std::move(done);
+  }
   void StreamSnapshot(std::shared_ptr<SnapshotSink>) override {}
   void HashContent(std::function<void(Result<std::uint32_t>)> done) override { done(content_hash); }
   void After(std::chrono::nanoseconds, std::function<void()> task) override {
@@ -34,6 +36,7 @@ class LaterEnvironment final : public Environment {
 
   membership::Liveness alive;
   std::deque<std::function<void()>> later;
+  Answered leader_answer;  // of the latest question to the leader
   Result<std::uint32_t> content_hash = 0U;
   std::string password_client;            // who asked for the latest work on a password
   std::function<void()> before_password;  // runs once, before the next work on a password

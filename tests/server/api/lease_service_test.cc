@@ -215,5 +215,76 @@ TEST(LeaseTimeToLiveTest, TheLeaderFirstAppliesWhatIsCommitted) {
   EXPECT_FALSE(found) << "when a follower asks";
 }
 
+class LargeLeaseTest : public testing::Test {
+ protected:
+  static constexpr int kKeys = 40'000;
+  static constexpr const char* kPath = "/etcdserverpb.Lease/LeaseTimeToLive";
+
+  LargeLeaseTest() {
+    storage::Batch batch;
+    EXPECT_TRUE(lessor_.Grant(LeaseId{2}, 60, batch).ok());
+    for (int i = 0; i < kKeys; ++i) lessor_.Attach(LeaseId{2}, std::to_string(100'000 + i));
+    request_.set_id(2);
+    request_.set_keys(true);
+  }
+  static void ExpectAllKeys(const etcdserverpb::LeaseTimeToLiveResponse& response) {
+    EXPECT_EQ(response.grantedttl(), 60);
+    ASSERT_EQ(response.keys_size(), kKeys);
+    EXPECT_EQ(response.keys(0), "100000");
+    EXPECT_EQ(response.keys(kKeys - 1), "139999");
+  }
+
+  WholeMember member_;
+  lease::Lessor& lessor_ = *member_.context.lessor;
+  etcdserverpb::LeaseTimeToLiveRequest request_;
+};
+
+// All keys were copied three times in one turn.
+TEST_F(LargeLeaseTest, ItsKeysAreListedOverSeveralTurnsAsTheyWereAtTheStart) {
+  const auto call = CallMethod(member_.router, kPath, request_.SerializeAsString());
+  int turns = 0;
+  std::function<void()> other_work = [&] {
+    if (call->reply || call->refusal) return;
+    if (++turns == 2) {  // the listing has begun
+      lessor_.Detach(LeaseId{2}, "139999");
+      lessor_.Attach(LeaseId{2}, "new");
+    }
+    member_.node.Post(other_work);
+  };
+  member_.node.Post(other_work);
+  member_.node.Run();
+  EXPECT_GE(turns, 3);
+  etcdserverpb::LeaseTimeToLiveResponse response;
+  ASSERT_TRUE(response.ParseFromString(call->reply.value_or("")));
+  ExpectAllKeys(response);
+}
+
+TEST_F(LargeLeaseTest, AFollowerRelaysTheLeadersAnswerWithItsOwnHeader) {
+  leasepb::LeaseInternalRequest internal;
+  *internal.mutable_leasetimetoliverequest() = request_;
+  std::string body;
+  AnswerPeerTimeToLive(member_.context, internal.SerializeAsString(),
+                       [&body](const Result<std::string>& answer) { body = answer.value(); });
+  member_.node.Run();
+  leasepb::LeaseInternalResponse leaders;
+  ASSERT_TRUE(leaders.ParseFromString(body));
+  ExpectAllKeys(leaders.leasetimetoliveresponse());
+
+  lessor_.Demote();
+  member_.context.identity.member = MemberId{2};
+  const auto relay = [&](const std::string& answer) {
+    auto call = CallMethod(member_.router, kPath, request_.SerializeAsString());
+    member_.node.Run();
+    member_.environment.leader_answer(answer);
+    member_.node.Run();
+    return call;
+  };
+  etcdserverpb::LeaseTimeToLiveResponse response;
+  ASSERT_TRUE(response.ParseFromString(relay(body)->reply.value_or("")));
+  EXPECT_EQ(response.header().member_id(), 2U);
+  ExpectAllKeys(response);
+  EXPECT_TRUE(relay(body.substr(0, body.size() - 1))->refusal.has_value());
+}
+
 }  // namespace
 }  // namespace quorate::server::api

@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include <map>
+#include <set>
 
 #include "foundation/base/etcd_errors.h"
 #include "tests/sim/clock.h"
@@ -82,10 +83,16 @@ class RequestCheckTest : public testing::Test {
   std::unique_ptr<Tokens> tokens_;
   AuthStore auth_store_;
   storage::Batch batch_;
-  LeaseKeys keys_ = [](LeaseId lease) -> std::vector<std::string> {
-    if (lease.value == 1) return {"a"};
-    if (lease.value == 2) return {"a", "b"};
-    return {};
+  std::map<std::int64_t, std::set<std::string, std::less<>>> leases_ = {{1, {"a"}},
+                                                                        {2, {"a", "b"}}};
+  int keys_seen_ = 0;
+  LeaseKeys keys_ = [this](LeaseId lease,
+                           std::string_view from) -> std::optional<std::string_view> {
+    const auto& keys = leases_[lease.value];
+    const auto first = keys.lower_bound(from);
+    if (first == keys.end()) return std::nullopt;
+    ++keys_seen_;
+    return *first;
   };
 };
 
@@ -99,6 +106,28 @@ TEST_F(RequestCheckTest, APutNeedsWritePermissionAndReadPermissionForPrevKv) {
   EXPECT_EQ(Check("alice", Put("r")), kDenied);
   EXPECT_EQ(Check("root", Put("b")), "ok");
   EXPECT_EQ(Check("", Put("a")), kNobody);
+}
+
+// Every put and renewal checked all keys of the lease, so filling a lease took quadratic time.
+TEST_F(RequestCheckTest, ALeaseIsCheckedWithOneKeyForEachPermittedRange) {
+  etcdserverpb::AuthRoleGrantPermissionRequest grant;
+  grant.set_name("alices");
+  grant.mutable_perm()->set_permtype(authpb::Permission::WRITE);
+  for (const auto& [key, end] : {std::pair("c", 'e'), std::pair("x", '\0')}) {
+    grant.mutable_perm()->set_key(key);
+    grant.mutable_perm()->set_range_end(std::string(1, end));
+    ASSERT_TRUE(auth_store_.RoleGrantPermission(grant, batch_).ok());
+  }
+  for (int i = 0; i < 1000; ++i) {
+    for (const char* prefix : {"c", "d", "y"}) leases_[1].insert(prefix + std::to_string(i));
+  }
+  EXPECT_EQ(Check("alice", Put("a", /*prev_kv=*/false, 1)), "ok");
+  EXPECT_EQ(keys_seen_, 3);
+  for (const char* forbidden : {"A", "a0", "e", "r"}) {
+    leases_[1].insert(forbidden);
+    EXPECT_EQ(Check("alice", Put("a", /*prev_kv=*/false, 1)), kDenied) << forbidden;
+    leases_[1].erase(forbidden);
+  }
 }
 
 TEST_F(RequestCheckTest, ALeaseWithForbiddenKeysCannotBeUsedOrRevoked) {

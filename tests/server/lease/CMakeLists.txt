@@ -1,1 +1,1 @@
-quorate_test(lease SOURCES lessor_test.cc USES lease storage sim LABELS unit)
+quorate_test(lease SOURCES attached_keys_test.cc lessor_test.cc USES base lease storage sim LABELS unit)
