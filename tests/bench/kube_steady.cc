@@ -230,7 +230,7 @@ Result<nlohmann::json> RunKubeSteady(const Flags& flags) {
     interrupted = true;
     std::signal(SIGINT, SIG_DFL);
   });
-  std::cerr << "the watches are open and the mix starts" << std::endl;
+  std::cerr << "the watches are open and the mix starts\n";
   mix.Run();
   return mix.Finish();
 }

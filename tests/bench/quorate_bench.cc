@@ -103,7 +103,7 @@ int Fail(const Error& error) {
 
 int Report(const Flags& flags, const Result<nlohmann::json>& results) {
   if (!results.ok()) return Fail(results.error());
-  std::cout << results->dump(flags.json ? -1 : 2) << std::endl;
+  std::cout << results->dump(flags.json ? -1 : 2) << "\n";
   return 0;
 }
 
