@@ -47,6 +47,7 @@ UserController::UserController(kube::Client& live, kube::Reader& cached,
       random_(random),
       events_(events),
       settled_(kAccessResyncInterval),
+      switching_since_(api::Duration::max()),
       secrets_(live) {}
 
 Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
@@ -54,6 +55,7 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
   const auto user = TRY(ReadObject<api::EtcdUser>(cached_, events_, resources::kEtcdUsers, ref));
   if (!user) {
     settled_.Forget(key);
+    switching_since_.Forget(key);
     secrets_.Forget(key);
     passwords_.Forget(key);
     return Requeue{};
@@ -67,6 +69,7 @@ Result<Requeue> UserController::Reconcile(const kube::ObjectRef& ref) {
     fingerprint = FingerprintOf(*user, *cluster);
     const auto left = settled_.Remaining(key, fingerprint + secrets(), Now());
     if (left.count() > 0) return Requeue{std::min<api::Duration>(left, kAccessRetryInterval)};
+    settled_.Forget(key);
     outcome = TRY(Sync(*user, *cluster));
   } else {
     outcome.readiness = {
@@ -135,8 +138,30 @@ Result<UserController::Outcome> UserController::Sync(const api::EtcdUser& user,
   RecordSecretEvents(user, secret);
   if (secret.obstacle) return stop(*secret.obstacle);
   if (!admin.etcd) return stop(admin.obstacle);
-  return Outcome{TRY(SyncToEtcd(user, cluster, secret, *admin.etcd)),
-                 access::ConnectionSecretName(user), secret.rotate};
+  // Adopted or restored data can have authentication enabled, regardless of the spec.
+  const auto enabled = access::Accounts(*admin.etcd).IsAuthEnabled();
+  const bool is_auth_on = enabled.ok() ? *enabled : cluster.spec.auth.enabled;
+  Readiness readiness = TRY(SyncToEtcd(user, cluster, secret, *admin.etcd, is_auth_on));
+  std::optional<api::Time> again = NextSwitchCheck(user, cluster, is_auth_on);
+  if (!again || (secret.rotate && secret.rotate < again)) again = secret.rotate;
+  return Outcome{std::move(readiness), access::ConnectionSecretName(user), again};
+}
+
+// AuthenticationController reacts to the same change of the spec, usually within a second, and no
+// watch reports that it has finished. The delay doubles with each check.
+std::optional<api::Time> UserController::NextSwitchCheck(const api::EtcdUser& user,
+                                                         const api::EtcdCluster& cluster,
+                                                         bool is_auth_on) {
+  const std::string key = kube::ToString(kube::ObjectRef{user.meta.namespace_name, user.meta.name});
+  if (is_auth_on == cluster.spec.auth.enabled) {
+    switching_since_.Forget(key);
+    return std::nullopt;
+  }
+  const api::Time now = Now();
+  const std::string since = switching_since_.Of(key, now, [now] { return api::FormatTime(now); });
+  const std::chrono::seconds elapsed = now - api::ParseTime(since).value_or(now);
+  if (elapsed >= kAccessResyncInterval) return std::nullopt;
+  return now + std::clamp(elapsed, std::chrono::seconds(1), kAccessRetryInterval);
 }
 
 void UserController::RecordSecretEvents(const api::EtcdUser& user, const UserSecret& secret) {
@@ -156,7 +181,8 @@ void UserController::RecordSecretEvents(const api::EtcdUser& user, const UserSec
 
 Result<Readiness> UserController::SyncToEtcd(const api::EtcdUser& user,
                                              const api::EtcdCluster& cluster,
-                                             const UserSecret& secret, etcdclient::Client& etcd) {
+                                             const UserSecret& secret, etcdclient::Client& etcd,
+                                             bool is_auth_on) {
   const std::string key = kube::ToString(kube::ObjectRef{user.meta.namespace_name, user.meta.name});
   const std::string credential =
       Sha256::Of(MemberAccess::DataIdentityOf(cluster) + "/" + secret.password.value_or("") + "/" +
@@ -176,9 +202,7 @@ Result<Readiness> UserController::SyncToEtcd(const api::EtcdUser& user,
                      "the cluster has no role " + JoinRoleNames(*missing) +
                          "; create an EtcdRole with that name, or check its Ready condition"};
   }
-  // Adopted or restored data can have authentication enabled, regardless of the spec.
-  const auto is_on = access::Accounts(etcd).IsAuthEnabled();
-  if (is_on.ok() ? !*is_on : !cluster.spec.auth.enabled) {
+  if (!is_auth_on) {
     return Readiness{
         true, "AuthenticationOff",
         "the user exists, but every client has full access until EtcdCluster " + cluster.meta.name +

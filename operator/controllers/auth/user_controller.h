@@ -39,7 +39,11 @@ class UserController : public runtime::Reconciler {
   // Records events about changes to the Secret that affect applications.
   void RecordSecretEvents(const api::EtcdUser& user, const UserSecret& secret);
   Result<Readiness> SyncToEtcd(const api::EtcdUser& user, const api::EtcdCluster& cluster,
-                               const UserSecret& secret, etcdclient::Client& etcd);
+                               const UserSecret& secret, etcdclient::Client& etcd, bool is_auth_on);
+  // Returns when to check again whether authentication has been switched as the cluster's spec
+  // asks; nullopt if it has, or if it has not for so long that the resync interval is enough.
+  std::optional<api::Time> NextSwitchCheck(const api::EtcdUser& user,
+                                           const api::EtcdCluster& cluster, bool is_auth_on);
   Result<runtime::Requeue> Remove(const api::EtcdUser& user);
   // Returns another EtcdUser for the same etcd user that takes precedence over this one, or "".
   Result<std::string> FindDuplicate(const api::EtcdUser& user);
@@ -54,6 +58,7 @@ class UserController : public runtime::Reconciler {
   io::Random& random_;
   runtime::EventRecorder& events_;
   access::FingerprintCache settled_;
+  access::TtlCache switching_since_;  // since when etcd has differed from spec.auth.enabled
   SecretVersions secrets_;
   VerifiedPasswords passwords_;
 };

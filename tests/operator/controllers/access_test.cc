@@ -453,6 +453,34 @@ TEST_F(AccessTest, AMissingRoleIsNamedAndFoundLater) {
   EXPECT_THAT(RolesOf("app"), ElementsAre("reader"));
 }
 
+// The user was reconciled just before authentication was switched. Its status then described the
+// old state for 30 seconds, or for five minutes after authentication was disabled.
+TEST_F(AccessTest, AUsersStatusFollowsASwitchOfAuthenticationWithinSeconds) {
+  PutUser("app");
+  Pass();
+  for (const bool on : {true, false}) {
+    SetAuthentication(on);
+    const auto delay = users_.Reconcile({"default", "app"}).value().after;
+    ASSERT_EQ(delay, std::chrono::seconds(1));
+    ASSERT_TRUE(authentication_.Reconcile({"default", "a"}).ok());
+    ASSERT_EQ(IsAuthEnabled(), on);
+    clock_.Advance(*delay);
+    ASSERT_TRUE(users_.Reconcile({"default", "app"}).ok());
+    EXPECT_THAT(UserReady("app"), StartsWith(on ? "True Kept" : "True AuthenticationOff"));
+  }
+}
+
+TEST_F(AccessTest, AUserBacksOffIfAuthenticationIsNeverSwitched) {
+  PutUser("app");
+  SetAuthentication(true);
+  int checks = 0;
+  for (const auto end = clock_.WallNow() + std::chrono::minutes(5); clock_.WallNow() < end;) {
+    clock_.Advance(users_.Reconcile({"default", "app"}).value().after.value());
+    ++checks;
+  }
+  EXPECT_LT(checks, 20);
+}
+
 TEST_F(AccessTest, DeletedObjectsLeaveNothingInEtcdUnlessTheyShould) {
   PutRole("reader");
   PutUser("gone", {{"roles", {"reader"}}});
