@@ -73,31 +73,40 @@ ArchiveController::ArchiveController(kube::Client& live, kube::Reader& cached, i
 
 Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
   const auto object = cached_.Get(resources::kEtcdClusters, ref);
-  // The pod of a deleted cluster is garbage collected.
-  if (!object.ok() && kube::IsNotFound(object.error())) return Requeue{};
+  if (!object.ok() && kube::IsNotFound(object.error())) {
+    reports_.ForgetBlocker(ref);
+    return Requeue{};  // the pod of a deleted cluster is garbage collected
+  }
   if (!object.ok()) return object.error();
   const auto cluster = ReadCluster(cached_, *object);
   if (!cluster.ok()) return Requeue{};  // ClusterController reports the error
-  if (!cluster->spec.archive) return DeletePodOf(*cluster);
+  if (!cluster->spec.archive) {
+    reports_.ForgetBlocker(ref);
+    return DeletePodOf(*cluster);
+  }
+  std::string blocker;
+  const Requeue requeue = TRY(SyncPod(*cluster, blocker));
+  reports_.SetBlocker(ref, blocker.empty() ? "" : "spec.archive cannot be applied: " + blocker);
+  return requeue;
+}
 
-  const auto found = cached_.Get(resources::kPods, {ref.ns, ArchivePodName(ref.name)});
+Result<Requeue> ArchiveController::SyncPod(const api::EtcdCluster& cluster, std::string& blocker) {
+  const auto found = cached_.Get(resources::kPods,
+                                 {cluster.meta.namespace_name, ArchivePodName(cluster.meta.name)});
   if (!found.ok() && !kube::IsNotFound(found.error())) return found.error();
   if (found.ok() && IsOrphanedPod(*found)) return Delete(*found);
-  std::string missing;
-  const std::optional<Json> wanted = TRY(WantedPod(*cluster, found.ok(), missing));
-  const bool ours = found.ok() && kube::ControllerUid(*found) == cluster->meta.uid;
-  if (!missing.empty()) {
-    events_.Record(*object, EventType::kWarning, "ArchiveBlocked", "Archive", missing);
+  const std::optional<Json> wanted = TRY(WantedPod(cluster, found.ok(), blocker));
+  const bool ours = found.ok() && kube::ControllerUid(*found) == cluster.meta.uid;
+  if (wanted && found.ok() && !ours) {
+    blocker = "pod " + kube::Name(*found) +
+              " already exists and does not belong to this cluster; delete it";
+  }
+  if (!blocker.empty()) {
+    events_.Record(api::ToJson(cluster), EventType::kWarning, kArchiveBlocked, "Archive", blocker);
     return Requeue{kArchiveBlockedRetry};  // a running pod is left alone
   }
   if (!wanted) return ours ? Delete(*found) : Requeue{};
-  if (!found.ok()) return Create(*cluster, *wanted);
-  if (!ours) {
-    events_.Record(*object, EventType::kWarning, "ArchiveBlocked", "Archive",
-                   "pod " + kube::Name(*found) +
-                       " already exists and does not belong to this cluster; delete it");
-    return Requeue{kArchiveBlockedRetry};
-  }
+  if (!found.ok()) return Create(cluster, *wanted, blocker);
   if (kube::IsDeleting(*found)) return Requeue{kArchiveAfterDeletion};
   if (ReadRunPod(*found).ended()) {
     const auto created = kube::ParseTime(kube::Text(*found, "/metadata/creationTimestamp"));
@@ -106,15 +115,15 @@ Result<Requeue> ArchiveController::Reconcile(const ObjectRef& ref) {
       return Requeue{std::chrono::ceil<std::chrono::milliseconds>(kArchiveRestartPause - age)};
     }
     if (const std::string why = ArchiveFailure(*found); !why.empty()) {
-      events_.Record(*object, EventType::kWarning, "ArchiveFailed", "Archive",
+      events_.Record(api::ToJson(cluster), EventType::kWarning, "ArchiveFailed", "Archive",
                      "the archive pod failed and will be re-created: " + why);
     }
     return Delete(*found);
   }
   // Without members the pod would not be re-created; see WantedPod().
-  const bool replaceable = cluster->status.plan.operation != api::Operation::kBootstrap;
+  const bool replaceable = cluster.status.plan.operation != api::Operation::kBootstrap;
   if (replaceable && ArchiveSettingsOf(*found) != ArchiveSettingsOf(*wanted)) return Delete(*found);
-  const bool available = status::IsTrue(cluster->status.conditions, "Available");
+  const bool available = status::IsTrue(cluster.status.conditions, "Available");
   return Poll(*found, available ? kArchivePollInterval : kArchiveOutagePoll);
 }
 
@@ -179,7 +188,8 @@ Result<std::optional<api::EtcdBackupStore>> ArchiveController::FindSecondStore(
   return std::optional<api::EtcdBackupStore>();
 }
 
-Result<Requeue> ArchiveController::Create(const api::EtcdCluster& cluster, const Json& pod) {
+Result<Requeue> ArchiveController::Create(const api::EtcdCluster& cluster, const Json& pod,
+                                          std::string& blocker) {
   const auto created = live_.Create(resources::kPods, pod);
   if (created.ok()) return Requeue{kArchiveFirstPoll};
   if (kube::IsAlreadyExists(created.error()))
@@ -187,8 +197,8 @@ Result<Requeue> ArchiveController::Create(const api::EtcdCluster& cluster, const
   const kube::Reason reason = kube::ReasonOf(created.error());
   if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid)
     return created.error();
-  events_.Record(api::ToJson(cluster), EventType::kWarning, "PodRefused", "Archive",
-                 "the API server rejected the archive pod: " + created.error().message);
+  blocker = "the API server rejected the archive pod: " + created.error().message;
+  events_.Record(api::ToJson(cluster), EventType::kWarning, "PodRefused", "Archive", blocker);
   return Requeue{kArchiveBlockedRetry};
 }
 

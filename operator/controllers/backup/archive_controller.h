@@ -37,6 +37,8 @@ class ArchiveController : public runtime::Reconciler {
   const ArchiveReports& reports() const { return reports_; }
 
  private:
+  // Sets `blocker` to why the desired pod cannot be created, if so. REQUIRES: spec.archive is set.
+  Result<runtime::Requeue> SyncPod(const api::EtcdCluster& cluster, std::string& blocker);
   // For a cluster without spec.archive.
   Result<runtime::Requeue> DeletePodOf(const api::EtcdCluster& cluster);
   // The desired pod; nullopt if there should be none. If the pod `exists`, its Secrets are not read
@@ -48,7 +50,8 @@ class ArchiveController : public runtime::Reconciler {
   // an event then gives the reason. The archive itself does not wait for this store.
   Result<std::optional<api::EtcdBackupStore>> FindSecondStore(const api::EtcdCluster& cluster,
                                                               const api::EtcdBackupStore& first);
-  Result<runtime::Requeue> Create(const api::EtcdCluster& cluster, const kube::Json& pod);
+  Result<runtime::Requeue> Create(const api::EtcdCluster& cluster, const kube::Json& pod,
+                                  std::string& blocker);
   Result<runtime::Requeue> Delete(const kube::Json& pod);
   // Polls the pod if that is due, and returns the time until the next poll.
   Result<runtime::Requeue> Poll(const kube::Json& pod, std::chrono::seconds interval);

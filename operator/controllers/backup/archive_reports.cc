@@ -4,6 +4,7 @@
 
 #include "backup/contract/contract.h"
 #include "foundation/base/json_text.h"
+#include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/archive_pod.h"
 
 namespace quorate::op::controllers::backup {
@@ -33,6 +34,25 @@ void ArchiveReports::ApplyNewest(Json& pod) const {
   if (found == reports_.end()) return;
   pod["metadata"]["annotations"][kAnnotationArchive] = found->second.text;
   pod["metadata"]["annotations"][kAnnotationArchiveAsked] = kube::FormatTime(found->second.polled);
+}
+
+void ArchiveReports::SetBlocker(const kube::ObjectRef& cluster, std::string blocker) {
+  const MutexLock lock(mutex_);
+  blockers_[kube::ToString(cluster)] = std::move(blocker);
+}
+
+void ArchiveReports::ForgetBlocker(const kube::ObjectRef& cluster) {
+  const MutexLock lock(mutex_);
+  blockers_.erase(kube::ToString(cluster));
+}
+
+std::string ArchiveReports::BlockerOf(const api::EtcdCluster& cluster) const {
+  const kube::ObjectRef ref{cluster.meta.namespace_name, cluster.meta.name};
+  const MutexLock lock(mutex_);
+  const auto found = blockers_.find(kube::ToString(ref));
+  if (found != blockers_.end()) return found->second;
+  const api::Condition* before = status::FindCondition(cluster.status.conditions, "BackupHealthy");
+  return before != nullptr && before->reason == kArchiveBlocked ? before->message : "";
 }
 
 bool IsSignificantChange(const std::string& before, const std::string& text) {

@@ -1,4 +1,4 @@
-// ArchiveReports: the latest status report of each archive pod, and its time.
+// ArchiveReports: the latest status report of each archive pod, or why there can be no such pod.
 //
 // ArchiveController polls every pod once a minute and keeps the reports here. A report is written
 // to the pod's annotations only if it has changed significantly, or after ten minutes, so that
@@ -13,9 +13,13 @@
 #include <string>
 
 #include "foundation/base/mutex.h"
+#include "operator/api/etcd_cluster.h"
 #include "operator/kube/object.h"
 
 namespace quorate::op::controllers::backup {
+
+// The reason of the event, and of the condition BackupHealthy, while an archive has a blocker.
+inline constexpr const char* kArchiveBlocked = "ArchiveBlocked";
 
 class ArchiveReports {
  public:
@@ -26,6 +30,13 @@ class ArchiveReports {
   // Overwrites the pod's annotations with the report kept here, if there is one.
   void ApplyNewest(kube::Json& pod) const;
 
+  // Records why the pod that spec.archive describes cannot be created; "" if nothing prevents it.
+  void SetBlocker(const kube::ObjectRef& cluster, std::string blocker);
+  // For a cluster that is deleted or has no archive.
+  void ForgetBlocker(const kube::ObjectRef& cluster);
+  // If nothing was recorded since the operator started, returns what the cluster's status says.
+  std::string BlockerOf(const api::EtcdCluster& cluster) const;
+
  private:
   struct Report {
     std::string text;
@@ -34,6 +45,7 @@ class ArchiveReports {
 
   mutable Mutex mutex_;
   std::map<std::string, Report> reports_ QUORATE_GUARDED_BY(mutex_);
+  std::map<std::string, std::string> blockers_ QUORATE_GUARDED_BY(mutex_);  // by cluster
 };
 
 // Whether `text` differs from `before` in more than the progress of the archive.

@@ -6,6 +6,7 @@
 #include "foundation/base/check.h"
 #include "foundation/base/json_text.h"
 #include "operator/controllers/backup/archive_pod.h"
+#include "operator/controllers/backup/archive_reports.h"
 #include "operator/model/restore_record.h"
 #include "operator/model/timeline.h"
 
@@ -160,6 +161,11 @@ std::string WhySilent(const api::EtcdCluster& cluster, api::Time now) {
          "; see the events of the cluster and the log of pod " + ArchivePodName(cluster.meta.name);
 }
 
+bool HadTimeToStart(const Json& pod, api::Time now) {
+  const auto created = api::ParseTime(kube::Text(pod, "/metadata/creationTimestamp"));
+  return created && now - *created > kArchiveLagMax;
+}
+
 }  // namespace
 
 ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod,
@@ -176,11 +182,13 @@ ArchiveSummary SummarizeArchive(const api::EtcdCluster& cluster, const Json* pod
     summary.revision = before.archived_revision;
     if (cluster.spec.archive->copy_store_ref) summary.copied = before.latest_copied_time;
     summary.problem = WhySilent(cluster, now);
+    summary.overdue = pod != nullptr && HadTimeToStart(*pod, now);
     return summary;
   }
   summary.revision = kube::Number(report, contract::Pointer(contract::kRevisionField));
   summary.latest =
       api::ParseTime(kube::Text(report, contract::Pointer(contract::kCompleteUntilField)));
+  summary.overdue = !summary.latest && HadTimeToStart(*pod, now);
   // The archiver's clock was ahead. Until real time has caught up, the archive's timestamps do not
   // show whether it lags. It does not if it has the newest revision or reports no problem.
   if (summary.latest && *summary.latest > now + kClockAheadMax) {
@@ -231,9 +239,16 @@ void AddArchive(const ArchiveSummary& archive, status::BackupSummary& backups) {
   backups.last.latest_recoverable_time = archive.latest;
   backups.last.archived_revision = archive.revision;
   backups.last.latest_copied_time = archive.copied;
-  // Before the first backup, the condition says that there is none.
-  const bool counts = archive.first || !backups.last.last_successful_name.empty();
-  if (backups.problem.empty() && counts) backups.problem = archive.problem;
+  if (!backups.problem.empty()) return;
+  if (!archive.blocker.empty()) {
+    backups.reason = kArchiveBlocked;
+    backups.problem = archive.blocker;
+    return;
+  }
+  // While the archive starts and gets its first backup, the condition says that there is none.
+  if (archive.first || archive.overdue || !backups.last.last_successful_name.empty()) {
+    backups.problem = archive.problem;
+  }
 }
 
 }  // namespace quorate::op::controllers::backup

@@ -323,8 +323,10 @@ Result<status::BackupSummary> ClusterController::Backups(const api::EtcdCluster&
       if (found.ok()) pod.emplace(std::move(found).value());
       if (pod && options_.archives != nullptr) options_.archives->ApplyNewest(*pod);
     }
-    backup::AddArchive(backup::SummarizeArchive(cluster, pod ? &*pod : nullptr, backups, Now()),
-                       summary);
+    backup::ArchiveSummary archive =
+        backup::SummarizeArchive(cluster, pod ? &*pod : nullptr, backups, Now());
+    if (options_.archives != nullptr) archive.blocker = options_.archives->BlockerOf(cluster);
+    backup::AddArchive(archive, summary);
   }
   return summary;
 }

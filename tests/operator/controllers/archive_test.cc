@@ -41,6 +41,15 @@ class ArchivePodTest : public BackupTest {
     const auto now = std::chrono::floor<std::chrono::seconds>(clock_.WallNow());
     return backup::SummarizeArchive(*cluster, pod.is_null() ? nullptr : &pod, backups, now);
   }
+  // What BackupHealthy is made from, for a cluster without backups.
+  status::BackupSummary Health() {
+    backup::ArchiveSummary archive = Summary({});
+    archive.blocker = archives_.reports().BlockerOf(
+        *api::FromJson<api::EtcdCluster>(api_.Peek(resources::kEtcdClusters, {"default", "a"})));
+    status::BackupSummary backups;
+    backup::AddArchive(archive, backups);
+    return backups;
+  }
   api::EtcdBackup Full(std::int64_t revision) {
     api::EtcdBackup backup;
     backup.meta.name = "b" + std::to_string(revision);
@@ -139,6 +148,46 @@ TEST_F(ArchivePodTest, AMissingStoreIsReportedInAnEvent) {
   Reconcile();
   EXPECT_TRUE(Pod().is_null());
   EXPECT_EQ(NotesOf("ArchiveBlocked"), "EtcdBackupStore s does not exist; create it\n");
+}
+
+// BackupHealthy stayed Unknown, and only an event named the store.
+TEST_F(ArchivePodTest, AMissingStoreMakesBackupsUnhealthyUntilItExists) {
+  const auto use_store = [&](const char* name) {
+    api_.Mutate(resources::kEtcdClusters, {"default", "a"},
+                [&](Json& object) { object["spec"]["archive"]["storeRef"]["name"] = name; });
+    Reconcile();
+    return Health();
+  };
+  const status::BackupSummary blocked = use_store("ofsite");
+  EXPECT_EQ(blocked.reason, "ArchiveBlocked");
+  EXPECT_EQ(blocked.problem,
+            "spec.archive cannot be applied: EtcdBackupStore ofsite does not exist; create it");
+  EXPECT_EQ(use_store("s").problem, "");
+}
+
+TEST_F(ArchivePodTest, AMissingSecretMakesBackupsUnhealthy) {
+  api_.Remove(resources::kSecrets, {"default", "keys"});
+  Reconcile();
+  EXPECT_NE(Health().problem.find("Secret keys does not exist"), std::string::npos);
+}
+
+TEST_F(ArchivePodTest, ABlockerIsStillReportedJustAfterARestartOfTheOperator) {
+  api::EtcdCluster cluster;
+  api::Condition& condition = cluster.status.conditions.emplace_back();
+  condition.type = "BackupHealthy";
+  condition.reason = "ArchiveBlocked";
+  condition.message = "no store";
+  EXPECT_EQ(archives_.reports().BlockerOf(cluster), "no store");
+}
+
+// Without any backup, the condition never showed a problem of the archiver.
+TEST_F(ArchivePodTest, AnArchiveThatNeverStartsIsReportedAfterFiveMinutes) {
+  Reconcile();
+  RunPod();
+  Report({{"completeUntil", nullptr}, {"problem", "no such bucket"}});
+  EXPECT_EQ(Health().problem, "");
+  clock_.Advance(minutes(4));
+  EXPECT_EQ(Health().problem, "the archive has stored nothing yet: no such bucket");
 }
 
 TEST_F(ArchivePodTest, ItsReportIsPolledOnceAMinuteAndKeptOnThePod) {
