@@ -131,6 +131,7 @@ nav:
           - EtcdRole: reference/crds/etcdrole.md
           - EtcdMember: reference/crds/etcdmember.md
       - reference/conditions.md
+      - reference/events.md
       - Annotations and labels: reference/annotations.md
       - reference/helm-values.md
       - reference/operator-flags.md

@@ -7,11 +7,13 @@
 #   flags     differences.md names every flag without effect, and no flag that does not exist
 #   options   every option that a page names belongs to one of our programs or to a known tool
 #   tables    the missing metrics, the fields of /quorate/status and the exit codes agree with the code
-#   words     operator/README.md names every step and transcript, and the CRD reference every field of status.plan
+#   words     operator/README.md names every step and transcript, events.md every step, and the CRD reference every
+#             field of status.plan
 #   places    the functions of the code map are in the files named before them; C++ names in docs/internals exist
 #   points    docs/internals/raft.md names code and tests for each of its 80 points, and all of them exist
 #   commands  the commands marked "check: help" exist and accept --help
 #   figures   tests/bench/compare accepts the commands of benchmarks.md, and the page has every row that they measure
+#   manifests the custom resources in the pages have all required fields, and only fields and values of their CRD
 #   width     lines of hand-written pages fit into 120 columns
 #   try       the commands marked "check: try" in docs/standalone run, on free ports, and read back what they wrote
 #   secure    the same for the cluster with TLS and users, marked "check: secure"
@@ -25,7 +27,7 @@ cd "$ROOT"
 mapfile -t MANUAL < <(find docs -name '*.md' | sort)
 mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md "${MANUAL[@]}" {server,operator,ctl}/README.md)
 DIFFERENCES=docs/reference/differences.md
-CHECKS=(paths flags options tables words places points commands figures width try secure)
+CHECKS=(paths flags options tables words places points commands figures manifests width try secure)
 FOUND=0
 
 complain() { printf '%s\n' "$*" >&2; FOUND=$((FOUND + 1)); }
@@ -158,6 +160,9 @@ words() {
     $(ls tests/transcripts/plan); do
     grep -qF -- "\`$word\`" $page || complain "$page does not name $word"
   done
+  for word in $(sed -n 's/.* kName = "\(.*\)";/\1/p' operator/cluster/plan/step.h); do
+    grep -qF -- "\`$word\`" docs/reference/events.md || complain "docs/reference/events.md does not explain $word"
+  done
   local fields
   page=docs/reference/crds/etcdcluster.md
   fields=$(sed -n '/^                plan:$/,/^                [a-z]/s/^                    \([a-zA-Z]*\):$/\1/p' crds/etcdclusters.yaml)
@@ -253,6 +258,10 @@ figures() {
     done < <($line --list || complain "$page: $line is not a command")
   done < <(grep -E '^tests/bench/compare ' $page)
   ((count >= 4)) || complain "only $count commands were found in $page; is this check blind?"
+}
+
+manifests() {
+  tests/docs/manifests.py "${PAGES[@]}" || complain "the API server would reject these manifests"
 }
 
 width() {

@@ -8,5 +8,5 @@ quorate_library(operator_plan
     rules/restore_in_place.cc rules/roll.cc rules/scale_down.cc rules/scale_up.cc rules/succession.cc
     rules/surroundings.cc rules/tls_handshake.cc rules/total_loss.cc rules/undo_recovery.cc
     gate.cc member_spec.cc rules/await_gate.cc server_kind.cc space.cc undo.cc update.cc update_approval.cc view.cc
-    last_members.cc rules/lost_slot.cc rules/check_data_source.cc rules/reattach.cc
+    last_members.cc rules/lost_slot.cc rules/check_data_source.cc rules/reattach.cc describe_action.cc
   USES base operator_api operator_model)

@@ -30,7 +30,7 @@ struct Plan {
   std::vector<std::string> then;               // the steps after this one, for people to read
   std::string member;                          // the slot it is about; "": the whole cluster
   std::string reason;                          // sentence
-  std::string waiting_for;                     // sentence; "": nothing is waited for
+  std::string waiting_for;                     // completes "waiting for ..."; "": nothing
   std::optional<api::WaitReason> wait_reason;  // for programs, which never read waiting_for
   bool stopped = false;    // a person must act; no rule does anything until then
   bool refused = false;    // waits because the API server refused the step
@@ -44,6 +44,8 @@ Plan MakePlan(const Desired& desired, const Observed& observed, Time now);
 
 // "MemberAdd a-x1y2z": the step's name and what it is about.
 std::string Describe(const Step& step);
+// What the step does, for events and errors: "adding a-x1y2z to the member list as a learner".
+std::string DescribeAction(const Step& step);
 // The step's name alone.
 std::string NameOf(const Step& step);
 // The slot, pod or volume it is about; "" for steps about the cluster.

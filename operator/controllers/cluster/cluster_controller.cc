@@ -165,7 +165,7 @@ Status ClusterController::TakeStep(Pass& pass) {
                                {"rule", pass.plan.rule},
                                {"reason", pass.plan.reason}});
       events_.Record(object, EventType::kNormal, name, name,
-                     plan::Describe(step) + ": " + pass.plan.reason);
+                     plan::DescribeAction(step) + ": " + pass.plan.reason);
       return {};
     }
     // Another client wrote the object in the meantime. That is no failure of the step; the next
@@ -191,7 +191,7 @@ bool ClusterController::PlanAround(Pass& pass, const plan::Step& step, const Err
 
 void ClusterController::NoteFailure(Pass& pass, const plan::Step& step, const Error& error,
                                     const Json& object) {
-  pass.outcome.error = Annotate(error, plan::Describe(step));
+  pass.outcome.error = Annotate(error, plan::DescribeAction(step));
   const std::string& text = pass.outcome.error->message;
   if (error.code == Code::kFailedPrecondition) {
     log::Info("step not possible yet",
