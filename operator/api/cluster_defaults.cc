@@ -7,7 +7,6 @@
 namespace quorate::op::api {
 namespace {
 
-constexpr std::int64_t kQuotaBytesMax = std::int64_t{8} << 30;
 // Where etcd's own releases are pushed (its scripts/release.sh), with tags such as v3.6.5.
 constexpr std::string_view kEtcdRepository = "quay.io/coreos/etcd";
 constexpr Release kListensOnIpv6{0, 2, 0};

@@ -30,6 +30,9 @@ std::string ToolsImageOf(const ClusterSpec& spec, std::string_view default_repos
 // the limit, the limit takes its place, as Kubernetes does for a pod that names only a limit.
 std::map<std::string, Quantity> RequestsOf(const ClusterSpec& spec);
 
+// The largest quota that follows from storage.size.
+inline constexpr std::int64_t kQuotaBytesMax = std::int64_t{8} << 30;
+
 // --quota-backend-bytes: spec.config.quotaBackend, or 80 % of storage.size and at most 8 GiB, or 80
 // % of storage.autoGrow.limit.
 std::int64_t QuotaBytesOf(const ClusterSpec& spec);

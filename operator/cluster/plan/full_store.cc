@@ -2,6 +2,7 @@
 
 #include <variant>
 
+#include "operator/cluster/plan/rules/defragment.h"
 #include "operator/cluster/plan/space.h"
 
 namespace quorate::op::plan {
@@ -14,6 +15,14 @@ bool Took(const Plan& plan, bool done) {
 
 }  // namespace
 
+// While the alarm is raised, only deletions advance the revision. A defragmentation is finished
+// first, or a steady stream of expiring leases would postpone it forever.
+bool NeedsAnotherCompaction(const View& view) {
+  const api::FullStoreStatus& record = view.desired().cluster.status.full_store;
+  return record.compacted && RevisionOf(view) > record.revision && IsStoreFull(view) &&
+         !IsDefragmentationPending(view, *record.compacted);
+}
+
 api::FullStoreStatus NextFullStore(const View& view, const Plan& plan, bool done) {
   api::FullStoreStatus record = view.desired().cluster.status.full_store;
   if (!view.HasQuorum()) return record;
@@ -22,12 +31,9 @@ api::FullStoreStatus NextFullStore(const View& view, const Plan& plan, bool done
     record.since.reset();
     return record;
   }
-  const std::int64_t revision = RevisionOf(view);
-  const bool again = record.compacted && revision > record.revision &&
-                     view.now() - *record.compacted >= kBetweenCompactions;
-  if (!record.since || again) {
+  if (!record.since || NeedsAnotherCompaction(view)) {
     record.since = view.now();
-    record.revision = revision;
+    record.revision = RevisionOf(view);
     record.compacted.reset();
   }
   if (Took<CompactHistory>(plan, done)) record.compacted = view.now();

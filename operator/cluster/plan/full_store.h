@@ -7,16 +7,14 @@
 // Thread: pure.
 #pragma once
 
-#include <chrono>
-
 #include "operator/cluster/plan/plan.h"
 #include "operator/cluster/plan/view.h"
 
 namespace quorate::op::plan {
 
-// The delay before another compaction if the first one did not help. Keys that were deleted in the
-// meantime have become history by then.
-inline constexpr auto kBetweenCompactions = std::chrono::minutes(5);
+// Whether the last compaction left the database full, and keys were deleted that it did not cover.
+// Their values have become history, which only another compaction frees.
+bool NeedsAnotherCompaction(const View& view);
 
 // Returns status.fullStore after this pass. `done` says whether the plan's step succeeded.
 api::FullStoreStatus NextFullStore(const View& view, const Plan& plan, bool done);

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "operator/api/cluster_defaults.h"
+
 namespace quorate::op::plan {
 namespace {
 
@@ -50,6 +52,19 @@ bool IsStoreFull(const View& view) {
     return server && server->quota_bytes > 0 &&
            server->store_bytes > server->quota_bytes - server->quota_bytes / 20;
   });
+}
+
+std::string QuotaFieldsOf(const api::ClusterSpec& spec) {
+  const auto& grow = spec.storage.auto_grow;
+  const std::string size_field = grow ? "storage.autoGrow.limit" : "storage.size";
+  const std::int64_t size = (grow ? grow->limit : spec.storage.size).Units().value_or(0);
+  if (const auto quota = spec.config.quota_backend.Units()) {
+    // The quota must not exceed the size.
+    return *quota < size ? "config.quotaBackend" : "both config.quotaBackend and " + size_field;
+  }
+  if (grow && spec.server == api::ServerKind::kQuorate) return size_field;
+  return api::QuotaBytesOf(spec) < api::kQuotaBytesMax ? "storage.size or config.quotaBackend"
+                                                       : "config.quotaBackend";
 }
 
 std::int64_t RevisionOf(const View& view) {

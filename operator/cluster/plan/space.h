@@ -26,6 +26,8 @@ bool KnowsFreeSpace(const View& view);
 
 // Whether the database is so close to its quota that the next writes would raise the alarm again.
 bool IsStoreFull(const View& view);
+// Returns the spec fields that would raise the quota, such as "config.quotaBackend".
+std::string QuotaFieldsOf(const api::ClusterSpec& spec);
 // Returns the current revision, or 0 if no member responds.
 std::int64_t RevisionOf(const View& view);
 

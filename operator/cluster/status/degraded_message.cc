@@ -32,7 +32,7 @@ std::string SpaceText(const View& view) {
          (plan::KnowsFreeSpace(view) ? "" : ", or its volume is full") +
          (automatic ? "; the operator compacts the history; if that is not enough, delete keys, or"
                     : "; compact the history and run etcdctl alarm disarm, or") +
-         " raise storage.size or config.quotaBackend";
+         " raise " + plan::QuotaFieldsOf(view.spec());
 }
 
 // An alarm affects the whole cluster. `members` are the ones that report it.

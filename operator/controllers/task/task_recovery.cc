@@ -46,7 +46,7 @@ bool AsksForApproval(const api::EtcdCluster& cluster) {
 }
 
 std::string RecoveryPlan(const TaskContext& context) {
-  return "the cluster will be recovered from one member: " +
+  return "the cluster will be recovered from one member; its status is waiting for " +
          context.cluster.status.plan.waiting_for;
 }
 

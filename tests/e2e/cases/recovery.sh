@@ -119,7 +119,7 @@ expect_equal "the survivor's volume" "$volume" "$(uid_of "$survivor")"
 
 tell "--- 3 of 3 are deleted while a client writes"
 backup orders-tuesday
-follow troubleshoot/database-full -e s/16Gi/2Gi/  # the volumes grow meanwhile
+follow troubleshoot/database-full -e "s/16Gi/2Gi/; s/4Gi/512Mi/"  # the volumes grow meanwhile; the quota stays
 wait_for "there is a backup" 180 backup_is orders-tuesday Completed
 start_clock orders
 wait_for "the archive continues from the backup" 180 archive_reaches "$(date -u +%FT%TZ)"

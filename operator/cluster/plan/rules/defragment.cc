@@ -20,9 +20,16 @@ bool IsWorthDefragmenting(const MemberView& member) {
 
 }  // namespace
 
+bool IsDefragmentationPending(const View& view, Time compacted) {
+  const bool compacting = view.now() - compacted < kCompactionTime;
+  return std::ranges::any_of(view.members(), [&](const MemberView& member) {
+    return RunsUpstreamEtcd(member) && (compacting || IsWorthDefragmenting(member));
+  });
+}
+
 Verdict DefragmentNextMember(const View& view, const PlanMaker& plans, const std::string& why,
                              Time compacted) {
-  if (std::ranges::none_of(view.members(), RunsUpstreamEtcd)) return std::nullopt;
+  if (!IsDefragmentationPending(view, compacted)) return std::nullopt;
   if (view.now() - compacted < kCompactionTime) {
     return plans.WaitBriefly(view, "", why, "the compaction to finish");
   }

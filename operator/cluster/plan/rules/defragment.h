@@ -16,5 +16,7 @@ namespace quorate::op::plan {
 // `compacted` is when the compaction was requested. Returns nullopt if no member would shrink much.
 Verdict DefragmentNextMember(const View& view, const PlanMaker& plans, const std::string& why,
                              Time compacted);
+// Whether DefragmentNextMember() has a step or a wait.
+bool IsDefragmentationPending(const View& view, Time compacted);
 
 }  // namespace quorate::op::plan

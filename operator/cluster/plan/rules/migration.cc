@@ -6,6 +6,7 @@
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/release.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/space.h"
 #include "operator/model/encryption.h"
 
 namespace quorate::op::plan {
@@ -74,7 +75,7 @@ std::optional<MigrationBlocker> SpaceBlocker(const View& view) {
       return MigrationBlocker{
           "its database size is " + std::to_string(server.facts.store_bytes >> 20) +
               "Mi, and the quota of the new members is " + std::to_string(quota >> 20) + "Mi",
-          "a larger storage.size or config.quotaBackend"};
+          QuotaFieldsOf(view.spec()) + " to be raised"};
     }
   }
   return std::nullopt;

@@ -56,45 +56,50 @@ std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
           : "First make sure that the machines of " + outlook.machines + " are powered off. ";
   const std::string approval = "To approve: " + RecoveryApprovalCommand(view);
   const std::int64_t stored = RevisionOnlyInBackups(view, survivor);
-  if (stored == 0) return recovery + machines + approval;
+  if (stored == 0) return "you to approve a recovery: " + recovery + machines + approval;
   const auto& backups = view.observed().restore_candidates.backups;
   const std::string restore = backups.empty()
                                   ? "Create an EtcdRestore with safetyBackup.policy: Skip"
                                   : "To restore EtcdBackup " + DescribeBackup(backups.front()) +
                                         ": " + RestoreCommand(view, backups.front());
-  return "choose a source. A restore loses the least: the backups reach revision " +
+  return "you to choose a source. A restore loses the least: the backups reach revision " +
          std::to_string(stored) + ". " + machines + restore + " ; otherwise " + recovery + approval;
 }
 
-// How the cluster comes back, beyond waiting.
+// What brings the cluster back. Members that cannot recover are not waited for.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
+  const std::string restart = "members to restart on their volumes" + HintFor(view);
   if (!view.desired().former.returning.empty()) {
-    return HintFor(view) + "; to revert to the members that ran before them: " + UndoCommand(view);
+    return restart + "; to revert to the members that ran before them: " + UndoCommand(view);
   }
-  if (outlook.failed.empty() || view.list_known()) return HintFor(view);
-  if (!outlook.IsPermanentlyLost()) {
-    return "; " + outlook.failed + " cannot recover, but the others are enough for a quorum" +
-           HintFor(view);
-  }
-  const std::string cannot = "; " + outlook.failed + " cannot recover, so ";
+  if (outlook.failed.empty() || view.list_known()) return restart;
+  if (!outlook.IsPermanentlyLost()) return "the other members to respond" + HintFor(view);
   const MemberView* survivor = outlook.survivor;
   if (!outlook.undecided.empty()) {
-    return cannot + "the cluster can only be recovered from a single member. First bring back " +
+    return outlook.undecided +
+           " to respond, because the cluster can only be recovered from a single member. First "
+           "bring back " +
            outlook.undecided +
            ", which may have the newest data; only if that is impossible, power off its machine "
            "and run kubectl delete node";
   }
   if (survivor == nullptr) {
-    return cannot +
-           "restore a backup into a new cluster (bootstrap.restore) unless you can recover that "
-           "data" +
+    return "you to restore a backup into a new cluster (bootstrap.restore), unless you can recover "
+           "that data" +
            NewestBackup(view);
   }
-  if (outlook.AllowsRecovery()) return cannot + OfferRecovery(view, outlook);
-  return cannot + "save the data of each responding member, and restore the backup with the " +
-         "highest revision into a new cluster (bootstrap.restore); the operator does not recover "
-         "from " +
+  if (outlook.AllowsRecovery()) return OfferRecovery(view, outlook);
+  return "you to save the data of each responding member, and restore the backup with the highest "
+         "revision into a new cluster (bootstrap.restore); the operator does not recover from " +
          survivor->name + " automatically, because " + outlook.obstacle;
+}
+
+// Which members are lost, if that is known.
+std::string DescribeLoss(const View& view, const QuorumAssessment& outlook) {
+  const bool undoing = !view.desired().former.returning.empty();
+  if (undoing || outlook.failed.empty() || view.list_known()) return "";
+  return "; " + outlook.failed + " cannot recover" +
+         (outlook.IsPermanentlyLost() ? "" : ", but the others are enough for a quorum");
 }
 
 }  // namespace
@@ -112,8 +117,9 @@ Verdict QuorumLost(const View& view) {
                                    " are needed for quorum";
   reason += "; no member is removed";
   if (!outlook.missing.empty()) reason += " (" + outlook.missing + ")";
-  Plan wait =
-      kQuorumLost.Wait("", reason, "members to restart on their volumes" + WayOut(view, outlook));
+  // The page is named here, because the message may end with a command that users copy.
+  reason += DescribeLoss(view, outlook) + "; see docs/troubleshoot/quorum-loss.md";
+  Plan wait = kQuorumLost.Wait("", reason, WayOut(view, outlook));
   // Else enough members can come back, or they serve where the operator does not reach them.
   wait.hopeless = outlook.IsPermanentlyLost() && !view.list_known();
   if (outlook.AllowsRecovery()) {

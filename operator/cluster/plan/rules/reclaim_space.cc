@@ -2,15 +2,17 @@
 // history, waits for the database to shrink, and disarms the alarm so that writes are accepted
 // again.
 //
-// It compacts up to the revision at which it first saw the alarm. Clients get some time to read
-// that history first (kCompactionDelay); only deletions are written in the meantime. Progress is
-// recorded in status.fullStore (full_store.h). If the live keys alone fill the quota, the user must
-// act. After keys are deleted, the operator compacts again, because they have become history.
+// It compacts up to the revision at which it first saw the alarm. Watchers and the archiver get
+// some time to read that history first (kCompactionDelay); only deletions are written in the
+// meantime. Progress is recorded in status.fullStore (full_store.h). If the live keys alone fill
+// the quota, the user must act. As soon as keys are deleted, the same procedure starts again.
 //
 // A full volume is handled differently: nothing is compacted, but the alarm is disarmed once the
 // volume has free space again.
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
+#include <string>
 
 #include "operator/cluster/plan/full_store.h"
 #include "operator/cluster/plan/rules/defragment.h"
@@ -41,12 +43,25 @@ Verdict DefragmentAfterCompaction(const View& view, const api::FullStoreStatus& 
       view, kReclaim, std::string(kStoreIsFull) + "; its history was compacted", *record.compacted);
 }
 
+Plan AwaitCompaction(const View& view, Time since, std::int64_t revision) {
+  const Time due = since + kCompactionDelay;
+  Plan wait = kReclaim.Wait(
+      "",
+      std::string(kStoreIsFull) + "; its history up to revision " + std::to_string(revision) +
+          " will be compacted" +
+          (RevisionOf(view) > revision ? ", and then later deletions if necessary" : ""),
+      "the compaction at " + api::FormatTime(due) +
+          "; the delay lets any watchers and the archiver catch up");
+  wait.look_again = due;
+  return wait;
+}
+
 Verdict Shrink(const View& view, const api::FullStoreStatus& record) {
-  if (!record.since || *record.since + kCompactionDelay > view.now()) {
-    Plan wait = kReclaim.Wait("", std::string(kStoreIsFull) + "; its history will be compacted",
-                              "clients to read the latest changes");
-    wait.look_again = record.since.value_or(view.now()) + kCompactionDelay;
-    return wait;
+  if (!record.since || NeedsAnotherCompaction(view)) {
+    return AwaitCompaction(view, view.now(), RevisionOf(view));
+  }
+  if (*record.since + kCompactionDelay > view.now()) {
+    return AwaitCompaction(view, *record.since, record.revision);
   }
   if (!record.compacted) {
     return WaitIfRefused(view,
@@ -62,9 +77,8 @@ Verdict Shrink(const View& view, const api::FullStoreStatus& record) {
   }
   Plan wait = kReclaimStalled.Wait(
       "", std::string(kStoreIsFull) + ", and it is still too large after compaction",
-      "keys to be deleted, or storage.size or config.quotaBackend to be raised");
+      "keys to be deleted, or " + QuotaFieldsOf(view.spec()) + " to be raised");
   wait.hopeless = true;
-  wait.look_again = *record.compacted + kBetweenCompactions;
   return wait;
 }
 

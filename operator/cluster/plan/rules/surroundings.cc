@@ -139,16 +139,17 @@ Verdict EnsureCertificatesOf(const View& view) {
   const CertificateFacts& certificates = view.observed().certificates;
   if (!certificates.problem.empty()) {
     const char* what = "certificates for clients and members are not available";
+    const std::string usable = "usable certificates: " + certificates.problem;
     // Without them the first pod would never start. cert-manager issues them by itself, and nobody
     // tells the operator when it has.
     if (!view.formed() && view.spec().tls.mode == api::TlsMode::kCertManager) {
-      Plan wait = kSurroundings.Wait("", what, certificates.problem);
+      Plan wait = kSurroundings.Wait("", what, usable);
       wait.look_again = view.now() + std::chrono::seconds(3);
       wait.exclusive = true;
       return wait;
     }
-    if (!view.formed()) return kSurroundings.Stop(what, certificates.problem);
-    return kSurroundings.Wait("", what, certificates.problem);
+    if (!view.formed()) return kSurroundings.Stop(what, usable);
+    return kSurroundings.Wait("", what, usable);
   }
   if (certificates.due.empty()) return std::nullopt;
   return kSurroundings.Act(EnsureCertificates{}, "", certificates.due);

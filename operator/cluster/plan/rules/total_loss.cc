@@ -157,7 +157,8 @@ Verdict TotalLoss(const View& view) {
     return kTotalLoss.WaitBriefly(view, "", why,
                                   "EtcdRestore " + candidates.restore + " to complete" + how);
   }
-  Plan wait = kTotalLoss.Wait("", why, DescribeRestoreOptions(view));
+  Plan wait = kTotalLoss.Wait("", why + "; see docs/troubleshoot/total-data-loss.md",
+                              DescribeRestoreOptions(view));
   if (!candidates.backups.empty()) wait.wait_reason = api::WaitReason::kRestoreApproval;
   if (backup != nullptr) {
     wait.waiting_for = "EtcdRestore " + candidates.restore +

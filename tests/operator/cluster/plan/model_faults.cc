@@ -72,7 +72,8 @@ bool Model::Silence(Name name) {
 }
 
 void Model::FillStore(bool with_keys) {
-  if (canonical) state.newest_revision = ++state.revision;  // what was deleted is history now
+  // What was deleted is history now.
+  state.newest_revision = std::max(state.newest_revision, ++state.revision);
   state.store_full = true;
   state.keys_fill_it = with_keys;
   state.space_alarm = true;

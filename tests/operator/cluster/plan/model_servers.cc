@@ -233,7 +233,8 @@ bool Model::Replicate() {
     state.lost = 0;
     changed = true;
   }
-  if (!canonical) state.newest_revision = std::max(state.newest_revision, ++state.revision);
+  const bool is_written = !canonical && !state.space_alarm;
+  if (is_written) state.newest_revision = std::max(state.newest_revision, ++state.revision);
   return changed;
 }
 

@@ -37,6 +37,7 @@ bool SceneCluster::Request(const std::string& word, const std::string& value) {
       {"replicas", [&] { cluster.spec.replicas = Number(value); }},
       {"deleted",
        [&] { cluster.meta.deleted = kNow - minutes(value.empty() ? 0 : Number(value)); }},
+      {"quota", [&] { cluster.spec.config.quota_backend = {value}; }},
       {"paused", [&] { cluster.spec.paused = true; }},
       {"recover", [&] { cluster.meta.annotations[std::string(api::kAnnotationRecover)] = value; }},
       {"undo",
@@ -149,6 +150,7 @@ bool SceneCluster::Observation(const std::string& word, const std::string& value
   api::EtcdCluster& cluster = desired_.cluster;
   const Meanings meanings = {
       {"unformed", [&] { observed_.annotated_cluster_id.clear(); }},
+      {"certificates-problem", [&] { observed_.certificates.problem = value; }},
       {"certificates-due", [&] { observed_.certificates.due = value; }},
       {"restore",
        [&] {

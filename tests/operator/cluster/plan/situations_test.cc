@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "operator/api/names.h"
+#include "operator/cluster/plan/space.h"
 #include "tests/operator/cluster/plan/passes.h"
 #include "tests/operator/cluster/plan/world.h"
 
@@ -165,6 +166,55 @@ TEST(ExploreTest, ADatabaseFullOfLiveKeysWaitsUntilKeysAreDeleted) {
   world.FillStore(World::kQuota / 2);  // they are history now
   EXPECT_TRUE(Converge(world)) << Describe(PlanFor(world));
   EXPECT_EQ(Violations(world), "");
+}
+
+// A deletion that the first compaction did not cover was compacted six minutes later, and the
+// status asked for keys to be deleted in the meantime.
+TEST(ExploreTest, ADeletionInAFullDatabaseIsCompactedWithinTwoMinutes) {
+  for (const seconds deleted_after : {seconds(10), seconds(40), seconds(70), seconds(400)}) {
+    World world(3);
+    ASSERT_TRUE(Converge(world));
+    world.FillStore(World::kQuota);
+    for (const Time end = world.now + deleted_after; world.now < end; world.Pass(seconds(5))) {
+      Operate(world, 1);
+    }
+    const std::int64_t before = world.cluster.status.full_store.revision;
+    world.FillStore(World::kQuota);  // a deletion, after which the database is still full
+    const Time deleted = world.now;
+    while (true) {
+      const Plan plan = PlanFor(world);
+      ASSERT_FALSE(plan.hopeless) << Describe(plan);
+      const auto* compaction = plan.next ? std::get_if<CompactHistory>(&*plan.next) : nullptr;
+      if (compaction != nullptr && compaction->revision > before) break;
+      if (plan.next) world.Do(*plan.next);
+      world.Pass(seconds(5));
+      ASSERT_LE(world.now - deleted, minutes(2)) << Describe(plan);
+    }
+    EXPECT_GE(world.now - deleted, minutes(1)) << "watchers get time to read the deletion";
+  }
+}
+
+TEST(ExploreTest, TheAdviceForAFullDatabaseNamesTheFieldsThatSetItsQuota) {
+  api::ClusterSpec spec;
+  spec.storage.size = {"1Gi"};
+  EXPECT_EQ(QuotaFieldsOf(spec), "storage.size or config.quotaBackend");
+  spec.storage.size = {"16Gi"};
+  EXPECT_EQ(QuotaFieldsOf(spec), "config.quotaBackend");
+  spec.config.quota_backend = {"32Mi"};
+  EXPECT_EQ(QuotaFieldsOf(spec), "config.quotaBackend");
+  spec.config.quota_backend = {"16Gi"};
+  EXPECT_EQ(QuotaFieldsOf(spec), "both config.quotaBackend and storage.size");
+  spec.config.quota_backend = {};
+  spec.storage.auto_grow.emplace().limit = {"64Gi"};
+  EXPECT_EQ(QuotaFieldsOf(spec), "storage.autoGrow.limit");
+}
+
+TEST(ExploreTest, EventsDescribeStepsWithoutTheirInternalNames) {
+  EXPECT_EQ(DescribeAction(CreateSlot{"a", api::JoinMode::kSeed, api::SlotReason::kBootstrap, ""}),
+            "creating EtcdMember a as the first member");
+  EXPECT_EQ(DescribeAction(CreateSlot{"b", api::JoinMode::kLearner, api::SlotReason::kMove, "a"}),
+            "creating EtcdMember b to replace a");
+  EXPECT_EQ(DescribeAction(LatchClusterId{ClusterId{0xcafe}}), "recording etcd cluster ID cafe");
 }
 
 TEST(ExploreTest, AnEditThatKubernetesRejectsStopsNoMemberAndItsFixIsApplied) {

@@ -200,6 +200,8 @@ TEST(StatusTest, ALostQuorumIsDegradedAndNamesTheMemberThatStillHasTheData) {
   const api::ClusterStatus status = Look(world);
   EXPECT_EQ(StatusOf(status, "Degraded"), "True");
   EXPECT_EQ(StatusOf(status, "Stalled"), "True") << "it does not come back by itself";
+  EXPECT_EQ(status.message.find("members to restart"), std::string::npos) << status.message;
+  EXPECT_NE(status.message.find("troubleshoot/quorum-loss.md"), std::string::npos);
   EXPECT_NE(status.message.find("be recovered from " + world.names[2]), std::string::npos)
       << status.message;
 }
