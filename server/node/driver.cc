@@ -433,6 +433,7 @@ void Driver::Publish() {
   status.durable = core_.durable();
   status.durable_term = core_.durable_term();
   status.is_learner = core_.config().IsLearner(self_);
+  status.installing_snapshot = snapshots_.installing();
   for (const raft::MemberProgress& member : core_.Members()) {
     status.progress.push_back({member.id, member.match, member.recent_active, member.learner});
   }

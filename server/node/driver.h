@@ -61,7 +61,7 @@ struct Options {
   std::uint64_t snapshot_count = 10000;     // --snapshot-count: entries between marks in the wal
   // --snapshot-catchup-entries: entries kept in memory for slow followers.
   std::uint64_t catch_up_entries = 5000;
-  // When the entries in memory take more bytes than this, they are marked and dropped, however few.
+  // Of the entries between two marks, however few. It also bounds those in memory (LogRetention).
   std::uint64_t log_bytes_max = 256ULL << 20U;
   std::uint64_t apply_gap_max = 5000;  // committed, not applied; beyond, proposals are refused
   std::chrono::microseconds apply_time_max{2000};  // of one turn
@@ -191,6 +191,8 @@ class Driver final : public Node {
   void Installed(const Status& status, LogIndex index);
   void SendSnapshot(MemberId to);
   void MaybeMark();
+  bool Mark();
+  void DropEntries(std::uint64_t catch_up_entries);
 
   const Options options_;
   const MemberId self_;

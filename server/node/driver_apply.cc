@@ -124,6 +124,7 @@ void Driver::AnswerMissing() {
 }
 
 void Driver::ApplyOne(const raft::Entry& entry) {
+  marks_.NoteApplied(raft::SizeOf(entry));
   switch (entry.type) {
     case raft::EntryType::kNormal: {
       Outcome outcome = state_machine_.Apply(entry);
@@ -232,26 +233,29 @@ void Driver::SendSnapshot(MemberId to) {
 
 // ---- marks ----
 
-// When snapshot_count entries were applied since the last mark, or the entries in memory take too
-// many bytes, this asks the state machine for a flush. When the flush is done, it marks in the wal
-// the index up to which the state machine needs no log, and releases the log before that.
 void Driver::MaybeMark() {
   if (snapshots_.receiving()) return;
-  const bool too_large = marks_.TooLarge(core_.log_bytes(), snapshots_.sending());
-  const bool short_of_space = state_machine_.ShortOfSpace();
-  const LogIndex due = marks_.Due(too_large || QUORATE_SITE("node.mark_often"), short_of_space);
-  if (core_.applied() < due) return;
+  if (!Mark()) return DropEntries(options_.catch_up_entries);
+  DropEntries(QUORATE_SITE("node.spare_nobody") ? 0 : options_.catch_up_entries);
+  log::Info("compacted Raft logs",
+            {{"local-member-id", ToHex(self_.value)}, {"compact-index", core_.first_index() - 1}});
+}
+
+// When a mark is due (marks.h), this asks the state machine for a flush. When the flush is done, it
+// marks in the wal the index up to which the state machine needs no log, releases the log before
+// that, and returns true.
+bool Driver::Mark() {
+  const LogIndex due = marks_.Due(QUORATE_SITE("node.mark_often"), state_machine_.ShortOfSpace());
+  if (core_.applied() < due) return false;
   const LogIndex flushed = std::min(state_machine_.FlushedIndex(), core_.applied());
-  if (flushed < due) {
-    if (!marks_.BeginFlush()) return;
-    if (Status started = state_machine_.StartFlush(); !started.ok()) {
-      Fail(started.error());
-    }
-    return;
-  }
   const std::optional<Term> term = core_.TermAt(flushed);
+  if (flushed < due || !term) {
+    if (!marks_.BeginFlush(core_.applied())) return false;
+    if (Status started = state_machine_.StartFlush(); !started.ok()) Fail(started.error());
+    return false;
+  }
   const raft::ConfState* state = marks_.ConfStateAt(flushed);
-  if (!term || state == nullptr) return;
+  if (state == nullptr) return false;
   LogWrite write;
   write.mark = wal::SnapshotMark{flushed, *term, *state};
   write.hard_state = writes_.TakeHardState();
@@ -259,15 +263,26 @@ void Driver::MaybeMark() {
   QUORATE_CRASH_SITE("node.before_mark");
   log_writer_->Submit(std::move(write));
   marks_.NoteMark(flushed);
-  // The receiver of a snapshot will need the entries after it.
-  if (snapshots_.sending() && !too_large) return;
-  // Some entries stay in memory, so that slow followers need no snapshot.
-  const std::uint64_t spared = QUORATE_SITE("node.spare_nobody") ? 0 : options_.catch_up_entries;
-  const LogIndex upto =
-      marks_.DropTo(core_.applied(), spared, core_.IndexBefore(options_.log_bytes_max / 2));
-  core_.CompactLog(upto);
-  log::Info("compacted Raft logs",
-            {{"local-member-id", ToHex(self_.value)}, {"compact-index", upto}});
+  return true;
+}
+
+void Driver::DropEntries(std::uint64_t catch_up_entries) {
+  const LogIndex dropped = core_.first_index() - 1;
+  LogRetention::Facts facts{.dropped = dropped,
+                            .mark = marks_.last(),
+                            .applied = core_.applied(),
+                            .catch_up_entries = catch_up_entries,
+                            .log_bytes_max = options_.log_bytes_max,
+                            .database_bytes = state_machine_.DatabaseBytes(),
+                            .members = core_.Members(),
+                            .index_before = [this, dropped](std::uint64_t bytes) {
+                              return core_.log_bytes() <= bytes ? dropped
+                                                                : core_.IndexBefore(bytes);
+                            }};
+  std::erase_if(facts.members,
+                [this](const raft::MemberProgress& member) { return member.id == self_; });
+  const LogIndex upto = snapshots_.retention().DropTo(facts);
+  core_.CompactLog(std::min(upto, marks_.flushing().value_or(upto)));
 }
 
 }  // namespace quorate::server::node

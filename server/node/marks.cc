@@ -17,16 +17,17 @@ Marks::Marks(Options options, LogIndex mark, LogIndex applied, raft::ConfState s
   conf_states_.emplace_back(applied, std::move(state));
 }
 
-// While a snapshot is being sent, its receiver will need the entries after it, so up to twice the
-// bytes stay in memory. Beyond that they are dropped, and the receiver needs another snapshot.
-bool Marks::TooLarge(std::uint64_t log_bytes, bool sending) const {
-  return log_bytes > options_.log_bytes_max * (sending ? 2 : 1);
-}
-
 LogIndex Marks::Due(bool at_once, bool short_of_space) const {
+  if (flushing_) return *flushing_;
   const std::uint64_t count =
       short_of_space ? std::min(kMarkEveryWhenShort, options_.entries) : options_.entries;
-  return mark_ + (at_once ? 1 : count);
+  return mark_ + (at_once || bytes_ > options_.log_bytes_max ? 1 : count);
+}
+
+bool Marks::BeginFlush(LogIndex applied) {
+  if (flushing_) return false;
+  flushing_ = applied;
+  return true;
 }
 
 void Marks::NoteConfState(LogIndex index, raft::ConfState state) {
@@ -47,7 +48,8 @@ void Marks::NoteMark(LogIndex index) {
   const auto state = Find(index);
   CHECK(state != conf_states_.rend());
   mark_ = index;
-  flushing_ = false;
+  bytes_ = 0;
+  flushing_.reset();
   conf_states_.erase(conf_states_.begin(), std::prev(state.base()));
 }
 
@@ -55,12 +57,8 @@ void Marks::NoteInstalled(LogIndex index, raft::ConfState state) {
   conf_states_.clear();
   conf_states_.emplace_back(index, std::move(state));
   mark_ = index;
-  flushing_ = false;
-}
-
-LogIndex Marks::DropTo(LogIndex applied, std::uint64_t spared, LogIndex too_old) const {
-  const LogIndex upto{applied.value - std::min(applied.value, spared)};
-  return std::min(mark_, std::max(upto, too_old));
+  bytes_ = 0;
+  flushing_.reset();
 }
 
 }  // namespace quorate::server::node

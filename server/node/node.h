@@ -36,6 +36,7 @@ struct RaftStatus {
   LogIndex durable;
   Term durable_term;  // of that entry
   bool is_learner = false;
+  bool installing_snapshot = false;  // no read runs meanwhile
   struct Progress {
     MemberId member;
     LogIndex match;

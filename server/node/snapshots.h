@@ -12,6 +12,7 @@
 #include <optional>
 
 #include "foundation/base/ids.h"
+#include "server/node/log_retention.h"
 #include "server/node/writes.h"
 #include "server/raft/types.h"
 
@@ -25,7 +26,8 @@ class Snapshots {
   bool MaySend() const { return sending_ < sending_max_; }
   void BeginSending() { ++sending_; }
   void EndSending() { --sending_; }
-  bool sending() const { return sending_ != 0; }
+  // Keeps the log that spares a member a snapshot, or a second one.
+  LogRetention& retention() { return retention_; }
 
   // To this member. The write with this number puts the snapshot's mark into the log.
   void Receive(raft::Snapshot snapshot, std::uint64_t write);
@@ -40,6 +42,7 @@ class Snapshots {
  private:
   const std::size_t sending_max_;
   std::size_t sending_ = 0;
+  LogRetention retention_;
   std::optional<raft::Snapshot> received_;  // the newest one, until it is installed
   std::uint64_t write_ = 0;                 // of its mark
   bool installing_ = false;                 // this one or an older one

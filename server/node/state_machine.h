@@ -34,9 +34,17 @@ class SnapshotSource {
   virtual ~SnapshotSource() = default;
   // The bytes that go into the raft message itself (Snapshot::data).
   virtual std::string data() const = 0;
-  // Makes the content ready, which may take long, and returns how many bytes Read will give. Call
-  // it once, before Read. After an error there is nothing to send.
+  // Makes the content ready as etcd's bbolt file, which may take long, and returns how many bytes
+  // Read will give. Call this or PrepareFiles once, before Read. After an error there is nothing to
+  // send.
   virtual Result<std::uint64_t> Prepare() = 0;
+  // Whether the content can also be given as the database's own files.
+  virtual bool has_files() const { return false; }
+  // Does what Prepare does, for those files. They may hold a later state than the one as of which
+  // this source was opened. REQUIRES: has_files().
+  virtual Result<std::uint64_t> PrepareFiles() {
+    return Error{Code::kUnimplemented, "this snapshot has no database files"};
+  }
   // The SHA-256 of these bytes (32 raw bytes), known after Prepare; empty: unknown.
   virtual std::string sha256() const { return {}; }
   // Reads the next bytes; returns 0 at the end.
@@ -69,6 +77,8 @@ class StateMachine {
 
   // True while the disk is nearly full: the driver then releases the log more often.
   virtual bool ShortOfSpace() const { return false; }
+  // About the size of a snapshot. The larger it is, the more log is kept to avoid sending one.
+  virtual std::uint64_t DatabaseBytes() const { return 0; }
 
   // The state as of the last Commit, to be sent to a member that lags too far behind.
   virtual Result<std::shared_ptr<SnapshotSource>> OpenSnapshot() = 0;

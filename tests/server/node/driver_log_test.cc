@@ -78,6 +78,28 @@ TEST(DriverTest, ASlowFollowerFindsTheEntriesKeptForIt) {
   EXPECT_EQ(members.at(Other(leader)).machine->installs, 0);
 }
 
+// A mark needs the term of its entry, which may have left the memory before a flush was asked for.
+TEST(DriverTest, EntriesAreDroppedBeforeTheirMarkAndTheMarkStillComes) {
+  server::node::Options options;
+  options.snapshot_count = 100;
+  options.catch_up_entries = 5;
+  Members members(1, options);
+  members.Settle();
+  for (int i = 0; i < 350; ++i) {
+    members.Propose(1, std::string(200, 'x'));
+    members.Settle(3);
+    if (i % 10 != 9) continue;
+    members.Pass(milliseconds(100));
+    const server::raft::Core& core = members.driver(1).core();
+    EXPECT_LE(core.last_index().value - core.first_index().value, 20U);
+  }
+  EXPECT_EQ(members.at(1).machine->flushes, 3);
+  members.Crash(1);
+  members.Restart(1);
+  members.Settle();
+  EXPECT_EQ(members.texts(1).size(), 350U);
+}
+
 // Ten thousand requests of the largest size would fill any machine's memory.
 TEST(DriverTest, LargeEntriesAreForgottenBeforeTheyAreMany) {
   server::node::Options options;
@@ -188,6 +210,17 @@ TEST_F(InstallationTest, ASnapshotIsInstalledOnlyOnceItsMarkIsDurable) {
   members_.at(away).wal_held = false;
   members_.Pass(milliseconds(1000));
   EXPECT_EQ(members_.at(away).machine->installs, 1);
+}
+
+TEST_F(InstallationTest, TheStatusSaysWhileASnapshotIsBeingInstalled) {
+  const std::uint64_t away = Other(leader_);
+  WriteMuchWithout(away);
+  members_.at(away).machine->hold_installs = true;
+  members_.Pass(milliseconds(1000));
+  EXPECT_TRUE(members_.driver(away).status().installing_snapshot);
+  members_.at(away).machine->held_install({});
+  members_.Pass(milliseconds(200));
+  EXPECT_FALSE(members_.driver(away).status().installing_snapshot);
 }
 
 TEST_F(InstallationTest, ASecondSnapshotIsInstalledAfterTheFirst) {

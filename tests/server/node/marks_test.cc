@@ -1,4 +1,4 @@
-// When the log is marked, which configuration a mark gets, and what stays in memory after it.
+// When the log is marked, and which configuration a mark gets.
 #include "server/node/marks.h"
 
 #include <gtest/gtest.h>
@@ -37,20 +37,23 @@ TEST_F(MarksTest, ANearlyFullDiskNeverMakesMarksRarer) {
   EXPECT_EQ(often.Due(false, true), LogIndex{50});
 }
 
-TEST_F(MarksTest, WhileASnapshotIsBeingSentTheLogMayGrowToTwiceItsSize) {
-  EXPECT_FALSE(marks_.TooLarge(500, false));
-  EXPECT_TRUE(marks_.TooLarge(501, false));
-  EXPECT_FALSE(marks_.TooLarge(1000, true));
-  EXPECT_TRUE(marks_.TooLarge(1001, true));
+TEST_F(MarksTest, LargeEntriesAreMarkedHoweverFewTheyAre) {
+  marks_.NoteApplied(500);
+  EXPECT_EQ(marks_.Due(false, false), LogIndex{1040});
+  marks_.NoteApplied(1);
+  EXPECT_EQ(marks_.Due(false, false), LogIndex{41});
+  marks_.NoteMark(LogIndex{60});
+  EXPECT_EQ(marks_.Due(false, false), LogIndex{1060});
 }
 
 TEST_F(MarksTest, OneFlushIsStartedForEachMark) {
-  EXPECT_TRUE(marks_.BeginFlush());
-  EXPECT_FALSE(marks_.BeginFlush());
+  EXPECT_TRUE(marks_.BeginFlush(LogIndex{55}));
+  EXPECT_FALSE(marks_.BeginFlush(LogIndex{56}));
+  EXPECT_EQ(marks_.Due(false, false), LogIndex{55}) << "the flush that has begun gets its mark";
   marks_.NoteMark(LogIndex{60});
-  EXPECT_TRUE(marks_.BeginFlush());
+  EXPECT_TRUE(marks_.BeginFlush(LogIndex{65}));
   marks_.NoteInstalled(LogIndex{70}, Voters(1));
-  EXPECT_TRUE(marks_.BeginFlush());
+  EXPECT_TRUE(marks_.BeginFlush(LogIndex{75}));
 }
 
 TEST_F(MarksTest, AMarkGetsTheConfigurationAsOfItsIndex) {
@@ -77,19 +80,6 @@ TEST_F(MarksTest, AnInstalledSnapshotReplacesEveryConfiguration) {
   EXPECT_EQ(VotersAt(89), 0U);
   EXPECT_EQ(VotersAt(90), 5U);
   EXPECT_EQ(marks_.Due(false, false), LogIndex{1090});
-}
-
-TEST_F(MarksTest, EntriesStayInMemoryForSlowFollowersUnlessTheyAreLarge) {
-  marks_.NoteMark(LogIndex{100});
-  EXPECT_EQ(marks_.DropTo(LogIndex{110}, 30, LogIndex{0}), LogIndex{80});
-  EXPECT_EQ(marks_.DropTo(LogIndex{110}, 30, LogIndex{90}), LogIndex{90});
-  EXPECT_EQ(marks_.DropTo(LogIndex{110}, 200, LogIndex{0}), LogIndex{0});
-}
-
-TEST_F(MarksTest, WhatIsNotMarkedIsNeverDropped) {
-  marks_.NoteMark(LogIndex{100});
-  EXPECT_EQ(marks_.DropTo(LogIndex{110}, 0, LogIndex{0}), LogIndex{100});
-  EXPECT_EQ(marks_.DropTo(LogIndex{110}, 30, LogIndex{105}), LogIndex{100});
 }
 
 }  // namespace

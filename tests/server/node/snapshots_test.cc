@@ -54,14 +54,12 @@ TEST_F(SnapshotsTest, ANewerSnapshotIsInstalledNext) {
 }
 
 TEST_F(SnapshotsTest, ConcurrentSendsAreLimited) {
-  EXPECT_FALSE(snapshots_.sending());
   snapshots_.BeginSending();
   EXPECT_TRUE(snapshots_.MaySend());
   snapshots_.BeginSending();
   EXPECT_FALSE(snapshots_.MaySend());
   snapshots_.EndSending();
   EXPECT_TRUE(snapshots_.MaySend());
-  EXPECT_TRUE(snapshots_.sending());
 }
 
 }  // namespace
