@@ -154,9 +154,12 @@ class Check {
   }
 
   bool HasReceived(LogIndex index) {
-    const auto there =
-        io::Exists(disk_, member_ + "/snap/" + server::snapshot::ReceivedFileName(index));
-    return there.ok() && *there;
+    for (const std::string& name : {server::snapshot::ReceivedFileName(index),
+                                    server::snapshot::ReceivedDirectoryName(index)}) {
+      const auto there = io::Exists(disk_, member_ + "/snap/" + name);
+      if (there.ok() && *there) return true;
+    }
+    return false;
   }
 
   void CheckSelf() {

@@ -96,6 +96,14 @@ struct Check {
 void CheckSerializable(const Context& context, Verdict verdict) {
   CheckRead(context, node::Consistency::kSerializable, std::move(verdict));
 }
+// Reads wait while a snapshot is being installed, which takes minutes for a large database. A
+// restart would only begin it again, so the member is alive as long as its loop runs.
+void CheckAlive(const Context& context, Verdict verdict) {
+  if (!context.node->status().installing_snapshot) {
+    return CheckSerializable(context, std::move(verdict));
+  }
+  context.node->Post([verdict = std::move(verdict)] { verdict(Status()); });
+}
 void CheckLinearizable(const Context& context, Verdict verdict) {
   CheckRead(context, node::Consistency::kLinearizable, std::move(verdict));
 }
@@ -109,7 +117,7 @@ void CheckNotLearner(const Context& context, Verdict verdict) {
               : Status());
 }
 
-constexpr Check kLive[] = {{0, CheckSerializable}};
+constexpr Check kLive[] = {{0, CheckAlive}};
 constexpr Check kReady[] = {
     {1, CheckNotCorrupt}, {2, CheckSerializable}, {3, CheckLinearizable}, {4, CheckNotLearner}};
 

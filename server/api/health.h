@@ -1,9 +1,10 @@
 // Health: the HTTP pages /health, /livez and /readyz.
 //
 // /health fails when an alarm is raised, when there is no leader, and when a read fails. /livez
-// checks only whether this member can read its own data. /readyz checks whether this member can
-// serve clients: linearizable reads, no CORRUPT alarm, not a learner. A full store fails /health
-// but not the other two, so that no probe kills a member that an administrator has to clean up.
+// checks only whether this member can read its own data, or is installing a snapshot. /readyz
+// checks whether this member can serve clients: linearizable reads, no CORRUPT alarm, not a
+// learner. A full store fails /health but not the other two, so that no probe kills a member that
+// an administrator has to clean up.
 //
 // Source: etcd server/etcdserver/api/etcdhttp/health.go (bodies byte for byte).
 #pragma once

@@ -6,6 +6,8 @@
 
 #include "server/guard/ownership.h"
 #include "server/snapshot/import.h"
+#include "server/statemachine/received_files.h"
+#include "server/storage/rocks_backend.h"
 
 namespace quorate::server::app {
 namespace {
@@ -15,6 +17,8 @@ class SourceBody final : public peer::SnapshotBody {
  public:
   explicit SourceBody(std::shared_ptr<node::SnapshotSource> source) : source_(std::move(source)) {}
   Result<std::uint64_t> Prepare() override { return source_->Prepare(); }
+  bool has_files() const override { return source_->has_files(); }
+  Result<std::uint64_t> PrepareFiles() override { return source_->PrepareFiles(); }
   std::string sha256() override { return source_->sha256(); }
   Result<std::size_t> Read(std::span<std::byte> out) override { return source_->Read(out); }
 
@@ -22,10 +26,30 @@ class SourceBody final : public peer::SnapshotBody {
   const std::shared_ptr<node::SnapshotSource> source_;
 };
 
-peer::Options WithSnapshotVerification(peer::Options options, io::Disk& disk) {
+// FilesSink: adapts the state machine's received files to the transport's interface.
+class FilesSink final : public peer::SnapshotSink {
+ public:
+  FilesSink(io::Disk& disk, const std::string& directory, std::uint64_t number,
+            const raft::Message& message)
+      : files_(disk, directory, number, message,
+               [](const std::string& path) { return storage::OpenRocksReader(path); }) {}
+  Status Write(std::string_view bytes) override { return files_.Write(bytes); }
+  Result<raft::SnapshotMetadata> Finish() override { return files_.Finish(); }
+
+ private:
+  statemachine::ReceivedFiles files_;
+};
+
+peer::Options WithSnapshotFormats(peer::Options options, io::Disk& disk) {
   options.verify_snapshot = [&disk](const std::string& path, LogIndex index) {
     return snapshot::VerifyDatabase(disk, path, index);
   };
+  options.file_format = storage::RocksFileFormat();
+  options.receive_files =
+      [&disk, directory = options.snapshot_directory,
+       count = std::make_shared<std::atomic<std::uint64_t>>(0)](const raft::Message& message) {
+        return std::make_unique<FilesSink>(disk, directory, ++*count, message);
+      };
   return options;
 }
 
@@ -35,7 +59,7 @@ NodeNetwork::NodeNetwork(peer::Options options, const Parts& parts)
     : cluster_(*parts.cluster),
       self_(options.self),
       end_(parts.end),
-      transport_(WithSnapshotVerification(std::move(options), *parts.disk),
+      transport_(WithSnapshotFormats(std::move(options), *parts.disk),
                  peer::Transport::Parts{.loop = parts.loop,
                                         .clock = parts.clock,
                                         .disk = parts.disk,
@@ -55,6 +79,11 @@ void NodeNetwork::SendSnapshot(raft::Message message, std::shared_ptr<node::Snap
 
 void NodeNetwork::OnMessages(std::vector<raft::Message>& messages) {
   if (node::Driver* driver = driver_) driver->Deliver(messages);
+}
+
+Term NodeNetwork::CurrentTerm() const {
+  const node::Driver* driver = driver_;
+  return driver == nullptr ? Term{} : driver->term();
 }
 
 void NodeNetwork::OnUnreachable(MemberId member) {

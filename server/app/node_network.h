@@ -53,6 +53,7 @@ class NodeNetwork final : public node::Network, private peer::Events {
  private:
   // peer::Events
   void OnMessages(std::vector<raft::Message>& messages) override;
+  Term CurrentTerm() const override;
   void OnUnreachable(MemberId member) override;
   void OnGone(MemberId member) override;
   void OnSelfRemoved() override;

@@ -4,30 +4,30 @@
 #include <utility>
 
 #include "server/membership/v2_store.h"
-#include "server/peer/snapshot_receiver.h"
 #include "server/process/run_after.h"
+#include "server/snapshot/snap_file.h"
 #include "server/statemachine/incoming.h"
+#include "server/statemachine/outgoing.h"
 #include "server/statemachine/revocation.h"
-#include "server/statemachine/snapshot_file.h"
 
 namespace quorate::server::app {
 
-std::shared_ptr<node::SnapshotSource> ProcessServices::MakeSnapshot(
-    std::shared_ptr<storage::Reader> view) {
-  const std::string path = parts_.transport->options().snapshot_directory + "/tmp-send-" +
-                           std::to_string(++snapshot_files_);
-  return std::make_shared<statemachine::SnapshotFile>(
-      std::move(view), membership::ToV2Store(*parts_.cluster->roster()), *parts_.disk, path);
+std::shared_ptr<node::SnapshotSource> ProcessServices::MakeSnapshot(statemachine::Outgoing state) {
+  const std::string name =
+      std::string(snapshot::kPartialPrefix) + "send-" + std::to_string(++snapshots_);
+  return std::make_shared<statemachine::OutgoingSnapshot>(
+      std::move(state), membership::ToV2Store(*parts_.cluster->roster()), *parts_.disk,
+      io::JoinPath(parts_.transport->options().snapshot_directory, name));
 }
 
 void ProcessServices::ReadSnapshot(const raft::SnapshotMetadata& metadata,
                                    storage::Backend& backend,
                                    std::function<void(Result<statemachine::Incoming>)> done) {
   const auto read = [disk = parts_.disk, driver = parts_.driver,
-                     path = peer::ReceivedPath(parts_.transport->options(), metadata.index),
-                     metadata, &backend, done = std::move(done)] {
+                     directory = parts_.transport->options().snapshot_directory, metadata, &backend,
+                     done = std::move(done)] {
     auto incoming = std::make_shared<Result<statemachine::Incoming>>(
-        statemachine::ReadIncoming(*disk, path, metadata, backend));
+        statemachine::ReadIncoming(*disk, directory, metadata, backend));
     driver->Post([incoming, done] { done(std::move(*incoming)); });
   };
   if (!parts_.background->Run(read)) read();

@@ -34,8 +34,7 @@ class ProcessServices final : public statemachine::MachineServices, public apply
   // The machine is opened before its driver. So the parts are set later, before the first turn.
   void SetParts(const Parts& parts) { parts_ = parts; }
 
-  std::shared_ptr<node::SnapshotSource> MakeSnapshot(
-      std::shared_ptr<storage::Reader> view) override;
+  std::shared_ptr<node::SnapshotSource> MakeSnapshot(statemachine::Outgoing state) override;
   void ReadSnapshot(const raft::SnapshotMetadata& snapshot, storage::Backend& backend,
                     std::function<void(Result<statemachine::Incoming>)> done) override;
   void ForgetSnapshot(const raft::SnapshotMetadata& snapshot,
@@ -47,7 +46,7 @@ class ProcessServices final : public statemachine::MachineServices, public apply
 
  private:
   Parts parts_;
-  std::uint64_t snapshot_files_ = 0;  // made so far
+  std::uint64_t snapshots_ = 0;  // made so far
 };
 
 }  // namespace quorate::server::app

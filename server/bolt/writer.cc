@@ -112,12 +112,23 @@ Result<Layout> Writer::Finish() {
   return layout;
 }
 
-Status Writer::FinishAs(const Layout& layout) {
+// Pages to which no other page points are free pages for bbolt.
+Result<bool> Writer::PadSome(const Layout& layout) {
   TRY(EndBucket());
   if (next_page_ > layout.root_page || layout.root_page + root_.pages() > layout.pages) {
     return Error{Code::kInternal, "bolt: the rows need more pages than there should be"};
   }
-  TRY(FillUpTo(layout.root_page));
+  const std::uint64_t pages = std::min(layout.root_page - next_page_, kPendingBytes / kPageBytes);
+  if (pages == 0) return true;
+  pending_.append(pages * kPageBytes, '\0');
+  next_page_ += pages;
+  TRY(Flush());
+  return false;
+}
+
+Status Writer::FinishAs(const Layout& layout) {
+  while (!TRY(PadSome(layout))) {
+  }
   TRY(Emit(root_, layout.pages - layout.root_page, true));
   return Flush();
 }
@@ -163,17 +174,6 @@ Result<std::uint64_t> Writer::Emit(const Page& page, std::uint64_t pages, bool l
   pending_.resize(start + pages * kPageBytes);
   if (pending_.size() >= kPendingBytes) TRY(Flush());
   return id;
-}
-
-// Pages to which no other page points are free pages for bbolt.
-Status Writer::FillUpTo(std::uint64_t page) {
-  while (next_page_ < page) {
-    const std::uint64_t pages = std::min(page - next_page_, kPendingBytes / kPageBytes);
-    pending_.append(pages * kPageBytes, '\0');
-    next_page_ += pages;
-    TRY(Flush());
-  }
-  return {};
 }
 
 Status Writer::Flush() {

@@ -44,6 +44,9 @@ class Writer {
   Status Put(std::string_view key, std::string_view value);
   // Ends the file directly after its rows. REQUIRES: neither this nor FinishAs was called before.
   Result<Layout> Finish();
+  // Ends the last bucket, and writes a piece of the empty pages that FinishAs would write. Returns
+  // true when none is left. This is for a sink that cannot take them all at once.
+  Result<bool> PadSome(const Layout& layout);
   // Ends the file so that it has the given layout. Errors: kInternal when the rows need more room.
   Status FinishAs(const Layout& layout);
 
@@ -81,7 +84,6 @@ class Writer {
   Result<std::uint64_t> FinishTree(Tree& tree);
   Status EndBucket();
   Result<std::uint64_t> Emit(const Page& page, std::uint64_t pages, bool leaf);
-  Status FillUpTo(std::uint64_t page);
   Status Flush();
 
   Sink sink_;

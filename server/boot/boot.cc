@@ -48,7 +48,7 @@ class Booting {
     boot_.incarnation_log =
         TRY(guard::IncarnationLog::Open(disk_, MemberDirectory(options_) + "/recollection.json"));
     if (Step verdict = boot_.incarnation_log->verdict()) return verdict;
-    TRY(RemoveTemporary());
+    TRY(statemachine::RemovePartial(disk_, SnapshotDirectory(options_)));
     const bool has_log = TRY(wal::HasLog(disk_, options_.wal_dir));
     if (!has_log) {
       if (Step step = TRY(RefuseOrphans())) return step;
@@ -104,14 +104,6 @@ class Booting {
     return Step(guard::ExitReason{ExitCode::kStartFailed,
                                   "the data directory " + options_.data_dir +
                                       " is in use by another process; stop that one first"});
-  }
-
-  // Removes what a crash left of snapshots that were being received or sent.
-  Status RemoveTemporary() {
-    for (const std::string& name : TRY(disk_.List(SnapshotDirectory(options_)))) {
-      if (name.starts_with("tmp-")) TRY(disk_.Remove(SnapshotDirectory(options_) + "/" + name));
-    }
-    return {};
   }
 
   // A store or an etcd database without a log is not a new member's directory.
@@ -174,8 +166,8 @@ class Booting {
   Status ReplayAll() {
     statemachine::Replayed replayed = TRY(statemachine::ReplayLog(
         disk_, options_.wal_dir, SnapshotDirectory(options_), *boot_.backend));
-    statemachine::RemoveReceived(disk_, SnapshotDirectory(options_),
-                                 boot_.backend->position().index);
+    // The snapshot that the WAL refers to is installed now. Raft never recorded a later one.
+    statemachine::RemoveReceived(disk_, SnapshotDirectory(options_), LogIndex{UINT64_MAX});
     blank_ = statemachine::IsBlank(replayed, *boot_.backend);
     boot_.self = replayed.identity.member;
     boot_.cluster = replayed.identity.cluster;

@@ -245,8 +245,8 @@ Status Complete(Options& options, const std::string& default_host) {
     return BadFlag(
         "--advertise-client-urls is required when --listen-client-urls is set explicitly");
   }
-  if (options.quota_backend_bytes > (std::int64_t{8} << 30U)) {
-    options.warnings.push_back("quota exceeds the recommended maximum of 8 GiB");
+  if (options.quota_backend_bytes > (std::int64_t{32} << 30U)) {
+    options.warnings.push_back("quota exceeds the recommended maximum of 32 GiB");
   }
   AdvertiseHost(options, default_host);
   std::sort(options.initial_advertise_peer_urls.begin(), options.initial_advertise_peer_urls.end());

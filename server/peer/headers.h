@@ -25,6 +25,10 @@ inline constexpr const char* kRenewsHeader = "X-Quorate-Renews";
 // Quorate's own: the SHA-256 of the database that follows a snapshot's message, in hexadecimal.
 // etcd neither sends nor reads it.
 inline constexpr const char* kSnapshotSha256Header = "X-Quorate-Snapshot-Sha256";
+// Quorate's own: Options::file_format, in the answer to a probe and in a request to kFilesPath.
+inline constexpr const char* kFileFormatHeader = "X-Quorate-File-Format";
+// Takes a snapshot as database files. etcd and earlier releases answer 404.
+inline constexpr const char* kFilesPath = "/raft/snapshot/files";
 
 inline constexpr const char* kClusterMismatch = "cluster ID mismatch";
 inline constexpr const char* kIncompatibleVersion = "incompatible version";

@@ -7,6 +7,7 @@
 #include <memory>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "foundation/base/ids.h"
@@ -15,6 +16,18 @@
 #include "server/raft/types.h"
 
 namespace quorate::server::peer {
+
+// SnapshotSink: stores the database that follows a kSnap message. If it is destroyed before Finish
+// has succeeded, it leaves nothing behind.
+//
+// Thread: one background thread at a time.
+class SnapshotSink {
+ public:
+  virtual ~SnapshotSink() = default;
+  virtual Status Write(std::string_view bytes) = 0;
+  // Verifies the database and makes it durable. Returns what raft must be told about it.
+  virtual Result<raft::SnapshotMetadata> Finish() = 0;
+};
 
 struct Options {
   MemberId self;
@@ -33,6 +46,13 @@ struct Options {
   // Checks that a received file can be installed as the snapshot of this index, before raft hears
   // of it. Runs on a background thread. Null: any file is accepted.
   std::function<Status(const std::string& path, LogIndex index)> verify_snapshot;
+  // Names the format of this member's database files. Members with the same name send each other
+  // those files instead of a bbolt file. Empty: this member neither sends nor takes them.
+  std::string file_format;
+  // Makes the sink for such files, on a background thread. Needed with file_format.
+  std::function<std::unique_ptr<SnapshotSink>(const raft::Message&)> receive_files;
+  // A snapshot that makes no progress for this long is given up.
+  std::chrono::milliseconds snapshot_stall_timeout = std::chrono::minutes(1);
 };
 
 // SnapshotBody: the database that belongs to a kSnap message, read once from begin to end on a
@@ -40,8 +60,14 @@ struct Options {
 class SnapshotBody {
  public:
   virtual ~SnapshotBody() = default;
-  // Makes the body ready and returns its size. After an error nothing is sent.
+  // Makes the body ready as a bbolt file and returns its size. After an error nothing is sent.
   virtual Result<std::uint64_t> Prepare() = 0;
+  // Whether the body can also be the database's own files. Any thread.
+  virtual bool has_files() const { return false; }
+  // Is called instead of Prepare if the receiver takes those files. REQUIRES: has_files().
+  virtual Result<std::uint64_t> PrepareFiles() {
+    return Error{Code::kUnimplemented, "this snapshot has no database files"};
+  }
   // The SHA-256 of the whole, 32 raw bytes, known after Prepare; empty: unknown.
   virtual std::string sha256() { return {}; }
   // Reads the next bytes; returns 0 at the end.
@@ -56,6 +82,8 @@ class Events {
   virtual ~Events() = default;
   // Messages for raft, in order for each sender. A kSnap comes after its database was stored.
   virtual void OnMessages(std::vector<raft::Message>& messages) = 0;
+  // This member's term. Raft drops a message of an earlier one.
+  virtual Term CurrentTerm() const = 0;
   // A message did not reach the member, or a connection ended and may have lost some.
   virtual void OnUnreachable(MemberId member) = 0;
   // The member's streams ended, and nothing answers at its address: its process has probably ended.

@@ -1,12 +1,14 @@
 #include "server/peer/snapshot_receiver.h"
 
+#include <algorithm>
+#include <charconv>
 #include <optional>
 #include <utility>
 
 #include "foundation/base/bytes.h"
-#include "foundation/base/digest.h"
 #include "foundation/base/log.h"
 #include "foundation/net/event_loop.h"
+#include "server/peer/bolt_sink.h"
 #include "server/peer/headers.h"
 #include "server/wire/raftpb.h"
 
@@ -18,6 +20,25 @@ constexpr std::uint64_t kMessageBytesMax = std::uint64_t{64} << 20U;
 constexpr std::size_t kLengthBytes = 8;
 // Received bytes are gathered to this size before they are written.
 constexpr std::size_t kWriteBytes = 1 << 20;
+constexpr std::uint64_t kFreeAfterSnapshotMax = std::uint64_t{16} << 20U;
+
+// 0 if the sender gave none, as etcd does.
+std::uint64_t AnnouncedLength(const http::HttpRequest& request) {
+  const std::string text(request.headers.Get("Content-Length"));
+  std::uint64_t length = 0;
+  std::from_chars(text.data(), text.data() + text.size(), length);
+  return length;
+}
+
+// A snapshot that fills the disk would make the next write of the WAL fail, and the member exit. So
+// it must leave as much free as it takes, up to 16 MiB.
+Status CheckSpaceForSnapshot(io::Disk& disk, const std::string& directory, std::uint64_t bytes) {
+  const std::uint64_t available = TRY(disk.FreeSpace(directory)).available;
+  if (available >= bytes && available - bytes >= std::min(bytes, kFreeAfterSnapshotMax)) return {};
+  return Error{Code::kResourceExhausted,
+               "the snapshot has " + std::to_string(bytes) + " bytes, and " + directory + " has " +
+                   std::to_string(available) + " free; enlarge the volume of this member"};
+}
 
 class Reception : public std::enable_shared_from_this<Reception> {
  public:
@@ -29,6 +50,8 @@ class Reception : public std::enable_shared_from_this<Reception> {
         events_(events),
         loop_(exchange->loop()),
         exchange_(std::move(exchange)),
+        files_(exchange_->request().path() == kFilesPath),
+        announced_bytes_(AnnouncedLength(exchange_->request())),
         expected_sha256_(exchange_->request().headers.Get(kSnapshotSha256Header)),
         receptions_(std::move(receptions)) {
     ++*receptions_;
@@ -42,14 +65,15 @@ class Reception : public std::enable_shared_from_this<Reception> {
   }
 
  private:
-  // Returns false to stop the sender while a write is running.
+  // Returns false to stop the sender while a write is running and the next one is gathered.
   bool Take(std::string_view bytes) {
+    if (refused_) return true;
     buffer_.append(bytes);
     if (!message_ && !TakeMessage()) return true;
     // The parser hands over all that it has read, also after a pause. A second write would run on
     // another background thread, beside the first.
     if (!writing_ && buffer_.size() >= kWriteBytes) Write();
-    return !writing_;
+    return buffer_.size() < kWriteBytes;
   }
 
   // Takes the message off the front of the buffer once it is whole. False: not yet, or refused.
@@ -82,35 +106,44 @@ class Reception : public std::enable_shared_from_this<Reception> {
     return true;
   }
 
-  void Refuse(int status, const char* text) {
+  // REQUIRES: no write is running.
+  void Refuse(int status, const std::string& text) {
     refused_ = true;
     buffer_.clear();
+    DiscardSink();
     exchange_->Respond(http::HttpResponse::Text(status, text));
+  }
+
+  // Removing gigabytes takes a while, which the loop must not wait for.
+  void DiscardSink() {
+    if (sink_ != nullptr) background_([sink = std::move(sink_)]() mutable { sink.reset(); });
   }
 
   void BodyEnded(const Status& status) {
     if (refused_) return;
-    if (!status.ok() || !message_) {
+    if (status.ok() && !message_) {
+      return Refuse(400, "error reading message from the request: unexpected EOF");
+    }
+    if (!status.ok()) {
+      log::Warn("failed to receive database snapshot", {{"error", status.error().message}});
       failed_ = true;
-      if (!status.ok()) {
-        log::Warn("failed to receive database snapshot", {{"error", status.error().message}});
-      } else {
-        Refuse(400, "error reading message from the request: unexpected EOF");
-      }
     }
     ended_ = true;
     if (!writing_) Write();
   }
 
-  // Hands the buffer to a background thread; at the end, finishes the file there.
+  // Hands the buffer to a background thread; at the end, finishes the database there.
   void Write() {
-    if (refused_) return;
+    if (failed_) return DiscardSink();
+    // Raft would drop the message, and the database would take the space that the next one needs.
+    if (events_.CurrentTerm() > message_->term) {
+      return Refuse(409, "the sender of the snapshot no longer leads");
+    }
     writing_ = true;
-    const bool accepted =
-        background_([self = shared_from_this(), piece = std::exchange(buffer_, {}), last = ended_,
-                     failed = failed_]() mutable {
-          Status written = failed ? Status() : self->Store(piece, last);
-          if (failed || !written.ok()) self->Discard();
+    const bool accepted = background_(
+        [self = shared_from_this(), piece = std::exchange(buffer_, {}), last = ended_]() mutable {
+          Status written = self->Store(piece, last);
+          if (last || !written.ok()) self->sink_.reset();
           net::EventLoop& loop = self->loop_;
           // The posted function owns the reference, so that a reception ends on the loop of its
           // connection.
@@ -118,28 +151,30 @@ class Reception : public std::enable_shared_from_this<Reception> {
             self->Written(last, written);
           });
         });
-    if (accepted) return;
-    Discard();
-    Refuse(500, "too busy to store a snapshot");
+    if (!accepted) return Refuse(500, "too busy to store a snapshot");
+    buffer_.reserve(2 * kWriteBytes);
   }
 
   void Written(bool last, const Status& status) {
     writing_ = false;
-    if (!status.ok() && !failed_) {
+    if (!status.ok()) {
       log::Warn("failed to save database snapshot", {{"error", status.error().message}});
-      return Refuse(500, ("failed to save snapshot: " + status.error().message).c_str());
+      return Refuse(500, "failed to save snapshot: " + status.error().message);
     }
     if (!last) {
-      if (ended_) return Write();
-      return exchange_->ResumeBody();
+      if (ended_ || buffer_.size() >= kWriteBytes) Write();
+      if (!ended_) exchange_->ResumeBody();
+      return;
     }
-    if (failed_) return;
     log::Info("received and saved database snapshot",
               {{"remote-snapshot-sender-id", ToHex(message_->from.value)},
-               {"incoming-snapshot-index", message_->snapshot->metadata.index},
-               {"bytes", offset_}});
+               {"incoming-snapshot-index", stored_.index},
+               {"bytes", stored_bytes_}});
+    auto snapshot = std::make_shared<raft::Snapshot>(*message_->snapshot);
+    snapshot->metadata = std::move(stored_);
     std::vector<raft::Message> messages;
     messages.push_back(std::move(*message_));
+    messages.back().snapshot = std::move(snapshot);
     events_.OnMessages(messages);
     http::HttpResponse answer;
     answer.status = 204;
@@ -148,34 +183,16 @@ class Reception : public std::enable_shared_from_this<Reception> {
 
   // Background thread.
   Status Store(std::string_view piece, bool last) {
-    const LogIndex index = message_->snapshot->metadata.index;
-    if (file_ == nullptr) {
-      temporary_ = options_.snapshot_directory + "/tmp-" + ToHex(index.value) + "-" +
-                   ToHex(reinterpret_cast<std::uintptr_t>(this));
-      file_ = TRY(disk_.Open(temporary_, io::OpenMode::kTruncate));
+    if (sink_ == nullptr) {
+      TRY(CheckSpaceForSnapshot(disk_, options_.snapshot_directory, announced_bytes_));
+      sink_ = files_
+                  ? options_.receive_files(*message_)
+                  : MakeBoltSink(options_, disk_, message_->snapshot->metadata, expected_sha256_);
     }
-    TRY(file_->WriteAt(offset_, AsBytes(piece)));
-    offset_ += piece.size();
-    if (!expected_sha256_.empty()) sha256_.Update(piece);
-    if (!last) return {};
-    TRY(CheckSnapshotSha256(sha256_.Finish(), expected_sha256_));
-    // Raft records the snapshot in the WAL and drops its log before the file is read. After that
-    // the member cannot start without the file.
-    if (options_.verify_snapshot) TRY(options_.verify_snapshot(temporary_, index));
-    TRY(file_->Sync());
-    file_.reset();
-    TRY(disk_.Rename(temporary_, ReceivedPath(options_, index)));
-    temporary_.clear();
-    return disk_.SyncDirectory(options_.snapshot_directory);
-  }
-
-  // Removes the file of a snapshot that did not arrive completely.
-  void Discard() {
-    file_.reset();
-    if (temporary_.empty()) return;
-    const Status removed = disk_.Remove(std::exchange(temporary_, {}));
-    if (removed.ok() || removed.error().code == Code::kNotFound) return;
-    log::Warn("failed to remove an incomplete snapshot", {{"error", removed.error().message}});
+    TRY(sink_->Write(piece));
+    stored_bytes_ += piece.size();
+    if (last) stored_ = TRY(sink_->Finish());
+    return {};
   }
 
   const Options& options_;
@@ -184,14 +201,16 @@ class Reception : public std::enable_shared_from_this<Reception> {
   Events& events_;
   net::EventLoop& loop_;
   const std::shared_ptr<http::HttpExchange> exchange_;
+  const bool files_;  // otherwise a bbolt file
+  const std::uint64_t announced_bytes_;
   const std::string expected_sha256_;  // empty: the sender gave none
   const Receptions receptions_;
-  Sha256 sha256_;  // of what was written
   std::string buffer_;
   std::optional<raft::Message> message_;
-  std::unique_ptr<io::File> file_;
-  std::string temporary_;
-  std::uint64_t offset_ = 0;
+  // These three belong to the background thread while a write is running.
+  std::shared_ptr<SnapshotSink> sink_;
+  std::uint64_t stored_bytes_ = 0;
+  raft::SnapshotMetadata stored_;
   bool writing_ = false;
   bool ended_ = false;
   bool failed_ = false;
@@ -203,6 +222,12 @@ class Reception : public std::enable_shared_from_this<Reception> {
 void ReceiveSnapshot(const Options& options, io::Disk& disk, const Background& background,
                      Events& events, std::shared_ptr<http::HttpExchange> exchange,
                      Receptions receptions) {
+  const http::HttpRequest& request = exchange->request();
+  if (request.path() == kFilesPath &&
+      (options.file_format.empty() ||
+       request.headers.Get(kFileFormatHeader) != options.file_format)) {
+    return exchange->Respond(http::HttpResponse::Text(415, "unknown format of database files"));
+  }
   if (*receptions >= kReceptionsMax) {
     return exchange->Respond(
         http::HttpResponse::Text(503, "too many snapshots at once; try again"));
@@ -210,12 +235,6 @@ void ReceiveSnapshot(const Options& options, io::Disk& disk, const Background& b
   std::make_shared<Reception>(options, disk, background, events, std::move(exchange),
                               std::move(receptions))
       ->Start();
-}
-
-std::string ReceivedPath(const Options& options, LogIndex index) {
-  std::string hex = ToHex(index.value);
-  hex.insert(0, 16 - hex.size(), '0');
-  return options.snapshot_directory + "/" + hex + ".snap.db";
 }
 
 }  // namespace quorate::server::peer

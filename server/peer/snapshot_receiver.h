@@ -1,9 +1,10 @@
-// ReceiveSnapshot: answers POST /raft/snapshot: stores the database, then hands the message to
-// raft.
+// ReceiveSnapshot: answers a POST to /raft/snapshot or kFilesPath: stores the database, then hands
+// the message to raft.
 //
-// A background thread writes the bytes to a temporary file as they arrive. When the database is
-// complete, the file is verified, synced and renamed to <index>.snap.db, and only then raft gets
-// the message. A transfer that breaks off or fails the verification leaves no file.
+// A background thread writes the bytes to a SnapshotSink as they arrive. When the database is
+// complete, it is verified, synced and renamed, and only then raft gets the message. A transfer
+// that breaks off or fails the verification leaves no file. A transfer is refused if it would fill
+// the disk, and as soon as this member knows of a later term than the sender's.
 //
 // Ownership: lives in the exchange's callbacks.
 // Thread: the peer loop; files on a background thread, one piece at a time.
@@ -27,8 +28,5 @@ inline constexpr int kReceptionsMax = 2;
 void ReceiveSnapshot(const Options& options, io::Disk& disk, const Background& background,
                      Events& events, std::shared_ptr<http::HttpExchange> exchange,
                      Receptions receptions);
-
-// "%016x.snap.db": the file of a received snapshot.
-std::string ReceivedPath(const Options& options, LogIndex index);
 
 }  // namespace quorate::server::peer

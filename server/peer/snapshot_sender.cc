@@ -1,5 +1,6 @@
 #include "server/peer/snapshot_sender.h"
 
+#include <optional>
 #include <utility>
 
 #include "foundation/base/bytes.h"
@@ -13,39 +14,121 @@ namespace {
 
 constexpr std::size_t kPieceBytes = 256 * 1024;
 constexpr std::size_t kSnapshotUnsentBytesMax = 1 << 20;
-// etcd's senders wait this long for the answer after the last byte.
+constexpr std::size_t kSnapshotAnswerBytesMax = 4096;
+// After the last byte the receiver reads the whole database, at this speed at least.
 constexpr auto kAnswerPatience = std::chrono::minutes(5);
+constexpr std::uint64_t kVerifiedBytesPerSecond = 10 << 20;
 // Raft tries again as soon as it hears of a failure, and what failed is likely to fail again.
-constexpr auto kPauseAfterFailedPrepare = std::chrono::seconds(1);
+constexpr auto kPauseAfterFailure = std::chrono::seconds(1);
 
 // Transfer: one snapshot on its way. Lives in its callbacks until it ends.
 class Transfer : public std::enable_shared_from_this<Transfer> {
  public:
-  Transfer(net::EventLoop& loop, const Background& background, std::shared_ptr<SnapshotBody> body,
-           MemberId to, std::function<void(bool)> done)
-      : loop_(loop),
-        background_(background),
-        body_(std::move(body)),
-        to_(to),
-        done_(std::move(done)) {}
+  struct Parts {
+    net::EventLoop& loop;
+    http::HttpClient& client;
+    const Options& options;
+    Background background;
+    net::Endpoint endpoint;
+    raft::Message message;
+    std::shared_ptr<SnapshotBody> body;
+    std::function<void(bool)> done;
+  };
+  explicit Transfer(Parts parts) : parts_(std::move(parts)) {}
 
-  void Start(http::HttpClient& client, const net::Endpoint& endpoint, http::HttpRequest request,
-             std::string head) {
+  void Start() {
+    if (parts_.options.file_format.empty() || !parts_.body->has_files()) return Prepare(false);
+    http::HttpRequest probe;
+    probe.target = "/raft/probing";
+    parts_.client.Fetch(parts_.endpoint, std::move(probe), parts_.options.read_timeout,
+                        kSnapshotAnswerBytesMax,
+                        [self = shared_from_this()](const Result<http::HttpResponse>& answer) {
+                          self->Probed(answer);
+                        });
+  }
+
+ private:
+  void Probed(const Result<http::HttpResponse>& answer) {
+    if (answer.ok()) {
+      return Prepare(answer->headers.Get(kFileFormatHeader) == parts_.options.file_format);
+    }
+    Warn("failed to send database snapshot", answer.error().message);
+    Finish(false);
+  }
+
+  // Runs `work` with the body on a background thread, and `then` with its result on the loop.
+  template <typename Work, typename Then>
+  bool WithBody(Work work, Then then) {
+    return parts_.background([self = shared_from_this(), body = parts_.body, work, then]() mutable {
+      auto result = work(*body);
+      body.reset();
+      net::EventLoop& loop = self->parts_.loop;
+      loop.Post([self = std::move(self), result = std::move(result), then]() mutable {
+        then(*self, std::move(result));
+      });
+    });
+  }
+
+  void Prepare(bool files) {
+    const bool accepted = WithBody(
+        [files](SnapshotBody& body) { return files ? body.PrepareFiles() : body.Prepare(); },
+        [files](Transfer& self, const Result<std::uint64_t>& size) {
+          if (size.ok()) return self.Post(files, *size);
+          self.Warn("failed to prepare a database snapshot; nothing was sent",
+                    size.error().message);
+          self.FailAfterPause();
+        });
+    if (!accepted) Finish(false);
+  }
+
+  void Post(bool files, std::uint64_t size) {
+    size_ = size;
+    std::string head;
+    AppendBigEndian64(head, wire::MessageSize(parts_.message));
+    wire::AppendMessage(head, parts_.message);
+    http::HttpRequest request;
+    request.method = "POST";
+    request.target = files ? kFilesPath : "/raft/snapshot";
+    request.headers = RequestHeaders(parts_.options);
+    request.headers.Set("Content-Type", "application/octet-stream");
+    request.headers.Set("Content-Length", std::to_string(head.size() + size));
+    if (files) request.headers.Set(kFileFormatHeader, parts_.options.file_format);
+    const std::string sha256 = ToHex(parts_.body->sha256());
+    if (!sha256.empty()) request.headers.Set(kSnapshotSha256Header, sha256);
+    log::Info("sending database snapshot",
+              {{"remote-peer-id", ToHex(parts_.message.to.value)},
+               {"snapshot-index", parts_.message.snapshot->metadata.index},
+               {"format", files ? "files" : "bbolt"},
+               {"bytes", size}});
     http::HttpCallOptions options;
     options.stream_body = true;
-    options.read_timeout = kAnswerPatience;
     http::HttpCallEvents events;
     events.on_head = [self = shared_from_this()](const http::HttpResponse& answer) {
       self->status_ = answer.status;
     };
+    events.on_data = [self = shared_from_this()](std::string_view bytes) {
+      self->failure_ += bytes.substr(0, kSnapshotAnswerBytesMax - self->failure_.size());
+    };
     events.on_end = [self = shared_from_this()](const Status& status) { self->End(status); };
     events.on_drained = [self = shared_from_this()] { self->NextPiece(); };
-    call_ = client.Start(endpoint, std::move(request), options, std::move(events));
+    stall_timeout_ = parts_.options.snapshot_stall_timeout;
+    timer_.emplace(parts_.loop);
+    ExpectProgress(stall_timeout_);
+    call_ = parts_.client.Start(parts_.endpoint, std::move(request), options, std::move(events));
     call_->Send(std::move(head));
     NextPiece();
   }
 
- private:
+  // A receiver that hangs would hold the body, and the log after it, for ever.
+  void ExpectProgress(std::chrono::nanoseconds within) {
+    timer_->Set(within, [this] { GiveUp("the transfer makes no progress"); });
+  }
+
+  void GiveUp(const std::string& why) {
+    failure_ = why.substr(0, kSnapshotAnswerBytesMax);
+    if (const auto call = call_) call->Cancel();
+  }
+
   // Reads one piece on a background thread, unless one is being read or enough bytes are unsent.
   void NextPiece() {
     if (reading_ || finished_ || call_ == nullptr ||
@@ -53,65 +136,84 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
       return;
     }
     reading_ = true;
-    const bool accepted = background_([self = shared_from_this()]() mutable {
-      std::string piece(kPieceBytes, '\0');
-      Result<std::size_t> got =
-          self->body_->Read(std::as_writable_bytes(std::span(piece.data(), piece.size())));
-      if (got.ok()) piece.resize(*got);
-      net::EventLoop& loop = self->loop_;
-      loop.Post([self = std::move(self), got = std::move(got), piece = std::move(piece)]() mutable {
-        self->HavePiece(got, std::move(piece));
-      });
-    });
-    if (!accepted) call_->Cancel();
+    const bool accepted = WithBody(
+        [](SnapshotBody& body) -> Result<std::string> {
+          std::string piece(kPieceBytes, '\0');
+          const std::size_t got = TRY(body.Read(std::as_writable_bytes(std::span(piece))));
+          piece.resize(got);
+          return piece;
+        },
+        [](Transfer& self, Result<std::string> piece) { self.HavePiece(std::move(piece)); });
+    if (!accepted) GiveUp("too busy to read the database");
   }
 
-  void HavePiece(const Result<std::size_t>& got, std::string piece) {
+  void HavePiece(Result<std::string> piece) {
     reading_ = false;
     if (call_ == nullptr) return;
-    if (!got.ok()) {
-      log::Warn("failed to read a snapshot to send", {{"error", got.error().message}});
-      return call_->Cancel();
+    if (!piece.ok()) return GiveUp(piece.error().message);
+    sent_ += piece->size();
+    if (piece->empty() ? sent_ != size_ : sent_ > size_) {
+      return GiveUp("the database does not have the announced size");
     }
-    if (piece.empty()) {
+    if (piece->empty()) {
       finished_ = true;
+      ExpectProgress(kAnswerPatience + std::chrono::seconds(size_ / kVerifiedBytesPerSecond));
       return call_->FinishBody();
     }
-    call_->Send(std::move(piece));
+    ExpectProgress(stall_timeout_);
+    call_->Send(std::move(*piece));
     NextPiece();
   }
 
   void End(const Status& status) {
     call_.reset();
-    const bool delivered = status.ok() && status_ == 204;
-    if (delivered) {
-      log::Info("sent database snapshot", {{"remote-peer-id", ToHex(to_.value)}});
-    } else {
-      log::Warn("failed to send database snapshot",
-                {{"remote-peer-id", ToHex(to_.value)},
-                 {"status", status_},
-                 {"error", status.ok() ? "" : status.error().message}});
+    timer_.reset();
+    if (status.ok() && status_ == 204) {
+      log::Info("sent database snapshot", {{"remote-peer-id", ToHex(parts_.message.to.value)}});
+      return Finish(true);
     }
-    if (const auto done = std::exchange(done_, nullptr)) done(delivered);
+    // The call is also cancelled when this member stops, and then no timer must stay behind.
+    const bool stopped =
+        failure_.empty() && !status.ok() && status.error().code == Code::kCancelled;
+    if (failure_.empty()) {
+      failure_ = status.ok() ? "status " + std::to_string(status_) : status.error().message;
+    }
+    Warn("failed to send database snapshot", failure_);
+    if (stopped) return Finish(false);
+    FailAfterPause();
   }
 
-  net::EventLoop& loop_;
-  const Background& background_;
-  const std::shared_ptr<SnapshotBody> body_;
-  const MemberId to_;
-  std::function<void(bool)> done_;
+  void Warn(const char* message, const std::string& error) const {
+    log::Warn(message, {{"remote-peer-id", ToHex(parts_.message.to.value)}, {"error", error}});
+  }
+
+  // Releasing the body may delete files, which the loop must not wait for.
+  void ReleaseBody() {
+    parts_.background([body = std::move(parts_.body)]() mutable { body.reset(); });
+  }
+
+  void Finish(bool delivered) {
+    ReleaseBody();
+    parts_.done(delivered);
+  }
+
+  void FailAfterPause() {
+    ReleaseBody();
+    auto timer = std::make_shared<net::Timer>(parts_.loop);
+    timer->Set(kPauseAfterFailure, [timer, done = std::move(parts_.done)] { done(false); });
+  }
+
+  Parts parts_;  // `client` and `options` may be gone once a call has failed
   std::shared_ptr<http::HttpCall> call_;
+  std::optional<net::Timer> timer_;  // while the call runs
+  std::chrono::milliseconds stall_timeout_{};
+  std::uint64_t size_ = 0;
+  std::uint64_t sent_ = 0;
   int status_ = 0;
+  std::string failure_;  // the receiver's answer, or why this member gave up
   bool reading_ = false;
   bool finished_ = false;
 };
-
-void FailAfterPause(net::EventLoop& loop, std::function<void(bool)> done) {
-  loop.Post([&loop, done = std::move(done)] {
-    auto timer = std::make_shared<net::Timer>(loop);
-    timer->Set(kPauseAfterFailedPrepare, [timer, done] { done(false); });
-  });
-}
 
 }  // namespace
 
@@ -121,36 +223,9 @@ void SendSnapshot(net::EventLoop& loop, http::HttpClient& client, const Options&
                   std::function<void(bool)> done) {
   const auto endpoint = net::ParseUrl(url);
   if (!endpoint.ok()) return done(false);
-  // The size of the body is known only after a background thread has prepared the body.
-  const bool accepted = background([&loop, &client, &options, &background, endpoint = *endpoint,
-                                    message, body, done]() mutable {
-    const Result<std::uint64_t> prepared = body->Prepare();
-    if (!prepared.ok()) {
-      log::Warn("failed to prepare a database snapshot; nothing was sent",
-                {{"remote-peer-id", ToHex(message.to.value)}, {"error", prepared.error().message}});
-      return FailAfterPause(loop, done);
-    }
-    const std::uint64_t size = *prepared;
-    const std::string sha256 = ToHex(body->sha256());
-    loop.Post([&loop, &client, &options, &background, endpoint, message, body, done, size, sha256] {
-      std::string head;
-      AppendBigEndian64(head, wire::MessageSize(message));
-      wire::AppendMessage(head, message);
-      http::HttpRequest request;
-      request.method = "POST";
-      request.target = "/raft/snapshot";
-      request.headers = RequestHeaders(options);
-      request.headers.Set("Content-Type", "application/octet-stream");
-      request.headers.Set("Content-Length", std::to_string(head.size() + size));
-      if (!sha256.empty()) request.headers.Set(kSnapshotSha256Header, sha256);
-      log::Info("sending database snapshot", {{"remote-peer-id", ToHex(message.to.value)},
-                                              {"snapshot-index", message.snapshot->metadata.index},
-                                              {"bytes", size}});
-      auto transfer = std::make_shared<Transfer>(loop, background, body, message.to, done);
-      transfer->Start(client, endpoint, std::move(request), std::move(head));
-    });
-  });
-  if (!accepted) done(false);
+  std::make_shared<Transfer>(Transfer::Parts{loop, client, options, background, *endpoint, message,
+                                             std::move(body), std::move(done)})
+      ->Start();
 }
 
 }  // namespace quorate::server::peer

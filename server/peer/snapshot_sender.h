@@ -1,9 +1,14 @@
-// SendSnapshot: sends POST /raft/snapshot: a message, followed by the whole database.
+// SendSnapshot: sends a kSnap message, followed by the whole database.
+//
+// It first asks the receiver which database files it takes. If they are this member's own kind,
+// they go to kFilesPath. Any other receiver gets a bbolt file at /raft/snapshot, as from etcd.
 //
 // A background thread reads the body piece by piece and hands each piece to the loop. It never
-// reads more than a few pieces ahead of the socket.
+// reads more than a few pieces ahead of the socket. The request announces its length, and a body
+// that fails closes the connection, so the receiver cannot take a part for the whole.
 //
-// Thread: call it on the peer loop; done is called once, on the peer loop or the background thread.
+// Thread: call it on the peer loop; done is called once, on the peer loop.
+// Source: server/snapshot/FORMAT.md.
 #pragma once
 
 #include <functional>

@@ -199,11 +199,13 @@ void Transport::Serve(std::shared_ptr<http::HttpExchange> exchange) {
   const std::string_view path = exchange->request().path();
   if (alive_ == nullptr) return Respond(*exchange, options_, 503, "server stopped");
   if (path == "/raft/probing") {
-    exchange->Respond(http::HttpResponse::Json(
-        200, R"({"OK":true,"Now":")" + Rfc3339(parts_.clock->WallNow()) + R"("})"));
+    http::HttpResponse answer = http::HttpResponse::Json(
+        200, R"({"OK":true,"Now":")" + Rfc3339(parts_.clock->WallNow()) + R"("})");
+    if (!options_.file_format.empty()) answer.headers.Set(kFileFormatHeader, options_.file_format);
+    exchange->Respond(std::move(answer));
   } else if (path == "/raft") {
     if (!Refused(*exchange, "POST")) ServeMessage(exchange);
-  } else if (path == "/raft/snapshot") {
+  } else if (path == "/raft/snapshot" || path == kFilesPath) {
     if (Refused(*exchange, "POST")) return;
     ReceiveSnapshot(options_, *parts_.disk, parts_.background, *parts_.events, std::move(exchange),
                     receptions_);

@@ -13,6 +13,7 @@ namespace {
 constexpr std::string_view kStorageVersionValue = "3.6.0";
 constexpr std::size_t kRevisionKeyBytes = 18;
 constexpr std::uint64_t kCountedBytes = 4U << 20U;
+constexpr std::size_t kStepBytes = 256U << 10U;
 constexpr std::uint64_t kGoneShareMax = 4;  // of all rows: one deleted row in so many
 
 Status PutMeta(bolt::Writer& writer, storage::Cursor& cursor) {
@@ -29,22 +30,6 @@ Status PutMeta(bolt::Writer& writer, storage::Cursor& cursor) {
   }
   if (!versioned) TRY(writer.Put(storage::kStorageVersion, kStorageVersionValue));
   return cursor.status();
-}
-
-Status Fill(const storage::Reader& view, bolt::Writer& writer) {
-  for (const BucketRows& rows : kBuckets) {
-    TRY(writer.BeginBucket(rows.bucket));
-    const auto cursor = view.Scan(rows.family, rows.begin, rows.end);
-    if (rows.family == storage::Family::kMeta) {
-      TRY(PutMeta(writer, *cursor));
-      continue;
-    }
-    for (; cursor->Valid(); cursor->Next()) {
-      TRY(writer.Put(cursor->key().substr(rows.prefix.size()), cursor->value()));
-    }
-    TRY(cursor->status());
-  }
-  return {};
 }
 
 // The API refuses such names, but earlier releases did not.
@@ -97,20 +82,40 @@ Result<bolt::Layout> Measure(const storage::Reader& view) {
   return bolt::RoomFor(extents);
 }
 
+Result<bool> Exporter::Step() {
+  if (bucket_ == kBuckets.size()) {
+    if (!TRY(writer_.PadSome(layout_))) return false;
+    TRY(writer_.FinishAs(layout_));
+    return true;
+  }
+  const BucketRows& rows = kBuckets[bucket_];
+  if (cursor_ == nullptr) {
+    if (bucket_ == 0) TRY(sink_(AsBytes(bolt::MetaPages(layout_))));
+    TRY(writer_.BeginBucket(rows.bucket));
+    cursor_ = view_.Scan(rows.family, rows.begin, rows.end);
+  }
+  if (rows.family == storage::Family::kMeta) TRY(PutMeta(writer_, *cursor_));
+  for (std::size_t bytes = 0; cursor_->Valid(); cursor_->Next()) {
+    if (bytes >= kStepBytes) return false;
+    bytes += bolt::kElementBytes + cursor_->key().size() + cursor_->value().size();
+    TRY(writer_.Put(cursor_->key().substr(rows.prefix.size()), cursor_->value()));
+  }
+  TRY(cursor_->status());
+  cursor_.reset();
+  ++bucket_;
+  return false;
+}
+
 Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink) {
-  TRY(sink(AsBytes(bolt::MetaPages(layout))));
-  bolt::Writer writer(sink);
-  TRY(Fill(view, writer));
-  return writer.FinishAs(layout);
+  Exporter exporter(view, layout, sink);
+  while (!TRY(exporter.Step())) {
+  }
+  return {};
 }
 
 Result<std::string> WriteFile(const storage::Reader& view, io::Disk& disk, std::string_view path,
                               bool with_digest) {
-  return WriteFile(view, TRY(Measure(view)), disk, path, with_digest);
-}
-
-Result<std::string> WriteFile(const storage::Reader& view, const bolt::Layout& layout,
-                              io::Disk& disk, std::string_view path, bool with_digest) {
+  const bolt::Layout layout = TRY(Measure(view));
   const auto file = TRY(disk.Open(path, io::OpenMode::kTruncate));
   Sha256 digest;
   TRY(Write(view, layout, [&](Bytes bytes) -> Status {

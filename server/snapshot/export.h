@@ -11,6 +11,8 @@
 // Thread: the background; a sink may block.
 #pragma once
 
+#include <cstddef>
+#include <memory>
 #include <string>
 
 #include "server/bolt/writer.h"
@@ -22,16 +24,33 @@ namespace quorate::server::snapshot {
 // store's own figures would make the file much longer.
 Result<bolt::Layout> Measure(const storage::Reader& view);
 
+// Exporter: does what Write does, in steps, for a caller that must not block in the sink.
+//
+// Ownership: borrows the view.
+class Exporter {
+ public:
+  Exporter(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink)
+      : view_(view), layout_(layout), sink_(sink), writer_(sink) {}
+
+  // Gives the sink at most about a megabyte, plus one row; perhaps nothing. Returns true when the
+  // file is complete. REQUIRES: no earlier step has failed or returned true.
+  Result<bool> Step();
+
+ private:
+  const storage::Reader& view_;
+  const bolt::Layout layout_;
+  const bolt::Sink sink_;
+  bolt::Writer writer_;
+  std::size_t bucket_ = 0;                   // index into kBuckets
+  std::unique_ptr<storage::Cursor> cursor_;  // null: the bucket has not begun
+};
+
 // Calls sink with consecutive pieces of the file, layout.bytes() in all.
 Status Write(const storage::Reader& view, const bolt::Layout& layout, const bolt::Sink& sink);
 
-// Measures and writes into a file. The file is not synced: it is read back and removed, and writing
-// hundreds of megabytes to the disk at once would delay the log's syncs. Returns the database's
-// SHA-256 (32 raw bytes); with_digest also appends it to the file, as `etcdctl snapshot save` does.
+// Measures and writes into a file, which is not synced. Returns the database's SHA-256 (32 raw
+// bytes); with_digest also appends it to the file, as `etcdctl snapshot save` does.
 Result<std::string> WriteFile(const storage::Reader& view, io::Disk& disk, std::string_view path,
                               bool with_digest);
-// The same for a view that has been measured.
-Result<std::string> WriteFile(const storage::Reader& view, const bolt::Layout& layout,
-                              io::Disk& disk, std::string_view path, bool with_digest);
 
 }  // namespace quorate::server::snapshot

@@ -10,6 +10,7 @@ namespace {
 constexpr std::size_t kDigits = 16;
 constexpr std::string_view kSnap = ".snap";
 constexpr std::string_view kReceived = ".snap.db";
+constexpr std::string_view kReceivedFiles = ".snap.files";
 
 std::string Padded(std::uint64_t number) {
   const std::string digits = ToHex(number);
@@ -26,8 +27,14 @@ std::string ReceivedFileName(LogIndex index) {
   return Padded(index.value) + std::string(kReceived);
 }
 
+std::string ReceivedDirectoryName(LogIndex index) {
+  return Padded(index.value) + std::string(kReceivedFiles);
+}
+
 std::optional<LogIndex> ParseReceivedFileName(std::string_view name) {
-  if (name.size() != kDigits + kReceived.size() || !name.ends_with(kReceived)) return std::nullopt;
+  if (name.size() < kDigits) return std::nullopt;
+  const std::string_view suffix = name.substr(kDigits);
+  if (suffix != kReceived && suffix != kReceivedFiles) return std::nullopt;
   const auto index = ParseHex(name.substr(0, kDigits));
   if (!index) return std::nullopt;
   return LogIndex{*index};

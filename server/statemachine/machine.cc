@@ -116,8 +116,13 @@ LogIndex Machine::FlushedIndex() const {
   return backend_->FlushedIndex();
 }
 
+// The receiver of files takes the configuration from them. After etcd has sent a database that is
+// newer than its message, the store has the message's configuration until the log has caught up.
 Result<std::shared_ptr<node::SnapshotSource>> Machine::OpenSnapshot() {
-  return services_.MakeSnapshot(NewView());
+  const bool caught_up = backend_->position().index > ahead_until_;
+  return services_.MakeSnapshot({.view = NewView(),
+                                 .backend = caught_up ? backend_.get() : nullptr,
+                                 .installing = &installing_});
 }
 
 std::shared_ptr<storage::Reader> Machine::NewView() {
@@ -165,6 +170,7 @@ Status Machine::Swap(const raft::SnapshotMetadata& snapshot, Incoming& incoming)
   const bool was_primary = lessor_.primary();
   QUORATE_CRASH_SITE("app.before_adopt");
   TRY(backend_->Adopt(std::move(incoming.backend)));
+  if (backend_->position().index > snapshot.index) ahead_until_ = backend_->position().index;
   QUORATE_CRASH_SITE("app.before_reload");
   TRY(lessor_.Load(*backend_));
   TRY(cluster_.Load(*backend_));

@@ -48,13 +48,20 @@ struct Incoming {
   mvcc::Restored restored;  // from that backend
 };
 
+// Outgoing: the state from which a snapshot for another member is made.
+struct Outgoing {
+  std::shared_ptr<storage::Reader> view;
+  // For Checkpoint, while the view is held. Null: the snapshot must be made from the view.
+  storage::Backend* backend = nullptr;
+  const std::atomic<bool>* installing = nullptr;  // see Machine
+};
+
 // MachineServices: what the machine needs from the process, since it touches files, threads and the
 // log.
 class MachineServices {
  public:
   virtual ~MachineServices() = default;
-  virtual std::shared_ptr<node::SnapshotSource> MakeSnapshot(
-      std::shared_ptr<storage::Reader> view) = 0;
+  virtual std::shared_ptr<node::SnapshotSource> MakeSnapshot(Outgoing state) = 0;
   // Reads the received snapshot of this index into a store beside `backend`, away from the loop;
   // calls done on the loop.
   virtual void ReadSnapshot(const raft::SnapshotMetadata& snapshot, storage::Backend& backend,
@@ -90,6 +97,7 @@ class Machine final : public node::StateMachine {
   Status StartFlush() override;
   LogIndex FlushedIndex() const override;
   bool ShortOfSpace() const override { return applier_->quota().disk_scarce(); }
+  std::uint64_t DatabaseBytes() const override { return applier_->quota().used(); }
   Result<std::shared_ptr<node::SnapshotSource>> OpenSnapshot() override;
   void Install(const raft::Snapshot& snapshot, std::function<void(Status)> done) override;
   node::PeerUrls Peers() const override;
@@ -147,8 +155,9 @@ class Machine final : public node::StateMachine {
   io::Clock::Instant next_expiry_check_{};
   io::Clock::Instant next_compaction_step_{};
   io::Clock::Instant next_space_look_{};
-  bool flush_owed_ = false;          // a flush was asked for, but could not begin yet
-  Revision revision_seen_;           // by Checkpoint, the last time
+  LogIndex ahead_until_;     // the store's index when a snapshot had gone beyond its message
+  bool flush_owed_ = false;  // a flush was asked for, but could not begin yet
+  Revision revision_seen_;   // by Checkpoint, the last time
   io::Clock::Instant changed_at_{};  // when revision_seen_ changed
 };
 

@@ -8,6 +8,7 @@
 #include "server/snapshot/conf_state.h"
 #include "server/snapshot/import.h"
 #include "server/snapshot/snap_file.h"
+#include "server/statemachine/incoming.h"
 #include "server/wal/reader.h"
 #include "server/wal/repair.h"
 #include "server/wal/segment.h"
@@ -16,30 +17,33 @@
 namespace quorate::server::statemachine {
 namespace {
 
+Status AdoptReceived(io::Disk& disk, const std::string& directory, const wal::SnapshotMark& mark,
+                     storage::Backend& backend) {
+  auto files = TRY(OpenReceivedFiles(disk, directory, mark.index, backend));
+  const std::string path = io::JoinPath(directory, snapshot::ReceivedFileName(mark.index));
+  if (files == nullptr && !TRY(io::Exists(disk, path))) return {};
+  log::Info("installing a snapshot that was received before the last stop",
+            {{"index", mark.index}});
+  QUORATE_CRASH_SITE("app.received_before_import");
+  if (files != nullptr) return backend.Adopt(std::move(files));
+  TRY(snapshot::ImportDatabase(disk, path, backend, mark.conf_state, mark.index));
+  QUORATE_CRASH_SITE("app.received_after_import");
+  return disk.Remove(path);
+}
+
 // Installs a received snapshot if a crash came between its durable mark and its installation. The
 // log begins after that mark.
 Status InstallReceived(io::Disk& disk, const std::string& directory,
                        const std::vector<wal::SnapshotMark>& marks, storage::Backend& backend) {
   if (marks.empty() || marks.back().index <= backend.position().index) return {};
-  const wal::SnapshotMark& newest = marks.back();
-  const std::string path = directory + "/" + snapshot::ReceivedFileName(newest.index);
-  if (!TRY(io::Exists(disk, path))) return {};
-  log::Info("installing a snapshot that was received before the last stop",
-            {{"index", newest.index}});
-  QUORATE_CRASH_SITE("app.received_before_import");
-  const auto imported =
-      snapshot::ImportDatabase(disk, path, backend, newest.conf_state, newest.index);
+  Status adopted = AdoptReceived(disk, directory, marks.back(), backend);
+  if (adopted.ok() || adopted.error().code != Code::kDataLoss) return adopted;
   // The member cannot go back to its old store: it may have acknowledged the snapshot's index and
   // entries after it, and the others count on that.
-  if (!imported.ok() && imported.error().code == Code::kDataLoss) {
-    return Error{Code::kDataLoss,
-                 "the snapshot that this member received is damaged (" + imported.error().message +
-                     "); the other members have the data: remove this member and add it again "
-                     "with an empty data directory"};
-  }
-  if (!imported.ok()) return imported.error();
-  QUORATE_CRASH_SITE("app.received_after_import");
-  return disk.Remove(path);
+  return Error{Code::kDataLoss,
+               "the snapshot that this member received is damaged (" + adopted.error().message +
+                   "); the other members have the data: remove this member and add it again "
+                   "with an empty data directory"};
 }
 
 Result<raft::ConfState> ConfStateOf(const storage::Backend& backend,

@@ -112,15 +112,18 @@ class Backend : public Reader {
   virtual std::unique_ptr<Reader> NewView() const = 0;
 
   // A copy of the present state as a store of its own at `path`, which must not exist (hard links
-  // where the engine can).
+  // where the engine can). RocksBackend allows it on any thread that holds a view; the copy then
+  // has the state after some commit during the call, or the last one before it.
   virtual Status Checkpoint(const std::string& path) = 0;
+  // Opens such a copy, on the same file system, for Adopt, which moves it. Any thread.
+  virtual Result<std::unique_ptr<Backend>> OpenCheckpoint(const std::string& path) = 0;
 
   // An empty store beside this one, to be filled by commits, for Adopt. The leftover of an earlier
   // attempt is removed.
   virtual Result<std::unique_ptr<Backend>> NewIncoming() = 0;
-  // Replaces this store's content by that of `incoming` (made by NewIncoming), durably and
-  // atomically: after a crash the store is either the old or the new one. Quick when `incoming` was
-  // flushed. REQUIRES: there is no view or cursor of either store.
+  // Replaces this store's content by that of `incoming` (from NewIncoming or OpenCheckpoint),
+  // durably and atomically: after a crash the store is either the old or the new one. Quick when
+  // `incoming` was flushed. REQUIRES: there is no view or cursor of either store.
   virtual Status Adopt(std::unique_ptr<Backend> incoming) = 0;
 
   // Starts to give the space of deleted rows back to the disk, beside all other work and without

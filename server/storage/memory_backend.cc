@@ -184,6 +184,14 @@ Status MemoryBackend::Checkpoint(const std::string& path) {
   return {};
 }
 
+Result<std::unique_ptr<Backend>> MemoryBackend::OpenCheckpoint(const std::string& path) {
+  const auto found = storage_->checkpoints.find(path);
+  if (found == storage_->checkpoints.end()) {
+    return Error{Code::kDataLoss, "there is no checkpoint at " + path};
+  }
+  return std::unique_ptr<Backend>(std::make_unique<MemoryBackend>(found->second));
+}
+
 Result<std::unique_ptr<Backend>> MemoryBackend::NewIncoming() {
   return std::unique_ptr<Backend>(
       std::make_unique<MemoryBackend>(std::make_shared<MemoryStorage>()));

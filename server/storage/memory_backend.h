@@ -57,6 +57,7 @@ class MemoryBackend : public Backend {
   Status Flush(Wait wait) override;
   std::unique_ptr<Reader> NewView() const override;
   Status Checkpoint(const std::string& path) override;
+  Result<std::unique_ptr<Backend>> OpenCheckpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> NewIncoming() override;
   Status Adopt(std::unique_ptr<Backend> incoming) override;
   void Reclaim() override {}

@@ -1,10 +1,12 @@
 #include "server/storage/rocks_backend.h"
 
 #include <rocksdb/utilities/checkpoint.h>
+#include <rocksdb/version.h>
 #include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <array>
+#include <cstdint>
 #include <filesystem>
 #include <system_error>
 #include <utility>
@@ -88,8 +90,8 @@ Status ReadInBatches(const RocksEngine& engine, Family family,
   return {};
 }
 
-// A row moves from the active memtable to the full ones, and from there into a file. So counting in
-// this order counts every row at least once.
+// A row moves from the active memtable to the full ones, and from there into a file. So counting
+// in this order counts every row at least once.
 Result<Extent> ReadExtent(const RocksEngine& engine, Family family) {
   using Properties = rocksdb::DB::Properties;
   auto* handle = engine.handle(family);
@@ -186,6 +188,7 @@ class RocksBackend final : public Backend {
   Status Flush(Wait wait) override;
   std::unique_ptr<Reader> NewView() const override { return std::make_unique<RocksView>(engine_); }
   Status Checkpoint(const std::string& path) override;
+  Result<std::unique_ptr<Backend>> OpenCheckpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> NewIncoming() override;
   Status Adopt(std::unique_ptr<Backend> incoming) override;
   void Reclaim() override { reclaimer_->Begin(); }
@@ -196,7 +199,7 @@ class RocksBackend final : public Backend {
  private:
   Result<std::uint64_t> ReadNumber(std::string_view row) const;
   Status Fail(Error error);
-  Status SwapDirectories();
+  Status SwapDirectories(const std::string& incoming);
   void Fill(const Batch& batch, LogPosition position);
 
   const std::string path_;
@@ -227,8 +230,8 @@ Status SyncParent(const std::string& path) {
   return {};
 }
 
-// The first of `path.old`, `path.old.1`, ... that does not exist. A background thread may still be
-// deleting the stores that earlier adoptions replaced, so their directories are left to it.
+// The first of `path.old`, `path.old.1`, ... that does not exist. A background thread may still
+// be deleting the stores that earlier adoptions replaced, so their directories are left to it.
 std::string UnusedOldPath(const std::string& path) {
   std::error_code failed;  // the rename reports it
   std::string old = path + ".old";
@@ -362,17 +365,30 @@ Status RocksBackend::Flush(Wait wait) {
   return {};
 }
 
+// The checkpoint's own flush could take only part of a commit (write_gate.h), so it is turned off.
 Status RocksBackend::Checkpoint(const std::string& path) {
-  TRY(Flush(Wait::kYes));
+  TRY(health());
+  rocksdb::FlushOptions flush;
+  flush.allow_write_stall = true;
+  const rocksdb::Status flushed =
+      engine_->RunFlushing([&] { return engine_->db().Flush(flush, engine_->handles()); });
+  if (!flushed.ok()) return Fail(ToError(flushed, "flush storage"));
   rocksdb::Checkpoint* raw = nullptr;
   rocksdb::Status status = rocksdb::Checkpoint::Create(&engine_->db(), &raw);
   const std::unique_ptr<rocksdb::Checkpoint> checkpoint(raw);
-  if (status.ok()) status = checkpoint->CreateCheckpoint(path);
+  if (status.ok()) status = checkpoint->CreateCheckpoint(path, /*log_size_for_flush=*/UINT64_MAX);
   if (status.IsInvalidArgument()) {
     return Error{Code::kAlreadyExists, "checkpoint " + path + ": already exists"};
   }
   if (!status.ok()) return ToError(status, "checkpoint " + path);
   return {};
+}
+
+Result<std::unique_ptr<Backend>> RocksBackend::OpenCheckpoint(const std::string& path) {
+  std::error_code failed;
+  if (fs::exists(path + "/CURRENT", failed)) return OpenRocksBackend(path, options_);
+  TRY(Moved(failed, "look for " + path));
+  return Error{Code::kDataLoss, "there is no checkpoint at " + path};
 }
 
 Result<std::unique_ptr<Backend>> RocksBackend::NewIncoming() {
@@ -385,25 +401,27 @@ Result<std::unique_ptr<Backend>> RocksBackend::NewIncoming() {
 
 Status RocksBackend::Adopt(std::unique_ptr<Backend> incoming) {
   auto* other = dynamic_cast<RocksBackend*>(incoming.get());
-  CHECK(other != nullptr && other->path_ == path_ + ".incoming");
+  CHECK(other != nullptr);
+  const std::string other_path = other->path_;
   TRY(other->Flush(Wait::kYes));
   CHECK(other->engine_.use_count() == 1);  // `incoming` has no views
   CHECK(engine_.use_count() == 1);         // this store has no views
   incoming.reset();
   reclaimer_.reset();
   engine_.reset();
-  const Status swapped = SwapDirectories();
+  const Status swapped = SwapDirectories(other_path);
   if (!swapped.ok()) return Fail(swapped.error());
   const Status opened = Open();
   if (!opened.ok()) return Fail(opened.error());
   return {};
 }
 
-Status RocksBackend::SwapDirectories() {
+Status RocksBackend::SwapDirectories(const std::string& incoming) {
   std::error_code failed;
-  fs::rename(path_ + ".incoming", path_ + ".next", failed);  // from here on the new store counts
-  TRY(Moved(failed, "rename " + path_ + ".incoming"));
+  fs::rename(incoming, path_ + ".next", failed);  // from here on the new store counts
+  TRY(Moved(failed, "rename " + incoming));
   TRY(SyncParent(path_));
+  TRY(SyncParent(incoming));
   return FinishAdoption(path_);
 }
 
@@ -428,6 +446,10 @@ Result<std::unique_ptr<Reader>> OpenRocksReader(const std::string& path) {
   if (!fs::exists(shown, failed)) return Error{Code::kNotFound, "there is no store at " + shown};
   return std::unique_ptr<Reader>(
       std::make_unique<RocksFiles>(TRY(RocksEngine::OpenReadOnly(shown))));
+}
+
+std::string RocksFileFormat() {
+  return "rocksdb-" + std::to_string(ROCKSDB_MAJOR) + "." + std::to_string(ROCKSDB_MINOR) + "/1";
 }
 
 }  // namespace quorate::server::storage

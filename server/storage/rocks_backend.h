@@ -34,4 +34,9 @@ Result<std::unique_ptr<Backend>> OpenRocksBackend(const std::string& path, const
 // an adoption, this shows the store that the next start will adopt. Errors: kNotFound, kDataLoss.
 Result<std::unique_ptr<Reader>> OpenRocksReader(const std::string& path);
 
+// Names the format of a checkpoint's files. A member opens those of another only if the names are
+// equal. Raise the number at its end when a release adds a family, changes the meaning of a row, or
+// uses a feature of RocksDB that the earlier release does not read.
+std::string RocksFileFormat();
+
 }  // namespace quorate::server::storage

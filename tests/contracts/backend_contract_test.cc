@@ -217,6 +217,19 @@ TEST_P(BackendContract, ACheckpointIsAStoreOfItsOwn) {
   EXPECT_EQ(again.error().code, Code::kAlreadyExists);
 }
 
+TEST_P(BackendContract, ACheckpointCanBeAdopted) {
+  EXPECT_FALSE(store_->OpenCheckpoint(subject_->CheckpointPath()).ok());
+  Put("a", "1", 4);
+  ASSERT_TRUE(store_->Checkpoint(subject_->CheckpointPath()).ok());
+  Put("a", "2", 5);
+  auto copy = store_->OpenCheckpoint(subject_->CheckpointPath());
+  ASSERT_TRUE(copy.ok());
+  ASSERT_TRUE(store_->Adopt(std::move(*copy)).ok());
+  Crash();
+  EXPECT_EQ(Get(*store_, "a"), "1");
+  EXPECT_EQ(store_->position().index, LogIndex{4});
+}
+
 TEST_P(BackendContract, AdoptingReplacesEverythingDurably) {
   Put("old", "1", 4);
   auto incoming = store_->NewIncoming();

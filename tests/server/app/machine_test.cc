@@ -22,7 +22,7 @@ constexpr std::chrono::milliseconds kPause{10};
 
 class FakeServices final : public statemachine::MachineServices {
  public:
-  std::shared_ptr<node::SnapshotSource> MakeSnapshot(std::shared_ptr<storage::Reader>) override {
+  std::shared_ptr<node::SnapshotSource> MakeSnapshot(statemachine::Outgoing) override {
     return nullptr;
   }
   void ReadSnapshot(const raft::SnapshotMetadata&, storage::Backend&,

@@ -1,36 +1,58 @@
-// Files of snapshots sent between members: the sender's copy, and received files.
+// Snapshots sent between members as bbolt files: what the sender needs, and received files.
 #include <gmock/gmock.h>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/digest.h"
+#include "server/snapshot/import.h"
 #include "server/snapshot/snap_file.h"
 #include "server/statemachine/incoming.h"
-#include "server/statemachine/snapshot_file.h"
+#include "server/statemachine/outgoing.h"
 #include "server/storage/memory_backend.h"
 #include "tests/sim/disk.h"
 
 namespace quorate::server::app {
 namespace {
 
-TEST(SnapshotFileTest, ACopyThatWouldFillTheDiskIsNotStarted) {
-  storage::MemoryBackend store(std::make_shared<storage::MemoryStorage>());
-  storage::Batch batch;
-  batch.Put(storage::Family::kLease, "12345678", std::string(1 << 20, 'v'));
-  ASSERT_TRUE(store.Commit(batch, {LogIndex{5}, Term{1}}).ok());
-  sim::Disk disk(1);
-  ASSERT_TRUE(disk.MakeDirectories("snap").ok());
+class OutgoingBoltTest : public testing::Test {
+ protected:
+  void SetUp() override {
+    storage::Batch batch;
+    for (std::uint64_t id = 1; id <= 30; ++id) {
+      std::string key;
+      AppendBigEndian64(key, id);
+      batch.Put(storage::Family::kLease, key, std::string(100'000, 'v'));
+    }
+    ASSERT_TRUE(store_.Commit(batch, {LogIndex{5}, Term{1}}).ok());
+  }
+  statemachine::Outgoing State() { return {store_.NewView(), &store_, &installing_}; }
 
-  disk.SetCapacity(3 << 19);
-  statemachine::SnapshotFile refused(store.NewView(), "", disk, "snap/tmp-1");
-  const auto failed = refused.Prepare();
-  ASSERT_FALSE(failed.ok());
-  EXPECT_EQ(failed.error().code, Code::kResourceExhausted);
-  EXPECT_THAT(*disk.List("snap"), testing::IsEmpty());
+  storage::MemoryBackend store_{std::make_shared<storage::MemoryStorage>()};
+  std::atomic<bool> installing_{false};
+  sim::Disk disk_{1};
+  std::string piece_ = std::string(70'000, '\0');
+};
 
-  disk.SetCapacity(3 << 20);
-  statemachine::SnapshotFile made(store.NewView(), "", disk, "snap/tmp-2");
-  const auto size = made.Prepare();
+// The leader wrote a copy of its database for each receiver, which could fill its disk.
+TEST_F(OutgoingBoltTest, IsSentWithoutWritingToTheDisk) {
+  statemachine::OutgoingSnapshot outgoing(State(), "", disk_, "partial-1");
+  const auto size = outgoing.Prepare();
   ASSERT_TRUE(size.ok()) << size.error().message;
-  EXPECT_EQ(*size, disk.Stat("snap/tmp-2")->size);
+  std::string file;
+  while (const std::size_t got = *outgoing.Read(std::as_writable_bytes(std::span(piece_)))) {
+    file.append(piece_, 0, got);
+  }
+  EXPECT_EQ(disk_.changes(), 0U);
+  EXPECT_EQ(file.size(), *size);
+  EXPECT_EQ(Sha256::Of(file), outgoing.sha256());
+  ASSERT_TRUE(io::WriteFile(disk_, "db", AsBytes(file)).ok());
+  EXPECT_TRUE(snapshot::VerifyDatabase(disk_, "db", LogIndex{5}).ok());
+}
+
+TEST_F(OutgoingBoltTest, GivesUpItsViewForAReceivedSnapshot) {
+  statemachine::OutgoingSnapshot outgoing(State(), "", disk_, "partial-1");
+  ASSERT_TRUE(outgoing.Prepare().ok());
+  installing_ = true;
+  EXPECT_FALSE(outgoing.Read(std::as_writable_bytes(std::span(piece_))).ok());
 }
 
 // Each is as large as the store. Those that raft had ignored stayed forever.
@@ -41,6 +63,9 @@ TEST(ReceivedSnapshotsTest, ThoseOlderThanTheStoreAreRemoved) {
   for (const std::string& file : {name(3), name(7), name(8), std::string("db.imported")}) {
     ASSERT_TRUE(io::WriteFile(disk, "snap/" + file, AsBytes("bytes")).ok());
   }
+  const std::string files = "snap/" + snapshot::ReceivedDirectoryName(LogIndex{6});
+  ASSERT_TRUE(disk.MakeDirectories(files).ok());
+  ASSERT_TRUE(io::WriteFile(disk, files + "/CURRENT", AsBytes("bytes")).ok());
   statemachine::RemoveReceived(disk, "snap", LogIndex{7});
   EXPECT_THAT(*disk.List("snap"), testing::UnorderedElementsAre(name(8), "db.imported"));
 }

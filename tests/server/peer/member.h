@@ -27,6 +27,7 @@ class Heard final : public Events {
     MutexLock lock(mutex_);
     for (raft::Message& m : messages) messages_.push_back(std::move(m));
   }
+  Term CurrentTerm() const override { return Term{term}; }
   void OnUnreachable(MemberId) override { ++unreachable; }
   void OnGone(MemberId member) override { gone = member.value; }
   void OnSelfRemoved() override { removed_self = true; }
@@ -39,6 +40,7 @@ class Heard final : public Events {
     return messages_;
   }
 
+  std::atomic<std::uint64_t> term{0};
   std::atomic<int> unreachable{0};
   std::atomic<std::uint64_t> gone{0};
   std::atomic<bool> removed_self{false};
@@ -69,8 +71,8 @@ struct MemberTls {
 class Member {
  public:
   explicit Member(std::uint64_t id, std::uint64_t cluster = 1, Background background = RunNow,
-                  io::Disk* disk = nullptr, const MemberTls& tls = {})
-      : loop_("peer") {
+                  io::Disk* disk = nullptr, const MemberTls& tls = {}, Options options = {})
+      : options_(std::move(options)), loop_("peer") {
     net::ListenOptions listen;
     listen.endpoint.host = "127.0.0.1";
     listen.endpoint.tls = tls.server != nullptr;

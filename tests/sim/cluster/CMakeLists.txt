@@ -2,7 +2,7 @@
 set(libraries raft wire wal snapshot storage mvcc lease membership watch apply peer node guard statemachine)
 list(TRANSFORM libraries APPEND _sim)
 quorate_test_library(simulator
-  SOURCES admin.cc checked_machine.cc checks.cc clients.cc cluster.cc injector.cc
+  SOURCES admin.cc checked_machine.cc checkpoint_files.cc checks.cc clients.cc cluster.cc injector.cc
     member.cc member_memory.cc member_network.cc member_services.cc
     network.cc oracle.cc plan.cc run.cc watchers.cc
   USES test_support proto ${libraries} sim test_check)

@@ -14,6 +14,7 @@
 #include "server/node/state_machine.h"
 #include "server/statemachine/machine.h"
 #include "server/storage/memory_backend.h"
+#include "tests/sim/cluster/checkpoint_files.h"
 #include "tests/sim/cluster/checks.h"
 
 namespace quorate::sim::cluster {
@@ -21,9 +22,9 @@ namespace quorate::sim::cluster {
 class CheckedBackend final : public server::storage::Backend {
  public:
   // dead: set while a member that has crashed in the middle of a turn goes on without effect.
-  CheckedBackend(std::unique_ptr<server::storage::Backend> inner, MemberId member, Checks& checks,
-                 const bool& dead)
-      : inner_(std::move(inner)), member_(member), checks_(checks), dead_(dead) {}
+  CheckedBackend(std::unique_ptr<server::storage::Backend> inner, io::Disk& disk, MemberId member,
+                 Checks& checks, const bool& dead)
+      : inner_(std::move(inner)), disk_(disk), member_(member), checks_(checks), dead_(dead) {}
 
   Result<bool> Get(server::storage::Family family, std::string_view key,
                    std::string* value) const override {
@@ -50,7 +51,12 @@ class CheckedBackend final : public server::storage::Backend {
   LogIndex FlushedIndex() const override { return inner_->FlushedIndex(); }
   Status Flush(Wait wait) override { return dead_ ? Status() : inner_->Flush(wait); }
   std::unique_ptr<server::storage::Reader> NewView() const override { return inner_->NewView(); }
-  Status Checkpoint(const std::string& path) override { return inner_->Checkpoint(path); }
+  Status Checkpoint(const std::string& path) override {
+    return WriteCheckpoint(*inner_, disk_, path);
+  }
+  Result<std::unique_ptr<Backend>> OpenCheckpoint(const std::string& path) override {
+    return ReadCheckpoint(disk_, path);
+  }
   Result<std::unique_ptr<Backend>> NewIncoming() override { return inner_->NewIncoming(); }
   Status Adopt(std::unique_ptr<Backend> incoming) override {
     if (dead_) return {};
@@ -64,6 +70,7 @@ class CheckedBackend final : public server::storage::Backend {
 
  private:
   const std::unique_ptr<server::storage::Backend> inner_;
+  io::Disk& disk_;
   const MemberId member_;
   Checks& checks_;
   const bool& dead_;

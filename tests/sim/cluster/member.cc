@@ -8,6 +8,7 @@
 #include "proto/rpc.pb.h"
 #include "server/apply/request.h"
 #include "server/guard/ownership.h"
+#include "server/statemachine/incoming.h"
 #include "server/wal/segment.h"
 #include "tests/sim/cluster/cluster.h"
 
@@ -118,10 +119,13 @@ Status Member::Start() {
   log.fill_step_bytes = 4096;
   const bool fresh = !TRY(server::wal::HasLog(disk_, kLog));
   if (fresh) TRY(server::wal::Writer::Create(disk_, kLog, {id(), cluster_.id()}, log));
-  auto backend = std::make_unique<CheckedBackend>(
-      std::make_unique<server::storage::MemoryBackend>(storage_), id(), cluster_.checks(), dying_);
+  auto backend =
+      std::make_unique<CheckedBackend>(std::make_unique<server::storage::MemoryBackend>(storage_),
+                                       disk_, id(), cluster_.checks(), dying_);
+  TRY(server::statemachine::RemovePartial(disk_, kSnapshots));
   server::statemachine::Replayed replayed =
       TRY(server::statemachine::ReplayLog(disk_, kLog, kSnapshots, *backend, log));
+  server::statemachine::RemoveReceived(disk_, kSnapshots, LogIndex{UINT64_MAX});
   if (server::statemachine::IsBlank(replayed, *backend) && !founders_.empty()) {
     TRY(server::statemachine::Bootstrap(founders_, replayed));
   }

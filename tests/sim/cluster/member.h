@@ -39,8 +39,7 @@ inline constexpr const char* kDirectory = "/m";
 inline constexpr const char* kLog = "/m/wal";
 inline constexpr const char* kSnapshots = "/m/snap";
 inline constexpr const char* kRecollection = "/m/recollection.json";
-std::string ReceivedPath(LogIndex index);
-Result<std::string> ReadAll(server::node::SnapshotSource& source);
+Result<std::string> ReadAll(server::node::SnapshotSource& source, bool files = false);
 
 enum class End { kPowerLoss, kProcess };
 
@@ -162,7 +161,7 @@ class Member final : public server::statemachine::MachineServices,
 
   // MachineServices.
   std::shared_ptr<server::node::SnapshotSource> MakeSnapshot(
-      std::shared_ptr<server::storage::Reader> view) override;
+      server::statemachine::Outgoing state) override;
   void ReadSnapshot(const server::raft::SnapshotMetadata& snapshot,
                     server::storage::Backend& backend,
                     std::function<void(Result<server::statemachine::Incoming>)> done) override;

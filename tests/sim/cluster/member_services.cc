@@ -5,8 +5,9 @@
 
 #include "proto/rpc.pb.h"
 #include "server/apply/request.h"
+#include "server/snapshot/snap_file.h"
 #include "server/statemachine/incoming.h"
-#include "server/statemachine/snapshot_file.h"
+#include "server/statemachine/outgoing.h"
 #include "tests/sim/cluster/cluster.h"
 #include "tests/sim/cluster/member.h"
 
@@ -21,10 +22,11 @@ constexpr std::uint64_t kReadSnapshotMax = 300;  // milliseconds
 }  // namespace
 
 std::shared_ptr<server::node::SnapshotSource> Member::MakeSnapshot(
-    std::shared_ptr<server::storage::Reader> view) {
-  return std::make_shared<server::statemachine::SnapshotFile>(
-      std::move(view), std::string(), disk_,
-      std::string(kSnapshots) + "/send-" + std::to_string(++tokens_));
+    server::statemachine::Outgoing state) {
+  const std::string name =
+      std::string(server::snapshot::kPartialPrefix) + "send-" + std::to_string(++tokens_);
+  return std::make_shared<server::statemachine::OutgoingSnapshot>(
+      std::move(state), std::string(), disk_, io::JoinPath(kSnapshots, name));
 }
 
 // Reading takes simulated time, during which the member keeps running.
@@ -33,15 +35,15 @@ void Member::ReadSnapshot(const server::raft::SnapshotMetadata& snapshot,
                           std::function<void(Result<server::statemachine::Incoming>)> done) {
   After(milliseconds(random_.Below(kReadSnapshotMax)),
         [this, snapshot, &backend, done = std::move(done)] {
-          done(server::statemachine::ReadIncoming(disk_, ReceivedPath(snapshot.index), snapshot,
-                                                  backend));
+          done(server::statemachine::ReadIncoming(disk_, kSnapshots, snapshot, backend));
         });
 }
 
 void Member::ForgetSnapshot(const server::raft::SnapshotMetadata& snapshot, std::shared_ptr<void>) {
   ++cluster_.counts().installs;
-  After(milliseconds(random_.Below(kReadSnapshotMax)),
-        [this, index = snapshot.index] { (void)disk_.Remove(ReceivedPath(index)); });
+  After(milliseconds(random_.Below(kReadSnapshotMax)), [this, index = snapshot.index] {
+    server::statemachine::RemoveReceived(disk_, kSnapshots, index);
+  });
 }
 
 void Member::RevokeLease(LeaseId lease) {

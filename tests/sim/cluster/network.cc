@@ -6,7 +6,9 @@
 #include "foundation/base/digest.h"
 #include "server/peer/headers.h"
 #include "server/snapshot/snap_file.h"
+#include "server/statemachine/received_files.h"
 #include "server/wire/raftpb.h"
+#include "tests/sim/cluster/checkpoint_files.h"
 #include "tests/sim/cluster/cluster.h"
 
 namespace quorate::sim::cluster {
@@ -24,14 +26,39 @@ Status StoreReceived(Disk& disk, LogIndex index, const std::string& bytes) {
   TRY(file->WriteAt(0, AsBytes(bytes)));
   TRY(file->Sync());
   file.reset();
-  TRY(disk.Rename(temporary, ReceivedPath(index)));
+  TRY(disk.Rename(temporary, io::JoinPath(kSnapshots, server::snapshot::ReceivedFileName(index))));
   return disk.SyncDirectory(kSnapshots);
+}
+
+// Stores a checkpoint, and gives the message the index that it has.
+Status StoreReceivedFiles(Disk& disk, server::raft::Message& message, const std::string& bytes) {
+  server::statemachine::ReceivedFiles files(
+      disk, kSnapshots, disk.changes(), message,
+      [&disk](const std::string& path) -> Result<std::unique_ptr<server::storage::Reader>> {
+        auto store = TRY(ReadCheckpoint(disk, path));
+        return std::unique_ptr<server::storage::Reader>(std::move(store));
+      });
+  TRY(files.Write(bytes));
+  auto snapshot = std::make_shared<server::raft::Snapshot>(*message.snapshot);
+  snapshot->metadata = TRY(files.Finish());
+  message.snapshot = std::move(snapshot);
+  return {};
 }
 
 }  // namespace
 
-std::string ReceivedPath(LogIndex index) {
-  return std::string(kSnapshots) + "/" + server::snapshot::ReceivedFileName(index);
+Result<std::string> ReadAll(server::node::SnapshotSource& source, bool files) {
+  const std::uint64_t size = TRY(files ? source.PrepareFiles() : source.Prepare());
+  std::string bytes(size, '\0');
+  std::size_t have = 0;
+  while (have < bytes.size()) {
+    const auto rest = std::as_writable_bytes(std::span(bytes)).subspan(have);
+    const std::size_t got = TRY(source.Read(rest));
+    if (got == 0) break;
+    have += got;
+  }
+  if (bytes.empty() || have < bytes.size()) return Error{Code::kDataLoss, "a short snapshot"};
+  return bytes;
 }
 
 bool Network::Carries(MemberId from, MemberId to) const {
@@ -254,15 +281,18 @@ void Network::SendSnapshot(Member& from, server::raft::Message message,
         if (member == nullptr || !member->up() || member->life() != life) return;
         const auto held = member->Release(token);
         cluster_.oracle().SetMember(sender.value);
-        Result<std::string> bytes = ReadAll(*held);
+        // Half of the snapshots go as they would to etcd or to an earlier release.
+        const bool files = held->has_files() && message.snapshot->metadata.index.value % 2 == 0;
+        Result<std::string> bytes = ReadAll(*held, files);
         cluster_.oracle().SetMember(0);
         if (!member->up() || member->life() != life) return;
         const bool arrives = bytes.ok() && Carries(sender, message.to) &&
                              !(weather_.loss > 0 && random_.Chance(weather_.loss));
         if (!arrives) return ended(false);
         const std::string sent = ToHex(Sha256::Of(*bytes));
-        if (SpoilSnapshot(*bytes) && !TakesSnapshot(message.to, *bytes, sent)) return ended(false);
-        Store(message.to, message, *bytes, ended);
+        const bool spoiled = SpoilSnapshot(*bytes);
+        if (spoiled && !files && !TakesSnapshot(message.to, *bytes, sent)) return ended(false);
+        Store(message, files, *bytes, ended);
       });
 }
 
@@ -273,11 +303,15 @@ bool Network::TakesSnapshot(MemberId to, const std::string& bytes, const std::st
   return taken;
 }
 
-void Network::Store(MemberId to, const server::raft::Message& message, const std::string& bytes,
+void Network::Store(server::raft::Message message, bool files, const std::string& bytes,
                     const std::function<void(bool)>& done) {
+  const MemberId to = message.to;
   Member* receiver = cluster_.Find(to);
   if (receiver == nullptr || !receiver->up()) return done(false);
-  if (!StoreReceived(receiver->disk(), message.snapshot->metadata.index, bytes).ok()) {
+  const Status stored =
+      files ? StoreReceivedFiles(receiver->disk(), message, bytes)
+            : StoreReceived(receiver->disk(), message.snapshot->metadata.index, bytes);
+  if (!stored.ok()) {
     receiver->NoticeDisk();
     return done(false);
   }
@@ -290,19 +324,6 @@ void Network::Store(MemberId to, const server::raft::Message& message, const std
   // The answer travels too.
   cluster_.world().After(Travel(),
                          [this, to, from = message.from, done] { done(Carries(to, from)); });
-}
-
-Result<std::string> ReadAll(server::node::SnapshotSource& source) {
-  std::string bytes(TRY(source.Prepare()), '\0');
-  std::size_t have = 0;
-  while (have < bytes.size()) {
-    const auto rest = std::as_writable_bytes(std::span(bytes)).subspan(have);
-    const std::size_t got = TRY(source.Read(rest));
-    if (got == 0) break;
-    have += got;
-  }
-  if (bytes.empty() || have < bytes.size()) return Error{Code::kDataLoss, "a short snapshot"};
-  return bytes;
 }
 
 void Network::Cut(MemberId from, MemberId to, int by, bool quiet) {

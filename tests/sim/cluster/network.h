@@ -93,7 +93,7 @@ class Network {
   void SendSingly(Member& from, const server::raft::Message& message);
   void Break(const Pair& pair);
   void Arrive(MemberId from, MemberId to, std::vector<server::raft::Message> messages);
-  void Store(MemberId to, const server::raft::Message& message, const std::string& bytes,
+  void Store(server::raft::Message message, bool files, const std::string& bytes,
              const std::function<void(bool)>& done);
 
   Cluster& cluster_;
