@@ -105,8 +105,10 @@ CASES = [
     Case("txn-read", "Txn: read a prefix", TXN_VALUES, one(f"KV/Txn success {{ request_range {{ {ALL} }} }}")),
     Case("txn-ranges", "Txn: 64 keys-only ranges", TXN_VALUES,
          one("KV/Txn" + 64 * f" success {{ request_range {{ {ALL} keys_only: true }} }}")),
-    Case("txn-write", "Txn: put, and read a prefix", TXN_VALUES,
-         one(f'KV/Txn success {{ request_put {{ key: "x" }} }} success {{ request_range {{ {ALL} }} }}')),
+    # With the values, the response would exceed Quorate's limit for a Txn that writes.
+    Case("txn-write", "Txn: put, and keys-only", TXN_VALUES,
+         one('KV/Txn success { request_put { key: "x" } }'
+             f" success {{ request_range {{ {ALL} keys_only: true }} }}")),
     Case("delete", "delete a prefix", TXN_VALUES, one(f"KV/DeleteRange {ALL}"), changes_data=True),
     Case("lock", "waiters for one lock", LEASES,
          lambda n: Calls(['Lock/Lock name: "lock" lease: $n', 'Lock/Unlock key: "lock/$hex"'], n, depth=n),
