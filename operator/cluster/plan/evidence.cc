@@ -11,6 +11,9 @@ namespace quorate::op::plan {
 namespace {
 
 constexpr std::int32_t kCrashLoopRestarts = 5;
+// 5 MiB a second. That is far below the speed of a disk, but the receiver may have to write and
+// read the database twice, beside other work.
+constexpr std::int64_t kSnapshotBytesPerMinute = std::int64_t{300} << 20;
 
 std::string_view MeaningOf(std::int32_t code) {
   switch (static_cast<ExitCode>(code)) {
@@ -192,6 +195,17 @@ std::string Symptom(const MemberView& member) {
   if (!pod->problem.empty()) return pod->problem;
   if (member.server() == nullptr) return "its server is not responding";
   return member.server()->leader.value == 0 ? "it has no leader" : "it is not in the member list";
+}
+
+std::chrono::minutes SnapshotTime(const View& view) {
+  std::int64_t bytes = 0;
+  for (const MemberView& member : view.members()) {
+    if (const ServerFacts* server = member.server()) bytes = std::max(bytes, server->store_bytes);
+  }
+  for (const OutsideServer& server : view.observed().outside.servers) {
+    bytes = std::max(bytes, server.facts.store_bytes);
+  }
+  return std::chrono::minutes(bytes / kSnapshotBytesPerMinute);
 }
 
 }  // namespace quorate::op::plan

@@ -7,6 +7,7 @@
 // Thread: pure.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -47,5 +48,10 @@ std::optional<Time> EvidenceDue(const View& view, const MemberView& member);
 std::string Symptom(const MemberView& member);
 // Returns what is wrong with the volume of a doomed member, or "" if the member is not doomed.
 std::string PendingDataLoss(const MemberView& member);
+
+// How long a member may need to get the cluster's database: one minute for every 300 MiB. A member
+// that gets a snapshot does not serve clients and reports no progress, so every limit on the wait
+// for such a member is extended by this time.
+std::chrono::minutes SnapshotTime(const View& view);
 
 }  // namespace quorate::op::plan

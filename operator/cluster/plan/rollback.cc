@@ -77,13 +77,13 @@ std::string PendingBackup(const Observed& observed) {
 }
 
 // Whether the pod has had enough time or attempts to start.
-bool HasFailed(const PodFacts& pod, Time now) {
+bool HasFailed(const View& view, const PodFacts& pod) {
   if (pod.last_exit && pod.restarts >= kCrashes) return true;
   if (!pod.created) return false;
-  const auto age = now - *pod.created;
+  const auto age = view.now() - *pod.created;
   if (pod.node.empty()) return age >= kScheduledWithin;
   if (!pod.problem.empty() && !pod.last_exit) return age >= kImagePulledWithin;
-  return age >= kServesWithin;
+  return age >= kServesWithin + SnapshotTime(view);
 }
 
 }  // namespace
@@ -126,7 +126,7 @@ api::UpdateStatus NextUpdate(const View& view) {
     return record;
   }
   const MemberView* first = FindFailedCanary(view);
-  if (first == nullptr || !HasFailed(*first->pod(), view.now())) return record;
+  if (first == nullptr || !HasFailed(view, *first->pod())) return record;
   record.failed = view.desired().revision;
   record.member = first->name;
   record.reason = Symptom(*first);

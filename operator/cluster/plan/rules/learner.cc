@@ -10,7 +10,7 @@ namespace quorate::op::plan {
 namespace {
 
 constexpr std::uint64_t kLagEntriesMax = 1000;
-constexpr auto kPatience = std::chrono::minutes(30);  // until promotion
+constexpr auto kPatience = std::chrono::minutes(30);  // until promotion, plus SnapshotTime
 
 // Since when the learner could catch up. Before its pod had a node, it only waited for room. A
 // kubelet sets the condition Ready as soon as it has the pod.
@@ -57,17 +57,19 @@ std::string WhyUnreached(const View& view, const MemberView& learner) {
   const api::PlanStatus& plan = view.desired().cluster.status.plan;
   const bool waits = plan.operation == api::Operation::kMigrate && plan.step.empty() &&
                      plan.member == learner.name && plan.since;
-  if (!waits || view.now() - *plan.since <= kLearnerContactTimeout) return "";
+  const auto timeout = kLearnerContactTimeout + SnapshotTime(view);
+  if (!waits || view.now() - *plan.since <= timeout) return "";
   return "the members of the source cluster did not reach it within " +
-         api::FormatDuration(kLearnerContactTimeout) + " (" + Symptom(learner) + ")";
+         api::FormatDuration(timeout) + " (" + Symptom(learner) + ")";
 }
 
 // Why a learner that is not healthy gets no more time; "": it does.
 std::string WhyTooLate(const View& view, const MemberView& learner) {
   if (view.MovesIn()) return WhyUnreached(view, learner);
   const auto began = BeganAt(learner);
-  if (!began || view.now() - *began <= kPatience) return "";
-  return "it did not catch up within " + api::FormatDuration(kPatience);
+  const auto patience = kPatience + SnapshotTime(view);
+  if (!began || view.now() - *began <= patience) return "";
+  return "it did not catch up within " + api::FormatDuration(patience);
 }
 
 }  // namespace
