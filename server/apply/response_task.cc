@@ -1,5 +1,6 @@
 #include "server/apply/response_task.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "foundation/base/check.h"
@@ -43,7 +44,14 @@ Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
 
 Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
   for (; next_ < parts_.size(); ++next_) {
-    if (parts_[next_].range && !TRY(parts_[next_].range->Measure(budget))) return false;
+    Part& part = parts_[next_];
+    if (part.kind != Kind::kRange) continue;
+    if (!TRY(part.range->Measure(budget))) return false;
+    part.bytes = part.range->bytes();
+    range_bytes_ += part.bytes;
+    spare_bytes_ += part.range->bytes_to_reserve() - part.bytes;
+    // A sorted range holds its rows. Once the response is too large, only their size matters.
+    if (range_bytes_ > std::min(range_bytes_max_, mvcc::kAnswerBytesMax)) part.range.reset();
   }
   TRY(Reserve());
   measured_ = true;
@@ -54,8 +62,6 @@ Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
 // Computes the sizes of the nested messages and of the whole response, and makes room for it.
 Status ResponseTask::Reserve() {
   std::size_t total = out_.size();
-  std::size_t ranges = 0;
-  std::size_t spare = 0;
   std::vector<Part*> open;
   for (Part& part : parts_) {
     total += part.before.size();
@@ -67,17 +73,15 @@ Status ResponseTask::Reserve() {
       open.pop_back();
       message.bytes = total - message.bytes;
       total += fields::TextSize(message.bytes) - message.bytes;
-      ++spare;
+      ++spare_bytes_;
     } else {
-      total += part.range->bytes();
-      ranges += part.range->bytes();
-      spare += part.range->bytes_to_reserve() - part.range->bytes();
+      total += part.bytes;
     }
   }
   total += tail_.size();
-  if (ranges > range_bytes_max_) return mvcc::AnswerTooLarge(ranges, range_bytes_max_);
+  if (range_bytes_ > range_bytes_max_) return mvcc::AnswerTooLarge(range_bytes_, range_bytes_max_);
   if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);
-  out_.reserve(total + spare);
+  out_.reserve(total + spare_bytes_);
   return {};
 }
 

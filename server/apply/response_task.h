@@ -58,7 +58,7 @@ class ResponseTask {
     std::string before;  // the fields between the previous part and this one
     std::unique_ptr<mvcc::RangeTask> range = nullptr;
     std::uint32_t field = 0;  // of kOpen
-    std::size_t bytes = 0;    // of kOpen: the measured size of the message
+    std::size_t bytes = 0;    // the measured size of the message or range
   };
   struct Length {  // of an open message, in out_
     std::size_t begin;
@@ -73,6 +73,8 @@ class ResponseTask {
   std::vector<Part> parts_;
   std::string tail_;  // the fields after the last part
   bool measured_ = false;
+  std::size_t range_bytes_ = 0;  // of the ranges that have been measured
+  std::size_t spare_bytes_ = 0;  // that they may need beyond that
   std::size_t next_ = 0;  // the part that is being measured or written
   std::vector<Length> open_;
   std::string out_;
