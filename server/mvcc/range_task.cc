@@ -13,6 +13,8 @@ namespace {
 constexpr std::size_t kPageRowOverhead = 64;  // at most, beyond key and value
 // The most that a create revision, a version, a lease and a longer length can add to a row.
 constexpr std::size_t kUnknownRowBytes = 34;
+// The rows of a larger answer would push much of what is in use out of the record cache.
+constexpr std::size_t kCachedAnswerBytesMax = std::size_t{256} << 10U;
 
 // Rows are found in ascending key order, so only that order needs no sorting. Without an order, a
 // target other than the key means ascending.
@@ -196,6 +198,7 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out) {
       fields::AppendText(*out, query_.rows_field, record);
       return Status();
     });
+    if (bytes_ <= kCachedAnswerBytesMax) reader.FillCache();
     const bool ended = TRY(WriteRows(budget, reader, out));
     TRY(reader.Flush());
     if (!ended && written_ < answer_.rows) return false;

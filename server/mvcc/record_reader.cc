@@ -1,6 +1,8 @@
 #include "server/mvcc/record_reader.h"
 
+#include <optional>
 #include <string>
+#include <utility>
 
 namespace quorate::server::mvcc {
 
@@ -40,21 +42,34 @@ Status RecordReader::Flush() {
 }
 
 Status RecordReader::ReadBatch() {
-  std::vector<std::string> names;
-  std::vector<RevisionId> absent;
+  std::vector<std::optional<std::string_view>> in_memory;
+  std::vector<RowName> names;
+  std::vector<std::string_view> keys;
+  in_memory.reserve(batch_.size());
+  names.reserve(batch_.size());  // the keys point into it
+  keys.reserve(batch_.size());
   for (const RevisionId id : batch_) {
-    if (store_.FindInMemory(id)) continue;
-    names.emplace_back(RowName(id, false).text());
-    absent.push_back(id);
+    in_memory.push_back(store_.FindInMemory(id));
+    if (!in_memory.back()) keys.push_back(names.emplace_back(id, false).text());
   }
-  std::vector<std::string> read;
-  if (!names.empty()) TRY(store_.parts_.backend->GetMany(storage::Family::kRev, names, &read));
   std::size_t next = 0;
-  for (const RevisionId id : batch_) {
-    const bool was_read = next < absent.size() && absent[next] == id;
-    TRY(visit_(was_read ? std::string_view(read[next++]) : *store_.FindInMemory(id)));
-  }
-  for (std::size_t i = 0; i < absent.size(); ++i) store_.cache_.Add(absent[i], read[i]);
+  const auto visit_those_in_memory = [&]() -> Status {
+    for (; next < batch_.size() && in_memory[next]; ++next) TRY(visit_(*in_memory[next]));
+    return {};
+  };
+  // These go into the cache last, because they could replace a record that has yet to be visited.
+  std::vector<std::pair<RevisionId, std::string>> small;
+  const auto visit_read = [&](std::string_view record) -> Status {
+    if (fills_cache_ && record.size() <= RecordCache::kRecordBytesMax) {
+      small.emplace_back(batch_[next], record);
+    }
+    ++next;
+    TRY(visit_(record));
+    return visit_those_in_memory();
+  };
+  TRY(visit_those_in_memory());
+  if (!keys.empty()) TRY(store_.parts_.backend->ReadMany(storage::Family::kRev, keys, visit_read));
+  for (const auto& [id, record] : small) store_.cache_.Add(id, record);
   return {};
 }
 

@@ -28,6 +28,8 @@ class RecordReader {
   RecordReader(Store& store, ReadBudget& budget, Visit visit)
       : store_(store), budget_(budget), visit_(std::move(visit)) {}
 
+  // Batches bypass the record cache unless this is called, so that a long scan does not empty it.
+  void FillCache() { fills_cache_ = true; }
   Status Add(const KeyState& key);
   Status Flush();
 
@@ -43,6 +45,7 @@ class RecordReader {
   ReadBudget& budget_;
   const Visit visit_;
   std::vector<RevisionId> batch_;
+  bool fills_cache_ = false;
 };
 
 // The key's record without its value. Counters that the index lacks are 0, and take no bytes.

@@ -4,6 +4,7 @@
 #include <google/protobuf/text_format.h>
 
 #include <algorithm>
+#include <utility>
 
 #include "server/mvcc/compare_task.h"
 #include "tests/server/mvcc/counting_backend.h"
@@ -124,6 +125,18 @@ TEST_F(RangeTaskTest, NoSliceReadsMoreThanAMebibyteAndARow) {
   EXPECT_TRUE(Holds("target: VALUE result: GREATER value: 'a'"));
   EXPECT_LE(slice_bytes_max_, (1U << 20U) + kValueBytes);
   EXPECT_EQ(read_->records, 600U);
+}
+
+TEST_F(RangeTaskTest, OnlyASmallAnswerFillsTheRecordCache) {
+  Fill(300, 1000);
+  BeginCounting();
+  const auto records_read = [this](std::int64_t limit) {
+    EXPECT_TRUE(store_->Range({.key = "k", .range_end = "l", .limit = limit}).ok());
+    return std::exchange(read_->records, 0);
+  };
+  EXPECT_EQ(records_read(0), 300U);
+  EXPECT_EQ(records_read(100), 100U);
+  EXPECT_EQ(records_read(0), 200U);
 }
 
 // A sort by value held every value of the range, to return a few.
