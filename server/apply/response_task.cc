@@ -5,6 +5,7 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/fields.h"
+#include "foundation/base/large_buffer.h"
 
 namespace quorate::server::apply {
 
@@ -81,7 +82,7 @@ Status ResponseTask::Reserve() {
   total += tail_.size();
   if (range_bytes_ > range_bytes_max_) return mvcc::AnswerTooLarge(range_bytes_, range_bytes_max_);
   if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);
-  out_.reserve(total + spare_bytes_);
+  ReserveToFill(out_, total + spare_bytes_);
   return {};
 }
 

@@ -75,7 +75,7 @@ class ResponseTask {
   bool measured_ = false;
   std::size_t range_bytes_ = 0;  // of the ranges that have been measured
   std::size_t spare_bytes_ = 0;  // that they may need beyond that
-  std::size_t next_ = 0;  // the part that is being measured or written
+  std::size_t next_ = 0;         // the part that is being measured or written
   std::vector<Length> open_;
   std::string out_;
 };

@@ -1,0 +1,21 @@
+#include "foundation/base/large_buffer.h"
+
+#include <sys/mman.h>
+
+#include <memory>
+
+namespace quorate {
+
+void ReserveToFill(std::string& buffer, std::size_t bytes) {
+  // From this size on, glibc gives a block a mapping of its own, so the advice ends with the
+  // buffer.
+  constexpr std::size_t kOwnMappingBytes = std::size_t{32} << 20U;
+  constexpr std::size_t kHugePageBytes = std::size_t{2} << 20U;
+  buffer.reserve(bytes);
+  if (bytes < kOwnMappingBytes) return;
+  void* begin = buffer.data();
+  if (std::align(kHugePageBytes, kHugePageBytes, begin, bytes) == nullptr) return;
+  static_cast<void>(::madvise(begin, bytes - bytes % kHugePageBytes, MADV_HUGEPAGE));
+}
+
+}  // namespace quorate
