@@ -87,11 +87,6 @@ struct Sizes {
 
 class Backend : public Reader {
  public:
-  // Reads the values of many rows, in the order of the keys, at less cost than one Get for each.
-  // Errors: kDataLoss when a row is missing.
-  virtual Status GetMany(Family family, std::span<const std::string> keys,
-                         std::vector<std::string>* values) const = 0;
-
   // Applies the batch and moves the log position, atomically. REQUIRES: the position does not go
   // back.
   virtual Status Commit(const Batch& batch, LogPosition position) = 0;

@@ -49,8 +49,6 @@ class MemoryBackend : public Backend {
   std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
                                std::string_view end) const override;
   Result<Extent> AtMost(Family family) const override;
-  Status GetMany(Family family, std::span<const std::string> keys,
-                 std::vector<std::string>* values) const override;
   Status Commit(const Batch& batch, LogPosition position) override;
   LogPosition position() const override { return position_; }
   LogIndex FlushedIndex() const override;

@@ -180,8 +180,6 @@ class RocksBackend final : public Backend {
     return std::make_unique<RocksCursor>(*engine_, family, begin, end, nullptr);
   }
   Result<Extent> AtMost(Family family) const override { return ReadExtent(*engine_, family); }
-  Status GetMany(Family family, std::span<const std::string> keys,
-                 std::vector<std::string>* values) const override;
   Status Commit(const Batch& batch, LogPosition position) override;
   LogPosition position() const override { return position_; }
   LogIndex FlushedIndex() const override { return progress_->flushed_index(); }
@@ -292,16 +290,6 @@ Result<std::uint64_t> RocksBackend::ReadNumber(std::string_view row) const {
   if (!TRY(Get(Family::kMeta, row, &value))) return std::uint64_t{0};
   if (value.size() != 8) return Error{Code::kDataLoss, "storage row " + std::string(row)};
   return ReadBigEndian64(value);
-}
-
-Status RocksBackend::GetMany(Family family, std::span<const std::string> keys,
-                             std::vector<std::string>* values) const {
-  const std::vector<std::string_view> views(keys.begin(), keys.end());
-  values->clear();
-  return ReadMany(family, views, [values](std::string_view value) {
-    values->emplace_back(value);
-    return Status();
-  });
 }
 
 Status RocksBackend::Commit(const Batch& batch, LogPosition position) {

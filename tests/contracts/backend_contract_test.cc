@@ -124,11 +124,18 @@ TEST_P(BackendContract, ReadsManyRowsInTheOrderAsked) {
     }
   }
   std::vector<std::string> values;
-  ASSERT_TRUE(store_->GetMany(Family::kRev, keys, &values).ok());
+  const auto read = [&] {
+    const std::vector<std::string_view> views(keys.begin(), keys.end());
+    return store_->ReadMany(Family::kRev, views, [&values](std::string_view value) {
+      values.emplace_back(value);
+      return Status();
+    });
+  };
+  ASSERT_TRUE(read().ok());
   ASSERT_EQ(values.size(), keys.size());
   for (std::size_t i = 0; i < keys.size(); ++i) EXPECT_EQ(values[i], "value of " + keys[i]);
   keys.push_back("nothing");
-  EXPECT_EQ(store_->GetMany(Family::kRev, keys, &values).error().code, Code::kDataLoss);
+  EXPECT_EQ(read().error().code, Code::kDataLoss);
 }
 
 TEST_P(BackendContract, KeepsFamiliesApart) {

@@ -38,10 +38,6 @@ class CheckedBackend final : public server::storage::Backend {
   Result<server::storage::Extent> AtMost(server::storage::Family family) const override {
     return inner_->AtMost(family);
   }
-  Status GetMany(server::storage::Family family, std::span<const std::string> keys,
-                 std::vector<std::string>* values) const override {
-    return inner_->GetMany(family, keys, values);
-  }
   Status Commit(const server::storage::Batch& batch,
                 server::storage::LogPosition position) override {
     if (!dead_) checks_.StoreMoved(member_, batch);
