@@ -70,6 +70,7 @@ std::variant<Formation, guard::ExitReason> FormNew(const config::Options& option
   Formation formation;
   formation.members = membership::MakeMembers(cluster, options.initial_cluster_token);
   std::vector<MemberId> ids;
+  ids.reserve(formation.members.size());
   for (const Member& member : formation.members) ids.push_back(member.id);
   formation.cluster = membership::MakeClusterId(ids);
   formation.self = FindNamed(formation.members, options.name)->id;

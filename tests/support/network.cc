@@ -17,6 +17,7 @@
 namespace quorate::test {
 
 bool EnterOwnNetwork() {
+  // NOLINTNEXTLINE(bugprone-command-processor): the command is a constant
   return unshare(CLONE_NEWNET) == 0 && std::system("ip link set lo up") == 0;
 }
 
@@ -34,6 +35,7 @@ void AddDefaultRoute(const std::string& address) {
   const std::string commands =
       "ip link add eth0 type veth peer name eth1 && ip addr add " + address +
       "/24 dev eth0 && ip link set eth1 up && ip link set eth0 up && ip route add default dev eth0";
+  // NOLINTNEXTLINE(bugprone-command-processor): the address comes from the test
   ASSERT_EQ(std::system(commands.c_str()), 0);
 }
 

@@ -46,7 +46,7 @@ Words CommandGenerator::User(std::string& input) {
 Words CommandGenerator::Role() {
   const std::string verb = Pick({"add", "add", "delete", "get", "get", "list", "grant-permission",
                                  "grant-permission", "grant-permission", "revoke-permission"});
-  const Words command = {Named("role"), Named(verb)};
+  Words command = {Named("role"), Named(verb)};
   if (verb == "list") return command;
   Words operands = {Pick(kRoles)};
   Words words;

@@ -60,7 +60,8 @@ TEST_F(CommandLineTest, ArgumentsAreNeverSplitOrUnquoted) {
                      "<key>",    "(\"a\")", "null",  "a:b",     "\t",      "/h",   "??"};
   for (const auto& word : odd) {
     EXPECT_EQ(Read({"put", word, "[\"a\",\"b\"]"}), " ctl put <" + word + "> <[\"a\",\"b\"]>");
-    EXPECT_EQ(Read({"put", "--", word, word}), " ctl put <" + word + "> <" + word + ">");
+    const std::string shown = " <" + word + ">";
+    EXPECT_EQ(Read({"put", "--", word, word}), (" ctl put" + shown).append(shown));
     EXPECT_EQ(Read({"put", "--write-out", word, "k"}), " ctl put <k>");
     EXPECT_EQ(format_, word);
     EXPECT_EQ(Read({"put", "--write-out=" + word, "k"}), " ctl put <k>");
@@ -70,7 +71,7 @@ TEST_F(CommandLineTest, ArgumentsAreNeverSplitOrUnquoted) {
 
 // The same holds for random arguments.
 TEST_F(CommandLineTest, RandomArgumentsArePassedUnchanged) {
-  std::mt19937 random(7);
+  std::mt19937 random(7);  // NOLINT: a fixed seed replays
   const std::string letters = "[]{}()\"'`\\,;:=-+%@/$#!*? \t\n\rab01\xc3\xa9\xff";
   for (int round = 0; round < 20000; ++round) {
     Words typed;

@@ -114,7 +114,8 @@ TEST_F(PortsTest, ACallThatHasBegunIsAnsweredAfterThePortWasClosed) {
   ExchangePtr exchange = begun.get_future().get();
   ports_->CloseClients();
   EXPECT_EQ(BodyAt(options_.client_urls[0]), "") << "a new connection was accepted";
-  const auto drained = std::async(std::launch::async, [this] { ports_->DrainClients(); });
+  [[maybe_unused]] const auto drained =
+      std::async(std::launch::async, [this] { ports_->DrainClients(); });
   net::EventLoop& loop = exchange->loop();
   loop.Post(
       [exchange = std::move(exchange)] { exchange->Respond(HttpResponse::Text(200, "at last")); });

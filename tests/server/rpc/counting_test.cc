@@ -33,7 +33,7 @@ TEST(CountingTest, ACallThatItsClientGivesUpIsCancelled) {
   const MethodCounters& stream = CountersOf(harness, "Upper");
   {
     GrpcPeer peer(harness.address());
-    auto call = peer.Start("/test.Echo/Never", "x");
+    [[maybe_unused]] const auto call = peer.Start("/test.Echo/Never", "x");
     const auto open = peer.Open("/test.Echo/Upper");
     ASSERT_TRUE(open->Write("x"));
     EXPECT_EQ(open->Read(), "X");
