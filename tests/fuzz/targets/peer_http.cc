@@ -17,6 +17,7 @@ class Ears final : public Events {
   void OnMessages(std::vector<raft::Message>& messages) override {
     for (const raft::Message& message : messages) CHECK(message.to == MemberId{1});
   }
+  Term CurrentTerm() const override { return Term{}; }
   void OnUnreachable(MemberId) override {}
   void OnGone(MemberId) override {}
   void OnSelfRemoved() override {}
