@@ -176,14 +176,21 @@ TEST(LargeWriteTest, ATransactionWithManyReadsLeavesAllMembersServingTheSameData
   EXPECT_EQ(refused.error().code, Code::kResourceExhausted);
   EXPECT_EQ(Get(*client, "x"), "(none)");
 
-  // With a filter the size is known only when the entry is applied.
-  for (int i = 1; i <= 127; ++i)
-    txn.mutable_success(i)->mutable_request_range()->set_min_mod_revision(1);
+  // The size of ranges that return the transaction's own put is known only after it is applied.
+  const std::string value(100'000, 'y');
+  txn.mutable_success(0)->mutable_request_put()->set_value(value);
+  for (int i = 1; i <= 127; ++i) {
+    RangeRequest& range = *txn.mutable_success(i)->mutable_request_range();
+    range.set_key("x");
+    range.clear_range_end();
+  }
   const auto applied = client->Txn(txn);
   ASSERT_FALSE(applied.ok());
   EXPECT_EQ(applied.error().code, Code::kUnknown);
   EXPECT_THAT(applied.error().message, HasSubstr("the write was applied at revision 3"));
-  for (const std::string& name : names) EXPECT_EQ(Get(*members.Connect({name}), "x"), "y") << name;
+  for (const std::string& name : names) {
+    EXPECT_TRUE(Get(*members.Connect({name}), "x") == value) << name;
+  }
 }
 
 }  // namespace
