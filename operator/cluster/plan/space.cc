@@ -56,7 +56,7 @@ bool IsStoreFull(const View& view) {
 
 std::string QuotaFieldsOf(const api::ClusterSpec& spec) {
   const auto& grow = spec.storage.auto_grow;
-  const std::string size_field = grow ? "storage.autoGrow.limit" : "storage.size";
+  std::string size_field = grow ? "storage.autoGrow.limit" : "storage.size";
   const std::int64_t size = (grow ? grow->limit : spec.storage.size).Units().value_or(0);
   if (const auto quota = spec.config.quota_backend.Units()) {
     // The quota must not exceed the size.

@@ -194,7 +194,7 @@ class SlicedTxnTest : public testing::Test {
   }
 
   Machine machine_;
-  std::mt19937 random_{28};  // NOLINT(cert-msc32-c,cert-msc51-cpp): a fixed seed replays
+  std::mt19937 random_{28};  // NOLINT: a fixed seed replays
 };
 
 TEST_F(SlicedTxnTest, ResponsesAreThoseOfTheModelWhateverHappensWhileTheyAreRead) {

@@ -68,7 +68,7 @@ std::string OfferRecovery(const View& view, const QuorumAssessment& outlook) {
 
 // What brings the cluster back. Members that cannot recover are not waited for.
 std::string WayOut(const View& view, const QuorumAssessment& outlook) {
-  const std::string restart = "members to restart on their volumes" + HintFor(view);
+  std::string restart = "members to restart on their volumes" + HintFor(view);
   if (!view.desired().former.returning.empty()) {
     return restart + "; to revert to the members that ran before them: " + UndoCommand(view);
   }
