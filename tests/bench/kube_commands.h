@@ -15,7 +15,8 @@ namespace quorate::bench {
 Result<nlohmann::json> RunKubeLoad(const Flags& flags);
 
 // Runs the mix as an open loop for flags.seconds, or until SIGINT. Every endpoint has a watch of
-// the pods and one of the node leases. Prints one line to stderr when the mix starts.
+// the pods and one of the node leases. Prints one line to stderr when the mix starts. At the
+// end it deletes the pods that it has created.
 // Errors: kDataLoss if a watch has missed or repeated an event.
 Result<nlohmann::json> RunKubeSteady(const Flags& flags);
 

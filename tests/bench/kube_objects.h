@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -15,6 +16,9 @@
 #include "tests/bench/kube_workload.h"
 
 namespace quorate::bench {
+
+// False after a conflict, and for the deletion of a pod whose creation has failed or is late.
+bool HasWritten(const etcdserverpb::TxnResponse& response);
 
 class KubeObjects {
  public:
@@ -25,17 +29,23 @@ class KubeObjects {
   Status Load(const std::string& path);
   Status Save(const std::string& path) const;
 
-  // Makes the Txn that puts the object if its mod revision is the known one, and else reads it.
-  etcdserverpb::TxnRequest MakeWrite(const KubeRequest& write, std::int64_t lease = 0) const;
+  // Makes the Txn that puts or deletes the object if its mod revision is the known one. Otherwise
+  // the Txn reads the object, unless the write is a creation.
+  etcdserverpb::TxnRequest MakeWrite(const KubeRequest& write, std::int64_t lease = 0);
   // Takes the object's mod revision from the response, whether or not the Txn has succeeded.
   void Learn(const KubeRequest& write, const etcdserverpb::TxnResponse& response);
 
+  // Returns the keys of the short-lived pods that may still exist.
+  std::vector<std::string> ShortLivedKeys() const;
+
  private:
-  std::uint64_t IndexOf(const KubeRequest& write) const;
+  // REQUIRES: the write is not to an event.
+  std::int64_t& RevisionOf(const KubeRequest& write);
 
   const KubeOptions& options_;
   const KubeWorkload& workload_;
-  std::vector<std::int64_t> revisions_;  // the pods, then the node leases
+  std::vector<std::int64_t> revisions_;                // the pods, then the node leases
+  std::map<std::uint64_t, std::int64_t> short_lived_;  // the revisions of those pods, by number
 };
 
 }  // namespace quorate::bench

@@ -69,7 +69,7 @@ class SteadyMix {
         continue;
       }
       if (!compaction_began_.has_value() && next.due >= compact_at) Compact();
-      if (next.resource == Resource::kEvent) PrepareEvent(next);
+      if (next.kind == KubeRequest::kWrite && next.resource == Resource::kEvent) PrepareEvent(next);
       Send(next);
       next = workload_.Next();
     }
@@ -89,6 +89,7 @@ class SteadyMix {
       }
       lag.Merge(watches_[i].lag());
     }
+    TRY(DeleteShortLivedPods());
     nlohmann::json results = {{"errors", errors_},
                               {"conflicts", conflicts_},
                               {"compactionSeconds", compaction_took_.count()}};
@@ -113,6 +114,16 @@ class SteadyMix {
   };
 
   std::chrono::nanoseconds Elapsed() const { return clock_.Now() - begin_; }
+
+  // Later phases expect exactly the pods that kube-load has created.
+  Status DeleteShortLivedPods() {
+    for (const std::string& key : objects_.ShortLivedKeys()) {
+      etcdserverpb::DeleteRangeRequest request;
+      request.set_key(key);
+      TRY(clients_[0]->DeleteRange(request));
+    }
+    return {};
+  }
 
   // Compacts as far as no watch can be canceled. The response comes when the work is done.
   void Compact() {
@@ -145,6 +156,11 @@ class SteadyMix {
     etcdserverpb::RangeRequest range;
     if (request.kind == KubeRequest::kGet) {
       range.set_key(workload_.Key(request.resource, request.number));
+      range.set_limit(1);
+    } else if (request.kind == KubeRequest::kKeyList) {
+      range.set_key(KubeWorkload::Prefix(request.resource));
+      range.set_range_end(etcdclient::PrefixEnd(range.key()));
+      range.set_keys_only(true);
     } else {
       range.set_key(workload_.NamespacePrefix(request.resource, request.number));
       range.set_range_end(etcdclient::PrefixEnd(range.key()));
@@ -179,12 +195,10 @@ class SteadyMix {
       return true;
     }
     objects_.Learn(write, response);
-    if (response.succeeded()) {
-      writes.acknowledged.push_back(response.header().revision());
-      return true;
-    }
+    if (HasWritten(response)) writes.acknowledged.push_back(response.header().revision());
+    if (response.succeeded()) return true;
     ++conflicts_;
-    if (write.resource == Resource::kEvent) return true;
+    if (write.change == KubeRequest::kCreate) return true;
     Send(write);
     return false;
   }
@@ -215,7 +229,7 @@ class SteadyMix {
   std::chrono::duration<double> compaction_took_{0};
   bool compacting_ = false;
   std::array<Writes, 3> writes_;        // by resource
-  std::array<Latencies, 3> latencies_;  // by kind
+  std::array<Latencies, 4> latencies_;  // by kind
   Latencies during_compaction_;         // of writes
   std::uint64_t errors_ = 0;
   std::uint64_t conflicts_ = 0;

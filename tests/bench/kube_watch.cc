@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <chrono>
 #include <string>
+#include <tuple>
 
 #include "foundation/etcdclient/key_range.h"
 #include "tests/bench/event_check.h"
@@ -12,6 +13,7 @@ namespace {
 
 // An event that has not arrived this long after the last write counts as missed.
 constexpr auto kWatchTimeout = std::chrono::seconds(30);
+constexpr auto kProgressPeriod = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -42,7 +44,14 @@ void KubeWatch::Start(io::Clock::Instant begin) {
 
 Status KubeWatch::Receive(io::Clock::Instant begin) {
   etcdserverpb::WatchResponse response;
+  etcdserverpb::WatchRequest progress;
+  progress.mutable_progress_request();
+  io::Clock::Instant progress_due = begin;
   while (revision_ < last_wanted_) {
+    if (resource_ == Resource::kPod && clock_.Now() >= progress_due) {
+      progress_due += kProgressPeriod;
+      std::ignore = stream_->Write(progress);  // Next reports why a stream has ended
+    }
     const etcdclient::Stream::Read read = TRY(stream_->Next(response, std::chrono::seconds(1)));
     if (read == etcdclient::Stream::Read::kTimeout) continue;
     if (read == etcdclient::Stream::Read::kEnd || response.canceled()) {
@@ -51,12 +60,13 @@ Status KubeWatch::Receive(io::Clock::Instant begin) {
     const std::chrono::nanoseconds now = clock_.Now() - begin;
     for (const mvccpb::Event& event : response.events()) {
       const mvccpb::KeyValue& kv = event.kv();
-      if (kv.version() > 1 && event.prev_kv().version() != kv.version() - 1) {
+      const bool deleted = event.type() == mvccpb::Event::DELETE;
+      if (deleted ? !event.has_prev_kv() : event.prev_kv().version() != kv.version() - 1) {
         return Error{Code::kDataLoss, "the event of revision " + std::to_string(kv.mod_revision()) +
                                           " lacks the previous value"};
       }
       const auto due = static_cast<std::int64_t>(KubeWorkload::StampOf(kv.value()));
-      lag_.Add(now - std::chrono::nanoseconds(due));
+      if (!deleted) lag_.Add(now - std::chrono::nanoseconds(due));
       received_.push_back(kv.mod_revision());
       revision_ = kv.mod_revision();
     }

@@ -1,7 +1,8 @@
 // KubeWatch: watches one resource on one member, as the watch cache of kube-apiserver does.
 //
 // It records the revision and the lag of each event. The lag counts from the time when the write
-// was due, which is the stamp in its value.
+// was due, which is the stamp in its value; a deletion has none. A watch of pods also requests
+// progress once a second, as the cache does for each consistent list.
 //
 // Thread: one; the events are received on a thread of its own.
 #pragma once

@@ -8,6 +8,7 @@ namespace quorate::bench {
 namespace {
 
 constexpr std::uint64_t kDeployments = 256;
+constexpr std::uint64_t kShortLivedPods = 50;  // at the same time
 constexpr std::string_view kMagic("k8s\0", 4);
 constexpr std::size_t kHeaderBytes = kMagic.size() + sizeof(std::uint64_t);
 constexpr std::size_t kIdSpacing = 400;  // bytes from one random ID in a value to the next
@@ -92,7 +93,8 @@ KubeWorkload::KubeWorkload(const KubeOptions& options) : options_(options), rand
       templates_[resource].push_back(MakeTemplate(sizes[resource], Draw(random_)));
     }
   }
-  for (const auto kind : {KubeRequest::kWrite, KubeRequest::kGet, KubeRequest::kList}) {
+  for (const auto kind :
+       {KubeRequest::kWrite, KubeRequest::kGet, KubeRequest::kList, KubeRequest::kKeyList}) {
     next_[kind] = Make(kind);
   }
 }
@@ -147,7 +149,7 @@ KubeRequest KubeWorkload::Next() {
 
 KubeRequest KubeWorkload::Make(KubeRequest::Kind kind) {
   const std::array rates = {options_.writes_per_second, options_.gets_per_second,
-                            options_.lists_per_second};
+                            options_.lists_per_second, options_.key_lists_per_second};
   KubeRequest request{.kind = kind, .due = std::chrono::nanoseconds::max()};
   if (rates[kind] <= 0) return request;
   const double offset = static_cast<double>(Draw(random_) >> 11U) * 0x1p-53;
@@ -155,15 +157,25 @@ KubeRequest KubeWorkload::Make(KubeRequest::Kind kind) {
   request.due = std::chrono::nanoseconds(static_cast<std::int64_t>(seconds * 1e9));
   request.number = Draw(random_) % options_.pods;
   const std::uint64_t percent = Draw(random_) % 100;
-  if (kind != KubeRequest::kWrite || percent < options_.pod_percent) return request;
-  if (percent < options_.pod_percent + options_.node_lease_percent) {
+  if (kind == KubeRequest::kKeyList) request.resource = Resource::kEvent;
+  if (kind != KubeRequest::kWrite) return request;
+  if (percent < options_.pod_percent) {
+    if (Draw(random_) % 100 < options_.churn_percent) MakeChurn(request);
+  } else if (percent < options_.pod_percent + options_.node_lease_percent) {
     request.resource = Resource::kNodeLease;
     request.number = renewals_++ % options_.nodes;  // every node has the same period
   } else {
     request.resource = Resource::kEvent;
+    request.change = KubeRequest::kCreate;
     request.number = events_++;
   }
   return request;
+}
+
+void KubeWorkload::MakeChurn(KubeRequest& write) {
+  const bool full = created_pods_ - deleted_pods_ == kShortLivedPods;
+  write.change = full ? KubeRequest::kDelete : KubeRequest::kCreate;
+  write.number = options_.pods + (full ? deleted_pods_++ : created_pods_++);
 }
 
 }  // namespace quorate::bench

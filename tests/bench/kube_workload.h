@@ -30,14 +30,18 @@ struct KubeOptions {
   std::size_t unique_percent = 10;  // of a value: random IDs that no other object has
   double writes_per_second = 300;   // above 0
   double gets_per_second = 75;
-  double lists_per_second = 1;
+  double lists_per_second = 0.4;
+  double key_lists_per_second = 0.05;
   std::uint64_t pod_percent = 40;  // of the writes; what these two leave are new events
   std::uint64_t node_lease_percent = 35;
+  std::uint64_t churn_percent = 25;  // of the pod writes: they create or delete a short-lived pod
 };
 
 struct KubeRequest {
-  enum Kind { kWrite, kGet, kList };
+  enum Kind { kWrite, kGet, kList, kKeyList };
+  enum Change { kUpdate, kCreate, kDelete };
   Kind kind = kWrite;
+  Change change = kUpdate;  // of a write; short-lived pods have the numbers from options.pods on
   Resource resource = Resource::kPod;
   std::uint64_t number = 0;         // of the object; a list reads the namespace of this pod
   std::chrono::nanoseconds due{0};  // since the start of the mix
@@ -64,15 +68,18 @@ class KubeWorkload {
 
  private:
   KubeRequest Make(KubeRequest::Kind kind);
+  void MakeChurn(KubeRequest& write);
   std::uint64_t DeploymentOf(std::uint64_t number) const;
 
   const KubeOptions options_;
   std::array<std::vector<std::string>, 3> templates_;  // by resource and deployment
   std::uint64_t random_;
-  std::array<std::uint64_t, 3> made_{};  // by kind
-  std::array<KubeRequest, 3> next_{};    // by kind
+  std::array<std::uint64_t, 4> made_{};  // by kind
+  std::array<KubeRequest, 4> next_{};    // by kind
   std::uint64_t renewals_ = 0;
   std::uint64_t events_ = 0;
+  std::uint64_t created_pods_ = 0;
+  std::uint64_t deleted_pods_ = 0;
 };
 
 }  // namespace quorate::bench

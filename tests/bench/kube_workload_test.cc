@@ -77,15 +77,34 @@ TEST(KubeWorkloadTest, TheMixIsInOrderAndHasTheGivenRatesAndShares) {
     last = next.due;
     ++kinds[next.kind];
     if (next.kind == KubeRequest::kWrite) ++writes[next.resource];
-    if (next.resource == Resource::kEvent) continue;
+    if (next.resource == Resource::kEvent || next.change != KubeRequest::kUpdate) continue;
     ASSERT_LT(next.number, next.resource == Resource::kPod ? 100U : 10U);
   }
   EXPECT_EQ(kinds[KubeRequest::kWrite], 12000);
   EXPECT_EQ(kinds[KubeRequest::kGet], 3000);
   EXPECT_EQ(kinds[KubeRequest::kList], 0);
+  EXPECT_EQ(kinds[KubeRequest::kKeyList], 2);
   EXPECT_NEAR(writes[Resource::kPod], 4800, 200);
   EXPECT_NEAR(writes[Resource::kNodeLease], 4200, 200);
   EXPECT_NEAR(writes[Resource::kEvent], 3000, 200);
+}
+
+TEST(KubeWorkloadTest, AQuarterOfThePodWritesCreateOrDeleteShortLivedPods) {
+  KubeWorkload workload({.pods = 100});
+  std::set<std::uint64_t> existing;
+  int churn = 0;
+  for (auto next = workload.Next(); next.due < std::chrono::seconds(40); next = workload.Next()) {
+    if (next.resource != Resource::kPod || next.change == KubeRequest::kUpdate) continue;
+    ++churn;
+    ASSERT_GE(next.number, 100U);
+    if (next.change == KubeRequest::kCreate) {
+      ASSERT_TRUE(existing.insert(next.number).second);
+    } else {
+      ASSERT_EQ(existing.erase(next.number), 1U);
+    }
+    ASSERT_LE(existing.size(), 50U);
+  }
+  EXPECT_NEAR(churn, 1200, 100);
 }
 
 }  // namespace

@@ -62,7 +62,10 @@ void AddWorkloadOptions(CLI::App& command, Flags& flags) {
   add("--writes", kube.writes_per_second, "writes per second", 0.01, 1e6);
   add("--gets", kube.gets_per_second, "linearizable gets of a pod per second", 0, 1e6);
   add("--lists", kube.lists_per_second, "lists of one page of a namespace per second", 0, 1e6);
-  add("--pod-percent", kube.pod_percent, "share of the writes that update a pod", 0, 100);
+  add("--key-lists", kube.key_lists_per_second, "keys-only lists of all events per second", 0, 1e6);
+  add("--pod-percent", kube.pod_percent, "share of the writes that go to pods", 0, 100);
+  add("--churn-percent", kube.churn_percent, "share of the pod writes that create or delete a pod",
+      0, 100);
   add("--lease-percent", kube.node_lease_percent,
       "share of the writes that renew a node lease; the rest create events", 0, 100);
   add("--page", flags.page, "keys per page of a list; 0 means no limit", 0, 1e9);
