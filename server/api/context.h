@@ -138,6 +138,7 @@ struct Context {
   auth::Tokens* tokens = nullptr;
   io::Random* random = nullptr;
   mutable Usage usage;
+  mutable std::atomic<int> polls_without_leader = 0;  // consecutive; only LeaderWatch writes it
 
   // Runs task(const State&) on the raft+apply loop.
   template <typename Task>

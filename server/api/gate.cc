@@ -3,6 +3,7 @@
 #include <google/protobuf/message.h>
 
 #include "server/api/caller_identity.h"
+#include "server/api/leader_watch.h"
 #include "server/api/read_only.h"
 #include "server/auth/tokens.h"
 
@@ -20,9 +21,9 @@ Status CheckCall(const Context& context, const rpc::Call& call, Served served, T
   if (!context.usage.versions.Count(version.empty() ? "unknown" : version, type)) {
     return errors::InvalidClientVersion();
   }
-  if (context.node->leader() == MemberId{} && call.metadata("hasleader") == "true") {
-    return errors::NoLeader();
-  }
+  const bool leaderless = type == Type::kStream ? LeaderWatch::RefusesStreams(context)
+                                                : context.node->leader() == MemberId{};
+  if (leaderless && call.metadata("hasleader") == "true") return errors::NoLeader();
   return {};
 }
 

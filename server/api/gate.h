@@ -7,8 +7,8 @@
 // All methods of all services are registered here, so no call can miss the checks by accident. The
 // order of the checks is etcd's: a learner refuses all methods but those that need only its own
 // data; the call is counted; a call that demands a leader (metadata `hasleader`) is refused while
-// there is none; then comes the user who calls, if authentication is on. A read-only member refuses
-// every change before it asks who calls (read_only.h).
+// there is none (for streams, see leader_watch.h); then comes the user who calls, if authentication
+// is on. A read-only member refuses every change before it asks who calls (read_only.h).
 //
 // Ownership: borrows the router; the context must outlive the last call.
 // Thread: registration before the router is used; handlers on their connection's loop. Those that

@@ -11,15 +11,19 @@ void LeaderWatch::Register(const std::shared_ptr<rpc::Stream>& stream, std::func
   streams_.push_back({stream, std::move(end)});
 }
 
+bool LeaderWatch::RefusesStreams(const Context& context) {
+  return context.node->leader() == MemberId{} && context.polls_without_leader >= kPollsUntilRefusal;
+}
+
 void LeaderWatch::Poll() {
   std::vector<Watched> ended;
   {
     MutexLock lock(mutex_);
     if (context_.node->leader() != MemberId{}) {
-      polls_without_leader_ = 0;
+      context_.polls_without_leader = 0;
       return;
     }
-    if (++polls_without_leader_ < kPollsWithoutLeaderMax) return;
+    if (++context_.polls_without_leader < kPollsWithoutLeaderMax) return;
     ended.swap(streams_);
   }
   for (const Watched& watched : ended) watched.end();

@@ -1,6 +1,7 @@
 // LeaderWatch: ends streams that demand a leader when there has been none for a while.
 //
-// A stream demands a leader by its metadata `hasleader`.
+// A stream demands a leader by its metadata `hasleader`. etcd's client does not reopen a watch that
+// has failed with "no leader", so an ordinary election must neither end nor refuse such a stream.
 //
 // Thread: any.
 #pragma once
@@ -28,7 +29,13 @@ class LeaderWatch {
   // "etcdserver: no leader".
   void Poll();
 
+  // Whether a new stream that demands a leader must be refused. The clients of a dead leader
+  // reconnect just when its followers have noticed the closed connections and elect a successor.
+  // etcd's followers notice only after one or two election timeouts, so this waits as long.
+  static bool RefusesStreams(const Context& context);
+
  private:
+  static constexpr int kPollsUntilRefusal = 2;
   static constexpr int kPollsWithoutLeaderMax = 3;
 
   struct Watched {
@@ -38,7 +45,6 @@ class LeaderWatch {
 
   const Context& context_;
   Mutex mutex_;
-  int polls_without_leader_ QUORATE_GUARDED_BY(mutex_) = 0;
   std::vector<Watched> streams_ QUORATE_GUARDED_BY(mutex_);
 };
 

@@ -170,6 +170,26 @@ TEST_F(KeepAliveStreamTest, EndsWithoutALeaderWhenItsCallerAskedForOne) {
   EXPECT_FALSE(does_not->end.has_value());
 }
 
+// The gate treats all streams alike. kube-apiserver reopens its watches during the election.
+TEST_F(KeepAliveStreamTest, IsAdmittedDuringAnElectionButNotAfterTwoPollsWithoutALeader) {
+  node_.state.leader = MemberId{};
+  const auto early = Open(true);
+  leader_watch_.Poll();
+  EXPECT_FALSE(Open(true)->end.has_value());
+  leader_watch_.Poll();
+  const auto refused = Open(true);
+  ASSERT_TRUE(refused->end.has_value() && !refused->end->ok());
+  EXPECT_EQ(refused->end->error().message, "etcdserver: no leader");
+  EXPECT_FALSE(Open(false)->end.has_value());
+  EXPECT_FALSE(early->end.has_value());
+
+  node_.state.leader = MemberId{1};
+  EXPECT_FALSE(Open(true)->end.has_value());
+  leader_watch_.Poll();
+  node_.state.leader = MemberId{};
+  EXPECT_FALSE(Open(true)->end.has_value()) << "the next election";
+}
+
 TEST_F(KeepAliveStreamTest, EndsAlsoWhileARenewalWaitsAndAnswersItNoMore) {
   const auto stream = Open(true);
   etcdserverpb::LeaseKeepAliveRequest request;
