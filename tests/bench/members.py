@@ -16,7 +16,7 @@ import subprocess
 import time
 import urllib.request
 from argparse import Namespace
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any, Self
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
@@ -272,6 +272,24 @@ class Cluster:
         self.members.remove(member)
         self.change_members("remove", member_id)
         shutil.rmtree(self.folder / member.name)
+
+    def replace(self, old: Member, before_kill: Callable[[Member], None]) -> None:
+        """Kills and removes a member. Then adds an empty one at the same client address, and waits until it serves.
+
+        The new member votes at once, because a learner would refuse the clients that know this address.
+        """
+        member_id = self.id_of(old)
+        before_kill(old)
+        old.kill()
+        self.members.remove(old)
+        self.wait_healthy(self.members[0])
+        self.change_members("remove", member_id)
+        shutil.rmtree(self.folder / old.name)
+        new = Member(f"m{self.created}", client=old.client)
+        self.created += 1
+        self.change_members("add", new.name, "--peer-urls", f"{self.scheme}://{new.peer}")
+        self.members.append(new)
+        self.restart(new, "existing")
 
     def join(self) -> float:
         """Adds a learner and removes it again. Returns the seconds from its start to its first response."""
