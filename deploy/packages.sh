@@ -20,7 +20,8 @@ PACKAGES_build=(
   libprotobuf-dev libgrpc++-dev libnghttp2-dev libboost-dev libssl-dev librocksdb-dev libcpprest-dev
   libcctz-dev libpugixml-dev python3 python3-yaml
   nlohmann-json3-dev libyaml-cpp-dev libcurl4-openssl-dev libspdlog-dev libfmt-dev prometheus-cpp-dev
-  libcli11-dev libzstd-dev zlib1g-dev libgtest-dev libgmock-dev libmimalloc-dev clang-format=clang-format
+  libcli11-dev libjemalloc-dev liblz4-dev libzstd-dev zlib1g-dev libgtest-dev libgmock-dev libmimalloc-dev
+  clang-format=clang-format
 )
 PACKAGES_cluster=(
   containerd=containerd runc=runc containernetworking-plugins iptables=iptables conntrack=conntrack

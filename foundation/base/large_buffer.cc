@@ -7,8 +7,8 @@
 namespace quorate {
 
 void ReserveToFill(std::string& buffer, std::size_t bytes) {
-  // From this size on, glibc gives a block a mapping of its own, so the advice ends with the
-  // buffer.
+  // From this size on, allocators keep a block apart from small ones, which the advice must not
+  // affect.
   constexpr std::size_t kOwnMappingBytes = std::size_t{32} << 20U;
   constexpr std::size_t kHugePageBytes = std::size_t{2} << 20U;
   buffer.reserve(bytes);

@@ -21,6 +21,7 @@ quorate_vendor(nghttp2 libnghttp2)
 quorate_vendor(openssl openssl)
 quorate_vendor(crypt libcrypt)
 quorate_vendor(zstd libzstd)
+quorate_vendor(lz4 liblz4)
 quorate_vendor(zlib zlib)
 quorate_vendor(spdlog spdlog fmt)
 quorate_vendor(yaml yaml-cpp)
@@ -104,9 +105,12 @@ quorate_header_vendor(cli11 CLI/CLI.hpp)
 quorate_header_vendor(cctz cctz/time_zone.h cctz)
 quorate_header_vendor(resolv resolv.h resolv)
 
-# For simulations, which spend a third of their time in malloc. Nothing that ships uses it, and sanitizers bring their own.
+# Allocators; sanitizers bring their own. The server has jemalloc, which needs less CPU time than glibc's and returns freed memory
+# to the kernel. Simulations spend a third of their time in malloc, and mimalloc is the fastest for them.
 if(QUORATE_SANITIZE)
+  quorate_header_vendor(jemalloc stdlib.h)
   quorate_header_vendor(mimalloc stdlib.h)
 else()
+  quorate_header_vendor(jemalloc jemalloc/jemalloc.h jemalloc_pic)
   quorate_header_vendor(mimalloc mimalloc.h mimalloc)
 endif()

@@ -4,4 +4,4 @@ quorate_library(app
   USES base io tls net storage auth membership apply wal node api config guard process snapshot statemachine boot peer
     listeners peerclient duties etcd2 gateway)
 
-quorate_program(quorate-server SOURCES main.cc USES app proto)
+quorate_program(quorate-server SOURCES main.cc USES app proto LINKS vendor::jemalloc)
