@@ -9,11 +9,11 @@ namespace quorate::server::boot {
 namespace {
 
 constexpr std::uint64_t kMebibyte = std::uint64_t{1} << 20U;
-constexpr std::uint64_t kCacheBytesWithoutLimit = 64 * kMebibyte;
-constexpr std::uint64_t kCacheBytesMin = 2 * kMebibyte;
+constexpr std::uint64_t kCacheBytesWithoutLimit = 128 * kMebibyte;
+constexpr std::uint64_t kCacheBytesMin = 4 * kMebibyte;
 constexpr std::uint64_t kCacheBytesMax = kMebibyte << 20U;
-// The record cache holds only the small records of recent revisions, so more would not be used.
-constexpr std::uint64_t kRecordCacheBytesMax = 64 * kMebibyte;
+// The record cache allocates its hash table at the start, and is freed in one turn of the loop.
+constexpr std::uint64_t kRecordCacheBytesMax = 2048 * kMebibyte;
 constexpr std::uint64_t kOpenFilesForAllMin = 16384;
 
 }  // namespace
@@ -29,7 +29,7 @@ StorageBudget MakeStorageBudget(std::uint64_t cache_bytes,
     cache_bytes = memory_limit_bytes ? *memory_limit_bytes / 8 : kCacheBytesWithoutLimit;
   }
   cache_bytes = std::clamp(cache_bytes, kCacheBytesMin, kCacheBytesMax);
-  const std::uint64_t records = std::min(cache_bytes / 2, kRecordCacheBytesMax);
+  const std::uint64_t records = std::min(cache_bytes / 4 * 3, kRecordCacheBytesMax);
   return {.block_cache_bytes = cache_bytes - records,
           .record_cache_bytes = records,
           .keep_all_files_open = DatabaseFiles(open_files_max) > 0};

@@ -314,7 +314,7 @@ const auto kFlags = std::to_array<Flag>({
           SetUnsigned<&O::disk_reserve_bytes>),
     Works("quorate-cache-bytes", kGuards, "0",
           "maximum size of the database caches; 0 means 1/8 of the container's memory limit, or "
-          "64 MiB without a limit",
+          "128 MiB without a limit",
           SetUnsigned<&O::cache_bytes>),
     Works("quorate-max-write-response-bytes", kGuards, "67108864",
           "maximum size of the ranges and previous values in the response to a write",

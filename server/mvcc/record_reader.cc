@@ -1,6 +1,5 @@
 #include "server/mvcc/record_reader.h"
 
-#include <optional>
 #include <string>
 #include <utility>
 
@@ -42,34 +41,35 @@ Status RecordReader::Flush() {
 }
 
 Status RecordReader::ReadBatch() {
-  std::vector<std::optional<std::string_view>> in_memory;
+  std::vector<bool> in_memory;
   std::vector<RowName> names;
   std::vector<std::string_view> keys;
   in_memory.reserve(batch_.size());
   names.reserve(batch_.size());  // the keys point into it
   keys.reserve(batch_.size());
   for (const RevisionId id : batch_) {
-    in_memory.push_back(store_.FindInMemory(id));
+    in_memory.push_back(store_.IsInMemory(id));
     if (!in_memory.back()) keys.push_back(names.emplace_back(id, false).text());
   }
   std::size_t next = 0;
   const auto visit_those_in_memory = [&]() -> Status {
-    for (; next < batch_.size() && in_memory[next]; ++next) TRY(visit_(*in_memory[next]));
+    for (; next < batch_.size() && in_memory[next]; ++next) {
+      const std::string_view record = TRY(store_.View(batch_[next], &store_.scratch_));
+      TRY(visit_(record));
+    }
     return {};
   };
   // These go into the cache last, because they could replace a record that has yet to be visited.
-  std::vector<std::pair<RevisionId, std::string>> small;
+  std::vector<std::pair<RevisionId, std::string>> to_cache;
   const auto visit_read = [&](std::string_view record) -> Status {
-    if (fills_cache_ && record.size() <= RecordCache::kRecordBytesMax) {
-      small.emplace_back(batch_[next], record);
-    }
+    if (fills_cache_) to_cache.emplace_back(batch_[next], record);
     ++next;
     TRY(visit_(record));
     return visit_those_in_memory();
   };
   TRY(visit_those_in_memory());
   if (!keys.empty()) TRY(store_.parts_.backend->ReadMany(storage::Family::kRev, keys, visit_read));
-  for (const auto& [id, record] : small) store_.cache_.Add(id, record);
+  for (const auto& [id, record] : to_cache) store_.cache_.Add(id, record);
   return {};
 }
 

@@ -109,7 +109,8 @@ Status Store::ReadRecord(RevisionId id, std::string* record) {
 }
 
 Result<std::string_view> Store::View(RevisionId id, std::string* scratch) {
-  if (const auto known = FindInMemory(id)) return *known;
+  if (const auto pending = FindPending(id)) return *pending;
+  if (const auto cached = cache_.Find(id)) return *cached;
   const RowName name(id, false);
   if (!TRY(parts_.backend->Get(Family::kRev, name.text(), scratch))) {
     return DamagedStore("row " + ToHex(name.text()) + " is missing");
@@ -118,8 +119,7 @@ Result<std::string_view> Store::View(RevisionId id, std::string* scratch) {
   return std::string_view(*scratch);
 }
 
-std::optional<std::string_view> Store::FindInMemory(RevisionId id) const {
-  if (const std::string* cached = cache_.Find(id)) return std::string_view(*cached);
+std::optional<std::string_view> Store::FindPending(RevisionId id) const {
   if (pending_.empty() || id < pending_.front().id) return std::nullopt;
   const auto found = std::lower_bound(pending_.begin(), pending_.end(), id,
                                       [](const Pending& a, RevisionId b) { return a.id < b; });

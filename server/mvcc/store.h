@@ -154,10 +154,12 @@ class Store {
 
   explicit Store(const Parts& parts) : parts_(parts), cache_(parts.cache_bytes) {}
   void Take(Restored restored);
-  // KeyValue bytes of a change, in the batch, the cache or *scratch. Valid until the next change.
+  // KeyValue bytes of a change, in the batch, the cache or *scratch. Valid until the next change
+  // or read.
   Result<std::string_view> View(RevisionId id, std::string* scratch);
-  // The same without reading the backend; nullopt when it would have to be read.
-  std::optional<std::string_view> FindInMemory(RevisionId id) const;
+  // Whether View would find the change without reading the backend.
+  bool IsInMemory(RevisionId id) const { return cache_.Contains(id) || FindPending(id); }
+  std::optional<std::string_view> FindPending(RevisionId id) const;
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);
   bool HeldBack() const;  // whether a task reads rows that compaction would remove
   void NoteWritten(RevisionId id, bool tombstone, std::string_view record);

@@ -38,6 +38,7 @@ void WriteTxn::Put(std::string_view key, std::string_view value, LeaseId lease) 
   const std::size_t op = batch.ops().size();
   char* place = batch.PutInPlace(Family::kRev, RowName(id, false).text(), bytes);
   EncodeTo(record, place);
+  store_.cache_.NoteReplaced(written.previous);
   store_.cache_.Add(id, {place, bytes});
   store_.pending_.push_back({id, op});
   store_.writing_.push_back({id, false, op, written.previous});
@@ -66,6 +67,7 @@ void WriteTxn::Delete(std::string_view key) {
   const std::size_t op = batch.ops().size();
   char* place = batch.PutInPlace(Family::kRev, RowName(id, true).text(), EncodedSize(record));
   EncodeTo(record, place);
+  store_.cache_.NoteReplaced(written.previous);
   store_.writing_.push_back({id, true, op, written.previous});
   store_.NoteWritten(id, true, batch.value(batch.ops()[op]));
   store_.MoveLease(key, written.previous_lease, {});

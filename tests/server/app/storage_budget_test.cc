@@ -21,12 +21,12 @@ std::uint64_t CacheMebibytes(std::uint64_t flag, std::optional<std::uint64_t> li
 TEST(StorageBudgetTest, TheCachesTakeAnEighthOfTheMemoryLimit) {
   EXPECT_EQ(CacheMebibytes(0, 128 * kBudgetMebibyte), 16U);
   EXPECT_EQ(CacheMebibytes(0, 2048 * kBudgetMebibyte), 256U);
-  EXPECT_EQ(CacheMebibytes(0, std::nullopt), 64U);
+  EXPECT_EQ(CacheMebibytes(0, std::nullopt), 128U);
 }
 
 TEST(StorageBudgetTest, TheFlagOverridesTheLimitWithinTheValidRange) {
   EXPECT_EQ(CacheMebibytes(500 * kBudgetMebibyte, 128 * kBudgetMebibyte), 500U);
-  EXPECT_EQ(CacheMebibytes(1, std::nullopt), 2U);
+  EXPECT_EQ(CacheMebibytes(1, std::nullopt), 4U);
   EXPECT_EQ(CacheMebibytes(UINT64_MAX, std::nullopt), kBudgetMebibyte);
 }
 
