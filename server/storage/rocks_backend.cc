@@ -2,7 +2,6 @@
 
 #include <rocksdb/utilities/checkpoint.h>
 #include <rocksdb/version.h>
-#include <rocksdb/write_batch.h>
 
 #include <algorithm>
 #include <array>
@@ -13,6 +12,7 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
+#include "server/storage/held_writes.h"
 #include "server/storage/reclaimer.h"
 #include "server/storage/rocks_engine.h"
 
@@ -144,6 +144,33 @@ class RocksView final : public Reader {
   const rocksdb::Snapshot* const snapshot_;
 };
 
+// A store whose last commits could not be written must not show the state before them.
+class FailedCursor final : public Cursor {
+ public:
+  explicit FailedCursor(Status status) : status_(std::move(status)) {}
+  bool Valid() const override { return false; }
+  void Next() override {}
+  std::string_view key() const override { return {}; }
+  std::string_view value() const override { return {}; }
+  Status status() const override { return status_; }
+
+ private:
+  const Status status_;
+};
+
+class FailedView final : public Reader {
+ public:
+  explicit FailedView(Error error) : error_(std::move(error)) {}
+  Result<bool> Get(Family, std::string_view, std::string*) const override { return error_; }
+  std::unique_ptr<Cursor> Scan(Family, std::string_view, std::string_view) const override {
+    return std::make_unique<FailedCursor>(error_);
+  }
+  Result<Extent> AtMost(Family) const override { return error_; }
+
+ private:
+  const Error error_;
+};
+
 // The files of a store that no process has open.
 class RocksFiles final : public Reader {
  public:
@@ -169,27 +196,35 @@ class RocksBackend final : public Backend {
   Status Open();
 
   Result<bool> Get(Family family, std::string_view key, std::string* value) const override {
+    TRY(held_->Release());
     return Read(*engine_, family, key, nullptr, value);
   }
   Status ReadMany(Family family, std::span<const std::string_view> keys,
                   const VisitValue& visit) const override {
+    TRY(held_->Release());
     return ReadInBatches(*engine_, family, keys, nullptr, visit);
   }
   std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
                                std::string_view end) const override {
+    if (Status released = held_->Release(); !released.ok()) {
+      return std::make_unique<FailedCursor>(std::move(released));
+    }
     return std::make_unique<RocksCursor>(*engine_, family, begin, end, nullptr);
   }
-  Result<Extent> AtMost(Family family) const override { return ReadExtent(*engine_, family); }
+  Result<Extent> AtMost(Family family) const override {
+    TRY(held_->Release());
+    return ReadExtent(*engine_, family);
+  }
   Status Commit(const Batch& batch, LogPosition position) override;
   LogPosition position() const override { return position_; }
   LogIndex FlushedIndex() const override { return progress_->flushed_index(); }
   Status Flush(Wait wait) override;
-  std::unique_ptr<Reader> NewView() const override { return std::make_unique<RocksView>(engine_); }
+  std::unique_ptr<Reader> NewView() const override;
   Status Checkpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> OpenCheckpoint(const std::string& path) override;
   Result<std::unique_ptr<Backend>> NewIncoming() override;
   Status Adopt(std::unique_ptr<Backend> incoming) override;
-  void Reclaim() override { reclaimer_->Begin(); }
+  void Reclaim() override;
   std::optional<Status> reclaimed() const override { return reclaimer_->ended(); }
   std::uint64_t disk_bytes() const override { return progress_->file_bytes(); }
   Status health() const override { return progress_->health(); }
@@ -198,16 +233,14 @@ class RocksBackend final : public Backend {
   Result<std::uint64_t> ReadNumber(std::string_view row) const;
   Status Fail(Error error);
   Status SwapDirectories(const std::string& incoming);
-  void Fill(const Batch& batch, LogPosition position);
 
   const std::string path_;
   const Options options_;
   const std::shared_ptr<FlushProgress> progress_ = std::make_shared<FlushProgress>();
   std::shared_ptr<RocksEngine> engine_;
   std::unique_ptr<Reclaimer> reclaimer_;  // of engine_
-  rocksdb::WriteBatch write_;
+  std::unique_ptr<HeldWrites> held_;      // for engine_
   LogPosition position_;
-  bool term_written_ = false;
 };
 
 Status Moved(const std::error_code& failed, const std::string& what) {
@@ -278,9 +311,9 @@ Status RocksBackend::Open() {
   RemoveOldStores(path_);
   engine_ = TRY(RocksEngine::Open(path_, options_, progress_));
   reclaimer_ = std::make_unique<Reclaimer>(*engine_);
+  held_ = std::make_unique<HeldWrites>(*engine_, *progress_);
   position_.index = LogIndex{TRY(ReadNumber(kConsistentIndex))};
   position_.term = Term{TRY(ReadNumber(kTerm))};
-  term_written_ = position_.index.value > 0;
   progress_->set_flushed_index(position_.index);
   return {};
 }
@@ -295,47 +328,26 @@ Result<std::uint64_t> RocksBackend::ReadNumber(std::string_view row) const {
 Status RocksBackend::Commit(const Batch& batch, LogPosition position) {
   CHECK(position.index >= position_.index);
   TRY(health());
-  Fill(batch, position);
-  rocksdb::WriteOptions options;
-  options.disableWAL = true;
-  const WriteGate::Hold hold(engine_->write_gate());
-  const rocksdb::Status written = engine_->db().Write(options, &write_);
-  if (!written.ok()) return Fail(ToError(written, "write storage"));
+  TRY(held_->Add(batch, position));
   position_ = position;
-  progress_->Committed(engine_->db().GetLatestSequenceNumber(), position.index, false);
   return {};
 }
 
-void RocksBackend::Fill(const Batch& batch, LogPosition position) {
-  write_.Clear();
-  for (const Batch::Op& op : batch.ops()) {
-    auto* handle = engine_->handle(op.family);
-    const std::string_view key = batch.key(op);
-    const std::string_view value = batch.value(op);
-    const rocksdb::Slice key_slice(key.data(), key.size());
-    const rocksdb::Slice value_slice(value.data(), value.size());
-    if (op.kind == Batch::Kind::kPut) {
-      write_.Put(handle, key_slice, value_slice);
-    } else if (op.kind == Batch::Kind::kDelete) {
-      write_.Delete(handle, key_slice);
-    } else {
-      write_.DeleteRange(handle, key_slice, value_slice);
-    }
+std::unique_ptr<Reader> RocksBackend::NewView() const {
+  if (const Status released = held_->Release(); !released.ok()) {
+    return std::make_unique<FailedView>(released.error());
   }
-  auto* meta = engine_->handle(Family::kMeta);
-  std::string number;
-  if (!term_written_ || position.term != position_.term) {
-    AppendBigEndian64(number, position.term.value);
-    write_.Put(meta, {kTerm.data(), kTerm.size()}, number);
-    term_written_ = true;
-    number.clear();
-  }
-  AppendBigEndian64(number, position.index.value);
-  write_.Put(meta, {kConsistentIndex.data(), kConsistentIndex.size()}, number);
+  return std::make_unique<RocksView>(engine_);
+}
+
+void RocksBackend::Reclaim() {
+  static_cast<void>(held_->Release());  // health() reports a failure
+  reclaimer_->Begin();
 }
 
 Status RocksBackend::Flush(Wait wait) {
   TRY(health());
+  TRY(held_->Release());
   const WriteGate::Hold hold(engine_->write_gate());
   if (position_.index > FlushedIndex()) {
     progress_->Committed(engine_->db().GetLatestSequenceNumber(), position_.index, true);
@@ -356,6 +368,7 @@ Status RocksBackend::Flush(Wait wait) {
 // The checkpoint's own flush could take only part of a commit (write_gate.h), so it is turned off.
 Status RocksBackend::Checkpoint(const std::string& path) {
   TRY(health());
+  TRY(held_->Release());
   rocksdb::FlushOptions flush;
   flush.allow_write_stall = true;
   const rocksdb::Status flushed =
@@ -395,6 +408,7 @@ Status RocksBackend::Adopt(std::unique_ptr<Backend> incoming) {
   CHECK(other->engine_.use_count() == 1);  // `incoming` has no views
   CHECK(engine_.use_count() == 1);         // this store has no views
   incoming.reset();
+  held_.reset();
   reclaimer_.reset();
   engine_.reset();
   const Status swapped = SwapDirectories(other_path);

@@ -1,7 +1,6 @@
 // RocksEngine: one open RocksDB with our column families, options and event listener.
 //
-// Only rocks_backend.cc, rocks_engine.cc and reclaimer.h include this, because it shows the
-// vendor's types.
+// Only this library includes this, because it shows the vendor's types.
 #pragma once
 
 #include <rocksdb/db.h>
