@@ -29,6 +29,10 @@ std::optional<std::uint64_t> LostProposals::TakeDoubtful() {
   return std::exchange(doubtful_, std::nullopt);
 }
 
+void LostProposals::NoteTick(LogIndex last) {
+  if (const auto forwarded = std::exchange(confirmed_, std::nullopt)) missing_ = {*forwarded, last};
+}
+
 std::optional<std::uint64_t> LostProposals::TakeMissing(LogIndex applied) {
   if (!missing_ || applied < missing_->last) return std::nullopt;
   return std::exchange(missing_, std::nullopt)->forwarded;

@@ -8,8 +8,9 @@
 //    first entry of the next term or, almost always, never. So once an entry of a later term is
 //    applied, the clients that still wait are told that the outcome is unknown.
 // 2. The connection to the leader ended, or another member leads. This member asks the current
-//    leader for a read index. When the answer comes, this member's log has every proposal that the
-//    leader had received. If a proposal still waits when that log is applied, it never arrived.
+//    leader for a read index. The answer may overtake appends, which use another stream. But by
+//    the next tick, this member's log has every proposal that the leader had received. If a
+//    proposal still waits when that log is applied, it never arrived.
 //
 // Proposals are named by their number among the forwarded ones (Proposer::forwarded).
 //
@@ -45,8 +46,10 @@ class LostProposals {
   bool NoteLeader(MemberId leader, Instant now, std::uint64_t forwarded);
   // Returns a number when the proposals up to it may be lost; a read index must then be asked for.
   std::optional<std::uint64_t> TakeDoubtful();
-  // The read index for these proposals is confirmed, and this member's log ends at `last`.
-  void NoteConfirmed(std::uint64_t forwarded, LogIndex last) { missing_ = {forwarded, last}; }
+  // The read index for these proposals is confirmed.
+  void NoteConfirmed(std::uint64_t forwarded) { confirmed_ = forwarded; }
+  // This member's log ends at `last`.
+  void NoteTick(LogIndex last);
   // Returns a number when the proposals up to it that still wait never arrived.
   std::optional<std::uint64_t> TakeMissing(LogIndex applied);
 
@@ -65,6 +68,7 @@ class LostProposals {
   MemberId leader_;          // the last one that was known
   Instant leader_since_;
   std::optional<std::uint64_t> doubtful_;
+  std::optional<std::uint64_t> confirmed_;
   std::optional<Missing> missing_;
 };
 

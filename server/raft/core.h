@@ -247,6 +247,7 @@ class Core {
   void HandleHeartbeatResponse(const Message& message, Progress& progress);
   void HandleTransfer(MemberId target);
   void AskToCampaign(MemberId target);
+  bool FormsMajorityWith(MemberId reader) const;
   void HandleReadIndex(ReadRequest request);
   void AnswerRead(LogIndex index, ReadRequest request);
   void ReleaseEarlyReads();

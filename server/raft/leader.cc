@@ -105,6 +105,15 @@ bool Core::CommittedInTerm() const {
   return log_.TermAt(log_.committed()) == term_;
 }
 
+// A read of such a member needs no round of heartbeats. It accepts our answer only while it is in
+// our term. Then both of us were in no later term after the read began, so no later leader can have
+// been elected before it.
+bool Core::FormsMajorityWith(MemberId reader) const {
+  if (!config_.IsVoter(id())) return false;
+  const std::size_t voters = reader != id() && config_.IsVoter(reader) ? 2 : 1;
+  return voters >= Majority(config_.voters().size());
+}
+
 void Core::HandleReadIndex(ReadRequest request) {
   if (leading_->early_reads.size() + leading_->reads.size() >= options_.reads_max) {
     return AddNote(Note::Level::kWarn, "dropped a read: too many wait");
@@ -112,7 +121,7 @@ void Core::HandleReadIndex(ReadRequest request) {
   if (!CommittedInTerm()) {
     // Before that commit we may not know of everything that earlier leaders committed.
     leading_->early_reads.push_back(std::move(request));
-  } else if (config_.voters().size() == 1 && config_.IsVoter(id())) {
+  } else if (FormsMajorityWith(request.from)) {
     AnswerRead(log_.committed(), std::move(request));
   } else {
     leading_->reads.Add(std::move(request), log_.committed());

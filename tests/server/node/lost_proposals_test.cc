@@ -38,7 +38,9 @@ TEST_F(LostProposalsTest, AProposalIsMissingOnceEverythingThatTheLeaderHadIsAppl
   lost_.NoteDisconnected(7);
   ASSERT_EQ(lost_.TakeDoubtful(), 7U);
   EXPECT_EQ(lost_.TakeMissing(LogIndex{99}), std::nullopt) << "the leader has not answered yet";
-  lost_.NoteConfirmed(7, LogIndex{40});
+  lost_.NoteConfirmed(7);
+  EXPECT_EQ(lost_.TakeMissing(LogIndex{99}), std::nullopt) << "appends may still be on their way";
+  lost_.NoteTick(LogIndex{40});
   EXPECT_EQ(lost_.TakeMissing(LogIndex{39}), std::nullopt);
   EXPECT_EQ(lost_.TakeMissing(LogIndex{40}), 7U);
   EXPECT_EQ(lost_.TakeMissing(LogIndex{41}), std::nullopt);

@@ -5,6 +5,8 @@
 #include <memory>
 #include <utility>
 
+#include "server/raft/quorum.h"
+
 namespace quorate::server::raft {
 
 Options MakeOptions() {
@@ -60,10 +62,12 @@ Core MakeLeader(const Options& options, Start start) {
   Core core(options, std::move(start));
   core.Campaign();
   Drive(core);
-  core.Step(From(2, MessageType::kPreVoteResp, 2));
-  Drive(core);
-  core.Step(From(2, MessageType::kVoteResp, 2));
-  Drive(core);
+  for (const MessageType vote : {MessageType::kPreVoteResp, MessageType::kVoteResp}) {
+    for (std::uint64_t voter = 2; voter <= Majority(core.config().voters().size()); ++voter) {
+      core.Step(From(voter, vote, 2));
+    }
+    Drive(core);
+  }
   EXPECT_EQ(core.role(), Role::kLeader);
   return core;
 }

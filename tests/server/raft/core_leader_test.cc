@@ -1,6 +1,7 @@
 // What a leader commits, sends and accepts, and the limits that it enforces.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <string>
 #include <vector>
 
@@ -167,6 +168,38 @@ TEST(CoreTest, ReadsThatWaitAreBounded) {
   }
   core.Step(answer);
   EXPECT_EQ(core.TakeEffects().reads.size(), 2U);
+}
+
+TEST(CoreTest, AReadNeedsNoRoundOnlyIfItsMemberAndTheLeaderAreAMajority) {
+  const auto answered_at_once = [](std::uint64_t voters, std::uint64_t reader) {
+    Core core = MakeLeader(MakeOptions(), MakeStart(voters));
+    for (std::uint64_t voter = 2; voter <= voters; ++voter) {
+      core.Step(Acknowledgement(voter, 2, core.last_index()));
+    }
+    Drive(core);
+    Message read = From(reader, MessageType::kReadIndex, 0);
+    read.entries.emplace_back().data = Payload("context");
+    core.Step(read);
+    return std::ranges::count(core.TakeEffects().messages, MessageType::kReadIndexResp,
+                              &Message::type) == 1;
+  };
+  EXPECT_TRUE(answered_at_once(2, 2));
+  EXPECT_TRUE(answered_at_once(3, 3));
+  EXPECT_FALSE(answered_at_once(3, 4)) << "the reader is no voter";
+  EXPECT_FALSE(answered_at_once(4, 2));
+  EXPECT_FALSE(answered_at_once(5, 2));
+}
+
+TEST(CoreTest, AFollowerIgnoresAReadIndexFromAnEarlierTerm) {
+  Core core(MakeOptions(), MakeStart(3));
+  core.Step(From(2, MessageType::kHeartbeat, 3));
+  Drive(core);
+  for (const std::uint64_t term : {2U, 3U}) {
+    Message answer = From(2, MessageType::kReadIndexResp, term);
+    answer.entries.emplace_back().data = Payload("context");
+    core.Step(answer);
+    EXPECT_EQ(core.TakeEffects().reads.size(), term == 3 ? 1U : 0U);
+  }
 }
 
 TEST(CoreTest, WithoutALeaderNothingIsProposedOrRead) {
