@@ -41,10 +41,11 @@ void Driver::Write(raft::Effects& effects) {
 }
 
 // Whether the loop may write this by itself (log_writer.h). A leader must keep hearing its
-// followers while it writes, and a member with waiting clients must keep serving them.
+// followers while it writes, and a busy follower must keep serving its clients. One waiting
+// proposal is most likely the entry itself, so its client waits for this write anyway.
 bool Driver::IsLone(const LogWrite& write) const {
   return core_.role() == raft::Role::kFollower && !write.mark && write.entries.size() == 1 &&
-         !writes_.running() && proposer_.waiting() == 0 && gate_.size() == 0 && applying_.done();
+         !writes_.running() && proposer_.waiting() <= 1 && gate_.size() == 0 && applying_.done();
 }
 
 void Driver::SubmitHardState() {
@@ -106,13 +107,14 @@ void Driver::AnswerLost(Term applied) {
 }
 
 void Driver::AskWhatArrived() {
+  lost_.NoteTick(core_.last_index());
   const std::optional<std::uint64_t> doubtful = lost_.TakeDoubtful();
   if (!doubtful) return;
   gate_.AskAgain();
   if (proposer_.waiting() == 0) return;
   gate_.Add(
       [this, forwarded = *doubtful](const Status& confirmed) {
-        if (confirmed.ok()) lost_.NoteConfirmed(forwarded, core_.last_index());
+        if (confirmed.ok()) lost_.NoteConfirmed(forwarded);
       },
       now_);
 }

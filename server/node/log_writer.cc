@@ -87,8 +87,10 @@ bool LogWriter::Write() {
   std::uint64_t number = 0;
   LogIndex release;
   bool asked = false;
+  batch_entries_ = 0;
   for (const LogWrite& write : batch_) {
     Append(write);
+    batch_entries_ += write.entries.size();
     number = std::max(number, write.number);
     release = std::max(release, write.release);
     asked = asked || write.sync;
@@ -124,11 +126,15 @@ Status LogWriter::Sync() {
 }
 
 void LogWriter::NoteSync(std::chrono::nanoseconds took) {
+  // The sync of a large batch is slow on any disk, and says nothing about a lone write.
+  if (batch_entries_ > 1) return;
   if (took > kQuick) {
     distrust_ = distrust_next_;
     distrust_next_ = std::min(2 * distrust_next_, kDistrustMax);
   } else if (distrust_ > 0) {
     --distrust_;
+  } else if (distrust_next_ > kDistrustMin) {
+    --distrust_next_;
   }
 }
 

@@ -10,10 +10,11 @@
 // Waking the wal thread and being woken by it costs as much as the sync itself. So while the disk
 // is quick, the loop itself does each write during which it would only wait (a lone write). After a
 // sync of more than kQuick (a tenth of the usual heartbeat interval) the next 32 writes go to the
-// thread, and after each further slow sync twice as many as the time before.
+// thread, and after each further slow sync twice as many as the time before. Each quick sync on a
+// trusted disk lowers that number by one.
 // The risk is one slow sync now and then, during which this member neither hears nor answers, as if
-// its processor had paused. That is harmless: only members that do not lead and have no waiting
-// clients do lone writes, so heartbeats are sent however slow the disk is. A leader that misses an
+// its processor had paused. That is harmless: only followers with at most one waiting
+// client do lone writes, so heartbeats are sent however slow the disk is. A leader that misses an
 // answer for less than an election timeout does nothing. And if the disks of a majority are slow
 // for longer, no thread could commit anything. A leader whose own disk hangs for that long hands
 // over (Driver::LeaveLeadToQuickerDisk).
@@ -126,6 +127,7 @@ class LogWriter {
   // Set while a thread writes; the members below belong to that thread.
   std::atomic<bool> writing_{false};
   std::vector<LogWrite> batch_;
+  std::size_t batch_entries_ = 0;
   LogIndex commit_;  // the highest that was appended
   bool broken_ = false;
   std::uint64_t syncs_ = 0;

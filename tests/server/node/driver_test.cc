@@ -172,8 +172,8 @@ TEST(DriverTest, WhatArrivesInOneTurnIsOneWriteAndOneCommit) {
   EXPECT_EQ(members.at(1).machine->commits, commits + 1);
 }
 
-// A leader must keep hearing its followers, and a member with a waiting client must keep serving
-// it.
+// A leader must keep hearing its followers, and a member with several waiting clients must keep
+// serving them.
 TEST(DriverTest, OnlyAMemberThatWouldOnlyWaitWritesInItsLoop) {
   Members members(3);
   members.Settle();
@@ -195,6 +195,11 @@ TEST(DriverTest, OnlyAMemberThatWouldOnlyWaitWritesInItsLoop) {
   members.Propose(follower, "of a client");
   members.Settle();
   EXPECT_EQ(members.texts(leader).size(), 42U);
+  EXPECT_FALSE(members.driver(follower).log_writer().waiting());
+  members.Propose(follower, "of a client");
+  members.Propose(follower, "of another client");
+  members.Settle();
+  EXPECT_EQ(members.texts(leader).size(), 44U);
   EXPECT_TRUE(members.driver(follower).log_writer().waiting());
 }
 

@@ -136,14 +136,25 @@ TEST_F(LogWriterTest, ALoneWriteIsDoneOnTheLoopWhileTheDiskIsQuick) {
   EXPECT_FALSE(IsWrittenOnTheLoop());
   EXPECT_TRUE(IsWrittenOnTheLoop());
   EXPECT_EQ(reported_, 2U);
-  // The first slow sync takes 32 quick ones to forget, the next one 64.
+  // The first slow sync takes 32 quick ones to forget, the next one twice as many, less the
+  // one quick sync in between.
   WriteMany(std::chrono::seconds(1), 1);
   WriteMany(std::chrono::microseconds(200), 31);
   EXPECT_FALSE(IsWrittenOnTheLoop());
   EXPECT_TRUE(IsWrittenOnTheLoop());
   WriteMany(std::chrono::seconds(1), 1);
-  WriteMany(std::chrono::microseconds(200), 63);
+  WriteMany(std::chrono::microseconds(200), 62);
   EXPECT_FALSE(IsWrittenOnTheLoop());
+  EXPECT_TRUE(IsWrittenOnTheLoop());
+}
+
+TEST_F(LogWriterTest, TheSlowSyncOfALargeBatchDoesNotEndLoneWrites) {
+  crash_ = false;
+  Start(1);
+  log_->AllowLoopWrites();
+  WriteMany(std::chrono::microseconds(200), 32);
+  Submit(1, false);
+  WriteMany(std::chrono::seconds(1), 1);
   EXPECT_TRUE(IsWrittenOnTheLoop());
 }
 
