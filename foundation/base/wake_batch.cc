@@ -23,7 +23,7 @@ WakeBatch::~WakeBatch() {
 
 void WakeBatch::Flush() {
   waking_.swap(sleepers_);
-  for (const auto& sleeper : waking_) sleeper->Wake();
+  for (const auto& sleeper : waking_) sleeper->WakeAfterBatch();
   waking_.clear();
 }
 

@@ -22,6 +22,9 @@ class Wakeable {
  public:
   virtual ~Wakeable() = default;
   virtual void Wake() = 0;
+  // Called instead of Wake at the end of a batch. The producer then holds no lock and is in no
+  // callback, so it can do a little of the consumer's work itself.
+  virtual void WakeAfterBatch() { Wake(); }
 };
 
 class WakeBatch {

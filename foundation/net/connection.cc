@@ -16,6 +16,8 @@ namespace quorate::net {
 namespace {
 
 constexpr std::size_t kPiecesPerWrite = 64;
+constexpr std::size_t kPiecesPerRecord = 8;
+constexpr std::size_t kRecordBytes = EventLoop::Impl::kRecordBytes;
 // Limit for bytes that are encrypted but not yet sent.
 constexpr std::size_t kCipherAheadMax = std::size_t{256} << 10;
 
@@ -298,7 +300,7 @@ bool SocketConnection::FlushPlain() {
 bool SocketConnection::FlushCipher() {
   for (;;) {
     while (!out_.empty() && cipher_bytes() < kCipherAheadMax) {
-      const std::string_view piece = out_.Front(1).front().substr(0, kCipherAheadMax);
+      const std::string_view piece = NextRecords();
       if (const Status written = session_->Write(piece); !written.ok()) {
         Fail(written.error());
         return false;
@@ -311,6 +313,21 @@ bool SocketConnection::FlushCipher() {
     if (!SendSome({&piece, 1}, &sent)) return false;
     session_->Consume(sent);
   }
+}
+
+// Each TLS record has a fixed cost on both sides, so pieces that do not fill one are copied
+// together.
+std::string_view SocketConnection::NextRecords() {
+  const std::vector<std::string_view>& pieces = out_.Front(kPiecesPerRecord);
+  const std::string_view first = pieces.front().substr(0, kCipherAheadMax);
+  if (pieces.size() == 1) return first;
+  if (first.size() >= kRecordBytes)
+    return first.substr(0, first.size() - first.size() % kRecordBytes);
+  char* record = loop_parts_->record_buffer.get();
+  std::size_t size = 0;
+  for (const std::string_view piece : pieces)
+    size += piece.copy(record + size, kRecordBytes - size);
+  return {record, size};
 }
 
 bool SocketConnection::SendSome(std::span<const std::string_view> pieces, std::size_t* sent) {

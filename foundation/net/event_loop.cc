@@ -89,6 +89,10 @@ void EventLoop::Dispatch(Task task) {
   impl_->Dispatch(std::move(task));
 }
 
+void EventLoop::RunOrPost(Task task) {
+  if (!impl_->RunBorrowed(task)) impl_->Post(std::move(task));
+}
+
 void EventLoop::RunSync(const Task& task) {
   if (InLoop() || !impl_->running) {
     task();
@@ -138,10 +142,35 @@ void EventLoop::Impl::Post(Task task) {
     if (stopped) return;
     posted.push_back(std::move(task));
   }
+  WakeIfAsleep();
+}
+
+void EventLoop::Impl::WakeIfAsleep() {
   if (!asleep.exchange(false)) return;
   // An eventfd's counter is practically never full, so the write cannot fail.
   const std::uint64_t one = 1;
   CHECK(write(wake, &one, sizeof one) == sizeof one);
+}
+
+bool EventLoop::Impl::RunBorrowed(const Task& task) {
+  TimePoint wakes_at;
+  {
+    const MutexLock lock(mutex);
+    if (!waits_until.has_value() || borrowed || !posted.empty()) return false;
+    borrowed = true;
+    wakes_at = *waits_until;
+  }
+  const std::thread::id owner = thread_id.exchange(std::this_thread::get_id());
+  task();
+  RunTurnEnd();
+  thread_id = owner;
+  if (!turn_end.empty() || (!timers.empty() && timers.begin()->first.first < wakes_at)) {
+    WakeIfAsleep();
+  }
+  const MutexLock lock(mutex);
+  borrowed = false;
+  returned.notify_one();
+  return true;
 }
 
 void EventLoop::Impl::Dispatch(Task task) {
@@ -182,14 +211,23 @@ int EventLoop::Impl::Patience() {
   }
   asleep = true;
   MutexLock lock(mutex);
-  return posted.empty() ? patience : 0;
+  if (!posted.empty()) return 0;
+  waits_until = timers.empty() ? TimePoint::max() : timers.begin()->first.first;
+  return patience;
+}
+
+void EventLoop::Impl::EndWaiting() {
+  asleep = false;
+  const MutexLock lock(mutex);
+  waits_until.reset();
+  while (borrowed) returned.wait(mutex);
 }
 
 void EventLoop::Impl::Wait(int milliseconds) {
   std::array<epoll_event, kEventsPerWait> events;
   const int count = epoll_wait(epoll, events.data(), kEventsPerWait, milliseconds);
   CHECK(count >= 0 || errno == EINTR);
-  asleep = false;
+  EndWaiting();
   for (const epoll_event& event :
        std::span(events).first(static_cast<std::size_t>(std::max(count, 0)))) {
     const auto found = watchers.find(event.data.u64);

@@ -7,7 +7,7 @@
 //
 // Invariants: tasks of one loop never run at the same time, and run in the order posted.
 // Ownership: owns its thread. Connections and timers may be destroyed after the loop, but not used.
-// Thread: Post, InLoop, Start and Stop from any thread; AtTurnEnd and Timer on the loop only.
+// Thread: AtTurnEnd and Timer on the loop only; the rest from any thread.
 #pragma once
 
 #include <chrono>
@@ -37,6 +37,10 @@ class EventLoop {
   void Post(Task task);
   // Runs the task at once if called on the loop; posts it otherwise.
   void Dispatch(Task task);
+  // Runs the task on the calling thread, as one turn of the loop, if the loop's own thread is
+  // waiting; posts it otherwise. For a short task, that costs less than waking the other thread.
+  // REQUIRES: the caller holds no lock that a task of the loop may need.
+  void RunOrPost(Task task);
   // Posts the task and waits until it has run. Runs the task directly if called on the loop, or if
   // the loop is not running.
   void RunSync(const Task& task);

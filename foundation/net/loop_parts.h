@@ -18,6 +18,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <thread>
 #include <unordered_map>
@@ -57,6 +58,8 @@ struct EventLoop::Impl {
   // Buffer for one read. All connections of the loop share it, because the bytes are processed
   // before the next read.
   static constexpr std::size_t kReadBytes = std::size_t{64} << 10;
+  // The most plaintext that one TLS record holds.
+  static constexpr std::size_t kRecordBytes = std::size_t{16} << 10;
 
   using TimePoint = std::chrono::steady_clock::time_point;
   using TimerKey = std::pair<TimePoint, std::uint64_t>;  // the number distinguishes equal times
@@ -65,6 +68,11 @@ struct EventLoop::Impl {
   Mutex mutex;
   std::vector<Task> posted QUORATE_GUARDED_BY(mutex);
   bool stopped QUORATE_GUARDED_BY(mutex) = false;
+  // Set while the loop's thread waits for events, and touches nothing else. Meanwhile another
+  // thread may borrow the loop for one turn.
+  std::optional<TimePoint> waits_until QUORATE_GUARDED_BY(mutex);
+  bool borrowed QUORATE_GUARDED_BY(mutex) = false;
+  Condition returned;
   std::atomic<bool> running{false};
   // True when the loop waits or is about to wait, and no thread has woken it yet. A thread that
   // posts to a loop that is not asleep need not wake it: the loop sets this flag first, and then
@@ -76,7 +84,8 @@ struct EventLoop::Impl {
   std::vector<Task> turn_end;
   std::vector<Task> turn_end_running;
   std::unique_ptr<char[]> read_buffer{new char[kReadBytes]};
-  std::unique_ptr<char[]> plain_buffer{new char[kReadBytes]};  // for decrypted bytes
+  std::unique_ptr<char[]> plain_buffer{new char[kReadBytes]};     // for decrypted bytes
+  std::unique_ptr<char[]> record_buffer{new char[kRecordBytes]};  // for bytes to encrypt
   // Objects that live until they end by themselves. If the loop is destroyed before that, it calls
   // `end`.
   struct Kept {
@@ -103,9 +112,13 @@ struct EventLoop::Impl {
   void Dispatch(Task task);
   bool InLoop() const;
 
+  void WakeIfAsleep();
+  bool RunBorrowed(const Task& task);  // false: the loop is not free, and nothing was run
+
   void Run();
   int Patience();  // how long to wait, in milliseconds; 0: there is work to do
   void Wait(int milliseconds);
+  void EndWaiting();
   void RunReady();
   void RunTimers();
   void RunPosted();

@@ -85,6 +85,7 @@ class SocketConnection final : public Connection, public Watcher {
   void Flush();
   bool FlushPlain();
   bool FlushCipher();
+  std::string_view NextRecords();
   bool SendSome(std::span<const std::string_view> pieces, std::size_t* sent);
   void AfterFlush();
   void AwaitIdleness();

@@ -19,6 +19,11 @@ namespace {
 constexpr unsigned int kHostFlags =
     X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
 
+// SSL_get_error needs an empty error queue. Clearing it visits every slot, even if it is empty.
+void ForgetErrors() {
+  if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 bool IsLiteral(const std::string& host) {
   std::array<unsigned char, sizeof(in6_addr)> address{};
   return inet_pton(AF_INET, host.c_str(), address.data()) == 1 ||
@@ -98,7 +103,7 @@ class OpenSslSession final : public TlsSession {
 
   Result<std::size_t> Read(char* buffer, std::size_t size) override {
     if (in_.bytes().empty() && SSL_has_pending(ssl_.get()) == 0) return std::size_t{0};
-    ERR_clear_error();
+    ForgetErrors();
     const int count = SSL_read(ssl_.get(), buffer, static_cast<int>(size));
     if (count > 0) return static_cast<std::size_t>(count);
     switch (SSL_get_error(ssl_.get(), count)) {
@@ -113,7 +118,7 @@ class OpenSslSession final : public TlsSession {
   }
 
   Status Write(std::string_view plaintext) override {
-    ERR_clear_error();
+    ForgetErrors();
     while (!plaintext.empty()) {
       const std::size_t piece = std::min<std::size_t>(plaintext.size(), 1 << 30);
       const int count = SSL_write(ssl_.get(), plaintext.data(), static_cast<int>(piece));

@@ -18,6 +18,26 @@ void LoopContext::Wake() {
   loop.Post([self = shared_from_this()] { self->OnWake(); });
 }
 
+void LoopContext::WakeAfterBatch() {
+  if (!HasLittleToSend()) return Wake();
+  loop.RunOrPost([self = shared_from_this()] { self->OnWake(); });
+}
+
+// The producer is usually the Raft loop, which must not be held up. Sending this much takes it
+// about a tenth of a millisecond.
+bool LoopContext::HasLittleToSend() {
+  constexpr std::size_t kActionsMax = 4;
+  constexpr std::size_t kBytesMax = std::size_t{32} << 10U;
+  const MutexLock lock(mutex_);
+  if (inbox_.size() > kActionsMax) return false;
+  std::size_t bytes = 0;
+  for (const Action& action : inbox_) {
+    if (action.kind != Action::Kind::kMessage && action.kind != Action::Kind::kReply) return false;
+    bytes += action.shared != nullptr ? action.shared->size() : action.bytes.size();
+  }
+  return bytes <= kBytesMax;
+}
+
 void LoopContext::OnWake() {
   waking_ = true;
   DrainInbox();

@@ -1,7 +1,8 @@
 // LoopContext: what the HTTP/2 connections of one loop share: queued answers, and deadlines.
 //
 // Answers from other threads are queued in an inbox. Only the first answer in an empty inbox wakes
-// the loop; when the loop has handled them all, each connection concerned writes once.
+// the loop; when the loop has handled them all, each connection concerned writes once. A few
+// small answers for an idle loop are sent by the thread that produced them, without waking it.
 //
 // Ownership: shared by the server and by every call of the loop.
 // Thread: Push from any; the rest on the loop.
@@ -49,6 +50,7 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
 
   void Push(Action action);
   void Wake() override;
+  void WakeAfterBatch() override;
   // Handles the inbox now, so that the next actions of the loop's own thread come after the queued
   // ones.
   void DrainInbox();
@@ -64,6 +66,7 @@ class LoopContext final : public Wakeable, public std::enable_shared_from_this<L
   net::EventLoop& loop;
 
  private:
+  bool HasLittleToSend();
   void OnWake();
   void PumpDirty();
   void ArmDeadlines();

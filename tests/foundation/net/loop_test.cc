@@ -1,5 +1,6 @@
 #include <gmock/gmock.h>
 
+#include <array>
 #include <atomic>
 #include <future>
 #include <thread>
@@ -50,6 +51,65 @@ TEST(EventLoopTest, TurnEndComesAfterTheTasksThatAreReady) {
   });
   done.get_future().wait();
   EXPECT_EQ(seen, (std::vector<std::string>{"first", "end"}));
+}
+
+// Returns once the task has run on the calling thread. The loop may not be waiting yet at first.
+void RunBorrowed(EventLoop& loop, const Task& task) {
+  bool ran = false;
+  ASSERT_TRUE(WaitFor([&, caller = std::this_thread::get_id()] {
+    loop.RunOrPost([&] {
+      ran = std::this_thread::get_id() == caller;
+      if (ran) task();
+    });
+    loop.RunSync([] {});
+    return ran;
+  }));
+}
+
+TEST(EventLoopTest, AnotherThreadCanRunAWholeTurnOfAWaitingLoop) {
+  RunningLoop running("loop");
+  std::vector<std::string> seen;
+  RunBorrowed(running.loop, [&] {
+    EXPECT_TRUE(running.loop.InLoop());
+    running.loop.Post([&] { seen.emplace_back("posted"); });
+    running.loop.AtTurnEnd([&] { seen.emplace_back("end"); });
+  });
+  EXPECT_FALSE(running.loop.InLoop());
+  EXPECT_EQ(seen, (std::vector<std::string>{"end", "posted"}));
+}
+
+TEST(EventLoopTest, ATimerThatIsSetInABorrowedTurnFires) {
+  RunningLoop running("loop");
+  Timer timer(running.loop);
+  for (int i = 0; i < 20; ++i) {  // most of these find the loop waiting
+    std::atomic<bool> fired = false;
+    running.loop.RunOrPost([&] { timer.Set(std::chrono::milliseconds(1), [&] { fired = true; }); });
+    ASSERT_TRUE(WaitFor([&] { return fired.load(); }));
+  }
+}
+
+TEST(EventLoopTest, BorrowedAndPostedTasksRunOneAtATimeAndInOrder) {
+  RunningLoop running("loop");
+  constexpr int kTasks = 20000;
+  std::vector<std::pair<int, int>> seen;
+  const auto produce = [&](int producer) {
+    for (int i = 0; i < kTasks; ++i) {
+      const Task task = [&seen, producer, i] { seen.emplace_back(producer, i); };
+      if (i % 50 == 0) {
+        running.loop.RunSync(task);
+      } else {
+        running.loop.RunOrPost(task);
+      }
+    }
+  };
+  std::thread other(produce, 1);
+  produce(0);
+  other.join();
+  running.loop.RunSync([] {});
+  std::array<int, 2> next{};
+  for (const auto& [producer, i] : seen)
+    ASSERT_EQ(i, next.at(static_cast<std::size_t>(producer))++);
+  EXPECT_EQ(next, (std::array{kTasks, kTasks}));
 }
 
 TEST(EventLoopTest, KnowsItsOwnThread) {
