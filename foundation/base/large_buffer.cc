@@ -7,9 +7,9 @@
 namespace quorate {
 
 void ReserveToFill(std::string& buffer, std::size_t bytes) {
-  // From this size on, allocators keep a block apart from small ones, which the advice must not
+  // From this size on, jemalloc keeps a block apart from small ones, which the advice must not
   // affect.
-  constexpr std::size_t kOwnMappingBytes = std::size_t{32} << 20U;
+  constexpr std::size_t kOwnMappingBytes = std::size_t{8} << 20U;
   constexpr std::size_t kHugePageBytes = std::size_t{2} << 20U;
   buffer.reserve(bytes);
   if (bytes < kOwnMappingBytes) return;
