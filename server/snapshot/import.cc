@@ -16,6 +16,8 @@ namespace quorate::server::snapshot {
 namespace {
 
 constexpr std::size_t kBatchBytes = 1U << 20U;
+// A database has this term after a restore, until a member has run on it. So it is only a copy.
+constexpr Term kRestoredTerm{1};
 
 // Copies a database into an empty store, and collects its position and members on the way. Without
 // a target it only checks the rows.
@@ -210,7 +212,9 @@ Result<std::optional<Imported>> TakeOverEtcd(io::Disk& disk, std::string_view me
     imported = TRY(ImportDatabase(disk, source, store, known));
   }
   // This comes last: the store has everything now, and an interrupted take-over begins again.
-  TRY(disk.Rename(database, database + ".imported"));
+  const bool redundant =
+      imported && imported->position.term == kRestoredTerm && imported->ignored.empty();
+  TRY(redundant ? disk.Remove(database) : disk.Rename(database, database + ".imported"));
   TRY(disk.SyncDirectory(directory));
   return imported;
 }

@@ -52,7 +52,7 @@ Result<Imported> ImportDatabase(io::Disk& disk, std::string_view path, storage::
 // snapshot mark of its log. etcd may have stopped after receiving that snapshot and before
 // installing it; the mark also has the members at its index. Returns nullopt when there was nothing
 // to take over. The log stays where it is; the database is renamed to db.imported once the store
-// has all of it.
+// has all of it, or deleted if a restore has just made it.
 Result<std::optional<Imported>> TakeOverEtcd(io::Disk& disk, std::string_view member_directory,
                                              const raft::SnapshotMetadata& newest_mark,
                                              storage::Backend& store);

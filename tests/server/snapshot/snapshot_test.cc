@@ -235,6 +235,18 @@ TEST_F(SnapshotTest, ADirectoryIsTakenOverOnce) {
   EXPECT_FALSE(TakeOver()->has_value());
 }
 
+TEST_F(SnapshotTest, TheDatabaseOfARestoreIsNotKeptBesideTheStore) {
+  Rows rows = EtcdRows();
+  rows["meta"]["term"] = Number(1);
+  std::erase_if(rows, [](const auto& bucket) {
+    return std::ranges::count(kBuckets, bucket.first, &BucketRows::bucket) == 0;
+  });
+  WriteDatabase(rows);
+  EXPECT_EQ((*TakeOver())->position.index, LogIndex{40});
+  EXPECT_FALSE(*io::Exists(disk_, kDatabase));
+  EXPECT_FALSE(*io::Exists(disk_, "member/snap/db.imported"));
+}
+
 TEST_F(SnapshotTest, AnInterruptedTakeOverIsBegunAgain) {
   WriteDatabase(EtcdRows());
   disk_.Inject({sim::Operation::kRename, kDatabase});
