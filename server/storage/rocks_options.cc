@@ -123,6 +123,8 @@ rocksdb::DBOptions MakeDatabaseOptions(const Options& options) {
   // of the others.
   database.max_open_files = options.keep_all_files_open ? -1 : 512;
   database.skip_stats_update_on_db_open = !options.keep_all_files_open;
+  // Objects that were written together are listed together, which the kernel's readahead detects.
+  database.advise_random_on_open = false;
   database.max_file_opening_threads = 4;
   database.max_manifest_file_size = 16 << 20;  // a start reads all of it
   // Few bytes of a flush or compaction are on their way to the disk at a time, because the log's
