@@ -1,8 +1,10 @@
 """The group growth: what a request costs at two sizes, and how long it makes other clients wait.
 
-Each case runs twice at each size: alone for CPU time and memory, and then beside two probing clients for the waits.
+Each case runs at each size alone for CPU time and memory, and then beside two probing clients for the waits. A worst
+wait is one sample, so a case that leaves its data unchanged is probed several times, and the median counts.
 """
 import contextlib
+import statistics
 from argparse import Namespace
 
 from members import Answer, Cluster, Failed, bench, say
@@ -10,6 +12,7 @@ from members import Answer, Cluster, Failed, bench, say
 from groups.group import Group, Row, Run, Values
 from groups.growth_cases import CASES, ENABLE_AUTH, PASSWORD, Calls, Case, Data
 
+PROBED_RUNS = 5
 # A table's caption, a column, and the name of the value.
 CELLS = [
     ("CPU time, ms", "usual size", "cpu"),
@@ -77,7 +80,8 @@ def measure_case(clusters: Clusters, case: Case, size: int) -> dict[str, float]:
     calls = case.calls(size)
     user = calls.user or ("root" if case.data.auth else None)
     out = {"elections": 0.0}
-    for probe in False, True:
+    waits = []
+    for probe in [False] + [True] * (1 if case.changes_data else PROBED_RUNS):
         c = clusters.prepare(case, size, restart=not probe)
         leader = c.leader()
         term = c.status(leader)["raftTerm"]
@@ -86,7 +90,7 @@ def measure_case(clusters: Clusters, case: Case, size: int) -> dict[str, float]:
         before = c.cpu_us()
         answer = send(c, leader.client, calls, *(["--probe"] if probe else []), user=user, may_fail=True)
         if probe:
-            out |= {"read": answer["readMaxUs"] / 1e3, "write": answer["writeMaxUs"] / 1e3}
+            waits.append(answer)
         else:
             for member in c.members:  # the followers must have applied it too
                 c.wait_healthy(member)
@@ -96,7 +100,7 @@ def measure_case(clusters: Clusters, case: Case, size: int) -> dict[str, float]:
         out["elections"] += elections
         if answer["errors"] and not elections:
             raise Failed(f"{c.binary}: case {case.name}: {answer['errors']} requests failed: {answer['firstError']}")
-    return out
+    return out | {kind: statistics.median(wait[f"{kind}MaxUs"] for wait in waits) / 1e3 for kind in ("read", "write")}
 
 
 def growth(run: Run) -> Values:

@@ -8,6 +8,7 @@ from groups.group import Group, Row, Run, Values
 from groups.kube_client import KubeClient
 
 PROBE_PERIOD = 10  # seconds; the default of a pod's readiness probe
+START_SECONDS = 20  # a new member has background work for so long
 
 
 def kubernetes_rows(_: Namespace) -> list[Row]:
@@ -87,7 +88,7 @@ def idle(run: Run) -> Values:
     """Measures a new cluster that gets only health probes."""
     seconds = run.args.seconds or max(1, 60 * run.args.scale)
     with run.cluster(3, tls_only=True) as c:
-        time.sleep(seconds / 6)  # the start has its own background work
+        time.sleep(min(seconds, START_SECONDS))
         begin, cpu, written = time.monotonic(), c.cpu_us(), c.written_bytes()
         while (left := begin + seconds - time.monotonic()) > 0:
             for member in c.members:

@@ -13,12 +13,14 @@ from members import run as run_program
 from groups.group import Group, Row, Run, Values
 from groups.kube_client import PHASE_SECONDS_MAX, KubeClient
 
-POD_BYTES = 3000  # so 30 GB are 10 million keys
-# Disk space per byte of values, with a margin.
+# With its key and its share of a page, a pod takes 3,000 bytes in a snapshot. So 30 GB are 10 million keys.
+POD_BYTES = 2700
+ROW_BYTES = 3000
+# Disk space per byte of a snapshot, with a margin.
 ETCD_DATABASE = 1.6  # also its snapshot
 QUORATE_DATABASE = 0.6
-QUORATE_BACKUP = 0.2
-QUORATE_SNAPSHOT = 1.15  # the bbolt file that a restore creates, or that a new member receives
+QUORATE_BACKUP = 0.14
+QUORATE_RESTORE = 2.0  # the downloaded snapshot, and the restored one
 LOG_GB = 1.0  # of a member, whatever its size
 
 
@@ -45,13 +47,13 @@ class DiskPeak:
 
 
 def large_disk_gb(args: Namespace) -> float:
-    quorate = QUORATE_DATABASE + (QUORATE_BACKUP if args.no_restore else QUORATE_SNAPSHOT)
+    quorate = QUORATE_BACKUP + (QUORATE_DATABASE if args.no_restore else QUORATE_RESTORE)
     factor = 2 * ETCD_DATABASE if "etcd" in args.sides else quorate
     return float(args.gb * factor + LOG_GB)
 
 
 def replace_disk_gb(args: Namespace) -> float:
-    factor = 3 * ETCD_DATABASE if "etcd" in args.sides else 2 * (QUORATE_DATABASE + QUORATE_SNAPSHOT)
+    factor = 3 * (ETCD_DATABASE if "etcd" in args.sides else QUORATE_DATABASE)
     return float(args.gb * factor + 3 * LOG_GB)
 
 
@@ -63,7 +65,7 @@ def large_cluster(run: Run, members: int) -> Cluster:
 
 def load(run: Run, c: Cluster) -> tuple[KubeClient, float]:
     """Returns the client, and the seconds that the load has taken."""
-    pods = max(100, round(run.args.gb * 1e9 / POD_BYTES))
+    pods = max(100, round(run.args.gb * 1e9 / ROW_BYTES))
     client = KubeClient(run, c, {"--pods": pods, "--pod-size": POD_BYTES, "--nodes": min(pods, 2000),
                                  "--depth": 256})
     client.announce(f"load of {pods:,} pods")
@@ -76,6 +78,7 @@ def large_rows(args: Namespace) -> list[Row]:
     return [
         Row("load", "load, s"),
         Row("load_peak", "load: peak memory, MiB"),
+        Row("size", "reported database size, MB"),
         Row("stored", "disk space, MB"),
         Row("steady_cpu", "steady mix with a compaction: CPU, s"),
         Row("steady_peak", "steady mix: peak memory, MiB", at_most=2048),
@@ -121,7 +124,8 @@ def large(run: Run) -> Values:
     with large_cluster(run, 1) as c, DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
         member = c.members[0]
         client, seconds = load(run, c)
-        out = {"load": seconds, "load_peak": member.peak_mib(), "stored": c.stored_bytes() / 1e6}
+        out = {"load": seconds, "load_peak": member.peak_mib(), "stored": c.stored_bytes() / 1e6,
+               "size": c.status()["dbSize"] / 1e6}
         client.announce("steady mix")
         member.reset_peak()
         with client.steady(run.args.seconds or max(1, 120 * run.args.scale)) as process:
