@@ -192,7 +192,7 @@ void SocketConnection::OnReady(Readiness ready) {
 void SocketConnection::ReadSome() {
   if (!readable_ || !wants_reading()) return;
   if (may_be_plain_) return DetectPlaintext();
-  char* buffer = loop_parts_->read_buffer.get();
+  char* buffer = loop_parts_->buffers->read.data();
   const ssize_t count = recv(descriptor_->socket(), buffer, EventLoop::Impl::kReadBytes, 0);
   if (count < 0 && errno == EAGAIN) {
     readable_ = false;
@@ -253,7 +253,7 @@ void SocketConnection::Deliver(std::string_view bytes) {
 
 void SocketConnection::DeliverDecrypted() {
   while (!closed_ && started_ && !paused_ && !shut_down_) {
-    char* buffer = loop_parts_->plain_buffer.get();
+    char* buffer = loop_parts_->buffers->decrypted.data();
     const Result<std::size_t> count = session_->Read(buffer, EventLoop::Impl::kReadBytes);
     if (!count.ok()) {
       Fail(count.error());
@@ -323,7 +323,7 @@ std::string_view SocketConnection::NextRecords() {
   if (pieces.size() == 1) return first;
   if (first.size() >= kRecordBytes)
     return first.substr(0, first.size() - first.size() % kRecordBytes);
-  char* record = loop_parts_->record_buffer.get();
+  char* record = loop_parts_->buffers->to_encrypt.data();
   std::size_t size = 0;
   for (const std::string_view piece : pieces)
     size += piece.copy(record + size, kRecordBytes - size);

@@ -14,6 +14,7 @@
 // Source: epoll(7), "Edge-triggered and level-triggered".
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <map>
@@ -83,9 +84,12 @@ struct EventLoop::Impl {
   std::vector<Task> draining;
   std::vector<Task> turn_end;
   std::vector<Task> turn_end_running;
-  std::unique_ptr<char[]> read_buffer{new char[kReadBytes]};
-  std::unique_ptr<char[]> plain_buffer{new char[kReadBytes]};     // for decrypted bytes
-  std::unique_ptr<char[]> record_buffer{new char[kRecordBytes]};  // for bytes to encrypt
+  struct Buffers {
+    std::array<char, kReadBytes> read;
+    std::array<char, kReadBytes> decrypted;
+    std::array<char, kRecordBytes> to_encrypt;
+  };
+  const std::unique_ptr<Buffers> buffers = std::make_unique_for_overwrite<Buffers>();
   // Objects that live until they end by themselves. If the loop is destroyed before that, it calls
   // `end`.
   struct Kept {
