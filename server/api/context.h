@@ -20,6 +20,7 @@
 #include <vector>
 
 #include "foundation/base/result.h"
+#include "foundation/io/clock.h"
 #include "foundation/io/random.h"
 #include "server/api/usage.h"
 #include "server/apply/answer.h"
@@ -181,6 +182,7 @@ struct State : Context {
   mvcc::Store* store = nullptr;
   lease::Lessor* lessor = nullptr;
   watch::Hub* hub = nullptr;
+  const io::Clock* clock = nullptr;
   mutable std::weak_ptr<ReadQueue> read_queue;  // while there are long reads
 
   const auth::AuthStore& auth_store() const { return applier->auth_store(); }

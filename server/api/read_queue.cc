@@ -1,14 +1,16 @@
 #include "server/api/read_queue.h"
 
 #include <algorithm>
+#include <chrono>
 #include <cstddef>
 #include <utility>
 
 namespace quorate::server::api {
 namespace {
 
-// Under heavy load a turn applies entries for 2 ms, and long reads get as much.
-constexpr std::size_t kSlicesPerTurn = 2;
+constexpr std::size_t kStepUnits = mvcc::ReadBudget::kSlice / 8;
+// A write needs three turns on the leader, so it waits three times this long for a long read.
+constexpr auto kTurnTimeMax = std::chrono::microseconds(500);
 
 }  // namespace
 
@@ -35,18 +37,18 @@ void ReadQueue::Post(const State& state, std::shared_ptr<ReadQueue> queue) {
   });
 }
 
-// A read that needs less than its slice leaves the rest to the next one.
+// A read that needs less than its step leaves the rest to the next one.
 void ReadQueue::RunTurn(const State& state) {
-  constexpr std::size_t kSlice = mvcc::ReadBudget::kSlice;
-  mvcc::ReadBudget turn(kSlicesPerTurn * kSlice);
-  for (std::size_t waiting = reads_.size(); waiting > 0 && !turn.spent(); --waiting) {
+  const io::Clock::Instant until = state.clock->Now() + kTurnTimeMax;
+  mvcc::ReadBudget turn(mvcc::ReadBudget::kSlice);
+  do {
     Step step = std::move(reads_.front());
     reads_.pop_front();
-    const std::size_t granted = std::min(kSlice, turn.left());
-    mvcc::ReadBudget slice(granted);
-    if (!step(state, slice)) reads_.push_back(std::move(step));
-    turn.Spend(granted - slice.left());
-  }
+    const std::size_t granted = std::min(kStepUnits, turn.left());
+    mvcc::ReadBudget budget(granted);
+    if (!step(state, budget)) reads_.push_back(std::move(step));
+    turn.Spend(std::max<std::size_t>(granted - budget.left(), 1));
+  } while (!reads_.empty() && !turn.spent() && state.clock->Now() < until);
 }
 
 }  // namespace quorate::server::api

@@ -1,7 +1,8 @@
 // ReadQueue: runs long reads in slices, between the other work of the raft+apply loop.
 //
-// A new read gets a short slice at once, which is enough for most. The others then take turns, and
-// one turn of the loop runs only a few slices, however many reads there are.
+// A new read gets a short step at once, which is enough for most. The others then take steps in
+// rotation. One turn of the loop runs one slice of these, however many reads there are, and less if
+// the rows have to come from the disk.
 //
 //   ReadQueue::Run(state, [task, call](const State&, mvcc::ReadBudget& budget) { return ...; });
 //

@@ -50,6 +50,7 @@ ClientApi::ClientApi(const Parts& parts)
   context_.environment = &environment_;
   context_.router = &parts.ports->client_router();
   context_.tokens = parts.tokens;
+  context_.clock = parts.clock;
   context_.random = parts.random;
   Register(*parts.ports, *parts.counters, parts.tls);
   if (parts.gateway) RegisterGateway(*parts.ports, *parts.gateway);

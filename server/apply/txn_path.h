@@ -4,8 +4,7 @@
 // transaction is evaluated only if it is in a branch that is taken.
 //
 // Ownership: borrows the request and the store. It pins nothing: if the store changes between
-// steps,
-//   the caller must hold a ReadPin.
+//   steps, the caller must hold a ReadPin.
 // Errors: those of the store.
 // Thread: the raft+apply loop.
 #pragma once

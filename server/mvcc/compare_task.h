@@ -5,8 +5,7 @@
 // cannot decide, which is usual for values and leases.
 //
 // Ownership: borrows the store and the compare. It pins nothing: if the store changes between
-// steps,
-//   the caller must hold a ReadPin.
+//   steps, the caller must hold a ReadPin.
 // Thread: the raft+apply loop.
 // Source: etcd server/etcdserver/txn (behaviour).
 #pragma once

@@ -129,6 +129,7 @@ class KeepAliveStreamTest : public PeerKeepAliveTest {
  protected:
   KeepAliveStreamTest() {
     context_.store = store_.get();
+    context_.clock = &clock_;
     RegisterLease(router_, context_, leader_watch_);
   }
   // The handlers hold the stream, so they are dropped here, as a real stream does when it closes.

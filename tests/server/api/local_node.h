@@ -45,6 +45,7 @@ class LocalNode final : public node::Node, public apply::Waiters {
     state.hub = &hub_;
     state.tokens = &tokens;
     state.random = &random_;
+    state.clock = &clock_;
   }
   // Runs the posted tasks, including those that they post.
   void Run() {

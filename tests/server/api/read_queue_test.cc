@@ -19,9 +19,9 @@ class ReadQueueTest : public testing::Test {
     put.set_value(value);
     return CallMethod(member_.router, "/etcdserverpb.KV/Put", put.SerializeAsString());
   }
-  // Starts a transaction that compares and reads 6 MB, and takes its first slice.
+  // Starts a transaction that compares and reads 8 MB, and takes its first step.
   std::shared_ptr<TestCall> StartLongTxn(const std::string& more = "") {
-    for (int i = 0; i < 30; ++i) Put("k" + std::to_string(10 + i), std::string(100'000, 'v'));
+    for (int i = 0; i < 30; ++i) Put("k" + std::to_string(10 + i), std::string(128U << 10U, 'v'));
     etcdserverpb::TxnRequest request;
     EXPECT_TRUE(google::protobuf::TextFormat::ParseFromString(
         "compare { key: 'k' range_end: 'l' target: VALUE result: GREATER value: 'a' }"
@@ -37,7 +37,7 @@ class ReadQueueTest : public testing::Test {
   WholeMember member_;
 };
 
-TEST_F(ReadQueueTest, ATurnRunsTwoSlicesHoweverManyReadsWaitAndTheReadsTakeTurns) {
+TEST_F(ReadQueueTest, ATurnRunsOneSliceHoweverManyReadsWaitAndTheReadsTakeTurns) {
   constexpr std::size_t kSlice = mvcc::ReadBudget::kSlice;
   constexpr std::size_t kFirstSlice = mvcc::ReadBudget::kFirstSlice;
   std::vector<std::size_t> spent(50);
@@ -52,10 +52,23 @@ TEST_F(ReadQueueTest, ATurnRunsTwoSlicesHoweverManyReadsWaitAndTheReadsTakeTurns
   }
   EXPECT_EQ(std::exchange(total, 0), 50 * kFirstSlice);
   while (member_.node.RunOne()) {
-    ASSERT_LE(std::exchange(total, 0), 2 * kSlice);
+    ASSERT_LE(std::exchange(total, 0), kSlice);
     ASSERT_LE(std::ranges::max(spent) - std::ranges::min(spent), kSlice);
   }
   EXPECT_EQ(std::ranges::min(spent), kFirstSlice + 3 * kSlice);
+}
+
+TEST_F(ReadQueueTest, ATurnEndsAfterOneStepWhenTheDiskIsSlow) {
+  sim::Clock clock;
+  member_.context.clock = &clock;
+  int steps = 0;
+  ReadQueue::Run(member_.context, [&](const State&, mvcc::ReadBudget& budget) {
+    clock.Advance(std::chrono::milliseconds(1));
+    budget.Spend(budget.left());
+    return ++steps == 10;
+  });
+  for (int turns = 1; member_.node.RunOne(); ++turns) ASSERT_EQ(steps, 1 + turns);
+  EXPECT_EQ(steps, 10);
 }
 
 // Such a transaction took one turn of seconds, and the leader lost its term.
@@ -74,7 +87,7 @@ TEST_F(ReadQueueTest, AReadOnlyTransactionSeesOneRevisionWhileWritesAndACompacti
   ASSERT_TRUE(response.ParseFromString(call->reply.value()));
   ASSERT_TRUE(response.succeeded());
   EXPECT_EQ(response.header().revision(), 31);
-  EXPECT_EQ(response.responses(0).response_range().kvs(29).value().size(), 100'000U);
+  EXPECT_EQ(response.responses(0).response_range().kvs(29).value().size(), 128U << 10U);
   EXPECT_EQ(response.responses(1).response_range().count(), 2);
 }
 

@@ -196,6 +196,7 @@ TEST(DriverTest, OnlyAMemberThatWouldOnlyWaitWritesInItsLoop) {
   members.Settle();
   EXPECT_EQ(members.texts(leader).size(), 42U);
   EXPECT_FALSE(members.driver(follower).log_writer().waiting());
+  members.at(Third(leader)).wal_held = false;
   members.Propose(follower, "of a client");
   members.Propose(follower, "of another client");
   members.Settle();

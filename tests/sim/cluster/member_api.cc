@@ -31,6 +31,7 @@ MemberApi::MemberApi(Member& member, ClusterId cluster, const server::api::Limit
   context_.lessor = &machine.lessor();
   context_.hub = &machine.hub();
   context_.cluster = &machine.cluster();
+  context_.clock = &member.clock();
   context_.environment = this;
   context_.router = &router_;
   context_.tokens = &member.login_tokens();
