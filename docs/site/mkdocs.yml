@@ -72,6 +72,7 @@ nav:
       - Maintenance windows: operate/maintenance-windows.md
       - Member replacement: operate/member-replacement.md
       - Node drains and PodDisruptionBudget: operate/nodes.md
+      - Sizing: operate/sizing.md
       - Storage and volume expansion: operate/storage.md
       - Compaction and quota: operate/compaction.md
       - Pod customization: operate/pods.md
