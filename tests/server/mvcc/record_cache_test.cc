@@ -63,7 +63,7 @@ TEST(RecordCacheTest, AFullCacheDropsTheOldestRecordThatWasNotRead) {
 }
 
 TEST(RecordCacheTest, StaysWithinItsSizeAndReturnsOnlyWhatWasAdded) {
-  std::mt19937 random(7);
+  std::mt19937 random(7);  // NOLINT: a fixed seed replays
   RecordCache cache(kSmallCacheBytes);
   std::map<RevisionId, std::string> records;
   int hits = 0;
