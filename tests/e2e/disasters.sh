@@ -24,6 +24,7 @@ follow() {
 
 # damage POD: corrupts the member's WAL and kills the server, so that it reads the WAL again.
 damage() {
+  signal_container SIGSTOP "$1"  # each write repeats the WAL's last block, and would undo the damage
   kn exec "$1" -- sh -ec 'dd if=/dev/zero of="$(ls /var/lib/quorate/data/member/wal/*.wal | head -1)" bs=1 seek=600 count=100 conv=notrunc' \
     2>/dev/null || fail "could not corrupt the WAL of $1"
   kill_container "$1"

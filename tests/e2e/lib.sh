@@ -140,11 +140,15 @@ stop_writer() {
 }
 
 # kill_container POD [NAMESPACE]: SIGKILL to its program, with no word to Kubernetes.
-kill_container() {
-  local id socket
+kill_container() { signal_container SIGKILL "$@"; }
+
+# signal_container SIGNAL POD [NAMESPACE]
+signal_container() {
+  local id socket signal=$1
+  shift
   id=$(K -n "${2:-$NS}" get pod "$1" -o jsonpath='{.status.containerStatuses[0].containerID}')
   for socket in "${KUBECONFIG%/*}"/node*/containerd.sock; do
-    ctr -a "$socket" -n k8s.io tasks kill -s SIGKILL "${id#containerd://}" 2>/dev/null && return 0
+    ctr -a "$socket" -n k8s.io tasks kill -s "$signal" "${id#containerd://}" 2>/dev/null && return 0
   done
   fail "the program of pod $1 does not run"
 }
