@@ -1,8 +1,8 @@
 // HeldWrites: gathers commits, and gives them to RocksDB as one batch.
 //
 // A write to RocksDB has a fixed cost that is several times that of a small commit. Holding commits
-// back risks nothing, because they are durable only after a flush anyway. Whoever reads or flushes
-// the database calls Release first, so the delay is never visible.
+// back risks nothing, because they are durable only after a flush anyway. RocksBackend calls
+// Release before every read and flush, so the delay is never visible.
 //
 // Only rocks_backend.cc includes this, because it shows the vendor's types.
 //
