@@ -109,6 +109,7 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry, std::size_t read_units) {
   if (reply.ok() && reply->compaction != Revision{}) {
     // Maintain gives this answer, when the rows are removed.
     deferred_.push_back({reply->compaction, outcome.request_id, Answer(*reply, entry.term)});
+    outcome.deferred = true;
     return outcome;
   }
   if (reply.ok() && reply->unread != nullptr) {

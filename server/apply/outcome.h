@@ -14,6 +14,7 @@ namespace quorate::server::apply {
 struct Outcome {
   std::uint64_t request_id = 0;  // 0: no client can wait for this entry
   bool answered = false;         // `response` is ready for a waiting client
+  bool deferred = false;         // a later outcome answers, however long that takes
   Result<std::string> response = std::string();
   Status fatal;  // not ok: this member's state can no longer be trusted, so the process must stop
 };

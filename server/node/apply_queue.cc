@@ -24,6 +24,7 @@ void ApplyQueue::NoteChange(std::uint64_t request_id, Status status) {
 
 void ApplyQueue::AnswerClients(Proposer& proposer) {
   for (Outcome& outcome : std::exchange(outcomes_, {})) {
+    if (outcome.deferred) proposer.Defer(outcome.request_id);
     if (outcome.answered) proposer.Answer(outcome.request_id, std::move(outcome.response));
   }
   for (auto& [id, status] : std::exchange(changes_, {})) {

@@ -193,6 +193,7 @@ void Driver::Installed(const Status& status, LogIndex index) {
   log::Info("applied snapshot", {{"local-member-id", ToHex(self_.value)}, {"index", index}});
   QUORATE_CRASH_SITE("node.after_install");
   core_.Applied(index);
+  proposer_.FailDeferred(errors::TimedOut());  // the new state does not know of them
   std::optional<raft::SnapshotMetadata> installed = snapshots_.EndInstalling(index);
   if (!installed) return InstallIfDurable();  // a newer snapshot arrived meanwhile
   marks_.NoteInstalled(index, std::move(installed->conf_state));

@@ -102,6 +102,21 @@ void Proposer::Answer(std::uint64_t id, Result<std::string> answer) {
   done(std::move(answer));
 }
 
+void Proposer::Defer(std::uint64_t id) {
+  const auto found = waiters_.find(id);
+  if (found == waiters_.end()) return;
+  found->second.deferred = true;
+  found->second.forwarded = 0;
+}
+
+void Proposer::FailDeferred(const Error& error) {
+  std::vector<std::uint64_t> deferred;
+  for (const auto& [id, waiter] : waiters_) {
+    if (waiter.deferred) deferred.push_back(id);
+  }
+  for (const std::uint64_t id : deferred) Refuse(id, error);
+}
+
 void Proposer::Refuse(std::uint64_t id, Error why) {
   if (Waits(id)) ++failed_;
   Answer(id, std::move(why));
@@ -112,7 +127,8 @@ void Proposer::Expire(Instant now, const std::function<Error(Instant)>& why) {
     const auto [started, id] = started_.front();
     started_.pop_front();
     const auto found = waiters_.find(id);
-    if (found != waiters_.end() && found->second.started == started) Refuse(id, why(started));
+    if (found == waiters_.end() || found->second.deferred) continue;
+    if (found->second.started == started) Refuse(id, why(started));
   }
   // Answered proposals at the front need no place in the queue any more.
   while (!started_.empty() && !Waits(started_.front().second)) started_.pop_front();

@@ -49,6 +49,9 @@ class Proposer {
 
   bool Waits(std::uint64_t id) const { return waiters_.contains(id); }
   void Answer(std::uint64_t id, Result<std::string> answer);
+  // The proposal is applied, and its answer follows later. So it neither times out nor gets lost.
+  void Defer(std::uint64_t id);
+  void FailDeferred(const Error& error);
   // Answers proposals that have waited too long; `why` makes the error from the time when a
   // proposal started.
   void Expire(Instant now, const std::function<Error(Instant started)>& why);
@@ -69,6 +72,7 @@ class Proposer {
     Instant started;
     Node::Answer done;
     std::uint64_t forwarded;  // its number among the forwarded ones; 0: not forwarded
+    bool deferred = false;
   };
   struct Queued {
     std::uint64_t id;

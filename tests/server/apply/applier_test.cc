@@ -183,6 +183,7 @@ TEST(ApplierTest, APhysicalCompactionAnswersWhenTheRevisionsAreGone) {
   const Outcome outcome =
       machine.ApplyBytes(MakeRequest(RequestField::kCompaction, request.SerializeAsString(), 9));
   EXPECT_FALSE(outcome.answered);
+  EXPECT_TRUE(outcome.deferred);
   ASSERT_TRUE(machine.applier().Commit().ok());
   std::vector<Outcome> finished;
   for (int i = 0; i < 100 && finished.empty(); ++i) {

@@ -35,6 +35,21 @@ class ApplyQueueTest : public testing::Test {
   std::string answers_;
 };
 
+TEST_F(ApplyQueueTest, ADeferredAnswerHasNoTimeoutAndEndsOnlyWithItsState) {
+  for (const std::uint64_t id : {1U, 2U, 3U}) Propose(id);
+  applying_.NoteOutcome({.request_id = 1, .deferred = true});
+  applying_.NoteOutcome({.request_id = 2, .deferred = true});
+  applying_.AnswerClients(proposer_);
+  proposer_.Expire(Proposer::Instant{std::chrono::hours(1)}, [](Proposer::Instant) {
+    return Error{Code::kUnavailable, "late"};
+  });
+  applying_.NoteOutcome({.request_id = 1, .answered = true, .response = std::string("compacted")});
+  applying_.AnswerClients(proposer_);
+  Propose(4);
+  proposer_.FailDeferred(Error{Code::kUnavailable, "replaced"});
+  EXPECT_EQ(answers_, "3: late; 1: compacted; 2: replaced; ");
+}
+
 TEST_F(ApplyQueueTest, GivesEachEntryOnceAndInOrder) {
   EXPECT_TRUE(applying_.done());
   applying_.Begin(Entries(5, 6));
