@@ -46,13 +46,23 @@ Result<std::uint64_t> OutgoingSnapshot::PrepareFiles() {
   CHECK(has_files() && state_.view != nullptr);
   packer_.emplace(disk_, directory_);
   TRY(state_.backend->Checkpoint(directory_));
-  state_.view.reset();
   QUORATE_CRASH_SITE("app.snapshot_linked");
-  return packer_->Open();
+  packed_bytes_left_ = TRY(packer_->Open());
+  return packed_bytes_left_;
+}
+
+// The view stays until the last link is removed. When a view ends, RocksDB rewrites the files that
+// it has never compacted, and the links would keep the old ones as a second copy.
+Result<std::size_t> OutgoingSnapshot::ReadFiles(std::span<std::byte> out) {
+  TRY(CheckViewMayStay());
+  const std::size_t size = TRY(packer_->Read(out));
+  packed_bytes_left_ -= size;
+  if (packed_bytes_left_ == 0) state_.view.reset();
+  return size;
 }
 
 Result<std::size_t> OutgoingSnapshot::Read(std::span<std::byte> out) {
-  if (packer_) return packer_->Read(out);
+  if (packer_) return ReadFiles(out);
   while (exporter_ && exported_.size() < out.size()) {
     if (!TRY(exporter_->Step())) continue;
     exporter_.reset();

@@ -37,6 +37,7 @@ class OutgoingSnapshot final : public node::SnapshotSource {
   Result<std::size_t> Read(std::span<std::byte> out) override;
 
  private:
+  Result<std::size_t> ReadFiles(std::span<std::byte> out);
   Status CheckViewMayStay() const;
 
   Outgoing state_;  // without its view once that is no longer needed
@@ -44,6 +45,7 @@ class OutgoingSnapshot final : public node::SnapshotSource {
   io::Disk& disk_;
   const std::string directory_;
   std::optional<snapshot::FilePacker> packer_;
+  std::uint64_t packed_bytes_left_ = 0;
   std::optional<snapshot::Exporter> exporter_;  // until the end of the file
   std::string exported_;                        // and not read yet
   std::string sha256_;

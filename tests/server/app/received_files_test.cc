@@ -151,6 +151,20 @@ TEST_F(ReceivedFilesTest, TheLeaderLinksItsFilesAndRemovesTheLinks) {
   EXPECT_THAT(*disk_.List(Path("leader/snap")), testing::IsEmpty());
 }
 
+// The end of a view makes RocksDB rewrite files, which the links would then keep as a second copy.
+TEST_F(ReceivedFilesTest, TheLeaderKeepsItsViewUntilTheLastFileIsRead) {
+  std::shared_ptr<storage::Reader> view = leader_->NewView();
+  const std::weak_ptr<storage::Reader> observed = view;
+  statemachine::OutgoingSnapshot outgoing({std::move(view), leader_.get()}, "", disk_,
+                                          Path("leader/snap/partial-send"));
+  std::vector<std::byte> stream(outgoing.PrepareFiles().value());
+  ASSERT_TRUE(outgoing.Read(std::span(stream).first(1)).ok());
+  EXPECT_FALSE(observed.expired());
+  ASSERT_TRUE(outgoing.Read(std::span(stream).subspan(1)).ok());
+  EXPECT_TRUE(observed.expired());
+  EXPECT_THAT(Tables("leader/snap/partial-send"), testing::IsEmpty());
+}
+
 TEST_F(ReceivedFilesTest, FilesThatAreNewerThanTheMessageBringTheirOwnIndexTermAndMembers) {
   const auto outgoing = Open();
   Commit(15, 2);
