@@ -57,8 +57,9 @@ Status HeldWrites::Write() {
   const rocksdb::Status written = engine_.db().Write(options, &rows_);
   if (!written.ok()) {
     // The rows stay, so that no later Release can succeed without them.
-    progress_.Failed(ToError(written, "write storage"));
-    return ToError(written, "write storage");
+    const Error error = ToError(written, "write storage");
+    progress_.Failed(error);
+    return error;
   }
   rows_.Clear();
   commits_ = 0;

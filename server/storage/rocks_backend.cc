@@ -22,23 +22,30 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr std::size_t kReadAheadBytes = std::size_t{256} << 10;
+constexpr std::size_t kBytesPerIterator = std::size_t{4} << 20;
 
+// An iterator keeps all files that the store had when it was made, including those that the engine
+// has rewritten since. So a cursor with a snapshot, which may be read for hours, renews its own.
 class RocksCursor final : public Cursor {
  public:
   RocksCursor(const RocksEngine& engine, Family family, std::string_view begin,
               std::string_view end, const rocksdb::Snapshot* snapshot)
-      : end_(end), upper_(end_) {
-    rocksdb::ReadOptions options;
-    options.snapshot = snapshot;
-    options.fill_cache = false;
+      : engine_(engine), family_(family), end_(end), upper_(end_) {
+    options_.snapshot = snapshot;
+    options_.fill_cache = false;
     // A scan of the whole family reads ahead, which saves a system call for each block.
-    if (begin.empty() && end.empty()) options.readahead_size = kReadAheadBytes;
-    if (!end_.empty()) options.iterate_upper_bound = &upper_;
-    iterator_.reset(engine.db().NewIterator(options, engine.handle(family)));
-    iterator_->Seek({begin.data(), begin.size()});
+    if (begin.empty() && end.empty()) options_.readahead_size = kReadAheadBytes;
+    if (!end_.empty()) options_.iterate_upper_bound = &upper_;
+    Open(begin);
   }
   bool Valid() const override { return iterator_->Valid(); }
-  void Next() override { iterator_->Next(); }
+  void Next() override {
+    bytes_read_ += key().size() + value().size();
+    iterator_->Next();
+    if (options_.snapshot != nullptr && bytes_read_ >= kBytesPerIterator && Valid()) {
+      Open(std::string(key()));
+    }
+  }
   std::string_view key() const override { return iterator_->key().ToStringView(); }
   std::string_view value() const override { return iterator_->value().ToStringView(); }
   Status status() const override {
@@ -48,9 +55,19 @@ class RocksCursor final : public Cursor {
   }
 
  private:
+  void Open(std::string_view begin) {
+    iterator_.reset(engine_.db().NewIterator(options_, engine_.handle(family_)));
+    iterator_->Seek({begin.data(), begin.size()});
+    bytes_read_ = 0;
+  }
+
+  const RocksEngine& engine_;
+  const Family family_;
   const std::string end_;
   const rocksdb::Slice upper_;
+  rocksdb::ReadOptions options_;
   std::unique_ptr<rocksdb::Iterator> iterator_;
+  std::size_t bytes_read_ = 0;  // through iterator_
 };
 
 Result<bool> Read(const RocksEngine& engine, Family family, std::string_view key,

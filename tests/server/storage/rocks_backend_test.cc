@@ -6,6 +6,7 @@
 #include <sys/mount.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <filesystem>
 #include <fstream>
 #include <random>
@@ -457,6 +458,40 @@ TEST_F(RocksBackendTest, CommitsThatAReclaimHasFlushedCountAsFlushed) {
   ASSERT_TRUE(test::WaitFor([&] { return (*store)->reclaimed().has_value(); }));
   ASSERT_TRUE((*store)->Flush(Backend::Wait::kNo).ok());
   EXPECT_TRUE(test::WaitFor([&] { return (*store)->FlushedIndex() == LogIndex{5}; }));
+}
+
+TEST_F(RocksBackendTest, ALongScanOfAViewDoesNotKeepFilesThatWereRewritten) {
+  constexpr std::uint64_t kFirst = 1000;
+  constexpr std::uint64_t kRows = 3000;
+  const auto store = Open();
+  ASSERT_TRUE(store.ok());
+  const std::string value(4096, 'v');
+  for (std::uint64_t index = kFirst; index < kFirst + kRows; ++index) Put(**store, index, value);
+  ASSERT_TRUE((*store)->Flush(Backend::Wait::kYes).ok());
+  std::vector<fs::path> old_files;
+  for (const auto& entry : fs::directory_iterator(root_ + "/store")) {
+    if (entry.path().extension() == ".sst" && entry.file_size() > 10'000) {
+      old_files.push_back(entry);
+    }
+  }
+  ASSERT_FALSE(old_files.empty());
+  const auto view = (*store)->NewView();
+  const auto cursor = view->Scan(Family::kRev, "", "");
+
+  Batch batch;
+  for (std::uint64_t index = kFirst; index < kFirst + kRows; index += 10) {
+    batch.Delete(Family::kRev, "key" + std::to_string(index));
+  }
+  ASSERT_TRUE((*store)->Commit(batch, {LogIndex{kFirst + kRows}, Term{1}}).ok());
+  ASSERT_TRUE(Reclaim(**store, [] {}).ok());
+  for (std::uint64_t index = kFirst; index < kFirst + kRows - 1; ++index, cursor->Next()) {
+    ASSERT_TRUE(cursor->Valid());
+    ASSERT_EQ(cursor->key(), "key" + std::to_string(index));
+  }
+  EXPECT_TRUE(test::WaitFor([&] {
+    return std::ranges::none_of(old_files, [](const fs::path& file) { return fs::exists(file); });
+  }));
+  EXPECT_EQ(cursor->value(), value);
 }
 
 // A reclaim flushes on its own thread. It must neither block commits nor flush a part of one.
