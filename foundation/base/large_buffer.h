@@ -1,6 +1,6 @@
 // ReserveToFill: reserves a buffer that the caller is about to fill completely.
 //
-// The allocator takes a very large buffer from the kernel each time. The page faults of its first
+// The allocator often takes a very large buffer from the kernel. The page faults of its first
 // use then cost more than the copying, so the buffer asks for huge pages. The kernel may decline.
 //
 // Thread: any.
