@@ -576,8 +576,8 @@ spec:
                     limits:
                       type: object
                       description: >-
-                        Resource limits of each member, in the same format as requests. Members can be OOM-killed if the
-                        memory limit is below the size of the data.
+                        Resource limits of each member, in the same format as requests. A member's memory depends on the
+                        number of keys and revisions, not on the size of the values. Its caches shrink with the limit.
                       maxProperties: 8
                       additionalProperties:
                         x-kubernetes-int-or-string: true
