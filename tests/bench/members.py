@@ -43,13 +43,14 @@ def run(*command: object, timeout: float = 90) -> bytes:
 
 
 def disk_bytes(folder: pathlib.Path) -> int:
-    """Returns the space that the files in a directory occupy, including preallocated blocks."""
-    total = 0
+    """Returns the space that the files in a directory occupy, including preallocated blocks. Hard links count once."""
+    sizes = {}
     for parent, _, names in os.walk(folder):
         for name in names:
             with contextlib.suppress(FileNotFoundError):  # a running member deletes files
-                total += os.stat(os.path.join(parent, name)).st_blocks * 512
-    return total
+                info = os.stat(os.path.join(parent, name))
+                sizes[info.st_ino] = info.st_blocks * 512
+    return sum(sizes.values())
 
 
 next_port = random.randrange(20000, 30000)
