@@ -31,9 +31,11 @@ extern char** environ;  // NOLINT: POSIX's name
 
 // jemalloc's options. By default it returns a freed block of 8 MiB or more to the kernel at once,
 // and each page of a large list would pay for its page faults again. Below this threshold, a block
-// is returned when it has not been reused for ten seconds.
+// is returned when it has not been reused for ten seconds. Only a thread of jemalloc's own does
+// that on an idle member too.
 extern "C" {
-const char* malloc_conf = "oversize_threshold:134217728";  // NOLINT: jemalloc's name and type
+const char* malloc_conf =  // NOLINT: jemalloc's name and type
+    "oversize_threshold:134217728,background_thread:true,max_background_threads:1";
 }
 
 namespace quorate {
