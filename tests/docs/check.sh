@@ -94,7 +94,7 @@ anchors() {
       count=$((count + 1))
       target=$page
       [[ $link == '#'* ]] || target=$(dirname "$page")/${link%%#*}
-      [ -f "$target" ] && headings "$target" | grep -qxF -- "${link#*#}" || complain "$page: there is no $link"
+      [ -f "$target" ] && headings "$target" | grep -xF -- "${link#*#}" >/dev/null || complain "$page: there is no $link"
     done < <(sed '/^```/,/^```/d' "$page" | grep -oE '\]\([^) ]*#[^) ]+' | cut -c3- | grep -v '^http' || true)
   done
   ((count > 5)) || complain "only $count links to headings were found in the pages; is this check blind?"
@@ -111,7 +111,7 @@ flags() {
   done
   ((count > 20)) || complain "only $count flags were found in flag_table.cc; is this check blind?"
   for flag in $(sed -n '/^## Accepted/,$p' $page | grep -oE -- '`--[a-z0-9-]+`' | tr -d '`' | cut -c3-); do
-    flags_of NoEffect | grep -qx -- "$flag" || complain "$page: --$flag is not one without effect"
+    flags_of NoEffect | grep -x -- "$flag" >/dev/null || complain "$page: --$flag is not one without effect"
   done
   for flag in $(grep -ohE -- '--[a-z][a-z0-9-]+' server/README.md $page | cut -c3- | sort -u); do
     [[ $flag == config-file || $flag == experimental-* ]] && continue

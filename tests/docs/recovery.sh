@@ -163,7 +163,7 @@ main() {
   for page in "${!RUNBOOKS[@]}"; do
     unmarked=$(blocks "${RUNBOOKS[$page]}" | grep -cvE $'^(kubectl|m[123]( fails| certificates)?)\t' || true)
     [ "$unmarked" = 0 ] || { printf '%s.md: %s blocks of commands that no test runs\n' "$page" "$unmarked" >&2; bad=1; }
-    ! blocks "${RUNBOOKS[$page]}" | grep -q '^m' || pages+=("$page")
+    ! blocks "${RUNBOOKS[$page]}" | grep '^m' >/dev/null || pages+=("$page")
   done
   [ $# = 0 ] || pages=("$@")
   read -r CLIENT PEER < <(free_ports)

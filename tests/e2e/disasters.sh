@@ -35,7 +35,7 @@ destroy() {
   # shellcheck disable=SC2046  # one word for each PVC
   kn delete pvc $(printf '%s-data ' "$@") --wait=false >/dev/null
   kn delete pod "$@" --grace-period=0 --force >/dev/null 2>&1
-  no_claims_of() { ! kn get pvc -o name | grep -qxFf <(printf 'persistentvolumeclaim/%s-data\n' "$@"); }
+  no_claims_of() { ! kn get pvc -o name | grep -xFf <(printf 'persistentvolumeclaim/%s-data\n' "$@") >/dev/null; }
   wait_for "$# volumes are gone" 60 no_claims_of "$@"
 }
 

@@ -102,7 +102,7 @@ all_ready() {
 update_members() {
   local version=$1 name
   shift
-  runs() { status_of "$1" .status.currentVersion | grep -qx "$version"; }
+  runs() { status_of "$1" .status.currentVersion | grep -x "$version" >/dev/null; }
   for name in "$@"; do kn patch etcdcluster "$name" --type=merge -p "{\"spec\": {\"version\": \"$version\"}}" >/dev/null; done
   for name in "$@"; do wait_for "all members of $name run $version" 300 runs "$name"; done
 }

@@ -9,7 +9,7 @@ load_release() {
   mkdir "$work"
   tar -C "$work" -xf "${QUORATE_CACHE:-$HOME/.cache/quorate}/images/quorate-$VERSION.tar" --exclude='*/*'
   for layer in "$work"/*.tar; do
-    ! tar -tf "$layer" | grep -q 'bin/quorate-server$' || { old=$(basename "$layer" .tar); break; }
+    ! tar -tf "$layer" | grep 'bin/quorate-server$' >/dev/null || { old=$(basename "$layer" .tar); break; }
   done
   LC_ALL=C sed -i "s/\x00${VERSION//./\\.}\x00/\x00$1\x00/" "$work/$old.tar"
   new=$(sha256sum "$work/$old.tar" | cut -d' ' -f1)

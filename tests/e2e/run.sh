@@ -175,7 +175,7 @@ main() {
   mkdir -p "$LOGS"
   trap finish EXIT
   # A test whose first line has this mark starts its own cluster, or needs none.
-  head -1 "$script" | grep -q '^# (no stage)' || use_stage
+  head -1 "$script" | grep '^# (no stage)' >/dev/null || use_stage
   # shellcheck source=/dev/null
   . "$script"
   tell "$case_name: passed"

@@ -16,7 +16,7 @@ for crd in "$ROOT"/crds/etcd*.yaml; do
   grep -qF -- "- $plural/finalizers" "$CSV" || fail "no permission for the finalizers of $plural"
 done
 # One rule each for the objects of the cluster, and for the lease.
-sed -n '/clusterPermissions:/,/^      permissions:/p' "$CSV" | grep -q 'persistentvolumeclaims' || fail "no permission for PVCs"
-sed -n '/^      permissions:/,$p' "$CSV" | grep -q 'leases' || fail "no permission for the Lease"
+sed -n '/clusterPermissions:/,/^      permissions:/p' "$CSV" | grep 'persistentvolumeclaims' >/dev/null || fail "no permission for PVCs"
+sed -n '/^      permissions:/,$p' "$CSV" | grep 'leases' >/dev/null || fail "no permission for the Lease"
 grep -q 'image: registry.example.com/quorate:' "$CSV" || fail "the image is not the given one"
 grep -q 'mediatype.v1: registry+v1' "$WORK/metadata/annotations.yaml" || fail "no annotations"

@@ -43,7 +43,7 @@ try_programs() {
   wait "$SERVER" || true
   SERVER=""
   rm -rf "$SCRATCH/data"
-  "$bin/quorate-operator" --help | grep -q kubeconfig || fail "quorate-operator --help says nothing"
+  "$bin/quorate-operator" --help | grep kubeconfig >/dev/null || fail "quorate-operator --help says nothing"
   printf 'install: %s: a key was written and read\n' "${bin#"$SCRATCH"/}"
 }
 
@@ -57,7 +57,7 @@ cpack --config "$BUILD/CPackConfig.cmake" -B "$SCRATCH/packages" >"$SCRATCH/cpac
 for package in quorate-server quoratectl quorate-operator; do
   deb=$(echo "$SCRATCH/packages/${package}_"*.deb)
   [ -f "$deb" ] || fail "cpack made no package $package; it made: $(ls "$SCRATCH/packages")"
-  dpkg-deb -f "$deb" Depends | grep -q libc6 || fail "$package depends on no library"
+  dpkg-deb -f "$deb" Depends | grep libc6 >/dev/null || fail "$package depends on no library"
   dpkg-deb -x "$deb" "$SCRATCH/unpacked"
 done
 grep -qx 'ExecStart=/usr/bin/quorate-server' "$SCRATCH/unpacked/usr/lib/systemd/system/quorate-server.service" ||

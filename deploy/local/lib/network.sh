@@ -65,14 +65,14 @@ is_free() {
   local x=$1
   ! recorded_by_others "$x" >/dev/null && ! foreign_route "$x" >/dev/null || return 1
   [ ! -e "/run/netns/quorate-$x" ] && ! ip link show "quorate$x" >/dev/null 2>&1 || return 1
-  ! ip -4 route show type blackhole "10.$x.0.0/16" | grep -q .
+  ! ip -4 route show type blackhole "10.$x.0.0/16" | grep . >/dev/null
 }
 
 take_subnet() {
   mkdir -p "$OWNERS"
   printf '%s' "$STATE" >"$OWNERS/$1"
   printf '%s\n' "$1" >"$STATE/subnet"
-  ip -4 route show type blackhole "10.$1.0.0/16" | grep -q . || ip route add blackhole "10.$1.0.0/16" metric 4000000
+  ip -4 route show type blackhole "10.$1.0.0/16" | grep . >/dev/null || ip route add blackhole "10.$1.0.0/16" metric 4000000
   set_addresses "$1"
 }
 
@@ -117,7 +117,7 @@ folders_down() {
 
 network_up() {
   local k
-  ip route show type blackhole "$CLUSTER_CIDR" | grep -q . || ip route add blackhole "$CLUSTER_CIDR" metric 4000000
+  ip route show type blackhole "$CLUSTER_CIDR" | grep . >/dev/null || ip route add blackhole "$CLUSTER_CIDR" metric 4000000
   if [ ! -e "/run/netns/$NETNS" ]; then
     ip netns add "$NETNS" || die "cannot create a network namespace; this needs root with CAP_NET_ADMIN and CAP_SYS_ADMIN"
   fi

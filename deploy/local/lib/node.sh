@@ -93,7 +93,7 @@ YAML
 }
 
 containerd_ready() { node_ctr "$1" version; }
-pause_imported() { node_ctr "$1" images ls -q | grep -qxF "$PAUSE_IMAGE"; }
+pause_imported() { node_ctr "$1" images ls -q | grep -xF "$PAUSE_IMAGE" >/dev/null; }
 node_ready() {  # by its own word and by Kubernetes': what Kubernetes knows of a node that was stopped is old for a while
   inside curl -sf --max-time 2 "http://127.0.0.1:$((10250 - $1))/healthz" || return 1
   api "$API_URL/api/v1/nodes/node$1" | jq -e '.status.conditions[] | select(.type == "Ready" and .status == "True")'

@@ -23,7 +23,7 @@ one_completed() { [ -n "$(completed)" ]; }
 wait_for "the first run is complete" 110 one_completed
 expect_match "its objects" '/snapshot.db.zst$' "$(s3_keys)"
 expect_match "its objects" '/manifest.json$' "$(s3_keys)"
-first=$(s3_keys | grep '/manifest.json$' | head -1)
+first=$(s3_keys | grep '/manifest.json$' | sed -n 1p)
 newer_only() { local keys; keys=$(s3_keys | grep '/manifest.json$') && [ "$(wc -l <<<"$keys")" = 1 ] && [ "$keys" != "$first" ]; }
 wait_for "retention: the second run is there, the first is gone" 110 newer_only
 

@@ -9,7 +9,7 @@ uids() { look "pods?labelSelector=$(members_of c)" '.items[].metadata.uid' | sor
 running=$(uids)
 start_writer c
 kn patch etcdcluster c --type=merge -p "{\"spec\": {\"version\": \"$broken\"}}" >/dev/null
-fails() { look "pods?labelSelector=$(members_of c)" '.items[].status.containerStatuses[0] | select(.ready | not).restartCount' | grep -q '[1-9]'; }
+fails() { look "pods?labelSelector=$(members_of c)" '.items[].status.containerStatuses[0] | select(.ready | not).restartCount' | grep '[1-9]' >/dev/null; }
 wait_for "the first member fails" 90 fails
 expect_equal "Available" True "$(condition c Available)"
 given_up() { [ "$(status_of c '.status | "\(.phase) \(.readyReplicas)"')" = "UpdateFailed 3" ]; }

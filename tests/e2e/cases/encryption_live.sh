@@ -4,7 +4,7 @@ wait_ready c 3
 phase() { [ "$(status_of c .status.encryption.phase)" = "$1" ]; }
 encrypt() { kn patch etcdcluster c --type=merge -p "{\"spec\": {\"tls\": $1}}" >/dev/null; }
 use_scheme() { printf '%s' "$1" >"$LOGS/c.scheme"; }  # for this test's clients, from now on
-others_wait() { status_of c .status.encryption.waitingFor | grep -q "$1"; }
+others_wait() { status_of c .status.encryption.waitingFor | grep "$1" >/dev/null; }
 all_at() {
   ectl c member list -w json | jq -e --arg scheme "$1://" 'all(.members[]; .peerURLs[0] | startswith($scheme))'
 }

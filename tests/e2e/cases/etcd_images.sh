@@ -17,7 +17,7 @@ for i in $(seq 1 20); do ectl c put "kept/$i" "$i" >/dev/null; done
 tell "--- a killed member passes the start-up guard and restarts"
 victim=$(member_pods c | head -1)
 kill_container "$victim"
-runs_again() { look "pods/$victim" '.status.containerStatuses[0] | select(.restartCount > 0 and .ready).name' | grep -q .; }
+runs_again() { look "pods/$victim" '.status.containerStatuses[0] | select(.restartCount > 0 and .ready).name' | grep . >/dev/null; }
 wait_for "the member runs again" 60 runs_again
 wait_ready c 3 60
 

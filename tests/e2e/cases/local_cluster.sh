@@ -77,5 +77,5 @@ expect_equal "the key" value "$("$PARTS/etcdctl" --endpoints="$url" --command-ti
 tell "volumes go with their claims"
 kn delete statefulset etcd --timeout=30s >/dev/null
 kn delete pvc --all --timeout=30s >/dev/null
-no_volumes() { ! ask api/v1/persistentvolumes | jq -r '.items[].spec.claimRef.namespace' | grep -qx "$NS"; }
+no_volumes() { ! ask api/v1/persistentvolumes | jq -r '.items[].spec.claimRef.namespace' | grep -x "$NS" >/dev/null; }
 wait_for "no volume is left" 30 no_volumes

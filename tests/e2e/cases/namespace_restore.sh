@@ -76,7 +76,7 @@ kind: EtcdFleet
 metadata: {name: all}
 spec: {defaults: {storage: {reclaim: {onDelete: Delete}}, repair: {gracePeriod: 7m}}}
 YAML
-takes_defaults() { status_of shop '.status.fleet.defaults | tojson' | grep -q gracePeriod; }
+takes_defaults() { status_of shop '.status.fleet.defaults | tojson' | grep gracePeriod >/dev/null; }
 wait_for "the cluster applies the fleet's defaults" 60 takes_defaults
 expect_equal "the storage defaults that the cluster applies" null "$(status_of shop .status.fleet.defaults.storage)"
 

@@ -39,7 +39,7 @@ network_of b >"$SCRATCH/old/subnet"
 if text=$(as old claim_subnet 2>&1); then fail "a network that another cluster has was taken"; fi
 expect_match "it says whose it is" "$SCRATCH/b.*down --name old" "$text"
 as old give_back
-ip route show type blackhole "10.$(network_of b).0.0/16" | grep -q . || fail "ending the old one took the route of the other"
+ip route show type blackhole "10.$(network_of b).0.0/16" | grep . >/dev/null || fail "ending the old one took the route of the other"
 rm -r "$SCRATCH/old"
 
 tell "what a cut-off run left behind is not taken: a namespace without a state folder, a state folder without a namespace"

@@ -50,7 +50,7 @@ tell "--- the node is lost permanently, with the volume"
 victim=$(on_spare_node)
 id=$(member_id c "$victim")
 "$CLUSTER" stop-node 3 --name "$STAGE" 2>/dev/null
-replaced() { ! live_members c | grep -q " $id$"; }
+replaced() { ! live_members c | grep " $id$" >/dev/null; }
 wait_for "its member is removed" 90 replaced
 expect_match "the reason" "its node node3 has been unreachable" "$(look "etcdmembers/$victim" .spec.leave.message)"
 wait_ready c 3 60

@@ -39,7 +39,7 @@ is_rejected() {
     grep "Secret server lacks the name c-client.$NS.svc"
 }
 wait_for "the condition names the Secret and the defect" 30 is_rejected
-if look secrets/c-tls '.data["server.crt"] | @base64d' | grep -qF "$(sed -n 2p "$LOGS/server.crt")"; then
+if look secrets/c-tls '.data["server.crt"] | @base64d' | grep -F "$(sed -n 2p "$LOGS/server.crt")" >/dev/null; then
   fail "the members were given the rejected certificate"
 fi
 

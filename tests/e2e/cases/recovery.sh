@@ -47,7 +47,7 @@ backup orders-monday Restore
 victim=$(status_of orders '[.status.members[] | select(.role == "Follower")][0].name')
 damaged=$(member_id orders "$victim")
 damage "$victim"
-replaced() { ! live_members orders | grep -q " $damaged$"; }
+replaced() { ! live_members orders | grep " $damaged$" >/dev/null; }
 wait_for "the damaged member is replaced" 180 replaced
 follow troubleshoot/member-failure
 verified() { [ "$(kn get etcdbackup orders-monday -o jsonpath='{.status.conditions[?(@.type=="Verified")].status}')" = True ]; }

@@ -22,7 +22,7 @@ expect_equal "volume" "$volume_uid" "$(kn get pvc "$volume" -o jsonpath='{.metad
 tell "--- a volume is deleted: the member is removed and added anew"
 kn delete pvc "$volume" --wait=false >/dev/null
 kn delete pod "$victim" --grace-period=0 --force >/dev/null 2>&1
-member_gone() { ! live_members c | grep -q " $before$"; }
+member_gone() { ! live_members c | grep " $before$" >/dev/null; }
 wait_for "the old member id is gone" 120 member_gone
 wait_ready c 3 180
 expect_equal "live members" 3 "$(live_members c | wc -l)"

@@ -19,7 +19,7 @@ kind: EtcdBackup
 metadata: {name: base}
 spec: {clusterRef: {name: c}, storeRef: {name: near}, copyStoreRef: {name: far}}
 YAML
-copied() { look etcdbackups/base .status.copy.phase | grep -qx Completed; }
+copied() { look etcdbackups/base .status.copy.phase | grep -x Completed >/dev/null; }
 wait_for "the backup is copied" 150 copied
 ectl c put data/2 "only in the archive" >/dev/null
 revision=$(ectl c get data/2 -w json | jq .header.revision)
@@ -28,7 +28,7 @@ ectl c put data/2 "a mistake" >/dev/null
 far_keys() { s3 GET "/$FAR?list-type=2" | grep -o '<Key>[^<]*</Key>' | sed 's/<[^>]*>//g'; }
 reaches() { far_keys | sed -n 's#.*/archive/[^/]*/[0-9]*-0*\([0-9]*\)-.*#\1#p' | awk -v wanted="$revision" '$1 >= wanted {found = 1} END {exit !found}'; }
 wait_for "the second store has the change" 90 reaches
-told() { status_of c .status.backup.latestCopiedTime | grep -q T; }
+told() { status_of c .status.backup.latestCopiedTime | grep T >/dev/null; }
 wait_for "the status reports how far the archive is copied" 90 told
 
 tell "--- the state before the mistake, next to the live cluster"

@@ -41,7 +41,7 @@ sleeps() { [ "$(status_of sleeper .status.phase)" = Hibernated ] && [ -z "$(memb
 wait_for "no pod is left" 90 sleeps
 expect_equal "the last backup" Completed "$(look etcdbackups/sleeper-sleep .status.phase)"
 asleep=$(date -u +%FT%TZ)
-schedule_sleeps() { look etcdbackupschedules/every-minute '.status.conditions[].reason' | grep -qx ClusterSleeps; }
+schedule_sleeps() { look etcdbackupschedules/every-minute '.status.conditions[].reason' | grep -x ClusterSleeps >/dev/null; }
 wait_for "the schedule reports the hibernation" 20 schedule_sleeps
 
 tell "--- the members have moved"

@@ -12,7 +12,7 @@ is_degraded() { [ "$(condition c Degraded)" = True ]; }
 wait_for "the cluster is Degraded" 30 is_degraded
 tell "status: $(status_of c .status.message)"
 kn patch etcdcluster c --type=merge -p '{"spec": {"pod": {"labels": {"team": "x"}}}}' >/dev/null
-all_fresh() { [ "$(member_pods c | wc -l)" = 3 ] && ! member_pods c | grep -qxFf <(echo "$before"); }
+all_fresh() { [ "$(member_pods c | wc -l)" = 3 ] && ! member_pods c | grep -xFf <(echo "$before") >/dev/null; }
 wait_for "every member was replaced" 300 all_fresh
 wait_ready c 3 180
 expect_equal "the key" forever "$(ectl c get kept --print-value-only)"
