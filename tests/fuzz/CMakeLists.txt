@@ -79,11 +79,12 @@ if(NOT QUORATE_SANITIZE MATCHES fuzzer)
   quorate_test(fuzz_replay SOURCES replay_test.cc target.cc USES base LINKS ${replay_objects} LABELS unit)
 endif()
 
-# Ten seconds of fuzzing for each target; each had ten minutes before. The programs come from the fuzz preset, which fuzz.build
-# builds: five minutes on two cores the first time, half a minute with a warm ccache. tests/run.sh does both during the e2e tests.
+# Ten seconds of fuzzing for each target. The programs come from the fuzz preset, which fuzz.build builds: five minutes on two cores
+# the first time, half a minute with a warm ccache. tests/run.sh does both during the e2e tests, at the lowest priority. The build may
+# get no CPU time until those have ended, so like the main build it has no time limit.
 if(NOT QUORATE_SANITIZE)
   add_test(NAME fuzz.build COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --build)
-  set_tests_properties(fuzz.build PROPERTIES LABELS fuzz TIMEOUT 2400 PROCESSORS 2 FIXTURES_SETUP fuzz_programs)
+  set_tests_properties(fuzz.build PROPERTIES LABELS fuzz TIMEOUT 0 PROCESSORS 2 FIXTURES_SETUP fuzz_programs)
   foreach(target IN LISTS fuzz_targets)
     add_test(NAME fuzz.${target} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --seconds 10 ${target})
     set_tests_properties(fuzz.${target} PROPERTIES LABELS fuzz TIMEOUT 120 FIXTURES_REQUIRED fuzz_programs)
