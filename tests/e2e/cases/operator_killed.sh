@@ -1,38 +1,36 @@
-# The operator is killed at seeded moments while a cluster grows, loses a volume, shrinks and grows again. The story still ends well.
-# QUORATE_E2E_SEED repeats a run's moments; QUORATE_E2E_KILLS is how many there are.
+# The operator is killed at seeded points while a cluster grows, loses a volume, shrinks and grows again.
+# QUORATE_E2E_SEED repeats the points of a run; QUORATE_E2E_KILLS is their number.
 SEED=${QUORATE_E2E_SEED:-$RANDOM}
 KILLS=${QUORATE_E2E_KILLS:-20}
 tell "seed $SEED, $KILLS kills (to repeat: QUORATE_E2E_SEED=$SEED)"
 
-# A dead leader's lease must run out before the next one may act; a short one leaves more of the time for the kills.
-tell "the operator gets a lease of three seconds"
+# await_steps POD COUNT: waits until this operator leads and has taken COUNT steps. Fails if its log ends before that.
+await_steps() {
+  local lines=$(($2 + 1))
+  [ "$(grep -cE -m "$lines" '"msg":"(became leader|step taken)"' < <(K -n quorate-system logs -f "$1"))" = "$lines" ]
+}
 
-K -n quorate-system patch deployment quorate-operator --type=json -p '[
-  {"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--leader-elect-lease-duration=3s"},
-  {"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--leader-elect-renew-deadline=2400ms"},
-  {"op": "add", "path": "/spec/template/spec/containers/0/args/-", "value": "--leader-elect-retry-period=300ms"}]' >/dev/null
-tidy_up() { K -n quorate-system rollout undo deployment/quorate-operator >/dev/null 2>&1 || true; }
-wait_for "it is rolled out" 60 operator_ready
-
-# The killer: waits until an operator leads, and at most five seconds more. A dead leader's lease must run out first.
+# An operator's life is counted in steps, not in seconds. On a busy machine it may need any time for its first step, and
+# timed kills would then allow no progress at all.
 kill_again_and_again() {
-  local n pod holder="" leader
+  local n pod steps delay
   RANDOM=$SEED
   for ((n = 1; n <= KILLS; n++)); do
-    until operator_ready && operator_leads "$holder"; do sleep 0.3; done >/dev/null 2>&1
-    sleep $((RANDOM % 5)).$((RANDOM % 10))
-    pod=$(operator_pod) leader=$(lease_holder)
-    # On a busy machine an operator may lose so short a lease, and end before it is killed. That is no kill.
-    (kill_container "$pod" quorate-system) 2>/dev/null || { n=$((n - 1)); sleep 0.3; continue; }
-    holder=$leader
-    K -n quorate-system delete pod "$pod" --grace-period=0 --force >/dev/null 2>&1
-    echo "$n $(elapsed) $pod" >>"$LOGS/kills.txt"
+    steps=$((RANDOM % 7)) delay=0.0$((RANDOM % 10))
+    until pod=$(operator_pod) && await_steps "$pod" "$steps" && sleep "$delay" && (kill_container "$pod" quorate-system); do
+      sleep 0.5
+    done
+    K -n quorate-system delete pod "$pod" --grace-period=0 --force
+    # The first successor waits for the Lease to expire. The others are spared those 15 seconds.
+    ((n == 1)) || K -n quorate-system delete lease quorate-operator --ignore-not-found
+    echo "kill $n at $(elapsed) s, after $steps steps of $pod" >>"$LOGS/kills.txt"
   done
 }
 kills() { wc -l <"$LOGS/kills.txt"; }
 : >"$LOGS/kills.txt"
-kill_again_and_again &
+kill_again_and_again >"$LOGS/killer.txt" 2>&1 &
 killer=$!
+tidy_up() { ! kill "$killer" 2>/dev/null || cat "$LOGS/kills.txt"; }
 
 apply_cluster c 1 '{"repair": {"maxReplacementsPerHour": 20}}'
 wait_ready c 1 180
@@ -48,7 +46,7 @@ while kill -0 $killer 2>/dev/null; do
   tell "round $round ($(kills) kills): the volume of $victim is deleted"
   kn delete pvc "$victim-data" --wait=false >/dev/null
   kn delete pod "$victim" --grace-period=0 --force >/dev/null 2>&1
-  replaced() { ! live_members c | grep -q " $old$"; }
+  replaced() { ! live_members c | grep " $old$" >/dev/null; }
   wait_for "it was removed" 300 replaced
   wait_ready c 3 300
   scale c 5
