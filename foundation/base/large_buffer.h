@@ -1,16 +1,15 @@
-// ReserveToFill: reserves a buffer that the caller is about to fill completely.
+// AdviseHugePages: prepares a very large buffer that the caller is filling.
 //
-// The allocator often takes a very large buffer from the kernel. The page faults of its first
-// use then cost more than the copying, so the buffer asks for huge pages. The kernel may decline.
+// The allocator often takes such a buffer from the kernel. The page faults of its first use then
+// cost more than the copying, so its unused capacity asks for huge pages. The kernel may decline.
 //
 // Thread: any.
 #pragma once
 
-#include <cstddef>
 #include <string>
 
 namespace quorate {
 
-void ReserveToFill(std::string& buffer, std::size_t bytes);
+void AdviseHugePages(std::string& buffer);
 
 }  // namespace quorate

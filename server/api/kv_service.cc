@@ -26,6 +26,15 @@ void FailRead(const Context& context, UnaryCall& call, Status status) {
   call.Fail(std::move(status).error());
 }
 
+void ReplyWith(UnaryCall& call, apply::ReadTxnTask& task) {
+  call.Reply(task.Take());
+}
+
+void ReplyWith(UnaryCall& call, apply::ResponseTask& task) {
+  if (task.is_lazy()) return call.ReplyFrom(task.TakeLazy());
+  call.Reply(task.Take());
+}
+
 // Runs the task in slices, and answers the call with its response. What the caller may read can
 // change meanwhile.
 template <typename Task>
@@ -37,7 +46,11 @@ void AnswerInSlices(const State& state, CallPtr call, std::unique_ptr<Task> task
     const Result<bool> done = task->Step(budget);
     if (done.ok() && !*done) return false;
     const Status status = done.ok() ? now.auth_store().CheckUnchanged(caller) : done.error();
-    call->Answer(status.ok() ? Result<std::string>(task->Take()) : status.error());
+    if (status.ok()) {
+      ReplyWith(*call, *task);
+    } else {
+      call->Fail(status.error());
+    }
     return true;
   });
 }
@@ -54,6 +67,7 @@ void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeReques
   }
   auto task = state.applier->reads().StartRange(request, state.node->term());
   if (!task.ok()) return call->Fail(task.error());
+  (*task)->AllowLazy();
   AnswerInSlices(state, std::move(call), std::move(*task), std::move(*caller));
 }
 

@@ -8,8 +8,15 @@
 #include "foundation/base/large_buffer.h"
 
 namespace quorate::server::apply {
+namespace {
+
+// A lazy response may use little of its buffer. One that has used this much probably goes on.
+constexpr std::size_t kHugePagesAfterBytes = std::size_t{1} << 20U;
+
+}  // namespace
 
 void ResponseTask::Open(std::uint32_t field) {
+  CHECK(!lazy_);
   parts_.push_back({.kind = Kind::kOpen, .before = std::exchange(tail_, {}), .field = field});
 }
 
@@ -35,12 +42,29 @@ void ResponseTask::SetHeader(std::string_view header) {
 
 Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
   if (!measured_ && !TRY(Measure(budget))) return false;
+  if (out_.size() >= kHugePagesAfterBytes && !std::exchange(asked_for_huge_pages_, true)) {
+    AdviseHugePages(out_);
+  }
   for (; next_ < parts_.size(); ++next_) {
     if (!TRY(Write(parts_[next_], budget))) return false;
   }
   out_ += std::exchange(tail_, {});
-  if (out_.size() <= mvcc::kAnswerBytesMax) return true;
-  return mvcc::AnswerTooLarge(out_.size(), mvcc::kAnswerBytesMax);
+  std::size_t bytes = out_.size();
+  if (lazy_) {
+    for (const mvcc::LazyRecord& lazy : *lazy_) bytes += lazy.record.size();
+  }
+  if (bytes <= mvcc::kAnswerBytesMax) return true;
+  return mvcc::AnswerTooLarge(bytes, mvcc::kAnswerBytesMax);
+}
+
+std::string ResponseTask::Take() {
+  CHECK(!is_lazy());
+  return std::move(out_);
+}
+
+std::unique_ptr<ByteSource> ResponseTask::TakeLazy() {
+  CHECK(lazy_.has_value());
+  return std::make_unique<mvcc::LazyResponse>(std::move(out_), std::move(*lazy_));
 }
 
 Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
@@ -82,7 +106,7 @@ Status ResponseTask::Reserve() {
   total += tail_.size();
   if (range_bytes_ > range_bytes_max_) return mvcc::AnswerTooLarge(range_bytes_, range_bytes_max_);
   if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);
-  ReserveToFill(out_, total + spare_bytes_);
+  out_.reserve(total + spare_bytes_);
   return {};
 }
 
@@ -100,7 +124,7 @@ Result<bool> ResponseTask::Write(Part& part, mvcc::ReadBudget& budget) {
     fields::AppendVarint(actual, out_.size() - length.end);
     out_.replace(length.begin, length.end - length.begin, actual);
   } else {
-    if (!TRY(part.range->Write(budget, &out_))) return false;
+    if (!TRY(part.range->Write(budget, &out_, lazy_ ? &*lazy_ : nullptr))) return false;
     part.range.reset();
   }
   return true;

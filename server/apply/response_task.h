@@ -19,11 +19,14 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "foundation/base/byte_source.h"
 #include "foundation/base/result.h"
+#include "server/mvcc/lazy_response.h"
 #include "server/mvcc/range_task.h"
 #include "server/mvcc/read_budget.h"
 
@@ -48,8 +51,14 @@ class ResponseTask {
   void SetHeader(std::string_view header);
   // Returns true when the response is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
-  // REQUIRES: the last Step returned true.
-  std::string Take() { return std::move(out_); }
+  // REQUIRES: the last Step returned true, and the response is not lazy.
+  std::string Take();
+
+  // Lets the response refer to cached records instead of copying them. REQUIRES: no Open.
+  void AllowLazy() { lazy_.emplace(); }
+  bool is_lazy() const { return lazy_ && !lazy_->empty(); }
+  // REQUIRES: the last Step returned true, and the response is lazy.
+  std::unique_ptr<ByteSource> TakeLazy();
 
  private:
   enum class Kind : std::uint8_t { kOpen, kClose, kRange };
@@ -78,6 +87,8 @@ class ResponseTask {
   std::size_t next_ = 0;         // the part that is being measured or written
   std::vector<Length> open_;
   std::string out_;
+  bool asked_for_huge_pages_ = false;
+  std::optional<mvcc::LazyRecords> lazy_;  // what out_ leaves out; nullopt: it must be complete
 };
 
 }  // namespace quorate::server::apply

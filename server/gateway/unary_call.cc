@@ -34,6 +34,13 @@ class HttpUnary final : public HttpCall {
     });
   }
 
+  void AnswerFrom(std::shared_ptr<ByteSource> message) {
+    if (!ClaimAnswer()) return;
+    loop().Dispatch([self = shared_from_this(), this, message = std::move(message)] {
+      if (open()) Send(message->ReadAll());
+    });
+  }
+
  private:
   void Send(std::string_view message) {
     counters().sent.fetch_add(1, std::memory_order_relaxed);
@@ -62,6 +69,9 @@ class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
 
   std::string& request() override { return call_->request(); }
   void Reply(std::string message) override { call_->Answer(std::move(message)); }
+  void ReplyFrom(std::shared_ptr<ByteSource> message) override {
+    call_->AnswerFrom(std::move(message));
+  }
   void Fail(Error error) override { call_->Answer(std::move(error)); }
 };
 

@@ -190,7 +190,7 @@ Result<std::int64_t> RangeTask::SortNumber(KeyState& key, ReadBudget& budget) {
   return std::int64_t{0};
 }
 
-Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out) {
+Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords* lazy) {
   CHECK(phase_ == Phase::kMeasured);
   if (written_ < answer_.rows) {
     if (ranking_ && !TRY(Rank(budget))) return false;
@@ -198,7 +198,14 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out) {
       fields::AppendText(*out, query_.rows_field, record);
       return Status();
     });
-    if (bytes_ <= kCachedAnswerBytesMax) reader.FillCache();
+    if (bytes_ <= kCachedAnswerBytesMax) {
+      reader.FillCache();
+    } else if (lazy != nullptr) {
+      reader.ShareCached([this, out, lazy](const CachedRecord& record) {
+        fields::AppendLength(*out, query_.rows_field, record.size());
+        lazy->push_back({out->size(), record});
+      });
+    }
     const bool ended = TRY(WriteRows(budget, reader, out));
     TRY(reader.Flush());
     if (!ended && written_ < answer_.rows) return false;

@@ -20,6 +20,7 @@
 #include <string>
 
 #include "foundation/base/result.h"
+#include "server/mvcc/lazy_response.h"
 #include "server/mvcc/range.h"
 #include "server/mvcc/range_count.h"
 #include "server/mvcc/range_scan.h"
@@ -53,9 +54,10 @@ class RangeTask {
   // (KeyState), each of which may then need a few bytes more.
   std::size_t bytes() const { return bytes_; }
   std::size_t bytes_to_reserve() const;
-  // Appends the next part of the body. Returns true when it is complete. REQUIRES: Measure has
-  // returned true, and Write has not.
-  Result<bool> Write(ReadBudget& budget, std::string* out);
+  // Appends the next part of the body. Returns true when it is complete. With `lazy`, a large body
+  // may leave records out, and adds them there. REQUIRES: Measure has returned true, and Write has
+  // not.
+  Result<bool> Write(ReadBudget& budget, std::string* out, LazyRecords* lazy = nullptr);
 
  private:
   enum class Phase { kSelect, kCount, kMeasured, kWritten };

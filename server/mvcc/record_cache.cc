@@ -1,11 +1,7 @@
 #include "server/mvcc/record_cache.h"
 
-#include <lz4.h>
-
 #include <algorithm>
 #include <utility>
-
-#include "foundation/base/check.h"
 
 namespace quorate::server::mvcc {
 namespace {
@@ -32,14 +28,16 @@ RecordCache::RecordCache(std::size_t bytes_max) : bytes_max_(bytes_max) {
 
 void RecordCache::Add(RevisionId id, std::string_view record) {
   if (record.size() > std::min(bytes_max_ / 64, kCachedRecordBytesMax) || Contains(id)) return;
-  const std::string_view stored = Compress(record);
-  const std::size_t charge = ChargeFor(stored.size());
+  CachedRecord cached = ChargeFor(record.size()) == kChargeMin
+                            ? CachedRecord::Copy(record)
+                            : CachedRecord::Compress(record, buffer_);
+  const std::size_t charge = ChargeFor(cached.stored_bytes());
   // Records that were read get a second chance, but one call passes only a few of them.
   for (int passed = 0; bytes_ + charge > bytes_max_; ++passed) {
     if (passed == 64 || clock_.empty()) return;
     AdvanceHand();
   }
-  entries_.emplace(id, Entry{std::string(stored), static_cast<std::uint32_t>(record.size())});
+  entries_.emplace(id, Entry{std::move(cached)});
   bytes_ += charge;
   clock_.push_back(id);
   // Without pressure the hand does not move, and names of records that have left would pile up.
@@ -47,16 +45,6 @@ void RecordCache::Add(RevisionId id, std::string_view record) {
     if (Contains(clock_.front())) clock_.push_back(clock_.front());
     clock_.pop_front();
   }
-}
-
-// Returns the record itself if compression does not pay.
-std::string_view RecordCache::Compress(std::string_view record) {
-  if (ChargeFor(record.size()) == kChargeMin) return record;
-  const std::size_t bytes_max = record.size() - record.size() / 8;
-  if (buffer_.size() < record.size()) buffer_.resize(record.size());
-  const int size = LZ4_compress_default(
-      record.data(), buffer_.data(), static_cast<int>(record.size()), static_cast<int>(bytes_max));
-  return size > 0 ? std::string_view(buffer_.data(), static_cast<std::size_t>(size)) : record;
 }
 
 void RecordCache::AdvanceHand() {
@@ -71,7 +59,7 @@ void RecordCache::AdvanceHand() {
 }
 
 void RecordCache::Erase(Entries::iterator entry) {
-  bytes_ -= ChargeFor(entry->second.stored.size());
+  bytes_ -= ChargeFor(entry->second.record.stored_bytes());
   entries_.erase(entry);
 }
 
@@ -85,16 +73,16 @@ void RecordCache::NoteReplaced(RevisionId id) {
 }
 
 std::optional<std::string_view> RecordCache::Find(RevisionId id) {
+  const CachedRecord* record = FindStored(id);
+  if (record == nullptr) return std::nullopt;
+  return record->View(buffer_);
+}
+
+const CachedRecord* RecordCache::FindStored(RevisionId id) {
   const auto found = entries_.find(id);
-  if (found == entries_.end()) return std::nullopt;
-  Entry& entry = found->second;
-  entry.read = true;
-  if (entry.stored.size() == entry.record_bytes) return entry.stored;
-  const int size =
-      LZ4_decompress_safe(entry.stored.data(), buffer_.data(),
-                          static_cast<int>(entry.stored.size()), static_cast<int>(buffer_.size()));
-  CHECK(std::cmp_equal(size, entry.record_bytes));
-  return std::string_view(buffer_.data(), entry.record_bytes);
+  if (found == entries_.end()) return nullptr;
+  found->second.read = true;
+  return &found->second.record;
 }
 
 }  // namespace quorate::server::mvcc

@@ -11,13 +11,13 @@
 #pragma once
 
 #include <cstddef>
-#include <cstdint>
 #include <deque>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <unordered_map>
 
+#include "server/mvcc/cached_record.h"
 #include "server/mvcc/revision_id.h"
 
 namespace quorate::server::mvcc {
@@ -40,23 +40,22 @@ class RecordCache {
   void NoteReplaced(RevisionId id);
 
   bool Contains(RevisionId id) const { return entries_.contains(id); }
-  // The result is valid until the next call of Add, NoteReplaced or Find.
+  // The results are valid until the next call of Add, NoteReplaced or Find.
   std::optional<std::string_view> Find(RevisionId id);
+  const CachedRecord* FindStored(RevisionId id);
 
   std::size_t bytes() const { return bytes_; }
 
  private:
   struct Entry {
-    std::string stored;
-    std::uint32_t record_bytes = 0;  // larger than `stored` if that is compressed
-    bool read = false;               // since the clock's hand last passed it
+    CachedRecord record;
+    bool read = false;  // since the clock's hand last passed it
   };
   struct Hash {
     std::size_t operator()(RevisionId id) const noexcept;
   };
   using Entries = std::unordered_map<RevisionId, Entry, Hash>;
 
-  std::string_view Compress(std::string_view record);
   void Erase(Entries::iterator entry);
   void AdvanceHand();
 

@@ -31,13 +31,22 @@ Status RecordReader::Add(const KeyState& key) {
 
 Status RecordReader::Flush() {
   if (batch_.size() == 1) {
-    const std::string_view record = TRY(store_.View(batch_.front(), &store_.scratch_));
-    TRY(visit_(record));
+    TRY(ReadOne(batch_.front()));
   } else if (!batch_.empty()) {
     TRY(ReadBatch());
   }
   batch_.clear();
   return {};
+}
+
+Status RecordReader::ReadOne(RevisionId id) {
+  const CachedRecord* cached = visit_cached_ ? store_.cache_.FindStored(id) : nullptr;
+  if (cached != nullptr && cached->size() >= kSharedRecordBytesMin) {
+    visit_cached_(*cached);
+    return {};
+  }
+  const std::string_view record = TRY(store_.View(id, &store_.scratch_));
+  return visit_(record);
 }
 
 Status RecordReader::ReadBatch() {
@@ -53,10 +62,7 @@ Status RecordReader::ReadBatch() {
   }
   std::size_t next = 0;
   const auto visit_those_in_memory = [&]() -> Status {
-    for (; next < batch_.size() && in_memory[next]; ++next) {
-      const std::string_view record = TRY(store_.View(batch_[next], &store_.scratch_));
-      TRY(visit_(record));
-    }
+    for (; next < batch_.size() && in_memory[next]; ++next) TRY(ReadOne(batch_[next]));
     return {};
   };
   // These go into the cache last, because they could replace a record that has yet to be visited.

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "foundation/base/result.h"
+#include "server/mvcc/cached_record.h"
 #include "server/mvcc/read_budget.h"
 #include "server/mvcc/record.h"
 #include "server/mvcc/store.h"
@@ -24,12 +25,15 @@ namespace quorate::server::mvcc {
 class RecordReader {
  public:
   using Visit = std::function<Status(std::string_view record)>;
+  using VisitCached = std::function<void(const CachedRecord&)>;
 
   RecordReader(Store& store, ReadBudget& budget, Visit visit)
       : store_(store), budget_(budget), visit_(std::move(visit)) {}
 
   // Batches bypass the record cache unless this is called, so that a long scan does not empty it.
   void FillCache() { fills_cache_ = true; }
+  // From now on large records of the cache go to this function instead, as they are stored.
+  void ShareCached(VisitCached visit) { visit_cached_ = std::move(visit); }
   Status Add(const KeyState& key);
   Status Flush();
 
@@ -38,12 +42,16 @@ class RecordReader {
 
  private:
   static constexpr std::size_t kBatchRecords = 64;
+  // Copying a smaller record costs less than sharing it.
+  static constexpr std::size_t kSharedRecordBytesMin = 1024;
 
+  Status ReadOne(RevisionId id);
   Status ReadBatch();
 
   Store& store_;
   ReadBudget& budget_;
   const Visit visit_;
+  VisitCached visit_cached_;
   std::vector<RevisionId> batch_;
   bool fills_cache_ = false;
 };

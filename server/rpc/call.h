@@ -20,6 +20,7 @@
 #include <string>
 #include <string_view>
 
+#include "foundation/base/byte_source.h"
 #include "foundation/base/result.h"
 #include "foundation/net/connection.h"
 
@@ -57,6 +58,8 @@ class UnaryCall : public Call {
   virtual std::string& request() = 0;
 
   virtual void Reply(std::string message) = 0;
+  // The same for a large message. A transport reads it on loop().
+  virtual void ReplyFrom(std::shared_ptr<ByteSource> message) { Reply(message->ReadAll()); }
   virtual void Fail(Error error) = 0;
   // Replies or fails, as `answer` says.
   void Answer(Result<std::string> answer) {

@@ -92,8 +92,10 @@ struct H2Callbacks {
   }
   static int SendData(nghttp2_session*, nghttp2_frame*, const std::uint8_t* frame_header,
                       std::size_t length, nghttp2_data_source* source, void* user) {
-    Connection(user).SendData(*static_cast<H2Stream*>(source->ptr), frame_header, length);
-    return 0;
+    H2Connection& connection = Connection(user);
+    connection.SendData(*static_cast<H2Stream*>(source->ptr), frame_header, length);
+    // Without a pause, nghttp2 would go on until the client's flow-control window is used up.
+    return connection.transport_->buffered_bytes() < kSocketAheadMax ? 0 : NGHTTP2_ERR_PAUSE;
   }
 
   static nghttp2_session_callbacks* Make() {

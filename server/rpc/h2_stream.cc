@@ -249,16 +249,11 @@ void H2Stream::Apply(Action action) {
       Queue(std::move(action.bytes), std::move(action.shared));
       StartAnswer();
       break;
-    case Action::Kind::kReply: {
-      const Status may = connection_->output().MayAnswer(action.bytes.size(), answer_.share);
-      if (may.ok()) {
-        Queue(std::move(action.bytes), nullptr);
-        Finish(0, "");
-      } else {
-        Finish(static_cast<int>(may.error().code), may.error().message);
-      }
+    case Action::Kind::kReply:
+      if (!AdmitReply(action.bytes.size())) break;
+      Queue(std::move(action.bytes), nullptr);
+      Finish(0, "");
       break;
-    }
     case Action::Kind::kFinish:
       Finish(action.code, action.bytes);
       break;
@@ -277,12 +272,27 @@ void H2Stream::Apply(Action action) {
   }
 }
 
+void H2Stream::ReplyFrom(std::shared_ptr<ByteSource> message) {
+  if (connection_ == nullptr || answer_.finished() || !AdmitReply(message->size())) return;
+  CountMessage(message->size());
+  connection_->CountOutput(answer_.queue.Push(std::move(message)));
+  Finish(0, "");
+}
+
+bool H2Stream::AdmitReply(std::size_t bytes) {
+  const Status may = connection_->output().MayAnswer(bytes, answer_.share);
+  if (!may.ok()) Finish(static_cast<int>(may.error().code), may.error().message);
+  return may.ok();
+}
+
+void H2Stream::CountMessage(std::size_t bytes) {
+  connection_->counters().sent_bytes += bytes;
+  method_served_->counters->sent.fetch_add(1, std::memory_order_relaxed);
+}
+
 void H2Stream::Queue(std::string bytes, std::shared_ptr<const std::string> shared) {
   const bool grpc = kind_ != Kind::kHttp;
-  if (grpc) {
-    connection_->counters().sent_bytes += shared != nullptr ? shared->size() : bytes.size();
-    method_served_->counters->sent.fetch_add(1, std::memory_order_relaxed);
-  }
+  if (grpc) CountMessage(shared != nullptr ? shared->size() : bytes.size());
   connection_->CountOutput(answer_.queue.Push(std::move(bytes), std::move(shared), grpc));
 }
 

@@ -63,6 +63,8 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void DeadlinePassed();
   // Answers instead of the handler, whose later answer is dropped.
   void FailNow(Code code, std::string_view text);
+  // Sends the reply of a unary call.
+  void ReplyFrom(std::shared_ptr<ByteSource> message);
 
   // Queues an action from any thread, or applies it at once on the loop.
   void Do(Action::Kind kind, std::string bytes = {}, int code = 0);
@@ -123,6 +125,9 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void Deliver(std::string message);
   void HandleRequest();
   void DeliverBody();
+  // Returns false, and fails the call, if a reply of this size must not be queued.
+  bool AdmitReply(std::size_t bytes);
+  void CountMessage(std::size_t bytes);
   void Queue(std::string bytes, std::shared_ptr<const std::string> shared);
   void Finish(int code, std::string_view text);
   void StartAnswer();

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "foundation/base/shared_buffer.h"
+
 namespace quorate::server::rpc {
 namespace {
 
@@ -11,7 +13,7 @@ constexpr std::size_t kShareMin = std::size_t{16} << 10;  // larger messages are
 
 std::size_t SendQueue::Push(std::string bytes, std::shared_ptr<const std::string> shared,
                             bool prefixed) {
-  Piece& piece = pieces_.emplace_back();
+  Piece piece;
   if (shared != nullptr) {
     piece.shared = std::move(shared);
   } else if (bytes.size() >= kShareMin) {
@@ -19,13 +21,37 @@ std::size_t SendQueue::Push(std::string bytes, std::shared_ptr<const std::string
   } else {
     piece.owned = std::move(bytes);
   }
+  return Add(std::move(piece), prefixed);
+}
+
+std::size_t SendQueue::Push(std::shared_ptr<ByteSource> source) {
+  Piece piece;
+  piece.source = std::move(source);
+  return Add(std::move(piece), true);
+}
+
+std::size_t SendQueue::Add(Piece piece, bool prefixed) {
   if (prefixed) {
-    piece.prefix = MakePrefix(piece.message().size());
+    piece.prefix = MakePrefix(piece.message_size());
     piece.prefix_size = kPrefixBytes;
   }
   bytes_ += piece.left();
   peak_ = std::max(peak_, bytes_);
-  return piece.left();
+  return pieces_.emplace_back(std::move(piece)).left();
+}
+
+void SendQueue::Piece::WriteMessage(net::Connection& out, std::size_t count) {
+  const std::size_t begin = offset - prefix_size;
+  offset += count;
+  if (source != nullptr) {
+    const std::shared_ptr<char> frame = MakeSharedBuffer(count);
+    source->Read({frame.get(), count});
+    out.Write(frame, {frame.get(), count});
+  } else if (shared != nullptr) {
+    out.Write(shared, std::string_view(*shared).substr(begin, count));
+  } else {
+    out.Write(std::string_view(owned).substr(begin, count));
+  }
 }
 
 void SendQueue::WriteTo(net::Connection& out, std::size_t count) {
@@ -39,16 +65,9 @@ void SendQueue::WriteTo(net::Connection& out, std::size_t count) {
       count -= part;
       if (piece.offset < piece.prefix_size) break;  // the frame ends within the prefix
     }
-    const std::string_view rest = piece.message().substr(piece.offset - piece.prefix_size);
-    const std::string_view now = rest.substr(0, count);
-    if (!now.empty()) {
-      if (piece.shared != nullptr) {
-        out.Write(piece.shared, now);
-      } else {
-        out.Write(now);
-      }
-      piece.offset += now.size();
-      count -= now.size();
+    if (const std::size_t part = std::min(count, piece.left()); part > 0) {
+      piece.WriteMessage(out, part);
+      count -= part;
     }
     if (piece.left() == 0) {
       piece = Piece();

@@ -15,6 +15,7 @@
 #include <utility>
 #include <vector>
 
+#include "foundation/base/byte_source.h"
 #include "foundation/net/connection.h"
 #include "server/rpc/grpc_wire.h"
 
@@ -25,6 +26,8 @@ class SendQueue {
   // Adds `shared`, or `bytes` if that is null; with gRPC's prefix before them, if `prefixed`.
   // Returns by how many bytes the queue has grown.
   std::size_t Push(std::string bytes, std::shared_ptr<const std::string> shared, bool prefixed);
+  // Adds a gRPC message that is read from `source` frame by frame.
+  std::size_t Push(std::shared_ptr<ByteSource> source);
   // Moves the first `count` bytes to the connection. REQUIRES: count <= bytes().
   void WriteTo(net::Connection& out, std::size_t count);
   void Clear();
@@ -42,13 +45,20 @@ class SendQueue {
   struct Piece {
     std::string owned;
     std::shared_ptr<const std::string> shared;
+    std::shared_ptr<ByteSource> source;
     std::array<char, kPrefixBytes> prefix{};
     std::uint8_t prefix_size = 0;
     std::size_t offset = 0;  // into prefix and message together
 
-    std::string_view message() const { return shared != nullptr ? *shared : owned; }
-    std::size_t left() const { return prefix_size + message().size() - offset; }
+    std::size_t message_size() const {
+      return source != nullptr ? source->size() : shared != nullptr ? shared->size() : owned.size();
+    }
+    std::size_t left() const { return prefix_size + message_size() - offset; }
+    // Moves the next `count` bytes of the message, which follows the prefix.
+    void WriteMessage(net::Connection& out, std::size_t count);
   };
+
+  std::size_t Add(Piece piece, bool prefixed);
 
   std::vector<Piece> pieces_;
   std::size_t head_ = 0;   // the first of pieces_ that is not sent

@@ -6,6 +6,7 @@
 #include <atomic>
 #include <future>
 
+#include "foundation/base/base64.h"
 #include "foundation/base/mutex.h"
 #include "foundation/http/http_client.h"
 #include "foundation/net/endpoint.h"
@@ -185,6 +186,26 @@ Result<http::HttpResponse> Ask(const std::string& url, http::HttpRequest request
   client.Fetch(net::ParseUrl(url).value(), std::move(request), std::chrono::seconds(30), 1 << 20,
                [&answer](Result<http::HttpResponse> got) { answer.set_value(std::move(got)); });
   return answer.get_future().get();
+}
+
+// A response of this size refers to the record cache instead of containing the values.
+TEST_F(LimitsTest, ALargeListOfCachedValuesIsCompleteInGrpcAndJson) {
+  const auto value = [](int i) { return std::string(20'000, 'v') + std::to_string(i); };
+  for (int i = 0; i < 20; ++i) ASSERT_EQ(Put(*client_, "k" + std::to_string(10 + i), value(i)), "");
+  etcdserverpb::RangeRequest request;
+  request.set_key("k");
+  request.set_range_end("l");
+  const auto list = client_->Range(request);
+  ASSERT_TRUE(list.ok()) << list.error().message;
+  ASSERT_EQ(list->kvs_size(), 20);
+  EXPECT_EQ(list->count(), 20);
+  const auto json = Ask(members_.Endpoint("a"),
+                        {"POST", "/v3/kv/range", {}, R"({"key":"aw==","range_end":"bA=="})"});
+  ASSERT_TRUE(json.ok()) << json.error().message;
+  for (int i = 0; i < 20; ++i) {
+    EXPECT_TRUE(list->kvs(i).value() == value(i)) << i;
+    EXPECT_NE(json->body.find(EncodeBase64(value(i))), std::string::npos) << i;
+  }
 }
 
 // CVE-2025-61726: a query with very many parts took far more memory than its bytes.

@@ -1,0 +1,76 @@
+// Replies that are read from a ByteSource while they are sent.
+#include "foundation/base/byte_source.h"
+
+#include <gtest/gtest.h>
+
+#include <atomic>
+#include <memory>
+
+#include "tests/server/rpc/grpc_peer.h"
+#include "tests/server/rpc/harness.h"
+#include "tests/server/rpc/raw_peer.h"
+#include "tests/support/wait.h"
+
+namespace quorate::server::rpc {
+namespace {
+
+class CountingSource final : public ByteSource {
+ public:
+  explicit CountingSource(std::size_t size) : size_(size) {}
+
+  std::size_t size() const override { return size_; }
+  void Read(std::span<char> out) override {
+    std::size_t at = read;
+    for (char& byte : out) byte = static_cast<char>(at++ % 251);
+    read = at;
+  }
+
+  std::atomic<std::size_t> read{0};
+
+ private:
+  const std::size_t size_;
+};
+
+std::shared_ptr<Router> ServeSource(const std::shared_ptr<ByteSource>& source) {
+  auto router = std::make_shared<Router>();
+  router->Unary("/test.Source/Read",
+                [source](const std::shared_ptr<UnaryCall>& call) { call->ReplyFrom(source); });
+  return router;
+}
+
+TEST(ByteSourceTest, TheClientGetsEveryByte) {
+  for (const std::size_t size : {0U, 1U, 16379U, 16384U, 3'000'000U}) {
+    RpcHarness harness({}, ServeSource(std::make_shared<CountingSource>(size)));
+    const GrpcAnswer answer = GrpcPeer(harness.address()).Call("/test.Source/Read", "");
+    EXPECT_TRUE(answer.status.ok()) << answer.status.error_message();
+    EXPECT_TRUE(answer.message == CountingSource(size).ReadAll()) << size << " bytes";
+  }
+}
+
+TEST(ByteSourceTest, TheSocketLimitsHowFarItIsReadAheadWhateverTheWindow) {
+  const auto source = std::make_shared<CountingSource>(std::size_t{256} << 20U);
+  RpcHarness harness({}, ServeSource(source));
+  const RawClient client(harness);
+  const std::string gibibyte("\x40\0\0\0", 4);
+  const std::string initial_window = std::string("\0\x04", 2) + gibibyte;
+  ASSERT_TRUE(client.Send(std::string(kPreface) + Frame(kSettings, 0, 0, initial_window) +
+                          Frame(kWindowUpdate, 0, 0, gibibyte) +
+                          OpenStream(1, "/test.Source/Read") +
+                          Frame(kData, 0x1, 1, std::string(5, '\0'))));
+  ASSERT_TRUE(test::WaitFor([&] { return source->read > 0; }));
+  for (int turn = 0; turn < 200; ++turn) harness.loop.loop.RunSync([] {});
+  EXPECT_LT(source->read, source->size() / 4);
+}
+
+TEST(ByteSourceTest, AReplyAboveTheLimitIsRefusedUnread) {
+  const auto source = std::make_shared<CountingSource>(2000);
+  ServerOptions options;
+  options.answer_bytes_max = 1000;
+  RpcHarness harness(options, ServeSource(source));
+  const GrpcAnswer answer = GrpcPeer(harness.address()).Call("/test.Source/Read", "");
+  EXPECT_EQ(answer.status.error_code(), grpc::StatusCode::RESOURCE_EXHAUSTED);
+  EXPECT_EQ(source->read, 0U);
+}
+
+}  // namespace
+}  // namespace quorate::server::rpc
