@@ -42,14 +42,15 @@ Status HeldWrites::Release() {
 
 // The log position is the batch's last row, which the engine's flush listener relies on.
 Status HeldWrites::Write() {
-  const auto put_number = [&rows = rows_, this](std::string_view row, std::uint64_t number) {
+  const auto put_number = [this](rocksdb::WriteBatch& rows, std::string_view row,
+                                 std::uint64_t number) {
     std::string bytes;
     AppendBigEndian64(bytes, number);
     rows.Put(engine_.handle(Family::kMeta), row, bytes);
   };
-  if (written_term_ != position_.term) put_number(kTerm, position_.term.value);
+  if (written_term_ != position_.term) put_number(rows_, kTerm, position_.term.value);
   written_term_ = position_.term;
-  put_number(kConsistentIndex, position_.index.value);
+  put_number(rows_, kConsistentIndex, position_.index.value);
 
   rocksdb::WriteOptions options;
   options.disableWAL = true;
