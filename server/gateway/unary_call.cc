@@ -34,9 +34,9 @@ class HttpUnary final : public HttpCall {
     });
   }
 
-  void AnswerFrom(std::shared_ptr<ByteSource> message) {
+  void AnswerFrom(const std::shared_ptr<ByteSource>& message) {
     if (!ClaimAnswer()) return;
-    loop().Dispatch([self = shared_from_this(), this, message = std::move(message)] {
+    loop().Dispatch([self = shared_from_this(), this, message] {
       if (open()) Send(message->ReadAll());
     });
   }
@@ -69,8 +69,8 @@ class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
 
   std::string& request() override { return call_->request(); }
   void Reply(std::string message) override { call_->Answer(std::move(message)); }
-  void ReplyFrom(std::shared_ptr<ByteSource> message) override {
-    call_->AnswerFrom(std::move(message));
+  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
+    call_->AnswerFrom(message);
   }
   void Fail(Error error) override { call_->Answer(std::move(error)); }
 };

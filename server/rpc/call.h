@@ -59,7 +59,7 @@ class UnaryCall : public Call {
 
   virtual void Reply(std::string message) = 0;
   // The same for a large message. A transport reads it on loop().
-  virtual void ReplyFrom(std::shared_ptr<ByteSource> message) { Reply(message->ReadAll()); }
+  virtual void ReplyFrom(const std::shared_ptr<ByteSource>& message) { Reply(message->ReadAll()); }
   virtual void Fail(Error error) = 0;
   // Replies or fails, as `answer` says.
   void Answer(Result<std::string> answer) {

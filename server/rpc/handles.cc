@@ -52,10 +52,9 @@ class UnaryHandle final : public CallHandle<UnaryCall> {
   void Reply(std::string message) override {
     if (stream_->ClaimAnswer()) stream_->Do(Action::Kind::kReply, std::move(message));
   }
-  void ReplyFrom(std::shared_ptr<ByteSource> message) override {
+  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
     if (!stream_->ClaimAnswer()) return;
-    stream_->DoRun(
-        [stream = stream_, message = std::move(message)] { stream->ReplyFrom(message); });
+    stream_->DoRun([stream = stream_, message] { stream->ReplyFrom(message); });
   }
   void Fail(Error error) override {
     if (!stream_->ClaimAnswer()) return;
