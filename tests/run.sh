@@ -113,18 +113,18 @@ run_tests() {
   record_tests "$log" "$status"
 }
 
-# The end-to-end tests mostly wait, so the fuzz targets are built and run at the same time, at the lowest priority.
+# The end-to-end tests often wait, so the fuzz targets are built at the same time, at the lowest priority. They run
+# afterwards: their time limits would mostly count the time in which they get no CPU.
 run_e2e_and_fuzz_tests() {
-  local log=$BUILD/ctest-fuzz.log status=0
-  ctest_command "" -j 2 -L '^fuzz$'
-  nice -n 19 "${CTEST[@]}" >"$log" 2>&1 &
+  ctest_command "" -R '^fuzz\.build$'
+  nice -n 19 "${CTEST[@]}" >"$BUILD/ctest-fuzz.log" 2>&1 &
   FUZZ_JOB=$!
   trap 'kill "$FUZZ_JOB" 2>/dev/null || true' EXIT
   run_e2e_tests
   step "fuzz targets"
-  wait "$FUZZ_JOB" || status=$?
+  wait "$FUZZ_JOB" || true  # fuzz.build runs again below, and reports an error
   trap - EXIT
-  record_tests "$log" "$status"
+  run_tests "" -j 2 -L '^fuzz$'
 }
 
 run_e2e_tests() {

@@ -80,7 +80,7 @@ if(NOT QUORATE_SANITIZE MATCHES fuzzer)
 endif()
 
 # Ten seconds of fuzzing for each target. The programs come from the fuzz preset, which fuzz.build builds: five minutes on two cores
-# the first time, half a minute with a warm ccache. tests/run.sh does both during the e2e tests, at the lowest priority. The build may
+# the first time, half a minute with a warm ccache. tests/run.sh builds them during the e2e tests, at the lowest priority. That may
 # get no CPU time until those have ended, so like the main build it has no time limit.
 if(NOT QUORATE_SANITIZE)
   add_test(NAME fuzz.build COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run --build)
