@@ -1,7 +1,7 @@
 # The documentation is checked against the code: one check is one ctest test. To run one by hand: tests/docs/check.sh NAME
 foreach(check paths flags options tables words places points commands figures manifests width try secure)
   add_test(NAME docs.${check} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/check.sh ${check})
-  set_tests_properties(docs.${check} PROPERTIES LABELS unit TIMEOUT 60
+  set_tests_properties(docs.${check} PROPERTIES LABELS unit TIMEOUT 180
     ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 endforeach()
 

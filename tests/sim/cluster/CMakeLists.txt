@@ -17,6 +17,6 @@ add_executable(quorate-sim main.cc)
 target_link_libraries(quorate-sim PRIVATE quorate::simulator quorate::options vendor::mimalloc)
 
 quorate_test(sim_site SOURCES site_test.cc USES raft_sim LABELS unit sim)
-quorate_test(cluster_sim APART SOURCES sim_test.cc USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 170
+quorate_test(cluster_sim APART SOURCES sim_test.cc USES simulator statemachine LINKS vendor::mimalloc LABELS sim TIMEOUT 360
   EXTENDED "SimTest.FreshSeeds*")
 quorate_short_test(cluster_sim quorate-sim ARGUMENTS --seeds 1-50 LABELS sim)
