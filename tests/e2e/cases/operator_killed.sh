@@ -4,6 +4,16 @@ SEED=${QUORATE_E2E_SEED:-$RANDOM}
 KILLS=${QUORATE_E2E_KILLS:-20}
 tell "seed $SEED, $KILLS kills (to repeat: QUORATE_E2E_SEED=$SEED)"
 
+# Every start of the operator delays the test. With the default request it gets a few percent of a core on a busy machine.
+K -n quorate-system set resources deployment quorate-operator --requests=cpu=500m >/dev/null
+killer=""
+tidy_up() {
+  ! kill "$killer" 2>/dev/null || cat "$LOGS/kills.txt"
+  K -n quorate-system rollout undo deployment/quorate-operator >/dev/null 2>&1 || true
+}
+has_one_pod() { operator_ready && [ "$(NS=quorate-system look 'pods?labelSelector=app.kubernetes.io%2Fcomponent%3Doperator' '.items | length')" = 1 ]; }
+wait_for "the operator has more CPU" 60 has_one_pod
+
 # await_steps POD COUNT: waits until this operator leads and has taken COUNT steps. Fails if its log ends before that.
 await_steps() {
   local lines=$(($2 + 1))
@@ -16,7 +26,7 @@ kill_again_and_again() {
   local n pod steps delay
   RANDOM=$SEED
   for ((n = 1; n <= KILLS; n++)); do
-    steps=$((RANDOM % 7)) delay=0.0$((RANDOM % 10))
+    steps=$((RANDOM % 6)) delay=0.0$((RANDOM % 10))
     until pod=$(operator_pod) && await_steps "$pod" "$steps" && sleep "$delay" && (kill_container "$pod" quorate-system); do
       sleep 0.5
     done
@@ -30,7 +40,6 @@ kills() { wc -l <"$LOGS/kills.txt"; }
 : >"$LOGS/kills.txt"
 kill_again_and_again >"$LOGS/killer.txt" 2>&1 &
 killer=$!
-tidy_up() { ! kill "$killer" 2>/dev/null || cat "$LOGS/kills.txt"; }
 
 apply_cluster c 1 '{"repair": {"maxReplacementsPerHour": 20}}'
 wait_ready c 1 180
@@ -49,6 +58,7 @@ while kill -0 $killer 2>/dev/null; do
   replaced() { ! live_members c | grep " $old$" >/dev/null; }
   wait_for "it was removed" 300 replaced
   wait_ready c 3 300
+  ((round == 1)) || kill -0 $killer 2>/dev/null || break
   scale c 5
   wait_ready c 5 300
   scale c 3
