@@ -6,6 +6,7 @@
 #include <array>
 #include <atomic>
 #include <csignal>
+#include <cstdlib>
 #include <ctime>
 #include <memory>
 #include <string>
@@ -62,6 +63,13 @@ std::string HostName() {
   return gethostname(name.data(), name.size() - 1) == 0 ? name.data() : "quorate-operator";
 }
 
+// cpprestsdk parses the system's CA bundle for every connection, which takes about a tenth of a
+// second of CPU time, and delays lease renewals. In a pod only the cluster's CA is trusted anyway.
+// REQUIRES: no other thread runs.
+void SkipSystemCaBundle() {
+  setenv("SSL_CERT_FILE", "/dev/null", /*replace=*/0);  // NOLINT(concurrency-mt-unsafe)
+}
+
 int CannotWork(const Error& error) {
   log::Error("the operator failed to start", {{"error", error.message}});
   return kExitCannotWork;
@@ -102,6 +110,7 @@ int RunOperator(const config::Options& options) {
   const auto connection =
       kube::LoadConfig(disk, kube::ProcessEnvironment(), options.kubeconfig, options.context);
   if (!connection.ok()) return CannotWork(connection.error());
+  if (connection->in_cluster) SkipSystemCaBundle();
   const auto http = kube::RestClient::Create(*connection, clock, disk);
   if (!http.ok()) return CannotWork(http.error());
 
