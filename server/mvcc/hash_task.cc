@@ -9,16 +9,11 @@
 
 namespace quorate::server::mvcc {
 
-HashTask::HashTask(Store& store, Revision at) : store_(store) {
+HashTask::HashTask(Store& store, Revision at) : store_(store), pin_(store.Pin(at)) {
   CHECK(store_.settled());
   hash_ = {Crc32c(0, AsBytes(kHashedBucket)), at, store_.compact_revision_, store_.revision_};
   view_ = store_.parts_.backend->NewView();
   cursor_ = view_->Scan(storage::Family::kRev, "", RowName({at + 1, 0}, false).text());
-  store_.readers_.insert(at);
-}
-
-HashTask::~HashTask() {
-  store_.readers_.erase(store_.readers_.find(hash_.revision));
 }
 
 void HashTask::FindKeptKey(StepBudget& budget) {

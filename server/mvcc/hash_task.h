@@ -16,6 +16,7 @@
 
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
+#include "server/mvcc/read_view.h"
 #include "server/mvcc/step_budget.h"
 #include "server/storage/backend.h"
 
@@ -35,7 +36,6 @@ class HashTask {
     Revision current;           // of the store when the hash began
   };
 
-  ~HashTask();
   HashTask(const HashTask&) = delete;
   HashTask& operator=(const HashTask&) = delete;
 
@@ -49,6 +49,7 @@ class HashTask {
   void FindKeptKey(StepBudget& budget);
 
   Store& store_;
+  const ReadPin pin_;
   Hash hash_;
   bool keep_empty_ = true;  // no key exists at the hashed revision: etcd then counts every row
   std::optional<std::string> unsearched_ = std::string();  // the key where FindKeptKey continues

@@ -66,7 +66,7 @@ class Store {
   // Returns the former index, because freeing a large one takes a while; another thread can do it.
   // REQUIRES: idle(), nothing uncommitted; `restored` was read from what the backend holds now.
   std::unique_ptr<KeyIndex> Reload(Restored restored);
-  // Whether no ReadPin or HashTask is alive.
+  // Whether no ReadPin is alive.
   bool idle() const { return readers_.empty(); }
   ~Store();
   Store(const Store&) = delete;

@@ -103,6 +103,20 @@ TEST_F(StoreTest, ALongRangeKeepsWhatItReadsFromCompaction) {
   EXPECT_TRUE(store_->compaction_due());
 }
 
+TEST_F(StoreTest, AHashThatEndsLeavesThePinOfARangeAtTheSameRevision) {
+  Put("a", "old");
+  auto earlier = store_->StartRange({.key = "a", .range_end = kAll}).value();
+  Hash(0);
+  auto later = store_->StartRange({.key = "a", .range_end = kAll}).value();
+  Put("a", "new");
+  ASSERT_TRUE(store_->Compact(Revision{3}).ok());
+  Commit();
+  earlier.reset();
+  EXPECT_FALSE(store_->compaction_due());
+  later.reset();
+  EXPECT_TRUE(store_->idle());
+}
+
 // The definition, row by row: reliability.md KV-13, etcd.md 7.5.
 TEST_F(StoreTest, TheHashIsOfNameAndRowsUpToTheRevision) {
   Put("a", "1");
