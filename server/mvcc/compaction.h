@@ -1,8 +1,8 @@
 // Compaction: removes the rows that one compaction has made unreadable, and computes its hash.
 //
 // The work is done in steps, and reads no row: the index lists the keys that have something to
-// remove, and RowDigests gives the hash. Only the first compaction after a start reads the history,
-// once, to fill in the digests.
+// remove, and RowDigests gives the hash. Only the first compaction after a start may have to read
+// the history, to fill in the digests.
 //
 // With P as the previous compact revision, etcd's hash covers the rows up to P that this compaction
 // keeps, followed by all rows after P up to its own revision, the removed ones too. So the newer

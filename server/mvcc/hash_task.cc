@@ -9,7 +9,8 @@
 
 namespace quorate::server::mvcc {
 
-HashTask::HashTask(Store& store, Revision at) : store_(store), pin_(store.Pin(at)) {
+HashTask::HashTask(Store& store, Revision at)
+    : store_(store), pin_(store.Pin(at)), finished_compaction_(store.finished_compact_revision_) {
   CHECK(store_.settled());
   hash_ = {Crc32c(0, AsBytes(kHashedBucket)), at, store_.compact_revision_, store_.revision_};
   view_ = store_.parts_.backend->NewView();
@@ -33,12 +34,14 @@ void HashTask::FindKeptKey(StepBudget& budget) {
 
 Result<bool> HashTask::Step(StepBudget budget) {
   FindKeptKey(budget);
+  const bool no_row_removed = store_.compact_revision_ == finished_compaction_;
   for (; cursor_->Valid() && !budget.spent(); cursor_->Next()) {
     const auto row = DecodeRowName(cursor_->key());
     const std::string_view value = cursor_->value();
     Record record;
     if (!row || !Decode(value, &record)) return DamagedStore("row " + ToHex(cursor_->key()));
     budget.Charge(1, value.size());
+    if (no_row_removed) store_.digests_.AddStored(cursor_->key(), *row, value);
     // The hash must not depend on how far compaction has got. So a row at or below the compact
     // revision counts only if it is the newest of its key at the hashed revision and that key
     // exists there.

@@ -50,6 +50,7 @@ class HashTask {
 
   Store& store_;
   const ReadPin pin_;
+  const Revision finished_compaction_;  // of the store when the hash began
   Hash hash_;
   bool keep_empty_ = true;  // no key exists at the hashed revision: etcd then counts every row
   std::optional<std::string> unsearched_ = std::string();  // the key where FindKeptKey continues

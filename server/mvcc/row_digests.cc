@@ -121,6 +121,12 @@ Result<bool> RowDigests::ReadStored(const storage::Reader& backend, StepBudget& 
   return !unread_;
 }
 
+void RowDigests::AddStored(std::string_view name, const DecodedRow& row, std::string_view value) {
+  if (!unread_ || name < *unread_ || row.id.main > stored_) return;
+  Add(row.id, row.tombstone, value);
+  unread_->assign(name).push_back('\0');
+}
+
 bool RowDigests::Continue(Sum& sum, StepBudget& budget) {
   auto block = BlockOf(sum.next);
   if (block == blocks_.end()) block = blocks_.begin();

@@ -5,8 +5,8 @@
 // without reading a row. They take 12 bytes for each row, in blocks that cache their combined
 // digest until one of their rows is removed.
 //
-// A row is added when it is written. The rows that the backend held at the start are read once,
-// when the first hash needs them (ReadStored).
+// A row is added when it is written. The rows that the backend held at the start are added by the
+// first HashKV (AddStored), or else when the first compaction needs them (ReadStored).
 //
 // Invariants: no block is empty; no block has both rows from before and from after the start.
 // Thread: the raft+apply loop.
@@ -57,6 +57,9 @@ class RowDigests {
   // Reads the next rows from before the start. Returns true when all have a digest. REQUIRES: the
   // deletions of all removed rows are committed.
   Result<bool> ReadStored(const storage::Reader& backend, StepBudget& budget);
+  // Takes a row from another scan, so that ReadStored need not read it. REQUIRES: that scan passes
+  // every row in order, from the first; no row has been removed since it began.
+  void AddStored(std::string_view name, const DecodedRow& row, std::string_view value);
 
   // These two need the digests of all rows. Continue returns true when the sum is complete.
   bool Continue(Sum& sum, StepBudget& budget);

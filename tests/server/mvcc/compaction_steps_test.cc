@@ -108,6 +108,14 @@ TEST_F(CompactionStepsTest, AfterAStartTheHistoryIsReadOnceInStepsOfBoundedBytes
   EXPECT_EQ(CompactAll(1000).read_bytes, 0U);
 }
 
+TEST_F(CompactionStepsTest, AHashAfterAStartSparesTheFirstCompactionItsRead) {
+  PutKeys(200, std::string(6000, 'a'));
+  Restart();
+  PutKeys(100, std::string(6000, 'b'));
+  Hash(0);
+  EXPECT_EQ(CompactAll(1000).read_bytes, 0U);
+}
+
 // All revisions of one key were removed in one step.
 TEST_F(CompactionStepsTest, TheRevisionsOfOneKeyAreRemovedInBoundedSteps) {
   for (int i = 0; i < 5000; ++i) Put("key", std::to_string(i));
@@ -181,6 +189,14 @@ class CompactionHashPropertyTest : public CompactionStepsTest,
       Delete(key, Draw(20) == 0 ? kAll : "");
     }
   }
+  // Up to two HashKV requests that overlap, and may be canceled before they end.
+  void HashSomeRows() {
+    std::vector<std::unique_ptr<HashTask>> tasks(Draw(3));
+    for (auto& task : tasks) task = store_->StartHash(Revision{}).value();
+    for (std::size_t steps = tasks.size() * Draw(10); steps > 0; --steps) {
+      ASSERT_TRUE(tasks[Draw(tasks.size())]->Step(1 + Draw(100)).ok());
+    }
+  }
   // etcd's definition, from the rows before and after the compaction.
   static std::uint32_t Expected(const std::map<std::string, std::string>& before,
                                 const std::map<std::string, std::string>& after, Revision previous,
@@ -203,6 +219,7 @@ TEST_P(CompactionHashPropertyTest, EqualsTheHashOfTheStoredRows) {
   for (int round = 0; round < 25 && !HasFailure(); ++round) {
     for (std::size_t n = Draw(Draw(2) == 0 ? 8 : 400); n > 0; --n) Change();
     if (Draw(5) == 0) Restart();
+    HashSomeRows();
     const Revision previous = store_->compact_revision();
     const Revision at = store_->revision() - static_cast<std::int64_t>(Draw(4));
     if (at <= std::max(previous, Revision{0})) continue;
@@ -219,6 +236,26 @@ TEST_P(CompactionHashPropertyTest, EqualsTheHashOfTheStoredRows) {
     EXPECT_EQ(hash->compact_revision, previous);
     EXPECT_EQ(hash->hash, Expected(before, StoredRows(), previous, at)) << "round " << round;
   }
+}
+
+TEST_P(CompactionHashPropertyTest, IgnoresRemovedRowsThatAnEarlierHashStillSees) {
+  for (int i = 0; i < 50; ++i) Put("key", std::to_string(i));
+  const Revision previous = store_->revision();
+  ASSERT_TRUE(store_->Compact(previous).ok());
+  Commit();
+  Restart();
+  auto task = store_->StartHash(Revision{}).value();
+  while (store_->compaction_due()) {
+    ASSERT_TRUE(store_->CompactStep(1 + Draw(20)).ok());
+    Commit();
+  }
+  ASSERT_TRUE(task->Step(1000).value());
+  task.reset();
+  Put("other", "v");
+  const auto before = StoredRows();
+  CompactAll(1000);
+  EXPECT_EQ(store_->compaction_hashes().Find(store_->revision())->hash,
+            Expected(before, StoredRows(), previous, store_->revision()));
 }
 
 INSTANTIATE_TEST_SUITE_P(Seeds, CompactionHashPropertyTest, testing::Range(1U, 13U));
