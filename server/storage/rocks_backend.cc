@@ -82,11 +82,34 @@ Result<bool> Read(const RocksEngine& engine, Family family, std::string_view key
   return true;
 }
 
+// Rows that were written one after another are cheaper to scan than to look up. Visits the first
+// keys as long as each is the next row, and returns their number. A lookup reports any read error.
+Result<std::size_t> ReadAdjacent(const RocksEngine& engine, Family family,
+                                 std::span<const std::string_view> keys,
+                                 const rocksdb::Snapshot* snapshot,
+                                 const Reader::VisitValue& visit) {
+  constexpr std::size_t kKeysMin = 16;  // fewer do not pay for an iterator
+  std::size_t read = 0;
+  if (keys.size() < kKeysMin || !std::ranges::is_sorted(keys)) return read;
+  rocksdb::ReadOptions options;
+  options.snapshot = snapshot;
+  options.fill_cache = false;
+  options.max_skippable_internal_keys = kKeysMin;  // any number of deleted rows may follow
+  const std::unique_ptr<rocksdb::Iterator> row(
+      engine.db().NewIterator(options, engine.handle(family)));
+  for (row->Seek(keys.front()); row->Valid() && row->key() == keys[read]; row->Next()) {
+    TRY(visit(row->value().ToStringView()));
+    if (++read == keys.size()) break;
+  }
+  return read;
+}
+
 // Only the blocks of one batch are pinned at a time, so their memory is reused while it is warm.
 Status ReadInBatches(const RocksEngine& engine, Family family,
                      std::span<const std::string_view> keys, const rocksdb::Snapshot* snapshot,
                      const Reader::VisitValue& visit) {
   constexpr std::size_t kBatchRows = 32;  // what RocksDB looks up together
+  keys = keys.subspan(TRY(ReadAdjacent(engine, family, keys, snapshot, visit)));
   const rocksdb::ReadOptions options = engine.LookupOptions(snapshot);
   std::array<rocksdb::Slice, kBatchRows> slices;
   std::array<rocksdb::PinnableSlice, kBatchRows> found;

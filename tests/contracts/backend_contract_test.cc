@@ -346,6 +346,34 @@ TEST_P(BackendContract, ReadManyVisitsValuesInTheOrderOfTheKeys) {
   EXPECT_EQ(store_->ReadMany(Family::kRev, keys, refuse).error().code, Code::kAborted);
 }
 
+TEST_P(BackendContract, ReadManyOfAscendingKeysSkipsOtherAndDeletedRows) {
+  std::vector<std::string> names;
+  for (std::uint64_t i = 100; i < 400; ++i) {
+    Put(names.emplace_back(std::to_string(i)), std::to_string(i), i);
+    ASSERT_TRUE(i != 130 || store_->Flush(Backend::Wait::kYes).ok());
+  }
+  const auto view = store_->NewView();
+  Batch batch;
+  for (std::size_t i = 200; i < 250; ++i) batch.Delete(Family::kRev, names[i]);
+  Commit(batch, 400);
+  // Reads the names from `begin` to `end` without those of a gap.
+  const auto read = [&](const Reader& reader, int begin, int end, int gap_begin, int gap_end) {
+    std::vector<std::string_view> keys(names.begin() + begin, names.begin() + gap_begin);
+    keys.insert(keys.end(), names.begin() + gap_end, names.begin() + end);
+    std::size_t next = 0;
+    const Status status = reader.ReadMany(Family::kRev, keys, [&](std::string_view value) {
+      EXPECT_EQ(value, keys.at(next++));
+      return Status();
+    });
+    return status.ok() && next == keys.size();
+  };
+  EXPECT_TRUE(read(*store_, 0, 64, 64, 64));
+  EXPECT_TRUE(read(*store_, 0, 64, 20, 21));
+  EXPECT_TRUE(read(*store_, 180, 300, 200, 250));
+  EXPECT_FALSE(read(*store_, 180, 300, 201, 250));
+  EXPECT_TRUE(read(*view, 180, 300, 300, 300));
+}
+
 // Has the store give space back, and waits for the end of that.
 Status Reclaim(Backend& store) {
   store.Reclaim();
