@@ -118,7 +118,6 @@ class OpenSslSession final : public TlsSession {
   }
 
   Status Write(std::string_view plaintext) override {
-    ForgetErrors();
     while (!plaintext.empty()) {
       const std::size_t piece = std::min<std::size_t>(plaintext.size(), 1 << 30);
       const int count = SSL_write(ssl_.get(), plaintext.data(), static_cast<int>(piece));
