@@ -114,6 +114,7 @@ class Member:
     secure: str = dataclasses.field(default_factory=free_address)
     peer: str = dataclasses.field(default_factory=free_address)
     metrics: str = dataclasses.field(default_factory=free_address)
+    log_offset: int = 0  # where the log of its last start begins
     process: Process | None = None
 
     @property
@@ -209,6 +210,7 @@ class Cluster:
         flags += ["--listen-client-urls", listen, "--advertise-client-urls", client,
                   "--listen-peer-urls", f"{self.scheme}://{member.peer}", "--initial-cluster-state", state]
         with open(self.folder / f"{member.name}.log", "ab") as log:
+            member.log_offset = log.tell()
             member.process = subprocess.Popen([self.binary, *map(str, flags)], stdout=log, stderr=log,
                                               stdin=subprocess.DEVNULL)
 
@@ -342,6 +344,15 @@ class Cluster:
                     if (info := descriptor.stat()).st_nlink == 0:
                         deleted[info.st_ino] = info.st_blocks * 512
         return disk_bytes(self.folder / member.name) + sum(deleted.values())
+
+    def wait_for_log(self, text: bytes) -> None:
+        """Waits until each member has logged the text since its last start."""
+        deadline = time.monotonic() + self.timeout
+        for member in self.members:
+            while text not in (self.folder / f"{member.name}.log").read_bytes()[member.log_offset:]:
+                if time.monotonic() > deadline:
+                    raise Failed(f"{self.binary}: member {member.name} has not logged '{text.decode()}'")
+                time.sleep(0.1)
 
     def settle(self, seconds_max: float = 30) -> None:
         """Waits until background work has ended, so that the next measurement does not include it."""

@@ -71,6 +71,8 @@ class Clusters(contextlib.ExitStack):
             for member in self.cluster.members:
                 member.kill()
             self.cluster.start_all()
+            if not self.run.is_etcd and self.run.args.members > 1:  # this check would fall into the measurement
+                self.cluster.wait_for_log(b"initial corruption checking passed")
         self.contents = None if case.changes_data else (case.data, size)
         self.cluster.settle()
         return self.cluster
