@@ -5,15 +5,8 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/fields.h"
-#include "foundation/base/large_buffer.h"
 
 namespace quorate::server::apply {
-namespace {
-
-// A lazy response may use little of its buffer. One that has used this much probably goes on.
-constexpr std::size_t kHugePagesAfterBytes = std::size_t{1} << 20U;
-
-}  // namespace
 
 void ResponseTask::Open(std::uint32_t field) {
   CHECK(!lazy_);
@@ -42,9 +35,6 @@ void ResponseTask::SetHeader(std::string_view header) {
 
 Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
   if (!measured_ && !TRY(Measure(budget))) return false;
-  if (out_.size() >= kHugePagesAfterBytes && !std::exchange(asked_for_huge_pages_, true)) {
-    AdviseHugePages(out_);
-  }
   for (; next_ < parts_.size(); ++next_) {
     if (!TRY(Write(parts_[next_], budget))) return false;
   }

@@ -87,7 +87,6 @@ class ResponseTask {
   std::size_t next_ = 0;         // the part that is being measured or written
   std::vector<Length> open_;
   std::string out_;
-  bool asked_for_huge_pages_ = false;
   std::optional<mvcc::LazyRecords> lazy_;  // what out_ leaves out; nullopt: it must be complete
 };
 
