@@ -325,8 +325,10 @@ std::string_view SocketConnection::NextRecords() {
     return first.substr(0, first.size() - first.size() % kRecordBytes);
   char* record = loop_parts_->buffers->to_encrypt.data();
   std::size_t size = 0;
-  for (const std::string_view piece : pieces)
+  for (const std::string_view piece : pieces) {
+    if (piece.size() == kRecordBytes) break;  // it is a record of its own, and needs no copy
     size += piece.copy(record + size, kRecordBytes - size);
+  }
   return {record, size};
 }
 

@@ -34,10 +34,12 @@ class HttpUnary final : public HttpCall {
     });
   }
 
-  void AnswerFrom(const std::shared_ptr<ByteSource>& message) {
-    if (!ClaimAnswer()) return;
-    loop().Dispatch([self = shared_from_this(), this, message] {
-      if (open()) Send(message->ReadAll());
+  void AnswerInParts(rpc::ReplyPart part) {
+    if (part.last && !ClaimAnswer()) return;
+    loop().Dispatch([self = shared_from_this(), this, part = std::move(part)] {
+      if (!open()) return;
+      part.AppendTo(parts_);
+      if (part.last) Send(std::exchange(parts_, {}));
     });
   }
 
@@ -58,6 +60,7 @@ class HttpUnary final : public HttpCall {
   }
 
   std::string request_;
+  std::string parts_;  // of the reply so far
 };
 
 class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
@@ -69,9 +72,7 @@ class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
 
   std::string& request() override { return call_->request(); }
   void Reply(std::string message) override { call_->Answer(std::move(message)); }
-  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
-    call_->AnswerFrom(message);
-  }
+  void ReplyInParts(rpc::ReplyPart part) override { call_->AnswerInParts(std::move(part)); }
   void Fail(Error error) override { call_->Answer(std::move(error)); }
 };
 

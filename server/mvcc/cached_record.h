@@ -22,6 +22,9 @@ class CachedRecord {
   std::size_t size() const { return size_; }
   std::size_t stored_bytes() const { return stored_bytes_; }
 
+  // Loads the reference count into the CPU cache. Copies of many records would otherwise wait for
+  // their cache misses one at a time, because each is an atomic instruction.
+  void PrepareCopy() const { static_cast<void>(stored_.use_count()); }
   // Writes size() bytes.
   void CopyTo(char* out) const;
   // The result points into this record or into `scratch`.

@@ -57,7 +57,9 @@ Status RecordReader::ReadBatch() {
   names.reserve(batch_.size());  // the keys point into it
   keys.reserve(batch_.size());
   for (const RevisionId id : batch_) {
-    in_memory.push_back(store_.IsInMemory(id));
+    const CachedRecord* cached = store_.cache_.FindStored(id);
+    if (cached != nullptr && visit_cached_) cached->PrepareCopy();
+    in_memory.push_back(cached != nullptr || store_.FindPending(id));
     if (!in_memory.back()) keys.push_back(names.emplace_back(id, false).text());
   }
   std::size_t next = 0;

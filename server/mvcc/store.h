@@ -158,7 +158,6 @@ class Store {
   // or read.
   Result<std::string_view> View(RevisionId id, std::string* scratch);
   // Whether View would find the change without reading the backend.
-  bool IsInMemory(RevisionId id) const { return cache_.Contains(id) || FindPending(id); }
   std::optional<std::string_view> FindPending(RevisionId id) const;
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);
   bool HeldBack() const;  // whether a task reads rows that compaction would remove

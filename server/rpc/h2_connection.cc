@@ -1,5 +1,6 @@
 #include "server/rpc/h2_connection.h"
 
+#include <algorithm>
 #include <array>
 #include <cstring>
 #include <memory>
@@ -14,6 +15,9 @@ namespace {
 
 // Written to the connection, but not yet taken by the socket.
 constexpr std::size_t kSocketAheadMax = std::size_t{256} << 10;
+constexpr std::size_t kFrameHeaderBytes = 9;
+// A full DATA frame is exactly one TLS record.
+constexpr std::size_t kFramePayloadMax = (std::size_t{16} << 10U) - kFrameHeaderBytes;
 constexpr std::size_t kFramesWaitingMax = 100000;  // answers and refusals that are not written yet
 constexpr std::int32_t kConnectionWindow = 16 << 20;
 constexpr std::uint32_t kStreamWindow = 1 << 20;
@@ -365,7 +369,7 @@ void H2Connection::Consume(H2Stream& stream, std::size_t stream_bytes) {
 
 ssize_t H2Connection::ReadSource(H2Stream& stream, std::size_t length, std::uint32_t* flags) {
   Answer& answer = stream.answer();
-  const std::optional<Answer::Frame> frame = answer.NextFrame(length);
+  const std::optional<Answer::Frame> frame = answer.NextFrame(std::min(length, kFramePayloadMax));
   if (!frame.has_value()) return NGHTTP2_ERR_DEFERRED;
   *flags |= NGHTTP2_DATA_FLAG_NO_COPY;
   const auto count = static_cast<ssize_t>(frame->bytes);
@@ -388,9 +392,7 @@ ssize_t H2Connection::ReadSource(H2Stream& stream, std::size_t length, std::uint
 
 void H2Connection::SendData(H2Stream& stream, const std::uint8_t* frame_header,
                             std::size_t length) {
-  constexpr std::size_t kFrameHeaderBytes = 9;
-  transport_->Write(View(frame_header, kFrameHeaderBytes));
-  stream.WriteOut(*transport_, length);
+  stream.WriteOut(*transport_, View(frame_header, kFrameHeaderBytes), length);
 }
 
 void H2Connection::CountOutput(std::size_t added) {

@@ -272,11 +272,17 @@ void H2Stream::Apply(Action action) {
   }
 }
 
-void H2Stream::ReplyFrom(std::shared_ptr<ByteSource> message) {
-  if (connection_ == nullptr || answer_.finished() || !AdmitReply(message->size())) return;
-  CountMessage(message->size());
-  connection_->CountOutput(answer_.queue.Push(std::move(message)));
-  Finish(0, "");
+void H2Stream::SendPart(const ReplyPart& part) {
+  if (connection_ == nullptr || answer_.finished()) return;
+  if (!answer_.started()) {
+    if (!AdmitReply(part.message_bytes)) return;
+    CountMessage(part.message_bytes);
+    const auto prefix = MakePrefix(part.message_bytes);
+    connection_->CountOutput(answer_.queue.Push({prefix.begin(), prefix.end()}, nullptr, false));
+  }
+  connection_->CountOutput(answer_.queue.Push(part.source));
+  if (part.last) return Finish(0, "");
+  StartAnswer();
 }
 
 bool H2Stream::AdmitReply(std::size_t bytes) {
@@ -314,8 +320,8 @@ void H2Stream::StartAnswer() {
   }
 }
 
-void H2Stream::WriteOut(net::Connection& out, std::size_t bytes) {
-  answer_.queue.WriteTo(out, bytes);
+void H2Stream::WriteOut(net::Connection& out, std::string_view frame_header, std::size_t bytes) {
+  answer_.queue.WriteTo(out, bytes, frame_header);
   state_.RemoveBuffered(bytes);
   connection_->CountOutput(0 - bytes);
   if (on.drained && answer_.queue.TakeDrained()) connection_->NotifyWhenSent(shared_from_this());

@@ -30,6 +30,7 @@
 #include "foundation/http/http.h"
 #include "foundation/net/connection.h"
 #include "server/rpc/answer.h"
+#include "server/rpc/call.h"
 #include "server/rpc/call_count.h"
 #include "server/rpc/call_deadline.h"
 #include "server/rpc/call_state.h"
@@ -63,8 +64,8 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void DeadlinePassed();
   // Answers instead of the handler, whose later answer is dropped.
   void FailNow(Code code, std::string_view text);
-  // Sends the reply of a unary call.
-  void ReplyFrom(std::shared_ptr<ByteSource> message);
+  // Sends the next part of a unary call's reply.
+  void SendPart(const ReplyPart& part);
 
   // Queues an action from any thread, or applies it at once on the loop.
   void Do(Action::Kind kind, std::string bytes = {}, int code = 0);
@@ -86,7 +87,7 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
     if (kind_ == Kind::kUnary) return method_served_->endless;
     return kind_ == Kind::kStreaming && (!remote_closed_ || method_served_->endless);
   }
-  void WriteOut(net::Connection& out, std::size_t bytes);
+  void WriteOut(net::Connection& out, std::string_view frame_header, std::size_t bytes);
   // Called after a round of writing; tells the handler when much of its data has been sent.
   void Sent();
 

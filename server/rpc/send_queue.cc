@@ -27,7 +27,7 @@ std::size_t SendQueue::Push(std::string bytes, std::shared_ptr<const std::string
 std::size_t SendQueue::Push(std::shared_ptr<ByteSource> source) {
   Piece piece;
   piece.source = std::move(source);
-  return Add(std::move(piece), true);
+  return Add(std::move(piece), false);
 }
 
 std::size_t SendQueue::Add(Piece piece, bool prefixed) {
@@ -40,33 +40,41 @@ std::size_t SendQueue::Add(Piece piece, bool prefixed) {
   return pieces_.emplace_back(std::move(piece)).left();
 }
 
-void SendQueue::Piece::WriteMessage(net::Connection& out, std::size_t count) {
+void SendQueue::Piece::WriteMessage(net::Connection& out, std::string_view header,
+                                    std::size_t count) {
   const std::size_t begin = offset - prefix_size;
   offset += count;
   if (source != nullptr) {
-    const std::shared_ptr<char> frame = MakeSharedBuffer(count);
-    source->Read({frame.get(), count});
-    out.Write(frame, {frame.get(), count});
-  } else if (shared != nullptr) {
+    // TLS can encrypt a frame that is in one buffer without copying it first.
+    const std::shared_ptr<char> frame = MakeSharedBuffer(header.size() + count);
+    header.copy(frame.get(), header.size());
+    source->Read({frame.get() + header.size(), count});
+    out.Write(frame, {frame.get(), header.size() + count});
+    return;
+  }
+  out.Write(header);
+  if (shared != nullptr) {
     out.Write(shared, std::string_view(*shared).substr(begin, count));
   } else {
     out.Write(std::string_view(owned).substr(begin, count));
   }
 }
 
-void SendQueue::WriteTo(net::Connection& out, std::size_t count) {
+void SendQueue::WriteTo(net::Connection& out, std::size_t count, std::string_view frame_header) {
   bytes_ -= count;
+  if (count == 0) out.Write(frame_header);
   while (count > 0) {
     Piece& piece = pieces_[head_];
     if (piece.offset < piece.prefix_size) {
       const std::size_t part = std::min(count, piece.prefix_size - piece.offset);
+      out.Write(std::exchange(frame_header, {}));
       out.Write(std::string_view(piece.prefix.data() + piece.offset, part));
       piece.offset += part;
       count -= part;
       if (piece.offset < piece.prefix_size) break;  // the frame ends within the prefix
     }
     if (const std::size_t part = std::min(count, piece.left()); part > 0) {
-      piece.WriteMessage(out, part);
+      piece.WriteMessage(out, std::exchange(frame_header, {}), part);
       count -= part;
     }
     if (piece.left() == 0) {

@@ -26,10 +26,10 @@ class SendQueue {
   // Adds `shared`, or `bytes` if that is null; with gRPC's prefix before them, if `prefixed`.
   // Returns by how many bytes the queue has grown.
   std::size_t Push(std::string bytes, std::shared_ptr<const std::string> shared, bool prefixed);
-  // Adds a gRPC message that is read from `source` frame by frame.
+  // Adds bytes that are read from `source` frame by frame, without a prefix.
   std::size_t Push(std::shared_ptr<ByteSource> source);
-  // Moves the first `count` bytes to the connection. REQUIRES: count <= bytes().
-  void WriteTo(net::Connection& out, std::size_t count);
+  // Writes `frame_header` and moves the first `count` bytes after it. REQUIRES: count <= bytes().
+  void WriteTo(net::Connection& out, std::size_t count, std::string_view frame_header = {});
   void Clear();
 
   std::size_t bytes() const { return bytes_; }
@@ -54,8 +54,8 @@ class SendQueue {
       return source != nullptr ? source->size() : shared != nullptr ? shared->size() : owned.size();
     }
     std::size_t left() const { return prefix_size + message_size() - offset; }
-    // Moves the next `count` bytes of the message, which follows the prefix.
-    void WriteMessage(net::Connection& out, std::size_t count);
+    // Writes `header` and moves the next `count` bytes of the message, which follows the prefix.
+    void WriteMessage(net::Connection& out, std::string_view header, std::size_t count);
   };
 
   std::size_t Add(Piece piece, bool prefixed);

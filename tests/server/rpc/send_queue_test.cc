@@ -68,6 +68,16 @@ TEST(SendQueueTest, MessagesAreSentInOrderRegardlessOfFraming) {
   }
 }
 
+TEST(SendQueueTest, EachFrameBeginsWithItsHeader) {
+  SendQueue queue;
+  queue.Push("ab", nullptr, true);
+  queue.Push("", nullptr, false);
+  queue.Push("cd", nullptr, false);
+  Written out;
+  for (const std::size_t count : {5U, 0U, 2U, 2U}) queue.WriteTo(out, count, "|");
+  EXPECT_EQ(out.text, "|" + Prefixed("ab").substr(0, 5) + "||ab|cd");
+}
+
 TEST(SendQueueTest, ABodyOfPlainHttpHasNoPrefixes) {
   SendQueue queue;
   EXPECT_EQ(queue.Push("ab", nullptr, false), 2U);
