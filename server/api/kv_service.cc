@@ -292,8 +292,9 @@ void RaiseNoSpace(const Context& context) {
 void RegisterKv(rpc::Router& router, const Context& context) {
   const Gate gate(router, context, "etcdserverpb.KV");
   gate.Unary<Range, RangeServed>("Range");
-  gate.Stream("RangeStream", Served::kByVoters,
-              [&context](const StreamPtr& stream) { RangeStream(context, stream); });
+  gate.Stream(
+      "RangeStream", Served::kByVoters,
+      [&context](const StreamPtr& stream) { RangeStream(context, stream); }, /*endless=*/true);
   gate.Unary<Put>("Put", Served::kByVoters);
   gate.Unary<DeleteRange>("DeleteRange", Served::kByVoters);
   gate.Unary<Txn>("Txn", Served::kByVoters);

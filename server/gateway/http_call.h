@@ -111,6 +111,4 @@ class CallHandle : public Interface {
   const std::shared_ptr<Call> call_;
 };
 
-inline constexpr std::string_view kNoAnswer = "handler gave no answer";
-
 }  // namespace quorate::server::gateway

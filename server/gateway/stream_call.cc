@@ -61,7 +61,9 @@ class HttpStream final : public HttpCall {
 class StreamHandle final : public CallHandle<rpc::Stream, HttpStream> {
  public:
   using CallHandle::CallHandle;
-  ~StreamHandle() override { call_->Finish(Error{Code::kInternal, std::string(kNoAnswer)}); }
+  ~StreamHandle() override {
+    call_->Finish(Error{Code::kUnavailable, std::string(rpc::kServerStopping)});
+  }
   StreamHandle(const StreamHandle&) = delete;
   StreamHandle& operator=(const StreamHandle&) = delete;
 

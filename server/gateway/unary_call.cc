@@ -66,7 +66,9 @@ class HttpUnary final : public HttpCall {
 class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
  public:
   using CallHandle::CallHandle;
-  ~UnaryHandle() override { call_->Answer(Error{Code::kInternal, std::string(kNoAnswer)}); }
+  ~UnaryHandle() override {
+    call_->Answer(Error{Code::kUnavailable, std::string(rpc::kServerStopping)});
+  }
   UnaryHandle(const UnaryHandle&) = delete;
   UnaryHandle& operator=(const UnaryHandle&) = delete;
 

@@ -228,8 +228,11 @@ void Driver::TakeArrivals() {
   if (arrivals_.wal_failed) return Fail(Annotate(*arrivals_.wal_failed, "write-ahead log"));
   for (auto& function : arrivals_.functions) {
     function();
-    if (failed_) return;
+    if (failed_) break;
   }
+  // A function may own a client's call, which must not outlive this turn if that is the last one.
+  arrivals_.functions.clear();
+  if (failed_) return;
   writes_.NoteCommit(arrivals_.commit);
   if (arrivals_.written != 0) {
     writes_.NoteWritten(arrivals_.written, now_);

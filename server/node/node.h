@@ -79,7 +79,7 @@ class Node {
   // Ok once `target` leads. Errors: not leader, bad leader transferee, transfer took too long.
   virtual void TransferLeadership(MemberId target, Done done) = 0;
 
-  // Runs a function on the loop.
+  // Runs a function on the loop. A node that stops destroys the functions that it has not run.
   virtual void Post(std::function<void()> function) = 0;
 
   // Returns an id that no other request of the cluster has (request_ids.h).

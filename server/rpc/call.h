@@ -5,8 +5,8 @@
 // with one write per connection.
 //
 // Invariants: exactly one Reply, Fail or Finish takes effect; later ones, and all after a cancel,
-//   are dropped. If the last reference to a call goes away before an answer, the client gets
-//   Internal "handler gave no answer".
+//   are dropped. If the last reference to a call goes away before an answer, as it does when a
+//   member stops, the client gets Unavailable with kServerStopping.
 // Ownership: shared between the transport and the handler.
 // Thread: Reply, Fail, Send, Finish, and the getters whose comments say so: any. Callbacks come on
 //   loop().
@@ -25,6 +25,9 @@
 #include "foundation/net/connection.h"
 
 namespace quorate::server::rpc {
+
+inline constexpr std::string_view kServerStopping =
+    "the server is stopping; connect to another member";
 
 class Call {
  public:
@@ -72,7 +75,8 @@ class UnaryCall : public Call {
 
   virtual void Reply(std::string message) = 0;
   // The last part counts as the Reply. Until then, Fail can still end the call, and the client
-  // discards the incomplete message. A transport reads the parts on loop().
+  // discards the incomplete message. After Unavailable it may repeat the call by itself, so use
+  // this only for reads. A transport reads the parts on loop().
   virtual void ReplyInParts(ReplyPart part) = 0;
   virtual void Fail(Error error) = 0;
   // Replies or fails, as `answer` says.

@@ -469,9 +469,7 @@ void H2Connection::FinishDrain() {
   for (H2Stream* stream = streams_.first(); stream != nullptr; stream = stream->links.next) {
     if (stream->endless()) endless.push_back(stream->links.self);
   }
-  for (const auto& stream : endless) {
-    stream->FailNow(Code::kUnavailable, "the server is stopping; connect to another member");
-  }
+  for (const auto& stream : endless) stream->FailNow(Code::kUnavailable, kServerStopping);
   MarkDirty();
 }
 

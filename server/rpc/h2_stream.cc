@@ -307,6 +307,11 @@ void H2Stream::Finish(int code, std::string_view text) {
   answer_.Finish(code, text);
   count_.End(code);
   deadline_.Drop(*context_);
+  // Go's client ignores a status that interrupts a message, and reports Internal. This is the only
+  // reset that clients report as Unavailable.
+  if (kind_ == Kind::kUnary && answer_.started() && code == static_cast<int>(Code::kUnavailable)) {
+    return connection_->ResetStream(*this, NGHTTP2_REFUSED_STREAM);
+  }
   StartAnswer();
 }
 

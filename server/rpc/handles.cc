@@ -3,8 +3,6 @@
 namespace quorate::server::rpc {
 namespace {
 
-constexpr std::string_view kNoAnswer = "handler gave no answer";
-
 // CallHandle: the part that UnaryHandle and StreamHandle share.
 template <typename Interface>
 class CallHandle : public Interface {
@@ -12,7 +10,8 @@ class CallHandle : public Interface {
   explicit CallHandle(std::shared_ptr<H2Stream> stream) : stream_(std::move(stream)) {}
   ~CallHandle() override {
     if (stream_->ClaimAnswer()) {
-      stream_->Do(Action::Kind::kFinish, std::string(kNoAnswer), static_cast<int>(Code::kInternal));
+      stream_->Do(Action::Kind::kFinish, std::string(kServerStopping),
+                  static_cast<int>(Code::kUnavailable));
     }
   }
   CallHandle(const CallHandle&) = delete;

@@ -30,7 +30,7 @@ class Router {
  public:
   // path: "/package.Service/Method". REQUIRES: not registered before.
   void Unary(std::string_view path, UnaryHandler handler);
-  // endless: the call may go on after the client's half-close, until the client cancels it. A
+  // endless: the call may go on after the client's half-close, for as long as the client wants. A
   // server that stops does not wait for such a call to end.
   void Streaming(std::string_view path, StreamHandler handler, bool endless = false);
   // Makes a registered unary method endless as well: its calls may wait until their clients cancel

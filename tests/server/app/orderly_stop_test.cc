@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <future>
 #include <string>
 #include <thread>
 #include <vector>
 
 #include "tests/server/app/members.h"
+#include "tests/support/wait.h"
 
 namespace quorate::test {
 namespace {
@@ -75,6 +77,38 @@ TEST(OrderlyStopTest, StoppingTheLeaderPausesWritesForUnderASecond) {
   }
   RecordProperty("longest_pause_ms", static_cast<int>(least.count()));
   EXPECT_LT(least, milliseconds(500));
+}
+
+TEST(OrderlyStopTest, AStreamedRangeEndsWithAnErrorThatClientsRetry) {
+  Members members({"a"});
+  members.StartAll();
+  ASSERT_TRUE(members.AwaitHealthy("a")) << members.Log("a");
+  const auto client = members.Connect({"a"});
+  for (int i = 0; i < 64; ++i) {
+    ASSERT_EQ(Put(*client, "k" + std::to_string(i), std::string(1 << 20, 'v')), "");
+  }
+  auto stream = client->Open(etcdclient::kRangeStream, {});
+  ASSERT_TRUE(stream.ok());
+  etcdserverpb::RangeRequest request;
+  request.set_key("k");
+  request.set_range_end("l");
+  ASSERT_TRUE((*stream)->Write(request).ok());
+  ASSERT_TRUE((*stream)->CloseWrites().ok());
+  etcdserverpb::RangeStreamResponse page;
+  Result<etcdclient::Stream::Read> read = (*stream)->Next(page, std::nullopt);
+  ASSERT_TRUE(read.ok());
+
+  // The member reads no further while its client does not.
+  auto exit = std::async(std::launch::async, [&] { return members.Terminate("a"); });
+  request.set_count_only(true);
+  ASSERT_TRUE(WaitFor([&] { return !client->Range(request, {.one_round = true}).ok(); }));
+  while (read.ok() && *read == etcdclient::Stream::Read::kMessage) {
+    read = (*stream)->Next(page, std::nullopt);
+  }
+  ASSERT_FALSE(read.ok());
+  EXPECT_EQ(read.error(),
+            (Error{Code::kUnavailable, "the server is stopping; connect to another member"}));
+  EXPECT_EQ(exit.get(), 128 + 15);
 }
 
 }  // namespace

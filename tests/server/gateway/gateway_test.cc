@@ -97,7 +97,7 @@ TEST_F(GatewayTest, ErrorsHaveEtcdsFormat) {
   EXPECT_EQ(refused.headers.Get("WWW-Authenticate"), "etcdserver: invalid auth token");
 
   EXPECT_EQ(ResponseText("/v3/kv/put", "{}"),
-            R"(500 {"code":13,"message":"handler gave no answer"})");
+            R"(503 {"code":14,"message":"the server is stopping; connect to another member"})");
   EXPECT_EQ(ResponseText("/v3/kv/nothing", "{}"), R"(404 {"code":5,"message":"Not Found"})");
   EXPECT_EQ(ResponseText("/v3/kv/put", "", {}, "GET"),
             R"(501 {"code":12,"message":"Method Not Allowed"})");

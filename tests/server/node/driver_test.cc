@@ -469,6 +469,25 @@ TEST(DriverTest, AStoppingLeaderHandsOverFirstAndAnswersEverybody) {
   EXPECT_EQ((*after)->error(), errors::Stopped());
 }
 
+// Posts itself again in every turn, as a long read does.
+void RunForever(server::node::Driver& driver, const std::shared_ptr<int>& turns) {
+  ++*turns;
+  driver.Post([&driver, turns] { RunForever(driver, turns); });
+}
+
+TEST(DriverTest, AStoppedNodeKeepsNoPostedFunction) {
+  Members members(3);
+  const std::uint64_t follower = Other(members.Elect());
+  const auto turns = std::make_shared<int>(0);
+  RunForever(members.driver(follower), turns);
+  bool stopped = false;
+  members.driver(follower).Stop([&] { stopped = true; });
+  members.Settle();
+  ASSERT_TRUE(stopped);
+  EXPECT_GT(*turns, 1);
+  EXPECT_EQ(turns.use_count(), 1);
+}
+
 // All members are told to stop at once: the heir stepped forward, took the leader's office, and
 // went away before it was elected. The old leader used to wait its whole request time, seven
 // seconds, for a successor that could not come.

@@ -86,7 +86,9 @@ TEST_F(TwoPartsTest, AFailureBetweenThePartsFailsTheCall) {
 
 TEST_F(TwoPartsTest, AHandlerThatGivesUpBetweenThePartsFailsTheCall) {
   call_.reset();
-  EXPECT_FALSE(answer_.get().status.ok());
+  const grpc::Status status = answer_.get().status;
+  EXPECT_EQ(status.error_code(), grpc::StatusCode::UNAVAILABLE);
+  EXPECT_NE(status.error_message().find("RST_STREAM"), std::string::npos) << status.error_message();
 }
 
 TEST(ByteSourceTest, TheClientGetsEveryByte) {

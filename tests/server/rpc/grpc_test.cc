@@ -117,12 +117,12 @@ TEST(GrpcTest, RefusesWhatIsNotRegisteredAsGrpcGoDoes) {
   EXPECT_EQ(service.status.error_message(), "unknown service test.None");
 }
 
-TEST(GrpcTest, AHandlerThatForgetsItsCallAnswersInternal) {
+TEST(GrpcTest, ADroppedCallFailsWithUnavailable) {
   RpcHarness harness;
   GrpcPeer peer(harness.address());
   const GrpcAnswer answer = peer.Call("/test.Echo/Drop", "");
-  EXPECT_EQ(answer.status.error_code(), grpc::StatusCode::INTERNAL);
-  EXPECT_EQ(answer.status.error_message(), "handler gave no answer");
+  EXPECT_EQ(answer.status.error_code(), grpc::StatusCode::UNAVAILABLE);
+  EXPECT_EQ(answer.status.error_message(), "the server is stopping; connect to another member");
 }
 
 TEST(GrpcTest, EndsACallAtItsDeadline) {
