@@ -1,4 +1,4 @@
-// ByteSource: a known number of bytes that are produced only when they are read.
+// ByteSource: a message of known size whose bytes are produced only when they are read.
 //
 // A source holds everything that it needs, so reading cannot fail.
 //
@@ -15,7 +15,7 @@ class ByteSource {
  public:
   virtual ~ByteSource() = default;
 
-  // Includes what has been read.
+  // Of the whole message, including what has been read.
   virtual std::size_t size() const = 0;
   // Fills `out` with the next bytes. REQUIRES: so many are left.
   virtual void Read(std::span<char> out) = 0;

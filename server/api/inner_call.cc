@@ -39,10 +39,6 @@ class InnerCall final : public rpc::UnaryCall {
 
   std::string& request() override { return request_; }
   void Reply(std::string message) override { Finish(std::move(message)); }
-  void ReplyInParts(rpc::ReplyPart part) override {
-    part.AppendTo(parts_);
-    if (part.last) Reply(std::move(parts_));
-  }
   void Fail(Error error) override { Finish(Error{Code::kUnknown, std::move(error.message)}); }
 
  private:
@@ -53,7 +49,6 @@ class InnerCall final : public rpc::UnaryCall {
   const std::string_view path_;  // of the router's entry
   const OuterCall outer_;
   std::string request_;
-  std::string parts_;  // of the reply so far
   Answer answer_;
 };
 

@@ -26,34 +26,32 @@ void FailRead(const Context& context, UnaryCall& call, Status status) {
   call.Fail(std::move(status).error());
 }
 
-// Sends what the last step has completed. The caller's permissions can change during the read, so
-// they are checked again before the first byte leaves.
-Status SendCompleted(const State& state, UnaryCall& call, const auth::Caller& caller,
-                     apply::ResponseTask& response, bool done) {
-  if (!done && !response.has_chunk()) return {};
-  if (!response.chunks_taken()) TRY(state.auth_store().CheckUnchanged(caller));
-  if (response.has_chunk()) {
-    const std::size_t bytes = response.bytes();
-    call.ReplyInParts({.source = response.TakeChunk(), .message_bytes = bytes, .last = done});
-  } else {
-    call.Reply(response.Take());
-  }
-  return {};
+void ReplyWith(UnaryCall& call, apply::ReadTxnTask& task) {
+  call.Reply(task.Take());
 }
 
-// Runs the task in slices, and answers the call with the response, which belongs to the task.
+void ReplyWith(UnaryCall& call, apply::ResponseTask& task) {
+  if (task.is_lazy()) return call.ReplyFrom(task.TakeLazy());
+  call.Reply(task.Take());
+}
+
+// Runs the task in slices, and answers the call with its response. What the caller may read can
+// change meanwhile.
 template <typename Task>
-void AnswerInSlices(const State& state, CallPtr call, auth::Caller caller,
-                    std::shared_ptr<Task> task, apply::ResponseTask& response) {
-  response.AllowChunks();
-  ReadQueue::Run(state, [call = std::move(call), caller = std::move(caller), task = std::move(task),
-                         &response](const State& now, mvcc::ReadBudget& budget) {
+void AnswerInSlices(const State& state, CallPtr call, std::unique_ptr<Task> task,
+                    auth::Caller caller) {
+  ReadQueue::Run(state, [call = std::move(call), task = std::shared_ptr<Task>(std::move(task)),
+                         caller = std::move(caller)](const State& now, mvcc::ReadBudget& budget) {
     if (call->cancelled()) return true;
     const Result<bool> done = task->Step(budget);
-    const Status status =
-        done.ok() ? SendCompleted(now, *call, caller, response, *done) : done.error();
-    if (!status.ok()) call->Fail(status.error());
-    return !status.ok() || *done;
+    if (done.ok() && !*done) return false;
+    const Status status = done.ok() ? now.auth_store().CheckUnchanged(caller) : done.error();
+    if (status.ok()) {
+      ReplyWith(*call, *task);
+    } else {
+      call->Fail(status.error());
+    }
+    return true;
   });
 }
 
@@ -69,8 +67,8 @@ void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeReques
   }
   auto task = state.applier->reads().StartRange(request, state.node->term());
   if (!task.ok()) return call->Fail(task.error());
-  const std::shared_ptr<apply::ResponseTask> response = std::move(*task);
-  AnswerInSlices(state, std::move(call), std::move(*caller), response, *response);
+  (*task)->AllowLazy();
+  AnswerInSlices(state, std::move(call), std::move(*task), std::move(*caller));
 }
 
 Status CheckRights(const State& state, const Caller& caller,
@@ -88,9 +86,8 @@ void ReadTxn(const State& state, const CallPtr& call, etcdserverpb::TxnRequest r
   // A transaction without keys asks for no permission, but a signed token can still be too old.
   const Status unchanged = state.auth_store().CheckUnchanged(*caller);
   if (!unchanged.ok()) return call->Fail(unchanged.error());
-  const std::shared_ptr<apply::ReadTxnTask> task =
-      state.applier->reads().StartTxn(std::move(request), state.node->term());
-  AnswerInSlices(state, call, *caller, task, task->response());
+  AnswerInSlices(state, call,
+                 state.applier->reads().StartTxn(std::move(request), state.node->term()), *caller);
 }
 
 // A learner can answer a range from its own data only.

@@ -29,8 +29,8 @@ class ReadTxnTask {
 
   // Returns true when the response is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
-  // What the steps write.
-  ResponseTask& response() { return response_; }
+  // REQUIRES: the last Step returned true.
+  std::string Take() { return response_.Take(); }
 
  private:
   const etcdserverpb::TxnRequest request_;

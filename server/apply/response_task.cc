@@ -7,15 +7,9 @@
 #include "foundation/base/fields.h"
 
 namespace quorate::server::apply {
-namespace {
-
-constexpr std::size_t kChunkBytes = std::size_t{1} << 20U;
-// A chunk ends with the step that fills it.
-constexpr std::size_t kChunkCapacity = kChunkBytes + kChunkBytes / 4;
-
-}  // namespace
 
 void ResponseTask::Open(std::uint32_t field) {
+  CHECK(!lazy_);
   parts_.push_back({.kind = Kind::kOpen, .before = std::exchange(tail_, {}), .field = field});
 }
 
@@ -41,44 +35,26 @@ void ResponseTask::SetHeader(std::string_view header) {
 
 Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
   if (!measured_ && !TRY(Measure(budget))) return false;
-  const bool done = TRY(WriteParts(budget));
-  if (!done && !pipelined()) return false;
-  const std::size_t untaken = UntakenBytes();
-  const std::size_t written = taken_bytes_ + untaken;
-  if (done && !chunks_taken()) bytes_ = written;
-  if (bytes_ > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(bytes_, mvcc::kAnswerBytesMax);
-  // The client has been told the size, and would misread any other number of bytes.
-  if (done ? written != bytes_ : written > bytes_) {
-    return Error{Code::kInternal, "quorate: a stored record differs in size from its index entry"};
+  for (; next_ < parts_.size(); ++next_) {
+    if (!TRY(Write(parts_[next_], budget))) return false;
   }
-  has_chunk_ = done ? chunks_taken() || !lazy_.empty() : untaken >= kChunkBytes;
-  return done;
+  out_ += std::exchange(tail_, {});
+  std::size_t bytes = out_.size();
+  if (lazy_) {
+    for (const mvcc::LazyRecord& lazy : *lazy_) bytes += lazy.record.size();
+  }
+  if (bytes <= mvcc::kAnswerBytesMax) return true;
+  return mvcc::AnswerTooLarge(bytes, mvcc::kAnswerBytesMax);
 }
 
 std::string ResponseTask::Take() {
-  CHECK(!has_chunk_);
+  CHECK(!is_lazy());
   return std::move(out_);
 }
 
-std::unique_ptr<ByteSource> ResponseTask::TakeChunk() {
-  CHECK(has_chunk_);
-  has_chunk_ = false;
-  if (out_.size() < out_.capacity() / 2) out_.shrink_to_fit();
-  auto chunk =
-      std::make_unique<mvcc::LazyResponse>(std::exchange(out_, {}), std::exchange(lazy_, {}));
-  taken_bytes_ += chunk->size();
-  ReserveChunk();
-  return chunk;
-}
-
-void ResponseTask::ReserveChunk() {
-  out_.reserve(std::min(bytes_ - taken_bytes_, kChunkCapacity));
-}
-
-std::size_t ResponseTask::UntakenBytes() const {
-  std::size_t bytes = out_.size();
-  for (const mvcc::LazyRecord& lazy : lazy_) bytes += lazy.record.size();
-  return bytes;
+std::unique_ptr<ByteSource> ResponseTask::TakeLazy() {
+  CHECK(lazy_.has_value());
+  return std::make_unique<mvcc::LazyResponse>(std::move(out_), std::move(*lazy_));
 }
 
 Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
@@ -87,7 +63,6 @@ Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
     if (part.kind != Kind::kRange) continue;
     if (!TRY(part.range->Measure(budget))) return false;
     part.bytes = part.range->bytes();
-    exact_ = exact_ && part.range->exact();
     range_bytes_ += part.bytes;
     spare_bytes_ += part.range->bytes_to_reserve() - part.bytes;
     // A sorted range holds its rows. Once the response is too large, only their size matters.
@@ -121,47 +96,28 @@ Status ResponseTask::Reserve() {
   total += tail_.size();
   if (range_bytes_ > range_bytes_max_) return mvcc::AnswerTooLarge(range_bytes_, range_bytes_max_);
   if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);
-  bytes_ = total;
-  if (pipelined()) {
-    ReserveChunk();
-  } else {
-    out_.reserve(total + spare_bytes_);
-  }
+  out_.reserve(total + spare_bytes_);
   return {};
-}
-
-Result<bool> ResponseTask::WriteParts(mvcc::ReadBudget& budget) {
-  for (; next_ < parts_.size(); ++next_) {
-    if (!TRY(Write(parts_[next_], budget))) return false;
-  }
-  out_ += std::exchange(tail_, {});
-  return true;
 }
 
 Result<bool> ResponseTask::Write(Part& part, mvcc::ReadBudget& budget) {
   out_ += std::exchange(part.before, {});
   if (part.kind == Kind::kOpen) {
     fields::AppendLength(out_, part.field, part.bytes);
-    if (!pipelined()) open_.push_back({out_.size() - fields::VarintSize(part.bytes), out_.size()});
+    open_.push_back({out_.size() - fields::VarintSize(part.bytes), out_.size()});
   } else if (part.kind == Kind::kClose) {
-    if (!pipelined()) CloseMessage();
+    // The message may be a little longer than measured. It moves only if its length needs one more
+    // byte for that.
+    const Length length = open_.back();
+    open_.pop_back();
+    std::string actual;
+    fields::AppendVarint(actual, out_.size() - length.end);
+    out_.replace(length.begin, length.end - length.begin, actual);
   } else {
-    // CloseMessage needs all bytes of its message in out_.
-    const bool lazy = chunks_allowed_ && open_.empty();
-    if (!TRY(part.range->Write(budget, &out_, lazy ? &lazy_ : nullptr))) return false;
+    if (!TRY(part.range->Write(budget, &out_, lazy_ ? &*lazy_ : nullptr))) return false;
     part.range.reset();
   }
   return true;
-}
-
-// The message may be a little longer than measured. It moves only if its length needs one more byte
-// for that.
-void ResponseTask::CloseMessage() {
-  const Length length = open_.back();
-  open_.pop_back();
-  std::string actual;
-  fields::AppendVarint(actual, out_.size() - length.end);
-  out_.replace(length.begin, length.end - length.begin, actual);
 }
 
 }  // namespace quorate::server::apply

@@ -1,4 +1,4 @@
-// ResponseTask: a response that contains ranges, written in steps.
+// ResponseTask: a response that contains ranges, written in steps into one buffer.
 //
 // First the caller describes the response: its fixed fields, its nested messages and its ranges.
 // The steps then measure all ranges, refuse a response that is too large, and write everything else
@@ -19,6 +19,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -50,18 +51,14 @@ class ResponseTask {
   void SetHeader(std::string_view header);
   // Returns true when the response is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
-  // REQUIRES: the last Step returned true, and there is no chunk.
+  // REQUIRES: the last Step returned true, and the response is not lazy.
   std::string Take();
 
-  // Lets a large response refer to cached records instead of copying them. If its size is known
-  // exactly, it also comes in several chunks, which can be sent while the rest is read. Call this
-  // before the first Step, and take each chunk after the Step that produced it.
-  void AllowChunks() { chunks_allowed_ = true; }
-  bool has_chunk() const { return has_chunk_; }
-  bool chunks_taken() const { return taken_bytes_ > 0; }
-  // Both REQUIRE has_chunk().
-  std::size_t bytes() const { return bytes_; }  // of the whole response
-  std::unique_ptr<ByteSource> TakeChunk();
+  // Lets the response refer to cached records instead of copying them. REQUIRES: no Open.
+  void AllowLazy() { lazy_.emplace(); }
+  bool is_lazy() const { return lazy_ && !lazy_->empty(); }
+  // REQUIRES: the last Step returned true, and the response is lazy.
+  std::unique_ptr<ByteSource> TakeLazy();
 
  private:
   enum class Kind : std::uint8_t { kOpen, kClose, kRange };
@@ -79,12 +76,7 @@ class ResponseTask {
 
   Result<bool> Measure(mvcc::ReadBudget& budget);
   Status Reserve();
-  Result<bool> WriteParts(mvcc::ReadBudget& budget);
   Result<bool> Write(Part& part, mvcc::ReadBudget& budget);
-  void CloseMessage();
-  void ReserveChunk();
-  std::size_t UntakenBytes() const;
-  bool pipelined() const { return chunks_allowed_ && exact_; }
 
   std::size_t range_bytes_max_;
   std::vector<Part> parts_;
@@ -94,13 +86,8 @@ class ResponseTask {
   std::size_t spare_bytes_ = 0;  // that they may need beyond that
   std::size_t next_ = 0;         // the part that is being measured or written
   std::vector<Length> open_;
-  bool exact_ = true;      // whether all ranges were measured exactly
-  std::size_t bytes_ = 0;  // of the whole response
   std::string out_;
-  mvcc::LazyRecords lazy_;  // what out_ leaves out
-  bool chunks_allowed_ = false;
-  bool has_chunk_ = false;
-  std::size_t taken_bytes_ = 0;  // in earlier chunks
+  std::optional<mvcc::LazyRecords> lazy_;  // what out_ leaves out; nullopt: it must be complete
 };
 
 }  // namespace quorate::server::apply

@@ -34,12 +34,10 @@ class HttpUnary final : public HttpCall {
     });
   }
 
-  void AnswerInParts(rpc::ReplyPart part) {
-    if (part.last && !ClaimAnswer()) return;
-    loop().Dispatch([self = shared_from_this(), this, part = std::move(part)] {
-      if (!open()) return;
-      part.AppendTo(parts_);
-      if (part.last) Send(std::exchange(parts_, {}));
+  void AnswerFrom(const std::shared_ptr<ByteSource>& message) {
+    if (!ClaimAnswer()) return;
+    loop().Dispatch([self = shared_from_this(), this, message] {
+      if (open()) Send(message->ReadAll());
     });
   }
 
@@ -60,7 +58,6 @@ class HttpUnary final : public HttpCall {
   }
 
   std::string request_;
-  std::string parts_;  // of the reply so far
 };
 
 class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
@@ -74,7 +71,9 @@ class UnaryHandle final : public CallHandle<rpc::UnaryCall, HttpUnary> {
 
   std::string& request() override { return call_->request(); }
   void Reply(std::string message) override { call_->Answer(std::move(message)); }
-  void ReplyInParts(rpc::ReplyPart part) override { call_->AnswerInParts(std::move(part)); }
+  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
+    call_->AnswerFrom(message);
+  }
   void Fail(Error error) override { call_->Answer(std::move(error)); }
 };
 

@@ -1,5 +1,4 @@
-// LazyResponse: a response, or a part of one, that refers to cached records instead of containing
-// them.
+// LazyResponse: a response that refers to records of the record cache instead of containing them.
 //
 // A record is decompressed only when its part of the response is about to be sent. So a large list
 // needs no buffer of its own size, and the thread that sends it does that work, not the Raft loop.

@@ -113,7 +113,7 @@ Result<bool> RangeTask::Tally(ReadBudget& budget) {
       answer_.more = !Fits(key);
       if (answer_.more) return false;
       ++answer_.rows;
-      bytes_ += MeasureRow(key);
+      bytes_ += RowBytes(key);
     }
     ++scanned_;
     return true;
@@ -127,9 +127,8 @@ bool RangeTask::Fits(const KeyState& key) {
   return answer_.rows == 0 || page_taken_ <= query_.page_bytes;
 }
 
-std::size_t RangeTask::MeasureRow(const KeyState& key) {
+std::size_t RangeTask::RowBytes(const KeyState& key) const {
   const std::size_t value = query_.keys_only ? 0 : key.stamp.value_bytes();
-  if (!key.complete || value == Stamp::kValueBytesMax) exact_ = false;
   return fields::TextSize(EncodedSize(WithoutValue(key)) +
                           (value == 0 ? 0 : fields::TextSize(value)));
 }
@@ -159,7 +158,7 @@ Result<bool> RangeTask::ScanIntoRanking(ReadBudget& budget) {
     ++scanned_;
     if (!TRY(Passes(key, budget))) return true;
     const std::int64_t number = TRY(SortNumber(key, budget));
-    const Ranking::Row row{key.entry, MeasureRow(key), number};
+    const Ranking::Row row{key.entry, RowBytes(key), number};
     if (query_.target == RangeQuery::Target::kValue) {
       unread.push_back(row);
       TRY(reader.Add(key));

@@ -50,10 +50,9 @@ class RangeTask {
 
   // Returns true when the size of the answer is known, and in every later call.
   Result<bool> Measure(ReadBudget& budget);
-  // The size of the answer's body. It is too low if the index lacks the counters of some rows
-  // (KeyState) or the length of their values (Stamp); then exact() is false.
+  // The size of the answer's body. A row may need a few bytes more if the index lacks its counters
+  // (KeyState), or has dropped its lease (KeyIndex::BindLeases), which leaves no trace.
   std::size_t bytes() const { return bytes_; }
-  bool exact() const { return exact_; }
   std::size_t bytes_to_reserve() const;
   // Appends the next part of the body. Returns true when it is complete. With `lazy`, a large body
   // may leave records out, and adds them there. REQUIRES: Measure has returned true, and Write has
@@ -70,7 +69,7 @@ class RangeTask {
   Result<bool> ScanIntoRanking(ReadBudget& budget);
   Result<std::int64_t> SortNumber(KeyState& key, ReadBudget& budget);
   void BeginCount();
-  std::size_t MeasureRow(const KeyState& key);
+  std::size_t RowBytes(const KeyState& key) const;
   Result<bool> WriteRows(ReadBudget& budget, RecordReader& reader, std::string* out);
   Status WriteRow(KeyState& key, ReadBudget& budget, RecordReader& reader, std::string* out);
   void AppendSummary(std::string* out) const;
@@ -87,7 +86,6 @@ class RangeTask {
   std::optional<RangeCount> rest_;  // of the keys at which the scan stopped
   Phase phase_ = Phase::kSelect;
   bool ranked_ = false;
-  bool exact_ = true;
   std::int64_t scanned_ = 0;    // keys that the scan has passed, whether or not they are returned
   std::int64_t written_ = 0;    // rows
   std::size_t bytes_ = 0;       // of the body

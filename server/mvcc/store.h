@@ -157,7 +157,6 @@ class Store {
   // KeyValue bytes of a change, in the batch, the cache or *scratch. Valid until the next change
   // or read.
   Result<std::string_view> View(RevisionId id, std::string* scratch);
-  // Whether View would find the change without reading the backend.
   std::optional<std::string_view> FindPending(RevisionId id) const;
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);
   bool HeldBack() const;  // whether a task reads rows that compaction would remove

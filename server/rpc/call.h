@@ -54,19 +54,6 @@ class Call {
   virtual void OnCancel(std::function<void()> cancelled) = 0;
 };
 
-// ReplyPart: a consecutive piece of a large reply, which can leave before the rest is written.
-struct ReplyPart {
-  std::shared_ptr<ByteSource> source;
-  std::size_t message_bytes = 0;  // of all parts together
-  bool last = false;
-
-  // For a receiver that needs the whole message.
-  void AppendTo(std::string& message) const {
-    message.reserve(message_bytes);
-    message += source->ReadAll();
-  }
-};
-
 class UnaryCall : public Call {
  public:
   // The request message. Use it on loop() or on the thread that the call was handed to, one at a
@@ -74,10 +61,8 @@ class UnaryCall : public Call {
   virtual std::string& request() = 0;
 
   virtual void Reply(std::string message) = 0;
-  // The last part counts as the Reply. Until then, Fail can still end the call, and the client
-  // discards the incomplete message. After Unavailable it may repeat the call by itself, so use
-  // this only for reads. A transport reads the parts on loop().
-  virtual void ReplyInParts(ReplyPart part) = 0;
+  // The same for a large message. A transport reads it on loop().
+  virtual void ReplyFrom(const std::shared_ptr<ByteSource>& message) { Reply(message->ReadAll()); }
   virtual void Fail(Error error) = 0;
   // Replies or fails, as `answer` says.
   void Answer(Result<std::string> answer) {

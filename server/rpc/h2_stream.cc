@@ -272,17 +272,11 @@ void H2Stream::Apply(Action action) {
   }
 }
 
-void H2Stream::SendPart(const ReplyPart& part) {
-  if (connection_ == nullptr || answer_.finished()) return;
-  if (!answer_.started()) {
-    if (!AdmitReply(part.message_bytes)) return;
-    CountMessage(part.message_bytes);
-    const auto prefix = MakePrefix(part.message_bytes);
-    connection_->CountOutput(answer_.queue.Push({prefix.begin(), prefix.end()}, nullptr, false));
-  }
-  connection_->CountOutput(answer_.queue.Push(part.source));
-  if (part.last) return Finish(0, "");
-  StartAnswer();
+void H2Stream::ReplyFrom(std::shared_ptr<ByteSource> message) {
+  if (connection_ == nullptr || answer_.finished() || !AdmitReply(message->size())) return;
+  CountMessage(message->size());
+  connection_->CountOutput(answer_.queue.Push(std::move(message)));
+  Finish(0, "");
 }
 
 bool H2Stream::AdmitReply(std::size_t bytes) {
@@ -307,11 +301,6 @@ void H2Stream::Finish(int code, std::string_view text) {
   answer_.Finish(code, text);
   count_.End(code);
   deadline_.Drop(*context_);
-  // Go's client ignores a status that interrupts a message, and reports Internal. This is the only
-  // reset that clients report as Unavailable.
-  if (kind_ == Kind::kUnary && answer_.started() && code == static_cast<int>(Code::kUnavailable)) {
-    return connection_->ResetStream(*this, NGHTTP2_REFUSED_STREAM);
-  }
   StartAnswer();
 }
 

@@ -30,7 +30,6 @@
 #include "foundation/http/http.h"
 #include "foundation/net/connection.h"
 #include "server/rpc/answer.h"
-#include "server/rpc/call.h"
 #include "server/rpc/call_count.h"
 #include "server/rpc/call_deadline.h"
 #include "server/rpc/call_state.h"
@@ -64,8 +63,8 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void DeadlinePassed();
   // Answers instead of the handler, whose later answer is dropped.
   void FailNow(Code code, std::string_view text);
-  // Sends the next part of a unary call's reply.
-  void SendPart(const ReplyPart& part);
+  // Sends the reply of a unary call.
+  void ReplyFrom(std::shared_ptr<ByteSource> message);
 
   // Queues an action from any thread, or applies it at once on the loop.
   void Do(Action::Kind kind, std::string bytes = {}, int code = 0);

@@ -51,9 +51,9 @@ class UnaryHandle final : public CallHandle<UnaryCall> {
   void Reply(std::string message) override {
     if (stream_->ClaimAnswer()) stream_->Do(Action::Kind::kReply, std::move(message));
   }
-  void ReplyInParts(ReplyPart part) override {
-    if (part.last && !stream_->ClaimAnswer()) return;
-    stream_->DoRun([stream = stream_, part = std::move(part)] { stream->SendPart(part); });
+  void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
+    if (!stream_->ClaimAnswer()) return;
+    stream_->DoRun([stream = stream_, message] { stream->ReplyFrom(message); });
   }
   void Fail(Error error) override {
     if (!stream_->ClaimAnswer()) return;

@@ -27,7 +27,7 @@ std::size_t SendQueue::Push(std::string bytes, std::shared_ptr<const std::string
 std::size_t SendQueue::Push(std::shared_ptr<ByteSource> source) {
   Piece piece;
   piece.source = std::move(source);
-  return Add(std::move(piece), false);
+  return Add(std::move(piece), true);
 }
 
 std::size_t SendQueue::Add(Piece piece, bool prefixed) {

@@ -43,10 +43,6 @@ class TestCall final : public rpc::UnaryCall {
     reply = std::move(message);
     on_cancel = nullptr;
   }
-  void ReplyInParts(rpc::ReplyPart part) override {
-    part.AppendTo(parts);
-    if (part.last) Reply(std::move(parts));
-  }
   void Fail(Error error) override {
     refusal = std::move(error);
     on_cancel = nullptr;
@@ -59,7 +55,6 @@ class TestCall final : public rpc::UnaryCall {
 
   std::optional<tls::TlsPeer> tls_peer;
   net::EventLoop* event_loop = nullptr;  // most handlers need none
-  std::string parts;                     // of an incomplete reply
   std::optional<std::string> reply;
   std::optional<Error> refusal;
   std::function<void()> on_cancel;

@@ -1,18 +1,14 @@
-// A response that is taken in chunks has the same bytes as one that is taken whole.
+// A response that refers to cached records has the same bytes as one that copies them.
 #include "server/apply/response_task.h"
 
 #include <google/protobuf/text_format.h>
-
-#include <algorithm>
-#include <functional>
-#include <vector>
 
 #include "tests/server/apply/machine.h"
 
 namespace quorate::server::apply {
 namespace {
 
-class ResponseChunksTest : public testing::Test {
+class LargeResponseTest : public testing::Test {
  protected:
   // 6 MB in records that are shared, and 100 KB in records that are copied.
   void SetUp() override {
@@ -29,91 +25,48 @@ class ResponseChunksTest : public testing::Test {
     return request;
   }
 
-  void Delete(const std::string& key) {
-    etcdserverpb::DeleteRangeRequest request;
-    request.set_key(key);
-    ASSERT_EQ(machine_.Ask({}, RequestField::kDeleteRange, request), "ok");
-  }
-
-  template <typename Task>
-  std::string Collect(Task& task, ResponseTask& response) {
-    response.AllowChunks();
-    chunks_.clear();
-    std::string message;
-    std::vector<std::size_t> announced;
+  // Reads a range as the KV service does.
+  static std::string ReadInSteps(const Reads& reads, const etcdserverpb::RangeRequest& request) {
+    const auto task = reads.StartRange(request, Term{2}).value();
+    task->AllowLazy();
     for (bool done = false; !done;) {
       mvcc::ReadBudget budget(mvcc::ReadBudget::kFirstSlice);
-      done = task.Step(budget).value();
-      if (response.has_chunk()) {
-        announced.push_back(response.bytes());
-        const std::string chunk = response.TakeChunk()->ReadAll();
-        chunks_.push_back(chunk.size());
-        message += chunk;
-        after_chunk_();
-      } else if (done) {
-        message += response.Take();
-      }
+      done = task->Step(budget).value();
     }
-    for (const std::size_t bytes : announced) EXPECT_EQ(bytes, message.size());
-    return message;
-  }
-
-  void ExpectSameRange(const std::string& text) {
-    const auto request = Parse<etcdserverpb::RangeRequest>(text);
-    const std::string expected = machine_.applier().reads().Range(request, Term{2}).value();
-    const auto task = machine_.applier().reads().StartRange(request, Term{2}).value();
-    EXPECT_TRUE(Collect(*task, *task) == expected) << text;
-  }
-
-  void ExpectSameTxn(const std::string& text) {
-    const auto request = Parse<etcdserverpb::TxnRequest>(text);
-    const std::string expected = machine_.applier().reads().Txn(request, Term{2}).value();
-    const auto task = machine_.applier().reads().StartTxn(request, Term{2});
-    EXPECT_TRUE(Collect(*task, task->response()) == expected) << text;
+    return task->is_lazy() ? task->TakeLazy()->ReadAll() : task->Take();
   }
 
   Machine machine_;
-  std::vector<std::size_t> chunks_;  // their sizes
-  std::function<void()> after_chunk_ = [] {};
 };
 
-TEST_F(ResponseChunksTest, ALargeRangeComesInBoundedChunks) {
-  for (const std::string options : {"", "limit: 550", "sort_target: MOD sort_order: DESCEND",
-                                    "sort_target: VALUE sort_order: ASCEND limit: 550"}) {
-    ExpectSameRange("key: 'k' range_end: 'l' " + options);
-    ASSERT_GE(chunks_.size(), 5U) << options;
-    EXPECT_LT(std::ranges::max(chunks_), 1'200'000U) << options;
+TEST_F(LargeResponseTest, SharedRecordsGiveTheSameBytes) {
+  const Reads& reads = machine_.applier().reads();
+  for (const std::string options :
+       {"", "limit: 10", "limit: 550", "sort_target: MOD sort_order: DESCEND",
+        "sort_target: VALUE sort_order: ASCEND limit: 550"}) {
+    const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l' " + options);
+    EXPECT_TRUE(ReadInSteps(reads, request) == reads.Range(request, Term{2}).value()) << options;
   }
 }
 
-TEST_F(ResponseChunksTest, ASmallRangeIsTakenWhole) {
-  ExpectSameRange("key: 'k' range_end: 'l' limit: 10");
-  EXPECT_TRUE(chunks_.empty());
-}
+// A database from etcd can have such keys. The index drops their lease, and the record keeps it.
+TEST_F(LargeResponseTest, ReturnsAKeyWhoseLeaseDoesNotExist) {
+  const auto grant = Parse<etcdserverpb::LeaseGrantRequest>("ID: 5 TTL: 60");
+  ASSERT_EQ(machine_.Ask({}, RequestField::kLeaseGrant, grant), "ok");
+  ASSERT_TRUE(machine_.Put("k1", "leased", 5).ok());
+  ASSERT_TRUE(machine_.applier().Commit().ok());
+  sim::Clock clock;
+  lease::Lessor no_leases(lease::Options{}, clock);
+  storage::Batch batch;
+  const auto store =
+      mvcc::Store::Open({.backend = &machine_.backend(), .batch = &batch, .leases = &no_leases})
+          .value();
 
-TEST_F(ResponseChunksTest, ChunksCrossNestedMessages) {
-  ExpectSameTxn(
-      "success { request_range { key: 'k' range_end: 'l' } }"
-      "success { request_range { key: 'k1' } }"
-      "success { request_range { key: 'k' range_end: 'l' keys_only: true } }"
-      "success { request_range { key: 'k' range_end: 'l' } }"
-      "success { request_range { key: 'x' range_end: 'y' } }");
-  EXPECT_GE(chunks_.size(), 10U);
-}
-
-TEST_F(ResponseChunksTest, KeysThatAreDeletedMeanwhileKeepTheirMeasuredSize) {
-  int next = 590;
-  after_chunk_ = [&] { Delete("k" + std::to_string(next++)); };
-  ExpectSameRange("key: 'k' range_end: 'l'");
-  EXPECT_GE(chunks_.size(), 5U);
-}
-
-TEST_F(ResponseChunksTest, AResponseOfUnknownSizeIsNotSplit) {
-  Delete("k7");
-  ExpectSameRange("key: 'k' range_end: 'l' revision: 601");
-  EXPECT_EQ(chunks_.size(), 1U);
-  ExpectSameTxn("success { request_range { key: 'k' range_end: 'l' revision: 601 } }");
-  EXPECT_TRUE(chunks_.empty());
+  const auto request = Parse<etcdserverpb::RangeRequest>("key: 'k' range_end: 'l'");
+  etcdserverpb::RangeResponse response;
+  ASSERT_TRUE(response.ParseFromString(ReadInSteps(Reads(*store, {}), request)));
+  ASSERT_EQ(response.kvs_size(), 600);
+  EXPECT_EQ(response.kvs(1).lease(), 5);
 }
 
 }  // namespace

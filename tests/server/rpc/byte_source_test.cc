@@ -4,7 +4,6 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
-#include <future>
 #include <memory>
 
 #include "tests/server/rpc/grpc_peer.h"
@@ -34,61 +33,9 @@ class CountingSource final : public ByteSource {
 
 std::shared_ptr<Router> ServeSource(const std::shared_ptr<ByteSource>& source) {
   auto router = std::make_shared<Router>();
-  router->Unary("/test.Source/Read", [source](const std::shared_ptr<UnaryCall>& call) {
-    call->ReplyInParts({.source = source, .message_bytes = source->size(), .last = true});
-  });
+  router->Unary("/test.Source/Read",
+                [source](const std::shared_ptr<UnaryCall>& call) { call->ReplyFrom(source); });
   return router;
-}
-
-// Sends the first of two parts, and leaves the rest of the call to the test's thread.
-class TwoPartsTest : public testing::Test {
- protected:
-  static constexpr std::size_t kPartBytes = 100'000;
-
-  void SetUp() override {
-    answer_ = std::async(std::launch::async, [this] {
-      return GrpcPeer(harness_.address()).Call("/test.Source/Read", "");
-    });
-    call_ = started_.get_future().get();
-    ASSERT_TRUE(test::WaitFor([&] { return first_->read == kPartBytes; }));
-  }
-
-  std::shared_ptr<Router> Serve() {
-    auto router = std::make_shared<Router>();
-    router->Unary("/test.Source/Read", [this](const std::shared_ptr<UnaryCall>& call) {
-      call->ReplyInParts({.source = first_, .message_bytes = 2 * kPartBytes});
-      started_.set_value(call);
-    });
-    return router;
-  }
-
-  std::shared_ptr<CountingSource> first_ = std::make_shared<CountingSource>(kPartBytes);
-  std::promise<std::shared_ptr<UnaryCall>> started_;
-  RpcHarness harness_{{}, Serve()};
-  std::future<GrpcAnswer> answer_;
-  std::shared_ptr<UnaryCall> call_;
-};
-
-TEST_F(TwoPartsTest, TheClientGetsOneMessage) {
-  call_->ReplyInParts({std::make_shared<CountingSource>(kPartBytes), 2 * kPartBytes, true});
-  const GrpcAnswer answer = answer_.get();
-  EXPECT_TRUE(answer.status.ok()) << answer.status.error_message();
-  const std::string part = CountingSource(kPartBytes).ReadAll();
-  EXPECT_TRUE(answer.message == part + part);
-}
-
-TEST_F(TwoPartsTest, AFailureBetweenThePartsFailsTheCall) {
-  call_->Fail({Code::kDataLoss, "damaged"});
-  const GrpcAnswer answer = answer_.get();
-  EXPECT_FALSE(answer.status.ok());
-  EXPECT_EQ(answer.message, "");
-}
-
-TEST_F(TwoPartsTest, AHandlerThatGivesUpBetweenThePartsFailsTheCall) {
-  call_.reset();
-  const grpc::Status status = answer_.get().status;
-  EXPECT_EQ(status.error_code(), grpc::StatusCode::UNAVAILABLE);
-  EXPECT_NE(status.error_message().find("RST_STREAM"), std::string::npos) << status.error_message();
 }
 
 TEST(ByteSourceTest, TheClientGetsEveryByte) {
