@@ -61,6 +61,10 @@ Result<Endpoint> ParseHostPort(std::string_view text) {
     return Error{Code::kInvalidArgument,
                  "address " + std::string(text) + ": too many colons in address"};
   }
+  if (const std::size_t bracket = host.find_first_of("[]"); bracket != std::string_view::npos) {
+    return Error{Code::kInvalidArgument, "address " + std::string(text) + ": unexpected '" +
+                                             host[bracket] + "' in address"};
+  }
   const auto [end, failure] =
       std::from_chars(port.data(), port.data() + port.size(), endpoint.port);
   if (failure != std::errc{} || end != port.data() + port.size()) {

@@ -168,6 +168,8 @@ TEST(EndpointTest, RefusesOthersSayingWhy) {
             "URL address does not have the form \"host:port\": http://a");
   EXPECT_FALSE(ParseUrl("http://a:99999").ok());
   EXPECT_FALSE(ParseHostPort("::1:80").ok());
+  EXPECT_EQ(ParseHostPort("[[f]:0").error().message, "address [[f]:0: unexpected '[' in address");
+  EXPECT_EQ(ParseHostPort("a]:1").error().message, "address a]:1: unexpected ']' in address");
 }
 
 TEST(ListenerTest, SaysWhenThePortIsTaken) {
