@@ -265,6 +265,9 @@ class Cluster:
         self.members.append(new)
         return new, self.restart(new, "existing")
 
+    def promote(self, learner: Member) -> None:
+        self.change_members("promote", self.id_of(learner))
+
     def id_of(self, member: Member) -> str:
         return f"{self.status(member)['header']['member_id']:x}"
 

@@ -1,4 +1,4 @@
-"""The groups with a database of --gb gigabytes under the Kubernetes mix: large and replace."""
+"""The group large: a database of --gb gigabytes under the Kubernetes mix."""
 import shutil
 import signal
 import threading
@@ -47,18 +47,13 @@ class DiskPeak:
 
 
 def large_disk_gb(args: Namespace) -> float:
-    quorate = QUORATE_BACKUP + (QUORATE_DATABASE if args.no_restore else QUORATE_RESTORE)
-    factor = 2 * ETCD_DATABASE if "etcd" in args.sides else quorate
-    return float(args.gb * factor + LOG_GB)
-
-
-def replace_disk_gb(args: Namespace) -> float:
-    factor = 3 * (ETCD_DATABASE if "etcd" in args.sides else QUORATE_DATABASE)
+    restore = 0 if args.no_restore else QUORATE_BACKUP + QUORATE_RESTORE
+    factor = 3 * ETCD_DATABASE if "etcd" in args.sides else max(restore, 3 * QUORATE_DATABASE)
     return float(args.gb * factor + 3 * LOG_GB)
 
 
-def large_cluster(run: Run, members: int) -> Cluster:
-    cluster = run.cluster(members, "--quota-backend-bytes", int((4 * run.args.gb + 2) * 2**30), tls_only=True)
+def large_cluster(run: Run) -> Cluster:
+    cluster = run.cluster(1, "--quota-backend-bytes", int((4 * run.args.gb + 2) * 2**30), tls_only=True)
     cluster.timeout += 120 * run.args.gb
     return cluster
 
@@ -93,6 +88,14 @@ def large_rows(args: Namespace) -> list[Row]:
         Row("backup_mb", "size of the backup, MB"),
         Row("later_peak", "start, list and backup: peak memory, MiB"),
         *([] if args.no_restore else [Row("restore", "restore, until the member serves, s")]),
+        Row("serves", "replacement: the new member serves, s", 1),
+        Row("replace_p99", "replacement: write latency, p99, ms"),
+        Row("replace_max", "replacement: write latency, worst, ms"),
+        Row("replace_failed", "replacement: failed requests"),
+        Row("elections", "replacement: elections"),
+        Row("leader_peak", "replacement: peak memory of the leader, MiB"),
+        Row("new_peak", "replacement: peak memory of the new member, MiB"),
+        Row("leader_disk", "replacement: extra disk space on the leader, MB"),
     ]
 
 
@@ -110,6 +113,7 @@ def backup_and_restore(run: Run, c: Cluster) -> Values:
     run_program(*save, "--endpoints", f"https://{member.client}", *c.client_flags(), timeout=PHASE_SECONDS_MAX)
     out = {"backup": time.monotonic() - begin, "backup_mb": disk_bytes(store) / 1e6, "later_peak": member.peak_mib()}
     if run.args.no_restore:
+        shutil.rmtree(store)
         return out
     member.kill()
     shutil.rmtree(c.folder / member.name)
@@ -120,63 +124,57 @@ def backup_and_restore(run: Run, c: Cluster) -> Values:
     return out | {"restore": restored + c.restart(member)}
 
 
+def replace_follower(c: Cluster, client: KubeClient) -> Values:
+    """Grows the cluster to three. Then replaces a follower, while the mix runs on the other two members."""
+    client.announce("two more members")
+    for _ in range(2):
+        c.promote(c.add_learner()[0])
+    c.settle(c.timeout)
+    leader, old, term = c.leader(), c.follower(), c.status()["raftTerm"]
+    client.announce("replacement of a follower")
+    leader.reset_peak()
+    others = [member.client for member in c.members if member is not old]
+    disk = DiskPeak(lambda: c.stored_by(leader))
+    with client.steady(PHASE_SECONDS_MAX, clients=others) as process, disk:
+        c.remove(old)
+        new, seconds = c.add_learner()
+        c.promote(new)
+        process.send_signal(signal.SIGINT)
+        answer = client.results(process)
+    return {"serves": seconds, "replace_p99": answer["writeP99Us"] / 1e3, "replace_max": answer["writeMaxUs"] / 1e3,
+            "replace_failed": answer["errors"], "elections": c.status()["raftTerm"] - term,
+            "leader_peak": leader.peak_mib(), "new_peak": new.peak_mib(),
+            "leader_disk": (disk.bytes - disk.first_bytes) / 1e6}
+
+
+def steady_mix(run: Run, c: Cluster, client: KubeClient) -> Values:
+    member = c.members[0]
+    client.announce("steady mix")
+    member.reset_peak()
+    with client.steady(run.args.seconds or max(1, 120 * run.args.scale)) as process:
+        cpu = c.cpu_us()
+        answer = client.results(process)
+    return {"steady_cpu": (c.cpu_us() - cpu) / 1e6, "steady_peak": member.peak_mib(),
+            "write_p99": answer["writeP99Us"] / 1e3, "write_max": answer["writeMaxUs"] / 1e3,
+            "failed": answer["errors"], "compaction": answer["compactionSeconds"]}
+
+
 def large(run: Run) -> Values:
-    with large_cluster(run, 1) as c, DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
+    with large_cluster(run) as c:
         member = c.members[0]
         client, seconds = load(run, c)
         out = {"load": seconds, "load_peak": member.peak_mib(), "stored": c.stored_bytes() / 1e6,
                "size": c.status()["dbSize"] / 1e6}
-        client.announce("steady mix")
-        member.reset_peak()
-        with client.steady(run.args.seconds or max(1, 120 * run.args.scale)) as process:
-            cpu = c.cpu_us()
-            answer = client.results(process)
-        out |= {"steady_cpu": (c.cpu_us() - cpu) / 1e6, "steady_peak": member.peak_mib(),
-                "write_p99": answer["writeP99Us"] / 1e3, "write_max": answer["writeMaxUs"] / 1e3,
-                "failed": answer["errors"], "compaction": answer["compactionSeconds"]}
+        out |= steady_mix(run, c, client)
         member.kill()
         out["restart"] = c.restart(member)
         client.announce("list, backup and restore")
         out["list_cpu"], out["list"] = client.list_pods(1, "--page", 10000)
-        out |= backup_and_restore(run, c)
-        client.list_pods(1, "--count-only")  # fails unless every pod was restored
-    return out | {"peak_disk_mb": disk.bytes / 1e6}
-
-
-def replace_rows(_: Namespace) -> list[Row]:
-    return [
-        Row("serves", "the new member serves, s", 1),
-        Row("write_p99", "write latency meanwhile: p99, ms"),
-        Row("write_max", "write latency meanwhile: worst, ms"),
-        Row("failed", "failed requests"),
-        Row("elections", "elections"),
-        Row("leader_peak", "peak memory of the leader, MiB"),
-        Row("new_peak", "peak memory of the new member, MiB"),
-        Row("leader_disk", "extra disk space on the leader, MB"),
-    ]
-
-
-def replace(run: Run) -> Values:
-    """Removes a follower, adds a learner and promotes it, while the mix runs on the other two members."""
-    with large_cluster(run, 3) as c:
-        client, _ = load(run, c)
-        leader, old, term = c.leader(), c.follower(), c.status()["raftTerm"]
-        client.announce("replacement of a follower")
-        leader.reset_peak()
-        others = [member.client for member in c.members if member is not old]
-        disk = DiskPeak(lambda: c.stored_by(leader))
-        with client.steady(PHASE_SECONDS_MAX, clients=others) as process, disk:
-            c.remove(old)
-            new, seconds = c.add_learner()
-            c.change_members("promote", c.id_of(new))
-            process.send_signal(signal.SIGINT)
-            answer = client.results(process)
+        with DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
+            out |= backup_and_restore(run, c)
+        out |= replace_follower(c, client)
         client.list_pods(3, "--count-only")  # fails unless each member has every pod
-        return {"serves": seconds, "write_p99": answer["writeP99Us"] / 1e3, "write_max": answer["writeMaxUs"] / 1e3,
-                "failed": answer["errors"], "elections": c.status()["raftTerm"] - term,
-                "leader_peak": leader.peak_mib(), "new_peak": new.peak_mib(),
-                "leader_disk": (disk.bytes - disk.first_bytes) / 1e6}
+    return out | {"restore_disk_mb": disk.bytes / 1e6}
 
 
 LARGE = Group("large", large_rows, large, large_disk_gb, sized=True)
-REPLACE = Group("replace", replace_rows, replace, replace_disk_gb)
