@@ -24,6 +24,12 @@ Status RemoveLeftovers(io::Disk& disk, std::string_view directory) {
   return {};
 }
 
+// The first multiple of `step` after `offset`.
+std::uint64_t NextStep(std::uint64_t offset, std::uint64_t step) {
+  step = std::max<std::uint64_t>(step, 1);
+  return (offset / step + 1) * step;
+}
+
 }  // namespace
 
 Result<std::unique_ptr<Writer>> Writer::Create(io::Disk& disk, std::string directory,
@@ -112,9 +118,8 @@ Status Writer::Write() {
   QUORATE_CRASH_SITE("wal.before_write");
   const std::uint64_t end = offset_ + buffer_.size();
   write_bytes_average_ = (7 * write_bytes_average_ + buffer_.size()) / 8;
-  const Result<std::uint64_t> zeros = Grow(end);
-  if (!zeros.ok()) return Poison(zeros.error());
-  TRY(Poison(segments_.back().file->WriteDirect(offset_, AsBytes(buffer_), *zeros)));
+  TRY(Poison(Grow(end)));
+  TRY(Poison(segments_.back().file->WriteDirect(offset_, AsBytes(buffer_), ZerosAfter(end))));
   offset_ = end;
   unsynced_bytes_ += buffer_.size();
   buffer_.clear();
@@ -154,6 +159,7 @@ Status Writer::Begin(std::unique_ptr<io::File> file, SegmentName name) {
     return Error{Code::kFailedPrecondition, "wal: another process holds " + ToFileName(name)};
   }
   reserved_ = 0;
+  zeroed_ = 0;
   offset_ = 0;
   segments_.push_back(Segment{name, std::move(file)});
   AppendHeader();
@@ -161,17 +167,23 @@ Status Writer::Begin(std::unique_ptr<io::File> file, SegmentName name) {
   return segments_.back().file->Sync();
 }
 
-// Makes room for records up to `end`. Returns how many zeros the write must put after them.
+// Makes room for records up to `end`.
+Status Writer::Grow(std::uint64_t end) {
+  if (end <= reserved_) return {};
+  reserved_ =
+      std::min(NextStep(end, options_.fill_step_bytes), std::max(options_.segment_bytes, end));
+  return segments_.back().file->Reserve(reserved_);
+}
+
+// Returns how many zeros the write that ends at `end` must put after its records.
 //
 // The first write to a block that is only allocated changes metadata, so its sync also commits the
 // file system's journal. For small writes that costs more bytes and time than writing zeros once.
-Result<std::uint64_t> Writer::Grow(std::uint64_t end) {
-  if (end <= reserved_) return std::uint64_t{0};
-  const std::uint64_t step = std::max<std::uint64_t>(options_.fill_step_bytes, 1);
-  reserved_ = std::min((end / step + 1) * step, std::max(options_.segment_bytes, end));
-  TRY(segments_.back().file->Reserve(reserved_));
+std::uint64_t Writer::ZerosAfter(std::uint64_t end) {
   const bool small = write_bytes_average_ < options_.small_write_bytes;
-  return small && !QUORATE_SITE("wal.no_zeros") ? reserved_ - end : 0;
+  if (end <= zeroed_ || !small || QUORATE_SITE("wal.no_zeros")) return 0;
+  zeroed_ = std::min(NextStep(end, options_.zero_step_bytes), reserved_);
+  return zeroed_ - end;
 }
 
 // Closes the full segment and continues in the next one.

@@ -29,8 +29,10 @@ namespace quorate::server::wal {
 struct WriterOptions {
   std::uint64_t segment_bytes = kSegmentBytes;
   std::uint64_t fill_step_bytes = 512U << 10U;  // a segment grows in steps of this size
-  // A step is filled with zeros while the average write is smaller than this.
+  // No zeros are written unless the average write is smaller than this.
   std::uint64_t small_write_bytes = 32U << 10U;
+  // Zeros are written ahead of the records in pieces of this size. A commit waits for each piece.
+  std::uint64_t zero_step_bytes = 64U << 10U;
 };
 
 class Writer {
@@ -83,7 +85,8 @@ class Writer {
   Writer(io::Disk& disk, std::string directory, const Metadata& metadata, WriterOptions options);
   void AppendHeader();
   Status Begin(std::unique_ptr<io::File> file, SegmentName name);
-  Result<std::uint64_t> Grow(std::uint64_t end);
+  Status Grow(std::uint64_t end);
+  std::uint64_t ZerosAfter(std::uint64_t end);
   Status Cut();
   Status Poison(Status status);
 
@@ -98,6 +101,7 @@ class Writer {
   std::string scratch_;
   std::uint64_t offset_ = 0;
   std::uint64_t reserved_ = 0;             // the segment has blocks up to here
+  std::uint64_t zeroed_ = 0;               // and they have been written up to here
   std::uint64_t write_bytes_average_ = 0;  // of the recent writes
   std::size_t unsynced_bytes_ = 0;
   std::uint32_t crc_ = 0;       // after the last frame in buffer_

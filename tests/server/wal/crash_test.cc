@@ -6,7 +6,7 @@ namespace quorate::server::wal {
 namespace {
 
 // About half of the steps are filled with zeros.
-constexpr WriterOptions kSmall{6000, 1500, 700};
+constexpr WriterOptions kSmall{6000, 1500, 700, 1000};
 
 // What a replay shows.
 struct Log {

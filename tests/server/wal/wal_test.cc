@@ -269,6 +269,19 @@ TEST_F(WalTest, OnlySmallWritesPutZerosAheadOfTheLog) {
   EXPECT_GE(fills(400), 5U);
 }
 
+TEST_F(WalTest, ZerosAreWrittenInPiecesWithinOneAllocation) {
+  Create({.fill_step_bytes = 1U << 20U, .zero_step_bytes = 4096});
+  std::uint64_t pieces = 0;
+  for (std::uint64_t index = 1; index <= 100; ++index) {
+    const std::uint64_t before = disk_.changes();
+    Append(index, index, 1, 400);
+    ASSERT_TRUE(writer_->Sync().ok());
+    pieces += disk_.changes() - before - 2;  // beside the write and the sync
+  }
+  EXPECT_GE(pieces, 10U);
+  EXPECT_LE(pieces, 12U);
+}
+
 TEST_F(WalTest, OpeningRemovesTheSegmentsThatOtherServersPrepared) {
   Create();
   for (const char* path : {"member/wal/0.tmp", "member/wal/1.tmp"}) {

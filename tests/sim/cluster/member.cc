@@ -117,6 +117,7 @@ Status Member::Start() {
   server::wal::WriterOptions log;
   log.segment_bytes = plan.segment_bytes;
   log.fill_step_bytes = 4096;
+  log.zero_step_bytes = 2048;
   const bool fresh = !TRY(server::wal::HasLog(disk_, kLog));
   if (fresh) TRY(server::wal::Writer::Create(disk_, kLog, {id(), cluster_.id()}, log));
   auto backend =

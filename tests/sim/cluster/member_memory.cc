@@ -151,6 +151,7 @@ void Member::TryDirectoryOfAnotherCluster(bool told, Time lasts) {
   server::wal::WriterOptions log;
   log.segment_bytes = cluster_.plan().segment_bytes;
   log.fill_step_bytes = 4096;
+  log.zero_step_bytes = 2048;
   CHECK(server::wal::Writer::Create(disk, kLog, {id(), ClusterId{cluster_.id().value + 1}}, log)
             .ok());
   Directory foreign;
