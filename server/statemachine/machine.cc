@@ -1,5 +1,6 @@
 #include "server/statemachine/machine.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "foundation/base/log.h"
@@ -18,9 +19,12 @@ constexpr auto kRevokeRetry = std::chrono::seconds(3);
 constexpr auto kIdlePoll = std::chrono::milliseconds(20);
 // History rows that one turn reads for watchers that catch up.
 constexpr std::size_t kCatchUpRows = 1000;
-// One step of a compaction ends after this much, or after --compaction-batch-limit rows.
-constexpr std::size_t kCompactionStepBytes = std::size_t{2} << 20;
-constexpr auto kCompactionStepTime = std::chrono::milliseconds(2);
+// A batch of --compaction-batch-limit rows and its pause are divided into this many steps, so that
+// a request waits for a part of a batch only.
+constexpr int kStepsPerBatch = 4;
+// A step also ends after this much.
+constexpr std::size_t kCompactionStepBytes = std::size_t{512} << 10;
+constexpr auto kCompactionStepTime = std::chrono::microseconds(500);
 // Keys that one turn writes of an index checkpoint: a fraction of a millisecond.
 constexpr std::size_t kCheckpointKeys = 2000;
 // How often the machine checks whether to give space back to the disk.
@@ -243,15 +247,17 @@ Status Machine::Compact(std::vector<node::Outcome>& finished) {
   if (!applier_->maintenance_due()) return {};
   const auto now = clock_.Now();
   if (now < next_compaction_step_) return {};
-  const std::size_t rows = QUORATE_SITE("app.compact_one_row") ? 1 : options_.compaction_rows;
+  const std::size_t rows_max = std::max<std::size_t>(options_.compaction_rows / kStepsPerBatch, 1);
+  const std::size_t rows = QUORATE_SITE("app.compact_one_row") ? 1 : rows_max;
   const auto late = [this, until = now + kCompactionStepTime] { return clock_.Now() >= until; };
   QUORATE_CRASH_SITE("app.before_compaction_step");
   std::vector<apply::Outcome> outcomes =
       TRY(applier_->Maintain(mvcc::StepBudget(rows, kCompactionStepBytes, late)));
   for (apply::Outcome& outcome : outcomes) finished.push_back(std::move(outcome));
   if (applier_->maintenance_due()) {  // the next compaction does not wait for this one's pause
-    next_compaction_step_ = clock_.Now() + options_.compaction_pause;
-    services_.After(options_.compaction_pause, [] {});
+    const std::chrono::nanoseconds pause = options_.compaction_pause / kStepsPerBatch;
+    next_compaction_step_ = clock_.Now() + pause;
+    services_.After(pause, [] {});
   }
   return {};
 }

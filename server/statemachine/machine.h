@@ -38,8 +38,8 @@ struct MachineOptions {
   std::int64_t lease_ttl_min = 2;               // seconds
   std::chrono::nanoseconds lease_extension{};   // what a new leader adds: the election timeout
   bool leases_run_out = true;                   // false with --quorate-read-only
-  std::size_t compaction_rows = 1000;           // rows of one compaction step
-  std::chrono::nanoseconds compaction_pause{};  // between two steps
+  std::size_t compaction_rows = 1000;           // of one batch of a compaction
+  std::chrono::nanoseconds compaction_pause{};  // after each batch of rows
 };
 
 // Incoming: a received snapshot, read into a store that will replace the present one.

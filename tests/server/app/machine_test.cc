@@ -154,15 +154,21 @@ TEST_F(MachineTest, SmallCompactionsDoNotPauseAndEachKeepsItsHash) {
   }
 }
 
-TEST_F(MachineTest, ALargeCompactionPausesBetweenItsSteps) {
+// A batch has 1,000 rows, and each of the 1,500 counts at least once.
+TEST_F(MachineTest, ALargeCompactionPausesAfterEachQuarterOfABatch) {
   for (int i = 0; i < 1500; ++i) Put("key");
   Compact(1500);
-  WorkAll();
-  WorkAll();
-  EXPECT_LT(machine_->store().finished_compact_revision(), Revision{1500});
-  EXPECT_EQ(services_.later.size(), 1U);
-  clock_.Advance(kPause);
-  WorkAll();
+  for (std::size_t steps = 1; steps <= 5; ++steps) {
+    WorkAll();
+    WorkAll();
+    EXPECT_LT(machine_->store().finished_compact_revision(), Revision{1500});
+    EXPECT_EQ(services_.later.size(), steps);
+    clock_.Advance(std::chrono::nanoseconds(kPause) / 4);
+  }
+  for (int step = 0; step < 3; ++step) {
+    WorkAll();
+    clock_.Advance(std::chrono::nanoseconds(kPause) / 4);
+  }
   EXPECT_EQ(machine_->store().finished_compact_revision(), Revision{1500});
 }
 
