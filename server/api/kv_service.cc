@@ -26,32 +26,43 @@ void FailRead(const Context& context, UnaryCall& call, Status status) {
   call.Fail(std::move(status).error());
 }
 
-void ReplyWith(UnaryCall& call, apply::ReadTxnTask& task) {
-  call.Reply(task.Take());
+apply::ResponseTask& ResponseOf(apply::ReadTxnTask& task) {
+  return task.response();
 }
 
-void ReplyWith(UnaryCall& call, apply::ResponseTask& task) {
-  if (task.is_lazy()) return call.ReplyFrom(task.TakeLazy());
-  call.Reply(task.Take());
+apply::ResponseTask& ResponseOf(apply::ResponseTask& task) {
+  return task;
 }
 
-// Runs the task in slices, and answers the call with its response. What the caller may read can
-// change meanwhile.
+// Sends what the last step has written, if that is a part or the rest. What the caller may read can
+// change until the first byte leaves.
+Status SendWritten(const State& state, UnaryCall& call, const auth::Caller& caller,
+                   apply::ResponseTask& response, bool complete) {
+  if (!complete && !response.part_ready()) return {};
+  if (!response.part_taken()) TRY(state.auth_store().CheckUnchanged(caller));
+  if (!complete || response.part_taken()) {
+    call.ReplyPart(response.size(), response.TakePart());
+  } else if (response.is_lazy()) {
+    call.ReplyFrom(response.TakePart());
+  } else {
+    call.Reply(response.Take());
+  }
+  return {};
+}
+
+// Runs the task in slices, and answers the call with its response.
 template <typename Task>
 void AnswerInSlices(const State& state, CallPtr call, std::unique_ptr<Task> task,
                     auth::Caller caller) {
+  if (call->accepts_parts()) ResponseOf(*task).AllowParts();
   ReadQueue::Run(state, [call = std::move(call), task = std::shared_ptr<Task>(std::move(task)),
                          caller = std::move(caller)](const State& now, mvcc::ReadBudget& budget) {
     if (call->cancelled()) return true;
     const Result<bool> done = task->Step(budget);
-    if (done.ok() && !*done) return false;
-    const Status status = done.ok() ? now.auth_store().CheckUnchanged(caller) : done.error();
-    if (status.ok()) {
-      ReplyWith(*call, *task);
-    } else {
-      call->Fail(status.error());
-    }
-    return true;
+    const Status status =
+        done.ok() ? SendWritten(now, *call, caller, ResponseOf(*task), *done) : done.error();
+    if (!status.ok()) call->Fail(status.error());
+    return !status.ok() || *done;
   });
 }
 

@@ -35,7 +35,7 @@ Result<std::string> Reads::Txn(const etcdserverpb::TxnRequest& request, Term ter
   const std::unique_ptr<ReadTxnTask> task = StartTxn(request, term);
   mvcc::ReadBudget budget(mvcc::ReadBudget::kUnlimited);
   TRY(task->Step(budget));
-  return task->Take();
+  return task->response().Take();
 }
 
 Result<std::unique_ptr<ResponseTask>> Reads::StartRange(const etcdserverpb::RangeRequest& request,

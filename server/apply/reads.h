@@ -29,8 +29,7 @@ class ReadTxnTask {
 
   // Returns true when the response is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
-  // REQUIRES: the last Step returned true.
-  std::string Take() { return response_.Take(); }
+  ResponseTask& response() { return response_; }
 
  private:
   const etcdserverpb::TxnRequest request_;

@@ -7,26 +7,33 @@
 #include "foundation/base/fields.h"
 
 namespace quorate::server::apply {
+namespace {
+
+// A smaller response is written whole: the allocator keeps buffers of this size for reuse.
+constexpr std::size_t kInPartsBytesMin = std::size_t{4} << 20U;
+constexpr std::size_t kPartBytes = std::size_t{256} << 10U;
+
+}  // namespace
 
 void ResponseTask::Open(std::uint32_t field) {
   CHECK(!lazy_);
-  parts_.push_back({.kind = Kind::kOpen, .before = std::exchange(tail_, {}), .field = field});
+  items_.push_back({.kind = Kind::kOpen, .before = std::exchange(tail_, {}), .field = field});
 }
 
 void ResponseTask::Close() {
-  CHECK(!parts_.empty());
-  if (parts_.back().kind != Kind::kOpen) {
-    parts_.push_back({.kind = Kind::kClose, .before = std::exchange(tail_, {})});
+  CHECK(!items_.empty());
+  if (items_.back().kind != Kind::kOpen) {
+    items_.push_back({.kind = Kind::kClose, .before = std::exchange(tail_, {})});
     return;
   }
   // The message has no range, so it is an ordinary field.
-  fields::AppendText(parts_.back().before, parts_.back().field, tail_);
-  tail_ = std::move(parts_.back().before);
-  parts_.pop_back();
+  fields::AppendText(items_.back().before, items_.back().field, tail_);
+  tail_ = std::move(items_.back().before);
+  items_.pop_back();
 }
 
 void ResponseTask::Add(std::unique_ptr<mvcc::RangeTask> range) {
-  parts_.push_back({Kind::kRange, std::exchange(tail_, {}), std::move(range)});
+  items_.push_back({Kind::kRange, std::exchange(tail_, {}), std::move(range)});
 }
 
 void ResponseTask::SetHeader(std::string_view header) {
@@ -35,38 +42,55 @@ void ResponseTask::SetHeader(std::string_view header) {
 
 Result<bool> ResponseTask::Step(mvcc::ReadBudget& budget) {
   if (!measured_ && !TRY(Measure(budget))) return false;
-  for (; next_ < parts_.size(); ++next_) {
-    if (!TRY(Write(parts_[next_], budget))) return false;
+  for (; next_ < items_.size(); ++next_) {
+    if (!TRY(Write(items_[next_], budget))) return false;
   }
   out_ += std::exchange(tail_, {});
-  std::size_t bytes = out_.size();
-  if (lazy_) {
-    for (const mvcc::LazyRecord& lazy : *lazy_) bytes += lazy.record.size();
+  const std::size_t bytes = written_bytes();
+  if (in_parts_ && bytes != size_) {
+    return Error{Code::kUnavailable,
+                 "etcdserver: the response is larger than announced; try again"};
   }
   if (bytes <= mvcc::kAnswerBytesMax) return true;
   return mvcc::AnswerTooLarge(bytes, mvcc::kAnswerBytesMax);
 }
 
+std::size_t ResponseTask::written_bytes() const {
+  std::size_t bytes = taken_bytes_ + out_.size();
+  if (!lazy_) return bytes;
+  for (const mvcc::LazyRecord& lazy : *lazy_) bytes += lazy.record.size();
+  return bytes;
+}
+
 std::string ResponseTask::Take() {
-  CHECK(!is_lazy());
+  CHECK(!is_lazy() && !part_taken());
   return std::move(out_);
 }
 
-std::unique_ptr<ByteSource> ResponseTask::TakeLazy() {
-  CHECK(lazy_.has_value());
-  return std::make_unique<mvcc::LazyResponse>(std::move(out_), std::move(*lazy_));
+// Only the last part may reach the announced size, because the client then takes the response as
+// complete.
+bool ResponseTask::part_ready() const {
+  return in_parts_ && out_.size() >= kPartBytes && written_bytes() < size_;
+}
+
+std::unique_ptr<ByteSource> ResponseTask::TakePart() {
+  auto part = std::make_unique<mvcc::LazyResponse>(
+      std::exchange(out_, {}), lazy_ ? std::exchange(*lazy_, {}) : mvcc::LazyRecords());
+  taken_bytes_ += part->size();
+  if (next_ < items_.size()) out_.reserve(2 * kPartBytes);
+  return part;
 }
 
 Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
-  for (; next_ < parts_.size(); ++next_) {
-    Part& part = parts_[next_];
-    if (part.kind != Kind::kRange) continue;
-    if (!TRY(part.range->Measure(budget))) return false;
-    part.bytes = part.range->bytes();
-    range_bytes_ += part.bytes;
-    spare_bytes_ += part.range->bytes_to_reserve() - part.bytes;
+  for (; next_ < items_.size(); ++next_) {
+    Item& item = items_[next_];
+    if (item.kind != Kind::kRange) continue;
+    if (!TRY(item.range->Measure(budget))) return false;
+    item.bytes = item.range->bytes();
+    range_bytes_ += item.bytes;
+    spare_bytes_ += item.range->bytes_to_reserve() - item.bytes;
     // A sorted range holds its rows. Once the response is too large, only their size matters.
-    if (range_bytes_ > std::min(range_bytes_max_, mvcc::kAnswerBytesMax)) part.range.reset();
+    if (range_bytes_ > std::min(range_bytes_max_, mvcc::kAnswerBytesMax)) item.range.reset();
   }
   TRY(Reserve());
   measured_ = true;
@@ -77,35 +101,39 @@ Result<bool> ResponseTask::Measure(mvcc::ReadBudget& budget) {
 // Computes the sizes of the nested messages and of the whole response, and makes room for it.
 Status ResponseTask::Reserve() {
   std::size_t total = out_.size();
-  std::vector<Part*> open;
-  for (Part& part : parts_) {
-    total += part.before.size();
-    if (part.kind == Kind::kOpen) {
-      part.bytes = total;  // where the message begins, until it is closed
-      open.push_back(&part);
-    } else if (part.kind == Kind::kClose) {
-      Part& message = *open.back();
+  std::vector<Item*> open;
+  for (Item& item : items_) {
+    total += item.before.size();
+    if (item.kind == Kind::kOpen) {
+      item.bytes = total;  // where the message begins, until it is closed
+      open.push_back(&item);
+    } else if (item.kind == Kind::kClose) {
+      Item& message = *open.back();
       open.pop_back();
       message.bytes = total - message.bytes;
       total += fields::TextSize(message.bytes) - message.bytes;
       ++spare_bytes_;
     } else {
-      total += part.bytes;
+      total += item.bytes;
     }
   }
   total += tail_.size();
   if (range_bytes_ > range_bytes_max_) return mvcc::AnswerTooLarge(range_bytes_, range_bytes_max_);
   if (total > mvcc::kAnswerBytesMax) return mvcc::AnswerTooLarge(total, mvcc::kAnswerBytesMax);
-  out_.reserve(total + spare_bytes_);
+  size_ = total;
+  const auto exact = [](const Item& item) { return item.range == nullptr || item.range->exact(); };
+  in_parts_ = allows_parts_ && total >= kInPartsBytesMin && std::ranges::all_of(items_, exact);
+  out_.reserve(in_parts_ ? 2 * kPartBytes : total + spare_bytes_);
   return {};
 }
 
-Result<bool> ResponseTask::Write(Part& part, mvcc::ReadBudget& budget) {
-  out_ += std::exchange(part.before, {});
-  if (part.kind == Kind::kOpen) {
-    fields::AppendLength(out_, part.field, part.bytes);
-    open_.push_back({out_.size() - fields::VarintSize(part.bytes), out_.size()});
-  } else if (part.kind == Kind::kClose) {
+Result<bool> ResponseTask::Write(Item& item, mvcc::ReadBudget& budget) {
+  out_ += std::exchange(item.before, {});
+  if (item.kind == Kind::kOpen) {
+    fields::AppendLength(out_, item.field, item.bytes);
+    open_.push_back({out_.size() - fields::VarintSize(item.bytes), out_.size()});
+  } else if (item.kind == Kind::kClose) {
+    if (in_parts_) return true;
     // The message may be a little longer than measured. It moves only if its length needs one more
     // byte for that.
     const Length length = open_.back();
@@ -114,8 +142,8 @@ Result<bool> ResponseTask::Write(Part& part, mvcc::ReadBudget& budget) {
     fields::AppendVarint(actual, out_.size() - length.end);
     out_.replace(length.begin, length.end - length.begin, actual);
   } else {
-    if (!TRY(part.range->Write(budget, &out_, lazy_ ? &*lazy_ : nullptr))) return false;
-    part.range.reset();
+    if (!TRY(item.range->Write(budget, &out_, lazy_ ? &*lazy_ : nullptr))) return false;
+    item.range.reset();
   }
   return true;
 }

@@ -1,4 +1,4 @@
-// ResponseTask: a response that contains ranges, written in steps into one buffer.
+// ResponseTask: a response that contains ranges, written in steps.
 //
 // First the caller describes the response: its fixed fields, its nested messages and its ranges.
 // The steps then measure all ranges, refuse a response that is too large, and write everything else
@@ -10,6 +10,9 @@
 //   response.Close();
 //   response.SetHeader(header);
 //   if (TRY(response.Step(budget))) Send(response.Take());  // else step again in a later turn
+//
+// A large response whose size is exact can be taken in parts while it is written. If the client
+// keeps up, the same few buffers then serve all of it.
 //
 // Ownership: owns the ranges, so the store must outlive it.
 // Errors: those of mvcc::RangeTask; AnswerTooLarge has the size of the whole response.
@@ -45,26 +48,34 @@ class ResponseTask {
   void Close();
   void Add(std::unique_ptr<mvcc::RangeTask> range);
   // Without ranges, fields() is the whole response but its header, and no step is needed.
-  bool has_ranges() const { return !parts_.empty(); }
+  bool has_ranges() const { return !items_.empty(); }
 
   // REQUIRES: called once, before the first Step.
   void SetHeader(std::string_view header);
   // Returns true when the response is complete.
   Result<bool> Step(mvcc::ReadBudget& budget);
-  // REQUIRES: the last Step returned true, and the response is not lazy.
+  // REQUIRES: the last Step returned true, the response is not lazy, and no part was taken.
   std::string Take();
 
   // Lets the response refer to cached records instead of copying them. REQUIRES: no Open.
   void AllowLazy() { lazy_.emplace(); }
   bool is_lazy() const { return lazy_ && !lazy_->empty(); }
-  // REQUIRES: the last Step returned true, and the response is lazy.
-  std::unique_ptr<ByteSource> TakeLazy();
+
+  // Lets a large response be taken in parts. REQUIRES: called before the first Step.
+  void AllowParts() { allows_parts_ = true; }
+  // Whether enough is written for a part that is not the last one.
+  bool part_ready() const;
+  // Takes what was written since the last call. REQUIRES: part_ready(), or the last Step returned
+  // true.
+  std::unique_ptr<ByteSource> TakePart();
+  bool part_taken() const { return taken_bytes_ > 0; }
+  std::size_t size() const { return size_; }  // as measured
 
  private:
   enum class Kind : std::uint8_t { kOpen, kClose, kRange };
-  struct Part {
+  struct Item {
     Kind kind;
-    std::string before;  // the fields between the previous part and this one
+    std::string before;  // the fields between the previous item and this one
     std::unique_ptr<mvcc::RangeTask> range = nullptr;
     std::uint32_t field = 0;  // of kOpen
     std::size_t bytes = 0;    // the measured size of the message or range
@@ -76,15 +87,20 @@ class ResponseTask {
 
   Result<bool> Measure(mvcc::ReadBudget& budget);
   Status Reserve();
-  Result<bool> Write(Part& part, mvcc::ReadBudget& budget);
+  std::size_t written_bytes() const;
+  Result<bool> Write(Item& item, mvcc::ReadBudget& budget);
 
   std::size_t range_bytes_max_;
-  std::vector<Part> parts_;
-  std::string tail_;  // the fields after the last part
+  std::vector<Item> items_;
+  std::string tail_;  // the fields after the last item
   bool measured_ = false;
   std::size_t range_bytes_ = 0;  // of the ranges that have been measured
   std::size_t spare_bytes_ = 0;  // that they may need beyond that
-  std::size_t next_ = 0;         // the part that is being measured or written
+  std::size_t next_ = 0;         // the item that is being measured or written
+  std::size_t size_ = 0;
+  bool allows_parts_ = false;
+  bool in_parts_ = false;        // then the measured sizes are final
+  std::size_t taken_bytes_ = 0;  // before out_
   std::vector<Length> open_;
   std::string out_;
   std::optional<mvcc::LazyRecords> lazy_;  // what out_ leaves out; nullopt: it must be complete

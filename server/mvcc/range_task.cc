@@ -79,6 +79,7 @@ Result<bool> RangeTask::Measure(ReadBudget& budget) {
   if (phase_ == Phase::kCount) {
     if (rest_ && !rest_->Step(budget)) return false;
     if (rest_) answer_.count += rest_->count();
+    row_bytes_ = bytes_;
     std::string summary;
     AppendSummary(&summary);
     bytes_ += summary.size();
@@ -113,7 +114,7 @@ Result<bool> RangeTask::Tally(ReadBudget& budget) {
       answer_.more = !Fits(key);
       if (answer_.more) return false;
       ++answer_.rows;
-      bytes_ += RowBytes(key);
+      bytes_ += MeasureRow(key);
     }
     ++scanned_;
     return true;
@@ -127,7 +128,8 @@ bool RangeTask::Fits(const KeyState& key) {
   return answer_.rows == 0 || page_taken_ <= query_.page_bytes;
 }
 
-std::size_t RangeTask::RowBytes(const KeyState& key) const {
+std::size_t RangeTask::MeasureRow(const KeyState& key) {
+  exact_ = exact_ && key.complete;
   const std::size_t value = query_.keys_only ? 0 : key.stamp.value_bytes();
   return fields::TextSize(EncodedSize(WithoutValue(key)) +
                           (value == 0 ? 0 : fields::TextSize(value)));
@@ -158,7 +160,7 @@ Result<bool> RangeTask::ScanIntoRanking(ReadBudget& budget) {
     ++scanned_;
     if (!TRY(Passes(key, budget))) return true;
     const std::int64_t number = TRY(SortNumber(key, budget));
-    const Ranking::Row row{key.entry, RowBytes(key), number};
+    const Ranking::Row row{key.entry, MeasureRow(key), number};
     if (query_.target == RangeQuery::Target::kValue) {
       unread.push_back(row);
       TRY(reader.Add(key));
@@ -196,6 +198,7 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords*
     if (ranking_ && !TRY(Rank(budget))) return false;
     RecordReader reader(store_, budget, [this, out](std::string_view record) {
       fields::AppendText(*out, query_.rows_field, record);
+      record_bytes_ += fields::TextSize(record.size());
       return Status();
     });
     if (bytes_ <= kCachedAnswerBytesMax) {
@@ -204,6 +207,7 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords*
       reader.ShareCached([this, out, lazy](const CachedRecord& record) {
         fields::AppendLength(*out, query_.rows_field, record.size());
         lazy->push_back({out->size(), record});
+        record_bytes_ += fields::TextSize(record.size());
       });
     }
     const bool ended = TRY(WriteRows(budget, reader, out));
@@ -211,6 +215,7 @@ Result<bool> RangeTask::Write(ReadBudget& budget, std::string* out, LazyRecords*
     if (!ended && written_ < answer_.rows) return false;
   }
   CHECK(written_ == answer_.rows);
+  if (exact_ && record_bytes_ > row_bytes_) store_.has_dropped_leases_ = true;
   AppendSummary(out);
   phase_ = Phase::kWritten;
   return true;

@@ -54,6 +54,9 @@ class RangeTask {
   // (KeyState), or has dropped its lease (KeyIndex::BindLeases), which leaves no trace.
   std::size_t bytes() const { return bytes_; }
   std::size_t bytes_to_reserve() const;
+  // Whether bytes() is exact, as far as the store knows. A Write that finds a dropped lease makes
+  // this false for all later ranges.
+  bool exact() const { return exact_ && !store_.has_dropped_leases_; }
   // Appends the next part of the body. Returns true when it is complete. With `lazy`, a large body
   // may leave records out, and adds them there. REQUIRES: Measure has returned true, and Write has
   // not.
@@ -69,7 +72,7 @@ class RangeTask {
   Result<bool> ScanIntoRanking(ReadBudget& budget);
   Result<std::int64_t> SortNumber(KeyState& key, ReadBudget& budget);
   void BeginCount();
-  std::size_t RowBytes(const KeyState& key) const;
+  std::size_t MeasureRow(const KeyState& key);
   Result<bool> WriteRows(ReadBudget& budget, RecordReader& reader, std::string* out);
   Status WriteRow(KeyState& key, ReadBudget& budget, RecordReader& reader, std::string* out);
   void AppendSummary(std::string* out) const;
@@ -86,10 +89,13 @@ class RangeTask {
   std::optional<RangeCount> rest_;  // of the keys at which the scan stopped
   Phase phase_ = Phase::kSelect;
   bool ranked_ = false;
-  std::int64_t scanned_ = 0;    // keys that the scan has passed, whether or not they are returned
-  std::int64_t written_ = 0;    // rows
-  std::size_t bytes_ = 0;       // of the body
-  std::size_t page_taken_ = 0;  // by a page's rows so far, each with the most that it may need
+  bool exact_ = true;             // the index has the counters of every measured row
+  std::int64_t scanned_ = 0;      // keys that the scan has passed, whether or not they are returned
+  std::int64_t written_ = 0;      // rows
+  std::size_t bytes_ = 0;         // of the body
+  std::size_t row_bytes_ = 0;     // of the rows alone, as measured
+  std::size_t record_bytes_ = 0;  // of the rows that were written from records
+  std::size_t page_taken_ = 0;    // by a page's rows so far, each with the most that it may need
   RangeAnswer answer_;
 };
 

@@ -41,7 +41,10 @@ void Store::Take(Restored restored) {
   index_ = std::move(restored.index);
   count_cache_ = CountCache();
   index_->BindLeases([this](LeaseId lease, std::string_view key) {
-    if (!parts_.leases->Exists(lease)) return false;
+    if (!parts_.leases->Exists(lease)) {
+      has_dropped_leases_ = true;
+      return false;
+    }
     parts_.leases->Attach(lease, key);
     return true;
   });

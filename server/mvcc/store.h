@@ -167,7 +167,8 @@ class Store {
   std::unique_ptr<KeyIndex> index_;
   RecordCache cache_;
   CountCache count_cache_;
-  std::vector<Pending> pending_;  // puts in the batch, in revision order
+  bool has_dropped_leases_ = false;  // some record is known to name a lease that the index lacks
+  std::vector<Pending> pending_;     // puts in the batch, in revision order
   Revision revision_{1};
   Revision committed_revision_{1};
   Revision compact_revision_{-1};

@@ -21,6 +21,7 @@
 #include <string_view>
 
 #include "foundation/base/byte_source.h"
+#include "foundation/base/check.h"
 #include "foundation/base/result.h"
 #include "foundation/net/connection.h"
 
@@ -63,6 +64,13 @@ class UnaryCall : public Call {
   virtual void Reply(std::string message) = 0;
   // The same for a large message. A transport reads it on loop().
   virtual void ReplyFrom(const std::shared_ptr<ByteSource>& message) { Reply(message->ReadAll()); }
+  // Whether the transport can send a reply whose end does not exist yet.
+  virtual bool accepts_parts() const { return false; }
+  // Sends the next part of a reply of `total` bytes. The call ends with the part that completes it,
+  // or with Fail. REQUIRES: accepts_parts(); the parts do not exceed the total.
+  virtual void ReplyPart(std::size_t /*total*/, const std::shared_ptr<ByteSource>& /*part*/) {
+    CHECK(false);
+  }
   virtual void Fail(Error error) = 0;
   // Replies or fails, as `answer` says.
   void Answer(Result<std::string> answer) {

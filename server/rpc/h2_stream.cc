@@ -272,11 +272,17 @@ void H2Stream::Apply(Action action) {
   }
 }
 
-void H2Stream::ReplyFrom(std::shared_ptr<ByteSource> message) {
-  if (connection_ == nullptr || answer_.finished() || !AdmitReply(message->size())) return;
-  CountMessage(message->size());
-  connection_->CountOutput(answer_.queue.Push(std::move(message)));
-  Finish(0, "");
+void H2Stream::ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<ByteSource> part) {
+  if (connection_ == nullptr || answer_.finished()) return;
+  if (offset == 0) {
+    if (!AdmitReply(total)) return state_.Cancel();  // the handler need not produce the rest
+    CountMessage(total);
+    connection_->CountOutput(answer_.queue.PushPrefix(total));
+  }
+  const bool last = offset + part->size() == total;
+  connection_->CountOutput(answer_.queue.Push(std::move(part)));
+  if (last) return Finish(0, "");
+  StartAnswer();
 }
 
 bool H2Stream::AdmitReply(std::size_t bytes) {

@@ -63,8 +63,8 @@ class H2Stream : public std::enable_shared_from_this<H2Stream> {
   void DeadlinePassed();
   // Answers instead of the handler, whose later answer is dropped.
   void FailNow(Code code, std::string_view text);
-  // Sends the reply of a unary call.
-  void ReplyFrom(std::shared_ptr<ByteSource> message);
+  // Sends the part of a unary call's reply that begins at `offset`. The last part ends the call.
+  void ReplyPart(std::size_t total, std::size_t offset, std::shared_ptr<ByteSource> part);
 
   // Queues an action from any thread, or applies it at once on the loop.
   void Do(Action::Kind kind, std::string bytes = {}, int code = 0);

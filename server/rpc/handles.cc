@@ -52,13 +52,23 @@ class UnaryHandle final : public CallHandle<UnaryCall> {
     if (stream_->ClaimAnswer()) stream_->Do(Action::Kind::kReply, std::move(message));
   }
   void ReplyFrom(const std::shared_ptr<ByteSource>& message) override {
-    if (!stream_->ClaimAnswer()) return;
-    stream_->DoRun([stream = stream_, message] { stream->ReplyFrom(message); });
+    ReplyPart(message->size(), message);
+  }
+  bool accepts_parts() const override { return true; }
+  void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
+    const std::size_t offset = std::exchange(replied_bytes_, replied_bytes_ + part->size());
+    CHECK(replied_bytes_ <= total);
+    if (replied_bytes_ == total && !stream_->ClaimAnswer()) return;
+    stream_->DoRun(
+        [stream = stream_, total, offset, part] { stream->ReplyPart(total, offset, part); });
   }
   void Fail(Error error) override {
     if (!stream_->ClaimAnswer()) return;
     stream_->Do(Action::Kind::kFinish, std::move(error.message), static_cast<int>(error.code));
   }
+
+ private:
+  std::size_t replied_bytes_ = 0;
 };
 
 class StreamHandle final : public CallHandle<Stream> {

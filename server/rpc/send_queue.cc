@@ -24,10 +24,15 @@ std::size_t SendQueue::Push(std::string bytes, std::shared_ptr<const std::string
   return Add(std::move(piece), prefixed);
 }
 
+std::size_t SendQueue::PushPrefix(std::size_t message_bytes) {
+  const auto prefix = MakePrefix(message_bytes);
+  return Push(std::string(prefix.begin(), prefix.end()), nullptr, false);
+}
+
 std::size_t SendQueue::Push(std::shared_ptr<ByteSource> source) {
   Piece piece;
   piece.source = std::move(source);
-  return Add(std::move(piece), true);
+  return Add(std::move(piece), false);
 }
 
 std::size_t SendQueue::Add(Piece piece, bool prefixed) {

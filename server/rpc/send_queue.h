@@ -26,7 +26,9 @@ class SendQueue {
   // Adds `shared`, or `bytes` if that is null; with gRPC's prefix before them, if `prefixed`.
   // Returns by how many bytes the queue has grown.
   std::size_t Push(std::string bytes, std::shared_ptr<const std::string> shared, bool prefixed);
-  // Adds a gRPC message that is read from `source` frame by frame.
+  // Adds only the prefix of a gRPC message of this size.
+  std::size_t PushPrefix(std::size_t message_bytes);
+  // Adds bytes that are read from `source` frame by frame.
   std::size_t Push(std::shared_ptr<ByteSource> source);
   // Writes `frame_header` and moves the first `count` bytes after it. REQUIRES: count <= bytes().
   void WriteTo(net::Connection& out, std::size_t count, std::string_view frame_header = {});

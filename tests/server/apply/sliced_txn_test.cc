@@ -233,7 +233,7 @@ TEST_F(SlicedTxnTest, ResponsesAreThoseOfTheModelWhateverHappensWhileTheyAreRead
     }
     mvcc::ReadBudget budget(static_cast<std::size_t>(1 + Draw(30)));
     if (*read->Step(budget)) {
-      ASSERT_EQ(std::exchange(read, nullptr)->Take(), expected_read) << step;
+      ASSERT_EQ(std::exchange(read, nullptr)->response().Take(), expected_read) << step;
     }
   }
   while (applier.responses_due()) ASSERT_TRUE(applier.ContinueResponses(finished).ok());

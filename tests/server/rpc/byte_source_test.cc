@@ -47,6 +47,46 @@ TEST(ByteSourceTest, TheClientGetsEveryByte) {
   }
 }
 
+// Announces `total` bytes, sends three parts of 100,000, and fails the call if that was not all.
+std::shared_ptr<Router> ServeParts(std::size_t total) {
+  auto router = std::make_shared<Router>();
+  router->Unary("/test.Source/Read", [total](const std::shared_ptr<UnaryCall>& call) {
+    for (int i = 0; i < 3; ++i) {
+      call->loop().Post([call, total, i] {
+        call->ReplyPart(total, std::make_shared<CountingSource>(100'000));
+        if (i == 2) call->Fail({Code::kUnavailable, "the rest is missing"});
+      });
+    }
+  });
+  return router;
+}
+
+TEST(ByteSourceTest, PartsArriveAsOneMessage) {
+  RpcHarness harness({}, ServeParts(300'000));
+  const GrpcAnswer answer = GrpcPeer(harness.address()).Call("/test.Source/Read", "");
+  EXPECT_TRUE(answer.status.ok()) << answer.status.error_message();
+  const std::string part = CountingSource(100'000).ReadAll();
+  EXPECT_TRUE(answer.message == part + part + part);
+}
+
+TEST(ByteSourceTest, AReplyThatFailsAfterAPartIsAnErrorAndTheConnectionGoesOn) {
+  RpcHarness harness({}, ServeParts(300'001));
+  GrpcPeer peer(harness.address());
+  for (int i = 0; i < 2; ++i) {
+    const GrpcAnswer answer = peer.Call("/test.Source/Read", "");
+    EXPECT_EQ(answer.status.error_message(), "the rest is missing");
+    EXPECT_TRUE(answer.message.empty());
+  }
+}
+
+TEST(ByteSourceTest, TheLimitAppliesToAllPartsTogether) {
+  ServerOptions options;
+  options.answer_bytes_max = 200'000;
+  RpcHarness harness(options, ServeParts(300'000));
+  const GrpcAnswer answer = GrpcPeer(harness.address()).Call("/test.Source/Read", "");
+  EXPECT_EQ(answer.status.error_code(), grpc::StatusCode::RESOURCE_EXHAUSTED);
+}
+
 TEST(ByteSourceTest, TheSocketLimitsHowFarItIsReadAheadWhateverTheWindow) {
   const auto source = std::make_shared<CountingSource>(std::size_t{256} << 20U);
   RpcHarness harness({}, ServeSource(source));
