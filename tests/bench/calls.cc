@@ -4,10 +4,8 @@
 #include <google/protobuf/text_format.h>
 
 #include <algorithm>
-#include <atomic>
 #include <chrono>
 #include <cstdint>
-#include <future>
 #include <memory>
 #include <sstream>
 #include <string>
@@ -18,13 +16,13 @@
 #include "foundation/io/real_clock.h"
 #include "tests/bench/connect.h"
 #include "tests/bench/kube_workload.h"
+#include "tests/bench/probes.h"
 #include "tests/bench/requests.h"
 
 namespace quorate::bench {
 namespace {
 
 constexpr auto kCallTimeout = std::chrono::minutes(10);
-constexpr auto kProbePause = std::chrono::milliseconds(2);
 
 struct CallTemplate {
   std::string path;
@@ -46,45 +44,6 @@ Result<CallTemplate> ParseCall(const std::string& request) {
   }
   return Error{Code::kInvalidArgument, "unknown method " + name + "; write it like KV/Range"};
 }
-
-// Probe: repeats one small request on its own connection, and keeps the longest wait.
-class Probe {
- public:
-  ~Probe() { stopping_ = true; }
-
-  template <typename Request>
-  Status Start(const etcdclient::Options& options, const etcdclient::Method& method) {
-    pipeline_ = TRY(etcdclient::MakePipeline(options, 1));
-    worst_ = std::async(std::launch::async, [this, method] {
-      Request request;
-      request.set_key("/probe");
-      const io::RealClock clock;
-      std::chrono::nanoseconds worst{0};
-      do {
-        const auto begin = clock.Now();
-        pipeline_->Start(method, request, 0, kCallTimeout);
-        const auto done = pipeline_->Next(2 * kCallTimeout);
-        if (!done.has_value() || !done->status.ok()) ++errors_;
-        worst = std::max(worst, clock.Now() - begin);
-        pipeline_->Next(kProbePause);
-      } while (!stopping_);
-      return worst;
-    });
-    return {};
-  }
-
-  void Finish(const std::string& name, nlohmann::json& results) {
-    stopping_ = true;
-    results[name + "MaxUs"] = worst_.get().count() / 1000;
-    results[name + "Errors"] = errors_;
-  }
-
- private:
-  std::unique_ptr<etcdclient::Pipeline> pipeline_;
-  std::atomic<bool> stopping_ = false;
-  std::uint64_t errors_ = 0;
-  std::future<std::chrono::nanoseconds> worst_;  // last: its destructor waits for the thread
-};
 
 class CallSequences {
  public:
@@ -152,35 +111,17 @@ class CallSequences {
   std::vector<CallTemplate> calls_;
 };
 
-// Replaces the user and the password, which a pipeline cannot use, by a token.
-Result<etcdclient::Options> LoggedInOptions(const Flags& flags) {
-  etcdclient::Options options = TRY(ClientOptions(flags));
-  if (flags.user.empty()) return options;
-  etcdclient::Options login = options;
-  login.user = flags.user;
-  login.password = flags.password;
-  const auto client = TRY(etcdclient::MakeClient(login));
-  options.token = TRY(client->LogIn({.timeout = kCallTimeout}));
-  return options;
-}
-
 }  // namespace
 
 Result<nlohmann::json> RunCalls(const Flags& flags) {
+  std::unique_ptr<Probes> probes;
+  if (flags.probe) probes = TRY(Probes::Fork(flags));
   const etcdclient::Options options = TRY(LoggedInOptions(flags));
   const auto pipeline = TRY(etcdclient::MakePipeline(options, flags.connections));
   CallSequences sequences(flags, *pipeline);
-  Probe reads;
-  Probe writes;
-  if (flags.probe) {
-    TRY(reads.Start<etcdserverpb::RangeRequest>(options, etcdclient::kRange));
-    TRY(writes.Start<etcdserverpb::PutRequest>(options, etcdclient::kPut));
-  }
+  if (probes) TRY(probes->Start());
   nlohmann::json results = TRY(sequences.Run());
-  if (flags.probe) {
-    reads.Finish("read", results);
-    writes.Finish("write", results);
-  }
+  if (probes) results.update(TRY(probes->Finish()));
   return results;
 }
 

@@ -26,4 +26,15 @@ Result<etcdclient::Options> ClientOptions(const Flags& flags) {
   return options;
 }
 
+Result<etcdclient::Options> LoggedInOptions(const Flags& flags) {
+  etcdclient::Options options = TRY(ClientOptions(flags));
+  if (flags.user.empty()) return options;
+  etcdclient::Options login = options;
+  login.user = flags.user;
+  login.password = flags.password;
+  const auto client = TRY(etcdclient::MakeClient(login));
+  options.token = TRY(client->LogIn({.timeout = std::chrono::minutes(1)}));
+  return options;
+}
+
 }  // namespace quorate::bench

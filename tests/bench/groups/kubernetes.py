@@ -8,6 +8,7 @@ from groups.group import Group, Row, Run, Values
 from groups.kube_client import KubeClient
 
 PROBE_PERIOD = 10  # seconds; the default of a pod's readiness probe
+IDLE_SECONDS = 2.5  # Quorate checkpoints its index 2 s after the last write
 START_SECONDS = 20  # a new member has background work for so long
 
 
@@ -40,6 +41,7 @@ def steady(client: KubeClient, c: Cluster, seconds: float) -> Values:
         cpu, written = c.cpu_us(), c.written_bytes()
         answer = client.results(process)
     rss = c.rss_mib() / len(c.members)
+    time.sleep(IDLE_SECONDS)
     c.settle()  # work that a server has put off counts too
     return {"steady_cpu": (c.cpu_us() - cpu) / 1e6, "written": (c.written_bytes() - written) / 1e6,
             "write_p50": answer["writeP50Us"] / 1e3, "write_p99": answer["writeP99Us"] / 1e3,
