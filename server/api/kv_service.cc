@@ -9,6 +9,7 @@
 #include "server/api/gate.h"
 #include "server/api/range_stream.h"
 #include "server/api/read_queue.h"
+#include "server/api/sliced_answer.h"
 #include "server/apply/auth_requests.h"
 #include "server/apply/check.h"
 #include "server/apply/request.h"
@@ -24,46 +25,6 @@ using Caller = Result<auth::Caller>;
 void FailRead(const Context& context, UnaryCall& call, Status status) {
   context.usage.reads_failed.fetch_add(1, std::memory_order_relaxed);
   call.Fail(std::move(status).error());
-}
-
-apply::ResponseTask& ResponseOf(apply::ReadTxnTask& task) {
-  return task.response();
-}
-
-apply::ResponseTask& ResponseOf(apply::ResponseTask& task) {
-  return task;
-}
-
-// Sends what the last step has written, if that is a part or the rest. What the caller may read can
-// change until the first byte leaves.
-Status SendWritten(const State& state, UnaryCall& call, const auth::Caller& caller,
-                   apply::ResponseTask& response, bool complete) {
-  if (!complete && !response.part_ready()) return {};
-  if (!response.part_taken()) TRY(state.auth_store().CheckUnchanged(caller));
-  if (!complete || response.part_taken()) {
-    call.ReplyPart(response.size(), response.TakePart());
-  } else if (response.is_lazy()) {
-    call.ReplyFrom(response.TakePart());
-  } else {
-    call.Reply(response.Take());
-  }
-  return {};
-}
-
-// Runs the task in slices, and answers the call with its response.
-template <typename Task>
-void AnswerInSlices(const State& state, CallPtr call, std::unique_ptr<Task> task,
-                    auth::Caller caller) {
-  if (call->accepts_parts()) ResponseOf(*task).AllowParts();
-  ReadQueue::Run(state, [call = std::move(call), task = std::shared_ptr<Task>(std::move(task)),
-                         caller = std::move(caller)](const State& now, mvcc::ReadBudget& budget) {
-    if (call->cancelled()) return true;
-    const Result<bool> done = task->Step(budget);
-    const Status status =
-        done.ok() ? SendWritten(now, *call, caller, ResponseOf(*task), *done) : done.error();
-    if (!status.ok()) call->Fail(status.error());
-    return !status.ok() || *done;
-  });
 }
 
 void ReadRange(const State& state, CallPtr call, const etcdserverpb::RangeRequest& request,

@@ -61,6 +61,8 @@ class LocalNode final : public node::Node, public apply::Waiters {
     while (hub_.catch_up_due()) CHECK(hub_.CatchUp(100).ok());
     return true;
   }
+  // Drops the posted tasks, as a node that stops does.
+  void Stop() { posted_.clear(); }
   const watch::Hub& hub() const { return hub_; }
   void AddMember(std::uint64_t id) {
     const raft::ConfChange change = {

@@ -33,6 +33,17 @@ class ReadQueueTest : public testing::Test {
     EXPECT_FALSE(call->reply || call->refusal);
     return call;
   }
+  // Starts a range of 5 MB that may be answered in parts, and takes its first step.
+  std::shared_ptr<TestCall> StartLargeRange() {
+    for (int i = 0; i < 6000; ++i) Put("k" + std::to_string(i), std::string(900, 'v'));
+    etcdserverpb::RangeRequest request;
+    request.set_key("k");
+    request.set_range_end("l");
+    auto call = CallMethod(member_.router, "/etcdserverpb.KV/Range", request.SerializeAsString());
+    call->parts.emplace();
+    member_.node.RunOne();
+    return call;
+  }
 
   WholeMember member_;
 };
@@ -97,6 +108,35 @@ TEST_F(ReadQueueTest, ACancelledTransactionEndsAndReleasesTheStore) {
   call->Cancel();
   member_.node.RunOne();
   EXPECT_FALSE(member_.node.RunOne());
+  EXPECT_TRUE(member_.context.store->idle());
+}
+
+TEST_F(ReadQueueTest, AMemberThatStopsCompletesAResponseThatHasBegunToLeave) {
+  const auto call = StartLargeRange();
+  while (call->parts->empty()) ASSERT_TRUE(member_.node.RunOne());
+  ASSERT_FALSE(call->reply);
+  member_.node.Stop();
+  etcdserverpb::RangeResponse response;
+  ASSERT_TRUE(response.ParseFromString(call->reply.value()));
+  EXPECT_EQ(response.kvs_size(), 6000);
+  EXPECT_TRUE(member_.context.store->idle());
+}
+
+TEST_F(ReadQueueTest, AMemberThatStopsDropsAResponseThatHasNotBegunToLeave) {
+  const auto call = StartLargeRange();
+  EXPECT_FALSE(member_.context.store->idle());
+  member_.node.Stop();
+  EXPECT_TRUE(call->parts->empty());
+  EXPECT_TRUE(member_.context.store->idle());
+}
+
+TEST_F(ReadQueueTest, ACancelledResponseSendsNoFurtherPart) {
+  const auto call = StartLargeRange();
+  while (call->parts->empty()) ASSERT_TRUE(member_.node.RunOne());
+  const std::size_t sent = call->parts->size();
+  call->Cancel();
+  member_.node.Run();
+  EXPECT_EQ(call->parts->size(), sent);
   EXPECT_TRUE(member_.context.store->idle());
 }
 

@@ -43,6 +43,11 @@ class TestCall final : public rpc::UnaryCall {
     reply = std::move(message);
     on_cancel = nullptr;
   }
+  bool accepts_parts() const override { return parts.has_value(); }
+  void ReplyPart(std::size_t total, const std::shared_ptr<ByteSource>& part) override {
+    parts->append(part->ReadAll());
+    if (parts->size() == total) Reply(*parts);
+  }
   void Fail(Error error) override {
     refusal = std::move(error);
     on_cancel = nullptr;
@@ -56,6 +61,7 @@ class TestCall final : public rpc::UnaryCall {
   std::optional<tls::TlsPeer> tls_peer;
   net::EventLoop* event_loop = nullptr;  // most handlers need none
   std::optional<std::string> reply;
+  std::optional<std::string> parts;  // set it to accept a reply in parts
   std::optional<Error> refusal;
   std::function<void()> on_cancel;
 
