@@ -6,9 +6,11 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <future>
 #include <memory>
 #include <sstream>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "foundation/base/replace.h"
@@ -18,6 +20,7 @@
 #include "tests/bench/kube_workload.h"
 #include "tests/bench/probes.h"
 #include "tests/bench/requests.h"
+#include "tests/bench/watchers.h"
 
 namespace quorate::bench {
 namespace {
@@ -43,6 +46,14 @@ Result<CallTemplate> ParseCall(const std::string& request) {
     return call;
   }
   return Error{Code::kInvalidArgument, "unknown method " + name + "; write it like KV/Range"};
+}
+
+std::string ExpandNumber(std::string text, std::uint64_t n) {
+  std::ostringstream hex;
+  hex << std::hex << n;
+  text = ReplaceAll(std::move(text), "$n", std::to_string(n));
+  text = ReplaceAll(std::move(text), "$key", KeyOf(n, 8));
+  return ReplaceAll(std::move(text), "$hex", hex.str());
 }
 
 class CallSequences {
@@ -93,11 +104,7 @@ class CallSequences {
   }
 
   std::string Expand(std::string text, std::uint64_t n) const {
-    std::ostringstream hex;
-    hex << std::hex << n;
-    text = ReplaceAll(std::move(text), "$n", std::to_string(n));
-    text = ReplaceAll(std::move(text), "$key", KeyOf(n, 8));
-    text = ReplaceAll(std::move(text), "$hex", hex.str());
+    text = ExpandNumber(std::move(text), n);
     if (text.find("$value") == std::string::npos) return text;
     std::string value = values_.Value(Resource::kPod, n, 0).substr(0, flags_.value_bytes);
     std::ranges::replace_if(
@@ -111,17 +118,64 @@ class CallSequences {
   std::vector<CallTemplate> calls_;
 };
 
+Result<nlohmann::json> RunSequences(const Flags& flags) {
+  if (flags.requests.empty()) return nlohmann::json{{"ops", 0}, {"errors", 0}};
+  const etcdclient::Options options = TRY(LoggedInOptions(flags));
+  const auto pipeline = TRY(etcdclient::MakePipeline(options, flags.connections));
+  return CallSequences(flags, *pipeline).Run();
+}
+
+// The flags for sequence `i` alone.
+Flags OneSequence(Flags flags, std::uint64_t i) {
+  flags.first += i * flags.step;
+  flags.total = 1;
+  flags.user = ExpandNumber(std::move(flags.user), flags.first);
+  return flags;
+}
+
+// Ends at the first sequence that fails.
+Result<nlohmann::json> RunAsEachUser(const Flags& flags) {
+  for (std::uint64_t i = 0; i < flags.total; ++i) {
+    nlohmann::json results = TRY(RunSequences(OneSequence(flags, i)));
+    if (results["errors"] != 0) return results;
+  }
+  return nlohmann::json{{"ops", flags.total}, {"errors", 0}};
+}
+
+Result<nlohmann::json> RunWatched(const Flags& flags) {
+  const etcdclient::Options options = TRY(LoggedInOptions(flags));
+  const std::unique_ptr<Watchers> watchers = TRY(Watchers::Open(options));
+  for (std::uint64_t n = 1; std::cmp_less_equal(n, flags.watchers); ++n) {
+    etcdserverpb::WatchCreateRequest create;
+    if (!google::protobuf::TextFormat::ParseFromString(ExpandNumber(flags.watch, n), &create)) {
+      return Error{Code::kInvalidArgument, "cannot parse --watch"};
+    }
+    TRY(watchers->Create(std::move(create)));
+  }
+  TRY(watchers->AwaitCreated());
+  auto events = std::async(std::launch::async, [&] { return watchers->AwaitEvents(flags.events); });
+  nlohmann::json results = TRY(RunSequences(flags));
+  TRY(events.get());
+  TRY(watchers->CancelAll());
+  return results;
+}
+
+Result<nlohmann::json> RunUnprobed(const Flags& flags) {
+  if (!flags.watch.empty()) return RunWatched(flags);
+  return flags.user.find('$') == std::string::npos ? RunSequences(flags) : RunAsEachUser(flags);
+}
+
 }  // namespace
 
 Result<nlohmann::json> RunCalls(const Flags& flags) {
-  std::unique_ptr<Probes> probes;
-  if (flags.probe) probes = TRY(Probes::Fork(flags));
-  const etcdclient::Options options = TRY(LoggedInOptions(flags));
-  const auto pipeline = TRY(etcdclient::MakePipeline(options, flags.connections));
-  CallSequences sequences(flags, *pipeline);
-  if (probes) TRY(probes->Start());
-  nlohmann::json results = TRY(sequences.Run());
-  if (probes) results.update(TRY(probes->Finish()));
+  if (flags.requests.empty() && flags.watch.empty()) {
+    return Error{Code::kInvalidArgument, "--request or --watch is required"};
+  }
+  if (!flags.probe) return RunUnprobed(flags);
+  const std::unique_ptr<Probes> probes = TRY(Probes::Fork(OneSequence(flags, 0)));
+  TRY(probes->Start());
+  nlohmann::json results = TRY(RunUnprobed(flags));
+  results.update(TRY(probes->Finish()));
   return results;
 }
 

@@ -8,6 +8,12 @@
 //   $n      n in decimal           $key    n in decimal, padded to 8 digits
 //   $hex    n in hexadecimal       $value  flags.value_bytes of text that compresses like a pod
 //
+// If flags.user contains one of the number words, each sequence logs in as its own user, one after
+// the other.
+//
+// flags.watch is a WatchCreateRequest. Watchers with n from 1 to flags.watchers are created before
+// the requests, and cancelled after the requests and flags.events events.
+//
 // With flags.probe, two other clients read and write the key "/probe" meanwhile, and the results
 // include their longest waits.
 #pragma once

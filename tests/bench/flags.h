@@ -47,6 +47,8 @@ struct Flags {
   std::vector<std::string> requests;  // call: see calls.h
   std::uint64_t first = 1;
   std::uint64_t step = 1;
+  std::string watch;
+  std::uint64_t events = 0;
   bool probe = false;
   std::string user;  // "": no authentication
   std::string password;

@@ -90,10 +90,12 @@ void AddCallCommand(CLI::App& app, Flags& flags) {
   CLI::App* call = app.add_subcommand("call", "Any sequence of unary requests, --total times");
   call->add_option("--request", flags.requests,
                    R"(for example 'KV/Put key: "$key" value: "$value" lease: $n'; repeatable)")
-      ->required()
       ->allow_extra_args(false);
   call->add_option("--first", flags.first, "the first value of $n, $key and $hex (1)");
   call->add_option("--step", flags.step, "their increase from one sequence to the next (1)");
+  call->add_option("--watch", flags.watch, R"(watch meanwhile, for example 'key: "$key"')");
+  call->add_option("--watchers", flags.watchers, "number of such watchers (1)");
+  call->add_option("--events", flags.events, "wait until they have had so many events (0)");
   call->add_flag("--probe", flags.probe, "measure how long small reads and writes wait meanwhile");
   call->add_option("--user", flags.user, "log in as this user");
   call->add_option("--password", flags.password, "the user's password");

@@ -45,9 +45,10 @@ def send(c: Cluster, endpoint: str, calls: Calls, *flags: object, user: str | No
          may_fail: bool = False) -> Answer:
     login = ("--user", user, "--password", PASSWORD) if user else ()
     requests = [word for request in calls.requests for word in ("--request", request)]
+    watch = ("--watch", calls.watch, "--watchers", calls.watchers, "--events", calls.events) if calls.watch else ()
     return bench(c.args, [endpoint], "call", "--conns", 1, "--val-size", 2000, "--total", calls.times,
                  "--depth", calls.depth, "--first", calls.first, "--step", calls.step, *login, *flags, *requests,
-                 may_fail=may_fail)
+                 *watch, may_fail=may_fail)
 
 
 class Clusters(contextlib.ExitStack):

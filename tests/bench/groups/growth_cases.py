@@ -15,6 +15,9 @@ class Calls:
     first: int = 1
     step: int = 1
     user: str | None = None  # the default is root if authentication is enabled
+    watch: str | None = None  # the watchers exist meanwhile, and are cancelled after `events` events
+    watchers: int = 1
+    events: int = 0
 
 
 @dataclasses.dataclass(frozen=True)
@@ -41,6 +44,18 @@ PUT_LEASED = 'KV/Put key: "/k/$key" value: "v" lease: 1'
 PUT_SAME_KEY = 'KV/Put key: "/k/1" value: "$n"'
 GRANT_LEASE = "Lease/LeaseGrant ID: $n TTL: 36000"
 GRANT_PERMISSION = 'Auth/RoleGrantPermission name: "app" perm { permType: READWRITE key: "/k/$key" }'
+KEY_AS_RANGE = 'key: "/k/$key" range_end: "/k/$key~"'
+WAITERS = 'key: "lock/" range_end: "lock0" limit: 1 sort_target: CREATE'
+# One waiter joins the queue of Go's concurrency.Mutex, and the first one hands the lock over to the second.
+MUTEX_TURN = [
+    ('KV/Txn compare { key: "lock/new$key" target: CREATE create_revision: 0 }'
+     ' success { request_put { key: "lock/new$key" lease: $n } }'
+     f" success {{ request_range {{ {WAITERS} sort_order: ASCEND }} }}"),
+    f"KV/Range {WAITERS} sort_order: DESCEND max_create_revision: 1000000",
+    'KV/DeleteRange key: "lock/$key"',
+    f"KV/Range {WAITERS} sort_order: DESCEND max_create_revision: 1",
+    'KV/Range key: "lock/new$key"',
+]
 
 
 def one(request: str, times: int = 1, user: str | None = None) -> Callable[[int], Calls]:
@@ -64,28 +79,51 @@ APP = user_with_role("app", 'key: "/probe"')
 APP_WITH_PREFIX = user_with_role("app", 'key: "/probe"', ALL)
 
 EMPTY = Data(10000, lambda _: [])
+EMPTY_FOR_FEW = dataclasses.replace(EMPTY, usual=1000)
+EMPTY_FOR_VALUES = dataclasses.replace(EMPTY, usual=20000)
+NO_USERS = Data(100, lambda _: [], auth=True)
+USERS = Data(100, lambda n: [dataclasses.replace(user_with_role("u$n", 'key: "/probe"', 'key: "/k/$key"'), times=n)],
+             auth=True)
 ROLE = Data(100, lambda _: [APP], auth=True)
 PERMISSIONS = Data(100, lambda n: [APP, many(GRANT_PERMISSION, n)], auth=True)
 LEASE = Data(10000, lambda n: [APP_WITH_PREFIX, Calls([GRANT_LEASE]), many(PUT_LEASED, n)], auth=True)
+EMPTY_LEASE = Data(10000, lambda _: [Calls([GRANT_LEASE])])
+SMALL_VALUES = Data(10000, lambda n: [many('KV/Put key: "/k/$key" value: "v"', n)])
 HISTORY = Data(10000, lambda n: [many(PUT_SAME_KEY, n)])
 VALUES = Data(20000, lambda n: [many(PUT_VALUE, n)])
 TXN_VALUES = dataclasses.replace(VALUES, usual=10000)
 LEASES = Data(100, lambda n: [many(GRANT_LEASE, n)])
+MUTEX_QUEUE = Data(100, lambda n: [Calls([GRANT_LEASE, 'KV/Put key: "lock/$key" lease: $n'], n)])
 
 CASES = [
+    Case("users", "add users, a role each", NO_USERS,
+         lambda n: dataclasses.replace(user_with_role("u$n", 'key: "/k/$key"'), times=n), changes_data=True),
+    Case("logins", "each logs in, writes, reads", USERS,
+         lambda n: Calls(['KV/Put key: "/k/$key"', 'KV/Range key: "/k/$key"'], n, user="u$n"), changes_data=True),
     Case("grant", "grant permissions to a role", ROLE, lambda n: Calls([GRANT_PERMISSION], n), changes_data=True),
     Case("user-reads", "2,000 reads by its user", PERMISSIONS,
          lambda _: Calls(['KV/Range key: "/k/00000001"'], 2000, depth=64, user="app")),
     Case("leases", "grant leases, a key each", EMPTY,
          lambda n: Calls([GRANT_LEASE, 'KV/Put key: "/k/$key" lease: $n'], n, depth=64), changes_data=True),
+    # etcd revokes at most 1,000 leases a second.
+    Case("expiry", "grant leases and let them expire", EMPTY_FOR_FEW,
+         lambda n: Calls(["Lease/LeaseGrant ID: $n TTL: 2", 'KV/Put key: "/k/$key" lease: $n'], n, depth=64,
+                         watch=f"{ALL} filters: NOPUT", events=n), changes_data=True),
+    Case("lease-fill", "attach keys to one lease", EMPTY_LEASE, lambda n: many(PUT_LEASED, n), changes_data=True),
     Case("lease-keys", "list a lease's keys, 10 times", LEASE, one("Lease/LeaseTimeToLive ID: 1 keys: true", 10)),
     Case("lease-attach", "a user rewrites 10 of them", LEASE, one(PUT_LEASED, 10, user="app")),
     Case("lease-renew", "a user renews it 10 times", LEASE, one("Lease/LeaseKeepAlive ID: 1", 10, user="app")),
     Case("lease-revoke", "revoke the lease", LEASE, one("Lease/LeaseRevoke ID: 1"), changes_data=True),
+    Case("watched-delete", "delete a watched prefix", SMALL_VALUES,
+         lambda n: Calls([f"KV/DeleteRange {ALL}"], watch=ALL, events=n), changes_data=True),
+    Case("rewrite", "rewrite one key", EMPTY, lambda n: many(PUT_SAME_KEY, n), changes_data=True),
     Case("old-revisions", "1,000 reads of old revisions", HISTORY,
          lambda n: Calls(['KV/Range key: "/k/1" revision: $n'], 1000, depth=64, first=2, step=n // 1000)),
+    Case("history", "watch one key's history", HISTORY,
+         lambda n: Calls([], watch='key: "/k/1" start_revision: 1', events=n)),
     Case("compact", "compact one key's history", HISTORY,
          lambda n: Calls([f"KV/Compact revision: {n} physical: true"]), changes_data=True),
+    Case("values", "write values", EMPTY_FOR_VALUES, lambda n: many(PUT_VALUE, n), changes_data=True),
     Case("count-only", "count-only, 20 times", VALUES, one(f"KV/Range {ALL} count_only: true", 20)),
     Case("keys-only", "keys-only, twice", VALUES, one(f"KV/Range {ALL} keys_only: true", 2)),
     Case("limit", "limit 500, 20 times", VALUES, one(f"KV/Range {ALL} limit: 500", 20)),
@@ -113,4 +151,11 @@ CASES = [
     Case("lock", "waiters for one lock", LEASES,
          lambda n: Calls(['Lock/Lock name: "lock" lease: $n', 'Lock/Unlock key: "lock/$hex"'], n, depth=n),
          changes_data=True),
+    Case("mutex", "the same with Go's Mutex", MUTEX_QUEUE,
+         lambda n: Calls(MUTEX_TURN, n, watch='key: "lock/$key"', watchers=n, events=n), changes_data=True),
+    Case("watchers", "create and cancel range watchers", EMPTY_FOR_FEW,
+         lambda n: Calls([], watch=KEY_AS_RANGE, watchers=n)),
+    Case("watched-puts", "the same, and 1,000 puts between", EMPTY_FOR_FEW,
+         lambda n: Calls(['KV/Put key: "/k/$key"'], min(n, 1000), depth=64, watch=KEY_AS_RANGE, watchers=n,
+                         events=min(n, 1000)), changes_data=True),
 ]
