@@ -188,7 +188,7 @@ void Hub::FinishRound(Round& round) {
   for (Watcher* watcher : round.watchers) {
     if (watcher->next > round.upto) continue;
     if (!watcher->events.empty() && !Deliver(*watcher, store_.revision())) {
-      Hold(*watcher, true);  // a later round reads the same rows for it when its stream has room
+      Hold(*watcher);  // a later round reads the same rows for it when its stream has room
       continue;
     }
     reading_.erase(PlaceOf(*watcher));

@@ -148,8 +148,9 @@ void Hub::NotifyProgress(StreamId stream_id) {
 }
 
 void Hub::Resume(StreamId stream_id) {
-  Stream* stream = FindStream(stream_id);
-  for (const auto& [id, watcher] : stream->watchers) Hold(*watcher, false);
+  for (const auto& [id, watcher] : std::exchange(FindStream(stream_id)->held, {})) {
+    BeginReading(*watcher);
+  }
 }
 
 void Hub::OnChanges(Revision revision, std::span<const mvcc::Change> changes) {
@@ -215,27 +216,28 @@ void Hub::BeginLagging(Watcher& watcher, bool held) {
   watcher.lagging = true;
   watcher.lagging_since = ++last_lagging_;
   ++lagging_;
-  watcher.held = true;
-  Hold(watcher, held);
+  if (held) {
+    Hold(watcher);
+  } else {
+    BeginReading(watcher);
+  }
 }
 
 void Hub::StopLagging(Watcher& watcher) {
-  Hold(watcher, true);
-  watcher.held = false;
+  reading_.erase(PlaceOf(watcher));
   watcher.lagging = false;
   --lagging_;
   synced_.Add(&watcher);
 }
 
-void Hub::Hold(Watcher& watcher, bool held) {
-  if (watcher.held == held) return;
-  watcher.held = held;
-  if (held) {
-    reading_.erase(PlaceOf(watcher));
-  } else {
-    if (reading_.empty()) round_revision_ = store_.revision();
-    reading_.emplace(PlaceOf(watcher), &watcher);
-  }
+void Hub::BeginReading(Watcher& watcher) {
+  if (reading_.empty()) round_revision_ = store_.revision();
+  reading_.emplace(PlaceOf(watcher), &watcher);
+}
+
+void Hub::Hold(Watcher& watcher) {
+  reading_.erase(PlaceOf(watcher));
+  FindStream(watcher.stream)->held.emplace(watcher.id, &watcher);
 }
 
 void Hub::Forget(Watcher& watcher) {
@@ -244,7 +246,8 @@ void Hub::Forget(Watcher& watcher) {
     synced_.Remove(&watcher);
     return;
   }
-  Hold(watcher, true);
+  reading_.erase(PlaceOf(watcher));
+  FindStream(watcher.stream)->held.erase(watcher.id);
   --lagging_;
 }
 

@@ -143,7 +143,8 @@ class Hub final : public mvcc::ChangeListener {
     Sink* sink = nullptr;
     std::int64_t next_id = 0;  // the first candidate for a new watch id
     std::map<std::int64_t, std::unique_ptr<Watcher>> watchers;
-    std::set<std::int64_t> compacted;  // ids of watchers that CancelCompacted has removed
+    std::map<std::int64_t, Watcher*> held;  // those that wait for Resume
+    std::set<std::int64_t> compacted;       // ids of watchers that CancelCompacted has removed
 
     bool Taken(std::int64_t watch_id) const {
       return watchers.contains(watch_id) || compacted.contains(watch_id);
@@ -160,7 +161,8 @@ class Hub final : public mvcc::ChangeListener {
   void FallBehind(Watcher& watcher, bool held);
   void BeginLagging(Watcher& watcher, bool held);
   void StopLagging(Watcher& watcher);
-  void Hold(Watcher& watcher, bool held);
+  void BeginReading(Watcher& watcher);
+  void Hold(Watcher& watcher);
   // Returns true when the stream took the watcher's events.
   bool Deliver(Watcher& watcher, Revision revision);
   void CancelCompacted(Watcher& watcher);

@@ -26,6 +26,19 @@ std::uint64_t Mix(std::uint64_t number) {  // splitmix64
   return number ^ (number >> 31);
 }
 
+void AddTo(std::vector<Watcher*>& list, Watcher* watcher) {
+  watcher->slot = list.size();
+  list.push_back(watcher);
+}
+
+// Takes constant time, because thousands of watchers may share a key. The last one fills the gap.
+void RemoveFrom(std::vector<Watcher*>& list, const Watcher* watcher) {
+  CHECK(watcher->slot < list.size() && list[watcher->slot] == watcher);
+  list.back()->slot = watcher->slot;
+  list[watcher->slot] = list.back();
+  list.pop_back();
+}
+
 }  // namespace
 
 // Node: one range and all watchers of it.
@@ -57,18 +70,18 @@ Matcher::~Matcher() = default;
 
 void Matcher::Add(Watcher* watcher) {
   if (watcher->range_end.empty()) {
-    singles_[watcher->key].push_back(watcher);
+    AddTo(singles_[watcher->key], watcher);
     return;
   }
   if (Node* node = Find(root_.get(), watcher->key, watcher->range_end)) {
-    node->watchers.push_back(watcher);
+    AddTo(node->watchers, watcher);
     return;
   }
   auto node = std::make_unique<Node>();
   node->begin = watcher->key;
   node->end = watcher->range_end;
   node->priority = Mix(++draws_);
-  node->watchers.push_back(watcher);
+  AddTo(node->watchers, watcher);
   Insert(root_, std::move(node));
 }
 
@@ -76,13 +89,13 @@ void Matcher::Remove(Watcher* watcher) {
   if (watcher->range_end.empty()) {
     const auto found = singles_.find(watcher->key);
     CHECK(found != singles_.end());
-    std::erase(found->second, watcher);
+    RemoveFrom(found->second, watcher);
     if (found->second.empty()) singles_.erase(found);
     return;
   }
   Node* node = Find(root_.get(), watcher->key, watcher->range_end);
   CHECK(node != nullptr);
-  std::erase(node->watchers, watcher);
+  RemoveFrom(node->watchers, watcher);
   if (node->watchers.empty()) CHECK(EraseNode(root_, *node));
 }
 

@@ -8,6 +8,7 @@
 // Thread: one.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -36,8 +37,8 @@ struct Watcher {
   bool progress_notify = false;
   bool heard = false;               // got an event since the last progress notice
   bool lagging = false;             // gets its events from the history, not as they are applied
-  bool held = false;                // lagging, and waiting because its stream is full
   std::uint64_t lagging_since = 0;  // a number that rises: smaller means lagging for longer
+  std::size_t slot = 0;  // its position among the matcher's watchers of the same key or range
   std::vector<EventBytes> events;  // found but not sent yet, while a revision or a round is matched
 
   bool Wants(bool deleted) const { return deleted ? !no_delete : !no_put; }
@@ -51,7 +52,7 @@ class Matcher {
   Matcher& operator=(const Matcher&) = delete;
 
   void Add(Watcher* watcher);
-  // REQUIRES: the watcher was added, and its key and range_end are unchanged.
+  // REQUIRES: the watcher was last added to this matcher, and its key and range_end are unchanged.
   void Remove(Watcher* watcher);
   // Appends every watcher whose key or range contains the key.
   void Match(std::string_view key, std::vector<Watcher*>& out) const;

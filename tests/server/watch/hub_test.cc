@@ -202,6 +202,20 @@ TEST_F(HubTest, ASlowStreamReadsWhatItMissedFromTheHistory) {
   hub_->Close(fast);
 }
 
+TEST_F(HubTest, ResumeSkipsAHeldWatcherThatWasCanceled) {
+  for (int i = 0; i < 3; ++i) hub_->Create(stream_, {.key = "a"});
+  sink_.room = 0;
+  Put("a", "1");
+  hub_->Cancel(stream_, 1);
+  EXPECT_EQ(hub_->held_watcher_count(), 2U);
+  Heard();
+  sink_.room = 100;
+  hub_->Resume(stream_);
+  CatchUp();
+  EXPECT_THAT(Heard(), ElementsAre("w0 @2 put a=1:2", "w2 @2 put a=1:2"));
+  EXPECT_EQ(hub_->slow_watcher_count(), 0U);
+}
+
 TEST_F(HubTest, ProgressNeverOvertakesAnEvent) {
   Put("a", "1");
   hub_->RequestProgress(stream_);  // no watcher: no answer
