@@ -66,7 +66,7 @@ std::string WhyNot(const State& state, const etcdserverpb::WatchCreateRequest& r
 
 // WatchStream: one client's stream and its place in the hub.
 //
-// Thread: everything but Admit on the raft+apply loop.
+// Thread: everything but Admit and TakeWasFull on the raft+apply loop.
 class WatchStream final : public watch::Sink, public std::enable_shared_from_this<WatchStream> {
  public:
   WatchStream(const Context& context, std::shared_ptr<rpc::Stream> stream)
@@ -97,6 +97,9 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     }
   }
 
+  // Whether watchers may be waiting for the stream to drain. Called on the stream's thread.
+  bool TakeWasFull() { return was_full_.exchange(false); }
+
   void Drained(const State& state) {
     if (stream_ != nullptr) state.hub->Resume(id_);
   }
@@ -110,7 +113,12 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
   }
 
   bool HasRoom() const override {
-    return stream_ != nullptr && stream_->buffered_bytes() < kEventsQueuedBytesMax;
+    if (stream_ == nullptr) return false;
+    if (stream_->buffered_bytes() < kEventsQueuedBytesMax) return true;
+    // The stream may have drained before the flag was set, so look again. The exchange makes that
+    // visible.
+    was_full_.exchange(true);
+    return stream_->buffered_bytes() < kEventsQueuedBytesMax;
   }
 
   bool Offer(watch::Response& response) override {
@@ -188,6 +196,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
   watch::StreamId id_ = 0;
   std::atomic<std::size_t> waiting_{0};  // admitted, but not handled yet
   std::atomic<std::size_t> waiting_bytes_{0};
+  mutable std::atomic<bool> was_full_{false};
 };
 
 void Watch(const Context& context, LeaderWatch& leader_watch, const StreamPtr& stream) {
@@ -217,8 +226,10 @@ void Watch(const Context& context, LeaderWatch& leader_watch, const StreamPtr& s
       watch->Take(state, *request, bytes, caller);
     });
   });
-  stream->OnDrained(
-      [on_loop, watch] { on_loop([watch](const State& state) { watch->Drained(state); }); });
+  // A stream drains after nearly every event, and a task would cost the loop a turn each time.
+  stream->OnDrained([on_loop, watch] {
+    if (watch->TakeWasFull()) on_loop([watch](const State& state) { watch->Drained(state); });
+  });
   // A client that will send no more requests still wants its events. So the half-close is ignored,
   // and only a cancel ends the stream.
   stream->OnCancel([on_loop, watch] {
