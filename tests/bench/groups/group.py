@@ -48,4 +48,6 @@ class Group:
     rows: Callable[[Namespace], Sequence[Row]]
     measure: Callable[[Run], Values]
     disk_gb: Callable[[Namespace], float] | None = None  # the free space that it needs, if that is much
+    # Divides the work into parts. Both servers run one part before the next begins.
+    split: Callable[[Namespace], Sequence[Namespace]] | None = None
     sized: bool = False  # the page has a section for each value of --gb
