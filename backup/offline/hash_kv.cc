@@ -164,6 +164,14 @@ Result<std::uint32_t> ContentHashOfFile(io::Disk& disk, std::string_view path) {
   return hash;
 }
 
+std::string_view ValueOfRecord(std::string_view record) {
+  constexpr std::uint32_t kValueField = 5;
+  for (fields::Reader reader(record); reader.Next();) {
+    if (reader.field() == kValueField) return reader.text();
+  }
+  return "";
+}
+
 std::string_view KeyOfRecord(std::string_view record) {
   fields::Reader reader(record);
   while (reader.Next()) {

@@ -44,5 +44,6 @@ Result<std::int64_t> CompactRevisionOf(server::bolt::Reader& reader);
 
 // The key in a KeyValue's bytes. It is "" in the record that bumping the revision leaves.
 std::string_view KeyOfRecord(std::string_view record);
+std::string_view ValueOfRecord(std::string_view record);
 
 }  // namespace quorate::backup::offline

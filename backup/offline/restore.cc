@@ -47,6 +47,9 @@ Result<Plan> MakePlan(const RestoreOptions& options) {
   restored.wal_directory = options.wal_directory.empty()
                                ? io::JoinPath(restored.data_directory, "member/wal")
                                : options.wal_directory;
+  while (restored.wal_directory.size() > 1 && restored.wal_directory.ends_with('/')) {
+    restored.wal_directory.pop_back();  // kUnfinished is appended to the name
+  }
   return plan;
 }
 

@@ -87,8 +87,18 @@ int Main(int argc, char** argv) {
   HideSecrets(words, argv + 1);
   io::RealClock clock;
   io::RealDisk disk;
-  Session session({clock, disk, std::cin, std::cout, std::cerr, isatty(STDERR_FILENO) == 1,
-                   ReadPassword, Run, Environment, Interrupted},
+  Session session({clock,
+                   disk,
+                   std::cin,
+                   std::cout,
+                   std::cerr,
+                   isatty(STDERR_FILENO) == 1,
+                   ReadPassword,
+                   Run,
+                   Environment,
+                   Interrupted,
+                   {},
+                   ScreenOfStdout},
                   NameOf(argv[0]));
   const ctl::cli::Exit exit = ctl::app::RunProgram(session, words);
   if (!exit.text.empty()) std::cerr << "Error: " << exit.text << "\n";

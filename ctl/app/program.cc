@@ -11,6 +11,7 @@
 #include "ctl/backup_commands/commands.h"
 #include "ctl/cli/command_line.h"
 #include "ctl/cli/completion.h"
+#include "ctl/diagnostic_commands/commands.h"
 #include "ctl/etcd_commands/commands.h"
 
 namespace quorate::ctl::app {
@@ -123,7 +124,7 @@ constexpr std::array<Group, 6> kGroups = {{
     {"Key-value commands", " get put del txn watch lease compaction "},
     {"Cluster maintenance commands",
      " member endpoint cluster-health alarm defrag move-leader downgrade snapshot hashkv migrate "
-     "verify "},
+     "verify top log-level "},
     {"Backup commands", " backup "},
     {"Concurrency commands", " lock elect "},
     {"Authentication commands", " auth user role "},
@@ -188,6 +189,8 @@ cli::Command MakeProgram(cli::Session& session) {
   if (session.program() == "quoratectl") {
     commands.push_back(backup_commands::BackupCommands());
     commands.push_back(backup_commands::VerifyCommand());
+    commands.push_back(diagnostic_commands::TopCommand());
+    commands.push_back(diagnostic_commands::LogLevelCommand());
   } else {
     MarkOurOwn(session.program(), commands);
   }

@@ -1,6 +1,7 @@
 #include "ctl/app/terminal.h"
 
 #include <signal.h>
+#include <sys/ioctl.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -64,6 +65,13 @@ std::string ReadWithoutEcho(std::istream& in, std::ostream& out, const std::stri
   const std::size_t begin = line.find_first_not_of(" \t\r\v\f");
   if (begin == std::string::npos) return "";
   return line.substr(begin, line.find_last_not_of(" \t\r\v\f") - begin + 1);
+}
+
+std::optional<ctl::output::Screen> ScreenOfStdout() {
+  winsize size{};
+  if (ioctl(STDOUT_FILENO, TIOCGWINSZ, &size) != 0) return std::nullopt;
+  if (size.ws_row == 0 || size.ws_col == 0) return ctl::output::Screen{24, 80};  // not set yet
+  return ctl::output::Screen{size.ws_row, size.ws_col};
 }
 
 }  // namespace quorate

@@ -7,12 +7,18 @@
 #pragma once
 
 #include <istream>
+#include <optional>
 #include <ostream>
 #include <string>
+
+#include "ctl/output/format.h"
 
 namespace quorate {
 
 // Returns the line without surrounding whitespace. `in` must read standard input.
 std::string ReadWithoutEcho(std::istream& in, std::ostream& out, const std::string& prompt);
+
+// nullopt if stdout is not a terminal.
+std::optional<ctl::output::Screen> ScreenOfStdout();
 
 }  // namespace quorate

@@ -324,11 +324,11 @@ cli::Command BackupCommands() {
       .name = backup_contract::kBackupCommand,
       .summary = "Backup, restore and point-in-time recovery with object stores and directories"};
   group.flags = SharedFlags(*flags);
-  group.commands = {
-      SaveCommand(flags),          ListCommand(flags),      VerifyBackupCommand(flags),
-      RestoreBackupCommand(flags), PutBackCommand(flags),   CopyBackupCommand(flags),
-      DeleteBackupCommand(flags),  RetainCommand(flags),    ArchiveCommand(flags),
-      MomentsCommand(flags),       CheckStoreCommand(flags)};
+  group.commands = {SaveCommand(flags),          ListCommand(flags),    VerifyBackupCommand(flags),
+                    RestoreBackupCommand(flags), PutBackCommand(flags), CopyBackupCommand(flags),
+                    DeleteBackupCommand(flags),  RetainCommand(flags),  ArchiveCommand(flags),
+                    MomentsCommand(flags),       ChangesCommand(flags), BackupTopCommand(flags),
+                    CheckStoreCommand(flags)};
   group.details =
       "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
       "CLI:\n"

@@ -97,6 +97,8 @@ std::vector<cli::Flag> MoreStoreFlags(backup::objectstore::StoreFlags& flags);
 std::vector<cli::Flag> AllStoreFlags(backup::objectstore::StoreFlags& flags);
 
 cli::Command PutBackCommand(const std::shared_ptr<BackupFlags>& flags);
+cli::Command ChangesCommand(const std::shared_ptr<BackupFlags>& flags);
+cli::Command BackupTopCommand(const std::shared_ptr<BackupFlags>& flags);
 cli::Command CheckStoreCommand(const std::shared_ptr<BackupFlags>& flags);
 cli::Command VerifyBackupCommand(const std::shared_ptr<BackupFlags>& flags);
 cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags);

@@ -8,6 +8,7 @@
 #include "ctl/backup_commands/backup_run.h"
 #include "ctl/backup_commands/restore_receipt.h"
 #include "ctl/backup_commands/restore_source.h"
+#include "ctl/backup_commands/scratch_file.h"
 #include "ctl/backup_commands/second_store.h"
 #include "foundation/base/base64.h"
 #include "foundation/base/signature.h"
@@ -67,28 +68,6 @@ Result<std::vector<backup::offline::KeySpan>> ReadSpans(const std::vector<std::s
   return spans;
 }
 
-// ScratchFile: the path of the downloaded snapshot. The destructor removes the file.
-class ScratchFile {
- public:
-  ScratchFile(io::Disk& disk, std::string path) : disk_(disk), path_(std::move(path)) {}
-  ~ScratchFile() { static_cast<void>(disk_.Remove(path_).ok()); }
-  ScratchFile(const ScratchFile&) = delete;
-  ScratchFile& operator=(const ScratchFile&) = delete;
-
-  const std::string& path() const { return path_; }
-
- private:
-  io::Disk& disk_;
-  const std::string path_;
-};
-
-std::string ScratchPath(const cli::Session& session, const BackupFlags& flags) {
-  const std::string temporary = session.doors().environment("TMPDIR").value_or("/tmp");
-  const auto now = session.clock().WallNow().time_since_epoch().count();
-  return io::JoinPath(flags.scratch.empty() ? temporary : flags.scratch,
-                      "quorate-put-back-" + std::to_string(now));
-}
-
 std::string Keys(std::int64_t count) {
   return std::to_string(count) + (count == 1 ? " key" : " keys");
 }
@@ -135,7 +114,7 @@ cli::Exit PutKeysBack(cli::Session& session, const BackupFlags& shared, const Pu
   if (!client.ok()) return run.Failed(client.error());
   const auto source = FindSource(run, session, *found, flags, own.target);
   if (!source.ok()) return run.Failed(source.error());
-  const ScratchFile snapshot(session.disk(), ScratchPath(session, flags));
+  const ScratchFile snapshot(session, flags.scratch, "put-back");
   const Status fetched = [&] {
     cli::ProgressLine progress(session, "Fetching");
     return backup::snapshot::Fetch(store, source->entry, session.disk(), snapshot.path(),

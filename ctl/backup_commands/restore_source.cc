@@ -35,16 +35,15 @@ Result<backup::archive::RestoreTarget> ParseRestoreTarget(const cli::Session& se
   return target;
 }
 
-Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(
-    const FoundStore& found, const backup::archive::RestorePlan& plan) {
-  if (plan.chain.segments.size() <= kFetchThreads)
-    return std::unique_ptr<backup::archive::StorePool>();
+}  // namespace
+
+Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(const OpenStore& open,
+                                                                  std::size_t segments) {
+  if (segments <= kFetchThreads) return std::unique_ptr<backup::archive::StorePool>();
   std::vector<std::unique_ptr<backup::objectstore::ObjectStore>> handles;
-  while (handles.size() < kFetchThreads) handles.push_back(TRY(found.reopen()));
+  while (handles.size() < kFetchThreads) handles.push_back(TRY(open()));
   return std::make_unique<backup::archive::StorePool>(std::move(handles));
 }
-
-}  // namespace
 
 std::vector<cli::Flag> FlagsOf(RestoreTargetFlags& target) {
   return {
@@ -75,7 +74,7 @@ Result<Source> FindSource(BackupRun& run, cli::Session& session, const FoundStor
       TRY(backup::archive::PlanRestore(store, folder, target, run.stage, is_usable));
   TRY(run.Unlock(store, plan.backup));
   Source source{plan.backup, nullptr};
-  auto pool = TRY(OpenFetchPool(found, plan));
+  auto pool = TRY(OpenFetchPool(found.reopen, plan.chain.segments.size()));
   source.later = TRY(backup::restore::ArchivedHistory::Open(
       store, std::move(plan), target, KeysOf(session, flags), run.stage, std::move(pool)));
   return source;

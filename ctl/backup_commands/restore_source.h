@@ -27,6 +27,11 @@ struct RestoreTargetFlags {
 
 std::vector<cli::Flag> FlagsOf(RestoreTargetFlags& target);
 
+using OpenStore = std::function<Result<std::unique_ptr<backup::objectstore::ObjectStore>>()>;
+// Null if there are so few segments that one handle is quicker.
+Result<std::unique_ptr<backup::archive::StorePool>> OpenFetchPool(const OpenStore& open,
+                                                                  std::size_t segments);
+
 // Source: the data that a restore reads.
 struct Source {
   backup::snapshot::Entry entry;

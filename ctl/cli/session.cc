@@ -31,9 +31,12 @@ Session::~Session() = default;
 std::vector<std::string> Session::Endpoints() const {
   std::vector<std::string> endpoints;
   endpoints.reserve(flags_.endpoints.size());
-  for (const auto& endpoint : flags_.endpoints)
-    endpoints.push_back(std::string(strings::Trim(endpoint)));
-  return endpoints;
+  for (const std::string& endpoint : flags_.endpoints) {
+    const std::string_view trimmed = strings::Trim(endpoint);
+    if (!trimmed.empty()) endpoints.emplace_back(trimmed);
+  }
+  // If there are only empty ones, the client reports them.
+  return endpoints.empty() ? flags_.endpoints : endpoints;
 }
 
 // As in etcdctl, --endpoints counts only if DNS names no endpoint that may be used.

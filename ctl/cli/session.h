@@ -74,6 +74,8 @@ class Session {
     // call on, these signals do not end the program by themselves.
     std::function<bool(std::chrono::milliseconds)> interrupted;
     std::vector<io::NameServer> name_servers = {};  // for --discovery-srv; empty: the machine's
+    // The size of the terminal on stdout; nullopt if stdout is none. May be null.
+    std::function<std::optional<output::Screen>()> screen = {};
   };
 
   Session(Doors doors, std::string program);
@@ -95,7 +97,7 @@ class Session {
   // Implies CatchSignals().
   bool Interrupted() const { return doors_.interrupted(std::chrono::milliseconds(0)); }
 
-  std::vector<std::string> Endpoints() const;  // without surrounding blanks
+  std::vector<std::string> Endpoints() const;  // without surrounding blanks and empty entries
   // With --discovery-srv, replaces the endpoints by those that DNS names. Client does this too, so
   // only a command that needs Endpoints before must call it. Errors: FailedPrecondition.
   Status FindEndpoints();

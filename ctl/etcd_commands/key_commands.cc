@@ -187,7 +187,7 @@ Result<etcdserverpb::TxnRequest> ReadTxn(cli::Session& session, bool interactive
     *request.add_success() = TRY(ParseOperation(session, line));
   }
   prompt("failure requests (get, put, del):");
-  for (const auto& line : TRY(ReadBlock(lines, BlockEnd::kInputMayEnd))) {
+  for (const auto& line : TRY(ReadBlock(lines))) {
     *request.add_failure() = TRY(ParseOperation(session, line));
   }
   return request;

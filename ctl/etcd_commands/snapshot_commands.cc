@@ -11,6 +11,7 @@
 #include "ctl/etcd_commands/commands.h"
 #include "ctl/output/print.h"
 #include "ctl/output/text.h"
+#include "foundation/base/bytes.h"
 #include "foundation/base/strings.h"
 #include "foundation/etcdclient/snapshot.h"
 
@@ -115,6 +116,10 @@ cli::Exit RestoreMember(cli::Session& session, const std::vector<std::string>& w
     const bool flags = (options.bump_revision > 0) != options.mark_compacted;
     return cli::Exit::Fail(flags ? cli::kExitBadArguments : cli::kExitError,
                            restored.error().message);
+  }
+  for (const server::membership::Member& member : restored->members) {
+    session.err() << "added member " << ToHex(member.id.value) << " ("
+                  << strings::Join(member.peer_urls, ",") << ")\n";
   }
   session.err() << "Restored " << words[0] << ": " << cli::Describe(*restored) << "\n";
   return cli::Exit::Ok();

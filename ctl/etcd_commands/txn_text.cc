@@ -237,14 +237,13 @@ Result<std::vector<std::string>> SplitWords(const std::string& line) {
   return words;
 }
 
-Result<std::vector<std::string>> ReadBlock(TextLines& lines, BlockEnd end) {
+Result<std::vector<std::string>> ReadBlock(TextLines& lines) {
   std::vector<std::string> block;
   while (const auto line = lines.Next()) {
     const std::string trimmed(TrimLine(*line));
     if (trimmed.empty()) return block;
     block.push_back(trimmed);
   }
-  if (end == BlockEnd::kInputMayEnd) return block;
   return Error{Code::kOutOfRange, "EOF"};
 }
 

@@ -50,10 +50,8 @@ Result<etcdserverpb::Compare> ParseCompare(const std::string& line);
 // Errors: kInvalidArgument for a wrong escape.
 Result<std::vector<std::string>> SplitWords(const std::string& line);
 
-enum class BlockEnd { kEmptyLine, kInputMayEnd };
-
-// Reads the lines up to the next empty line, and that line too. With kInputMayEnd, the end of the
-// text also ends the block. Errors: kOutOfRange "EOF" when the text ends too early.
-Result<std::vector<std::string>> ReadBlock(TextLines& lines, BlockEnd end = BlockEnd::kEmptyLine);
+// Reads the lines up to the next empty line, and that line too. Errors: kOutOfRange "EOF" when the
+// text ends before it, because it may have been cut off.
+Result<std::vector<std::string>> ReadBlock(TextLines& lines);
 
 }  // namespace quorate::ctl::etcd_commands

@@ -1,6 +1,7 @@
 // Format: etcdctl's output formats, and the settings that all commands share.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <string_view>
 
@@ -13,6 +14,11 @@ enum class Format : std::uint8_t { kSimple, kJson, kFields, kTable, kProtobuf };
 struct Style {
   Format format = Format::kSimple;
   bool hex = false;  // print keys, values and ids as hexadecimal where the format allows both
+};
+
+struct Screen {
+  std::size_t rows = 0;
+  std::size_t columns = 0;
 };
 
 // Accepts "simple", "json", "fields", "table" and "protobuf". Errors: kUnimplemented "unsupported

@@ -20,12 +20,13 @@ NAME = r"(?:quorate|etcd|grpc_server|process|os|workqueue|controller_runtime|res
 # Call(arguments without a string, "name", ["type",] "help", the rest of the statement;
 CALL = re.compile(rf'(\w+)\([^"();]*"({NAME})",\s*(?:"(gauge|counter)",\s*)?"([^"]+)"(?=([^;]*))')
 # for (... : {"name", "alias"}) { out.Call(name, "help"
-ALIASES = re.compile(rf'\{{"({NAME})", "({NAME})"\}}\) \{{\s*out\.(\w+)\(name, "([^"]+)"')
+ALIASES = re.compile(rf'\{{"({NAME})",\s*"({NAME})"\}}\) \{{\s*[\w.]+\.(\w+)\(name, "([^"]+)"')
 LABEL = re.compile(r'\{"(\w+)",')
 # Helper functions whose name does not contain the type: the type, and the labels that they add.
 HELPERS = {
     "Add": ("gauge", []),
-    "AddDurations": ("histogram", []),
+    "Collect": ("histogram", []),
+    "gauge": ("gauge", ["prefix", "resource"]),
     "count": ("counter", ["grpc_type", "grpc_service", "grpc_method"]),
 }
 

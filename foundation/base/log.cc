@@ -2,12 +2,14 @@
 
 #include <fmt/format.h>
 #include <spdlog/logger.h>
+#include <spdlog/sinks/base_sink.h>
 #include <spdlog/sinks/basic_file_sink.h>
 #include <spdlog/sinks/stdout_sinks.h>
 
 #include <chrono>
 #include <ctime>
 #include <memory>
+#include <mutex>
 
 namespace quorate::log {
 namespace {
@@ -29,6 +31,20 @@ spdlog::level::level_enum ToVendor(Level level) {
   }
   return spdlog::level::info;
 }
+
+class FunctionSink final : public spdlog::sinks::base_sink<std::mutex> {
+ public:
+  explicit FunctionSink(std::function<void(std::string_view)> write) : write_(std::move(write)) {}
+
+ protected:
+  void sink_it_(const spdlog::details::log_msg& message) override {
+    write_(std::string(message.payload.data(), message.payload.size()) + "\n");
+  }
+  void flush_() override {}
+
+ private:
+  const std::function<void(std::string_view)> write_;
+};
 
 std::shared_ptr<spdlog::logger> MakeDefault() {
   auto logger = std::make_shared<spdlog::logger>("quorate",
@@ -145,6 +161,8 @@ bool Configure(const Options& options) {
         sinks.push_back(std::make_shared<spdlog::sinks::stderr_sink_mt>());
       } else if (output == "stdout") {
         sinks.push_back(std::make_shared<spdlog::sinks::stdout_sink_mt>());
+      } else if (options.write_to_file) {
+        sinks.push_back(std::make_shared<FunctionSink>(options.write_to_file));
       } else {
         sinks.push_back(std::make_shared<spdlog::sinks::basic_file_sink_mt>(output));
       }
@@ -155,7 +173,7 @@ bool Configure(const Options& options) {
   auto logger = std::make_shared<spdlog::logger>("quorate", sinks.begin(), sinks.end());
   logger->set_pattern("%v");
   logger->set_level(ToVendor(options.level));
-  logger->flush_on(spdlog::level::info);
+  logger->flush_on(spdlog::level::debug);
   g_format = options.format;
   Logger() = std::move(logger);
   return true;
@@ -174,6 +192,14 @@ bool ParseLevel(std::string_view text, Level* level) {
     return false;
   }
   return true;
+}
+
+void SetLevel(Level level) {
+  Logger()->set_level(ToVendor(level));
+}
+
+bool IsEnabled(Level level) {
+  return Logger()->should_log(ToVendor(level));
 }
 
 void Write(Level level, std::string_view message, const std::vector<Field>& fields) {

@@ -15,6 +15,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <initializer_list>
 #include <string>
 #include <string_view>
@@ -49,10 +50,21 @@ struct Field {
 
 enum class Format { kJson, kConsole };
 
+// When a log file is rotated, and which rotated files are kept.
+struct Rotation {
+  std::uint64_t max_bytes = std::uint64_t{100} << 20U;
+  std::int64_t max_age_days = 0;  // 0: no limit
+  std::int64_t max_backups = 0;   // 0: no limit
+  bool local_time = false;        // in the names of rotated files; otherwise UTC
+  bool compress = false;          // with gzip
+};
+
 struct Options {
   Level level = Level::kInfo;
   Format format = Format::kJson;
   std::vector<std::string> outputs = {"stderr"};  // "stderr", "stdout" or the path of a file
+  // If set, it gets each line, with its newline, in place of the files. Calls do not overlap.
+  std::function<void(std::string_view)> write_to_file{};
 };
 
 // Call once at the start; until then lines go to stderr as JSON. Returns false when an output
@@ -62,6 +74,9 @@ bool Configure(const Options& options);
 // Parses debug, info, warn or error. Of etcd's other levels, panic and fatal mean error. Returns
 // false for any other text.
 bool ParseLevel(std::string_view text, Level* level);
+
+void SetLevel(Level level);
+bool IsEnabled(Level level);
 
 void Write(Level level, std::string_view message, const std::vector<Field>& fields);
 

@@ -14,6 +14,24 @@ std::string MapLetters(std::string_view text, char from, char to) {
   return mapped;
 }
 
+// How many bytes the first character of the text has; 0: it is not valid UTF-8.
+std::size_t CharacterBytes(std::string_view text) {
+  const auto at = [text](std::size_t i) { return static_cast<unsigned char>(text[i]); };
+  const unsigned char first = at(0);
+  if (first < 0x80) return 1;
+  const std::size_t size = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
+  if (first < 0xC2 || first > 0xF4 || text.size() < size) return 0;
+  // The range of valid second bytes: it excludes overlong forms, surrogates, and all after
+  // U+10FFFF.
+  const unsigned char low = first == 0xE0 ? 0xA0 : first == 0xF0 ? 0x90 : 0x80;
+  const unsigned char high = first == 0xED ? 0x9F : first == 0xF4 ? 0x8F : 0xBF;
+  if (at(1) < low || at(1) > high) return 0;
+  for (std::size_t i = 2; i < size; ++i) {
+    if ((at(i) & 0xC0U) != 0x80U) return 0;
+  }
+  return size;
+}
+
 }  // namespace
 
 std::vector<std::string> Split(std::string_view text, char separator) {
@@ -37,6 +55,33 @@ std::string ToLower(std::string_view text) {
 
 std::string ToUpper(std::string_view text) {
   return MapLetters(text, 'a', 'A');
+}
+
+bool IsUtf8(std::string_view text) {
+  while (!text.empty()) {
+    const std::size_t size = CharacterBytes(text);
+    if (size == 0) return false;
+    text.remove_prefix(size);
+  }
+  return true;
+}
+
+std::string Printable(std::string_view bytes) {
+  constexpr std::string_view kDigits = "0123456789abcdef";
+  std::string text;
+  while (!bytes.empty()) {
+    const auto first = static_cast<unsigned char>(bytes.front());
+    std::size_t size = CharacterBytes(bytes);
+    const bool is_c1 = size == 2 && first == 0xC2 && static_cast<unsigned char>(bytes[1]) < 0xA0;
+    if (size == 0 || is_c1 || first < 0x20 || first == 0x7F || first == '\\') {
+      text += {'\\', 'x', kDigits[first >> 4U], kDigits[first & 15U]};
+      size = 1;
+    } else {
+      text += bytes.substr(0, size);
+    }
+    bytes.remove_prefix(size);
+  }
+  return text;
 }
 
 }  // namespace quorate::strings

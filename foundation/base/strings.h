@@ -32,4 +32,9 @@ std::string_view Trim(std::string_view text, std::string_view characters = kWhit
 std::string ToLower(std::string_view text);
 std::string ToUpper(std::string_view text);
 
+bool IsUtf8(std::string_view text);
+// Makes bytes safe for a terminal, a label or a message. UTF-8 text stays as it is; control
+// characters, backslashes and other bytes become \xNN.
+std::string Printable(std::string_view bytes);
+
 }  // namespace quorate::strings

@@ -4,9 +4,6 @@
 #include <grpc/support/log.h>
 #include <grpc/support/time.h>
 #include <grpcpp/grpcpp.h>
-#include <grpcpp/security/tls_certificate_provider.h>
-#include <grpcpp/security/tls_certificate_verifier.h>
-#include <grpcpp/security/tls_credentials_options.h>
 
 #include <algorithm>
 #include <cctype>
@@ -15,7 +12,9 @@
 #include <utility>
 #include <vector>
 
+#include "foundation/etcdclient/credentials.h"
 #include "foundation/etcdclient/endpoint.h"
+#include "foundation/tls/verify.h"
 
 namespace quorate::etcdclient {
 namespace {
@@ -24,45 +23,6 @@ constexpr std::chrono::milliseconds kKeepaliveMin{
     10000};  // etcd closes connections that ping more often
 
 constexpr int kTurns = 16;  // how many closed connections are noticed for certain
-
-bool LooksLikePem(const std::string& text) {
-  return text.empty() || text.find("-----BEGIN ") != std::string::npos;
-}
-
-Status CheckPem(const TlsOptions& tls) {
-  for (const auto& [what, text] :
-       {std::pair{"CA", &tls.ca}, {"certificate", &tls.certificate}, {"key", &tls.key}}) {
-    if (!LooksLikePem(*text)) {
-      return Error{Code::kInvalidArgument, std::string("TLS ") + what + " is not PEM text"};
-    }
-  }
-  if (tls.certificate.empty() != tls.key.empty()) {
-    return Error{Code::kInvalidArgument,
-                 "a TLS client certificate and its key must be set together"};
-  }
-  return {};
-}
-
-std::shared_ptr<grpc::ChannelCredentials> UnverifiedCredentials(const TlsOptions& tls) {
-  grpc::experimental::TlsChannelCredentialsOptions options;
-  options.set_verify_server_certs(false);
-  options.set_check_call_host(false);
-  options.set_certificate_verifier(std::make_shared<grpc::experimental::NoOpCertificateVerifier>());
-  if (!tls.certificate.empty()) {
-    options.set_certificate_provider(
-        std::make_shared<grpc::experimental::StaticDataCertificateProvider>(
-            std::vector<grpc::experimental::IdentityKeyCertPair>{{tls.key, tls.certificate}}));
-    options.watch_identity_key_cert_pairs();
-  }
-  return grpc::experimental::TlsCredentials(options);
-}
-
-std::shared_ptr<grpc::ChannelCredentials> MakeCredentials(const Endpoint& endpoint,
-                                                          const TlsOptions& tls) {
-  if (!endpoint.tls) return grpc::InsecureChannelCredentials();
-  if (tls.skip_verify) return UnverifiedCredentials(tls);
-  return grpc::SslCredentials({tls.ca, tls.key, tls.certificate});
-}
 
 // gRPC also writes its errors to stderr, which belongs to our users. So its log is switched off,
 // unless GRPC_VERBOSITY is set. Debian builds Abseil with its search for deadlocks, which takes a
@@ -80,6 +40,10 @@ void SetUpGrpcOnce() {
 // gRPC writes "Failed to connect to remote host: Connection refused". etcd's clients write
 // "connect: connection refused", and scripts look for that.
 std::string WithWordsOfEtcd(std::string message) {
+  if (const std::size_t ours = message.find(tls::kVerificationFailed); ours != std::string::npos) {
+    const std::size_t wrapper = message.rfind("Custom verification check failed", ours);
+    if (wrapper != std::string::npos) message.erase(wrapper, ours - wrapper);
+  }
   constexpr std::string_view kTheirs = "Failed to connect to remote host: ";
   constexpr std::string_view kEtcds = "connect: ";
   const std::size_t at = message.find(kTheirs);
@@ -99,7 +63,8 @@ std::string_view AdviceFor(std::string_view message) {
   };
   if (!has("failed to connect to all addresses")) return "";
   if (has("wrong version number")) return "; there is no TLS on this port: use http://";
-  if (has("certificate verify failed")) {
+  if (has(tls::kVerificationFailed) && !has("unknown authority")) return "";
+  if (has(tls::kVerificationFailed)) {
     return "; trust the CA that issued the server's certificate";
   }
   if (has("Socket closed") || has("Endpoint read failed")) {
@@ -141,12 +106,7 @@ Result<std::shared_ptr<grpc::Channel>> MakeChannel(const Options& options,
                                                    const std::string& text) {
   SetUpGrpcOnce();
   const Endpoint endpoint = TRY(ParseEndpoint(text, options.tls.has_value()));
-  const TlsOptions tls = options.tls.value_or(TlsOptions{});
-  if (endpoint.tls) TRY(CheckPem(tls));
-  auto credentials = MakeCredentials(endpoint, tls);
-  if (credentials == nullptr) {
-    return Error{Code::kInvalidArgument, "TLS certificate, key or CA cannot be used"};
-  }
+  const auto credentials = TRY(MakeCredentials(endpoint, options.tls.value_or(TlsOptions{})));
   return grpc::CreateCustomChannel(endpoint.target, credentials, MakeArguments(options, endpoint));
 }
 

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "foundation/base/strings.h"
+
 namespace quorate::etcdclient {
 namespace {
 
@@ -15,7 +17,7 @@ Error Unclear(std::string_view text) {
 }
 
 bool TakePrefix(std::string_view& text, std::string_view prefix) {
-  if (!text.starts_with(prefix)) return false;
+  if (strings::ToLower(text.substr(0, prefix.size())) != prefix) return false;
   text.remove_prefix(prefix.size());
   return true;
 }
@@ -61,7 +63,9 @@ Result<Endpoint> ParseEndpoint(std::string_view text, bool tls_without_scheme) {
     return Unclear(text);
   }
   endpoint.host = std::string(host);
-  endpoint.target = "dns:///" + std::string(rest);
+  const bool is_ipv6 = host.find(':') != std::string_view::npos;
+  endpoint.target = "dns:///" + (is_ipv6 ? "[" + endpoint.host + "]" : endpoint.host) +
+                    std::string(rest.substr(colon));
   return endpoint;
 }
 

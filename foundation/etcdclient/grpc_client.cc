@@ -19,6 +19,7 @@ namespace {
 using google::protobuf::MessageLite;
 using std::chrono::milliseconds;
 
+constexpr int kAuthChangesMax = 20;
 constexpr milliseconds kPauseFirst{25};  // between two rounds over all endpoints; doubled each time
 constexpr milliseconds kPauseMax{200};
 constexpr const char* kBroken =
@@ -134,6 +135,7 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
   const auto candidates = pinned ? std::vector{options.endpoint} : endpoints();
   if (candidates.empty()) return Error{Code::kInvalidArgument, "no endpoint is known"};
   bool may_authenticate = !options_.user.empty();
+  int auth_changes_left = options_.token.empty() ? kAuthChangesMax : 0;  // a given token stays old
   Error last{Code::kUnavailable, "no endpoint was tried"};
   bool tried = false;
   for (milliseconds pause = kPauseFirst;; pause = std::min(pause * 2, kPauseMax)) {
@@ -150,6 +152,11 @@ Status GrpcClient::TryEndpoints(const Method& method, const CallOptions& options
       // that.
       if (tried && done.error().code == Code::kDeadlineExceeded) return TimedOut(last);
       tried = true;
+      // Users or roles changed while the request was on its way, so it was refused without effect.
+      if (done.error().message == errors::kAuthOldRevision && auth_changes_left-- > 0) {
+        DropToken();
+        continue;
+      }
       const AfterFailure next = Decide(method, done.error(), sent, may_authenticate);
       last = done.error();
       if (next == AfterFailure::kGiveUp) return last;

@@ -2,6 +2,8 @@
 
 #include <string_view>
 
+#include "foundation/tls/verify.h"
+
 namespace quorate::etcdclient {
 
 bool IsHandshakeFailure(const Error& error) {
@@ -9,7 +11,7 @@ bool IsHandshakeFailure(const Error& error) {
     return error.message.find(part) != std::string::npos;
   };
   if (!has("failed to connect to all addresses")) return false;
-  if (has("Ssl handshake failed") || has("is not in peer certificate")) return true;
+  if (has("Tls handshake failed") || has(tls::kVerificationFailed)) return true;
   // The connection ended before the server sent its certificate, as behind a proxy without backend.
   if (has("Handshake read failed") || has("Handshake write failed")) return false;
   // In TLS 1.3 a server rejects a client after the client has finished its part of the handshake.

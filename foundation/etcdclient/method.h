@@ -57,4 +57,9 @@ inline constexpr Method kRoleDelete{"/etcdserverpb.Auth/RoleDelete", false};
 inline constexpr Method kRoleGrantPermission{"/etcdserverpb.Auth/RoleGrantPermission", false};
 inline constexpr Method kRoleRevokePermission{"/etcdserverpb.Auth/RoleRevokePermission", false};
 
+// Only Quorate has these.
+inline constexpr Method kKeySpace{"/quoratepb.Diagnostics/KeySpace", true};
+inline constexpr Method kLoad{"/quoratepb.Diagnostics/Load", true};
+inline constexpr Method kSetLogLevel{"/quoratepb.Diagnostics/SetLogLevel", true};
+
 }  // namespace quorate::etcdclient

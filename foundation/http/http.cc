@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "foundation/base/bytes.h"
+
 namespace quorate::http {
 namespace {
 
@@ -42,6 +44,18 @@ void Headers::Remove(std::string_view name) {
 
 std::string_view HttpRequest::path() const {
   return std::string_view(target).substr(0, target.find('?'));
+}
+
+std::string HttpRequest::DecodedPath() const {
+  const std::string_view encoded = path();
+  std::string decoded;
+  for (std::size_t i = 0; i < encoded.size(); ++i) {
+    const bool is_escape = encoded[i] == '%' && i + 2 < encoded.size();
+    const auto byte = is_escape ? ParseHex(encoded.substr(i + 1, 2)) : std::nullopt;
+    decoded += byte ? static_cast<char>(*byte) : encoded[i];
+    if (byte) i += 2;
+  }
+  return decoded;
 }
 
 std::string_view HttpRequest::query() const {

@@ -34,8 +34,9 @@ struct HttpRequest {
   Headers headers;
   std::string body;  // "" when the body is streamed
 
-  std::string_view path() const;   // the target up to "?"
-  std::string_view query() const;  // the target after "?"; "" without one
+  std::string_view path() const;    // the target up to "?"
+  std::string DecodedPath() const;  // with %XX replaced by its byte
+  std::string_view query() const;   // the target after "?"; "" without one
 };
 
 struct HttpResponse {

@@ -1,5 +1,6 @@
 #include "foundation/http/http_parser.h"
 
+#include <algorithm>
 #include <boost/asio/buffer.hpp>
 #include <boost/beast/http/basic_parser.hpp>
 #include <limits>
@@ -134,6 +135,36 @@ class RequestParser final : public Parser<HttpRequestParser, true, HttpRequest> 
  public:
   using Parser::Parser;
   const HttpRequest& request() const override { return reader_.head; }
+
+  Status Parse(std::string& input) override {
+    if (!has_whole_head_) AddCarriageReturns(input);
+    const std::size_t before = input.size();
+    Status parsed = Parser::Parse(input);
+    normalized_ -= std::min(normalized_, before - input.size());
+    return parsed;
+  }
+
+ private:
+  // Go accepts a bare line feed as the end of a line in the head, and Beast does not. Beast takes
+  // whole lines, so the input begins with a line.
+  void AddCarriageReturns(std::string& input) {
+    const std::string fresh = input.substr(normalized_);
+    input.resize(normalized_);
+    std::string_view rest = fresh;
+    while (!has_whole_head_) {
+      const std::size_t end = rest.find('\n');
+      if (end == std::string_view::npos) break;
+      input += rest.substr(0, end);
+      input += input.ends_with('\r') ? "\n" : "\r\n";
+      has_whole_head_ = input == "\r\n" || input.ends_with("\n\r\n");
+      rest.remove_prefix(end + 1);
+    }
+    input += rest;
+    normalized_ = input.size();
+  }
+
+  std::size_t normalized_ = 0;  // bytes at the front of the input
+  bool has_whole_head_ = false;
 };
 
 class ResponseParser final : public Parser<HttpResponseParser, false, HttpResponse> {

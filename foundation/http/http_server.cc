@@ -136,9 +136,7 @@ void HttpSession::Dispatch() {
   ++exchange_;
   body_wanted_ = false;
   body_paused_ = false;
-  head_sent_ = false;
-  chunked_ = false;
-  no_body_ = false;
+  framing_ = Framing::kNotStarted;
   close_after_ = false;
   handler_(std::make_shared<Exchange>(shared_from_this(), exchange_, parser_->request()));
 }

@@ -7,6 +7,9 @@
 // one connection are answered one after another. The server stops reading while the handler does
 // not want the body, and while an answer is not finished.
 //
+// After StartResponse with status 101, the connection is no longer HTTP: StreamBody gets all
+// further bytes as they are, Send writes them as they are, and Finish closes it.
+//
 // Ownership: exchanges are shared. If the last reference to an exchange goes away without an
 //   answer, the client gets status 500. The server must outlive its connections: call Drain first.
 // Thread: the handler and all callbacks run on the loop of the connection. Respond, StartResponse,
@@ -29,7 +32,7 @@ namespace quorate::http {
 struct HttpServerOptions {
   std::size_t header_bytes_max = 1 << 20;  // a larger head gets status 431
   // From the first byte of a head, or from accepting the connection.
-  std::chrono::milliseconds header_timeout = std::chrono::minutes(5);
+  std::chrono::milliseconds header_timeout = std::chrono::seconds(20);
   std::chrono::milliseconds idle_timeout = std::chrono::minutes(5);  // between requests
   // The connection is closed when the handler wants a body and no byte of the body comes for this
   // time. It may take up to twice as long.

@@ -11,6 +11,7 @@ namespace {
 // If the handler has not read the whole body, up to this many bytes are read and dropped, so that
 // the connection can be used again. If there are more, the connection is closed.
 constexpr std::size_t kDiscardMax = std::size_t{256} << 10;
+constexpr auto kHalfClosedPatience = std::chrono::seconds(10);
 
 void AppendDate(std::string& out) {
   const std::time_t now = std::time(nullptr);
@@ -80,6 +81,8 @@ void HttpSession::Advance() {
     const std::uint64_t exchange = exchange_;
     if (phase_ == Phase::kHead) {
       AdvanceHead();
+    } else if (phase_ == Phase::kAnswering && framing_ == Framing::kUpgraded) {
+      AdvanceUpgraded();
     } else if (phase_ == Phase::kAnswering || phase_ == Phase::kDiscarding) {
       AdvanceBody();
     }
@@ -92,6 +95,7 @@ void HttpSession::Advance() {
 
 void HttpSession::AdvanceHead() {
   if (input_.empty()) return;
+  if (std::exchange(idle_, false)) ArmTimer(options_.header_timeout);
   const Status status = parser_->Parse(input_);
   if (!status.ok()) {
     const bool large = status.error().code == Code::kResourceExhausted;
@@ -106,8 +110,7 @@ void HttpSession::Refuse(int status, std::string_view text) {
   close_after_ = true;
   HttpResponse response = HttpResponse::Text(status, text);
   response.headers.Set("Content-Length", std::to_string(response.body.size()));
-  chunked_ = false;
-  WriteHead(status, response.headers);
+  WriteHead(status, response.headers, false);
   connection_->WriteOwned(std::move(response.body));
   connection_->CloseWhenFlushed();
 }
@@ -133,6 +136,12 @@ void HttpSession::AdvanceBody() {
     phase_ = Phase::kClosed;
     connection_->CloseWhenFlushed();
   }
+}
+
+void HttpSession::AdvanceUpgraded() {
+  if (input_.empty() || !body_wanted_ || body_paused_) return;
+  const auto data = body_data_;  // the handler may finish, which destroys the original
+  if (!data(std::exchange(input_, {}))) body_paused_ = true;
 }
 
 void HttpSession::BodyEnded(const Status& status) {
@@ -162,6 +171,7 @@ void HttpSession::NextRequest() {
   phase_ = Phase::kHead;
   parser_ = HttpRequestParser::Make(options_.header_bytes_max);
   ArmTimer(options_.idle_timeout);
+  idle_ = true;
   if (draining_) connection_->CloseWhenFlushed();
 }
 
@@ -184,7 +194,7 @@ void HttpSession::StreamBody(std::uint64_t exchange, std::function<bool(std::str
       body_paused_ = true;
     }
   });
-  if (!head_sent_ && !parser_->done() &&
+  if (!head_sent() && !parser_->done() &&
       parser_->request().headers.Get("Expect") == "100-continue") {
     connection_->Write("HTTP/1.1 100 Continue\r\n\r\n");
   }
@@ -201,20 +211,26 @@ void HttpSession::ResumeBody(std::uint64_t exchange) {
 }
 
 void HttpSession::StartResponse(std::uint64_t exchange, int status, Headers headers) {
-  if (!Current(exchange) || head_sent_) return;
-  head_sent_ = true;
+  if (!Current(exchange) || head_sent()) return;
+  if (status == 101) {
+    framing_ = Framing::kUpgraded;
+    WriteHead(status, headers, false);
+    close_after_ = true;
+    return;
+  }
   const bool bare = status == 204 || status == 304;
-  no_body_ = bare || parser_->request().method == "HEAD";
-  chunked_ = !bare && !headers.Has("Content-Length");
-  if (chunked_ && parser_->http_1_0()) {
-    chunked_ = false;
+  bool chunked = !bare && !headers.Has("Content-Length");
+  if (chunked && parser_->http_1_0()) {
+    chunked = false;
     close_after_ = true;  // the end of the connection marks the end of the body
   }
+  framing_ = chunked ? Framing::kChunked : Framing::kPlain;
+  if (bare || parser_->request().method == "HEAD") framing_ = Framing::kNone;
   close_after_ = close_after_ || draining_ || !parser_->keep_alive();
-  WriteHead(status, headers);
+  WriteHead(status, headers, chunked);
 }
 
-void HttpSession::WriteHead(int status, const Headers& headers) {
+void HttpSession::WriteHead(int status, const Headers& headers, bool chunked) {
   std::string head = "HTTP/1.1 " + std::to_string(status) + " ";
   head += ReasonPhrase(status);
   head += "\r\n";
@@ -226,15 +242,15 @@ void HttpSession::WriteHead(int status, const Headers& headers) {
     head += "\r\n";
   }
   if (!headers.Has("Date")) AppendDate(head);
-  if (chunked_) head += "Transfer-Encoding: chunked\r\n";
-  if (close_after_) head += "Connection: close\r\n";
+  if (chunked) head += "Transfer-Encoding: chunked\r\n";
+  if (close_after_ && status != 101) head += "Connection: close\r\n";
   head += "\r\n";
   connection_->Write(head);
 }
 
 void HttpSession::Send(std::uint64_t exchange, std::string bytes) {
-  if (!Current(exchange) || !head_sent_ || no_body_ || bytes.empty()) return;
-  if (chunked_) {
+  if (!Current(exchange) || !head_sent() || framing_ == Framing::kNone || bytes.empty()) return;
+  if (framing_ == Framing::kChunked) {
     WriteChunk(*connection_, std::move(bytes));
   } else {
     connection_->WriteOwned(std::move(bytes));
@@ -243,9 +259,9 @@ void HttpSession::Send(std::uint64_t exchange, std::string bytes) {
 }
 
 void HttpSession::Finish(std::uint64_t exchange) {
-  if (!Current(exchange) || !head_sent_) return;
+  if (!Current(exchange) || !head_sent()) return;
   const auto self = shared_from_this();
-  if (chunked_ && !no_body_) WriteLastChunk(*connection_);
+  if (framing_ == Framing::kChunked) WriteLastChunk(*connection_);
   body_data_ = nullptr;
   body_done_ = nullptr;
   body_wanted_ = false;
@@ -265,7 +281,7 @@ void HttpSession::Finish(std::uint64_t exchange) {
 
 void HttpSession::Abandon(std::uint64_t exchange) {
   if (!Current(exchange)) return;
-  if (head_sent_) {
+  if (head_sent()) {
     connection_->Close();
     return;
   }
@@ -295,6 +311,20 @@ void HttpSession::SetCancelled(std::uint64_t exchange, std::function<void()> can
 void HttpSession::OnDrained() {
   const auto drained = drained_;
   if (drained) drained();
+}
+
+// Scripts send a request, close their side and wait for the response. For a handler that wants to
+// know when its client has gone, this counts as gone, as in Go.
+bool HttpSession::OnEndOfInput() {
+  if (phase_ != Phase::kAnswering) {
+    phase_ = Phase::kClosed;
+    connection_->CloseWhenFlushed();
+    return true;
+  }
+  if (cancelled_ || head_sent() || !parser_->done()) return false;
+  close_after_ = true;
+  ArmTimer(kHalfClosedPatience);
+  return true;
 }
 
 void HttpSession::OnClosed(const Error&) {

@@ -31,6 +31,7 @@ class HttpSession final : public net::ConnectionHandler,
 
   void OnData(std::string_view bytes) override;
   void OnDrained() override;
+  bool OnEndOfInput() override;
   void OnClosed(const Error& reason) override;
 
   // These are called by the exchange that is being answered. Each call passes the number of its
@@ -56,14 +57,16 @@ class HttpSession final : public net::ConnectionHandler,
   bool Current(std::uint64_t exchange) const {
     return exchange == exchange_ && phase_ == Phase::kAnswering;
   }
+  bool head_sent() const { return framing_ != Framing::kNotStarted; }
   void Advance();
   void AdvanceHead();
   void AdvanceBody();
+  void AdvanceUpgraded();
   void Dispatch();
   void BodyEnded(const Status& status);
   void Refuse(int status, std::string_view text);
   void NextRequest();
-  void WriteHead(int status, const Headers& headers);
+  void WriteHead(int status, const Headers& headers, bool chunked);
   void ArmTimer(std::chrono::milliseconds patience);
   void WatchBody();
   void UpdateReading();
@@ -78,6 +81,7 @@ class HttpSession final : public net::ConnectionHandler,
   std::string input_;  // received but not yet parsed
   Phase phase_ = Phase::kHead;
   std::uint64_t exchange_ = 0;
+  bool idle_ = false;  // between two requests
   bool advancing_ = false;
   bool draining_ = false;
 
@@ -88,9 +92,9 @@ class HttpSession final : public net::ConnectionHandler,
   bool body_paused_ = false;
   std::uint64_t body_moves_ = 0;  // changes when bytes arrive, and when the handler resumes
   std::size_t discarded_bytes_ = 0;
-  bool head_sent_ = false;
-  bool chunked_ = false;
-  bool no_body_ = false;  // for HEAD, 204 and 304
+  // How the response's body is sent. kNone is for HEAD, 204 and 304, and kUpgraded for 101.
+  enum class Framing { kNotStarted, kNone, kPlain, kChunked, kUpgraded };
+  Framing framing_ = Framing::kNotStarted;
   bool close_after_ = false;
   std::function<void()> drained_;
   std::function<void()> cancelled_;

@@ -21,13 +21,14 @@ Result<bool> Exists(Disk& disk, std::string_view path) {
   return info.error();
 }
 
-Result<std::string> ReadFile(Disk& disk, std::string_view path) {
-  const auto file = TRY(disk.Open(path, OpenMode::kRead));
-  std::string bytes(TRY(file->Size()), '\0');
-  const std::size_t size =
-      TRY(file->ReadAt(0, std::as_writable_bytes(std::span(bytes.data(), bytes.size()))));
-  bytes.resize(size);
+Result<std::string> File::ReadAll() {
+  std::string bytes(TRY(Size()), '\0');
+  bytes.resize(TRY(ReadAt(0, std::as_writable_bytes(std::span(bytes)))));
   return bytes;
+}
+
+Result<std::string> ReadFile(Disk& disk, std::string_view path) {
+  return TRY(disk.Open(path, OpenMode::kRead))->ReadAll();
 }
 
 Status WriteFile(Disk& disk, std::string_view path, Bytes bytes) {

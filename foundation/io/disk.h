@@ -44,6 +44,10 @@ class File {
   // the end of the file.
   virtual Result<std::size_t> ReadAt(std::uint64_t offset, std::span<std::byte> out) = 0;
 
+  // Reads the whole file. A real file may also be a pipe or a device, which has no size; it is read
+  // to its end, and kResourceExhausted is returned after 16 MiB.
+  virtual Result<std::string> ReadAll();
+
   // Writes all bytes at the offset. If the file must grow and a gap remains, the gap reads as
   // zeros.
   virtual Status WriteAt(std::uint64_t offset, Bytes bytes) = 0;

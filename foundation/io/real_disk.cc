@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <array>
 #include <cerrno>
 #include <cstdio>
 #include <optional>
@@ -87,6 +88,20 @@ class RealFile final : public File {
       done += static_cast<std::size_t>(got);
     }
     return done;
+  }
+
+  Result<std::string> ReadAll() override {
+    constexpr std::size_t kMaxStreamBytes = 16U << 20U;
+    if (TRY(Size()) > 0) return File::ReadAll();
+    std::string bytes;
+    std::array<char, 4096> chunk{};
+    while (bytes.size() <= kMaxStreamBytes) {
+      const ssize_t got = Retry([&] { return read(fd_, chunk.data(), chunk.size()); });
+      if (got < 0) return SystemError("read", path_, errno);
+      if (got == 0) return bytes;
+      bytes.append(chunk.data(), static_cast<std::size_t>(got));
+    }
+    return SystemError("read", path_, EFBIG);
   }
 
   Status WriteAt(std::uint64_t offset, Bytes bytes) override {

@@ -1,4 +1,5 @@
-// SrvRecords: looks up the DNS SRV records of a service, which list its hosts and ports.
+// SrvRecords: looks up the DNS SRV records of a service, which list its hosts and ports, and the
+// PTR records of an address.
 //
 //   const auto servers = LookUpSrv("_etcd-server._tcp.example.com").get();
 //
@@ -37,5 +38,10 @@ using SrvAnswer = std::future<Result<std::vector<SrvRecord>>>;
 // Returns the records in the order in which they should be used. If `servers` is not empty, only
 // those are queried, without the search list. REQUIRES: at most 3 servers.
 SrvAnswer LookUpSrv(const std::string& name, const std::vector<NameServer>& servers = {});
+
+// All host names in the PTR records of an address, without the final dot; the C library's reverse
+// lookup returns only the first. Blocks. Returns no name if the lookup fails.
+std::vector<std::string> LookUpPtr(const std::string& address,
+                                   const std::vector<NameServer>& servers = {});
 
 }  // namespace quorate::io

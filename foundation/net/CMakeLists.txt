@@ -1,6 +1,6 @@
 quorate_library(net
   SOURCES connection.cc dial.cc endpoint.cc event_loop.cc listener.cc output_queue.cc resolver.cc this_machine.cc
-  USES base tls
+  USES base io tls
   LINKS vendor::asio)
 # Asio uses memory fences that ThreadSanitizer does not support, and g++ warns about them.
 target_compile_options(quorate_net PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-tsan>)

@@ -172,7 +172,7 @@ void SocketConnection::Close() {
 }
 
 bool SocketConnection::wants_reading() const {
-  if (closed_) return false;
+  if (closed_ || input_ended_) return false;
   return handshake_done_ != nullptr || shut_down_ || (started_ && !paused_);
 }
 
@@ -198,9 +198,8 @@ void SocketConnection::ReadSome() {
     readable_ = false;
     return;
   }
-  if (count <= 0) {
-    return Fail({Code::kUnavailable, count == 0 ? "EOF" : "read: " + ErrnoText(errno)});
-  }
+  if (count < 0) return Fail({Code::kUnavailable, "read: " + ErrnoText(errno)});
+  if (count == 0) return InputEnded();
   const auto size = static_cast<std::size_t>(count);
   // If the buffer was not filled, the socket is empty, and the loop reports when more arrives. But
   // the loop reports the end of the stream only once, so if it has done so, read again.
@@ -247,18 +246,21 @@ void SocketConnection::Received(std::string_view bytes) {
   }
 }
 
+void SocketConnection::InputEnded() {
+  input_ended_ = true;
+  const bool stays_open = !shut_down_ && handler_ != nullptr && handler_->OnEndOfInput();
+  if (!stays_open) Fail({Code::kUnavailable, "EOF"});
+}
+
 void SocketConnection::Deliver(std::string_view bytes) {
   if (handler_ != nullptr) handler_->OnData(bytes);
 }
 
 void SocketConnection::DeliverDecrypted() {
-  while (!closed_ && started_ && !paused_ && !shut_down_) {
+  while (!closed_ && started_ && !paused_ && !shut_down_ && !input_ended_) {
     char* buffer = loop_parts_->buffers->decrypted.data();
     const Result<std::size_t> count = session_->Read(buffer, EventLoop::Impl::kReadBytes);
-    if (!count.ok()) {
-      Fail(count.error());
-      return;
-    }
+    if (!count.ok()) return count.error().message == "EOF" ? InputEnded() : Fail(count.error());
     if (*count == 0) break;
     Deliver({buffer, *count});
   }
@@ -357,6 +359,7 @@ void SocketConnection::AfterFlush() {
       Flush();
       if (closed_) return;
     }
+    if (input_ended_) return Fail({Code::kUnavailable, "EOF"});
     shutdown(descriptor_->socket(), SHUT_WR);
     // Read until the other side closes too. If the socket were closed with unread bytes, a reset
     // could destroy our last bytes on their way.

@@ -33,6 +33,9 @@ class ConnectionHandler {
   virtual void OnData(std::string_view bytes) = 0;
   // Everything written has gone to the socket, so this is the time to write more.
   virtual void OnDrained() {}
+  // The other side will send no more, but may still read. Returning true keeps the connection open
+  // for writing, until the handler closes it.
+  virtual bool OnEndOfInput() { return false; }
   // Called once. The reason is kCancelled "closed" after our own Close, and kUnavailable "EOF" when
   // the other side closed the connection in order.
   virtual void OnClosed(const Error& reason) = 0;

@@ -77,6 +77,7 @@ class SocketConnection final : public Connection, public Watcher {
   void DetectPlaintext();
   void ReadLater();
   void Received(std::string_view bytes);
+  void InputEnded();
   void Deliver(std::string_view bytes);
   void DeliverDecrypted();
   void ContinueHandshake();
@@ -106,8 +107,9 @@ class SocketConnection final : public Connection, public Watcher {
   bool may_be_plain_ = false;     // no byte has arrived yet that tells
   bool started_ = false;
   bool paused_ = false;
-  bool readable_ = false;  // there may be something to read
-  bool ended_ = false;     // the other side has ended its stream
+  bool readable_ = false;     // there may be something to read
+  bool ended_ = false;        // the other side has ended its stream
+  bool input_ended_ = false;  // and the handler has seen that
   bool read_posted_ = false;
   bool write_awaited_ = false;
   bool flush_scheduled_ = false;

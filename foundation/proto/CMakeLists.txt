@@ -6,7 +6,7 @@ file(MAKE_DIRECTORY "${QUORATE_PROTO_OUT}/proto")
 
 set(generated)
 set(joined "")
-foreach(name mvcc auth rpc raft_internal membership lease lock election health)
+foreach(name mvcc auth rpc raft_internal membership lease lock election health diagnostics)
   set(output "${QUORATE_PROTO_OUT}/proto/${name}.pb.cc" "${QUORATE_PROTO_OUT}/proto/${name}.pb.h")
   set(source "${CMAKE_CURRENT_SOURCE_DIR}/${name}.proto")
   add_custom_command(OUTPUT ${output}

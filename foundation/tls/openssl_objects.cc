@@ -73,4 +73,18 @@ CertificateDates DatesOf(const X509* certificate) {
           CommonNameOf(certificate)};
 }
 
+std::string FormatRfc3339(std::chrono::system_clock::time_point time) {
+  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
+  std::tm parts{};
+  gmtime_r(&seconds, &parts);
+  std::array<char, 32> text{};
+  std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts);
+  return text.data();
+}
+
+CertificateHandle Share(X509* certificate) {
+  X509_up_ref(certificate);
+  return CertificateHandle(certificate);
+}
+
 }  // namespace quorate::tls

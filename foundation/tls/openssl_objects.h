@@ -9,6 +9,7 @@
 #include <openssl/evp.h>
 #include <openssl/x509.h>
 
+#include <chrono>
 #include <memory>
 #include <string>
 
@@ -37,6 +38,10 @@ std::string CommonNameOf(const X509* certificate);
 // SHA-256 in hex.
 std::string FingerprintOf(const X509* certificate);
 CertificateDates DatesOf(const X509* certificate);
+// "2026-01-01T00:00:00Z".
+std::string FormatRfc3339(std::chrono::system_clock::time_point time);
+// Another owner of the same certificate.
+CertificateHandle Share(X509* certificate);
 // The bytes of the number, big-endian and without its sign.
 std::string BytesOf(const ASN1_INTEGER* number);
 

@@ -3,12 +3,15 @@
 #include <openssl/err.h>
 #include <openssl/evp.h>
 #include <openssl/x509.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <iterator>
+#include <map>
 
 #include "foundation/base/base64.h"
+#include "foundation/base/mutex.h"
 #include "foundation/io/real_disk.h"
 
 namespace quorate::tls {
@@ -22,10 +25,24 @@ Error Damaged(std::string reason) {
   return Error{Code::kFailedPrecondition, std::move(reason)};
 }
 
+bool IsPipe(const std::string& file) {
+  struct stat info {};
+  return stat(file.c_str(), &info) == 0 && S_ISFIFO(info.st_mode);
+}
+
+// A pipe yields its content once, but a member loads each file for several ports.
+std::string RememberPipe(const std::string& file, std::string bytes) {
+  static Mutex mutex;
+  static std::map<std::string, std::string> contents;
+  const MutexLock lock(mutex);
+  if (!bytes.empty()) contents[file] = std::move(bytes);
+  return contents[file];
+}
+
 Result<std::string> ReadBytes(const std::string& file) {
   io::RealDisk disk;
   Result<std::string> bytes = io::ReadFile(disk, file);
-  if (bytes.ok()) return bytes;
+  if (bytes.ok()) return IsPipe(file) ? RememberPipe(file, *std::move(bytes)) : *std::move(bytes);
   switch (bytes.error().code) {
     case Code::kNotFound:
       return BadFile(file, "no such file or directory");
@@ -201,6 +218,22 @@ Result<std::vector<CertificateHandle>> ParseCertificates(const PemFile& file) {
     return BadFile(file.name, "expected a CERTIFICATE, but " + Instead(blocks));
   }
   return certificates;
+}
+
+Result<CaBundle> ReadCaBundle(const std::string& file) {
+  const std::string bytes = TRY(ReadBytes(file));
+  Result<std::vector<CertificateHandle>> whole = ParseCertificates({file, bytes});
+  if (whole.ok()) return CaBundle{*std::move(whole), ""};
+  CaBundle bundle{{}, whole.error().message};
+  for (std::size_t begin = bytes.find(kBegin); begin != std::string::npos;) {
+    const std::size_t end = bytes.find(kBegin, begin + 1);
+    auto block = ParseCertificates({file, bytes.substr(begin, end - begin)});
+    if (block.ok() && BeginsLine(bytes, begin))
+      bundle.certificates.push_back(std::move(block->front()));
+    begin = end;
+  }
+  if (bundle.certificates.empty()) return whole.error();
+  return bundle;
 }
 
 Result<KeyHandle> ReadPrivateKey(const std::string& file) {

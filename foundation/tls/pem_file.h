@@ -36,6 +36,14 @@ Error BadFile(const std::string& file, const std::string& reason);
 // In the order of the file; at least one.
 Result<std::vector<CertificateHandle>> ReadCertificates(const std::string& file);
 Result<std::vector<CertificateHandle>> ParseCertificates(const PemFile& file);
+
+struct CaBundle {
+  std::vector<CertificateHandle> certificates;  // at least one
+  std::string damage;                           // of the blocks that were skipped; "": none was
+};
+// Skips blocks that are cut off or damaged, as Go does.
+Result<CaBundle> ReadCaBundle(const std::string& file);
+
 // The first key of the file.
 Result<KeyHandle> ReadPrivateKey(const std::string& file);
 Result<KeyHandle> ParsePrivateKey(const PemFile& file);

@@ -2,23 +2,12 @@
 
 #include <sys/stat.h>
 
-#include <array>
-#include <ctime>
-
 #include "foundation/base/log.h"
+#include "foundation/tls/openssl_objects.h"
 #include "foundation/tls/tls_context.h"
 
 namespace quorate::tls {
 namespace {
-
-std::string DateText(std::chrono::system_clock::time_point time) {
-  const std::time_t seconds = std::chrono::system_clock::to_time_t(time);
-  std::tm parts{};
-  gmtime_r(&seconds, &parts);
-  std::array<char, 32> text{};
-  std::strftime(text.data(), text.size(), "%Y-%m-%dT%H:%M:%SZ", &parts);
-  return text.data();
-}
 
 // Returns "" for a certificate that is valid now, and when there is none.
 std::string FaultOfDates(const LoadedTls& loaded, const std::string& file) {
@@ -26,10 +15,10 @@ std::string FaultOfDates(const LoadedTls& loaded, const std::string& file) {
   const auto now = std::chrono::system_clock::now();
   const std::string name = "load " + file + ": the certificate (CN \"" + loaded.dates->common_name;
   if (now > loaded.dates->not_after) {
-    return name + "\") expired on " + DateText(loaded.dates->not_after) + "; renew it";
+    return name + "\") expired on " + FormatRfc3339(loaded.dates->not_after) + "; renew it";
   }
   if (now < loaded.dates->not_before) {
-    return name + "\") is not valid before " + DateText(loaded.dates->not_before) +
+    return name + "\") is not valid before " + FormatRfc3339(loaded.dates->not_before) +
            "; check the clocks of this machine and of the CA";
   }
   return "";
@@ -54,6 +43,9 @@ Result<std::unique_ptr<Impl>> LoadFirst(
   std::shared_ptr<const LoadedTls> first = TRY(load(options));
   if (const std::string fault = FaultOfDates(*first, options.cert_file); !fault.empty()) {
     log::Warn("other machines will refuse this TLS certificate", {{"error", fault}});
+  }
+  if (!first->ca_damage.empty()) {
+    log::Warn("skipped a damaged block of the CA file", {{"error", first->ca_damage}});
   }
   return std::make_unique<Impl>(std::move(options), load, std::move(stamps), std::move(first));
 }
@@ -143,6 +135,8 @@ void ReloadedTls<Options>::Refresh() {
   std::string fault;
   if (!loaded.ok()) {
     fault = loaded.error().message;
+  } else if (!(*loaded)->ca_damage.empty() && (*loaded)->authorities != current_->authorities) {
+    fault = (*loaded)->ca_damage;  // the file may be only half written
   } else if (FaultOfDates(*current_, options_.cert_file).empty()) {
     // If the certificate in use were not valid either, the new one would be no worse.
     fault = FaultOfDates(**loaded, options_.cert_file);

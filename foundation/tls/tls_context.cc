@@ -5,6 +5,7 @@
 
 #include <algorithm>
 
+#include "foundation/tls/own_certificates.h"
 #include "foundation/tls/pem_file.h"
 
 namespace quorate::tls {
@@ -32,40 +33,22 @@ Status LoadPair(LoadedTls& loaded, const std::string& cert_file, const std::stri
   return {};
 }
 
-bool IsValidNow(const X509* certificate) {
-  return X509_cmp_current_time(X509_get0_notBefore(certificate)) < 0 &&
-         X509_cmp_current_time(X509_get0_notAfter(certificate)) > 0;
-}
-
-// During a CA rotation, a bundle can hold two CAs with the same subject, and a certificate need not
-// identify its signer. OpenSSL would take the first one. As in Go, we choose by signature.
-int FindIssuer(X509** issuer, X509_STORE_CTX* verification, X509* certificate) {
-  const CertificateStack named(
-      X509_STORE_CTX_get1_certs(verification, X509_get_issuer_name(certificate)));
-  X509* found = nullptr;
-  ERR_set_mark();
-  for (int i = 0; sk_X509_num(named.get()) > 1 && i < sk_X509_num(named.get()); ++i) {
-    X509* candidate = sk_X509_value(named.get(), i);
-    if (found != nullptr && !IsValidNow(candidate)) continue;
-    if (X509_verify(certificate, X509_get0_pubkey(candidate)) == 1) found = candidate;
-  }
-  ERR_pop_to_mark();
-  if (found == nullptr) return X509_STORE_CTX_get1_issuer(issuer, verification, certificate);
-  X509_up_ref(found);
-  *issuer = found;
-  return 1;
-}
-
+// An empty file name means the system's CAs.
 Status Trust(LoadedTls& loaded, const std::string& file) {
-  SSL_CTX* context = loaded.context.get();
-  X509_STORE* store = SSL_CTX_get_cert_store(context);
-  for (const CertificateHandle& authority : TRY(ReadCertificates(file))) {
-    if (X509_STORE_add_cert(store, authority.get()) != 1) return BadFile(file, OpenSslError());
+  if (file.empty()) {
+    loaded.trusted = CertPool::OfSystem();
+    return {};
+  }
+  CaBundle bundle = TRY(ReadCaBundle(file));
+  loaded.ca_damage = bundle.damage;
+  for (const CertificateHandle& authority : bundle.certificates) {
     loaded.authorities.push_back(FingerprintOf(authority.get()));
     // A server sends these names to its clients.
-    if (SSL_CTX_add_client_CA(context, authority.get()) != 1) return BadFile(file, OpenSslError());
+    if (SSL_CTX_add_client_CA(loaded.context.get(), authority.get()) != 1) {
+      return BadFile(file, OpenSslError());
+    }
   }
-  FindChainsAsGoDoes(store);
+  loaded.trusted.emplace(std::move(bundle.certificates));
   return {};
 }
 
@@ -97,9 +80,10 @@ std::shared_ptr<SSL_CTX> NewContext(const SSL_METHOD* method) {
   std::shared_ptr<SSL_CTX> context(SSL_CTX_new(method), SSL_CTX_free);
   SSL_CTX_set_mode(context.get(),
                    SSL_MODE_ENABLE_PARTIAL_WRITE | SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
-  // Level 1 admits the keys that Go admits: RSA from 1024 bits, no signatures with SHA-1. Debian's
-  // default, level 2, would reject certificates that work with etcd.
+  // Level 2, Debian's default, would refuse handshake signatures by RSA keys of 1024 bits.
   SSL_CTX_set_security_level(context.get(), 1);
+  AllowAnyOwnCertificate(context.get());
+  SSL_CTX_set_cert_verify_callback(context.get(), VerifyPeerOfSession, nullptr);
   // No session resumption: a resumed session would skip the checks against a CA or CRL that has
   // changed meanwhile.
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
@@ -111,25 +95,15 @@ std::shared_ptr<SSL_CTX> NewContext(const SSL_METHOD* method) {
 
 }  // namespace
 
-void FindChainsAsGoDoes(X509_STORE* store) {
-  X509_STORE_set_flags(store, X509_V_FLAG_PARTIAL_CHAIN);
-  X509_STORE_set_get_issuer(store, FindIssuer);
-}
-
 Result<std::shared_ptr<const LoadedTls>> LoadServer(const TlsServerOptions& options) {
   auto loaded = std::make_shared<LoadedTls>();
   loaded->context = NewContext(TLS_server_method());
   SSL_CTX* context = loaded->context.get();
   TRY(SetProtocols(context, options.min_version, options.max_version, options.cipher_suites));
   TRY(LoadPair(*loaded, options.cert_file, options.key_file));
-  if (!options.trusted_ca_file.empty()) {
-    TRY(Trust(*loaded, options.trusted_ca_file));
-  } else if (options.client_cert_auth) {
-    SSL_CTX_set_default_verify_paths(context);
-  }
   if (options.client_cert_auth || !options.trusted_ca_file.empty()) {
+    TRY(Trust(*loaded, options.trusted_ca_file));
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
-    SSL_CTX_set_purpose(context, X509_PURPOSE_SSL_CLIENT);
   }
   if (!options.crl_file.empty()) loaded->revoked = TRY(ReadRevokedSerials(options.crl_file));
   loaded->allowed_cns = options.allowed_cns;
@@ -145,13 +119,11 @@ Result<std::shared_ptr<const LoadedTls>> LoadClient(const TlsClientOptions& opti
   SSL_CTX* context = loaded->context.get();
   TRY(SetProtocols(context, options.min_version, options.max_version, options.cipher_suites));
   if (!options.cert_file.empty()) TRY(LoadPair(*loaded, options.cert_file, options.key_file));
-  if (options.trusted_ca_file.empty()) {
-    SSL_CTX_set_default_verify_paths(context);
-  } else {
+  if (!options.insecure_skip_verify || !options.trusted_ca_file.empty()) {
     TRY(Trust(*loaded, options.trusted_ca_file));
   }
-  SSL_CTX_set_verify(context, options.insecure_skip_verify ? SSL_VERIFY_NONE : SSL_VERIFY_PEER,
-                     nullptr);
+  if (options.insecure_skip_verify) loaded->trusted.reset();
+  SSL_CTX_set_verify(context, SSL_VERIFY_PEER, nullptr);
   loaded->allowed_cns = options.allowed_cns;
   loaded->allowed_hostnames = options.allowed_hostnames;
   loaded->alpn_wire = AlpnWire(options.alpn);

@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "foundation/base/mutex.h"
+#include "foundation/tls/cert_pool.h"
 #include "foundation/tls/certificate.h"
 #include "foundation/tls/tls.h"
 
@@ -26,17 +27,17 @@ struct LoadedTls {
   std::optional<CertificateDates> dates;  // of our certificate; nullopt: there is none
   std::string fingerprint;                // of the same
   std::vector<std::string> authorities;   // fingerprints
+  std::string ca_damage;                  // as CaBundle::damage
+  std::optional<CertPool> trusted;        // nullopt: the other side is not verified
   std::set<std::string> revoked;          // serial numbers from the CRL, as bytes
   std::vector<std::string> allowed_cns;   // as in the options
   std::vector<std::string> allowed_hostnames;
   std::vector<unsigned char> alpn_wire;  // protocol names, each after its length
 };
 
-// Makes the store find chains as Go does: each of its certificates is an anchor of trust, and among
-// CAs with one subject the signature decides.
-void FindChainsAsGoDoes(X509_STORE* store);
-// As Go's VerifyHostname: only the subject alternative names count, never the common name.
-bool CertificateNames(X509* certificate, const std::string& host);
+// Replaces OpenSSL's verification of the other side's certificates. Defined with the session, whose
+// state it needs.
+int VerifyPeerOfSession(X509_STORE_CTX* verification, void* unused);
 
 Result<std::shared_ptr<const LoadedTls>> LoadServer(const TlsServerOptions& options);
 Result<std::shared_ptr<const LoadedTls>> LoadClient(const TlsClientOptions& options);

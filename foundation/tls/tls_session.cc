@@ -1,14 +1,17 @@
 #include "foundation/tls/tls_session.h"
 
-#include <arpa/inet.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
 
 #include <algorithm>
-#include <array>
+#include <cstdint>
+#include <optional>
+#include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/tls/chain.h"
+#include "foundation/tls/name_matching.h"
 #include "foundation/tls/openssl_objects.h"
 #include "foundation/tls/record_queue.h"
 #include "foundation/tls/tls_context.h"
@@ -16,42 +19,40 @@
 namespace quorate::tls {
 namespace {
 
-constexpr unsigned int kHostFlags =
-    X509_CHECK_FLAG_NEVER_CHECK_SUBJECT | X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS;
-
 // SSL_get_error needs an empty error queue. Clearing it visits every slot, even if it is empty.
 void ForgetErrors() {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
-bool IsLiteral(const std::string& host) {
-  std::array<unsigned char, sizeof(in6_addr)> address{};
-  return inet_pton(AF_INET, host.c_str(), address.data()) == 1 ||
-         inet_pton(AF_INET6, host.c_str(), address.data()) == 1;
+// For an alert from the other side, this is Go's text, which etcd's users search for.
+std::string SessionError() {
+  const int alert = ERR_GET_REASON(ERR_peek_error()) - SSL_AD_REASON_OFFSET;
+  if (ERR_GET_LIB(ERR_peek_error()) != ERR_LIB_SSL || alert < 0 || alert > UINT8_MAX) {
+    return "tls: " + OpenSslError();
+  }
+  ERR_clear_error();
+  switch (alert) {
+    case SSL_AD_UNKNOWN_CA:
+      return "remote error: tls: unknown certificate authority";
+    case SSL_AD_CERTIFICATE_EXPIRED:
+      return "remote error: tls: expired certificate";
+    case SSL_AD_CERTIFICATE_REQUIRED:
+      return "remote error: tls: certificate required";
+    default:
+      return std::string("remote error: tls: ") + SSL_alert_desc_string_long(alert);
+  }
 }
 
-TlsSession::Names NamesOf(X509* certificate) {
-  TlsSession::Names names;
-  auto* list = static_cast<GENERAL_NAMES*>(
-      X509_get_ext_d2i(certificate, NID_subject_alt_name, nullptr, nullptr));
-  if (list == nullptr) return names;
-  for (int i = 0; i < sk_GENERAL_NAME_num(list); ++i) {
-    const GENERAL_NAME* name = sk_GENERAL_NAME_value(list, i);
-    if (name->type == GEN_DNS) {
-      names.dns.emplace_back(reinterpret_cast<const char*>(ASN1_STRING_get0_data(name->d.dNSName)),
-                             static_cast<std::size_t>(ASN1_STRING_length(name->d.dNSName)));
-    } else if (name->type == GEN_IPADD) {
-      const int size = ASN1_STRING_length(name->d.iPAddress);
-      if (size != 4 && size != 16) continue;
-      std::array<char, INET6_ADDRSTRLEN> text{};
-      inet_ntop(size == 4 ? AF_INET : AF_INET6, ASN1_STRING_get0_data(name->d.iPAddress),
-                text.data(), text.size());
-      names.addresses.emplace_back(text.data());
-    }
+// OpenSSL chooses the alert for the other side by this code.
+int VerifyErrorFor(const CertificateDefect& defect) {
+  switch (defect.kind) {
+    case CertificateDefect::Kind::kUntrusted:
+      return X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY;
+    case CertificateDefect::Kind::kExpired:
+      return X509_V_ERR_CERT_HAS_EXPIRED;
+    default:
+      return X509_V_ERR_CERT_REJECTED;
   }
-  names.present = !names.dns.empty() || !names.addresses.empty();
-  GENERAL_NAMES_free(list);
-  return names;
 }
 
 class OpenSslSession final : public TlsSession {
@@ -59,27 +60,36 @@ class OpenSslSession final : public TlsSession {
   explicit OpenSslSession(std::shared_ptr<const LoadedTls> loaded)
       : loaded_(std::move(loaded)), ssl_(SSL_new(loaded_->context.get())) {
     SSL_set_bio(ssl_.get(), in_.MakeBio(), out_.MakeBio());  // ssl_ owns the BIOs
+    SSL_set_app_data(ssl_.get(), this);
   }
 
   void BecomeServer() { SSL_set_accept_state(ssl_.get()); }
 
-  Status BecomeClient(std::string host, bool verify) {
+  void BecomeClient(std::string host) {
     if (host.ends_with('.')) host.pop_back();  // certificates name hosts without the root's dot
-    const bool literal = IsLiteral(host);
-    if (!literal && !host.empty()) {
+    host_ = std::move(host);
+    if (!host_.empty() && ParseAddress(host_).empty()) {
       // This is SSL_set_tlsext_host_name, written out because that macro uses C-style casts.
-      std::string name = host;
-      SSL_ctrl(ssl_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, name.data());
-    }
-    if (verify && !host.empty()) {
-      X509_VERIFY_PARAM* rules = SSL_get0_param(ssl_.get());
-      X509_VERIFY_PARAM_set_hostflags(rules, kHostFlags);
-      const int set = literal ? X509_VERIFY_PARAM_set1_ip_asc(rules, host.c_str())
-                              : X509_VERIFY_PARAM_set1_host(rules, host.c_str(), host.size());
-      if (set != 1) return Error{Code::kInvalidArgument, "tls: bad server name " + host};
+      SSL_ctrl(ssl_.get(), SSL_CTRL_SET_TLSEXT_HOSTNAME, TLSEXT_NAMETYPE_host_name, host_.data());
     }
     SSL_set_connect_state(ssl_.get());
-    return {};
+  }
+
+  // `sent` begins with the other side's own certificate. Returns one of OpenSSL's X509_V codes.
+  int VerifyPeer(STACK_OF(X509) * sent) {
+    if (loaded_->trusted) {
+      const std::vector<CertificateDefect> defects = FindDefectsOf(sent);
+      if (!defects.empty()) {
+        refusal_ = ToHandshakeError(defects.front());
+        return VerifyErrorFor(defects.front());
+      }
+    }
+    if (const Status allowed = CheckRules(sent); !allowed.ok()) {
+      refusal_ = allowed.error();
+      return X509_V_ERR_CERT_REJECTED;
+    }
+    verified_ = loaded_->trusted.has_value();
+    return X509_V_OK;
   }
 
   void Feed(std::string_view ciphertext) override { in_.Append(ciphertext); }
@@ -87,18 +97,10 @@ class OpenSslSession final : public TlsSession {
   Result<bool> Handshake() override {
     ERR_clear_error();
     const int result = SSL_do_handshake(ssl_.get());
-    if (result == 1) {
-      TRY(CheckRules());
-      return true;
-    }
+    if (result == 1) return true;
     if (SSL_get_error(ssl_.get(), result) == SSL_ERROR_WANT_READ) return false;
-    const long verdict = SSL_get_verify_result(ssl_.get());
-    if (verdict != X509_V_OK) {
-      ERR_clear_error();
-      return Error{Code::kUnauthenticated, std::string("tls: failed to verify certificate: ") +
-                                               X509_verify_cert_error_string(verdict)};
-    }
-    return Error{Code::kUnauthenticated, "tls: " + OpenSslError()};
+    const std::string reason = SessionError();
+    return refusal_.value_or(Error{Code::kUnauthenticated, reason});
   }
 
   Result<std::size_t> Read(char* buffer, std::size_t size) override {
@@ -113,7 +115,7 @@ class OpenSslSession final : public TlsSession {
       case SSL_ERROR_ZERO_RETURN:
         return Error{Code::kUnavailable, "EOF"};
       default:
-        return Error{Code::kUnavailable, "tls: " + OpenSslError()};
+        return Error{Code::kUnavailable, SessionError()};
     }
   }
 
@@ -151,10 +153,8 @@ class OpenSslSession final : public TlsSession {
     SSL_get0_alpn_selected(ssl_.get(), &name, &size);
     peer.alpn.assign(reinterpret_cast<const char*>(name), size);
     peer.server_name = server_name();
-    const CertificateHandle certificate(SSL_get1_peer_certificate(ssl_.get()));
-    peer.verified = certificate != nullptr && SSL_get_verify_result(ssl_.get()) == X509_V_OK &&
-                    SSL_get_verify_mode(ssl_.get()) != SSL_VERIFY_NONE;
-    if (peer.verified) peer.common_name = CommonNameOf(certificate.get());
+    peer.verified = verified_;
+    if (verified_) peer.common_name = CommonNameOf(SSL_get0_peer_certificate(ssl_.get()));
     return peer;
   }
 
@@ -164,26 +164,40 @@ class OpenSslSession final : public TlsSession {
   }
 
   Names peer_names() const override {
-    const CertificateHandle certificate(SSL_get1_peer_certificate(ssl_.get()));
-    return certificate == nullptr ? Names{} : NamesOf(certificate.get());
+    CertificateHandle certificate(SSL_get1_peer_certificate(ssl_.get()));
+    if (certificate == nullptr) return {};
+    const GeneralNames all =
+        ParseCertificate(std::move(certificate)).names.value_or(GeneralNames());
+    Names names{
+        .present = !all.dns.empty() || !all.addresses.empty(), .dns = all.dns, .addresses = {}};
+    for (const std::string& address : all.addresses) {
+      names.addresses.push_back(FormatAddress(address));
+    }
+    return names;
   }
 
  private:
-  Status CheckRules() const {
-    const CertificateHandle certificate(SSL_get1_peer_certificate(ssl_.get()));
-    if (certificate == nullptr) return {};
-    TRY(CheckRevoked(certificate.get()));
-    // The chain that was sent along is checked too, as in etcd.
-    STACK_OF(X509)* sent = SSL_get_peer_cert_chain(ssl_.get());
+  std::vector<CertificateDefect> FindDefectsOf(STACK_OF(X509) * sent) const {
+    std::vector<CertificateHandle> presented;
+    presented.reserve(static_cast<std::size_t>(sk_X509_num(sent)));
+    for (int i = 0; i < sk_X509_num(sent); ++i) presented.push_back(Share(sk_X509_value(sent, i)));
+    const KeyUsage usage = SSL_is_server(ssl_.get()) == 1 ? KeyUsage::kClient : KeyUsage::kServer;
+    ChainRequirements requirements{{usage}, {}, std::chrono::system_clock::now()};
+    if (!host_.empty()) requirements.hosts.push_back(host_);
+    return FindDefects(std::move(presented), *loaded_->trusted, requirements);
+  }
+
+  Status CheckRules(STACK_OF(X509) * sent) const {
+    // The intermediate CAs are checked too, as in etcd.
     for (int i = 0; i < sk_X509_num(sent); ++i) TRY(CheckRevoked(sk_X509_value(sent, i)));
     const std::vector<std::string>& cns = loaded_->allowed_cns;
     const std::vector<std::string>& hosts = loaded_->allowed_hostnames;
-    const bool allowed =
-        (cns.empty() ||
-         std::find(cns.begin(), cns.end(), CommonNameOf(certificate.get())) != cns.end()) &&
-        (hosts.empty() || std::any_of(hosts.begin(), hosts.end(), [&](const std::string& host) {
-           return CertificateNames(certificate.get(), host);
-         }));
+    if (cns.empty() && hosts.empty()) return {};
+    const ParsedCertificate certificate = ParseCertificate(Share(sk_X509_value(sent, 0)));
+    const bool allowed = std::ranges::count(cns, certificate.dates.common_name) > 0 ||
+                         std::ranges::any_of(hosts, [&](const std::string& host) {
+                           return CheckHost(certificate, host).ok();
+                         });
     if (allowed) return {};
     return Error{Code::kUnauthenticated, "client certificate authentication failed"};
   }
@@ -199,15 +213,20 @@ class OpenSslSession final : public TlsSession {
   RecordQueue in_;   // ciphertext from the socket
   RecordQueue out_;  // ciphertext for the socket
   std::unique_ptr<SSL, FreeWith<SSL_free>> ssl_;
+  std::string host_;  // that a client has dialled
+  bool verified_ = false;
+  std::optional<Error> refusal_;  // why the other side's certificate was refused
 };
 
 }  // namespace
 
-bool CertificateNames(X509* certificate, const std::string& host) {
-  if (IsLiteral(host)) return X509_check_ip_asc(certificate, host.c_str(), 0) == 1;
-  // OpenSSL would take ".a" for every name below a.
-  if (host.empty() || host.front() == '.') return false;
-  return X509_check_host(certificate, host.data(), host.size(), kHostFlags, nullptr) == 1;
+int VerifyPeerOfSession(X509_STORE_CTX* verification, void*) {
+  const auto* ssl = static_cast<const SSL*>(
+      X509_STORE_CTX_get_ex_data(verification, SSL_get_ex_data_X509_STORE_CTX_idx()));
+  const int verdict = static_cast<OpenSslSession*>(SSL_get_app_data(ssl))
+                          ->VerifyPeer(X509_STORE_CTX_get0_untrusted(verification));
+  X509_STORE_CTX_set_error(verification, verdict);
+  return verdict == X509_V_OK ? 1 : 0;
 }
 
 Result<std::unique_ptr<TlsSession>> TlsSession::ForServer(TlsServer& server) {
@@ -220,8 +239,7 @@ Result<std::unique_ptr<TlsSession>> TlsSession::ForClient(TlsClient& client,
                                                           const std::string& host) {
   const TlsClientOptions& options = client.options();
   auto session = std::make_unique<OpenSslSession>(client.impl().Current());
-  TRY(session->BecomeClient(options.server_name.empty() ? host : options.server_name,
-                            !options.insecure_skip_verify));
+  session->BecomeClient(options.server_name.empty() ? host : options.server_name);
   return std::unique_ptr<TlsSession>(std::move(session));
 }
 

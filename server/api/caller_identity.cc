@@ -22,6 +22,7 @@ Result<auth::Caller> Identify(const Context& context, const rpc::Call& call) {
   if (!context.tokens->enabled()) return auth::Caller{};
   const auth::Credentials credentials = CredentialsOf(context, call);
   auto caller = context.tokens->Identify(credentials);
+  if (caller.ok()) call.NoteUser(caller->user);
   if (caller.ok() || !credentials.token) return caller;
   context.usage.bad_tokens.Write(net::EventLoop::Now(), log::Level::kWarn, "invalid auth token",
                                  {{"token-fingerprint", auth::Fingerprint(*credentials.token)}});

@@ -36,6 +36,7 @@ void ClientSnapshotStream::End(quorate::Status status) {
     status = Error{Code::kDeadlineExceeded,
                    "the client stopped reading the snapshot; request it again and keep reading"};
   }
+  if (status.ok() && durations_ != nullptr) durations_->Observe(net::EventLoop::Now() - began_);
   stream_->Finish(std::move(status));
 }
 

@@ -27,8 +27,9 @@ constexpr std::chrono::seconds kSnapshotSendTimeout{60};
 
 class ClientSnapshotStream final : public SnapshotSink {
  public:
-  ClientSnapshotStream(std::shared_ptr<rpc::Stream> stream, std::chrono::nanoseconds timeout)
-      : stream_(std::move(stream)), timeout_(timeout) {}
+  ClientSnapshotStream(std::shared_ptr<rpc::Stream> stream, std::chrono::nanoseconds timeout,
+                       DurationHistogram* durations = nullptr)
+      : stream_(std::move(stream)), timeout_(timeout), durations_(durations) {}
 
   void Begin(std::uint64_t bytes_total, const std::atomic<bool>& enough) override {
     remaining_ = bytes_total;
@@ -47,6 +48,8 @@ class ClientSnapshotStream final : public SnapshotSink {
 
   const std::shared_ptr<rpc::Stream> stream_;
   const std::chrono::nanoseconds timeout_;
+  DurationHistogram* const durations_;  // of complete snapshots; may be null
+  const std::chrono::steady_clock::time_point began_ = net::EventLoop::Now();
   Sha256 digest_;
   std::uint64_t remaining_ = 0;
   const std::atomic<bool>* enough_ = nullptr;

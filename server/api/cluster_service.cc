@@ -19,6 +19,8 @@ using Done = std::function<void(Status)>;
 
 // A joining member waits only one to ten seconds for a member's list, so answer well before that.
 constexpr auto kFreshMembersPatience = std::chrono::milliseconds(500);
+constexpr auto kReadyPoll = std::chrono::milliseconds(50);
+constexpr int kReadyPolls = 10;
 
 void FillMember(const Member& member, etcdserverpb::Member* out) {
   out->set_id(member.id.value);
@@ -162,13 +164,22 @@ Status CheckPromotion(const Context& context, MemberId id) {
   return {};
 }
 
-// Must run on the leader.
-void PromoteHere(const Context& context, MemberId id, Done answer) {
+// Must run on the leader. A learner serves before its progress shows in the node's status, which is
+// renewed once a heartbeat. So it gets a moment to show that it is ready.
+void PromoteHere(const Context& context, MemberId id, Done answer, int polls_left = kReadyPolls) {
+  Status allowed = CheckPromotion(context, id);
+  if (!allowed.ok() && allowed.error() == errors::LearnerNotReady() && polls_left > 0 &&
+      context.environment->liveness().connected.contains(id)) {
+    return context.environment->After(kReadyPoll,
+                                      [&context, id, answer = std::move(answer), polls_left] {
+                                        PromoteHere(context, id, answer, polls_left - 1);
+                                      });
+  }
   Done done = [&context, answer = std::move(answer)](Status status) {
     context.usage.promotions.Count(status.ok());
     answer(std::move(status));
   };
-  if (Status allowed = CheckPromotion(context, id); !allowed.ok()) return done(std::move(allowed));
+  if (!allowed.ok()) return done(std::move(allowed));
   raft::ConfChange change = MakeChange(context, raft::ConfChangeType::kAddNode, id);
   Member member;
   member.id = id;

@@ -14,6 +14,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -61,6 +62,9 @@ struct ProcessFacts {
   double cpu_seconds = 0;
   std::uint64_t resident_bytes = 0;
   std::uint64_t virtual_bytes = 0;
+  std::uint64_t virtual_bytes_max = 0;
+  std::uint64_t network_received_bytes = 0;  // in the process's network namespace
+  std::uint64_t network_sent_bytes = 0;
   std::uint64_t open_files = 0;
   std::uint64_t open_files_max = 0;
 };
@@ -89,6 +93,8 @@ class Environment {
   virtual ProcessFacts process() const = 0;              // any thread
   virtual storage::Sizes sizes() const = 0;              // any thread
   virtual std::vector<PeerTraffic> traffic() const = 0;  // any thread
+  // Consistent views of the database that snapshots and hashes hold. Any thread.
+  virtual int open_views() const { return 0; }
 
   // POSTs to a path of the leader's peer port ("/leases"). Gives `done` the body of a 200 answer,
   // or the error that another status code stands for. `done` may be called on any thread.
@@ -120,6 +126,10 @@ struct Limits {
   bool client_cert_auth = false;  // a client's certificate names its user
   int bcrypt_cost = 10;           // legal, see auth/password.h
   bool read_only = false;         // clients may change nothing; see api/read_only.h
+  std::chrono::nanoseconds warning_apply_duration = std::chrono::milliseconds(100);
+  std::chrono::nanoseconds warning_unary_request_duration = std::chrono::milliseconds(300);
+  std::optional<bool> prefix_metrics;                  // nullopt: while authentication is off
+  std::vector<std::pair<std::string, bool>> features;  // etcd's feature gates, for the metrics
 };
 
 class ReadQueue;

@@ -3,6 +3,7 @@
 #include <prometheus/metric_family.h>
 #include <prometheus/text_serializer.h>
 
+#include <algorithm>
 #include <string_view>
 #include <unordered_map>
 #include <vector>
@@ -23,6 +24,7 @@ struct Exposition::Families {
     }
     ClientMetric& metric = list[place->second].metric.emplace_back();
     for (const Label& label : labels) metric.label.push_back({label.first, label.second});
+    std::ranges::sort(metric.label, {}, &ClientMetric::Label::name);  // as etcd, for grep
     return metric;
   }
 

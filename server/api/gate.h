@@ -26,6 +26,7 @@
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/result.h"
 #include "server/api/context.h"
+#include "server/api/observed_call.h"
 #include "server/apply/request.h"
 #include "server/rpc/call.h"
 #include "server/rpc/router.h"
@@ -129,7 +130,10 @@ void Gate::Run(const Context& context, CallPtr call) {
 
 template <auto kHandler>
 void Gate::Unary(std::string_view method, Served served, Needs needs) const {
-  router_.Unary(prefix_ + std::string(method), [&context = context_, served, needs](CallPtr call) {
+  const std::string path = prefix_ + std::string(method);
+  const load::RequestKind kind = load::KindOfMethod(path);
+  router_.Unary(path, [&context = context_, kind, served, needs](CallPtr received) {
+    CallPtr call = Observe(context, kind, std::move(received));
     if (Status status = Check(context, *call, served); !status.ok()) {
       return call->Fail(std::move(status).error());
     }
@@ -142,7 +146,9 @@ void Gate::Unary(std::string_view method, Served served, Needs needs) const {
 
 template <auto kHandler, auto kServed>
 void Gate::Unary(std::string_view method) const {
-  router_.Unary(prefix_ + std::string(method), [&context = context_](CallPtr call) {
+  const std::string path = prefix_ + std::string(method);
+  router_.Unary(path, [&context = context_, kind = load::KindOfMethod(path)](CallPtr received) {
+    CallPtr call = Observe(context, kind, std::move(received));
     typename RequestOf<decltype(kHandler)>::Type request;
     if (!request.ParseFromString(call->request())) return call->Fail(Malformed());
     if (Status status = Check(context, *call, kServed(request)); !status.ok()) {

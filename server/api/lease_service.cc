@@ -16,6 +16,7 @@
 #include "server/api/kv_service.h"
 #include "server/api/read_queue.h"
 #include "server/apply/auth_requests.h"
+#include "server/apply/lease_requests.h"
 #include "server/apply/request.h"
 
 namespace quorate::server::api {
@@ -220,6 +221,17 @@ void Leases(const Context& context, CallPtr call,
   });
 }
 
+// Without this, the next leader would end a renewed lease at the time of its checkpoint.
+void ClearCheckpoint(const State& state, LeaseId lease, std::int64_t ttl,
+                     std::function<void(Result<std::int64_t>)> done) {
+  const std::uint64_t id = state.node->NextRequestId();
+  const lease::LeaseCheckpoint cleared{lease, 0};
+  state.node->ProposeLeading(id, apply::MakeCheckpointRequest({&cleared, 1}, id),
+                             [ttl, done = std::move(done)](const Result<std::string>& applied) {
+                               done(applied.ok() ? Result<std::int64_t>(ttl) : applied.error());
+                             });
+}
+
 // Renews a lease if this member is still the leader. A member that was held up (a stopped process,
 // a slow disk, a cut network) may have lost the leadership without knowing it, while the new leader
 // counts the lease's time from the start of its own term. So a ReadIndex round that begins after
@@ -240,6 +252,9 @@ void Renew(const State& state, LeaseId id, std::function<void(Result<std::int64_
                      if (!ttl.ok() && state.lessor->primary() && state.lessor->Exists(id)) {
                        return state.environment->After(
                            kEndingLeaseInterval, [&state, id, done] { Renew(state, id, done); });
+                     }
+                     if (ttl.ok() && state.lessor->HasCheckpoint(id)) {
+                       return ClearCheckpoint(state, id, *ttl, done);
                      }
                      done(std::move(ttl));
                    });
@@ -354,13 +369,13 @@ void KeepAlive(const Context& context, LeaderWatch& leader_watch, const StreamPt
   const std::weak_ptr<rpc::Stream> weak = stream;
   stream->OnMessage([&context, alive, weak](const std::string& message) {
     LeaseKeepAliveRequest request;
-    if (!request.ParseFromString(message)) {
-      if (const auto open = weak.lock()) open->Finish(Malformed());
-      return;
-    }
     const auto open = weak.lock();
     if (open == nullptr) return;
-    if (!alive->Admit()) return open->Finish(errors::TooManyRequests());
+    const bool is_valid = request.ParseFromString(message);
+    if (!is_valid || !alive->Admit()) {
+      ++context.usage.failed_lease_streams;
+      return open->Finish(is_valid ? errors::TooManyRequests() : Malformed());
+    }
     context.OnLoop([alive, id = LeaseId{request.id()}, caller = Identify(context, *open)](
                        const State& state) mutable { alive->Take(state, id, std::move(caller)); });
   });

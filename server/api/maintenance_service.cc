@@ -82,23 +82,28 @@ void AnswerStatus(const Context& context, CallPtr call,
 void Defragment(const Context& context, CallPtr call,
                 const etcdserverpb::DefragmentRequest& /*request*/) {
   context.OnLoop([call = std::move(call)](const State& state) {
-    state.applier->reclamation().Ask([call](quorate::Status done) {
-      if (!done.ok()) return call->Fail(std::move(done).error());
-      call->Reply({});
-    });
+    ++state.usage.defragmentations_running;
+    state.applier->reclamation().Ask(
+        [&state, call, began = state.clock->Now()](quorate::Status done) {
+          --state.usage.defragmentations_running;
+          state.usage.defragmentations.Observe(state.clock->Now() - began);
+          if (!done.ok()) return call->Fail(std::move(done).error());
+          call->Reply({});
+        });
   });
 }
 
 void Hash(const Context& context, CallPtr call, const etcdserverpb::HashRequest& /*request*/) {
   context.OnLoop([call = std::move(call)](const State& state) {
-    state.environment->HashContent(
-        [&state, call, revision = state.store->revision()](Result<std::uint32_t> hash) {
-          if (!hash.ok()) return call->Fail(std::move(hash).error());
-          etcdserverpb::HashResponse response;
-          state.FillHeader(response, revision);
-          response.set_hash(*hash);
-          call->Reply(response.SerializeAsString());
-        });
+    state.environment->HashContent([&state, call, revision = state.store->revision(),
+                                    began = state.clock->Now()](Result<std::uint32_t> hash) {
+      state.usage.hashes.Observe(state.clock->Now() - began);
+      if (!hash.ok()) return call->Fail(std::move(hash).error());
+      etcdserverpb::HashResponse response;
+      state.FillHeader(response, revision);
+      response.set_hash(*hash);
+      call->Reply(response.SerializeAsString());
+    });
   });
 }
 
@@ -185,7 +190,8 @@ void Downgrade(const Context& context, CallPtr call,
 }
 
 void Snapshot(const Context& context, const StreamPtr& stream) {
-  auto sink = std::make_shared<ClientSnapshotStream>(stream, kSnapshotSendTimeout);
+  auto sink = std::make_shared<ClientSnapshotStream>(stream, kSnapshotSendTimeout,
+                                                     &context.usage.snapshots);
   const std::weak_ptr<ClientSnapshotStream> weak = sink;
   stream->OnDrained([weak] {
     if (const auto alive = weak.lock()) alive->Drained();
@@ -240,7 +246,11 @@ void ComputeHashKv(const State& state, Revision at, std::function<void(Result<Ha
   }
   Result<std::unique_ptr<mvcc::HashTask>> task = state.store->StartHash(at);
   if (!task.ok()) return done(task.error());
-  ContinueHash(state, std::move(*task), std::move(done));
+  ContinueHash(state, std::move(*task),
+               [&state, done = std::move(done), began = state.clock->Now()](Result<HashKv> hash) {
+                 state.usage.kv_hashes.Observe(state.clock->Now() - began);
+                 done(std::move(hash));
+               });
 }
 
 }  // namespace quorate::server::api

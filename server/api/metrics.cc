@@ -10,12 +10,11 @@
 #include "server/api/grpc_metrics.h"
 #include "server/api/health.h"
 #include "server/api/info.h"
+#include "server/api/timing_metrics.h"
 #include "server/membership/version.h"
 
 namespace quorate::server::api {
 namespace {
-
-constexpr double kFirstBucket = 0.001;
 
 double Number(bool flag) {
   return flag ? 1 : 0;
@@ -55,6 +54,13 @@ void CollectServer(const State& state, const Counters& counters, Exposition& out
             Number(state.quota().shown_limit()));
   out.Gauge("etcd_debugging_auth_revision", "Current revision of the auth store.",
             Number(state.tokens->revision()));
+  out.Gauge("etcd_server_snapshot_apply_in_progress_total",
+            "1 while a snapshot from the leader is being installed, otherwise 0.",
+            Number(status.installing_snapshot));
+  for (const auto& [name, enabled] : state.limits.features) {
+    out.Gauge("etcd_server_feature_enabled", "1 if the feature gate is enabled, otherwise 0.",
+              Number(enabled), {{"name", name}, {"stage", "ALPHA"}});
+  }
   const auto roster = state.cluster->roster();
   if (roster->version) {
     out.Gauge("etcd_cluster_version", "Always 1; the label holds the cluster version.", 1,
@@ -68,7 +74,7 @@ void CollectServer(const State& state, const Counters& counters, Exposition& out
   }
 }
 
-void CollectGuards(const Counters& counters, Exposition& out) {
+void CollectGuards(const GuardCounters& counters, Exposition& out) {
   out.Counter("quorate_hello_unknown_total",
               "Number of members that did not answer this member's rollback check at startup.",
               Number(counters.hellos_unknown.load()));
@@ -125,28 +131,21 @@ void CollectStore(const State& state, Exposition& out) {
             Number(state.hub->slow_watcher_count()));
   out.Counter("etcd_debugging_mvcc_events_total", "Number of events sent to watchers.",
               Number(state.hub->events_sent()));
+  out.Gauge("etcd_debugging_mvcc_pending_events_total",
+            "Number of events queued for clients, estimated from the queued bytes.",
+            Number(state.hub->CountQueuedEvents()));
+  out.Gauge("etcd_mvcc_db_open_read_transactions", "Number of running long reads and snapshots.",
+            Number(state.store->reader_count()) + Number(state.environment->open_views()));
 }
 
-// etcd's disk buckets: 1 ms doubled thirteen times.
-void AddDurations(const char* name, const char* help, const DurationHistogram& histogram,
-                  Exposition& out) {
-  std::array<double, DurationHistogram::kBuckets> bounds{};
-  for (std::size_t i = 0; i < bounds.size(); ++i) {
-    bounds[i] = i == 0 ? kFirstBucket : 2 * bounds[i - 1];
-  }
-  std::array<std::uint64_t, DurationHistogram::kBuckets + 1> counts{};
-  std::copy(histogram.counts.begin(), histogram.counts.end(), counts.begin());
-  out.Histogram(name, help, bounds, counts, Number(histogram.sum_nanoseconds.load()) * kNanosecond);
-}
-
-void CollectDisk(const Counters& counters, Exposition& out) {
-  AddDurations("etcd_disk_wal_fsync_duration_seconds", "Duration of WAL fsyncs in seconds.",
-               counters.wal_fsync, out);
-  AddDurations("etcd_disk_backend_commit_duration_seconds",
-               "Duration of database commits in seconds.", counters.backend_commit, out);
-  out.Counter("etcd_server_slow_apply_total",
-              "Number of database commits that took more than 100 ms.",
-              Number(counters.backend_commit.slow.load()));
+void CollectLeaseTimes(const lease::LeaseCounts& leases, Exposition& out) {
+  std::array<double, lease::LeaseCounts::kTtlBuckets> bounds{};
+  for (std::size_t i = 0; i < bounds.size(); ++i) bounds[i] = i == 0 ? 1 : 2 * bounds[i - 1];
+  out.Histogram("etcd_debugging_lease_ttl_total", "TTL of granted leases in seconds.", bounds,
+                leases.ttls, leases.ttl_sum);
+  out.Counter("etcd_debugging_server_lease_expired_total",
+              "Number of leases that expired while this member was the leader.",
+              Number(leases.expired));
 }
 
 // The clients' calls, and the results of health checks.
@@ -164,6 +163,12 @@ void CollectUsage(const Context& context, const rpc::ServerCounters& clients, Ex
                     {{"type", type == ClientVersions::Type::kUnary ? "unary" : "stream"},
                      {"client_api_version", version}});
       });
+  for (const auto& [api, failures] : {std::pair{"watch", &usage.failed_watch_streams},
+                                      {"lease-keepalive", &usage.failed_lease_streams}}) {
+    out.Counter("etcd_network_server_stream_failures_total",
+                "Number of streams ended because of a malformed request or too many requests.",
+                Number(failures->load()), {{"Type", "receive"}, {"API", api}});
+  }
   out.Counter("etcd_server_read_indexes_failed_total",
               "Number of linearizable reads that no majority confirmed.",
               Number(usage.reads_failed.load()));
@@ -239,6 +244,12 @@ void CollectProcess(const Context& context, Exposition& out) {
             Number(process.resident_bytes));
   out.Gauge("process_virtual_memory_bytes", "Virtual memory in bytes.",
             Number(process.virtual_bytes));
+  out.Gauge("process_virtual_memory_max_bytes", "Limit of the virtual memory in bytes.",
+            Number(process.virtual_bytes_max));
+  out.Counter("process_network_receive_bytes_total", "Bytes received in the network namespace.",
+              Number(process.network_received_bytes));
+  out.Counter("process_network_transmit_bytes_total", "Bytes sent in the network namespace.",
+              Number(process.network_sent_bytes));
   for (const char* name : {"process_open_fds", "os_fd_used"}) {
     out.Gauge(name, "Number of open file descriptors.", Number(process.open_files));
   }
@@ -252,31 +263,22 @@ void CollectProcess(const Context& context, Exposition& out) {
 
 }  // namespace
 
-void DurationHistogram::Observe(std::chrono::nanoseconds duration) {
-  constexpr auto kSlow = std::chrono::milliseconds(100);  // etcd's --warning-apply-duration
-  std::size_t bucket = 0;
-  auto bound = std::chrono::nanoseconds(std::chrono::milliseconds(1));
-  while (bucket < kBuckets && duration > bound) {
-    bound *= 2;
-    ++bucket;
-  }
-  ++counts[bucket];
-  sum_nanoseconds += static_cast<std::uint64_t>(duration.count());
-  if (duration > kSlow) ++slow;
-}
-
 // Only values that belong to the raft+apply loop are read there. The rest is collected, and the
 // text is made, on the connection's loop, so that a scrape delays no heartbeat.
 void RegisterMetrics(rpc::Router& router, const Context& context, const Counters& counters,
-                     const rpc::Server& clients) {
-  router.Http("/metrics", [&](const std::shared_ptr<http::HttpExchange>& exchange) {
-    context.OnLoop([&context, &counters, &clients, exchange](const State& state) {
+                     const rpc::Server& clients, std::shared_ptr<PrefixMetrics> prefixes) {
+  router.Http("/metrics", [&, prefixes = std::move(prefixes)](
+                              const std::shared_ptr<http::HttpExchange>& exchange) {
+    context.OnLoop([&context, &counters, &clients, prefixes, exchange](const State& state) {
       auto out = std::make_shared<Exposition>();
       CollectServer(state, counters, *out);
       CollectStore(state, *out);
+      CollectLeaseTimes(state.lessor->counts(), *out);
+      CollectApplyTimings(counters, *out);
+      prefixes->Collect(state, *out);
       exchange->loop().Post([&context, &counters, &clients, exchange, out] {
-        CollectGuards(counters, *out);
-        CollectDisk(counters, *out);
+        CollectGuards(counters.guards, *out);
+        CollectTimings(context.usage, counters, *out);
         CollectUsage(context, clients.counters(), *out);
         CollectPeers(context, *out);
         CollectTraffic(context, *out);

@@ -7,6 +7,7 @@
 #include "foundation/base/fields.h"
 #include "proto/rpc.pb.h"
 #include "server/api/caller_identity.h"
+#include "server/api/observed_call.h"
 #include "server/api/read_queue.h"
 #include "server/apply/check.h"
 #include "server/mvcc/range_task.h"
@@ -37,6 +38,12 @@ Status CheckRangeStream(const etcdserverpb::RangeRequest& request) {
 class PageReader : public std::enable_shared_from_this<PageReader> {
  public:
   explicit PageReader(StreamPtr stream) : stream_(std::move(stream)) {}
+
+  // On the stream's loop, before Begin.
+  void NoteArrived(const std::string& request) {
+    asked_ = request;
+    began_ = net::EventLoop::Now();
+  }
 
   void Begin(const State& state, etcdserverpb::RangeRequest request,
              const Result<auth::Caller>& known) {
@@ -97,7 +104,7 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
       request_.set_count_only(true);  // of the keys beyond the limit
     } else {
       if (request_.limit() > 0) request_.set_limit(request_.limit() - page.rows);
-      Send(std::exchange(rows_, {}));
+      Send(state, std::exchange(rows_, {}));
     }
     state.OnLoop([self = shared_from_this()](const State& later) { self->Continue(later); });
   }
@@ -108,11 +115,21 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
     last += rows_;
     fields::AppendFlag(last, 3, more_);
     fields::AppendUnlessZero(last, 4, count_);
-    Send(last);
+    Send(state, last);
+    NoteDuration(state, {*stream_, ReportedUser(caller_.user, *stream_), asked_, sent_bytes_, "",
+                         true, began_, net::EventLoop::Now()});
     stream_->Finish({});
   }
 
-  void Send(const std::string& response) {
+  void Send(const State& state, const std::string& response) {
+    const load::KeyAccess access{
+        request_.key(),
+        request_.range_end(),
+        {.reads = sent_bytes_ == 0 ? 1U : 0U, .read_bytes = response.size()}};
+    state.usage.load.Record(net::EventLoop::Now(),
+                            {ReportedUser(caller_.user, *stream_), stream_->remote_address()},
+                            access.activity, {&access, 1});
+    sent_bytes_ += response.size();
     std::string message;
     message.reserve(response.size() + fields::kVarintSizeMax);
     fields::AppendText(message, 1, response);
@@ -121,6 +138,9 @@ class PageReader : public std::enable_shared_from_this<PageReader> {
 
   const StreamPtr stream_;
   etcdserverpb::RangeRequest request_;
+  std::string asked_;  // the request as it arrived
+  std::chrono::steady_clock::time_point began_;
+  std::size_t sent_bytes_ = 0;
   auth::Caller caller_;
   Revision revision_;  // of the store when the first page was read
   std::string rows_;   // read, but not sent yet
@@ -141,6 +161,7 @@ void RangeStream(const Context& context, const StreamPtr& stream) {
     etcdserverpb::RangeRequest request;
     if (!request.ParseFromString(message)) return call->Finish(Malformed());
     if (Status good = CheckRangeStream(request); !good.ok()) return call->Finish(std::move(good));
+    reader->NoteArrived(message);
     const auto consistency = ConsistencyOf(request.serializable());
     context.Read(consistency,
                  [&context, reader, call, request = std::move(request),

@@ -14,23 +14,16 @@ constexpr std::string_view kOperatorMetadata = "quorate-operator";
 
 // Methods that change no data, whatever the request.
 constexpr auto kHarmless = std::to_array<std::string_view>({
-    "/etcdserverpb.Auth/AuthStatus",
-    "/etcdserverpb.Auth/Authenticate",
-    "/etcdserverpb.Auth/RoleGet",
-    "/etcdserverpb.Auth/RoleList",
-    "/etcdserverpb.Auth/UserGet",
-    "/etcdserverpb.Auth/UserList",
-    "/etcdserverpb.Cluster/MemberList",
-    "/etcdserverpb.KV/Range",
-    "/etcdserverpb.Lease/LeaseLeases",
-    "/etcdserverpb.Lease/LeaseTimeToLive",
-    "/etcdserverpb.Maintenance/Defragment",
-    "/etcdserverpb.Maintenance/Hash",
-    "/etcdserverpb.Maintenance/HashKV",
-    "/etcdserverpb.Maintenance/MoveLeader",
-    "/etcdserverpb.Maintenance/Status",
-    "/grpc.health.v1.Health/Check",
-    "/grpc.health.v1.Health/List",
+    "/etcdserverpb.Auth/AuthStatus",        "/etcdserverpb.Auth/Authenticate",
+    "/etcdserverpb.Auth/RoleGet",           "/etcdserverpb.Auth/RoleList",
+    "/etcdserverpb.Auth/UserGet",           "/etcdserverpb.Auth/UserList",
+    "/etcdserverpb.Cluster/MemberList",     "/etcdserverpb.KV/Range",
+    "/etcdserverpb.Lease/LeaseLeases",      "/etcdserverpb.Lease/LeaseTimeToLive",
+    "/etcdserverpb.Maintenance/Defragment", "/etcdserverpb.Maintenance/Hash",
+    "/etcdserverpb.Maintenance/HashKV",     "/etcdserverpb.Maintenance/MoveLeader",
+    "/etcdserverpb.Maintenance/Status",     "/grpc.health.v1.Health/Check",
+    "/grpc.health.v1.Health/List",          "/quoratepb.Diagnostics/KeySpace",
+    "/quoratepb.Diagnostics/Load",          "/quoratepb.Diagnostics/SetLogLevel",
     "/v3electionpb.Election/Leader",
 });
 

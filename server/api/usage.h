@@ -13,6 +13,9 @@
 
 #include "foundation/base/log_rate_limiter.h"
 #include "foundation/base/mutex.h"
+#include "foundation/net/event_loop.h"
+#include "server/api/duration_histogram.h"
+#include "server/load/load_tracker.h"
 
 namespace quorate::server::api {
 
@@ -65,10 +68,24 @@ struct Usage {
   std::array<Outcomes, 5> checks;  // the checks of /livez and /readyz, as in kHealthChecks
   std::atomic<std::uint64_t> reads_failed{0};  // reads that no majority confirmed
   Outcomes promotions;  // promotions of learners, decided by this member as leader
+  load::LoadTracker load{net::EventLoop::Now()};
+  std::atomic<std::uint64_t> slow_reads{0};
+  // Streams that were ended because their client sent something malformed, or too much.
+  std::atomic<std::uint64_t> failed_watch_streams{0};
+  std::atomic<std::uint64_t> failed_lease_streams{0};
+  DurationHistogram ranges{std::chrono::microseconds(100), 20};
+  DurationHistogram failed_ranges{std::chrono::microseconds(100), 20};
+  DurationHistogram hashes{std::chrono::milliseconds(10), 15};
+  DurationHistogram kv_hashes{std::chrono::milliseconds(10), 15};
+  DurationHistogram snapshots{std::chrono::milliseconds(10), 17};
+  DurationHistogram defragmentations{std::chrono::milliseconds(100), 13};
+  std::atomic<int> defragmentations_running{0};
   // Log lines that any client can trigger.
   log::LogRateLimiter bad_tokens;
   log::LogRateLimiter failed_logins;
   log::LogRateLimiter failed_health_checks;
+  log::LogRateLimiter slow_read_warnings;
+  log::LogRateLimiter slow_request_warnings;
 };
 
 }  // namespace quorate::server::api

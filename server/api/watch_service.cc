@@ -25,6 +25,8 @@ constexpr std::size_t kFragmentOverhead = 512 * 1024;
 // Up to a tenth of the progress interval is added, so that streams opened together do not fire
 // together.
 constexpr std::uint64_t kJitterParts = 10;
+// Events are added to the load of their client in portions of this size.
+constexpr std::size_t kReportedBytes = std::size_t{16} << 10U;
 constexpr std::int64_t kNoWatch = -1;  // the id of a watch that was refused
 constexpr std::string_view kFirstKey("\0", 1);
 
@@ -89,6 +91,7 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     waiting_bytes_ -= bytes;
     if (stream_ == nullptr) return;
     if (request.has_create_request()) {
+      if (caller.ok()) user_ = caller->user;
       Create(state, request.create_request(), caller);
     } else if (request.has_cancel_request()) {
       state.hub->Cancel(id_, request.cancel_request().watch_id());
@@ -119,6 +122,13 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     // visible.
     was_full_.exchange(true);
     return stream_->buffered_bytes() < kEventsQueuedBytesMax;
+  }
+
+  std::string_view user() const override { return ReportedUser(user_, *stream_); }
+  std::string_view client() const override { return stream_->remote_address(); }
+  std::size_t EstimateQueuedEvents() const override {
+    if (sent_events_ == 0) return 0;
+    return stream_->buffered_bytes() / std::max<std::size_t>(sent_bytes_ / sent_events_, 1);
   }
 
   bool Offer(watch::Response& response) override {
@@ -176,7 +186,17 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
     if (!response.cancel_reason.empty()) fields::AppendText(out, 6, response.cancel_reason);
     fields::AppendFlag(out, 7, more);
     for (std::size_t i = begin; i < end; ++i) out += *response.events[i];
+    Count(end - begin, out.size());
     stream_->Send(std::move(out));
+  }
+
+  void Count(std::size_t events, std::size_t bytes) {
+    sent_events_ += events;
+    sent_bytes_ += bytes;
+    if (sent_bytes_ - reported_bytes_ < kReportedBytes) return;
+    context_.usage.load.Record(net::EventLoop::Now(), {user(), client()},
+                               {.read_bytes = sent_bytes_ - reported_bytes_}, {});
+    reported_bytes_ = sent_bytes_;
   }
 
   void ScheduleProgress(const State& state) {
@@ -194,6 +214,10 @@ class WatchStream final : public watch::Sink, public std::enable_shared_from_thi
   const Context& context_;
   std::shared_ptr<rpc::Stream> stream_;  // null once closed
   watch::StreamId id_ = 0;
+  std::string user_;  // who has created the latest watcher
+  std::size_t sent_events_ = 0;
+  std::size_t sent_bytes_ = 0;
+  std::size_t reported_bytes_ = 0;
   std::atomic<std::size_t> waiting_{0};  // admitted, but not handled yet
   std::atomic<std::size_t> waiting_bytes_{0};
   mutable std::atomic<bool> was_full_{false};
@@ -220,6 +244,7 @@ void Watch(const Context& context, LeaderWatch& leader_watch, const StreamPtr& s
       end = Malformed();
     }
     open = end.ok();
+    if (!open) ++context.usage.failed_watch_streams;
     if (!open) return on_loop([watch, end](const State& state) { watch->Close(state, end); });
     on_loop([watch, request = std::move(request), bytes = message.size(),
              caller = Identify(context, *call)](const State& state) {

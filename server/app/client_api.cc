@@ -5,6 +5,7 @@
 
 #include "server/api/auth_service.h"
 #include "server/api/cluster_service.h"
+#include "server/api/diagnostics_service.h"
 #include "server/api/election_service.h"
 #include "server/api/health.h"
 #include "server/api/health_service.h"
@@ -16,6 +17,7 @@
 #include "server/api/watch_service.h"
 #include "server/etcd2/discovery_service.h"
 #include "server/etcd2/members_handler.h"
+#include "server/gateway/reflection.h"
 #include "server/listeners/tls_status.h"
 
 namespace quorate::server::app {
@@ -74,11 +76,16 @@ void ClientApi::Register(listeners::Ports& ports, const api::Counters& counters,
   api::RegisterLock(router, context_);
   api::RegisterElection(router, context_, leader_watch_);
   api::RegisterGrpcHealth(router, context_, leader_watch_);
+  api::RegisterDiagnostics(router, context_);
+  gateway::RegisterReflection(router);
+  for (rpc::Router* each : {&router, &ports.http_router()})
+    api::RegisterDebugPages(*each, context_);
+  const auto prefixes = std::make_shared<api::PrefixMetrics>();
   for (rpc::Router* each : {&router, &ports.http_router(), &ports.metrics_router()}) {
     api::RegisterHealth(*each, context_);
     const auto pages = std::make_shared<rpc::Router>();
     api::RegisterInfo(*pages, context_);
-    api::RegisterMetrics(*pages, context_, counters, ports.client_server());
+    api::RegisterMetrics(*pages, context_, counters, ports.client_server(), prefixes);
     listeners::ServeWithTls(*each, pages, tls, ports.client_tracker());
   }
 }

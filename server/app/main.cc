@@ -21,11 +21,14 @@
 #include "server/app/server.h"
 #include "server/config/config_file.h"
 #include "server/config/flag_table.h"
+#include "server/config/log_rotation.h"
 #include "server/config/parse.h"
 #include "server/config/validate.h"
 #include "server/membership/version.h"
 #include "server/process/exit.h"
 #include "server/process/resource_limits.h"
+#include "server/process/rotating_file.h"
+#include "server/tcp_proxy/command.h"
 
 extern char** environ;  // NOLINT: POSIX's name
 
@@ -80,7 +83,7 @@ void TellAbout(const server::config::ParseOutcome& outcome, server::config::Opti
     list += (list.empty() ? "" : ", ") + setting;
   }
   options.warnings.push_back("all settings are read from " + outcome.config_file +
-                             ", so these have no effect: " + list);
+                             ", so these are ignored: " + list);
 }
 
 // A stream, because the file may be a pipe. It would take a directory for an empty file, and the
@@ -127,6 +130,13 @@ bool ConfigureLog(const server::config::Options& options) {
   log::ParseLevel(options.log_level, &log.level);
   log.format = options.log_format == "console" ? log::Format::kConsole : log::Format::kJson;
   log.outputs = options.log_outputs;
+  if (options.rotate_log) {
+    auto file = server::process::RotatingFile::Open(server::config::RotatedFile(options),
+                                                    options.log_rotation);
+    if (file == nullptr) return false;
+    // Never destroyed: other threads may log until the process exits.
+    log.write_to_file = [file = file.release()](std::string_view line) { file->Write(line); };
+  }
   return log::Configure(log);
 }
 
@@ -168,7 +178,9 @@ int Serve(server::config::Options options) {
                                  {"quorate-version", server::api::kQuorateVersion},
                                  {"name", options.name},
                                  {"data-dir", options.data_dir},
-                                 {"initial-cluster-token", options.initial_cluster_token}});
+                                 {"initial-cluster-token", options.initial_cluster_token},
+                                 {"snapshot-count", options.snapshot_count},
+                                 {"snapshot-catchup-entries", options.snapshot_catchup_entries}});
   if (options.guard_etcd)
     return server::process::Report(
         server::app::GuardEtcd(options).value_or(server::guard::ExitReason{}));
@@ -181,9 +193,22 @@ int Serve(server::config::Options options) {
   EndBySignal(server.signal());
 }
 
+// process::Termination receives them.
+void BlockTerminationSignals() {
+  sigset_t set;
+  sigemptyset(&set);
+  sigaddset(&set, SIGTERM);
+  sigaddset(&set, SIGINT);
+  sigprocmask(SIG_BLOCK, &set, nullptr);
+}
+
 int Main(int argc, char** argv) {
   std::signal(SIGPIPE, SIG_IGN);
   proto::MuteRefusals();
+  if (argc > 1 && std::string_view(argv[1]) == "gateway") {
+    BlockTerminationSignals();
+    return server::tcp_proxy::RunGateway({argv + 2, argv + argc});
+  }
   auto read = ReadOptions(argc, argv);
   if (auto* ending = std::get_if<server::guard::ExitReason>(&read))
     return server::process::Report(*ending);
@@ -200,11 +225,7 @@ int Main(int argc, char** argv) {
     std::signal(SIGTERM, [](int) { _exit(1); });  // process 1 would ignore it
     return Serve(std::move(options));
   }
-  sigset_t set;
-  sigemptyset(&set);
-  sigaddset(&set, SIGTERM);
-  sigaddset(&set, SIGINT);
-  sigprocmask(SIG_BLOCK, &set, nullptr);
+  BlockTerminationSignals();
   return Serve(std::move(options));
 }
 

@@ -57,6 +57,7 @@ peer::Options WithSnapshotFormats(peer::Options options, io::Disk& disk) {
 
 NodeNetwork::NodeNetwork(peer::Options options, const Parts& parts)
     : cluster_(*parts.cluster),
+      counters_(*parts.counters),
       self_(options.self),
       end_(parts.end),
       transport_(WithSnapshotFormats(std::move(options), *parts.disk),
@@ -73,8 +74,26 @@ void NodeNetwork::Stop() {
 
 void NodeNetwork::SendSnapshot(raft::Message message, std::shared_ptr<node::SnapshotSource> source,
                                std::function<void(bool)> done) {
+  const MemberId to = message.to;
+  counters_.sent_snapshots.Begin(to);
   transport_.SendSnapshot(std::move(message), std::make_shared<SourceBody>(std::move(source)),
-                          std::move(done));
+                          [&counters = counters_, to, began = net::EventLoop::Now(),
+                           done = std::move(done)](bool sent) {
+                            counters.sent_snapshots.End(to, sent, net::EventLoop::Now() - began);
+                            done(sent);
+                          });
+}
+
+peer::Events::ReceptionEnded NodeNetwork::OnReceivingSnapshot(MemberId from) {
+  counters_.received_snapshots.Begin(from);
+  return [&counters = counters_, from,
+          began = net::EventLoop::Now()](std::optional<std::chrono::nanoseconds> synced_in) {
+    const std::chrono::nanoseconds took = net::EventLoop::Now() - began;
+    counters.received_snapshots.End(from, synced_in.has_value(), took);
+    if (!synced_in) return;
+    counters.snapshot_save.Observe(took);
+    counters.snapshot_fsync.Observe(*synced_in);
+  };
 }
 
 void NodeNetwork::OnMessages(std::vector<raft::Message>& messages) {

@@ -13,6 +13,7 @@
 #include <optional>
 #include <vector>
 
+#include "server/api/counters.h"
 #include "server/membership/cluster.h"
 #include "server/node/driver.h"
 #include "server/node/network.h"
@@ -29,6 +30,7 @@ class NodeNetwork final : public node::Network, private peer::Events {
     io::Disk* disk;
     peer::Background background;
     const membership::Cluster* cluster;
+    api::Counters* counters;
     std::function<void(guard::ExitReason)> end;  // called when this process must exit
   };
 
@@ -53,6 +55,7 @@ class NodeNetwork final : public node::Network, private peer::Events {
  private:
   // peer::Events
   void OnMessages(std::vector<raft::Message>& messages) override;
+  ReceptionEnded OnReceivingSnapshot(MemberId from) override;
   Term CurrentTerm() const override;
   void OnUnreachable(MemberId member) override;
   void OnGone(MemberId member) override;
@@ -62,6 +65,7 @@ class NodeNetwork final : public node::Network, private peer::Events {
   bool TakesStranger(MemberId member) override;
 
   const membership::Cluster& cluster_;
+  api::Counters& counters_;
   const MemberId self_;
   const std::function<void(guard::ExitReason)> end_;
   std::atomic<node::Driver*> driver_{nullptr};

@@ -47,6 +47,10 @@ void ProcessServices::RevokeLease(LeaseId lease) {
   statemachine::RevokeWhileLeading(*parts_.driver, *parts_.tokens, lease);
 }
 
+void ProcessServices::CheckpointLeases(const std::vector<lease::LeaseCheckpoint>& checkpoints) {
+  statemachine::CheckpointWhileLeading(*parts_.driver, checkpoints);
+}
+
 void ProcessServices::After(std::chrono::nanoseconds delay, std::function<void()> task) {
   process::RunAfter(*parts_.loop, delay,
                     [driver = parts_.driver, task = std::move(task)] { driver->Post(task); });

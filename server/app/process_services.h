@@ -40,6 +40,7 @@ class ProcessServices final : public statemachine::MachineServices, public apply
   void ForgetSnapshot(const raft::SnapshotMetadata& snapshot,
                       std::shared_ptr<void> old_state) override;
   void RevokeLease(LeaseId lease) override;
+  void CheckpointLeases(const std::vector<lease::LeaseCheckpoint>& checkpoints) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;
 
   bool Waits(std::uint64_t request_id) const override { return parts_.driver->Waits(request_id); }

@@ -104,6 +104,8 @@ statemachine::MachineOptions MakeMachineOptions(const config::Options& options,
   machine.leases_run_out = !options.read_only;
   machine.compaction_rows = options.compaction_batch_limit;
   machine.compaction_pause = options.compaction_sleep_interval;
+  if (options.lease_checkpoints)
+    machine.lease_checkpoint_interval = options.lease_checkpoint_interval;
   return machine;
 }
 
@@ -117,6 +119,13 @@ api::Limits ApiLimits(const config::Options& options) {
   limits.client_cert_auth = options.client_tls.client_cert_auth;
   limits.read_only = options.read_only;
   limits.bcrypt_cost = auth::BcryptCost(options.bcrypt_cost);
+  limits.warning_apply_duration = options.warning_apply_duration;
+  limits.warning_unary_request_duration = options.warning_unary_request_duration;
+  limits.prefix_metrics = options.prefix_metrics;
+  limits.features = {{"CompactHashCheck", options.compact_hash_check},
+                     {"InitialCorruptCheck", options.initial_corrupt_check},
+                     {"LeaseCheckpoint", options.lease_checkpoints},
+                     {"LeaseCheckpointPersist", options.lease_checkpoints}};
   return limits;
 }
 

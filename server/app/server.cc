@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "foundation/base/log.h"
+#include "foundation/base/strings.h"
 #include "foundation/io/real_clock.h"
 #include "foundation/io/real_disk.h"
 #include "foundation/io/real_random.h"
@@ -77,7 +78,7 @@ struct Server::Impl {
   io::RealClock clock;
   io::RealRandom random;
   io::RealDisk disk;
-  CountingObserver observer;
+  CountingObserver observer{options.warning_apply_duration};
 
   // In the order in which they are made, each from those above it; only `services` gets its parts
   // later. After a failed start, those that were not made yet are null.
@@ -169,8 +170,10 @@ std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
   auto made = MakeTokens(options, disk, clock, random);
   if (!made.ok()) return guard::ExitReason{ExitCode::kBadConfiguration, made.error().message};
   tokens = std::move(*made);
-  auto opened = statemachine::Machine::Open(MakeMachineOptions(options, {boot.cluster, boot.self}),
-                                            std::move(boot.backend), clock, services, *tokens);
+  auto machine_options = MakeMachineOptions(options, {boot.cluster, boot.self});
+  machine_options.observer = &observer;
+  auto opened = statemachine::Machine::Open(machine_options, std::move(boot.backend), clock,
+                                            services, *tokens);
   if (!opened.ok()) return boot::ToExitReason(opened.error());
   machine = std::move(*opened);
   const auto roster = machine->cluster().roster();
@@ -193,6 +196,7 @@ void Server::Impl::MakeNetwork(const boot::Boot& boot) {
           .background =
               [this](std::function<void()> task) { return background->Run(std::move(task)); },
           .cluster = &machine->cluster(),
+          .counters = &observer.counters(),
           .end = [this](guard::ExitReason reason) { termination.End(std::move(reason)); }});
   for (const membership::Member& member : boot.known_members) {
     if (member.id != boot.self) known[member.id] = member.peer_urls;
@@ -317,6 +321,7 @@ void Server::Impl::Run() {
 void Server::Impl::ServeClients() {
   log::Info("ready to serve client requests");
   ports->ServeClients();
+  log::Info("serving client traffic", {{"urls", strings::Join(options.listen_client_urls, ",")}});
   TellServiceManager();
 }
 

@@ -48,6 +48,7 @@ class ServerEnvironment final : public api::Environment {
   api::SystemFacts facts() const override;
   api::ProcessFacts process() const override;
   storage::Sizes sizes() const override { return parts_.machine->sizes(); }
+  int open_views() const override { return parts_.machine->open_views(); }
   std::vector<api::PeerTraffic> traffic() const override;
   void AskLeader(std::string path, std::string body, Answered done) override;
   void StreamSnapshot(std::shared_ptr<api::SnapshotSink> receiver) override;

@@ -102,6 +102,7 @@ Outcome Applier::ApplyEntry(const raft::Entry& entry, std::size_t read_units) {
   QUORATE_CRASH_SITE("apply.before_entry");
   Result<Reply> reply =
       readable.ok() ? ApplyRequest(request, state_) : Result<Reply>(state_.Fail(readable.error()));
+  outcome.refused = !reply.ok();
   if (!state_.fatal.ok()) outcome.fatal = state_.fatal;
   state_hash_.Fold(entry.index, entry.term, state_.batch, first_op);
   QUORATE_CRASH_SITE("apply.after_entry");

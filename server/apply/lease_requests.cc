@@ -5,6 +5,7 @@
 
 #include "foundation/base/etcd_errors.h"
 #include "foundation/base/fields.h"
+#include "server/apply/request.h"
 
 namespace quorate::server::apply {
 
@@ -32,6 +33,17 @@ Result<Reply> CheckpointLeases(const etcdserverpb::LeaseCheckpointRequest& reque
     state.lessor.Checkpoint(LeaseId{checkpoint.id()}, checkpoint.remaining_ttl(), state.batch);
   }
   return Reply{.revision = state.store.revision()};
+}
+
+std::string MakeCheckpointRequest(std::span<const lease::LeaseCheckpoint> checkpoints,
+                                  std::uint64_t id) {
+  etcdserverpb::LeaseCheckpointRequest request;
+  for (const lease::LeaseCheckpoint& checkpoint : checkpoints) {
+    etcdserverpb::LeaseCheckpoint& added = *request.add_checkpoints();
+    added.set_id(checkpoint.id.value);
+    added.set_remaining_ttl(checkpoint.remaining_ttl);
+  }
+  return MakeRequest(RequestField::kLeaseCheckpoint, request.SerializeAsString(), id);
 }
 
 }  // namespace quorate::server::apply

@@ -3,6 +3,10 @@
 // Thread: the raft+apply loop.
 #pragma once
 
+#include <cstdint>
+#include <span>
+#include <string>
+
 #include "foundation/base/result.h"
 #include "proto/rpc.pb.h"
 #include "server/apply/answer.h"
@@ -15,5 +19,9 @@ Result<Reply> GrantLease(const etcdserverpb::LeaseGrantRequest& request, State& 
 Result<Reply> RevokeLease(const etcdserverpb::LeaseRevokeRequest& request, State& state);
 // Records the remaining TTL of leases, so that a new leader does not reset them.
 Result<Reply> CheckpointLeases(const etcdserverpb::LeaseCheckpointRequest& request, State& state);
+
+// The bytes of an entry with these checkpoints.
+std::string MakeCheckpointRequest(std::span<const lease::LeaseCheckpoint> checkpoints,
+                                  std::uint64_t id);
 
 }  // namespace quorate::server::apply

@@ -16,6 +16,7 @@ struct Outcome {
   bool answered = false;         // `response` is ready for a waiting client
   bool deferred = false;         // a later outcome answers, however long that takes
   Result<std::string> response = std::string();
+  bool refused = false;  // also known if no client waits
   Status fatal;  // not ok: this member's state can no longer be trusted, so the process must stop
 };
 

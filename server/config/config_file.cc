@@ -32,18 +32,61 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 2> kOtherNam
 
 // Keys that etcd 3.6 ignores, but that are in its sample file or in files written for older
 // releases.
-constexpr std::array<std::string_view, 12> kDeadKeys = {"debug",
+constexpr std::array<std::string_view, 14> kDeadKeys = {"ca-file",
+                                                        "debug",
                                                         "discovery-fallback",
                                                         "enable-v2",
                                                         "enable-v2v3",
                                                         "experimental-enable-v2v3",
                                                         "log-package-levels",
+                                                        "peer-ca-file",
                                                         "proxy",
                                                         "proxy-dial-timeout",
                                                         "proxy-failure-wait",
                                                         "proxy-read-timeout",
                                                         "proxy-refresh-interval",
                                                         "proxy-write-timeout"};
+
+constexpr int kMergeDepthMax = 8;
+constexpr std::size_t kMergedKeysMax = 10'000;
+
+using Entries = std::vector<std::pair<std::string, YAML::Node>>;
+
+// Appends the entries of the maps that a merge key ("<<: *name") names. Earlier entries win.
+Status AppendMerged(const YAML::Node& merged, int depth, std::size_t& budget, Entries& entries) {
+  if (depth > kMergeDepthMax || (!merged.IsMap() && !merged.IsSequence())) {
+    return Error{Code::kInvalidArgument, "the merge key << needs a map, at most 8 levels deep"};
+  }
+  std::vector<YAML::Node> nested;
+  for (const auto& item : merged) {
+    if (budget-- == 0) return Error{Code::kInvalidArgument, "the merge keys add too many keys"};
+    if (merged.IsSequence()) {
+      nested.push_back(item);
+    } else if (const auto key = item.first.as<std::string>(); key == "<<") {
+      nested.push_back(item.second);
+    } else if (std::ranges::count(entries, key, &Entries::value_type::first) == 0) {
+      entries.emplace_back(key, item.second);
+    }
+  }
+  for (const YAML::Node& more : nested) TRY(AppendMerged(more, depth + 1, budget, entries));
+  return {};
+}
+
+// The entries of a map, with merge keys resolved.
+Result<Entries> EntriesOf(const YAML::Node& map) {
+  Entries entries;
+  std::vector<YAML::Node> merged;
+  for (const auto& entry : map) {
+    if (auto key = entry.first.as<std::string>(); key == "<<") {
+      merged.push_back(entry.second);
+    } else {
+      entries.emplace_back(std::move(key), entry.second);
+    }
+  }
+  std::size_t budget = kMergedKeysMax;
+  for (const YAML::Node& more : merged) TRY(AppendMerged(more, 0, budget, entries));
+  return entries;
+}
 
 // YAML has words for booleans that Go's flags do not accept.
 std::string BooleanOf(const std::string& value) {
@@ -116,8 +159,8 @@ Status SetNode(Options& options, const std::string& key, const YAML::Node& node)
 // The section looks like {token: x, client: {endpoints: [..], dial-timeout: 2s, secure: {cacert:
 // ..}, auth: {username: ..}}}. Its keys are the flags' names without "discovery-".
 Status SetDiscovery(Options& options, const YAML::Node& section) {
-  for (const auto& entry : section) {
-    const auto key = strings::ToLower(entry.first.as<std::string>());
+  for (const auto& entry : TRY(EntriesOf(section))) {
+    const auto key = strings::ToLower(entry.first);
     if (key == "client" || key == "secure" || key == "auth") {
       TRY(SetDiscovery(options, entry.second));
     } else if (key == "max-request-bytes" || key == "max-recv-bytes") {
@@ -150,6 +193,13 @@ Status SetSecurity(Options& options, std::string_view prefix, const std::string&
     const Result<bool> skip = ParseBool(BooleanOf(node.as<std::string>()));
     if (!skip.ok()) return Annotate(skip.error(), key);
     flags.skip_client_san_verification = *skip;
+  } else if (key == "peer-client-cert-auth" && !prefix.empty()) {
+    options.warnings.push_back("the key " + key + " of peer-transport-security has no effect; " +
+                               "it is called client-cert-auth there");
+  } else if (FindFlag(std::string(prefix) + key) == nullptr && key != "ca-file") {
+    return Error{Code::kInvalidArgument, "unknown key \"" + key + "\" in " +
+                                             (prefix.empty() ? "client" : "peer") +
+                                             "-transport-security"};
   } else {
     return SetNode(options, std::string(prefix) + key, node);
   }
@@ -192,8 +242,8 @@ Status SetAll(Options& options, const YAML::Node& root) {
     return Error{Code::kInvalidArgument, "expected a map of keys; write name: value lines"};
   }
   TRY(CheckSpellings(root));
-  for (const auto& entry : root) {
-    const auto key = entry.first.as<std::string>();
+  for (const auto& entry : TRY(EntriesOf(root))) {
+    const std::string& key = entry.first;
     const auto* section = SectionOf(key);
     if (strings::ToLower(key) == "discovery-config") {
       TRY(SetDiscovery(options, entry.second));
@@ -201,8 +251,8 @@ Status SetAll(Options& options, const YAML::Node& root) {
       TRY(SetNode(options, key, entry.second));
     } else {
       const bool is_security = section->first.ends_with("-security");
-      for (const auto& nested : entry.second) {
-        const auto name = nested.first.as<std::string>();
+      for (const auto& nested : TRY(EntriesOf(entry.second))) {
+        const std::string& name = nested.first;
         TRY(is_security
                 ? SetSecurity(options, section->second, strings::ToLower(name), nested.second)
                 : SetNode(options, std::string(section->second) + name, nested.second));

@@ -21,8 +21,8 @@ constexpr Gate kGates[] = {
     {"CompactHashCheck", &Options::compact_hash_check},
     {"TxnModeWriteWithSharedBuffer"},  // concerns only bbolt's buffers
     {"StopGRPCServiceOnDefrag"},       // defragmenting never stops the service here
-    {"LeaseCheckpoint", nullptr, kNoCheckpoints},
-    {"LeaseCheckpointPersist", nullptr, kNoCheckpoints},
+    {"LeaseCheckpoint", &Options::lease_checkpoints},
+    {"LeaseCheckpointPersist"},  // checkpoints are always persisted, as in etcd 3.6
     {"SetMemberLocalAddr", nullptr,
      "the operating system chooses the source address of peer connections"},
     {"AllAlpha"},
@@ -117,6 +117,15 @@ Status SetHostWhitelist(Options& options, std::string_view value) {
 
 Status SetMetrics(Options& options, std::string_view value) {
   options.extensive_metrics = value == "extensive";
+  return {};
+}
+
+Status SetPrefixMetrics(Options& options, std::string_view value) {
+  const std::string mode = strings::ToLower(value);
+  if (mode != "auto" && mode != "on" && mode != "off") {
+    return Error{Code::kInvalidArgument, "expected auto, on or off"};
+  }
+  options.prefix_metrics = mode == "auto" ? std::nullopt : std::optional(mode == "on");
   return {};
 }
 

@@ -24,10 +24,6 @@
 
 namespace quorate::server::config {
 
-// Why the flags and feature gates for lease checkpoints have no effect.
-inline constexpr std::string_view kNoCheckpoints =
-    "lease checkpoints are not supported: a new leader resets each lease to its full TTL";
-
 template <auto Member>
 Status SetText(Options& options, std::string_view value) {
   options.*Member = std::string(value);
@@ -118,6 +114,7 @@ Status SetClusterState(Options& options, std::string_view value);
 Status SetCors(Options& options, std::string_view value);
 Status SetHostWhitelist(Options& options, std::string_view value);
 Status SetMetrics(Options& options, std::string_view value);
+Status SetPrefixMetrics(Options& options, std::string_view value);
 Status SetLogLevel(Options& options, std::string_view value);
 Status SetLogFormat(Options& options, std::string_view value);
 Status SetLogOutputs(Options& options, std::string_view value);

@@ -41,9 +41,28 @@ constexpr std::string_view kDiscovery = "Discovery, instead of --initial-cluster
 constexpr std::string_view kNoKeepalive = "each discovery request uses a new connection";
 constexpr std::string_view kNoOwnClient = "the server never connects to its own client port";
 
+Status CheckV2Stage(std::string_view value) {
+  if (value == "write-only" || value == "write-only-drop-data" || value == "gone" ||
+      value == "write-only-skip-check") {
+    return {};
+  }
+  return Error{Code::kInvalidArgument, "invalid value \"" + std::string(value) + "\""};
+}
+
+// etcd's warnings about flags that it is going to remove.
+std::string_view DeprecationOf(std::string_view name) {
+  if (name == "max-snapshots") {
+    return "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8";
+  }
+  if (name != "v2-deprecation") return "";
+  return "--v2-deprecation is deprecated and scheduled for removal in v3.8. The default value is "
+         "enforced, ignoring user input";
+}
+
 // Numbers, durations and booleans must be valid even for a flag without effect, so that a wrong
 // command line is noticed. The default value shows the type.
 Status CheckType(const Flag& flag, std::string_view value) {
+  if (flag.name == "v2-deprecation") return CheckV2Stage(value);
   if (flag.is_bool) {
     TRY(ParseBool(value));
   } else if (ParseSigned(flag.default_text).ok()) {
@@ -260,6 +279,22 @@ const auto kFlags = std::to_array<Flag>({
     Works("log-outputs", kLogs, "default",
           "log destinations: stderr, stdout or file paths, comma separated", SetLogOutputs),
     Works("logger", kLogs, "zap", "logger; only zap is supported", SetLogger),
+    Works("enable-log-rotation", kLogs, "false", "rotate the one file in --log-outputs",
+          SetBool<&O::rotate_log>, kBool),
+    Works("log-rotation-config-json", kLogs, R"({"maxsize":100})",
+          "JSON with maxsize (MiB), maxage (days), maxbackups, localtime and compress; a maxage or "
+          "maxbackups of 0 means no limit",
+          SetText<&O::log_rotation_json>),
+    Works("warning-apply-duration", kLogs, "100ms",
+          "log \"apply request took too long\" for a read or an applied entry that takes longer",
+          SetDuration<&O::warning_apply_duration>),
+    Works("warning-unary-request-duration", kLogs, "300ms",
+          "log \"request stats\" for a unary request that takes longer",
+          SetDuration<&O::warning_unary_request_duration>),
+    Works("quorate-prefix-metrics", kLogs, "auto",
+          "export the largest key prefixes as metrics: on, off, or auto, which is on while "
+          "authentication is disabled",
+          SetPrefixMetrics),
 
     Works("compaction-batch-limit", kTuning, "1000",
           "maximum number of revisions in a compaction batch",
@@ -277,6 +312,13 @@ const auto kFlags = std::to_array<Flag>({
     Works("watch-progress-notify-interval", kTuning, "10m",
           "interval between progress notifications on idle watches",
           SetDuration<&O::watch_progress_notify_interval>),
+
+    Works("enable-lease-checkpoint", kTuning, "false",
+          "replicate the remaining TTL of long leases, so that a new leader does not reset it",
+          SetBool<&O::lease_checkpoints>, kBool),
+    Works("quorate-lease-checkpoint-interval", kTuning, "5m",
+          "interval between lease checkpoints; leases with a shorter TTL get none",
+          SetPositiveDuration<&O::lease_checkpoint_interval>),
 
     Works("feature-gates", kTuning, "CompactHashCheck=true,InitialCorruptCheck=true",
           "etcd feature gates: Gate=true|false,...", SetFeatureGates),
@@ -337,8 +379,6 @@ const auto kFlags = std::to_array<Flag>({
     NoEffect("bootstrap-defrag-threshold-megabytes", "0", "the database needs no defragmentation"),
     NoEffect("raft-read-timeout", "5s", "the timeout of peer streams is always 5 s"),
     NoEffect("raft-write-timeout", "5s", "the timeout of peer streams is always 5 s"),
-    NoEffect("warning-unary-request-duration", "300ms", "slow requests are not logged"),
-    NoEffect("warning-apply-duration", "100ms", "slow entries are not logged"),
     NoEffect("unsafe-no-fsync", "false", "the WAL is always synced", kBool),
     NoEffect("v2-deprecation", "write-only", "there is no v2 store"),
     NoEffect("enable-pprof", "false", "there is no Go profile to serve", kBool),
@@ -348,11 +388,8 @@ const auto kFlags = std::to_array<Flag>({
              kBool),
     NoEffect("socket-reuse-address", "false", "every listener already sets SO_REUSEADDR", kBool),
     NoEffect("memory-mlock", "false", "memory is not locked; turn swap off instead", kBool),
-    NoEffect("enable-lease-checkpoint", "false", kNoCheckpoints, kBool),
-    NoEffect("enable-lease-checkpoint-persist", "false", kNoCheckpoints, kBool),
-    NoEffect("enable-log-rotation", "false",
-             "log rotation is not supported; use logrotate with copytruncate", kBool),
-    NoEffect("log-rotation-config-json", "", "log rotation is not supported"),
+    NoEffect("enable-lease-checkpoint-persist", "false", "lease checkpoints are always persisted",
+             kBool),
     NoEffect("enable-distributed-tracing", "false", "tracing is not supported", kBool),
     NoEffect("distributed-tracing-address", "localhost:4317", "tracing is not supported"),
     NoEffect("distributed-tracing-service-name", "etcd", "tracing is not supported"),
@@ -397,6 +434,7 @@ Status SetFlag(Options& options, const Flag& flag, std::string_view value) {
   options.set_flags.push_back(name);
   if (flag.kind == FlagKind::kNoEffect) {
     options.warnings.push_back("--" + name + " has no effect: " + std::string(flag.help));
+    if (!DeprecationOf(name).empty()) options.warnings.emplace_back(DeprecationOf(name));
   }
   return {};
 }

@@ -30,6 +30,8 @@ std::string HelpText() {
       "      is ETCD_DATA_DIR. Setting both is an error.\n"
       "  quorate-server --config-file FILE\n"
       "      Read the same names from a YAML or JSON file; flags and variables are then ignored.\n"
+      "  quorate-server gateway start [flags]\n"
+      "      Run a TCP proxy in front of a cluster; \"gateway --help\" lists its flags.\n"
       "  quorate-server --version\n"
       "  quorate-server --help\n"
       "\n"

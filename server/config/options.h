@@ -14,6 +14,7 @@
 #include <vector>
 
 #include "foundation/base/ids.h"
+#include "foundation/base/log.h"
 #include "server/discovery/options.h"
 
 namespace quorate::server::config {
@@ -101,13 +102,21 @@ struct Options {
   std::string log_level = "info";
   std::string log_format = "json";
   std::vector<std::string> log_outputs = {"default"};
-  bool extensive_metrics = false;  // histograms of gRPC calls too
+  bool rotate_log = false;
+  std::string log_rotation_json = "{}";
+  log::Rotation log_rotation;  // Complete() parses it from the JSON
+  std::chrono::nanoseconds warning_apply_duration = std::chrono::milliseconds(100);
+  std::chrono::nanoseconds warning_unary_request_duration = std::chrono::milliseconds(300);
+  std::optional<bool> prefix_metrics;  // nullopt: while authentication is disabled
+  bool extensive_metrics = false;      // histograms of gRPC calls too
 
   // Tuning
   std::uint64_t compaction_batch_limit = 1000;
   std::chrono::nanoseconds compaction_sleep_interval = std::chrono::milliseconds(10);
   std::chrono::nanoseconds watch_progress_notify_interval = std::chrono::minutes(10);
   std::chrono::nanoseconds downgrade_check_time = std::chrono::seconds(5);  // 0: never
+  bool lease_checkpoints = false;                                           // gate LeaseCheckpoint
+  std::chrono::nanoseconds lease_checkpoint_interval = std::chrono::minutes(5);  // > 0
 
   // Automatic compaction. Complete() computes period and revisions from -mode and -retention; if
   // both are 0, there is none.

@@ -15,6 +15,8 @@ namespace {
 constexpr std::string_view kEnvironmentPrefix = "ETCD_";
 constexpr std::string_view kOwnPrefix = "QUORATE_";
 constexpr std::string_view kConfigFile = "config-file";
+constexpr std::string_view kNoGrpcProxy =
+    "grpc-proxy is not part of Quorate; etcd's own \"etcd grpc-proxy\" works in front of it";
 
 // Flags of etcd 2 that etcd still accepts and ignores, without a value or with any value.
 constexpr std::array<std::string_view, 13> kOfEtcd2 = {"cluster-active-size",
@@ -30,6 +32,11 @@ constexpr std::array<std::string_view, 13> kOfEtcd2 = {"cluster-active-size",
                                                        "snapshot",
                                                        "v",
                                                        "vv"};
+
+constexpr std::array<std::string_view, 6> kReplacedByGates = {
+    "compact-hash-check-enabled",      "enable-lease-checkpoint",
+    "enable-lease-checkpoint-persist", "initial-corrupt-check",
+    "stop-grpc-service-on-defrag",     "txn-mode-write-with-shared-buffer"};
 
 // The values of these flags are sent to clients in messages whose strings must be UTF-8.
 constexpr std::array<std::string_view, 4> kInMessages = {
@@ -101,7 +108,9 @@ class Parser {
       if (arguments_[i] == "--" && i + 1 == arguments_.size()) return;
       auto argument = SplitArgument(arguments_[i]);
       if (!argument || arguments_[i] == "--") {
-        Fail(1, "\"" + arguments_[argument ? i + 1 : i] + "\" is not a valid flag");
+        const std::string& word = arguments_[argument ? i + 1 : i];
+        Fail(1, i == 0 && word == "grpc-proxy" ? std::string(kNoGrpcProxy)
+                                               : "\"" + word + "\" is not a valid flag");
         return;
       }
       if (argument->name == "h") argument->name = "help";
@@ -173,6 +182,11 @@ class Parser {
     return flag.name != "version" && flag.name != "help";
   }
 
+  // etcd has a feature gate in place of the plain name, and ignores a variable of that name.
+  static bool HasOnlyExperimentalName(const Flag& flag) {
+    return std::ranges::count(kReplacedByGates, flag.name) > 0;
+  }
+
   void ReadEnvironment() {
     std::set<std::string> known = {VariableName(kConfigFile)};
     for (const Flag& flag : Flags()) ReadVariable(flag, VariableName(flag.name), known);
@@ -193,6 +207,11 @@ class Parser {
     if (found == environment_.end() || found->second.empty()) return;
     if (const auto spelled = spelled_.find(std::string(flag.name));
         spelled != spelled_.end() && VariableName(spelled->second) != variable) {
+      if (HasOnlyExperimentalName(flag) && variable == VariableName(flag.name)) {
+        outcome_.options.warnings.push_back(variable + " is ignored, because --" + spelled->second +
+                                            " is set");
+        return;
+      }
       Fail(1, BothSpellings(flag.name));
       return;
     }

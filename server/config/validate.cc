@@ -10,6 +10,7 @@
 #include "foundation/base/strings.h"
 #include "foundation/net/resolver.h"
 #include "server/config/flag_values.h"
+#include "server/config/log_rotation.h"
 #include "server/config/tls.h"
 
 namespace quorate::server::config {
@@ -43,6 +44,8 @@ void FillZeros(Options& options) {
   fill(&Options::snapshot_count);
   fill(&Options::snapshot_catchup_entries);
   fill(&Options::compaction_batch_limit);
+  fill(&Options::warning_apply_duration);
+  fill(&Options::warning_unary_request_duration);
   fill(&Options::compaction_sleep_interval);
   fill(&Options::watch_progress_notify_interval);
   options.watch_progress_notify_interval = std::max<std::chrono::nanoseconds>(
@@ -231,6 +234,7 @@ Status Complete(Options& options, const std::string& default_host) {
   FillZeros(options);
   TRY(CheckCounts(options));
   TRY(CompleteAutoCompaction(options));
+  if (options.rotate_log) options.log_rotation = TRY(ParseLogRotation(options));
   if (options.listen_peer_urls.empty()) return BadFlag("--listen-peer-urls must not be empty");
   if (options.listen_client_urls.empty()) return BadFlag("--listen-client-urls must not be empty");
   TRY(CheckListeners(options.listen_peer_urls, "listen-peer-urls"));

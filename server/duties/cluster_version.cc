@@ -14,7 +14,10 @@
 namespace quorate::server::duties {
 namespace {
 
-constexpr auto kUndecidedInterval = std::chrono::milliseconds(500);
+// Clients are served only when there is a version (publication.h).
+constexpr auto kUndecidedInterval = std::chrono::milliseconds(20);
+// The version is the lowest possible one while a founding member has not started.
+constexpr auto kProvisionalInterval = std::chrono::milliseconds(500);
 constexpr auto kInterval = std::chrono::seconds(4);
 
 }  // namespace
@@ -52,10 +55,15 @@ void ClusterVersion::Stop() {
 }
 
 void ClusterVersion::Check() {
-  const bool decided = context_.cluster->roster()->version.has_value();
-  timer_.Set(decided ? std::chrono::nanoseconds(kInterval) : kUndecidedInterval,
-             [this] { Check(); });
-  AskOthers([this](const Poll& poll) { SetVersion(poll); });
+  const std::optional<membership::Version> version = context_.cluster->roster()->version;
+  std::chrono::nanoseconds interval = kInterval;
+  if (!version) interval = kUndecidedInterval;
+  if (version == membership::kMinClusterVersion) interval = kProvisionalInterval;
+  timer_.Set(interval, [this] { Check(); });
+  if (!deciding_.expired()) return;
+  const auto deciding = std::make_shared<int>(0);
+  deciding_ = deciding;
+  AskOthers([this, deciding](const Poll& poll) { SetVersion(poll, deciding); });
 }
 
 void ClusterVersion::CheckDowngrade() {
@@ -87,7 +95,7 @@ void ClusterVersion::AskOthers(std::function<void(const Poll&)> done) {
   poll->Ended();
 }
 
-void ClusterVersion::SetVersion(const Poll& poll) {
+void ClusterVersion::SetVersion(const Poll& poll, const std::shared_ptr<int>& deciding) {
   const auto roster = context_.cluster->roster();
   std::optional<membership::Version> lowest;
   if (poll.complete) {
@@ -111,7 +119,7 @@ void ClusterVersion::SetVersion(const Poll& poll) {
   context_.node->Propose(
       id,
       apply::MakeRequest(apply::RequestField::kClusterVersionSet, request.SerializeAsString(), id),
-      [](const Result<std::string>& done) {
+      [deciding](const Result<std::string>& done) {
         if (!done.ok()) {
           log::Warn("failed to update cluster version", {{"error", done.error().message}});
         }

@@ -35,7 +35,7 @@ class ClusterVersion {
   // Asks all other members for their versions, if this member leads. `done` is not called after
   // Stop.
   void AskOthers(std::function<void(const Poll&)> done);
-  void SetVersion(const Poll& poll);
+  void SetVersion(const Poll& poll, const std::shared_ptr<int>& deciding);
   void EndDowngrade(const Poll& poll);
 
   net::Timer timer_;
@@ -43,6 +43,7 @@ class ClusterVersion {
   peerclient::PeerClient& peers_;
   const api::Context& context_;
   const std::chrono::nanoseconds downgrade_interval_;
+  std::weak_ptr<int> deciding_;  // held by a running poll, and then by its proposal
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

@@ -16,6 +16,8 @@ namespace {
 
 constexpr auto kPublishAgainAfter = std::chrono::milliseconds(100);
 constexpr auto kKnownPoll = std::chrono::milliseconds(50);
+constexpr auto kVersionPoll = std::chrono::milliseconds(5);
+constexpr int kVersionPolls = 200;
 
 bool IsGood(const std::string& text) {
   return !text.empty() && config::EncodingErrorOf(text).empty();
@@ -99,7 +101,14 @@ void Publication::End() {
              {"cluster-id", ToHex(parts_.cluster_id.value)},
              {"name", parts_.name},
              {"advertise-client-urls", strings::Join(parts_.client_urls, ",")}});
-  parts_.done();
+  AwaitVersion(kVersionPolls);
+}
+
+// Clients such as APISIX read the cluster version as soon as they can connect.
+void Publication::AwaitVersion(int polls_left) {
+  if (polls_left == 0 || parts_.cluster->roster()->version) return parts_.done();
+  process::RunAfter(*parts_.loop, kVersionPoll,
+                    [this, polls_left] { AwaitVersion(polls_left - 1); });
 }
 
 }  // namespace quorate::server::duties

@@ -49,6 +49,7 @@ class Publication {
   // Whether the cluster has this member's present name and client URLs.
   bool Known() const;
   void End();
+  void AwaitVersion(int polls_left);
 
   Parts parts_;  // changed by KeepGoodTexts alone, before anything is proposed
   std::atomic<bool> ended_ = false;

@@ -5,6 +5,7 @@
 #include <string_view>
 #include <utility>
 
+#include "foundation/http/websocket.h"
 #include "server/gateway/error_response.h"
 #include "server/gateway/json_values.h"
 #include "server/gateway/routes.h"
@@ -49,7 +50,11 @@ class Gateway {
   Gateway(const rpc::Router& methods, Options options)
       : methods_(methods), options_(std::move(options)) {}
 
-  void Serve(const ExchangePtr& exchange) const {
+  void Serve(ExchangePtr exchange) const {
+    if (http::AsksForWebSocket(exchange->request())) {
+      exchange = http::AcceptWebSocket(exchange, options_.message_bytes_max * kJsonBytesPerByte);
+      if (exchange == nullptr) return;
+    }
     const Status served = TryToServe(exchange);
     if (!served.ok()) exchange->Respond(ErrorResponse(served.error()));
   }
@@ -65,7 +70,7 @@ class Gateway {
           "expected"));
       return {};
     }
-    std::string path(request.path());
+    std::string path = request.DecodedPath();
     if (path.starts_with(kBetaPrefix)) path.replace(0, kBetaPrefix.size(), kPrefix);
     const Route* route = FindRoute(path);
     if (route == nullptr) return Error{Code::kNotFound, "Not Found"};

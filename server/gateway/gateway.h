@@ -4,8 +4,8 @@
 //   curl -N localhost:2379/v3/watch -d '{"create_request":{"key":"Zm9v"}}'
 //
 // Each path maps to a gRPC method (routes.cc). The request goes to the handler that is registered
-// for that method, so all checks, limits and permissions are those of gRPC. Upgrades to websockets,
-// which etcd offers for streams, are not supported.
+// for that method, so all checks, limits and permissions are those of gRPC. A client may also
+// upgrade to a WebSocket (foundation/http/websocket.h), which browsers need for watches.
 //
 // Bodies are JSON regardless of Content-Type. transcoder.h describes the format of messages,
 // error_response.h that of errors, and stream_call.h that of streams.

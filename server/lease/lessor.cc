@@ -1,6 +1,7 @@
 #include "server/lease/lessor.h"
 
 #include <algorithm>
+#include <bit>
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
@@ -60,6 +61,9 @@ Result<std::int64_t> Lessor::Grant(LeaseId id, std::int64_t ttl, storage::Batch&
   ++counts_.granted;
   Lease& lease = leases_[id];
   lease.ttl = std::max(ttl, options_.ttl_min);
+  const auto bucket = std::bit_width(static_cast<std::uint64_t>(lease.ttl - 1));
+  ++counts_.ttls[std::min<std::size_t>(bucket, LeaseCounts::kTtlBuckets)];
+  counts_.ttl_sum += static_cast<double>(lease.ttl);
   if (primary_) Schedule(id, lease, clock_.Now() + std::chrono::seconds(lease.ttl));
   StoreRow(id, lease.ttl, 0, batch);
   return lease.ttl;
@@ -81,9 +85,7 @@ void Lessor::Checkpoint(LeaseId id, std::int64_t remaining_ttl, storage::Batch& 
   if (found == leases_.end()) return;
   Lease& lease = found->second;
   lease.remaining_ttl = remaining_ttl;
-  if (primary_ && remaining_ttl > 0) {
-    Schedule(id, lease, clock_.Now() + std::chrono::seconds(remaining_ttl));
-  }
+  if (remaining_ttl > 0 && lease.proposed_checkpoints > 0) --lease.proposed_checkpoints;
   StoreRow(id, lease.ttl, remaining_ttl, batch);
 }
 
@@ -105,9 +107,12 @@ void Lessor::Detach(LeaseId lease, std::string_view key) {
 void Lessor::Promote(std::chrono::nanoseconds extend) {
   primary_ = true;
   const Instant now = clock_.Now();
+  if (options_.checkpoint_interval.count() > 0)
+    next_checkpoints_ = now + options_.checkpoint_interval;
   std::vector<std::pair<Instant, LeaseId>> ends;
   ends.reserve(leases_.size());
-  for (const auto& [id, lease] : leases_) {
+  for (auto& [id, lease] : leases_) {
+    lease.proposed_checkpoints = 0;  // the entries of earlier terms are applied or lost
     const std::int64_t left = lease.remaining_ttl > 0 ? lease.remaining_ttl : lease.ttl;
     ends.emplace_back(now + std::chrono::seconds(left) + extend, id);
   }
@@ -140,7 +145,6 @@ Result<std::int64_t> Lessor::Renew(LeaseId id) {
   Lease& lease = found->second;
   if (lease.expiry <= clock_.Now()) return errors::LeaseNotFound();  // its revocation follows
   ++counts_.renewed;
-  lease.remaining_ttl = 0;
   Schedule(id, lease, clock_.Now() + std::chrono::seconds(lease.ttl));
   return lease.ttl;
 }
@@ -184,9 +188,36 @@ std::vector<LeaseId> Lessor::TakeExpired(std::size_t count, std::chrono::nanosec
   while (expired.size() < count && !queue_.empty() && queue_.begin()->first <= now) {
     const LeaseId id = queue_.begin()->second;
     expired.push_back(id);
-    Queue(id, leases_.at(id), now + retry);
+    Lease& lease = leases_.at(id);
+    if (lease.queued == lease.expiry) ++counts_.expired;
+    Queue(id, lease, now + retry);
   }
   return expired;
+}
+
+std::vector<LeaseCheckpoint> Lessor::TakeCheckpoints(std::size_t count) {
+  const Instant now = clock_.Now();
+  if (!primary_ || now < next_checkpoints_) return {};
+  std::vector<LeaseCheckpoint> due;
+  auto next = checkpoints_from_ ? leases_.lower_bound(*checkpoints_from_) : leases_.begin();
+  for (; next != leases_.end() && count > 0; ++next, --count) {
+    Lease& lease = next->second;
+    const bool is_long = std::chrono::seconds(lease.ttl) > options_.checkpoint_interval;
+    if (!is_long || lease.expiry == kNever || lease.expiry <= now) continue;
+    const std::int64_t left = std::chrono::ceil<std::chrono::seconds>(lease.expiry - now).count();
+    if (left >= lease.ttl) continue;
+    ++lease.proposed_checkpoints;
+    due.push_back({next->first, left});
+  }
+  checkpoints_from_ = next == leases_.end() ? std::nullopt : std::optional(next->first);
+  if (!checkpoints_from_) next_checkpoints_ = now + options_.checkpoint_interval;
+  return due;
+}
+
+bool Lessor::HasCheckpoint(LeaseId id) const {
+  const auto found = leases_.find(id);
+  return found != leases_.end() &&
+         (found->second.remaining_ttl > 0 || found->second.proposed_checkpoints > 0);
 }
 
 void Lessor::Schedule(LeaseId id, Lease& lease, Instant expiry) {

@@ -5,12 +5,17 @@
 // leader gives every lease its whole time again plus an election timeout, so a lease may live
 // longer than granted, never shorter.
 //
+// With checkpoints, the leader replicates the remaining time of long leases at intervals, and a new
+// leader continues from there. A renewal makes such a checkpoint too short. So it may be
+// acknowledged only after a checkpoint of 0, which clears it, has been applied (HasCheckpoint).
+//
 // Invariants: a key belongs to one lease at most; leases expire only while this lessor is primary.
 // Ownership: borrows the clock.
 // Thread: the raft+apply loop.
 // Source: etcd server/lease (behaviour).
 #pragma once
 
+#include <array>
 #include <chrono>
 #include <cstdint>
 #include <map>
@@ -37,14 +42,24 @@ inline constexpr std::int64_t kTtlMax = 9'000'000'000;  // seconds
 struct Options {
   // In seconds. Shorter grants are raised to it. It is 3/2 of the election timeout, rounded up.
   std::int64_t ttl_min = 2;
-  bool run_out = true;  // false: no lease ever expires
+  bool run_out = true;                             // false: no lease ever expires
+  std::chrono::nanoseconds checkpoint_interval{};  // 0: this member makes no checkpoints
 };
 
 // Counts since this process started.
 struct LeaseCounts {
   std::uint64_t granted = 0;
   std::uint64_t revoked = 0;
-  std::uint64_t renewed = 0;  // by this member as the leader
+  std::uint64_t renewed = 0;                      // by this member as the leader
+  std::uint64_t expired = 0;                      // the same
+  static constexpr std::size_t kTtlBuckets = 24;  // up to 1, 2, 4, ... seconds
+  std::array<std::uint64_t, kTtlBuckets + 1> ttls{};
+  double ttl_sum = 0;
+};
+
+struct LeaseCheckpoint {
+  LeaseId id;
+  std::int64_t remaining_ttl = 0;  // seconds; 0 clears the lease's checkpoint
 };
 
 class Lessor final : public mvcc::LeaseBook {
@@ -63,7 +78,7 @@ class Lessor final : public mvcc::LeaseBook {
   // Removes the lease. The caller must delete the returned keys, which are sorted, in the same
   // batch. Error: not found.
   Result<KeyList> Revoke(LeaseId id, storage::Batch& batch);
-  // Takes over the remaining seconds that a leader recorded. Unknown ids are ignored.
+  // Stores the remaining seconds for the next leader. Unknown ids are ignored.
   void Checkpoint(LeaseId id, std::int64_t remaining_ttl, storage::Batch& batch);
 
   // mvcc::LeaseBook
@@ -97,6 +112,11 @@ class Lessor final : public mvcc::LeaseBook {
   // in case its revocation was lost.
   std::vector<LeaseId> TakeExpired(std::size_t count, std::chrono::nanoseconds retry);
 
+  // The checkpoints that are due among the next `count` leases. The caller must propose them.
+  std::vector<LeaseCheckpoint> TakeCheckpoints(std::size_t count);
+  // Whether the lease has a checkpoint, applied or proposed.
+  bool HasCheckpoint(LeaseId id) const;
+
   std::size_t size() const { return leases_.size(); }
   const LeaseCounts& counts() const { return counts_; }
 
@@ -106,6 +126,7 @@ class Lessor final : public mvcc::LeaseBook {
     std::int64_t remaining_ttl = 0;  // seconds, as checkpointed; 0: none
     Instant expiry = kNever;         // when it expires
     Instant queued = kNever;         // its time in queue_: expiry, or later after TakeExpired
+    int proposed_checkpoints = 0;    // by this leader, and not applied yet
     AttachedKeys keys;
   };
   static constexpr Instant kNever = Instant::max();
@@ -119,6 +140,8 @@ class Lessor final : public mvcc::LeaseBook {
   LeaseCounts counts_;
   std::map<LeaseId, Lease> leases_;
   std::set<std::pair<Instant, LeaseId>> queue_;  // the running leases, while primary
+  Instant next_checkpoints_ = kNever;
+  std::optional<LeaseId> checkpoints_from_;  // while they are being taken
 };
 
 }  // namespace quorate::server::lease

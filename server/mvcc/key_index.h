@@ -65,6 +65,10 @@ class KeyIndex {
     LeaseId previous_lease;  // the lease of the replaced record; 0: none
   };
 
+  // What a row takes beyond key and value: its name, the page's element that points to it, and the
+  // other fields of mvccpb.KeyValue.
+  static constexpr std::uint64_t kRowOverhead = 48;
+
   KeyIndex();
   ~KeyIndex();
   KeyIndex(const KeyIndex&) = delete;
@@ -170,10 +174,6 @@ class KeyIndex {
     return kRowOverhead + entry.key_bytes + stamp.value_bytes();
   }
   static std::uint64_t RowBytes(const KeyEntry& entry);  // of all its revisions
-
-  // What a row takes beyond key and value: its name, the page's element that points to it, and the
-  // other fields of mvccpb.KeyValue.
-  static constexpr std::uint64_t kRowOverhead = 48;
 
   EntryArena arena_;
   KeyTree tree_;

@@ -48,6 +48,7 @@ Status Store::CompactStep(StepBudget budget) {
   if (!compaction_) compaction_.emplace(compact_revision_);
   const auto delete_row = [this](std::string_view key, RevisionId id, bool tombstone) {
     parts_.batch->Delete(Family::kRev, RowName(id, tombstone).text());
+    ++counts_.compacted;
     const bool unknown =
         (checkpoint_ && id.main > checkpoint_->begin) || (walk_ && id.main > walk_->head().begin);
     if (tombstone && unknown) NoteDropped(id, key, parts_.batch);

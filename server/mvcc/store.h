@@ -68,6 +68,7 @@ class Store {
   std::unique_ptr<KeyIndex> Reload(Restored restored);
   // Whether no ReadPin is alive.
   bool idle() const { return readers_.empty(); }
+  std::size_t reader_count() const { return readers_.size(); }
   ~Store();
   Store(const Store&) = delete;
   Store& operator=(const Store&) = delete;
@@ -102,6 +103,12 @@ class Store {
   template <typename Visit>
   void ForEachKey(std::string_view key, std::string_view end, Revision at, Visit visit) const {
     index_->ScanStamps(key, end, at, visit);
+  }
+
+  // Calls visit(IndexRow) for each key from `from` on, deleted ones too, until it returns false.
+  template <typename Visit>
+  void VisitIndex(std::string_view from, Visit visit) const {
+    index_->VisitRows(from, visit);
   }
 
   // Rows [from, to) of the history in order, but none after committed_revision().

@@ -302,6 +302,7 @@ void Driver::RunReads() {
 
 void Driver::AskForRound() {
   if (!gate_.NeedsRound(now_) || QUORATE_SITE("node.read_round_later")) return;
+  if (observer_ != nullptr && gate_.unanswered()) observer_->ReadIndexRepeated();
   if (!core_.ReadIndex(gate_.Issue(NextRequestId(), now_))) gate_.NotSent();
 }
 
@@ -354,6 +355,11 @@ void Driver::NoteRole() {
 }
 
 void Driver::Tick() {
+  const std::chrono::nanoseconds late = now_ - next_tick_;
+  if (observer_ != nullptr && late > options_.heartbeat_interval &&
+      core_.role() == raft::Role::kLeader && core_.config().voters().size() > 1) {
+    observer_->HeartbeatLate(late);
+  }
   // A loop that was held up ticks only once, since it could not hear the leader in that time.
   next_tick_ = std::max(next_tick_ + options_.heartbeat_interval, now_);
   core_.Tick();

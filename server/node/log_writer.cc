@@ -118,6 +118,10 @@ void LogWriter::Append(const LogWrite& write) {
 Status LogWriter::Sync() {
   if (parts_.clock == nullptr) return parts_.writer->Sync();
   const io::Clock::Instant started = parts_.clock->Now();
+  TRY(parts_.writer->Write());
+  if (parts_.observer != nullptr) {
+    parts_.observer->LogWritten(parts_.writer->unsynced_bytes(), parts_.clock->Now() - started);
+  }
   Status synced = parts_.writer->Sync();
   const std::chrono::nanoseconds took = parts_.clock->Now() - started;
   NoteSync(took);

@@ -1,7 +1,7 @@
 // Observer: what a node counts and measures, for metrics.
 //
-// Thread: LogSynced on the thread that wrote the log, everything else on the loop; nothing may
-// wait.
+// Thread: LogWritten and LogSynced on the thread that wrote the log, everything else on the loop;
+// nothing may wait.
 #pragma once
 
 #include <chrono>
@@ -14,6 +14,12 @@ class Observer {
  public:
   virtual ~Observer() = default;
 
+  // Records were given to the kernel.
+  virtual void LogWritten(std::size_t /*bytes*/, std::chrono::nanoseconds /*took*/) {}
+  // A leader's heartbeat was more than a heartbeat interval late.
+  virtual void HeartbeatLate(std::chrono::nanoseconds /*by*/) {}
+  // A ReadIndex round that was sent got no answer in time.
+  virtual void ReadIndexRepeated() {}
   // One write to the log became durable.
   virtual void LogSynced(std::chrono::nanoseconds took) = 0;
   // The state machine made a portion of applied entries visible.

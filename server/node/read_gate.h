@@ -50,6 +50,8 @@ class ReadGate {
   // Issue starts a round and returns its context: 8 bytes made of `id`, which must be new.
   bool NeedsRound(Instant now) const;
   std::string Issue(std::uint64_t id, Instant now);
+  // Whether a round was sent, and its answer has not arrived.
+  bool unanswered() const { return !contexts_.empty(); }
   // Repeats the round now instead of after the retry interval, because it may have been lost.
   void AskAgain() { issued_ = Instant() - options_.retry; }
   // There was no leader to send the round to. The batch waits for a leader, or for the retry.

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -82,6 +83,11 @@ class Events {
   virtual ~Events() = default;
   // Messages for raft, in order for each sender. A kSnap comes after its database was stored.
   virtual void OnMessages(std::vector<raft::Message>& messages) = 0;
+  // A snapshot begins to arrive. The result, unless it is null, is called once when it has been
+  // saved, with the time of its last step, or when it has failed. That may be after the transport
+  // has stopped, and on any thread.
+  using ReceptionEnded = std::function<void(std::optional<std::chrono::nanoseconds> synced_in)>;
+  virtual ReceptionEnded OnReceivingSnapshot(MemberId /*from*/) { return nullptr; }
   // This member's term. Raft drops a message of an earlier one.
   virtual Term CurrentTerm() const = 0;
   // A message did not reach the member, or a connection ended and may have lost some.

@@ -56,7 +56,10 @@ class Reception : public std::enable_shared_from_this<Reception> {
         receptions_(std::move(receptions)) {
     ++*receptions_;
   }
-  ~Reception() { --*receptions_; }
+  ~Reception() {
+    --*receptions_;
+    if (report_end_) report_end_(std::nullopt);
+  }
 
   void Start() {
     exchange_->StreamBody(
@@ -100,6 +103,7 @@ class Reception : public std::enable_shared_from_this<Reception> {
     }
     buffer_.erase(0, kLengthBytes + size);
     message_ = std::move(*message);
+    report_end_ = events_.OnReceivingSnapshot(message_->from);
     log::Info("receiving database snapshot",
               {{"remote-snapshot-sender-id", ToHex(message_->from.value)},
                {"incoming-snapshot-index", message_->snapshot->metadata.index}});
@@ -170,6 +174,7 @@ class Reception : public std::enable_shared_from_this<Reception> {
               {{"remote-snapshot-sender-id", ToHex(message_->from.value)},
                {"incoming-snapshot-index", stored_.index},
                {"bytes", stored_bytes_}});
+    if (const auto report = std::exchange(report_end_, nullptr)) report(synced_in_);
     auto snapshot = std::make_shared<raft::Snapshot>(*message_->snapshot);
     snapshot->metadata = std::move(stored_);
     std::vector<raft::Message> messages;
@@ -191,7 +196,10 @@ class Reception : public std::enable_shared_from_this<Reception> {
     }
     TRY(sink_->Write(piece));
     stored_bytes_ += piece.size();
-    if (last) stored_ = TRY(sink_->Finish());
+    if (!last) return {};
+    const auto began = net::EventLoop::Now();
+    stored_ = TRY(sink_->Finish());
+    synced_in_ = net::EventLoop::Now() - began;
     return {};
   }
 
@@ -207,10 +215,12 @@ class Reception : public std::enable_shared_from_this<Reception> {
   const Receptions receptions_;
   std::string buffer_;
   std::optional<raft::Message> message_;
-  // These three belong to the background thread while a write is running.
+  Events::ReceptionEnded report_end_;
+  // These four belong to the background thread while a write is running.
   std::shared_ptr<SnapshotSink> sink_;
   std::uint64_t stored_bytes_ = 0;
   raft::SnapshotMetadata stored_;
+  std::chrono::nanoseconds synced_in_{};
   bool writing_ = false;
   bool ended_ = false;
   bool failed_ = false;

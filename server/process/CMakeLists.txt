@@ -1,5 +1,5 @@
 quorate_library(process
   SOURCES background.cc exit.cc fair_thread_pool.cc name_lookup.cc process_facts.cc
-    resource_limits.cc run_after.cc termination.cc
+    resource_limits.cc rotating_file.cc run_after.cc termination.cc
   USES base net api guard
-  LINKS vendor::json)
+  LINKS vendor::json vendor::zlib)

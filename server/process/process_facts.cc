@@ -4,9 +4,30 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include <cstdlib>
 #include <fstream>
+#include <sstream>
+#include <string>
 
 namespace quorate::server::process {
+namespace {
+
+// The file has pairs of lines: names, then values.
+void ReadNetworkBytes(api::ProcessFacts& facts) {
+  std::ifstream netstat("/proc/self/net/netstat");
+  for (std::string first, second; std::getline(netstat, first) && std::getline(netstat, second);) {
+    if (!first.starts_with("IpExt:")) continue;
+    std::istringstream names(first);
+    std::istringstream values(second);
+    for (std::string name, value; names >> name && values >> value;) {
+      const std::uint64_t number = std::strtoull(value.c_str(), nullptr, 10);
+      if (name == "InOctets") facts.network_received_bytes = number;
+      if (name == "OutOctets") facts.network_sent_bytes = number;
+    }
+  }
+}
+
+}  // namespace
 
 api::ProcessFacts ReadProcessFacts() {
   api::ProcessFacts facts;
@@ -31,6 +52,9 @@ api::ProcessFacts ReadProcessFacts() {
   rlimit limit{};
   getrlimit(RLIMIT_NOFILE, &limit);
   facts.open_files_max = limit.rlim_cur;
+  getrlimit(RLIMIT_AS, &limit);
+  facts.virtual_bytes_max = limit.rlim_cur;
+  ReadNetworkBytes(facts);
   return facts;
 }
 

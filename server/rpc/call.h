@@ -53,6 +53,9 @@ class Call {
   // `cancelled` is called at most once, on loop(), if that happens before the answer. Must be set
   // on loop(), inside the handler.
   virtual void OnCancel(std::function<void()> cancelled) = 0;
+
+  // Tells a call that is being measured which user it belongs to.
+  virtual void NoteUser(std::string_view /*user*/) const {}
 };
 
 class UnaryCall : public Call {

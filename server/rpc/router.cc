@@ -1,6 +1,7 @@
 #include "server/rpc/router.h"
 
 #include "foundation/base/check.h"
+#include "foundation/base/strings.h"
 #include "server/rpc/cors.h"
 
 namespace quorate::server::rpc {
@@ -13,6 +14,20 @@ std::pair<std::string_view, std::string_view> Split(std::string_view path) {
   const std::size_t slash = path.rfind('/');
   if (slash == std::string_view::npos) return {};
   return {path.substr(0, slash), path.substr(slash + 1)};
+}
+
+// Resolves "//", "." and "..", as Go's ServeMux does before it redirects.
+std::string CleanPath(std::string_view path) {
+  if (!path.starts_with('/')) return std::string(path);
+  std::string clean;
+  for (const std::string& segment : strings::Split(path, '/')) {
+    if (segment == "..") {
+      clean.resize(clean.empty() ? 0 : clean.rfind('/'));
+    } else if (!segment.empty() && segment != ".") {
+      clean += "/" + segment;
+    }
+  }
+  return clean.empty() || path.ends_with('/') ? clean + "/" : clean;
 }
 
 }  // namespace
@@ -68,10 +83,20 @@ void Router::ServeHttp(std::shared_ptr<http::HttpExchange> exchange) const {
   if (!origins_.empty()) {
     std::string origin = "*";
     if (!origins_.contains(origin)) origin = exchange->request().headers.Get("Origin");
+    // Browsers leave it to the server to refuse a WebSocket from another origin.
+    if (!origin.empty() && !origins_.contains(origin) &&
+        exchange->request().headers.Has("Upgrade")) {
+      return exchange->Respond(http::HttpResponse::Text(403, "origin not allowed by --cors"));
+    }
     if (origins_.contains(origin)) exchange = AllowOrigin(std::move(exchange), std::move(origin));
     if (exchange->request().method == "OPTIONS") return exchange->Respond({});
   }
-  const HttpHandler* handler = FindHttp(exchange->request().path());
+  const http::HttpRequest& request = exchange->request();
+  if (const std::string clean = CleanPath(request.path()); clean != request.path()) {
+    const std::string query = request.query().empty() ? "" : "?" + std::string(request.query());
+    return exchange->Respond({.status = 307, .headers = {{"Location", clean + query}}, .body = ""});
+  }
+  const HttpHandler* handler = FindHttp(request.DecodedPath());
   if (handler == nullptr) {
     return exchange->Respond(http::HttpResponse::Text(404, "404 page not found"));
   }

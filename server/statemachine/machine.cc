@@ -13,6 +13,7 @@ namespace {
 // etcd looks for expired leases twice a second and revokes up to 500 a time.
 constexpr auto kExpiryInterval = std::chrono::milliseconds(500);
 constexpr std::size_t kExpiredMax = 500;
+constexpr std::size_t kCheckpointedLeasesPerTick = 1000;
 // A lost revocation is proposed again after this time.
 constexpr auto kRevokeRetry = std::chrono::seconds(3);
 // How often an installation checks whether views and long reads of the old store have ended.
@@ -60,7 +61,9 @@ Machine::Machine(const MachineOptions& options, std::unique_ptr<storage::Backend
       clock_(clock),
       services_(services),
       backend_(std::move(backend)),
-      lessor_(lease::Options{.ttl_min = options.lease_ttl_min, .run_out = options.leases_run_out},
+      lessor_(lease::Options{.ttl_min = options.lease_ttl_min,
+                             .run_out = options.leases_run_out,
+                             .checkpoint_interval = options.lease_checkpoint_interval},
               clock),
       cluster_(options.cluster, options.max_learners) {}
 
@@ -94,7 +97,14 @@ Status Machine::OpenParts(auth::Tokens& tokens) {
 }
 
 node::Outcome Machine::Apply(const raft::Entry& entry) {
-  return applier_->ApplyEntry(entry, mvcc::ReadBudget::kFirstSlice);
+  const bool is_measured = options_.observer != nullptr && !entry.data.empty() &&
+                           entry.index > applier_->position().index;
+  const io::Clock::Instant began = is_measured ? clock_.Now() : io::Clock::Instant();
+  node::Outcome outcome = applier_->ApplyEntry(entry, mvcc::ReadBudget::kFirstSlice);
+  if (is_measured) {
+    options_.observer->Applied(entry.data.view(), !outcome.refused, clock_.Now() - began);
+  }
+  return outcome;
 }
 
 node::ChangeOutcome Machine::ApplyConfChange(const raft::Entry& entry, raft::ConfChange change) {
@@ -217,6 +227,8 @@ void Machine::Lead(bool leading) {
 
 void Machine::Tick() {
   ExpireLeases();
+  const auto checkpoints = lessor_.TakeCheckpoints(kCheckpointedLeasesPerTick);
+  if (!checkpoints.empty()) services_.CheckpointLeases(checkpoints);
 }
 
 void Machine::ExpireLeases() {
@@ -251,8 +263,10 @@ Status Machine::Compact(std::vector<node::Outcome>& finished) {
   const std::size_t rows = QUORATE_SITE("app.compact_one_row") ? 1 : rows_max;
   const auto late = [this, until = now + kCompactionStepTime] { return clock_.Now() >= until; };
   QUORATE_CRASH_SITE("app.before_compaction_step");
+  const std::uint64_t removed_before = store_->counts().compacted;
   std::vector<apply::Outcome> outcomes =
       TRY(applier_->Maintain(mvcc::StepBudget(rows, kCompactionStepBytes, late)));
+  ReportCompactionStep(now, store_->counts().compacted - removed_before);
   for (apply::Outcome& outcome : outcomes) finished.push_back(std::move(outcome));
   if (applier_->maintenance_due()) {  // the next compaction does not wait for this one's pause
     const std::chrono::nanoseconds pause = options_.compaction_pause / kStepsPerBatch;
@@ -260,6 +274,15 @@ Status Machine::Compact(std::vector<node::Outcome>& finished) {
     services_.After(pause, [] {});
   }
   return {};
+}
+
+void Machine::ReportCompactionStep(io::Clock::Instant began, std::uint64_t removed_revisions) {
+  if (options_.observer == nullptr) return;
+  const auto now = clock_.Now();
+  options_.observer->CompactionStepped(removed_revisions, now - began);
+  if (!compaction_began_) compaction_began_ = began;
+  if (store_->finished_compact_revision() < store_->compact_revision()) return;
+  options_.observer->CompactionFinished(now - *std::exchange(compaction_began_, std::nullopt));
 }
 
 // Writes one slice of the index checkpoint, if one has begun or should begin.

@@ -12,6 +12,7 @@
 #include <chrono>
 #include <functional>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -23,6 +24,7 @@
 #include "server/membership/cluster.h"
 #include "server/mvcc/store.h"
 #include "server/node/state_machine.h"
+#include "server/statemachine/observer.h"
 #include "server/storage/backend.h"
 #include "server/watch/hub.h"
 
@@ -40,6 +42,8 @@ struct MachineOptions {
   bool leases_run_out = true;                   // false with --quorate-read-only
   std::size_t compaction_rows = 1000;           // of one batch of a compaction
   std::chrono::nanoseconds compaction_pause{};  // after each batch of rows
+  std::chrono::nanoseconds lease_checkpoint_interval{};  // 0: no checkpoints
+  Observer* observer = nullptr;                          // borrowed; may be null
 };
 
 // Incoming: a received snapshot, read into a store that will replace the present one.
@@ -72,6 +76,8 @@ class MachineServices {
                               std::shared_ptr<void> former) = 0;
   // Proposes the revocation of an expired lease.
   virtual void RevokeLease(LeaseId lease) = 0;
+  // Proposes the checkpoints now, or not at all.
+  virtual void CheckpointLeases(const std::vector<lease::LeaseCheckpoint>& checkpoints) = 0;
   // Runs a task on the loop after a while.
   virtual void After(std::chrono::nanoseconds delay, std::function<void()> task) = 0;
 };
@@ -114,6 +120,7 @@ class Machine final : public node::StateMachine {
   // A consistent state for a background thread. While a view is held, no received snapshot is
   // installed.
   std::shared_ptr<storage::Reader> NewView();
+  int open_views() const { return *views_; }  // any thread
   // True while a received snapshot has been read and waits for the views to end. Any thread.
   const std::atomic<bool>& installing() const { return installing_; }
   mvcc::Store& store() { return *store_; }
@@ -138,6 +145,7 @@ class Machine final : public node::StateMachine {
   Status Checkpoint(io::Clock::Instant now);
   void GiveSpaceBack(io::Clock::Instant now);
   void ExpireLeases();
+  void ReportCompactionStep(io::Clock::Instant began, std::uint64_t removed_revisions);
 
   const MachineOptions options_;
   const io::Clock& clock_;
@@ -154,6 +162,7 @@ class Machine final : public node::StateMachine {
   std::atomic<bool> installing_{false};
   io::Clock::Instant next_expiry_check_{};
   io::Clock::Instant next_compaction_step_{};
+  std::optional<io::Clock::Instant> compaction_began_;
   io::Clock::Instant next_space_look_{};
   LogIndex ahead_until_;     // the store's index when a snapshot had gone beyond its message
   bool flush_owed_ = false;  // a flush was asked for, but could not begin yet

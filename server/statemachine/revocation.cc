@@ -3,6 +3,7 @@
 #include "foundation/base/bytes.h"
 #include "foundation/base/log.h"
 #include "proto/rpc.pb.h"
+#include "server/apply/lease_requests.h"
 #include "server/apply/request.h"
 
 namespace quorate::server::statemachine {
@@ -25,6 +26,12 @@ void RevokeWhileLeading(node::Node& node, const auth::Tokens& tokens, LeaseId le
                         });
   };
   node.Read(node::Consistency::kLinearizable, revoke);
+}
+
+void CheckpointWhileLeading(node::Node& node, std::span<const lease::LeaseCheckpoint> checkpoints) {
+  const std::uint64_t id = node.NextRequestId();
+  node.ProposeLeading(id, apply::MakeCheckpointRequest(checkpoints, id),
+                      [](const Result<std::string>&) {});
 }
 
 }  // namespace quorate::server::statemachine

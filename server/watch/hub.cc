@@ -257,4 +257,26 @@ Hub::Stream* Hub::FindStream(StreamId stream) {
   return found->second.get();
 }
 
+std::size_t Hub::CountQueuedEvents() const {
+  std::size_t events = 0;
+  for (const auto& [id, stream] : streams_) events += stream->sink->EstimateQueuedEvents();
+  return events;
+}
+
+std::vector<Lagging> Hub::FurthestBehind(std::size_t count) const {
+  std::vector<Lagging> found;
+  for (const auto& [place, watcher] : reading_) {
+    if (found.size() == count) break;
+    found.push_back({watcher, streams_.at(watcher->stream)->sink, false});
+  }
+  for (const auto& [id, stream] : streams_) {
+    for (const auto& [watch_id, held] : stream->held) found.push_back({held, stream->sink, true});
+  }
+  const auto end = found.begin() + static_cast<std::ptrdiff_t>(std::min(count, found.size()));
+  std::ranges::partial_sort(found, end, {},
+                            [](const Lagging& one) { return PlaceOf(*one.watcher); });
+  found.erase(end, found.end());
+  return found;
+}
+
 }  // namespace quorate::server::watch

@@ -64,6 +64,11 @@ class Sink {
   virtual bool Offer(Response& response) = 0;
   // Whether Offer would take events now.
   virtual bool HasRoom() const = 0;
+
+  // For reports. A sink inside the server has no client and no queue.
+  virtual std::string_view user() const { return ""; }
+  virtual std::string_view client() const { return ""; }
+  virtual std::size_t EstimateQueuedEvents() const { return 0; }
 };
 
 using StreamId = std::uint64_t;
@@ -89,6 +94,13 @@ struct RoundLimits {
   // Applies even within one revision: some watchers then leave the round, all but one if need be,
   // and read the revision in a later one.
   std::size_t sent_bytes_max = std::size_t{64} << 20;
+};
+
+// Valid until the hub changes.
+struct Lagging {
+  const Watcher* watcher;
+  const Sink* sink;
+  bool is_held;
 };
 
 class Hub final : public mvcc::ChangeListener {
@@ -136,6 +148,9 @@ class Hub final : public mvcc::ChangeListener {
   // Watchers that are held until their stream has drained.
   std::size_t held_watcher_count() const { return lagging_ - reading_.size(); }
   std::uint64_t events_sent() const { return events_sent_; }
+  std::size_t CountQueuedEvents() const;
+  // At most `count` lagging watchers, the furthest behind first.
+  std::vector<Lagging> FurthestBehind(std::size_t count) const;
 
  private:
   struct Stream {

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/restored_hash.h"
+#include "proto/diagnostics.pb.h"
 #include "tests/sim/etcd_users.h"
 
 namespace quorate::sim {
@@ -408,7 +409,7 @@ Status EtcdWorld::Serve(const std::string& user, const Method& method, const Mes
     out.set_raftindex(cluster.index);
     out.set_raftappliedindex(data.behind > 0 ? 1 : cluster.index);
     out.set_islearner(cluster.members.at(data.member).learner);
-    out.set_dbsize(full_ ? kQuotaBytes : 1 << 20);
+    out.set_dbsize((1 << 20) + kQuotaBytes * percent_of_quota / 100);
     out.set_dbsizequota(kQuotaBytes);
     out.mutable_header()->set_revision(static_cast<std::int64_t>(cluster.index));
     if (space_alarm_) out.add_errors("memberID:1 alarm:NOSPACE ");
@@ -435,6 +436,13 @@ Status EtcdWorld::Serve(const std::string& user, const Method& method, const Mes
     return ChangeAlarm(As<etcdserverpb::AlarmRequest>(request),
                        As<etcdserverpb::AlarmResponse>(response));
   }
+  if (path == etcdclient::kKeySpace.path) {
+    quoratepb::PrefixUsage& usage = *As<quoratepb::KeySpaceResponse>(response).add_prefixes();
+    usage.set_prefix("/jobs/");
+    usage.set_bytes(static_cast<std::uint64_t>(kQuotaBytes * percent_of_quota / 100));
+    usage.set_old_bytes(usage.bytes() / 4);
+    return {};
+  }
   if (path == etcdclient::kHashKv.path) {
     auto& out = As<etcdserverpb::HashKVResponse>(response);
     out.set_hash(HashKvOfRestored(content_hash, kRestoredRevision));
@@ -443,7 +451,7 @@ Status EtcdWorld::Serve(const std::string& user, const Method& method, const Mes
     return {};
   }
   if (path == etcdclient::kCompact.path) {
-    full_ = false;
+    percent_of_quota = 0;
     return {};
   }
   return Change(cluster, method, request, response);
@@ -452,7 +460,7 @@ Status EtcdWorld::Serve(const std::string& user, const Method& method, const Mes
 Status EtcdWorld::ChangeAlarm(const etcdserverpb::AlarmRequest& request,
                               etcdserverpb::AlarmResponse& response) {
   if (request.action() == etcdserverpb::AlarmRequest::DEACTIVATE) {
-    if (full_) Violate("the alarm of a full store was disarmed");
+    if (percent_of_quota >= 100) Violate("the alarm of a full store was disarmed");
     space_alarm_ = false;
   } else if (space_alarm_) {
     etcdserverpb::AlarmMember& alarm = *response.add_alarms();

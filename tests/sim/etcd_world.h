@@ -47,11 +47,15 @@ class EtcdWorld final : public EtcdServers {
     lost_after_ = after;
   }
 
+  int percent_of_quota = 0;          // that the prefix /jobs/ takes
   std::string broken_version;        // its servers end at once
   std::uint32_t content_hash = 815;  // of the keys that every member has (base/restored_hash.h)
 
   // The store reaches its quota, and a compaction makes it small again.
-  void FillStore() { full_ = space_alarm_ = true; }
+  void FillStore() {
+    percent_of_quota = 100;
+    space_alarm_ = true;
+  }
   bool TakesWrites() const { return !space_alarm_; }
 
   std::vector<MemberInfo> members() const override;
@@ -117,7 +121,6 @@ class EtcdWorld final : public EtcdServers {
   std::map<std::string, Process> processes_;  // by pod uid
   std::map<std::string, Exit> exits_;         // since the last Tick
   std::uint64_t next_id_ = 0x8e9e05c52164694dU;
-  bool full_ = false;
   bool space_alarm_ = false;
   int lost_answers_ = 0;
   bool lost_after_ = false;

@@ -103,7 +103,7 @@ const std::map<std::string, std::set<std::string>> kVendorOwners = {
     {"cctz/", {"operator/schedule"}},
     {"CLI/", {"operator/config"}},
     {"zstd", {"backup/codec"}},
-    {"zlib.h", {"server/rpc", "backup/codec"}},
+    {"zlib.h", {"server/rpc", "server/process", "backup/codec"}},
     {"yaml-cpp/", {"server/config", "operator/kube"}},
 };
 

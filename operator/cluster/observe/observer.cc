@@ -362,6 +362,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
       options.endpoint = slot.pod->endpoint;
     }
   }
+  database_usage_.Observe(desired.cluster.meta.uid, *client, clock_.Now(), observed);
   if (options.endpoint.empty()) {
     observed.members_error = "no member has a leader";
     return;

@@ -25,6 +25,7 @@
 #include "foundation/io/clock.h"
 #include "foundation/io/random.h"
 #include "operator/cluster/observe/authentication.h"
+#include "operator/cluster/observe/database_usage.h"
 #include "operator/cluster/observe/network_policy.h"
 #include "operator/cluster/plan/desired.h"
 #include "operator/cluster/plan/observed.h"
@@ -72,6 +73,7 @@ class Observer {
   const Options options_;
   NetworkPolicies policies_;
   AuthenticationCheck authentication_;
+  DatabaseUsage database_usage_;
   Mutex mutex_;
   std::map<std::string, Connection> connections_ QUORATE_GUARDED_BY(mutex_);  // by cluster UID
 };

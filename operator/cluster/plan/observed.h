@@ -242,6 +242,13 @@ struct Refusal {
   bool operator==(const Refusal&) const = default;
 };
 
+struct DatabaseFacts {
+  std::int64_t percent_of_quota = 0;
+  std::string largest_prefixes;  // with their sizes, separated by commas; "": not known
+
+  bool operator==(const DatabaseFacts&) const = default;
+};
+
 struct Observed {
   std::vector<Slot> slots;
   std::optional<std::vector<ListedMember>> members;  // nullopt: no quorum answered
@@ -261,7 +268,8 @@ struct Observed {
   std::string tls_problem;   // sentence: failed TLS handshakes hide whether there is a quorum
   std::string auth_problem;  // sentence: why spec.auth.enabled is not in effect; "": it is
   FormerClients former_clients;
-  std::optional<std::int32_t> budget;  // minAvailable of our PodDisruptionBudget; nullopt: none
+  std::optional<DatabaseFacts> database;  // only while it is nearly full
+  std::optional<std::int32_t> budget;     // minAvailable of our PodDisruptionBudget; nullopt: none
   // Read only while members wait for another image or volume and spec.update.backupStoreRef is set.
   PlannedBackup update_backup;
   std::optional<UnneededBackup> unneeded_backup;

@@ -67,6 +67,12 @@ std::string QuotaFieldsOf(const api::ClusterSpec& spec) {
                                                        : "config.quotaBackend";
 }
 
+std::string DescribeLargestPrefixes(const View& view) {
+  const auto& database = view.observed().database;
+  if (!database || database->largest_prefixes.empty()) return "";
+  return "; the largest prefixes are " + database->largest_prefixes;
+}
+
 std::int64_t RevisionOf(const View& view) {
   std::int64_t revision = 0;
   for (const MemberView& member : view.members()) {

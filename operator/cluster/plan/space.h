@@ -28,6 +28,8 @@ bool KnowsFreeSpace(const View& view);
 bool IsStoreFull(const View& view);
 // Returns the spec fields that would raise the quota, such as "config.quotaBackend".
 std::string QuotaFieldsOf(const api::ClusterSpec& spec);
+// Returns "; the largest prefixes are ..." if they are known, otherwise "".
+std::string DescribeLargestPrefixes(const View& view);
 // Returns the current revision, or 0 if no member responds.
 std::int64_t RevisionOf(const View& view);
 

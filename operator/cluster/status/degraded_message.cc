@@ -38,7 +38,8 @@ std::string SpaceText(const View& view) {
 // An alarm affects the whole cluster. `members` are the ones that report it.
 std::string AlarmText(const View& view, const std::string& alarm, const std::string& members) {
   if (alarm != "NOSPACE") return members + " raised the alarm " + alarm;
-  return "writes are rejected (alarm NOSPACE): " + SpaceText(view);
+  return "writes are rejected (alarm NOSPACE): " + SpaceText(view) +
+         plan::DescribeLargestPrefixes(view);
 }
 
 }  // namespace

@@ -12,6 +12,7 @@
 #include "operator/cluster/plan/drain.h"
 #include "operator/cluster/plan/last_members.h"
 #include "operator/cluster/plan/placement.h"
+#include "operator/cluster/plan/space.h"
 #include "operator/cluster/plan/undo.h"
 #include "operator/cluster/plan/update.h"
 
@@ -25,6 +26,7 @@ constexpr const char* kDrainHeld = "DrainHeld";
 constexpr const char* kQuorumOnOneNode = "QuorumOnOneNode";
 constexpr const char* kSmallVolume = "SmallVolume";
 constexpr const char* kVolumesFull = "VolumesNearlyFull";
+constexpr const char* kDatabaseFull = "DatabaseNearlyFull";
 constexpr const char* kCertificates = "CertificatesNeedAttention";
 constexpr const char* kNewCa = "ReplacingCA";
 constexpr const char* kOutOfMemory = "OutOfMemory";
@@ -93,6 +95,16 @@ void WarnOfFullVolumes(const View& view, Conditions& out) {
   out.Set(kVolumesFull, true, "LimitReached",
           "the volumes are nearly full (" + full + ") and have reached storage.autoGrow.limit (" +
               grow.limit.text + "); raise the limit, or delete keys");
+}
+
+// With a NOSPACE alarm, the condition Degraded names the prefixes instead.
+void WarnOfFullDatabase(const View& view, Conditions& out) {
+  const auto& database = view.observed().database;
+  if (!database || plan::HasSpaceAlarm(view)) return out.Remove(kDatabaseFull);
+  out.Set(kDatabaseFull, true, "CloseToQuota",
+          "the database uses " + std::to_string(database->percent_of_quota) + "% of its quota" +
+              plan::DescribeLargestPrefixes(view) +
+              "; compact the history, delete keys, or raise " + plan::QuotaFieldsOf(view.spec()));
 }
 
 std::string HowToReplaceCa(const api::TlsSpec& tls) {
@@ -259,8 +271,8 @@ void ReportUndoOption(const View& view, Conditions& out) {
 void SetWarnings(const View& view, Conditions& out) {
   if (view.desired().deleted() || view.spec().replicas == 0) {
     for (const char* type :
-         {kDrainHeld, kQuorumOnOneNode, kSmallVolume, kVolumesFull, kCertificates, kNewCa,
-          kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy, kSpecIgnored,
+         {kDrainHeld, kQuorumOnOneNode, kSmallVolume, kVolumesFull, kDatabaseFull, kCertificates,
+          kNewCa, kOutOfMemory, kEvenMembers, kUpdateWaits, kWindows, kNetworkPolicy, kSpecIgnored,
           kOtherData, kRecoveryCanBeUndone}) {
       out.Remove(type);
     }
@@ -270,6 +282,7 @@ void SetWarnings(const View& view, Conditions& out) {
   WarnOfSharedNode(view, out);
   WarnOfSmallVolume(view, out);
   WarnOfFullVolumes(view, out);
+  WarnOfFullDatabase(view, out);
   WarnOfCertificates(view, out);
   WarnOfMemory(view, out);
   WarnOfEvenMembers(view, out);

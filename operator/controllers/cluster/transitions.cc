@@ -35,6 +35,7 @@ constexpr std::array kRows = {
     Row{"QuorumOnOneNode", "QuorumOnOneNode", ""},
     Row{"SmallVolume", "SmallVolume", ""},
     Row{"VolumesNearlyFull", "VolumesNearlyFull", ""},
+    Row{"DatabaseNearlyFull", "DatabaseNearlyFull", ""},
     Row{"UpdateWaits", "UpdateWaits", "", Severity::kNormal},
     Row{"MaintenanceWindowsInvalid", "MaintenanceWindowsInvalid", ""},
     Row{"NetworkPolicyMissing", "NetworkPolicyMissing", ""},

@@ -1,7 +1,7 @@
 """The groups that run expensive requests at a usual size and at ten times that size.
 
 growth measures what they cost one member, and waits how long they delay other clients of three members. The host's
-speed varies, so each figure is the median of several runs, and figures that are compared are taken close together.
+speed varies, so short cases are repeated for a median, and figures that are compared are taken close together.
 """
 import itertools
 import statistics
@@ -26,12 +26,13 @@ GROWTH_CELLS = [
     ("Peak memory, MiB", "usual size", "peak"),
     ("Peak memory, MiB", "ten times", "peak10"),
 ]
+WAIT_CAPTION = "Worst wait of another client, ms, and elections"
 WAIT_CELLS = [
-    ("Worst wait of another client, ms, and elections", "read, usual", "read"),
-    ("Worst wait of another client, ms, and elections", "read, ten times", "read10"),
-    ("Worst wait of another client, ms, and elections", "write, usual", "write"),
-    ("Worst wait of another client, ms, and elections", "write, ten times", "write10"),
-    ("Worst wait of another client, ms, and elections", "elections", "elections"),
+    (WAIT_CAPTION, "read, usual", "read"),
+    (WAIT_CAPTION, "read, ten times", "read10"),
+    (WAIT_CAPTION, "write, usual", "write"),
+    (WAIT_CAPTION, "write, ten times", "write10"),
+    (WAIT_CAPTION, "elections", "elections"),
 ]
 
 

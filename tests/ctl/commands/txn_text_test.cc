@@ -78,12 +78,10 @@ TEST(TxnTextTest, LinesAreReadInEveryEncodingThatEditorsSave) {
   EXPECT_EQ(AllLines(""), std::vector<std::string>());
 }
 
-TEST(TxnTextTest, ABlockEndsAtTheFirstEmptyLineAndTheLastOneWithTheText) {
+TEST(TxnTextTest, ABlockEndsAtTheFirstEmptyLineAndIsRefusedWithoutOne) {
   std::istringstream in("a\r\n  b \u00a0\u3000\r\n\r\nc");
   etcd_commands::TextLines lines(in);
   EXPECT_EQ(etcd_commands::ReadBlock(lines).value(), (std::vector<std::string>{"a", "b"}));
-  EXPECT_EQ(etcd_commands::ReadBlock(lines, etcd_commands::BlockEnd::kInputMayEnd).value(),
-            std::vector<std::string>{"c"});
   EXPECT_EQ(etcd_commands::ReadBlock(lines).error().message, "EOF");
 }
 

@@ -95,8 +95,9 @@ TEST(ToErrorTest, AConnectionThatTlsPreventsComesWithAdvice) {
   };
   EXPECT_EQ(told("SSL routines::wrong version number"),
             "; there is no TLS on this port: use http://");
-  EXPECT_EQ(told("SSL routines::certificate verify failed"),
-            "; trust the CA that issued the server's certificate");
+  EXPECT_EQ(
+      told("tls: failed to verify certificate: x509: certificate signed by unknown authority"),
+      "; trust the CA that issued the server's certificate");
   EXPECT_EQ(told("Socket closed"),
             "; the server may require https:// or another client certificate: see its log");
   EXPECT_EQ(told("connect: connection refused"), "");

@@ -1,1 +1,2 @@
-quorate_test(net APART SOURCES http_test.cc loop_test.cc tls_files_test.cc tls_test.cc verify_test.cc USES net http LINKS vendor::openssl LABELS unit)
+quorate_test(net APART SOURCES http_test.cc loop_test.cc tls_files_test.cc tls_test.cc verify_test.cc
+    websocket_frames_test.cc USES net http LINKS vendor::openssl LABELS unit)

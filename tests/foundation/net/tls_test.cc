@@ -109,7 +109,9 @@ TEST(TlsTest, RefusesAServerOfAnotherName) {
                       ClientOf(files.Client(false)));
   const auto response = harness.Get("/");
   ASSERT_FALSE(response.ok());
-  EXPECT_EQ(response.error().message, "tls: failed to verify certificate: IP address mismatch");
+  EXPECT_EQ(response.error().message,
+            "tls: failed to verify certificate: x509: cannot validate certificate for 127.0.0.1 "
+            "because it doesn't contain any IP SANs");
 }
 
 TEST(TlsTest, AdmitsOnlyTheCommonNamesThatAreAllowed) {

@@ -32,7 +32,7 @@ class RejectedClient final : public etcdclient::Client {
     for (const std::string& member : members_) {
       if (!options.endpoint.starts_with("https://" + member)) continue;
       return Error{Code::kUnavailable,
-                   "failed to connect to all addresses; last error: UNKNOWN: Ssl handshake failed"};
+                   "failed to connect to all addresses; last error: UNKNOWN: Tls handshake failed"};
     }
     return inner_->Unary(method, request, response, options);
   }

@@ -101,7 +101,7 @@ class LiveRotationTest : public CertificateStoreTest {
 
   // In each phase the operator and applications connect before and after the member has read the
   // Secret, and so do applications that still have the files of the phase before.
-  void ExpectRotationWithoutLockout(bool applications_were_locked_out = false) {
+  void ExpectRotationWithoutLockout() {
     const std::string old_ca = AuthoritiesInUse(ReadCertBundle({{}, Secret("a-tls"), {}})).front();
     for (int phase = 0; phase < 3; ++phase) {
       SCOPED_TRACE(testing::Message() << "phase " << phase);
@@ -113,7 +113,7 @@ class LiveRotationTest : public CertificateStoreTest {
       ASSERT_TRUE(test::WaitFor([this] { return HasReadTheSecret(); })) << members_.Log("a");
       EXPECT_EQ(Ask(cert_store_.Access(cluster_)), "");
       EXPECT_EQ(Ask(Application()), "");
-      EXPECT_EQ(Ask(before).empty(), phase > 0 || !applications_were_locked_out);
+      EXPECT_EQ(Ask(before), "");
       clock_.Advance(minutes(3));
     }
     EXPECT_FALSE(IsInBundle(old_ca, Value("a-tls", "ca.crt")));
@@ -141,13 +141,12 @@ TEST_F(LiveRotationTest, ACaOfAnOlderReleaseIsRenewedAfterTwoThirdsOfItsLife) {
   ExpectRotationWithoutLockout();
 }
 
-TEST_F(LiveRotationTest, AClusterThatIsStuckWithTwoCasOfOneSubjectRecovers) {
+TEST_F(LiveRotationTest, OneOfTwoCasWithTheSameSubjectIsReplaced) {
   CertBundle certs = MakeOldCertBundle(hours(1));
   certs.authority = MakeOldCa(hours(0));
   certs.trusted = certs.authority.certificate + certs.trusted;
   Start(certs);
-  ASSERT_THAT(Ask(cert_store_.Access(cluster_)), testing::HasSubstr("Ssl handshake failed"));
-  ExpectRotationWithoutLockout(/*applications_were_locked_out=*/true);
+  ExpectRotationWithoutLockout();
 }
 
 // The new CA is already signing, and is first in the bundle. Applications may still need the old

@@ -33,6 +33,7 @@ class FakeServices final : public statemachine::MachineServices {
     forgotten = snapshot.index;
   }
   void RevokeLease(LeaseId) override {}
+  void CheckpointLeases(const std::vector<lease::LeaseCheckpoint>&) override {}
   void After(std::chrono::nanoseconds, std::function<void()> task) override {
     later.push_back(std::move(task));
   }

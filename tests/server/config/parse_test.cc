@@ -231,8 +231,9 @@ TEST(ParseTest, FeatureGatesOfEtcdAreKnownAndWhatIsNotBuiltIsWarnedOf) {
   EXPECT_TRUE(
       MustParse({"--feature-gates=InitialCorruptCheck=true,AllBeta=true"}).initial_corrupt_check);
   EXPECT_FALSE(MustParse({"--experimental-initial-corrupt-check=false"}).initial_corrupt_check);
-  EXPECT_THAT(MustParse({"--feature-gates=LeaseCheckpoint=true"}).warnings,
-              testing::ElementsAre(testing::HasSubstr("LeaseCheckpoint has no effect")));
+  EXPECT_THAT(MustParse({"--feature-gates=SetMemberLocalAddr=true"}).warnings,
+              testing::ElementsAre(testing::HasSubstr("SetMemberLocalAddr has no effect")));
+  EXPECT_TRUE(MustParse({"--feature-gates=LeaseCheckpoint=true"}).lease_checkpoints);
   EXPECT_THAT(MustFail({"--feature-gates=Nonsense=true"}).message,
               testing::HasSubstr("unrecognized feature gate: Nonsense"));
   EXPECT_THAT(MustFail({"--feature-gates=InitialCorruptCheck"}).message,
@@ -263,7 +264,7 @@ TEST(ParseTest, AutoCompactionIsHoursADurationOrRevisions) {
 TEST(ParseTest, AFlagWithoutEffectSaysSo) {
   EXPECT_THAT(MustParse({"--backend-batch-limit=5"}).warnings,
               testing::ElementsAre(testing::HasSubstr("--backend-batch-limit has no effect")));
-  for (const char* flag : {"--client-cert-file=/c", "--client-key-file=/k", "--enable-log-rotation",
+  for (const char* flag : {"--client-cert-file=/c", "--client-key-file=/k", "--enable-pprof",
                            "--memory-mlock", "--experimental-stop-grpc-service-on-defrag=true"}) {
     EXPECT_FALSE(MustParse({flag}).warnings.empty()) << flag;
   }

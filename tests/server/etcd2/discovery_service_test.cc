@@ -155,12 +155,12 @@ TEST_F(DiscoveryServiceTest, TheRestOfEtcd2sKeysIsRefused) {
   EXPECT_EQ(Get("/v2/keys/discovery/t/1f"),
             R"(404 {"errorCode":100,"message":"Key not found","cause":"/discovery/t/1f","index":1})"
             "\n");
-  for (const char* path :
-       {"/v2/keys/discovery/", "/v2/keys/discovery/../t", "/v2/keys/discovery/_t",
-        "/v2/keys/discovery/t/_x", "/v2/keys/discovery/t/_config/y", "/v2/keys/discovery/t/a/b",
-        "/v2/keys/discovery/t/_config/size/z"}) {
+  for (const char* path : {"/v2/keys/discovery/", "/v2/keys/discovery/_t",
+                           "/v2/keys/discovery/t/_x", "/v2/keys/discovery/t/_config/y",
+                           "/v2/keys/discovery/t/a/b", "/v2/keys/discovery/t/_config/size/z"}) {
     EXPECT_THAT(Put(path, "value=1"), StartsWith("404 {\"errorCode\":100")) << path;
   }
+  EXPECT_THAT(Put("/v2/keys/discovery/../t", "value=1"), StartsWith("307"));
   EXPECT_EQ(Get("/v2/keys/other"), "404 404 page not found\n");
   EXPECT_THAT(Put("/v2/keys/discovery/t", "value=1"), StartsWith("403 {\"errorCode\":102"));
   EXPECT_THAT(Put("/v2/keys/discovery/t/1f", "value=1&ttl=5"),

@@ -121,6 +121,38 @@ TEST_F(LessorTest, ACheckpointedLeaseGoesOnFromThereUnderTheNextLeaders) {
   }
 }
 
+TEST_F(LessorTest, CheckpointsLongLeasesOnceAnIntervalAndInSlices) {
+  Lessor leader(Options{.checkpoint_interval = seconds(10)}, clock_);
+  leader.Promote(seconds(0));
+  for (const auto& [id, ttl] : {std::pair{1, 100}, {2, 10}, {3, 50}}) {
+    ASSERT_TRUE(leader.Grant(LeaseId{id}, ttl, batch_).ok());
+  }
+  clock_.Advance(seconds(9));
+  ASSERT_TRUE(leader.Renew(LeaseId{2}).ok());
+  EXPECT_THAT(leader.TakeCheckpoints(2), testing::IsEmpty());
+  clock_.Advance(std::chrono::milliseconds(1500));
+  EXPECT_THAT(leader.TakeCheckpoints(2), testing::ElementsAre(testing::FieldsAre(LeaseId{1}, 90)));
+  EXPECT_THAT(leader.TakeCheckpoints(2), testing::ElementsAre(testing::FieldsAre(LeaseId{3}, 40)));
+  EXPECT_THAT(leader.TakeCheckpoints(2), testing::IsEmpty());
+}
+
+TEST_F(LessorTest, ACheckpointThatIsAppliedAfterARenewalDoesNotShortenTheLease) {
+  Lessor leader(Options{.checkpoint_interval = seconds(10)}, clock_);
+  leader.Promote(seconds(0));
+  const LeaseId lease{1};
+  ASSERT_TRUE(leader.Grant(lease, 100, batch_).ok());
+  clock_.Advance(seconds(60));
+  EXPECT_FALSE(leader.HasCheckpoint(lease));
+  const LeaseCheckpoint proposed = leader.TakeCheckpoints(10).at(0);
+  ASSERT_TRUE(leader.Renew(lease).ok());
+  EXPECT_TRUE(leader.HasCheckpoint(lease)) << "the renewal must clear it";
+  leader.Checkpoint(lease, proposed.remaining_ttl, batch_);
+  EXPECT_EQ(leader.Find(lease, false)->remaining_ttl, 100);
+  EXPECT_TRUE(leader.HasCheckpoint(lease));
+  leader.Checkpoint(lease, 0, batch_);
+  EXPECT_FALSE(leader.HasCheckpoint(lease));
+}
+
 TEST_F(LessorTest, OfAReadOnlyMemberLetsNoLeaseRunOut) {
   Lessor frozen(Options{.ttl_min = 2, .run_out = false}, clock_);
   frozen.Promote(seconds(0));

@@ -168,6 +168,7 @@ class Member final : public server::statemachine::MachineServices,
   void ForgetSnapshot(const server::raft::SnapshotMetadata& snapshot,
                       std::shared_ptr<void> former) override;
   void RevokeLease(LeaseId lease) override;
+  void CheckpointLeases(const std::vector<server::lease::LeaseCheckpoint>& checkpoints) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;
   // node::Network.
   void Send(std::vector<server::raft::Message>& messages) override;

@@ -8,6 +8,7 @@
 #include "server/snapshot/snap_file.h"
 #include "server/statemachine/incoming.h"
 #include "server/statemachine/outgoing.h"
+#include "server/statemachine/revocation.h"
 #include "tests/sim/cluster/cluster.h"
 #include "tests/sim/cluster/member.h"
 
@@ -44,6 +45,10 @@ void Member::ForgetSnapshot(const server::raft::SnapshotMetadata& snapshot, std:
   After(milliseconds(random_.Below(kReadSnapshotMax)), [this, index = snapshot.index] {
     server::statemachine::RemoveReceived(disk_, kSnapshots, index);
   });
+}
+
+void Member::CheckpointLeases(const std::vector<server::lease::LeaseCheckpoint>& checkpoints) {
+  server::statemachine::CheckpointWhileLeading(*driver_, checkpoints);
 }
 
 void Member::RevokeLease(LeaseId lease) {

@@ -157,6 +157,26 @@ TEST_F(AutoGrowTest, ANewMemberGetsAVolumeAsLargeAsTheOthers) {
   EXPECT_THAT(cluster_.etcd.violations(), IsEmpty());
 }
 
+TEST(DatabaseUsageTest, ANearlyFullDatabaseIsReportedWithItsLargestPrefixes) {
+  OperatedCluster cluster(5);
+  ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+  const auto warning_at = [&](int percent) {
+    cluster.etcd.percent_of_quota = percent;
+    cluster.clock.Advance(std::chrono::minutes(3));
+    for (int i = 0; i < 3; ++i) cluster.Pass();
+    return FieldOfCondition(cluster, "DatabaseNearlyFull", "message");
+  };
+  EXPECT_EQ(warning_at(75), "");
+  EXPECT_THAT(warning_at(85),
+              HasSubstr("85% of its quota; the largest prefixes are /jobs/ (870Mi"));
+  EXPECT_THAT(warning_at(75), HasSubstr("/jobs/ (768Mi, 25% old revisions)"));
+  EXPECT_EQ(warning_at(65), "");
+
+  cluster.etcd.FillStore();
+  EXPECT_EQ(warning_at(100), "");
+  EXPECT_THAT(FieldOfCondition(cluster, "Degraded", "message"), HasSubstr("/jobs/ (1024Mi"));
+}
+
 // ---- rollback
 
 class RollbackTest : public testing::Test {

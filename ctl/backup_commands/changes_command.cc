@@ -1,0 +1,194 @@
+#include <algorithm>
+#include <memory>
+#include <nlohmann/json.hpp>
+#include <ostream>
+#include <set>
+#include <utility>
+
+#include "backup/archive/store_contents.h"
+#include "backup/restore/change_search.h"
+#include "ctl/backup_commands/archive_commands.h"
+#include "ctl/backup_commands/backup_run.h"
+#include "ctl/backup_commands/restore_source.h"
+#include "ctl/output/table.h"
+#include "foundation/base/duration.h"
+#include "foundation/base/json_text.h"
+#include "foundation/base/strings.h"
+
+namespace quorate::ctl::backup_commands {
+namespace {
+
+using backup::restore::ChangedKey;
+using backup::restore::ChangeQuery;
+using backup::restore::FoundChanges;
+using backup::restore::FoundRevision;
+using backup::snapshot::ArchiveTime;
+
+struct ChangesFlags {
+  std::string prefix{};
+  std::string since = "24h";
+  std::string until = "0s";
+  bool deletions = false;
+  std::uint64_t limit = 1000;
+  std::uint64_t names = 10;
+};
+
+Result<ArchiveTime> ParseTimeOrAge(const char* flag, const std::string& text, ArchiveTime now) {
+  if (const auto age = ParseDuration(text); age.ok()) {
+    return now - std::chrono::floor<std::chrono::milliseconds>(*age);
+  }
+  if (auto time = backup::snapshot::ParseArchiveTime(text); time.ok()) return time;
+  return Error{Code::kInvalidArgument, std::string(flag) + " \"" + text +
+                                           "\": expected a time such as 2026-12-24T02:30:00Z, or "
+                                           "an age such as 90m"};
+}
+
+Result<ChangeQuery> MakeChangeQuery(const cli::Session& session, const ChangesFlags& flags) {
+  const auto now = std::chrono::ceil<std::chrono::milliseconds>(session.clock().WallNow());
+  const ArchiveTime from = TRY(ParseTimeOrAge("--since", flags.since, now));
+  const ArchiveTime until = TRY(ParseTimeOrAge("--until", flags.until, now));
+  if (until < from) {
+    return Error{Code::kInvalidArgument,
+                 "--until is before --since (" + flags.since + "); set an earlier --since"};
+  }
+  if (flags.limit == 0) return Error{Code::kInvalidArgument, "--limit must be at least 1"};
+  return ChangeQuery{flags.prefix, from, until, flags.deletions, flags.limit, flags.names};
+}
+
+Status CheckOneArchive(const std::vector<backup::archive::ArchiveLine>& lines,
+                       const BackupFlags& flags) {
+  std::set<std::string> folders;
+  for (const backup::archive::ArchiveLine& line : lines) folders.insert(line.folder);
+  if (folders.size() == 1) return {};
+  if (folders.empty()) {
+    return Error{Code::kNotFound, "no archive in " + flags.store.store +
+                                      (FolderOf(flags).empty() ? "" : " below " + FolderOf(flags)) +
+                                      "; changes are recorded only with continuous archiving"};
+  }
+  return Error{Code::kInvalidArgument, "several clusters have an archive here; name one of " +
+                                           strings::Join(folders, ", ")};
+}
+
+std::string TimeText(const FoundRevision& found) {
+  const std::string at = backup::snapshot::ToText(found.at);
+  return found.after ? backup::snapshot::ToText(*found.after) + ".." + at : at;
+}
+
+nlohmann::ordered_json ChangesJson(const FoundChanges& changes) {
+  nlohmann::ordered_json list = nlohmann::ordered_json::array();
+  for (const FoundRevision& found : changes.revisions) {
+    nlohmann::ordered_json one = {
+        {"revision", found.revision},   {"time", backup::snapshot::ToText(found.at)},
+        {"timeline", found.timeline},   {"puts", found.puts},
+        {"deletions", found.deletions}, {"keys", nlohmann::ordered_json::array()}};
+    if (found.after) one["earliestTime"] = backup::snapshot::ToText(*found.after);
+    for (const ChangedKey& key : found.keys) {
+      one["keys"].push_back({{"type", key.deleted ? "DELETE" : "PUT"},
+                             {"key", strings::Printable(key.key)},
+                             {"valueBytes", key.value_bytes}});
+    }
+    list.push_back(std::move(one));
+  }
+  return {{"revisions", std::move(list)}, {"truncated", changes.truncated}};
+}
+
+Result<std::string> PrintChanges(const output::Style& style, const FoundChanges& changes) {
+  std::vector<std::vector<std::string>> rows;
+  for (const FoundRevision& found : changes.revisions) {
+    const auto add = [&](const char* type, const std::string& key) {
+      rows.push_back({std::to_string(found.revision), TimeText(found), found.timeline, type, key});
+    };
+    std::size_t puts = found.puts;
+    std::size_t deletions = found.deletions;
+    for (const ChangedKey& key : found.keys) {
+      add(key.deleted ? "DELETE" : "PUT", strings::Printable(key.key));
+      --(key.deleted ? deletions : puts);
+    }
+    if (puts > 0) add("PUT", "(" + std::to_string(puts) + " more)");
+    if (deletions > 0) add("DELETE", "(" + std::to_string(deletions) + " more)");
+  }
+  return output::PrintRows(style, {"revision", "time", "timeline", "type", "key"}, rows,
+                           DumpJson(ChangesJson(changes)) + "\n");
+}
+
+// An empty list must not be mistaken for proof that nothing has changed.
+void ExplainSearch(std::ostream& err, const FoundChanges& changes, const ChangeQuery& query,
+                   ArchiveTime archive_end) {
+  for (const backup::restore::SearchedSpan& span : changes.searched) {
+    err << "Searched revisions " << span.first << " to " << span.last << " of timeline "
+        << span.timeline << ".\n";
+  }
+  if (changes.searched.empty()) {
+    err << "The archive has no revision from " << backup::snapshot::ToText(query.from) << " to "
+        << backup::snapshot::ToText(query.until) << ".\n";
+  }
+  if (changes.truncated) {
+    err << "Stopped at --limit; continue with --since "
+        << backup::snapshot::ToText(changes.revisions.back().at) << ".\n";
+  } else if (archive_end < query.until) {
+    err << "The archive ends at " << backup::snapshot::ToText(archive_end) << ".\n";
+  }
+  const auto largest = std::ranges::max_element(changes.revisions, {}, &FoundRevision::deletions);
+  if (largest == changes.revisions.end() || largest->deletions == 0) return;
+  err << "The largest deletion is at revision " << largest->revision
+      << ". To restore the state before it, use --revision " << largest->revision - 1
+      << " --timeline " << largest->timeline << ".\n";
+}
+
+cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const ChangesFlags& own) {
+  BackupRun run(session, flags);
+  if (flags.words.size() > 1) {
+    return run.Failed(
+        {Code::kInvalidArgument, "expected at most one folder; use --prefix for keys"});
+  }
+  const Result<ChangeQuery> query = MakeChangeQuery(session, own);
+  if (!query.ok()) return run.Failed(query.error());
+  const auto store = run.OpenStore();
+  if (!store.ok()) return run.Failed(store.error());
+  run.stage = backup::snapshot::Stage::kStore;
+  const auto contents =
+      backup::archive::ReadContents(**store, FolderOf(flags), {.with_backups = false});
+  if (!contents.ok()) return run.Failed(contents.error());
+  if (const Status one = CheckOneArchive(contents->lines, flags); !one.ok()) {
+    return run.Failed(one.error());
+  }
+  const auto make_pool = [&run](std::size_t segments) {
+    return OpenFetchPool([&run] { return run.OpenStore(); }, segments);
+  };
+  const auto changes = backup::restore::SearchChanges(
+      contents->lines, *query,
+      {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool});
+  if (!changes.ok()) return run.Failed(changes.error());
+  const cli::Exit shown = session.Show(PrintChanges(session.style(), *changes));
+  ArchiveTime end;
+  for (const backup::archive::ArchiveLine& line : contents->lines) end = std::max(end, line.end());
+  ExplainSearch(session.err(), *changes, *query, end);
+  return shown;
+}
+
+}  // namespace
+
+cli::Command ChangesCommand(const std::shared_ptr<BackupFlags>& flags) {
+  auto own = std::make_shared<ChangesFlags>();
+  cli::Command changes{.name = "changes",
+                       .arguments = "[folder]",
+                       .summary = "Lists the archived changes to a prefix, with revision and time",
+                       .words = &flags->words,
+                       .no_abbreviation = true};
+  changes.flags = {
+      {"prefix", &own->prefix, "only keys with this prefix"},
+      {"since", &own->since, "start of the range: a time, or an age such as 90m (24h)"},
+      {"until", &own->until, "end of the range: a time, or an age (now)"},
+      {"deletions", &own->deletions, "only deletions"},
+      {"limit", &own->limit, "maximum number of revisions (1000)"},
+      {"names", &own->names, "maximum number of keys to name for each revision (10)"},
+  };
+  changes.details =
+      "Values are never shown. To undo a change, restore the revision before it.\n\n"
+      "  quoratectl backup changes --prefix /config/ --since 2h --store s3://backups/prod\n"
+      "  quoratectl backup changes db/orders --deletions --since 2026-12-24T02:00:00Z --store ...";
+  changes.run = [flags, own](cli::Session& s) { return ListChanges(s, *flags, *own); };
+  return changes;
+}
+
+}  // namespace quorate::ctl::backup_commands

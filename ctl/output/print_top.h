@@ -1,0 +1,20 @@
+// PrintTop: prints the report of `quoratectl top` as tables or as JSON.
+//
+// Names come from clients, so they are escaped (strings::Printable) in both formats.
+#pragma once
+
+#include <string>
+
+#include "ctl/output/format.h"
+#include "ctl/output/top_report.h"
+#include "foundation/base/result.h"
+
+namespace quorate::ctl::output {
+
+// Errors: kUnimplemented for the formats fields and protobuf.
+Result<std::string> PrintTop(const Style& style, const TopReport& report,
+                             const TopOptions& options);
+
+std::string PrintTopJson(const TopReport& report, const TopOptions& options);
+
+}  // namespace quorate::ctl::output

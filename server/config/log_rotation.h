@@ -1,0 +1,18 @@
+// LogRotation: reads --log-rotation-config-json, whose keys are those of etcd.
+#pragma once
+
+#include <string>
+
+#include "foundation/base/log.h"
+#include "foundation/base/result.h"
+#include "server/config/options.h"
+
+namespace quorate::server::config {
+
+// Also checks that --log-outputs names exactly one file. Errors: kInvalidArgument.
+Result<log::Rotation> ParseLogRotation(const Options& options);
+
+// The first file in --log-outputs; "" if there is none.
+std::string RotatedFile(const Options& options);
+
+}  // namespace quorate::server::config
