@@ -67,6 +67,7 @@ nav:
       - Cluster status: operate/status.md
       - kubectl plugin: operate/kubectl-plugin.md
       - Monitoring and alerts: operate/monitoring.md
+      - quoratectl top: operate/top.md
       - Scaling and hibernation: operate/scaling.md
       - Rolling updates: operate/rolling-updates.md
       - Maintenance windows: operate/maintenance-windows.md
@@ -113,6 +114,7 @@ nav:
       - Deleted cluster: troubleshoot/deleted-cluster.md
       - Deleted namespace: troubleshoot/deleted-namespace.md
       - Data corruption: troubleshoot/data-corruption.md
+      - The cluster is slow: troubleshoot/slow-cluster.md
       - Database or disk full: troubleshoot/database-full.md
       - Certificate errors: troubleshoot/certificate-errors.md
       - Operator down: troubleshoot/operator-down.md
@@ -151,6 +153,8 @@ nav:
       - standalone/tls.md
       - standalone/authentication.md
       - standalone/discovery.md
+      - standalone/logs.md
+      - standalone/proxies.md
   - Internals:
       - internals/index.md
       - internals/architecture.md

@@ -129,7 +129,7 @@ options() {
       delete-emptydir-data | ignore-daemonsets | from-literal) continue ;;                            # kubectl's
       secret-id | query | output | ciphertext-blob | secret) continue ;;                              # aws', gcloud's
     esac
-    grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config operator/config ctl backup/contract deploy/quickstart.sh deploy/kubectl-quorate \
+    grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh deploy/kubectl-quorate \
       deploy/local/cluster.sh docs/build.sh docs/generate_reference.py tests/mutants/run tests/run.sh tests/bench tests/chaos tests/conformance/starts tests/tidy tests/sanitizers/run || complain "no program knows --$option: $(grep -lF -- "--$option" "${PAGES[@]}" | tr '\n' ' ')"
   done
 }

@@ -83,6 +83,9 @@ break_database_full() {
 }
 verify_database_full() { greets; key put writes "go on"; }
 
+break_slow_cluster() { three; }
+verify_slow_cluster() { greets; grep -q 'log level' "$DATA"/m?.log; }
+
 break_data_corruption() {
   three
   end 3
@@ -105,7 +108,7 @@ break_certificate_errors() {
   quorate-server &
   await grep -q 'ready to serve' m1.log
   ! PATIENCE=1s over_tls put greeting hello 2>refusal.txt
-  grep -q 'certificate verify failed' refusal.txt
+  grep -q 'certificate has expired' refusal.txt
 }
 over_tls() { ETCDCTL_ENDPOINTS=https://$NET.1:$CLIENT ETCDCTL_CACERT=ca.crt key "$@"; }
 verify_certificate_errors() { over_tls put greeting hello; }
