@@ -40,7 +40,7 @@ Result<ArchiveTime> ParseTimeOrAge(const char* flag, const std::string& text, Ar
   if (auto time = backup::snapshot::ParseArchiveTime(text); time.ok()) return time;
   return Error{Code::kInvalidArgument, std::string(flag) + " \"" + text +
                                            "\": expected a time such as 2026-12-24T02:30:00Z, or "
-                                           "an age such as 90m"};
+                                           "an age such as 90m or 48h"};
 }
 
 Result<ChangeQuery> MakeChangeQuery(const cli::Session& session, const ChangesFlags& flags) {
@@ -150,6 +150,7 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
       backup::archive::ReadContents(**store, FolderOf(flags), {.with_backups = false});
   if (!contents.ok()) return run.Failed(contents.error());
   if (const Status one = CheckOneArchive(contents->lines, flags); !one.ok()) {
+    run.stage = backup::snapshot::Stage::kBackup;
     return run.Failed(one.error());
   }
   const auto make_pool = [&run](std::size_t segments) {
@@ -157,7 +158,7 @@ cli::Exit ListChanges(cli::Session& session, const BackupFlags& flags, const Cha
   };
   const auto changes = backup::restore::SearchChanges(
       contents->lines, *query,
-      {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool});
+      {**store, KeysOf(session, flags), run.Keys().sealed_only(), make_pool, run.stage});
   if (!changes.ok()) return run.Failed(changes.error());
   const cli::Exit shown = session.Show(PrintChanges(session.style(), *changes));
   ArchiveTime end;

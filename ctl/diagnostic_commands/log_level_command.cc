@@ -22,7 +22,8 @@ cli::Exit SetLogLevel(cli::Session& session, const LogLevelFlags& flags) {
   }
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
-  const auto endpoints = etcd_commands::ChosenEndpoints(session, **client, flags.cluster);
+  const auto endpoints =
+      etcd_commands::ChosenEndpoints(session, **client, flags.cluster, /*needs_quorum=*/false);
   if (!endpoints.ok()) return cli::Exit::Failed(endpoints.error());
   quoratepb::SetLogLevelRequest request;
   request.set_level(flags.words[0]);

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "backup/offline/key_space.h"
+#include "backup/offline/restored_database.h"
 #include "ctl/cli/session.h"
 #include "ctl/cli/top_flags.h"
 #include "ctl/diagnostic_commands/commands.h"
@@ -41,6 +42,7 @@ Result<output::TopOptions> MakeTopOptions(const TopFlags& flags) {
   }
   output::TopOptions options{.limit = TRY(flags.key_space.ToRequest()).limit()};
   options.prefix = flags.key_space.prefix;
+  options.asks_all_members = flags.cluster;
   options.order = strings::ToLower(flags.sort);
   if (std::ranges::count(output::kTopOrders, options.order) == 0) {
     return Error{Code::kInvalidArgument,
@@ -50,6 +52,9 @@ Result<output::TopOptions> MakeTopOptions(const TopFlags& flags) {
     if (std::ranges::count(output::kTopSections, strings::ToLower(section)) == 0) {
       return Error{Code::kInvalidArgument,
                    "--show takes a list of " + strings::Join(output::kTopSections, ", ")};
+    }
+    if (!flags.snapshot.empty() && strings::ToLower(section) != "size") {
+      return Error{Code::kInvalidArgument, "a snapshot has only the table size, not " + section};
     }
     options.sections.insert(strings::ToLower(section));
   }
@@ -130,11 +135,28 @@ cli::Exit ShowLive(cli::Session& session, Sampler& sampler, output::TopReport re
   return shown;
 }
 
+// A copy of etcd's database file has no digest at its end.
+Result<quoratepb::KeySpaceResponse> ReadSnapshotFile(io::Disk& disk, const TopFlags& flags) {
+  constexpr std::uint64_t kSectorBytes = 512;
+  constexpr std::uint64_t kDigestBytes = 32;
+  auto key_space =
+      backup::offline::ReadKeySpace(disk, flags.snapshot, flags.key_space.ToRequest().value());
+  if (!key_space.ok() && key_space.error().code == Code::kDataLoss) {
+    return Error{Code::kDataLoss,
+                 key_space.error().message +
+                     "; decompress a compressed file first, and use \"backup top\" for a backup"};
+  }
+  if (key_space.ok() && TRY(disk.Stat(flags.snapshot)).size % kSectorBytes == kDigestBytes) {
+    const Status intact = backup::offline::CheckDigest(disk, flags.snapshot);
+    if (!intact.ok()) return Annotate(intact.error(), flags.snapshot + " is damaged");
+  }
+  return key_space;
+}
+
 cli::Exit ShowSnapshot(cli::Session& session, const TopFlags& flags,
                        const output::TopOptions& options) {
   if (const Status set = session.Settle(); !set.ok()) return cli::Exit::SetupFailed(set.error());
-  const auto key_space = backup::offline::ReadKeySpace(session.disk(), flags.snapshot,
-                                                       flags.key_space.ToRequest().value());
+  const auto key_space = ReadSnapshotFile(session.disk(), flags);
   if (!key_space.ok()) return cli::Exit::Fail(cli::kExitError, key_space.error().message);
   return session.Show(output::PrintTop(session.style(), {.key_space = *key_space}, options));
 }
@@ -145,7 +167,8 @@ cli::Exit Top(cli::Session& session, const TopFlags& flags) {
   if (!flags.snapshot.empty()) return ShowSnapshot(session, flags, *options);
   const auto client = session.Client();
   if (!client.ok()) return cli::Exit::SetupFailed(client.error());
-  auto endpoints = etcd_commands::ChosenEndpoints(session, **client, flags.cluster);
+  auto endpoints =
+      etcd_commands::ChosenEndpoints(session, **client, flags.cluster, /*needs_quorum=*/false);
   if (!endpoints.ok()) return cli::Exit::Failed(endpoints.error());
   Sampler sampler(session, **client, *std::move(endpoints), flags, *options);
   output::TopReport report = sampler.Sample();

@@ -119,9 +119,9 @@ cli::Exit Hashes(cli::Session& session, const EndpointFlags& flags) {
 }  // namespace
 
 Result<std::vector<std::string>> ChosenEndpoints(cli::Session& session, etcdclient::Client& client,
-                                                 bool cluster) {
+                                                 bool cluster, bool needs_quorum) {
   if (!cluster) return session.Endpoints();
-  auto members = client.MemberList(true);
+  auto members = client.MemberList(needs_quorum);
   if (!members.ok()) {
     return Annotate(std::move(members).error(),
                     "failed to fetch endpoints from etcd cluster member list");

@@ -11,6 +11,6 @@ namespace quorate::ctl::etcd_commands {
 
 // The endpoints of --endpoints; with --cluster, all client URLs from the member list.
 Result<std::vector<std::string>> ChosenEndpoints(cli::Session& session, etcdclient::Client& client,
-                                                 bool cluster);
+                                                 bool cluster, bool needs_quorum = true);
 
 }  // namespace quorate::ctl::etcd_commands

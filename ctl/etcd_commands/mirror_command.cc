@@ -96,7 +96,8 @@ class Mirror {
     auto watch = TRY(etcdclient::Watch::Start(from_, request));
     while (!session_.Interrupted()) {
       Tell();
-      const auto response = TRY(watch->Next(kSignalCheck));
+      const auto response =
+          TRY(watch->Next(kSignalCheck, [this] { return session_.Interrupted(); }));
       if (!response.has_value()) continue;
       if (response->canceled()) return etcdclient::WhyEnded(*response);
       TRY(Take(*response));

@@ -92,7 +92,9 @@ TopTable WatchersTable(const MergedLoad& load) {
   return table;
 }
 
-std::vector<std::string> Summary(const TopReport& report, const MergedLoad& load, bool only_size) {
+std::vector<std::string> Summary(const TopReport& report, const MergedLoad& load,
+                                 const TopOptions& options) {
+  const bool only_size = options.sections.size() == 1 && options.Shows("size");
   std::vector<std::string> lines;
   if (report.key_space) {
     const quoratepb::PrefixUsage& total = report.key_space->total();
@@ -110,7 +112,7 @@ std::vector<std::string> Summary(const TopReport& report, const MergedLoad& load
   if (shows_load && report.members.size() < load.cluster_size) {
     lines.push_back("This is the load of " + std::to_string(report.members.size()) + " of " +
                     std::to_string(load.cluster_size) + " members" +
-                    (report.errors.empty() ? "; use --cluster for all" : ""));
+                    (options.asks_all_members ? "" : "; use --cluster for all"));
   }
   for (const std::string& error : report.errors) lines.push_back(strings::Printable(error));
   return lines;
@@ -174,8 +176,7 @@ Result<std::string> PrintTop(const Style& style, const TopReport& report,
   if (options.Shows("clients")) tables.push_back(RatesTable("CLIENT", load.clients));
   if (options.Shows("slow")) tables.push_back(SlowTable(load));
   if (options.Shows("watchers")) tables.push_back(WatchersTable(load));
-  const bool only_size = options.sections.size() == 1 && options.Shows("size");
-  std::vector<std::string> lines = Summary(report, load, only_size);
+  std::vector<std::string> lines = Summary(report, load, options);
   const Screen screen = options.screen.value_or(Screen{SIZE_MAX, SIZE_MAX});
   FitTables(tables, screen.rows - std::min(screen.rows, lines.size() + 1));
   for (const TopTable& table : tables) AppendTable(table, lines);

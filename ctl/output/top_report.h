@@ -33,7 +33,8 @@ struct TopOptions {
   std::string prefix{};
   std::string order = "requests";                 // one of kTopOrders
   std::set<std::string, std::less<>> sections{};  // of kTopSections; empty: all
-  std::optional<Screen> screen{};                 // that the text must fit
+  bool asks_all_members = false;
+  std::optional<Screen> screen{};  // that the text must fit
 
   bool Shows(std::string_view section) const {
     return sections.empty() || sections.contains(section);

@@ -19,7 +19,7 @@ Status Follow(Client& client, const etcdserverpb::WatchCreateRequest& request,
   auto watch = TRY(Watch::Start(client, request));
   while (true) {
     TRY(go_on());
-    const auto response = TRY(watch->Next(kAskAfter));
+    const auto response = TRY(watch->Next(kAskAfter, [&go_on] { return !go_on().ok(); }));
     if (!response.has_value()) continue;
     if (response->canceled()) return WhyEnded(*response);
     for (const auto& event : response->events()) {

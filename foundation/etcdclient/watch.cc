@@ -42,10 +42,13 @@ Result<std::unique_ptr<Watch>> Watch::Start(Client& client,
 }
 
 Result<std::optional<etcdserverpb::WatchResponse>> Watch::Next(
-    std::optional<std::chrono::milliseconds> timeout) {
+    std::optional<std::chrono::milliseconds> timeout, const std::function<bool()>& interrupted) {
   if (ended_) return Error{Code::kFailedPrecondition, "the watch has ended"};
   while (true) {
-    if (stream_ == nullptr) TRY(Reopen());
+    if (stream_ == nullptr) {
+      if (interrupted && interrupted()) return std::optional<etcdserverpb::WatchResponse>();
+      TRY(Reopen());
+    }
     if (ready_.has_value()) {
       ended_ = ready_->canceled();
       return std::exchange(ready_, std::nullopt);

@@ -19,6 +19,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -42,8 +43,10 @@ class Watch {
   // Returns the next response: with events, a progress notice (without events), or the end
   // (canceled). nullopt: none within the timeout. Errors: kCancelled after Cancel();
   // kDeadlineExceeded when no endpoint could be reached within the call timeout.
+  // Reconnecting can exceed `timeout`, so it is skipped if `interrupted` returns true.
   Result<std::optional<etcdserverpb::WatchResponse>> Next(
-      std::optional<std::chrono::milliseconds> timeout);
+      std::optional<std::chrono::milliseconds> timeout,
+      const std::function<bool()>& interrupted = {});
 
   // Asks for a progress notice. When Next returns the notice, it has already returned all events up
   // to the notice's header.revision.

@@ -168,8 +168,7 @@ Status CheckPromotion(const Context& context, MemberId id) {
 // renewed once a heartbeat. So it gets a moment to show that it is ready.
 void PromoteHere(const Context& context, MemberId id, Done answer, int polls_left = kReadyPolls) {
   Status allowed = CheckPromotion(context, id);
-  if (!allowed.ok() && allowed.error() == errors::LearnerNotReady() && polls_left > 0 &&
-      context.environment->liveness().connected.contains(id)) {
+  if (!allowed.ok() && allowed.error() == errors::LearnerNotReady() && polls_left > 0) {
     return context.environment->After(kReadyPoll,
                                       [&context, id, answer = std::move(answer), polls_left] {
                                         PromoteHere(context, id, answer, polls_left - 1);

@@ -95,7 +95,7 @@ std::string StatusJson(const State& state) {
                {"durableTerm", status.durable_term.value},
                {"revision", state.store->revision().value},
                {"compactRevision", state.store->compact_revision().value},
-               {"keys", state.store->key_count()},
+               {"keys", state.store->live_key_count()},
                {"leases", state.lessor->size()},
                {"dbSizeBytes", sizes.bytes_total},
                {"dbSizeInUseBytes", sizes.bytes_in_use},

@@ -25,6 +25,7 @@ struct KeySpaceScan {
     bool finished = true;
     store.VisitIndex(std::string(next), [&](const mvcc::IndexRow& row) {
       if (!row.key.starts_with(breakdown.parent())) return false;
+      if (row.key.empty()) return true;  // a restore's marker of a bumped revision
       if (budget.spent()) {
         next = row.key;
         finished = false;

@@ -106,7 +106,8 @@ void CollectStore(const State& state, Exposition& out) {
             Number(state.store->revision().value));
   out.Gauge("etcd_debugging_mvcc_compact_revision", "Revision of the last compaction.",
             Number(state.store->compact_revision().value));
-  out.Gauge("etcd_debugging_mvcc_keys_total", "Number of keys.", Number(state.store->key_count()));
+  out.Gauge("etcd_debugging_mvcc_keys_total", "Number of keys.",
+            Number(state.store->live_key_count()));
   const mvcc::StoreCounts& counts = state.store->counts();
   out.Counter("etcd_mvcc_put_total", "Number of puts applied.", Number(counts.puts));
   out.Counter("etcd_mvcc_delete_total", "Number of range deletions applied.",
@@ -202,10 +203,10 @@ void CollectPeers(const Context& context, Exposition& out) {
   const membership::Liveness liveness = context.environment->liveness();
   const std::string self = ToHex(context.identity.member.value);
   for (const membership::Member& member : context.cluster->roster()->List()) {
-    if (member.id == context.identity.member) continue;
     const std::string remote = ToHex(member.id.value);
-    out.Gauge("etcd_network_known_peers", "1 for each other member.", 1,
+    out.Gauge("etcd_network_known_peers", "1 for each member, including this one.", 1,
               {{"Local", self}, {"Remote", remote}});
+    if (member.id == context.identity.member) continue;
     out.Gauge("etcd_network_active_peers", "1 for each other member that is connected.",
               Number(liveness.connected.contains(member.id)),
               {{"Local", self}, {"Remote", remote}});

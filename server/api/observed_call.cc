@@ -163,11 +163,12 @@ void NoteDuration(const Context& context, const EndedRequest& ended) {
   const std::string text = load::DescribeRequest(ended.call.path(), ended.request);
   if (is_listed) ListAsSlow(context, ended, text);
   if (is_slow_read) WarnOfSlowRead(context, ended, text);
-  if (is_slow) {
+  if (debug) {  // every request, without the rate limit
+    log::Write(is_slow ? log::Level::kWarn : log::Level::kDebug, "request stats",
+               StatsOf(ended, text));
+  } else if (is_slow) {
     context.usage.slow_request_warnings.Write(ended.ended, log::Level::kWarn, "request stats",
                                               StatsOf(ended, text));
-  } else if (debug) {
-    log::Write(log::Level::kDebug, "request stats", StatsOf(ended, text));
   }
 }
 

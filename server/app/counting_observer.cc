@@ -57,7 +57,9 @@ void CountingObserver::CompactionStepped(std::uint64_t removed_revisions, nanose
   counters_.compactions.step.Observe(took);
 }
 
-void CountingObserver::CompactionFinished(nanoseconds took) {
+void CountingObserver::CompactionFinished(Revision revision, nanoseconds took) {
+  log::Info("finished scheduled compaction",
+            {{"compact-revision", revision.value}, {"took", FormatDuration(took)}});
   counters_.compactions.total.Observe(took);
   counters_.compactions.last_unix_seconds =
       std::chrono::system_clock::to_time_t(std::chrono::system_clock::now());

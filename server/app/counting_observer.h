@@ -34,7 +34,7 @@ class CountingObserver final : public node::Observer,
 
   void Applied(std::string_view entry, bool succeeded, std::chrono::nanoseconds took) override;
   void CompactionStepped(std::uint64_t removed_revisions, std::chrono::nanoseconds took) override;
-  void CompactionFinished(std::chrono::nanoseconds took) override;
+  void CompactionFinished(Revision revision, std::chrono::nanoseconds took) override;
 
   void HellosUnknown(std::size_t members) override { counters_.guards.hellos_unknown += members; }
   void StateHashEqual() override { ++counters_.guards.state_hashes_equal; }

@@ -210,8 +210,12 @@ int Main(int argc, char** argv) {
     return server::tcp_proxy::RunGateway({argv + 2, argv + argc});
   }
   auto read = ReadOptions(argc, argv);
-  if (auto* ending = std::get_if<server::guard::ExitReason>(&read))
+  if (auto* ending = std::get_if<server::guard::ExitReason>(&read)) {
+    // As plain text too, like etcd: it is meant for the person who typed the command.
+    if (ending->code == ExitCode::kBadCommandLine)
+      std::fprintf(stderr, "%s\n", ending->message.c_str());
     return server::process::Report(*ending);
+  }
   auto& options = std::get<server::config::Options>(read);
   if (options.print_help) {
     std::fputs(server::config::HelpText().c_str(), stdout);

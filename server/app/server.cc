@@ -368,9 +368,11 @@ void Server::Impl::EndConnections() {
 }
 
 void Server::Impl::CloseData(bool flush) {
+  bool flush_failed = false;
   if (machine != nullptr && flush) {
     const Status flushed = machine->Close();
-    if (!flushed.ok())
+    flush_failed = !flushed.ok();
+    if (flush_failed)
       log::Warn("failed to flush the database", {{"error", flushed.error().message}});
   }
   if (incarnation_log != nullptr) {
@@ -381,6 +383,9 @@ void Server::Impl::CloseData(bool flush) {
   }
   node_loop.reset();
   driver.reset();
+  // RocksDB sleeps for a second after a failed flush. An exiting process need not wait for that, so
+  // the destructor closes the database.
+  if (flush_failed) return;
   machine.reset();
   lock.reset();
 }

@@ -14,7 +14,8 @@ bool IsLogFile(const std::string& output) {
   return output != "default" && output != "stderr" && output != "stdout";
 }
 
-Status SetRotationKey(const std::string& key, const nlohmann::json& value, log::Rotation& out) {
+Status SetRotationKey(const std::string& key, const nlohmann::json& value, log::Rotation& out,
+                      std::vector<std::string>& warnings) {
   if (key == "localtime" || key == "compress") {
     if (!value.is_boolean()) return BadFlag(key + " must be true or false");
     (key == "compress" ? out.compress : out.local_time) = value.get<bool>();
@@ -27,13 +28,15 @@ Status SetRotationKey(const std::string& key, const nlohmann::json& value, log::
     if (key == "maxage") out.max_age_days = number;
     if (key == "maxbackups") out.max_backups = number;
     if (key == "maxsize" && number > 0) out.max_bytes = static_cast<std::uint64_t>(number) << 20U;
+  } else {
+    warnings.push_back("the key " + key + " of --log-rotation-config-json has no effect");
   }
   return {};
 }
 
 }  // namespace
 
-Result<log::Rotation> ParseLogRotation(const Options& options) {
+Result<log::Rotation> ParseLogRotation(Options& options) {
   if (std::ranges::count_if(options.log_outputs, IsLogFile) != 1) {
     return BadFlag(
         "--log-outputs requires a single file path when --log-rotate-config-json is defined");
@@ -44,7 +47,7 @@ Result<log::Rotation> ParseLogRotation(const Options& options) {
   }
   log::Rotation rotation;
   for (const auto& [key, value] : json.items()) {
-    const Status set = SetRotationKey(strings::ToLower(key), value, rotation);
+    const Status set = SetRotationKey(strings::ToLower(key), value, rotation, options.warnings);
     if (!set.ok()) return Annotate(set.error(), "invalid log rotation config");
   }
   return rotation;

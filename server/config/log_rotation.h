@@ -9,8 +9,9 @@
 
 namespace quorate::server::config {
 
-// Also checks that --log-outputs names exactly one file. Errors: kInvalidArgument.
-Result<log::Rotation> ParseLogRotation(const Options& options);
+// Also checks that --log-outputs names exactly one file, and adds a warning for each unknown key.
+// Errors: kInvalidArgument.
+Result<log::Rotation> ParseLogRotation(Options& options);
 
 // The first file in --log-outputs; "" if there is none.
 std::string RotatedFile(const Options& options);

@@ -235,6 +235,11 @@ Status Complete(Options& options, const std::string& default_host) {
   TRY(CheckCounts(options));
   TRY(CompleteAutoCompaction(options));
   if (options.rotate_log) options.log_rotation = TRY(ParseLogRotation(options));
+  if (!options.lease_checkpoints &&
+      std::ranges::count(options.set_flags, "quorate-lease-checkpoint-interval") > 0) {
+    options.warnings.emplace_back(
+        "--quorate-lease-checkpoint-interval has no effect without --enable-lease-checkpoint");
+  }
   if (options.listen_peer_urls.empty()) return BadFlag("--listen-peer-urls must not be empty");
   if (options.listen_client_urls.empty()) return BadFlag("--listen-client-urls must not be empty");
   TRY(CheckListeners(options.listen_peer_urls, "listen-peer-urls"));

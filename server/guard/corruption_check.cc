@@ -80,6 +80,7 @@ void CorruptionCheck::Compacted() {
   if (kept.empty() || kept.back().revision <= compacted_checked_) return;
   const auto& newest = kept.back();
   AskOthers(newest, [this, revision = newest.revision](bool complete) {
+    log::Info("finished compaction hash check", {{"revision", revision}, {"complete", complete}});
     if (!complete) return;
     compacted_checked_ = revision;
     log::Info("successfully checked hash on whole cluster", {{"revision", revision}});

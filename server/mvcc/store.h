@@ -80,6 +80,11 @@ class Store {
   Revision compact_revision() const { return compact_revision_; }  // -1: never compacted
   const StoreCounts& counts() const { return counts_; }
   std::int64_t key_count() const { return static_cast<std::int64_t>(index_->key_count()); }
+  // The keys that a client can read. Unlike key_count(), it has no deleted or empty key.
+  std::int64_t live_key_count() const {
+    const std::string_view zero("\0", 1);
+    return index_->Count(KeyRange::FromEtcd(zero, zero), revision(), SIZE_MAX).count;
+  }
   // See KeyIndex: revisions that a compaction has yet to remove count too.
   std::uint64_t history_bytes() const { return index_->history_bytes(); }
 

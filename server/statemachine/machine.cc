@@ -282,7 +282,8 @@ void Machine::ReportCompactionStep(io::Clock::Instant began, std::uint64_t remov
   options_.observer->CompactionStepped(removed_revisions, now - began);
   if (!compaction_began_) compaction_began_ = began;
   if (store_->finished_compact_revision() < store_->compact_revision()) return;
-  options_.observer->CompactionFinished(now - *std::exchange(compaction_began_, std::nullopt));
+  options_.observer->CompactionFinished(store_->compact_revision(),
+                                        now - *std::exchange(compaction_began_, std::nullopt));
 }
 
 // Writes one slice of the index checkpoint, if one has begun or should begin.

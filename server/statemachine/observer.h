@@ -7,6 +7,8 @@
 #include <cstdint>
 #include <string_view>
 
+#include "foundation/base/ids.h"
+
 namespace quorate::server::statemachine {
 
 class Observer {
@@ -17,7 +19,7 @@ class Observer {
   virtual void Applied(std::string_view entry, bool succeeded, std::chrono::nanoseconds took) = 0;
   virtual void CompactionStepped(std::uint64_t removed_revisions,
                                  std::chrono::nanoseconds took) = 0;
-  virtual void CompactionFinished(std::chrono::nanoseconds took) = 0;
+  virtual void CompactionFinished(Revision revision, std::chrono::nanoseconds took) = 0;
 };
 
 }  // namespace quorate::server::statemachine

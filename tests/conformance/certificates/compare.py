@@ -50,9 +50,9 @@ def running(command, log, **options):
             process.kill()
 
 
-def is_served(case, port):
+def is_served(case, port, source="127.0.0.1"):
     try:
-        with socket.create_connection(("127.0.0.1", port), PATIENCE) as plain:
+        with socket.create_connection(("127.0.0.1", port), PATIENCE, (source, 0)) as plain:
             connection = case.context(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(plain)
             with connection:
                 connection.sendall(b"GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n")
@@ -179,10 +179,8 @@ class Side:
 
     def accepts_second_ptr_name(self, case):
         self.bundle.write_text(self.cases[0].trusted.read_text() + case.trusted.read_text())
-        with self.member(), socket.create_connection(("127.0.0.1", PEER_PORT), PATIENCE, ("127.0.0.9", 0)) as plain:
-            with case.context(ssl.PROTOCOL_TLS_CLIENT).wrap_socket(plain) as connection:
-                connection.sendall(b"GET /version HTTP/1.1\r\nHost: localhost\r\n\r\n")
-                return connection.recv(100).startswith(b"HTTP/1.1 200")
+        with self.member():
+            return is_served(case, PEER_PORT, source="127.0.0.9")
 
 
 def isolate(work):

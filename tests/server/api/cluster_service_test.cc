@@ -100,6 +100,7 @@ class PeerPromoteTest : public PeerMembersTest {
     std::string answer;
     AnswerPeerPromote(context_, MemberId{member},
                       [&](Result<std::string> done) { answer = done.error().message; });
+    while (!environment_.later.empty()) std::exchange(environment_.later, {}).front()();
     return answer;
   }
 };
@@ -112,6 +113,18 @@ TEST_F(PeerPromoteTest, ALearnerIsPromotedOnceItIsThereAndHasNineTenths) {
   EXPECT_EQ(Promote(2, 90, true), "");
   EXPECT_EQ(Promote(1, 100, true), "etcdserver: can only promote a learner member");
   EXPECT_EQ(Promote(7, 100, true), "etcdserver: member not found");
+}
+
+TEST_F(PeerPromoteTest, ALearnerThatHasJustStartedGetsAMomentToCatchUp) {
+  std::string answer;
+  AnswerPeerPromote(context_, MemberId{2},
+                    [&](const Result<std::string>& done) { answer = done.error().message; });
+  ASSERT_EQ(environment_.later.size(), 1U);
+  node_.state.progress = {{MemberId{1}, LogIndex{100}, true, false},
+                          {MemberId{2}, LogIndex{100}, true, true}};
+  std::exchange(environment_.later, {}).front()();
+  EXPECT_EQ(answer, "");
+  EXPECT_TRUE(environment_.later.empty());
 }
 
 class MemberAddTest : public PeerMembersTest {

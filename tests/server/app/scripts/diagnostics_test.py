@@ -37,6 +37,7 @@ class TopTest(MembersTest):
         self.assertEqual([(row["prefix"], row.get("resource"), row["keys"]) for row in size["prefixes"][1:]],
                          [("", None, 0), ("/registry/minions/", "nodes", 1)])
         self.assertEqual(self.metric('quorate_prefix_bytes{prefix="/registry/pods/",resource="pods"}'), 3 * pod)
+        self.assertEqual(self.metric("etcd_debugging_mvcc_keys_total"), 3)
         below = self.ctl_json("top", "--prefix=/registry/pods/", "--limit=1")["size"]
         self.assertEqual((below["prefixes"][0]["prefix"], below["other"]["bytes"]), ("/registry/pods/a/", pod))
         self.ctl("put", "last", "")
@@ -58,6 +59,35 @@ class TopTest(MembersTest):
         self.assertIn("use --snapshot", self.run_ctl("top").stderr)
         self.ctl("snapshot", "save", "etcd.db")
         self.assertEqual(self.ctl_json("top", "--snapshot=etcd.db"), live)
+
+    def test_a_bumped_revision_adds_no_key_and_a_damaged_snapshot_is_refused(self):
+        self.start()
+        self.fill()
+        self.ctl("snapshot", "save", "s.db")
+        self.members[1].kill()
+        self.members[1].wait()
+        peer = "http://127.0.0.1:12380"
+        self.ctl("snapshot", "restore", "s.db", "--data-dir=restored", "--bump-revision=1000", "--mark-compacted",
+                 "--name=m1", f"--initial-cluster=m1={peer}", f"--initial-advertise-peer-urls={peer}")
+        self.start("--data-dir=restored")
+        self.assertEqual((self.ctl_json("top")["size"]["total"]["keys"], self.metric("etcd_debugging_mvcc_keys_total")),
+                         (3, 3))
+        (self.work / "damaged.db").write_bytes((self.work / "s.db").read_bytes().replace(b"minions", b"MINIONS"))
+        self.assertIn("is damaged", self.run_ctl("top", "--snapshot=damaged.db").stderr)
+
+    def test_without_a_quorum_it_shows_the_members_that_are_left(self):
+        self.start(size=3)
+        for number in 2, 3:
+            self.members[number].kill()
+            self.members[number].wait()
+        done = self.run_ctl("top", "--cluster", "-w", "json")
+        self.assertEqual([len(json.loads(done.stdout)[field]) for field in ("members", "errors")], [1, 2])
+
+    def test_at_debug_level_slow_requests_are_logged_without_a_limit(self):
+        self.start("--log-level=debug", "--warning-unary-request-duration=1ns")
+        for _ in range(15):
+            http("/v3/kv/put", {"key": encode("k")})
+        self.assertEqual(self.log().count('"/etcdserverpb.KV/Put"'), 15)
 
     def test_the_load_of_all_members_is_summed_by_key_user_and_client(self):
         self.start(size=3)
@@ -129,7 +159,7 @@ class ChangesTest(MembersTest):
         self.start()
         store = f"--store=dir://{self.work}/store"
         self.ctl("backup", "save", store)
-        self.assertIn("no archive", self.run_ctl("backup", "changes", store).stderr)
+        self.assertIn("BackupNotFound: no archive", self.run_ctl("backup", "changes", store).stderr)
         self.launch("archiver", BIN / "quoratectl", "--endpoints=127.0.0.1:12379", "backup", "archive", store,
                     "--interval=100ms")
         for key in "/config/a", "/other", "/config/b", "/config/c":
@@ -149,6 +179,10 @@ class ChangesTest(MembersTest):
         advice = listed.stderr.split("use ")[-1].rstrip(".\n").split()
         self.ctl("backup", "put-back", "latest", "/config/", "--prefix", store, *advice)
         self.assertEqual(self.ctl("get", "/config/", "--prefix", "--print-value-only").split(), [SECRET] * 3)
+        for segment in (self.work / "store").rglob("*"):
+            if segment.is_file() and "archive" in str(segment.relative_to(self.work)):
+                segment.write_bytes(segment.read_bytes()[:-4] + b"oops")
+        self.assertIn("BackupDamaged", self.run_ctl(*search).stderr)
 
 
 if __name__ == "__main__":

@@ -5,7 +5,16 @@ import socket
 import subprocess
 import unittest
 
-from members import BIN, PATIENCE, MembersTest, accepts, eventually, http, install, isolate
+from members import (
+    BIN,
+    PATIENCE,
+    MembersTest,
+    accepts,
+    eventually,
+    http,
+    install,
+    isolate,
+)
 
 
 def raw_http(request, half_close=False):
@@ -58,7 +67,9 @@ class HttpTest(MembersTest):
     def test_reflection_lets_a_client_without_proto_files_call_a_method(self):
         import grpc
         from google.protobuf import descriptor_pool, message_factory
-        from grpc_reflection.v1alpha.proto_reflection_descriptor_database import ProtoReflectionDescriptorDatabase
+        from grpc_reflection.v1alpha.proto_reflection_descriptor_database import (
+            ProtoReflectionDescriptorDatabase,
+        )
         self.start()
         with grpc.insecure_channel("127.0.0.1:12379") as channel:
             database = ProtoReflectionDescriptorDatabase(channel)
