@@ -7,6 +7,7 @@ import unittest
 
 from members import (
     BIN,
+    CACHE,
     PATIENCE,
     MembersTest,
     accepts,
@@ -181,6 +182,17 @@ class ClusterTest(MembersTest):
         self.assertEqual(self.log("gateway").count("deactivated endpoint"), 1)
         gateway.terminate()
         self.assertEqual(gateway.wait(), 0)
+
+    def test_the_grpc_proxy_of_etcd_works_in_front_of_a_member(self):
+        self.start()
+        self.launch("proxy", CACHE / "parts/etcd", "grpc-proxy", "start", "--listen-addr=127.0.0.1:42379",
+                    "--endpoints=127.0.0.1:12379", "--namespace=/app/")
+        eventually(lambda: accepts(42379))
+        self.ctl("put", "k", "through-the-proxy", member=4)
+        self.assertEqual(self.ctl("get", "/app/k", "--print-value-only"), "through-the-proxy\n")
+        self.assertEqual(self.ctl("lock", "l", "echo", "held", member=4), "held\n")
+        self.launch("watch", BIN / "quoratectl", "--endpoints=127.0.0.1:42379", "watch", "k", "--rev=1")
+        eventually(lambda: "through-the-proxy" in self.log("watch"))
 
 
 class CommandLineTest(MembersTest):
