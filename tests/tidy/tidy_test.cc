@@ -60,7 +60,7 @@ TEST(TidyTest, FunctionsFitAScreen) {
       const bool function_head = line.find('(') != std::string::npos || line.ends_with(") {") ||
                                  line.ends_with(") const {");
       if (!open && function_head && line.ends_with(" {") && !line.starts_with(" ") &&
-          !line.starts_with("namespace") && !line.starts_with("class") &&
+          !line.starts_with("//") && !line.starts_with("namespace") && !line.starts_with("class") &&
           !line.starts_with("struct") && !line.starts_with("enum")) {
         open = true;
         opened = i;

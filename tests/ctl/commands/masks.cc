@@ -35,7 +35,7 @@ std::string ErrorLines(const std::string& text) {
   for (std::string line; std::getline(in, line);) {
     // etcdutl writes these messages to its log instead.
     if (line.starts_with("Restored ") || line.starts_with("Defragmented ")) continue;
-    if (line.starts_with("Storage version ")) continue;
+    if (line.starts_with("Storage version ") || line.starts_with("added member ")) continue;
     if (line.starts_with("stty: ")) continue;  // etcdctl runs stty to prompt for a password
     usage = (usage && !line.starts_with("Error: ")) || line.starts_with("Usage:");
     if (usage || line.empty() || line.starts_with("Run '") || std::regex_match(line, kLog))

@@ -154,8 +154,8 @@ TEST(MetricsTest, AlertsAndDashboardsForEtcdFindTheirSeries) {
     }
     return missing.empty();
   })) << testing::PrintToString(missing);
-  EXPECT_THAT(metrics, testing::HasSubstr("\netcd_server_client_requests_total{type=\"unary\","
-                                          "client_api_version=\"3.6.0\"} "));
+  EXPECT_THAT(metrics, testing::HasSubstr("\netcd_server_client_requests_total{"
+                                          "client_api_version=\"3.6.0\",type=\"unary\"} "));
   EXPECT_THAT(metrics, testing::HasSubstr("\netcd_server_quota_backend_bytes -1\n"));
 }
 
