@@ -238,10 +238,14 @@ class Rewrite {
 
 }  // namespace
 
+bool HasDigest(std::uint64_t file_bytes) {
+  return file_bytes % 512 == kDigestBytes;
+}
+
 Status CheckDigest(io::Disk& disk, std::string_view path) {
   const auto file = TRY(disk.Open(path, io::OpenMode::kRead));
   const std::uint64_t size = TRY(file->Size());
-  if (size % 512 != kDigestBytes) {
+  if (!HasDigest(size)) {
     return Error{Code::kDataLoss, "snapshot missing hash but --skip-hash-check=false"};
   }
   Sha256 digest;

@@ -28,6 +28,8 @@ struct Revisions {
 
 // Checks that the file ends with the SHA-256 of the bytes before. Errors: etcdutl's.
 Status CheckDigest(io::Disk& disk, std::string_view path);
+// Whether a file of this size ends with one. A copy of etcd's database file does not.
+bool HasDigest(std::uint64_t file_bytes);
 
 // Copies the database at `from` into a new file `to` with the changes, and syncs it.
 Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,

@@ -135,10 +135,7 @@ cli::Exit ShowLive(cli::Session& session, Sampler& sampler, output::TopReport re
   return shown;
 }
 
-// A copy of etcd's database file has no digest at its end.
 Result<quoratepb::KeySpaceResponse> ReadSnapshotFile(io::Disk& disk, const TopFlags& flags) {
-  constexpr std::uint64_t kSectorBytes = 512;
-  constexpr std::uint64_t kDigestBytes = 32;
   auto key_space =
       backup::offline::ReadKeySpace(disk, flags.snapshot, flags.key_space.ToRequest().value());
   if (!key_space.ok() && key_space.error().code == Code::kDataLoss) {
@@ -146,7 +143,7 @@ Result<quoratepb::KeySpaceResponse> ReadSnapshotFile(io::Disk& disk, const TopFl
                  key_space.error().message +
                      "; decompress a compressed file first, and use \"backup top\" for a backup"};
   }
-  if (key_space.ok() && TRY(disk.Stat(flags.snapshot)).size % kSectorBytes == kDigestBytes) {
+  if (key_space.ok() && backup::offline::HasDigest(TRY(disk.Stat(flags.snapshot)).size)) {
     const Status intact = backup::offline::CheckDigest(disk, flags.snapshot);
     if (!intact.ok()) return Annotate(intact.error(), flags.snapshot + " is damaged");
   }
