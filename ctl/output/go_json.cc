@@ -7,6 +7,7 @@
 
 #include "ctl/output/text.h"
 #include "foundation/base/base64.h"
+#include "foundation/base/utf8.h"
 
 namespace quorate::ctl::output {
 namespace {

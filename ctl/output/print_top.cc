@@ -6,6 +6,7 @@
 
 #include "ctl/output/text.h"
 #include "foundation/base/strings.h"
+#include "foundation/base/utf8.h"
 
 namespace quorate::ctl::output {
 namespace {

@@ -234,11 +234,6 @@ void AppendUtf8(std::string& out, unsigned point) {
   add(0x80U | (point & 0x3FU));
 }
 
-std::size_t CharacterLength(std::string_view text) {
-  if (text.empty()) return 0;
-  return Byte(text[0]) < 0x80 ? 1 : SequenceAt(text).length;
-}
-
 std::string FormatBytes(std::uint64_t bytes) {
   static constexpr std::array<const char*, 7> kUnits = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
   if (bytes < 10) return std::to_string(bytes) + " B";

@@ -20,9 +20,6 @@ std::optional<std::string> Unquote(std::string_view quoted);
 // Appends a character, given by its Unicode number.
 void AppendUtf8(std::string& out, unsigned point);
 
-// The length of the text's first character in bytes; 0 when it is not UTF-8.
-std::size_t CharacterLength(std::string_view text);
-
 // "20 kB", "2.1 GB", "512 B": powers of 1000.
 std::string FormatBytes(std::uint64_t bytes);
 

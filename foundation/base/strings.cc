@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "foundation/base/utf8.h"
+
 namespace quorate::strings {
 namespace {
 
@@ -12,24 +14,6 @@ std::string MapLetters(std::string_view text, char from, char to) {
     if (c >= from && c < from + 26) c = static_cast<char>(c - from + to);
   }
   return mapped;
-}
-
-// How many bytes the first character of the text has; 0: it is not valid UTF-8.
-std::size_t CharacterBytes(std::string_view text) {
-  const auto at = [text](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  const unsigned char first = at(0);
-  if (first < 0x80) return 1;
-  const std::size_t size = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-  if (first < 0xC2 || first > 0xF4 || text.size() < size) return 0;
-  // The range of valid second bytes: it excludes overlong forms, surrogates, and all after
-  // U+10FFFF.
-  const unsigned char low = first == 0xE0 ? 0xA0 : first == 0xF0 ? 0x90 : 0x80;
-  const unsigned char high = first == 0xED ? 0x9F : first == 0xF4 ? 0x8F : 0xBF;
-  if (at(1) < low || at(1) > high) return 0;
-  for (std::size_t i = 2; i < size; ++i) {
-    if ((at(i) & 0xC0U) != 0x80U) return 0;
-  }
-  return size;
 }
 
 }  // namespace
@@ -59,7 +43,7 @@ std::string ToUpper(std::string_view text) {
 
 bool IsUtf8(std::string_view text) {
   while (!text.empty()) {
-    const std::size_t size = CharacterBytes(text);
+    const std::size_t size = CharacterLength(text);
     if (size == 0) return false;
     text.remove_prefix(size);
   }
@@ -71,7 +55,7 @@ std::string Printable(std::string_view bytes) {
   std::string text;
   while (!bytes.empty()) {
     const auto first = static_cast<unsigned char>(bytes.front());
-    std::size_t size = CharacterBytes(bytes);
+    std::size_t size = CharacterLength(bytes);
     const bool is_c1 = size == 2 && first == 0xC2 && static_cast<unsigned char>(bytes[1]) < 0xA0;
     if (size == 0 || is_c1 || first < 0x20 || first == 0x7F || first == '\\') {
       text += {'\\', 'x', kDigits[first >> 4U], kDigits[first & 15U]};

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/utf8.h"
 #include "server/gateway/json_text.h"
 
 namespace quorate::server::gateway {

@@ -1,5 +1,7 @@
 #include "server/gateway/json_text.h"
 
+#include "foundation/base/utf8.h"
+
 namespace quorate::server::gateway {
 namespace {
 
@@ -41,24 +43,6 @@ void AppendJsonText(std::string& out, std::string_view text) {
     text.remove_prefix(length);
   }
   out += '"';
-}
-
-std::size_t CharacterLength(std::string_view text) {
-  const auto byte = [text](std::size_t i) -> unsigned {
-    return i < text.size() ? static_cast<unsigned char>(text[i]) : 0U;
-  };
-  const unsigned first = byte(0);
-  if (first < 0x80) return 1;
-  if (first < 0xc2 || first > 0xf4) return 0;
-  const std::size_t length = first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xc0U) != 0x80) return 0;
-  }
-  const unsigned second = byte(1);
-  const bool too_long = (first == 0xe0 && second < 0xa0) || (first == 0xf0 && second < 0x90);
-  const bool surrogate = first == 0xed && second >= 0xa0;
-  const bool beyond_unicode = first == 0xf4 && second >= 0x90;
-  return too_long || surrogate || beyond_unicode ? 0 : length;
 }
 
 void AppendCharacter(std::string& out, std::uint32_t point) {

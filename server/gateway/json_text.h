@@ -14,10 +14,6 @@ namespace quorate::server::gateway {
 // become U+FFFD.
 void AppendJsonText(std::string& out, std::string_view text);
 
-// The length of the first character in bytes; 0 when the text does not begin with one.
-// REQUIRES: the text is not empty.
-std::size_t CharacterLength(std::string_view text);
-
 // REQUIRES: a Unicode code point that is not a surrogate.
 void AppendCharacter(std::string& out, std::uint32_t point);
 
