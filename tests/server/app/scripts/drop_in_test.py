@@ -138,7 +138,8 @@ class ClusterTest(MembersTest):
         def ttl(lease):
             return self.ctl_json("lease", "timetolive", lease)["ttl"]
 
-        eventually(lambda: ttl(aging) <= 592)
+        # Over 13 s have passed then. The last checkpoint can be a whole interval old, and is rounded up.
+        eventually(lambda: ttl(aging) <= 586)
         self.ctl("lease", "keep-alive", "--once", renewed)
         statuses = {number: self.ctl_json("endpoint", "status", member=number)[0]["Status"] for number in (1, 2, 3)}
         leader = next(number for number, one in statuses.items() if one["leader"] == one["header"]["member_id"])
