@@ -17,6 +17,7 @@ spec:
       - etcdm
     categories:
       - etcd
+      - quorate
   versions:
     - name: v1alpha1
       served: true
@@ -294,3 +295,51 @@ spec:
                   type: string
                   description: A description of what the member is waiting for or what is wrong with it.
                   maxLength: 4096
+                conditions:
+                  type: array
+                  description: >-
+                    The latest observations, one per type. Scripts should read these rather than phase or message.
+                  maxItems: 32
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - type
+                  items:
+                    title: Condition
+                    type: object
+                    description: A standard Kubernetes condition.
+                    required:
+                      - type
+                      - status
+                      - lastTransitionTime
+                      - reason
+                      - message
+                    properties:
+                      type:
+                        type: string
+                        description: Type of the condition, in CamelCase.
+                        maxLength: 316
+                      status:
+                        type: string
+                        description: Whether the condition holds.
+                        enum:
+                          - 'True'
+                          - 'False'
+                          - Unknown
+                      observedGeneration:
+                        type: integer
+                        format: int64
+                        description: The metadata.generation that the condition was set for.
+                        minimum: 0
+                      lastTransitionTime:
+                        type: string
+                        format: date-time
+                        description: When the status of the condition last changed.
+                      reason:
+                        type: string
+                        description: Reason for the status, in CamelCase.
+                        maxLength: 1024
+                        minLength: 1
+                      message:
+                        type: string
+                        description: A human-readable explanation, including what to do if action is needed.
+                        maxLength: 32768

@@ -17,6 +17,7 @@ spec:
       - etcdt
     categories:
       - etcd
+      - quorate
   versions:
     - name: v1alpha1
       served: true

@@ -124,6 +124,24 @@ std::string ToJson(const std::vector<RecoveryRange>& ranges) {
   return PrintReport(RangesOf(ranges, std::numeric_limits<std::size_t>::max()));
 }
 
+std::string CatalogJson(const StoreContents& contents) {
+  Json backups = Json::array();
+  for (const snapshot::Entry& entry : contents.entries) {
+    const snapshot::Manifest& manifest = entry.manifest;
+    backups.push_back({{"location", entry.location},
+                       {"created", manifest.created},
+                       {"revision", manifest.revision},
+                       {"sizeBytes", manifest.size_bytes},
+                       {"storedBytes", manifest.stored_bytes},
+                       {"key", manifest.key},
+                       {"problem", entry.problem}});
+  }
+  const std::vector<RecoveryRange> ranges = FindRecoveryRanges(contents);
+  return PrintReport(
+      {{"backups", std::move(backups)},
+       {backup_contract::kRangesField, RangesOf(ranges, std::numeric_limits<std::size_t>::max())}});
+}
+
 std::string RangesReport(const std::vector<RecoveryRange>& ranges) {
   for (std::size_t count = kReportedRangesMax;; --count) {
     std::string report = PrintReport({{backup_contract::kOkField, true},

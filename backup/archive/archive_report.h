@@ -32,5 +32,7 @@ std::string ToMetrics(const ArchiveProgress& progress, snapshot::ArchiveTime now
 std::string ToJson(const std::vector<RecoveryRange>& ranges);
 // A success report with as many of the newest ranges as fit into a termination message.
 std::string RangesReport(const std::vector<RecoveryRange>& ranges);
+// One line with all backups and all ranges, for the kubectl plugin.
+std::string CatalogJson(const StoreContents& contents);
 
 }  // namespace quorate::backup::archive

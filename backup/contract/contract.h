@@ -54,6 +54,7 @@ inline constexpr const char* kCopyCommand = "copy";
 inline constexpr const char* kDeleteCommand = "delete";
 inline constexpr const char* kArchiveCommand = "archive";
 inline constexpr const char* kCheckCommand = "check";
+inline constexpr const char* kCatalogCommand = "catalog";
 
 // Flags, without their dashes. Every backup command accepts these.
 inline constexpr const char* kEndpointsFlag = "endpoints";

@@ -257,6 +257,17 @@ cli::Exit ListMoments(cli::Session& session, const BackupFlags& flags) {
   return reported.code != 0 ? reported : session.Show(PrintRanges(session.style(), ranges));
 }
 
+cli::Exit PrintCatalog(cli::Session& session, const BackupFlags& flags) {
+  BackupRun run(session, flags);
+  const auto store = run.OpenStore();
+  if (!store.ok()) return run.Failed(store.error());
+  run.stage = Stage::kStore;
+  const auto contents = backup::archive::ReadContents(**store, FolderOf(flags));
+  if (!contents.ok()) return run.Failed(contents.error());
+  session.out() << backup::archive::CatalogJson(*contents);
+  return run.Done(backup::snapshot::SuccessReport("", {}));
+}
+
 }  // namespace
 
 backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags) {
@@ -297,6 +308,16 @@ cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags) {
       "copy the base backups there.";
   archive.run = [flags, own](cli::Session& s) { return Archive(s, *flags, *own); };
   return archive;
+}
+
+cli::Command CatalogCommand(const std::shared_ptr<BackupFlags>& flags) {
+  cli::Command catalog{.name = backup_contract::kCatalogCommand,
+                       .arguments = "[folder]",
+                       .summary = "Prints all backups and recovery ranges as one line of JSON",
+                       .words = &flags->words};
+  catalog.details = "It needs no encryption keys. `kubectl quorate backups` runs it in a pod.";
+  catalog.run = [flags](cli::Session& s) { return PrintCatalog(s, *flags); };
+  return catalog;
 }
 
 cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags) {

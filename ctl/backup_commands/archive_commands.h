@@ -1,4 +1,4 @@
-// ArchiveCommands: `quoratectl backup archive` and `quoratectl backup moments`.
+// ArchiveCommands: `quoratectl backup archive`, `moments` and `catalog`.
 #pragma once
 
 #include <memory>
@@ -13,5 +13,6 @@ backup::archive::FindKey KeysOf(cli::Session& session, const BackupFlags& flags)
 
 cli::Command ArchiveCommand(const std::shared_ptr<BackupFlags>& flags);  // runs the archiver
 cli::Command MomentsCommand(const std::shared_ptr<BackupFlags>& flags);  // lists recovery ranges
+cli::Command CatalogCommand(const std::shared_ptr<BackupFlags>& flags);  // those, and the backups
 
 }  // namespace quorate::ctl::backup_commands

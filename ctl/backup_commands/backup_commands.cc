@@ -328,7 +328,7 @@ cli::Command BackupCommands() {
                     RestoreBackupCommand(flags), PutBackCommand(flags), CopyBackupCommand(flags),
                     DeleteBackupCommand(flags),  RetainCommand(flags),  ArchiveCommand(flags),
                     MomentsCommand(flags),       ChangesCommand(flags), BackupTopCommand(flags),
-                    CheckStoreCommand(flags)};
+                    CheckStoreCommand(flags),    CatalogCommand(flags)};
   group.details =
       "Credentials, profile, region, endpoint and CA are read from the same sources as in the AWS "
       "CLI:\n"

@@ -31,6 +31,8 @@ struct TlsServerOptions {
   std::string crl_file;         // PEM or DER; "": none
   // Clients must have a certificate even without trusted_ca_file; then the system's CAs verify it.
   bool client_cert_auth = false;
+  // A client may omit its certificate. One that it presents is still verified.
+  bool client_cert_optional = false;
   std::vector<std::string> allowed_cns;        // not empty: the client's CN must be in the list
   std::vector<std::string> allowed_hostnames;  // not empty: a SAN of the client must match one
   // A client certificate with SANs must cover the client's address or its reverse name, as for

@@ -103,7 +103,8 @@ Result<std::shared_ptr<const LoadedTls>> LoadServer(const TlsServerOptions& opti
   TRY(LoadPair(*loaded, options.cert_file, options.key_file));
   if (options.client_cert_auth || !options.trusted_ca_file.empty()) {
     TRY(Trust(*loaded, options.trusted_ca_file));
-    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, nullptr);
+    const int required = options.client_cert_optional ? 0 : SSL_VERIFY_FAIL_IF_NO_PEER_CERT;
+    SSL_CTX_set_verify(context, SSL_VERIFY_PEER | required, nullptr);
   }
   if (!options.crl_file.empty()) loaded->revoked = TRY(ReadRevokedSerials(options.crl_file));
   loaded->allowed_cns = options.allowed_cns;

@@ -2,6 +2,7 @@
 
 #include "operator/api/check.h"
 #include "operator/api/generated/schema_checks.h"
+#include "operator/api/metadata_validate.h"
 
 namespace quorate::op::api {
 namespace {
@@ -45,6 +46,7 @@ std::vector<Violation> Validate(const EtcdUser& user) {
              "certificates; choose another name");
   CheckSchema(check, user);
   CheckCredential(check, user.spec);
+  CheckConnectionSecret(check, user.spec.connection_secret);
   return check.Take();
 }
 

@@ -1,11 +1,12 @@
 #include <algorithm>
+#include <array>
 #include <optional>
 
-#include "foundation/base/strings.h"
 #include "operator/api/check.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/extra_args.h"
 #include "operator/api/generated/schema_checks.h"
+#include "operator/api/metadata_validate.h"
 #include "operator/api/pod_overrides.h"
 #include "operator/api/release.h"
 #include "operator/api/server_validate.h"
@@ -18,68 +19,6 @@ const Check::Shape& RetentionShape(CompactionMode mode) {
   static const Check::Shape time("([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?");
   static const Check::Shape revisions("[1-9][0-9]{0,8}");
   return mode == CompactionMode::kRevision ? revisions : time;
-}
-
-// Whether none of the keys has a prefix that is reserved for the operator.
-bool LeavesOurKeys(const Labels& labels) {
-  for (const auto& [key, value] : labels) {
-    if (key.starts_with("quorate.dev/") || key.starts_with("app.kubernetes.io/")) return false;
-  }
-  return true;
-}
-
-bool IsLetterOrDigit(char c) {
-  return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-}
-
-// Letters and digits, and between them also the characters of `between`.
-bool IsWord(std::string_view text, std::size_t size_max, std::string_view between) {
-  return !text.empty() && text.size() <= size_max && IsLetterOrDigit(text.front()) &&
-         IsLetterOrDigit(text.back()) && std::all_of(text.begin(), text.end(), [&](char c) {
-           return IsLetterOrDigit(c) || between.find(c) != std::string_view::npos;
-         });
-}
-
-bool IsLabelValue(std::string_view value) {
-  return value.empty() || IsWord(value, 63, "-_.");
-}
-
-// "team" or "example.com/team".
-bool IsLabelKey(std::string_view key) {
-  const std::size_t slash = key.find('/');
-  if (slash == std::string_view::npos) return IsWord(key, 63, "-_.");
-  std::string_view domain = key.substr(0, slash);
-  if (domain.size() > 253 || !IsWord(key.substr(slash + 1), 63, "-_.")) return false;
-  while (true) {
-    const std::string_view part = domain.substr(0, domain.find('.'));
-    const bool lower =
-        std::none_of(part.begin(), part.end(), [](char c) { return c >= 'A' && c <= 'Z'; });
-    if (!lower || !IsWord(part, 253, "-")) return false;
-    if (part.size() == domain.size()) return true;
-    domain.remove_prefix(part.size() + 1);
-  }
-}
-
-void CheckLabels(Check& check, const Labels& labels, std::string_view path, std::string_view what) {
-  const bool good = std::all_of(labels.begin(), labels.end(), [](const auto& label) {
-    return IsLabelKey(label.first) && IsLabelValue(label.second);
-  });
-  check.KubernetesWants(
-      good, path,
-      std::string(what) +
-          " must be valid Kubernetes labels: up to 63 letters, digits, dashes, dots and "
-          "underscores, with a letter or digit at both ends; correct the key or the value");
-}
-
-void CheckAnnotations(Check& check, const Labels& annotations, std::string_view path,
-                      std::string_view what) {
-  const bool good = std::all_of(annotations.begin(), annotations.end(), [](const auto& one) {
-    return IsLabelKey(strings::ToLower(one.first));
-  });
-  check.KubernetesWants(good, path,
-                        std::string(what) +
-                            " must have valid Kubernetes keys, such as example.com/owner; "
-                            "correct the key");
 }
 
 bool IsPlainRepository(const std::string& repository) {
@@ -145,16 +84,12 @@ void CheckResources(Check& check, const ClusterSpec& spec) {
 
 void CheckPods(Check& check, const ClusterSpec& spec) {
   check.Add(MemberPodOverrides(spec.pod.spec).refused);
-  const auto ours = [&](const Labels& labels, std::string_view path, std::string_view what) {
-    check.That(LeavesOurKeys(labels), path,
-               std::string(what) +
-                   " under quorate.dev/ and app.kubernetes.io/ are reserved for the "
-                   "operator; choose another prefix");
-  };
-  ours(spec.pod.labels, "spec.pod.labels", "pod labels");
-  ours(spec.pod.annotations, "spec.pod.annotations", "pod annotations");
-  ours(spec.services.client.labels, "spec.services.client.labels", "service labels");
-  ours(spec.services.client.annotations, "spec.services.client.annotations", "service annotations");
+  CheckUnreserved(check, spec.pod.labels, "spec.pod.labels", "pod labels");
+  CheckUnreserved(check, spec.pod.annotations, "spec.pod.annotations", "pod annotations");
+  CheckUnreserved(check, spec.services.client.labels, "spec.services.client.labels",
+                  "service labels");
+  CheckUnreserved(check, spec.services.client.annotations, "spec.services.client.annotations",
+                  "service annotations");
   CheckLabels(check, spec.scheduling.node_selector, "spec.scheduling.nodeSelector",
               "scheduling.nodeSelector");
   CheckLabels(check, spec.pod.labels, "spec.pod.labels", "pod labels");
@@ -203,6 +138,36 @@ void CheckTls(Check& check, const TlsSpec& tls) {
   check.That((tls.mode == TlsMode::kCertManager) == tls.issuer_ref.has_value(),
              "spec.tls.issuerRef",
              "tls.issuerRef and tls.mode CertManager require each other; set both or neither");
+  check.That(tls.issuer_ref || (!tls.issuer_scope && !tls.private_key), "spec.tls",
+             "tls.issuerScope and tls.privateKey apply only to tls.mode CertManager; remove them");
+  if (!tls.private_key || !tls.private_key->size) return;
+  const bool is_rsa = tls.private_key->algorithm == KeyAlgorithm::kRsa;
+  const auto sizes = is_rsa ? std::array{2048, 3072, 4096} : std::array{256, 384, 521};
+  check.That(std::ranges::count(sizes, *tls.private_key->size) > 0, "spec.tls.privateKey",
+             "tls.privateKey.size must be 2048, 3072 or 4096 for RSA, and 256, 384 or 521 for "
+             "ECDSA");
+}
+
+void CheckClientAccess(Check& check, const ClusterSpec& spec) {
+  constexpr Release kAcceptsPasswordAlone{0, 3, 0};
+  check.That(spec.auth.client_certificate != ClientCertificatePolicy::kOptional ||
+                 (spec.auth.enabled && spec.server == ServerKind::kQuorate &&
+                  ReleaseOf(spec.version) >= kAcceptsPasswordAlone),
+             "spec.auth",
+             "auth.clientCertificate Optional requires auth.enabled, and server Quorate in version "
+             "0.3.0 or later; change those fields or remove it");
+  check.That(IsEncrypted(spec) || (!spec.connection_secret && !spec.tls.client_ca.value_or(false)),
+             "spec.tls",
+             "connectionSecret and tls.clientCA require TLS; remove them, or remove tls.mode None");
+  CheckConnectionSecret(check, spec.connection_secret);
+  if (!spec.connection_secret) return;
+  const auto is_credential = [](const auto& key) {
+    return key.second == "username" || key.second == "password";
+  };
+  check.That(std::ranges::none_of(spec.connection_secret->keys, is_credential),
+             "spec.connectionSecret.keys",
+             "the connection Secret of a cluster has no username or password; use the "
+             "connectionSecret of an EtcdUser");
 }
 
 bool IsAllowedStep(std::string_view before, std::string_view after) {
@@ -227,6 +192,7 @@ std::vector<Violation> Validate(const EtcdCluster& cluster) {
   CheckBootstrap(check, spec.bootstrap);
   CheckCare(check, spec);
   CheckTls(check, spec.tls);
+  CheckClientAccess(check, spec);
   check.That(!spec.auth.enabled || IsEncrypted(spec), "spec.auth",
              "auth.enabled requires TLS, because passwords would otherwise be sent in plaintext; "
              "remove tls.mode None");

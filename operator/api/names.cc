@@ -32,6 +32,10 @@ std::string AuthoritySecretName(std::string_view cluster) {
 std::string MembersSecretName(std::string_view cluster) {
   return Join(cluster, "-tls");
 }
+std::string ClientCaSecretName(std::string_view cluster) {
+  return std::string(cluster) + "-client-ca";
+}
+
 std::string ConnectionSecretName(std::string_view cluster) {
   return Join(cluster, "-connection");
 }

@@ -108,6 +108,10 @@ std::string VolumeName(std::string_view member);
 std::string AuthoritySecretName(std::string_view cluster);
 std::string MembersSecretName(std::string_view cluster);
 std::string ConnectionSecretName(std::string_view cluster);
+std::string ClientCaSecretName(std::string_view cluster);  // "<cluster>-client-ca"
+// Keys of the members' Secret: the CAs that members accept for clients, and for peers.
+inline constexpr const char* kClientCasKey = "client-ca.crt";
+inline constexpr const char* kPeerCasKey = "peer-ca.crt";
 
 // "<member>.<cluster>-peer.<namespace>.svc"
 std::string MemberHost(const EtcdCluster& cluster, std::string_view member);

@@ -36,21 +36,25 @@ std::vector<std::string> ReadAuthorities(const nlohmann::json& use) {
   return trusted;
 }
 
-// Parses the `tls` field. A server reloads its files separately for each use, so all entries must
-// agree.
+// Parses the `tls` field. A server reloads its files separately for each use, so its peer listener
+// and its dialer must agree.
 pki::LoadedCertificates ReadCertificates(const nlohmann::json& uses) {
   pki::LoadedCertificates files;
   bool agree = true;
   for (const auto& use : uses) {
     const std::string name = kube::Text(use, "/use");
     const std::string fingerprint = kube::Text(use, "/certificate");
-    if (name == "peers") files.peer = fingerprint;
-    if (name == "clients") files.server = fingerprint;
     std::vector<std::string> trusted = ReadAuthorities(use);
-    agree = agree && (files.authorities.empty() || files.authorities == trusted);
-    files.authorities = std::move(trusted);
+    if (name == "clients") {
+      files.server = fingerprint;
+      files.client_cas = std::move(trusted);
+      continue;
+    }
+    if (name == "peers") files.peer = fingerprint;
+    agree = agree && (files.peer_cas.empty() || files.peer_cas == trusted);
+    files.peer_cas = std::move(trusted);
   }
-  if (!agree) files.authorities.clear();
+  if (!agree) files.peer_cas.clear();
   return files;
 }
 
@@ -136,13 +140,15 @@ bool LacksSpace(const plan::ServerFacts& server) {
 
 }  // namespace
 
-// Handles members of a bootstrapped cluster without quorum whose client port is closed.
+// Handles members of a bootstrapped cluster without quorum whose client port is closed, and
+// learners that the operator cannot log in to.
 void MemberStatusCache::FillSilent(plan::Observed& observed) const {
-  if (!ask_ || observed.members || observed.annotated_cluster_id.empty()) return;
+  if (!ask_ || observed.annotated_cluster_id.empty()) return;
   std::vector<plan::Slot*> silent;
   std::vector<std::string> urls;
   for (plan::Slot& slot : observed.slots) {
     if (slot.server || !slot.pod || slot.pod->endpoint.empty()) continue;
+    if (observed.members && !slot.refuses_login) continue;
     silent.push_back(&slot);
     urls.push_back(slot.pod->endpoint);
   }

@@ -75,6 +75,15 @@ int CannotWork(const Error& error) {
   return kExitCannotWork;
 }
 
+// Resolves --member-user-ids=auto. OpenShift's security context constraints assign the IDs, and
+// reject a pod that names others.
+Result<std::string> DetectUserIds(kube::Http& http, io::Clock& clock) {
+  const auto group = kube::Client(http, clock, {}).GetRaw("/apis/security.openshift.io");
+  if (group.ok()) return std::string("assigned");
+  if (kube::IsNotFound(group.error())) return std::string("fixed");
+  return Annotate(group.error(), "detect OpenShift for --member-user-ids=auto");
+}
+
 // The ports for probes and metrics; if both have the same address, `health` serves both.
 struct Endpoints {
   std::unique_ptr<HttpEndpoint> health;
@@ -116,6 +125,11 @@ int RunOperator(const config::Options& options) {
 
   WiringOptions wiring_options;
   wiring_options.options = options;
+  if (options.member_user_ids == "auto") {
+    const auto detected = DetectUserIds(**http, clock);
+    if (!detected.ok()) return CannotWork(detected.error());
+    wiring_options.options.member_user_ids = *detected;
+  }
   if (wiring_options.options.pod_name.empty()) wiring_options.options.pod_name = HostName();
   if (wiring_options.options.pod_namespace.empty() && connection->in_cluster) {
     wiring_options.options.pod_namespace = connection->ns;

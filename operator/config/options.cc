@@ -58,10 +58,12 @@ void AddClusterFlags(CLI::App& app, Options& options) {
   app.add_option("--server-image-repository", options.server_image_repository,
                  "The image repository for clusters that name none. The tag is spec.version.")
       ->type_name("REPOSITORY");
-  app.add_option("--member-user-ids", options.member_user_ids,
-                 "With fixed, member and backup pods run as user and group 65532. With assigned,\n"
-                 "the platform chooses, as OpenShift requires. spec.pod.userIDs overrides this.")
-      ->check(CLI::IsMember({"fixed", "assigned"}));
+  app.add_option(
+         "--member-user-ids", options.member_user_ids,
+         "With fixed, member and backup pods run as user and group 65532. With assigned,\n"
+         "the platform chooses, as OpenShift requires. auto means assigned on OpenShift, and\n"
+         "fixed elsewhere. spec.pod.userIDs overrides this.")
+      ->check(CLI::IsMember({"fixed", "assigned", "auto"}));
   app.add_option("--workers", options.workers, "How many clusters are reconciled concurrently.")
       ->type_name("N")
       ->check(CLI::Range(1, 64));

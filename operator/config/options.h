@@ -33,7 +33,7 @@ struct Options {
   std::string log_level = "info";                   // debug, info, warn, error
   std::string log_format = "json";                  // json, console
   std::string server_image_repository = "quorate.dev/quorate";
-  std::string member_user_ids = "fixed";  // fixed, assigned
+  std::string member_user_ids = "fixed";  // fixed, assigned, auto
   int workers = 4;                        // clusters reconciled at the same time, 1..64
   // Time between two checks of a cluster's members, 1s..5m.
   std::chrono::milliseconds poll_period{10'000};

@@ -10,6 +10,7 @@
 #include "operator/api/etcd_auth.h"
 #include "operator/api/json.h"
 #include "operator/cluster/status/conditions.h"
+#include "operator/controllers/kstatus.h"
 #include "operator/kube/client.h"
 #include "operator/runtime/events.h"
 
@@ -51,6 +52,7 @@ Status WriteReadiness(kube::Client& live, runtime::EventRecorder& events,
   status::Conditions conditions(after.status.conditions, after.meta.generation, now);
   conditions.Set("Ready", readiness.holds, readiness.reason, readiness.message);
   after.status.conditions = conditions.Take();
+  SetKstatusFromReady(after.status.conditions);
   after.status.observed_generation = after.meta.generation;
   if (after.status == before.status) return {};
   const auto written = TRY(live.ApplyStatus(resource, api::StatusToJson(after)));

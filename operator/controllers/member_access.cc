@@ -79,7 +79,12 @@ Result<AdminConnection> MemberAccess::Connect(const api::EtcdCluster& cluster) c
                       "no member of EtcdCluster " + cluster.meta.name + " is ready; wait for one"};
     return admin;
   }
-  admin.etcd = TRY(connect_({.endpoints = std::move(endpoints), .tls = tls}));
+  auto options = cert_store_.MemberOptions(cluster, std::move(endpoints));
+  if (!options.ok()) {
+    admin.obstacle = {"PasswordMissing", options.error().message};
+    return admin;
+  }
+  admin.etcd = TRY(connect_(*std::move(options)));
   return admin;
 }
 

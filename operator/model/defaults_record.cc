@@ -9,6 +9,9 @@ namespace {
 constexpr const char* kFirstText = "1";
 constexpr const char* kSecondWithHistoryText = "2-history";
 constexpr const char* kSecondText = "2";
+// The third generation differs from the second only in HasThirdDefaults.
+constexpr const char* kThirdWithHistoryText = "3-history";
+constexpr const char* kThirdText = "3";
 
 }  // namespace
 
@@ -22,18 +25,25 @@ std::string RecordedDefaults(const api::EtcdCluster& cluster) {
 Defaults DefaultsOf(const api::EtcdCluster& cluster) {
   const std::string recorded = RecordedDefaults(cluster);
   if (recorded == kFirstText) return Defaults::kFirst;
-  if (recorded == kSecondWithHistoryText) return Defaults::kSecondWithHistory;
+  if (recorded == kSecondWithHistoryText || recorded == kThirdWithHistoryText) {
+    return Defaults::kSecondWithHistory;
+  }
   if (!recorded.empty()) return Defaults::kSecond;
   const bool has_served =
       !RecordedClusterId(cluster).empty() || !IncarnationOf(cluster).restores.empty();
   return has_served ? Defaults::kFirst : Defaults::kSecond;
 }
 
+bool HasThirdDefaults(const api::EtcdCluster& cluster) {
+  const std::string record = DefaultsRecord(cluster, /*newborn=*/true);
+  return record != kFirstText && record != kSecondWithHistoryText && record != kSecondText;
+}
+
 std::string DefaultsRecord(const api::EtcdCluster& cluster, bool newborn) {
   std::string recorded = RecordedDefaults(cluster);
   if (!recorded.empty()) return recorded;
   if (DefaultsOf(cluster) == Defaults::kFirst) return kFirstText;
-  return newborn ? kSecondText : kSecondWithHistoryText;
+  return newborn ? kThirdText : kThirdWithHistoryText;
 }
 
 }  // namespace quorate::op::model

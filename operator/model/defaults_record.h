@@ -34,6 +34,10 @@ enum class Defaults : std::uint8_t {
 // The defaults apply to unset fields. A cluster that is not bootstrapped yet has the newest ones.
 Defaults DefaultsOf(const api::EtcdCluster& cluster);
 
+// Whether the cluster was created by release 0.3.0 or later, or is not bootstrapped yet. Then a
+// cluster-wide cert-manager issuer signs only the server certificate (trust.h).
+bool HasThirdDefaults(const api::EtcdCluster& cluster);
+
 // The annotation to write together with the cluster ID. `newborn` says that the cluster was just
 // bootstrapped, and did not take over existing data.
 std::string DefaultsRecord(const api::EtcdCluster& cluster, bool newborn);

@@ -4,6 +4,8 @@
 
 #include "operator/api/names.h"
 #include "operator/kube/secret.h"
+#include "operator/model/trust.h"
+#include "operator/pki/chains.h"
 #include "operator/pki/secret_store.h"
 
 namespace quorate::op::pki {
@@ -37,6 +39,15 @@ void Annotate(Json& secret, const char* key, const std::optional<api::Time>& tim
   if (time) secret["metadata"]["annotations"][key] = api::FormatTime(*time);
 }
 
+// Kamaji has one field for the CA that signs and the CAs that it trusts. It signs with the first.
+Json ClientCaSecret(const api::EtcdCluster& cluster, const CertBundle& certs) {
+  const ClientCa& ca = certs.client_ca;
+  Json values{{"ca.crt", ca.current.certificate + certs.trusted}, {"previous.crt", ca.previous}};
+  PutPair(values, "tls", ca.current);
+  PutPair(values, "next", ca.next);
+  return MakeRetainedSecret(cluster, api::ClientCaSecretName(cluster.meta.name), std::move(values));
+}
+
 }  // namespace
 
 CertBundle ReadCertBundle(const Secrets& secrets) {
@@ -51,6 +62,14 @@ CertBundle ReadCertBundle(const Secrets& secrets) {
     certs.since = api::ParseTime(kube::Annotation(*secrets.members, kAnnotationTrustedSince));
     certs.issued = api::ParseTime(kube::Annotation(*secrets.members, kAnnotationIssued));
     for (const auto& [leaf, name] : kOfMembers) certs[leaf] = PairIn(*secrets.members, name);
+    const std::string peer_cas = kube::SecretValue(*secrets.members, api::kPeerCasKey);
+    certs.has_member_bundles = !peer_cas.empty();
+    if (peer_cas != certs.trusted && !FactsOf(peer_cas).empty()) certs.own_trusted = peer_cas;
+  }
+  if (secrets.client_ca) {
+    certs.client_ca = {.current = PairIn(*secrets.client_ca, "tls"),
+                       .next = PairIn(*secrets.client_ca, "next"),
+                       .previous = kube::SecretValue(*secrets.client_ca, "previous.crt")};
   }
   if (secrets.connection) {
     certs[Leaf::kApplication] = PairIn(*secrets.connection, "tls");
@@ -76,6 +95,11 @@ Secrets WriteCertBundle(const api::EtcdCluster& cluster, const CertBundle& certs
   }
   Json members{{"ca.crt", certs.trusted}};
   for (const auto& [leaf, file] : kOfMembers) PutPair(members, file, certs[leaf]);
+  if (certs.has_member_bundles || model::HasSeparateTrust(cluster)) {
+    members[api::kPeerCasKey] = certs.peer_cas();
+    members[api::kClientCasKey] = certs.client_cas();
+  }
+  if (!certs.client_ca.current.key.empty()) secrets.client_ca = ClientCaSecret(cluster, certs);
   secrets.members = MakeClusterSecret(cluster, api::MembersSecretName(name), std::move(members));
   Annotate(*secrets.members, kAnnotationTrustedSince, certs.since);
   Annotate(*secrets.members, kAnnotationIssued, certs.issued);
@@ -84,6 +108,7 @@ Secrets WriteCertBundle(const api::EtcdCluster& cluster, const CertBundle& certs
   PutPair(connection, "tls", certs[Leaf::kApplication]);
   secrets.connection =
       MakeClusterSecret(cluster, api::ConnectionSecretName(name), std::move(connection));
+  AddRequestedFields(cluster.spec.connection_secret, *secrets.connection);
   return secrets;
 }
 

@@ -1,5 +1,6 @@
 #include "operator/pki/cert_manager.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "foundation/base/bytes.h"
@@ -10,6 +11,7 @@
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/kube/find_object.h"
+#include "operator/model/trust.h"
 #include "operator/pki/secret_store.h"
 
 namespace quorate::op::pki {
@@ -55,6 +57,14 @@ std::string RequestedCommonName(Leaf leaf, const DesiredCerts& desired) {
   return application ? "application" : desired.cluster;
 }
 
+Json PrivateKeyOf(const api::TlsSpec& tls) {
+  const api::PrivateKeySpec key = tls.private_key.value_or(api::PrivateKeySpec());
+  const int usual_bits = key.algorithm == api::KeyAlgorithm::kRsa ? 2048 : 256;
+  return {{"algorithm", api::Word(key.algorithm)},
+          {"size", key.size.value_or(usual_bits)},
+          {"rotationPolicy", "Always"}};
+}
+
 // etcdctl inside a member's pod also uses the server certificate, as a client.
 Json SpecOf(const api::EtcdCluster& cluster, const DesiredCerts& desired, Leaf leaf) {
   const api::IssuerRef& issuer = *cluster.spec.tls.issuer_ref;
@@ -65,7 +75,7 @@ Json SpecOf(const api::EtcdCluster& cluster, const DesiredCerts& desired, Leaf l
       {"commonName", RequestedCommonName(leaf, desired)},
       {"subject", {{"organizations", {"quorate"}}}},
       {"duration", api::FormatDuration(cluster.spec.tls.cert_duration)},
-      {"privateKey", {{"algorithm", "ECDSA"}, {"size", 256}, {"rotationPolicy", "Always"}}},
+      {"privateKey", PrivateKeyOf(cluster.spec.tls)},
       {"usages", Json::array({"digital signature", "key encipherment", "client auth"})}};
   if (serves) spec["usages"].push_back("server auth");
   if (leaf == Leaf::kServer) AddHosts(desired.server_hosts, spec);
@@ -89,6 +99,10 @@ Json CertificateOf(const api::EtcdCluster& cluster, const DesiredCerts& desired,
 
 }  // namespace
 
+bool IsRequested(const api::EtcdCluster& cluster, Leaf leaf) {
+  return leaf == Leaf::kServer || !model::IssuerSignsOnlyServer(cluster);
+}
+
 std::string IssuedName(const std::string& cluster, Leaf leaf) {
   return cluster + "-issued-" + SuffixOf(leaf);
 }
@@ -111,6 +125,14 @@ Result<Issuance> ObserveIssuance(kube::Client& kube, const api::EtcdCluster& clu
   if (!existing.ok()) return existing.error();
   for (const Leaf leaf : kLeaves) {
     const Json wanted = CertificateOf(cluster, desired, leaf);
+    if (!IsRequested(cluster, leaf)) {
+      const auto is_unused = [&](const kube::ObjectPtr& one) {
+        return kube::Name(*one) == kube::Name(wanted) && IsMadeFor(*one, cluster) &&
+               !kube::IsDeleting(*one);
+      };
+      if (std::ranges::none_of(*existing, is_unused)) continue;
+      return Issuance{"Certificate " + kube::Name(wanted) + " is no longer needed", ""};
+    }
     bool same = false;
     for (const kube::ObjectPtr& one : *existing) {
       same = same || (kube::Name(*one) == kube::Name(wanted) && !NeedsAdoption(*one, wanted) &&
@@ -130,6 +152,12 @@ Status RequestCertificates(kube::Client& kube, const api::EtcdCluster& cluster,
     const Json wanted = CertificateOf(cluster, desired, leaf);
     const auto existing =
         TRY(kube::FindObject(kube, resources::kCertificates, kube::RefOf(wanted)));
+    if (!IsRequested(cluster, leaf)) {
+      if (existing && IsMadeFor(*existing, cluster)) {
+        TRY(kube.Delete(resources::kCertificates, kube::RefOf(wanted), {}));
+      }
+      continue;
+    }
     if (existing && !IsMadeFor(*existing, cluster)) {
       return Error{
           Code::kFailedPrecondition,

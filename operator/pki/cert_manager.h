@@ -19,6 +19,9 @@
 
 namespace quorate::op::pki {
 
+// Whether cert-manager signs this certificate, and not the operator.
+bool IsRequested(const api::EtcdCluster& cluster, Leaf leaf);
+
 // "<cluster>-issued-server", ...: the Certificate and its Secret.
 std::string IssuedName(const std::string& cluster, Leaf leaf);
 

@@ -13,9 +13,11 @@
 #include "operator/kube/find_object.h"
 #include "operator/kube/secret.h"
 #include "operator/model/encryption.h"
+#include "operator/model/trust.h"
 #include "operator/model/urls.h"
 #include "operator/pki/cert_manager.h"
 #include "operator/pki/chains.h"
+#include "operator/pki/root_secret.h"
 #include "operator/pki/secret_store.h"
 #include "operator/pki/supplied.h"
 
@@ -102,17 +104,36 @@ DesiredCerts DesiredCertsOf(const api::EtcdCluster& cluster, const std::optional
   }
   desired.knows_all_hosts = service.has_value();
   desired.authenticates = cluster.spec.auth.enabled;
+  desired.supplies_only_server = model::IssuerSignsOnlyServer(cluster);
   return desired;
 }
 
-// Returns a message about the first Secret with an outdated owner or label, or "".
-std::string AdoptionDue(const Secrets& stored, const Secrets& wanted) {
-  for (const auto secret : {&Secrets::authority, &Secrets::members, &Secrets::connection}) {
-    if (stored.*secret && wanted.*secret && NeedsAdoption(*(stored.*secret), *(wanted.*secret))) {
-      return "the owner and labels of Secret " + kube::Name(*(stored.*secret)) + " are updated";
+// Returns a message about the first Secret whose owner, labels or derived keys are outdated, or "".
+std::string UpdateDue(const Secrets& stored, const Secrets& wanted) {
+  for (const auto secret : kSecrets) {
+    if (!(stored.*secret) || !(wanted.*secret)) continue;
+    const std::string name = kube::Name(*(stored.*secret));
+    if (NeedsAdoption(*(stored.*secret), *(wanted.*secret))) {
+      return "the owner and labels of Secret " + name + " are updated";
+    }
+    if (NeedsUpdate(*(stored.*secret), *(wanted.*secret))) {
+      return "Secret " + name + " does not match the spec";
     }
   }
   return "";
+}
+
+// Existing clusters keep their old default, because applications may have the issuer's
+// certificates.
+std::string SharedIssuerDefect(const api::EtcdCluster& cluster) {
+  const api::TlsSpec& tls = cluster.spec.tls;
+  if (!model::HasClusterWideIssuer(tls) || tls.issuer_scope ||
+      model::IssuerSignsOnlyServer(cluster)) {
+    return "";
+  }
+  return "whoever can use " + tls.issuer_ref->kind + " " + tls.issuer_ref->name +
+         " can become root in this cluster; set spec.tls.issuerScope to Server, or to All to "
+         "accept that";
 }
 
 // The user's key may be in that Secret, so the advice is never to delete it.
@@ -125,6 +146,17 @@ std::string NameConflict(const api::EtcdCluster& cluster, const std::string& sec
   }
   return "Secret " + secret +
          " exists and does not belong to this cluster; rename the Secret or the cluster";
+}
+
+Result<etcdclient::TlsOptions> ReadClientTls(kube::Reader& reader, const kube::ObjectRef& ref) {
+  const auto secret = TRY(kube::FindObject(reader, resources::kSecrets, ref));
+  if (!secret) {
+    return Error{Code::kFailedPrecondition, "Secret " + ref.name + " does not exist; create it"};
+  }
+  const tls::PemPair pair = TRY(ReadSuppliedPair(*secret));
+  const std::string trusted = TRY(tls::CleanCertificates(
+      {.name = "Secret " + ref.name + ", ca.crt", .bytes = kube::SecretValue(*secret, "ca.crt")}));
+  return etcdclient::TlsOptions{.ca = trusted, .certificate = pair.certificate, .key = pair.key};
 }
 
 // Without duplicates, in the order in which members report them.
@@ -145,14 +177,15 @@ Result<Report> CertificateStore::Observe(const api::EtcdCluster& cluster,
   if (!uses_tls || cluster.meta.deleted) return report;
   const auto entry = TRY(EntryOf(cluster));
   report.problem = entry->problem;
-  report.authorities = DigestOf(entry->certs.trusted);
+  report.authorities = entry->member_cas;
   report.due = entry->request;
   report.dates = entry->dates;
   report.defect = entry->defect;
   if (!report.problem.empty() || !report.due.empty()) return report;
   // A backup tool may be about to restore the missing Secret.
   const Secrets& stored = entry->stored;
-  const bool lacks_ca = !entry->desired.supplied_certs && !stored.authority;
+  const bool lacks_ca = (entry->desired.NeedsOwnCa() && !stored.authority) ||
+                        (cluster.spec.tls.client_ca.value_or(false) && !stored.client_ca);
   if (api::AwaitsAdoption(cluster) && (lacks_ca || !stored.members || !stored.connection)) {
     return report;
   }
@@ -167,7 +200,7 @@ Result<Report> CertificateStore::Observe(const api::EtcdCluster& cluster,
     desired.late = late;
     due = PlanRenewal(entry->certs, desired, Now());
   }
-  report.due = due.why.empty() ? entry->adoption : due.why;
+  report.due = due.why.empty() ? entry->update : due.why;
   report.waiting = due.waiting;
   report.ca_phases_done = due.phases_done;
   return report;
@@ -182,12 +215,13 @@ std::string CertificateStore::LateMember(const Entry& entry,
   // The last phase leaves one CA and is verified too, but only for a limited time.
   const bool just_rotated =
       certs.since > certs.issued && Now() - *certs.since < kVerifyLastPhaseFor;
-  if (trusted.size() < 2 && !just_rotated) return "";
+  const std::size_t cas_in_use = certs.own_trusted.empty() ? 1 : 2;
+  if (trusted.size() <= cas_in_use && !just_rotated) return "";
   std::vector<RunningMember> asked;
   for (const RunningMember& member : members) {
     if (member.authorities.empty()) {
       asked.push_back(member);
-    } else if (member.authorities != DigestOf(certs.trusted)) {
+    } else if (member.authorities != entry.member_cas) {
       return member.name;
     }
   }
@@ -196,8 +230,11 @@ std::string CertificateStore::LateMember(const Entry& entry,
   const std::vector<MemberReport> answers = Ask(asked);
   for (std::size_t i = 0; i < answers.size(); ++i) {
     const LoadedCertificates& files = answers[i].files;
-    const bool reads = files.authorities == trusted && files.server == server && files.peer == peer;
-    if (!reads) return asked[i].name;
+    // A member that has not restarted since the spec changed may read the other set of files.
+    const bool has_cas = (files.peer_cas == trusted && files.client_cas == trusted) ||
+                         (files.peer_cas == AuthoritiesIn(certs.peer_cas()) &&
+                          files.client_cas == AuthoritiesIn(certs.client_cas()));
+    if (!has_cas || files.server != server || files.peer != peer) return asked[i].name;
   }
   return "";
 }
@@ -222,11 +259,13 @@ Status CertificateStore::Renew(const api::EtcdCluster& cluster) {
     MutexLock lock(mutex_);
     desired.late = late_[cluster.meta.uid];
   }
-  const CertBundle certs = TRY(pki::Renew(entry->certs, desired, Now()));
+  CertBundle certs = TRY(pki::Renew(entry->certs, desired, Now()));
+  if (cluster.spec.tls.client_ca.value_or(false)) {
+    certs.client_ca = TRY(RenewClientCa(certs.client_ca, cluster, Now()));
+  }
   const Secrets after = WriteCertBundle(cluster, certs);
   Forget(cluster.meta.uid);
-  // Store the CA first: the certificates that it signed are useless without it.
-  for (const auto secret : {&Secrets::authority, &Secrets::members, &Secrets::connection}) {
+  for (const auto secret : kSecrets) {
     if (after.*secret) TRY(StoreSecret(live_, entry->stored.*secret, *(after.*secret)));
   }
   return {};
@@ -243,22 +282,37 @@ std::optional<etcdclient::TlsOptions> CertificateStore::Access(const api::EtcdCl
                                 .server_name = api::ServiceHost(cluster)};
 }
 
-Result<std::optional<etcdclient::TlsOptions>> CertificateStore::ExternalClientTls(
-    const api::EtcdCluster& cluster) {
+Result<etcdclient::Options> CertificateStore::MemberOptions(const api::EtcdCluster& cluster,
+                                                            std::vector<std::string> endpoints) {
+  etcdclient::Options options{.endpoints = std::move(endpoints), .tls = Access(cluster)};
+  if (!model::LogsInAsRoot(cluster)) return options;
+  return WithRootPassword(cluster, std::move(options));
+}
+
+Result<etcdclient::Options> CertificateStore::ForeignMemberOptions(
+    const api::EtcdCluster& cluster, std::vector<std::string> endpoints) {
   const auto& bootstrap = cluster.spec.bootstrap;
-  if (!bootstrap || !bootstrap->migrate_from) return Access(cluster);
-  const auto& ref = bootstrap->migrate_from->secret_ref;
-  if (!ref) return std::optional<etcdclient::TlsOptions>();
-  const auto secret =
-      TRY(kube::FindObject(live_, resources::kSecrets, {cluster.meta.namespace_name, ref->name}));
-  if (!secret) {
-    return Error{Code::kFailedPrecondition, "Secret " + ref->name + " does not exist; create it"};
+  if (!bootstrap || !bootstrap->migrate_from) return MemberOptions(cluster, std::move(endpoints));
+  etcdclient::Options options{.endpoints = std::move(endpoints)};
+  if (const auto& ref = bootstrap->migrate_from->secret_ref) {
+    options.tls = TRY(ReadClientTls(live_, {cluster.meta.namespace_name, ref->name}));
   }
-  const tls::PemPair pair = TRY(ReadSuppliedPair(*secret));
-  const std::string trusted = TRY(tls::CleanCertificates(
-      {.name = "Secret " + ref->name + ", ca.crt", .bytes = kube::SecretValue(*secret, "ca.crt")}));
-  return std::optional(
-      etcdclient::TlsOptions{.ca = trusted, .certificate = pair.certificate, .key = pair.key});
+  if (!cluster.spec.auth.use_root_password.value_or(false)) return options;
+  return WithRootPassword(cluster, std::move(options));
+}
+
+Result<etcdclient::Options> CertificateStore::WithRootPassword(const api::EtcdCluster& cluster,
+                                                               etcdclient::Options options) {
+  const RootSecret root = TRY(ReadRootSecret(live_, cluster));
+  if (!root.stored) {
+    return Error{Code::kFailedPrecondition,
+                 "Secret " + RootSecretName(cluster.meta.name) +
+                     " does not exist; create it with root's password under the key password"};
+  }
+  if (!root.problem.empty()) return Error{Code::kFailedPrecondition, root.problem};
+  options.user = "root";
+  options.password = root.password;
+  return options;
 }
 
 void CertificateStore::Forget(const std::string& cluster_uid) {
@@ -275,7 +329,8 @@ Result<std::shared_ptr<const CertificateStore::Entry>> CertificateStore::EntryOf
       const Entry& entry = *found->second;
       const bool same = entry.desired.spec == cluster.spec.tls &&
                         entry.phase == model::EncryptionOf(cluster) &&
-                        entry.desired.authenticates == cluster.spec.auth.enabled;
+                        entry.desired.authenticates == cluster.spec.auth.enabled &&
+                        entry.connection_secret == cluster.spec.connection_secret;
       const auto ttl = kCacheTtl * (1 + entries_.size() / kClustersPerTtl);
       if (same && entry.is_complete() && Now() - entry.read < ttl) return found->second;
     }
@@ -293,7 +348,9 @@ Result<std::shared_ptr<const CertificateStore::Entry>> CertificateStore::Read(
   const auto service =
       TRY(kube::FindObject(live_, resources::kServices, {ns, api::ClientServiceName(name)}));
   entry->desired = DesiredCertsOf(cluster, service);
+  entry->connection_secret = cluster.spec.connection_secret;
   entry->defect = ExtraSansDefect(cluster.spec.tls);
+  if (entry->defect.empty()) entry->defect = SharedIssuerDefect(cluster);
   TRY(ReadOwnSecrets(cluster, *entry));
   entry->certs = ReadCertBundle(entry->stored);
   entry->desired.publishes_connection =
@@ -301,7 +358,14 @@ Result<std::shared_ptr<const CertificateStore::Entry>> CertificateStore::Read(
   if (entry->problem.empty()) TRY(ReadIssued(cluster, *entry));
   if (entry->problem.empty() && entry->request.empty()) TRY(ReadUserSupplied(cluster, *entry));
   entry->due = PlanRenewal(entry->certs, entry->desired, entry->read);
-  entry->adoption = AdoptionDue(entry->stored, WriteCertBundle(cluster, entry->certs));
+  if (cluster.spec.tls.client_ca.value_or(false)) {
+    entry->update = WhyClientCaIsDue(entry->certs.client_ca, entry->read);
+  }
+  if (entry->update.empty()) {
+    entry->update = UpdateDue(entry->stored, WriteCertBundle(cluster, entry->certs));
+  }
+  entry->member_cas =
+      DigestOf(model::HasSeparateTrust(cluster) ? entry->certs.client_cas() : entry->certs.trusted);
   entry->dates = DatesOf(entry->certs);
   entry->authorities = AuthoritiesIn(entry->certs.trusted);
   MutexLock lock(mutex_);
@@ -332,8 +396,11 @@ Status CertificateStore::ReadOwnSecrets(const api::EtcdCluster& cluster, Entry& 
   };
   const std::string& name = cluster.meta.name;
   // Users often give this name to the Secret of their own CA.
-  const bool signs = cluster.spec.tls.mode == api::TlsMode::kSelfSigned;
+  const bool signs = model::OperatorSignsClients(cluster);
   TRY(read(api::AuthoritySecretName(name), signs, entry.stored.authority));
+  if (cluster.spec.tls.client_ca.value_or(false)) {
+    TRY(read(api::ClientCaSecretName(name), true, entry.stored.client_ca));
+  }
   TRY(read(api::MembersSecretName(name), true, entry.stored.members));
   return read(api::ConnectionSecretName(name), true, entry.stored.connection);
 }
@@ -347,6 +414,7 @@ Status CertificateStore::ReadIssued(const api::EtcdCluster& cluster, Entry& entr
   entry.problem = std::move(issuance.problem);
   if (!entry.problem.empty() || !entry.request.empty()) return {};
   for (const Leaf leaf : kLeaves) {
+    if (!IsRequested(cluster, leaf)) continue;
     const auto secret =
         TRY(kube::FindObject(live_, resources::kSecrets,
                              {cluster.meta.namespace_name, IssuedName(cluster.meta.name, leaf)}));

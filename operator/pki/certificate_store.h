@@ -43,7 +43,8 @@ struct Report {
 struct LoadedCertificates {
   std::string server;  // "": it did not answer
   std::string peer;
-  std::vector<std::string> authorities;  // sorted; empty: its listeners disagree
+  std::vector<std::string> peer_cas;    // sorted; empty: its listener and its dialer disagree
+  std::vector<std::string> client_cas;  // sorted
 };
 
 // A client that was recently connected to a member.
@@ -88,10 +89,14 @@ class CertificateStore {
   // The TLS options for connecting to the members with the operator's certificate. nullopt: they
   // currently use plaintext, or there is no certificate yet.
   std::optional<etcdclient::TlsOptions> Access(const api::EtcdCluster& cluster);
-  // For members that the operator did not add: the files of spec.bootstrap.migrateFrom.secretRef.
-  // nullopt: they use plaintext. Without migrateFrom the same as Access().
-  // Errors: kFailedPrecondition if the Secret lacks something; the message says what.
-  Result<std::optional<etcdclient::TlsOptions>> ExternalClientTls(const api::EtcdCluster& cluster);
+  // The options of a client that calls the cluster's members as root.
+  // Errors: kFailedPrecondition if a Secret lacks something; the message says what.
+  Result<etcdclient::Options> MemberOptions(const api::EtcdCluster& cluster,
+                                            std::vector<std::string> endpoints);
+  // The same for members that the operator did not add, with the files of
+  // spec.bootstrap.migrateFrom.secretRef.
+  Result<etcdclient::Options> ForeignMemberOptions(const api::EtcdCluster& cluster,
+                                                   std::vector<std::string> endpoints);
   // Drops the cached Secrets, because they may have changed.
   void Forget(const std::string& cluster_uid);
 
@@ -107,14 +112,16 @@ class CertificateStore {
     api::Time read;
     // The certificates are evaluated once, when they are read. That takes milliseconds, and the
     // operator reconciles every cluster every few seconds.
-    RenewalPlan due;       // assuming that no member lags
-    std::string adoption;  // message: which Secret has an outdated owner or label; "": none
+    RenewalPlan due;     // assuming that no member lags
+    std::string update;  // message: which Secret is outdated in another way; "": none
     api::CertificatesStatus dates;
     std::vector<std::string> authorities;  // sorted fingerprints of the trusted CAs
+    std::string member_cas;                // see Report::authorities
+    std::optional<api::ConnectionSecretSpec> connection_secret;
 
     bool is_complete() const {
       return problem.empty() && request.empty() && due.work == RenewalStep::kNothing &&
-             adoption.empty();
+             update.empty();
     }
   };
 
@@ -124,6 +131,8 @@ class CertificateStore {
   Status ReadOwnSecrets(const api::EtcdCluster& cluster, Entry& entry);
   Status ReadUserSupplied(const api::EtcdCluster& cluster, Entry& entry);
   Status ReadIssued(const api::EtcdCluster& cluster, Entry& entry);
+  Result<etcdclient::Options> WithRootPassword(const api::EtcdCluster& cluster,
+                                               etcdclient::Options options);
   api::Time Now() const;
 
   kube::Client& live_;

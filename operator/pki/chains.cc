@@ -36,6 +36,14 @@ bool HasSigned(const std::string& authority, const std::string& certificate) {
   return is_signer.ok() && *is_signer;
 }
 
+int SixthsElapsed(const tls::CertificateDates& dates, std::chrono::hours backdated, api::Time now) {
+  const auto issued = dates.not_before + backdated;
+  const auto life = dates.not_after - issued;
+  // A certificate that is not valid yet was issued while the clock was wrong.
+  if (life.count() <= 0 || now >= dates.not_after || now < dates.not_before) return kExpired;
+  return static_cast<int>((now - issued) / (life / 6));
+}
+
 std::vector<std::string> AuthoritiesInUse(const CertBundle& certs) {
   std::vector<std::string> authorities;
   std::vector<std::string> signed_ones;

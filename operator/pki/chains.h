@@ -1,10 +1,11 @@
-// Chains: which CA of a bundle has signed which certificate.
+// Chains: which CA of a bundle has signed which certificate, and how old a certificate is.
 //
 // All strings are PEM. An invalid one is treated as empty.
 //
 // Thread: pure.
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,13 @@ std::vector<tls::CertificateFacts> FactsOf(const std::string& pem);
 // Whether the first certificate of `pem` is in the bundle.
 bool IsInBundle(const std::string& pem, const std::string& bundle);
 bool HasSigned(const std::string& authority, const std::string& certificate);
+
+// Returns the elapsed part of the certificate's lifetime in sixths, counted from when it was
+// issued.
+int SixthsElapsed(const tls::CertificateDates& dates, std::chrono::hours backdated, api::Time now);
+inline constexpr int kRenewAfter = 4;
+inline constexpr int kUrgentAfter = 5;
+inline constexpr int kExpired = 6;
 
 // The CAs between a certificate in use and its root. ca.crt can contain others too, such as a new
 // CA that has signed nothing yet, or a corporate bundle.

@@ -22,18 +22,6 @@ constexpr auto kDelivery = std::chrono::minutes(2);
 // A CA in use that expires within this time cannot wait for the end of a phase.
 constexpr auto kCaExpiresSoon = 3 * kDelivery;
 
-// Returns the elapsed part of the certificate's lifetime in sixths, counted from when it was
-// issued.
-int SixthsElapsed(const tls::CertificateDates& dates, std::chrono::hours backdated, api::Time now) {
-  const auto issued = dates.not_before + backdated;
-  const auto life = dates.not_after - issued;
-  // A certificate that is not valid yet was issued while the clock was wrong.
-  if (life.count() <= 0 || now >= dates.not_after || now < dates.not_before) return 6;
-  return static_cast<int>((now - issued) / (life / 6));
-}
-constexpr int kRenewAfter = 4;
-constexpr int kUrgentAfter = 5;
-
 const char* NameOf(Leaf leaf) {
   switch (leaf) {
     case Leaf::kServer:
@@ -56,6 +44,12 @@ std::string WithoutShadows(const CertBundle& certs, api::Time now) {
   return WithoutShadowingCas(certs.trusted, certs[Leaf::kServer].certificate, now);
 }
 
+// The CAs that sign now.
+std::string AuthoritiesOf(const CertBundle& certs, const DesiredCerts& desired) {
+  return (desired.NeedsOwnCa() ? certs.authority.certificate : "") +
+         (desired.supplied_certs ? desired.supplied_certs->trusted : "");
+}
+
 // Why a leaf must be reissued.
 struct Reissue {
   std::string what;     // message; "": no reason
@@ -68,8 +62,7 @@ class RenewalPlanner {
       : wallet_(certs),
         wish_(desired),
         now_(now),
-        current_(FactsOf(desired.supplied_certs ? desired.supplied_certs->trusted
-                                                : certs.authority.certificate)),
+        current_(FactsOf(AuthoritiesOf(certs, desired))),
         trusted_(FactsOf(certs.trusted)) {
     for (const Leaf leaf : kLeaves) reissues_[static_cast<std::size_t>(leaf)] = CheckLeaf(leaf);
   }
@@ -84,6 +77,9 @@ class RenewalPlanner {
     if (due.work != RenewalStep::kNothing) {
       if (!IsFirst()) due.phases_done = 0;
       return due;
+    }
+    if (CanDistrustIssuerNow()) {
+      return {RenewalStep::kDistrustIssuer, "the members must trust only the cluster's own CA", ""};
     }
     if (IsRotating()) return PlanRotation();
     if (due = PlanLeaves(); due.work != RenewalStep::kNothing) return due;
@@ -132,10 +128,10 @@ class RenewalPlanner {
     const Facts facts = FactsOf(pair.certificate);
     const std::string name = NameOf(leaf);
     if (facts.empty() || pair.key.empty()) return {name + " has not been issued yet", true};
-    const auto backdated = wish_.supplied_certs ? std::chrono::hours(0) : tls::kBackdated;
+    const auto backdated = wish_.IsSupplied(leaf) ? std::chrono::hours(0) : tls::kBackdated;
     const int over = SixthsElapsed(facts.front().dates, backdated, now_);
     const bool urgent = over >= kUrgentAfter;
-    if (wish_.supplied_certs) {
+    if (wish_.IsSupplied(leaf)) {
       const bool same = pair.certificate == (*wish_.supplied_certs)[leaf].certificate &&
                         pair.key == (*wish_.supplied_certs)[leaf].key;
       return same ? Reissue() : Reissue{name + " was renewed in its Secret", urgent};
@@ -183,8 +179,9 @@ class RenewalPlanner {
 
   // Returns "" if the CA can stay.
   std::string WhyNewAuthority() const {
-    if (wish_.supplied_certs) return "";
-    if (current_.empty() || wallet_.authority.key.empty()) return "the cluster has no CA yet";
+    if (!wish_.NeedsOwnCa()) return "";
+    if (FactsOf(wallet_.authority.certificate).empty() || wallet_.authority.key.empty())
+      return "the cluster has no CA yet";
     const tls::PemPair& pair = wallet_.authority;
     if (!tls::CleanPair({.name = "", .bytes = pair.certificate}, {.name = "", .bytes = pair.key})
              .ok()) {
@@ -208,11 +205,27 @@ class RenewalPlanner {
   // Supplied Secrets may list the old CA beside the new one, or be renewed one after the other.
   // Then only the signer of a supplied certificate shows the rotation.
   bool IsRotating() const {
-    if (TrustsOldCa()) return true;
-    return wish_.supplied_certs && std::ranges::any_of(kLeaves, [this](Leaf leaf) {
-             const std::string& current = wallet_[leaf].certificate;
-             const std::string& next = (*wish_.supplied_certs)[leaf].certificate;
-             return !current.empty() && next != current && !IsSignedByCaInUse(wallet_, next);
+    if (TrustsOldCa() || MembersTrustIssuer()) return true;
+    return std::ranges::any_of(kLeaves, [this](Leaf leaf) {
+      if (!wish_.IsSupplied(leaf)) return false;
+      const std::string& current = wallet_[leaf].certificate;
+      const std::string& next = (*wish_.supplied_certs)[leaf].certificate;
+      return !current.empty() && next != current && !IsSignedByCaInUse(wallet_, next);
+    });
+  }
+
+  // Although it supplies only the server certificate.
+  bool MembersTrustIssuer() const {
+    if (!wish_.supplied_certs || !wish_.supplies_only_server) return false;
+    return wallet_.own_trusted.empty() && wallet_.trusted != wallet_.authority.certificate;
+  }
+
+  // Whether no certificate of the issuer has been in use: the cluster is new, has used only its own
+  // CA, or has lost the members' Secret.
+  bool CanDistrustIssuerNow() const {
+    return MembersTrustIssuer() && std::ranges::all_of(kLeaves, [this](Leaf leaf) {
+             const std::string& certificate = wallet_[leaf].certificate;
+             return certificate.empty() || HasSigned(wallet_.authority.certificate, certificate);
            });
   }
 
@@ -248,7 +261,7 @@ class RenewalPlanner {
   }
 
   bool IsGenerationLowered() const {
-    return !wish_.supplied_certs && wish_.spec.ca_generation < wallet_.generation;
+    return wish_.NeedsOwnCa() && wish_.spec.ca_generation < wallet_.generation;
   }
 
   // What a phase that began at `since` still waits for; "": nothing.
@@ -265,6 +278,10 @@ class RenewalPlanner {
   }
 
   bool TrustsCurrentCa() const {
+    const bool members_do =
+        wallet_.own_trusted.empty() ||
+        (wish_.NeedsOwnCa() && IsInBundle(wallet_.authority.certificate, wallet_.own_trusted));
+    if (!members_do) return false;
     return std::ranges::all_of(current_, [&](const auto& one) { return Has(trusted_, one); });
   }
   bool TrustsOldCa() const {
@@ -304,7 +321,7 @@ Status Issue(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
   const RenewalPlanner planner(certs, desired, now);
   CertBundle next = certs;
   for (const Leaf leaf : planner.DueLeaves()) {
-    next[leaf] = desired.supplied_certs
+    next[leaf] = desired.IsSupplied(leaf)
                      ? (*desired.supplied_certs)[leaf]
                      : TRY(IssueLeaf(leaf, planner.HostsOf(leaf), certs.authority,
                                      desired.spec.cert_duration, now));
@@ -323,8 +340,20 @@ Status RemoveShadowingCas(CertBundle& certs, const DesiredCerts& desired, api::T
   return MakeAuthority(certs, desired, now);
 }
 
-const std::string& AuthoritiesOf(const CertBundle& certs, const DesiredCerts& desired) {
-  return desired.supplied_certs ? desired.supplied_certs->trusted : certs.authority.certificate;
+void TrustCurrentCas(CertBundle& certs, const DesiredCerts& desired, api::Time now) {
+  certs.trusted = AuthoritiesOf(certs, desired) + certs.trusted;
+  if (!desired.NeedsOwnCa()) certs.own_trusted.clear();
+  if (!certs.own_trusted.empty()) certs.own_trusted.insert(0, certs.authority.certificate);
+  certs.since = now;
+}
+
+// An older CA of the operator may still have certificates in use.
+void DistrustIssuer(CertBundle& certs, const DesiredCerts& desired) {
+  certs.own_trusted = certs.authority.certificate;
+  for (const std::string& authority : tls::SplitCertificates(certs.trusted)) {
+    const bool is_issuer = IsInBundle(authority, desired.supplied_certs->trusted);
+    if (!is_issuer && !IsInBundle(authority, certs.own_trusted)) certs.own_trusted += authority;
+  }
 }
 
 Status ApplyStep(RenewalStep work, CertBundle& certs, const DesiredCerts& desired, api::Time now) {
@@ -334,13 +363,16 @@ Status ApplyStep(RenewalStep work, CertBundle& certs, const DesiredCerts& desire
     case RenewalStep::kMakeAuthority:
       return MakeAuthority(certs, desired, now);
     case RenewalStep::kTrust:
-      certs.trusted = AuthoritiesOf(certs, desired) + certs.trusted;
-      certs.since = now;
+      TrustCurrentCas(certs, desired, now);
+      return {};
+    case RenewalStep::kDistrustIssuer:
+      DistrustIssuer(certs, desired);
       return {};
     case RenewalStep::kIssue:
       return Issue(certs, desired, now);
     case RenewalStep::kRemoveOldCas:
       certs.trusted = AuthoritiesOf(certs, desired);
+      certs.own_trusted = desired.supplies_only_server ? certs.authority.certificate : "";
       certs.since = now;
       return {};
     case RenewalStep::kPublishEndpoints:

@@ -14,6 +14,9 @@
 // Each CA has a unique subject, and each certificate has the key identifier of its CA. Release
 // 0.2.0 had neither; a new CA of that release that shadows the old one in OpenSSL is replaced.
 //
+// If an issuer supplies only the server certificate, applications trust its CA and the operator's,
+// and members only the operator's. A running cluster gets there through the same three phases.
+//
 // There is no state besides the CertBundle: the phase follows from which CA signed what and which
 // CAs are trusted. So the same rules apply to supplied certificates (mode Secrets) and to damaged
 // Secrets.
@@ -43,20 +46,27 @@ struct DesiredCerts {
   bool authenticates = false;  // spec.auth.enabled
   // In modes Secrets and CertManager: the contents of the source Secrets.
   std::optional<CertBundle> supplied_certs;
+  bool supplies_only_server = false;  // the operator signs the other certificates
   // Whether applications use or have used TLS. Until then they get no certificate or endpoints.
   bool publishes_connection = true;
   // TLS is being disabled. Supplied certificates stay in use unchanged until then.
   bool disabling_tls = false;
   // The first member that has not loaded the current ca.crt or its current certificate; "": none.
   std::string late;
+
+  bool IsSupplied(Leaf leaf) const {
+    return supplied_certs && (!supplies_only_server || leaf == Leaf::kServer);
+  }
+  bool NeedsOwnCa() const { return !IsSupplied(Leaf::kOperator); }
 };
 
 enum class RenewalStep : std::uint8_t {
   kNothing,
   kRemoveShadowingCas,  // CAs that OpenSSL would mistake for the one in use
   kMakeAuthority,
-  kTrust,  // add the current CA to the trusted ones
-  kIssue,  // certificates
+  kTrust,           // add the current CA to the trusted ones
+  kDistrustIssuer,  // for members, if nothing that they verify depends on it
+  kIssue,           // certificates
   kRemoveOldCas,
   kPublishEndpoints,  // in the connection Secret
   kRecordTimes,       // restore the lost timestamps of the current phase

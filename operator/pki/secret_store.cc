@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "foundation/base/json_text.h"
 #include "operator/api/cluster_identity.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
@@ -15,6 +16,8 @@ namespace {
 
 using kube::Json;
 namespace resources = kube::resources;
+
+constexpr const char* kAnnotationRequested = "quorate.dev/requested-fields";
 
 Json MakeLabelledSecret(const api::EtcdCluster& cluster, const std::string& name, Json values) {
   Json secret = kube::MakeObject(resources::kSecrets, {cluster.meta.namespace_name, name});
@@ -34,6 +37,49 @@ void ReplaceController(Json& secret, const Json& wanted) {
 
 void EraseKey(Json& parent, const char* map, const std::string& key) {
   if (parent.contains(map) && parent[map].is_object()) parent[map].erase(key);
+}
+
+// Removes what AddRequestedFields has added to the stored Secret, except keys that are still
+// wanted.
+void EraseRequestedFields(Json& secret, const Json& wanted) {
+  const Json record = ParseJson(kube::Annotation(secret, kAnnotationRequested));
+  EraseKey(secret["metadata"], "annotations", kAnnotationRequested);
+  const auto listed = [&](const char* map) {
+    std::vector<std::string> keys;
+    if (!record.is_object() || !record.contains(map)) return keys;
+    for (const Json& key : record[map]) {
+      if (key.is_string()) keys.push_back(key.get<std::string>());
+    }
+    return keys;
+  };
+  for (const char* map : {"labels", "annotations"}) {
+    for (const std::string& key : listed(map)) EraseKey(secret["metadata"], map, key);
+  }
+  for (const std::string& key : listed("data")) {
+    if (!wanted.value("stringData", Json::object()).contains(key)) EraseKey(secret, "data", key);
+  }
+}
+
+Json Merged(const Json& stored, const Json& wanted, const OptionalFields& optional) {
+  Json secret = stored;
+  EraseRequestedFields(secret, wanted);
+  for (const std::string& key : optional.annotations) {
+    EraseKey(secret["metadata"], "annotations", key);
+  }
+  for (const std::string map : {"labels", "annotations"}) {
+    for (const auto& [key, value] : kube::TextMap(wanted, "/metadata/" + map)) {
+      secret["metadata"][map][key] = value;
+    }
+  }
+  ReplaceController(secret, wanted);
+  const auto values = kube::TextMap(wanted, "/stringData");
+  for (const std::string& key : optional.keys) {
+    if (!values.contains(key)) EraseKey(secret, "data", key);
+  }
+  for (const auto& [key, value] : values) {
+    if (kube::SecretValue(stored, key) != value) secret["stringData"][key] = value;
+  }
+  return secret;
 }
 
 }  // namespace
@@ -62,29 +108,35 @@ bool NeedsAdoption(const Json& stored, const Json& wanted) {
          kube::ControllerUid(stored) != kube::ControllerUid(wanted);
 }
 
+void AddRequestedFields(const std::optional<api::ConnectionSecretSpec>& spec, Json& secret) {
+  if (!spec) return;
+  api::Labels contents = kube::TextMap(secret, "/stringData");
+  const std::string& url = contents["endpoints"];
+  contents["hostPort"] = url.substr(url.rfind('/') + 1);
+  Json record = Json::object();
+  const auto add = [&](const std::string& map, const std::string& key, const std::string& value) {
+    (map == "data" ? secret["stringData"] : secret["metadata"][map])[key] = value;
+    record[map].push_back(key);
+  };
+  for (const auto& [key, content] : spec->keys) {
+    if (!contents[content].empty()) add("data", key, contents[content]);
+  }
+  for (const auto& [key, value] : spec->labels) add("labels", key, value);
+  for (const auto& [key, value] : spec->annotations) add("annotations", key, value);
+  if (!record.empty()) secret["metadata"]["annotations"][kAnnotationRequested] = DumpJson(record);
+}
+
+bool NeedsUpdate(const Json& stored, const Json& wanted) {
+  return Merged(stored, wanted, {}) != stored;
+}
+
 Status StoreSecret(kube::Client& kube, const std::optional<Json>& stored, const Json& wanted,
                    const OptionalFields& optional) {
   if (!stored) {
     TRY(kube.Create(resources::kSecrets, wanted));
     return {};
   }
-  Json secret = *stored;
-  for (const std::string& key : optional.annotations) {
-    EraseKey(secret["metadata"], "annotations", key);
-  }
-  for (const std::string map : {"labels", "annotations"}) {
-    for (const auto& [key, value] : kube::TextMap(wanted, "/metadata/" + map)) {
-      secret["metadata"][map][key] = value;
-    }
-  }
-  ReplaceController(secret, wanted);
-  const auto values = kube::TextMap(wanted, "/stringData");
-  for (const std::string& key : optional.keys) {
-    if (!values.contains(key)) EraseKey(secret, "data", key);
-  }
-  for (const auto& [key, value] : values) {
-    if (kube::SecretValue(*stored, key) != value) secret["stringData"][key] = value;
-  }
+  const Json secret = Merged(*stored, wanted, optional);
   if (secret != *stored) TRY(kube.Update(resources::kSecrets, secret));
   return {};
 }
@@ -96,7 +148,8 @@ Status DeleteSecretsWithoutData(kube::Client& kube, const api::EtcdCluster& clus
                                      std::string(api::kLabelCluster) + "=" + name));
   const auto stays = [](const kube::ObjectPtr& volume) { return !kube::IsDeleting(*volume); };
   if (std::ranges::any_of(volumes, stays)) return {};
-  for (const std::string& secret : {api::AuthoritySecretName(name), RootSecretName(name)}) {
+  for (const std::string& secret :
+       {api::AuthoritySecretName(name), api::ClientCaSecretName(name), RootSecretName(name)}) {
     const auto found = TRY(kube::FindObject(kube, resources::kSecrets, {ns, secret}));
     if (!found || !IsMadeFor(*found, cluster)) continue;
     kube::DeleteOptions options;

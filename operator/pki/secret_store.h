@@ -38,6 +38,13 @@ struct OptionalFields {
   std::vector<std::string> annotations{};
 };
 
+// Adds the keys, labels and annotations of spec.connectionSecret to a connection Secret that has
+// its standard keys. An annotation lists them, so that StoreSecret can remove them again.
+void AddRequestedFields(const std::optional<api::ConnectionSecretSpec>& spec, kube::Json& secret);
+
+// Whether StoreSecret would change `stored`.
+bool NeedsUpdate(const kube::Json& stored, const kube::Json& wanted);
+
 // Creates `wanted`, or gives `stored` its labels, annotations, controller and stringData. Optional
 // fields that `wanted` lacks are removed. Sends no request if nothing changes.
 Status StoreSecret(kube::Client& kube, const std::optional<kube::Json>& stored,

@@ -24,7 +24,7 @@ using DefectKind = tls::CertificateDefect::Kind;
 std::string SuppliedSecretName(const api::EtcdCluster& cluster, Leaf leaf) {
   const api::TlsSpec& tls = cluster.spec.tls;
   if (tls.mode == api::TlsMode::kCertManager && tls.issuer_ref) {
-    return IssuedName(cluster.meta.name, leaf);
+    return IsRequested(cluster, leaf) ? IssuedName(cluster.meta.name, leaf) : "";
   }
   if (tls.mode != api::TlsMode::kSecrets || !tls.secrets) return "";
   if (leaf == Leaf::kServer) return tls.secrets->server.name;
@@ -52,6 +52,7 @@ class SupplyCheck {
 
   // Returns the defects of the supplied certificate if the members trusted these CAs.
   Defects DefectsOf(Leaf leaf, const std::string& trusted) const {
+    if (supplied_[leaf].certificate.empty()) return {};  // the operator issues it
     Defects defects = Verify(leaf, supplied_[leaf].certificate, trusted);
     if (leaf == Leaf::kServer && IsAmbiguous()) {
       defects.push_back({DefectKind::kUntrusted, "subject",
@@ -148,7 +149,8 @@ Result<std::optional<SuppliedCertificates>> ReadSupplied(kube::Reader& reader,
   std::optional<kube::Json> secret;
   for (const Leaf leaf : kLeaves) {
     const std::string name = SuppliedSecretName(cluster, leaf);
-    if (name.empty()) return std::optional<SuppliedCertificates>();
+    if (name.empty() && leaf == Leaf::kServer) return std::optional<SuppliedCertificates>();
+    if (name.empty()) continue;
     if (!secret || kube::Name(*secret) != name) {
       secret = TRY(
           kube::FindObject(reader, kube::resources::kSecrets, {cluster.meta.namespace_name, name}));

@@ -18,8 +18,18 @@ auth::Credentials CredentialsOf(const Context& context, const rpc::Call& call) {
   return credentials;
 }
 
+Status CheckAdmitted(const Context& context, const std::optional<tls::TlsPeer>& tls) {
+  const bool lacks_certificate = context.limits.client_cert_optional && tls && !tls->verified;
+  if (!lacks_certificate || context.tokens->enabled()) return {};
+  return Error{Code::kUnavailable,
+               "a client certificate is required until authentication is enabled"};
+}
+
 Result<auth::Caller> Identify(const Context& context, const rpc::Call& call) {
-  if (!context.tokens->enabled()) return auth::Caller{};
+  if (!context.tokens->enabled()) {
+    TRY(CheckAdmitted(context, call.tls()));
+    return auth::Caller{};
+  }
   const auth::Credentials credentials = CredentialsOf(context, call);
   auto caller = context.tokens->Identify(credentials);
   if (caller.ok()) call.NoteUser(caller->user);

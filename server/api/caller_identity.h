@@ -10,6 +10,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <utility>
 
 #include "foundation/base/result.h"
@@ -22,6 +23,10 @@ namespace quorate::server::api {
 
 // The credentials of the call. The strings are borrowed from it.
 auth::Credentials CredentialsOf(const Context& context, const rpc::Call& call);
+
+// With --quorate-client-cert-optional, a password replaces the client certificate. So while
+// authentication is off, a TLS client without a certificate is refused.
+Status CheckAdmitted(const Context& context, const std::optional<tls::TlsPeer>& tls);
 
 // Any thread, but verifying a JWT is slow. A call without a user is not an error at this point.
 Result<auth::Caller> Identify(const Context& context, const rpc::Call& call);

@@ -123,9 +123,10 @@ struct Limits {
   std::size_t write_response_bytes_max = apply::kWriteResponseBytesDefault;
   bool strict_reconfig_check = true;
   std::chrono::nanoseconds watch_progress_interval = std::chrono::minutes(10);
-  bool client_cert_auth = false;  // a client's certificate names its user
-  int bcrypt_cost = 10;           // legal, see auth/password.h
-  bool read_only = false;         // clients may change nothing; see api/read_only.h
+  bool client_cert_auth = false;      // a client's certificate names its user
+  bool client_cert_optional = false;  // see CheckAdmitted in api/caller_identity.h
+  int bcrypt_cost = 10;               // legal, see auth/password.h
+  bool read_only = false;             // clients may change nothing; see api/read_only.h
   std::chrono::nanoseconds warning_apply_duration = std::chrono::milliseconds(100);
   std::chrono::nanoseconds warning_unary_request_duration = std::chrono::milliseconds(300);
   std::optional<bool> prefix_metrics;                  // nullopt: while authentication is off

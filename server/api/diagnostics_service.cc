@@ -84,6 +84,7 @@ Result<auth::Caller> IdentifyPageCaller(const Context& context, const http::Http
   const http::Headers& headers = page.request().headers;
   if (headers.Has("Authorization")) credentials.token = headers.Get("Authorization");
   const std::optional<tls::TlsPeer>& tls = page.connection().tls();
+  TRY(CheckAdmitted(context, tls));
   if (context.limits.client_cert_auth && tls && tls->verified) {
     credentials.common_name = tls->common_name;
   }

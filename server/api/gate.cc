@@ -14,6 +14,7 @@ using Type = ClientVersions::Type;
 
 Status CheckCall(const Context& context, const rpc::Call& call, Served served, Type type) {
   if (served == Served::kAlways) return {};
+  TRY(CheckAdmitted(context, call.tls()));
   if (served == Served::kByVoters && context.node->is_learner()) {
     return errors::NotSupportedForLearner();
   }

@@ -57,7 +57,10 @@ std::string GoText(const Error& error) {
 // Why the caller may not watch these keys, as etcd tells it; "": it may.
 std::string WhyNot(const State& state, const etcdserverpb::WatchCreateRequest& request,
                    const rpc::Call& call, const Result<auth::Caller>& known) {
-  if (!state.tokens->enabled()) return {};
+  if (!state.tokens->enabled()) {
+    const Status admitted = CheckAdmitted(state, call.tls());  // the stream may be older
+    return admitted.ok() ? "" : GoText(admitted.error());
+  }
   const auto caller = Reidentify(state, call, known);
   if (!caller.ok()) return GoText(caller.error());
   const std::string_view key = request.key().empty() ? kFirstKey : std::string_view(request.key());

@@ -117,6 +117,7 @@ api::Limits ApiLimits(const config::Options& options) {
   limits.strict_reconfig_check = options.strict_reconfig_check;
   limits.watch_progress_interval = options.watch_progress_notify_interval;
   limits.client_cert_auth = options.client_tls.client_cert_auth;
+  limits.client_cert_optional = options.client_tls.client_cert_optional;
   limits.read_only = options.read_only;
   limits.bcrypt_cost = auth::BcryptCost(options.bcrypt_cost);
   limits.warning_apply_duration = options.warning_apply_duration;

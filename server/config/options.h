@@ -30,6 +30,7 @@ struct TlsFlags {
   std::string trusted_ca_file;
   std::string crl_file;
   bool client_cert_auth = false;
+  bool client_cert_optional = false;  // clients only: a password can replace the certificate
   // Not empty: the client's certificate must match one. For clients, only the configuration file
   // sets common names.
   std::vector<std::string> allowed_cns;

@@ -49,6 +49,7 @@ tls::TlsServerOptions ServerSide(const Options& options, const TlsFlags& flags,
     tls.trusted_ca_file = flags.trusted_ca_file;
     tls.crl_file = flags.crl_file;
     tls.client_cert_auth = flags.client_cert_auth;
+    tls.client_cert_optional = flags.client_cert_optional;
     tls.allowed_cns = flags.allowed_cns;
     tls.allowed_hostnames = flags.allowed_hostnames;
   }
@@ -178,6 +179,11 @@ Status CheckPeers(Options& options) {
 Status CheckClients(Options& options) {
   const TlsFlags& flags = options.client_tls;
   WarnOfLostRules(options, flags, "");
+  if (flags.client_cert_optional && !flags.client_cert_auth && flags.trusted_ca_file.empty()) {
+    return BadFlag(
+        "--quorate-client-cert-optional needs --trusted-ca-file, because only a client with a "
+        "certificate can enable authentication");
+  }
   const bool has_certificate = flags.HasCertificate() || flags.auto_tls;
   TRY(CheckSelfSigned(options, flags, "client"));
   for (const std::string& url :

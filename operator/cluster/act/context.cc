@@ -51,14 +51,13 @@ Result<std::unique_ptr<etcdclient::Client>> Context::Etcd() const {
     return Outside(std::move(outside));
   }
   if (endpoints.empty()) return Error{Code::kUnavailable, "no member is responding"};
-  return connect({.endpoints = std::move(endpoints), .tls = cert_store.Access(desired.cluster)});
+  return connect(TRY(cert_store.MemberOptions(desired.cluster, std::move(endpoints))));
 }
 
 Result<std::unique_ptr<etcdclient::Client>> Context::Outside(
     std::vector<std::string> endpoints) const {
   TRY(kube.MayWrite("change members"));
-  auto tls = TRY(cert_store.ExternalClientTls(desired.cluster));
-  return connect({.endpoints = std::move(endpoints), .tls = std::move(tls)});
+  return connect(TRY(cert_store.ForeignMemberOptions(desired.cluster, std::move(endpoints))));
 }
 
 etcdclient::CallOptions Context::Call() const {

@@ -6,7 +6,10 @@
 
 #include "operator/api/names.h"
 #include "operator/api/release.h"
+#include "operator/cluster/act/certificate_access.h"
 #include "operator/cluster/act/server_arguments.h"
+#include "operator/model/encryption.h"
+#include "operator/model/trust.h"
 
 namespace quorate::op::act {
 namespace {
@@ -143,6 +146,11 @@ void RunEtcd(const plan::Desired& desired, const plan::CreatePod& step, Json& po
   // default.
   std::vector<std::string> args = {Flag("initial-corrupt-check", "true")};
   for (std::string& arg : ServerArguments(desired, step)) args.push_back(std::move(arg));
+  if (model::AcceptsTls(desired.cluster) && model::IssuerSignsOnlyServer(desired.cluster)) {
+    // etcd's JSON gateway connects to its own member, which does not trust the server certificate.
+    args.push_back(Flag("client-cert-file", CertificateFile("peer.crt")));
+    args.push_back(Flag("client-key-file", CertificateFile("peer.key")));
+  }
   const std::string& version = desired.spec().version;
   server["command"] = Json::array({"etcd"});  // its path differs between images
   server["args"] = EtcdArguments(args, version);

@@ -66,6 +66,10 @@ Json ServerVariables(const plan::Desired& desired) {
   if (desired.spec().config.read_only) {
     variables.push_back({{"name", "QUORATE_READ_ONLY"}, {"value", "true"}});
   }
+  if (desired.spec().auth.client_certificate == api::ClientCertificatePolicy::kOptional &&
+      model::AcceptsTls(desired.cluster)) {
+    variables.push_back({{"name", "QUORATE_CLIENT_CERT_OPTIONAL"}, {"value", "true"}});
+  }
   return variables;
 }
 
@@ -222,7 +226,7 @@ Json PodSpec(const plan::Desired& desired, const plan::CreatePod& step,
   AddPlacement(desired, predecessor, spec);
   Json server = ServerContainer(desired, step);
   if (model::AcceptsTls(desired.cluster)) {
-    AddCertificates(desired.name(), {"server", "peer"}, spec, server);
+    AddMemberCertificates(desired.cluster, spec, server);
     // For `kubectl exec POD -- etcdctl ...`.
     server["env"].push_back({{"name", "ETCDCTL_ENDPOINTS"},
                              {"value", "https://localhost:" + std::to_string(api::kClientPort)}});

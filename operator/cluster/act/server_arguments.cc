@@ -9,6 +9,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/act/certificate_access.h"
 #include "operator/model/encryption.h"
+#include "operator/model/trust.h"
 #include "operator/model/urls.h"
 
 namespace quorate::op::act {
@@ -68,15 +69,17 @@ std::string PeerHosts(const plan::Desired& desired, const plan::CreatePod& step)
   return hosts;
 }
 
-void AddTlsFlags(const std::string& hosts, std::vector<std::string>& args) {
-  const auto add = [&](const std::string& prefix, const std::string& pair) {
+void AddTlsFlags(const api::EtcdCluster& cluster, const std::string& hosts,
+                 std::vector<std::string>& args) {
+  const bool separate = model::HasSeparateTrust(cluster);
+  const auto add = [&](const std::string& prefix, const std::string& pair, const char* cas) {
     args.push_back(Flag(prefix + "cert-file", CertificateFile(pair + ".crt")));
     args.push_back(Flag(prefix + "key-file", CertificateFile(pair + ".key")));
-    args.push_back(Flag(prefix + "trusted-ca-file", CertificateFile("ca.crt")));
+    args.push_back(Flag(prefix + "trusted-ca-file", CertificateFile(separate ? cas : "ca.crt")));
     args.push_back(Flag(prefix + "client-cert-auth", "true"));
   };
-  add("", "server");
-  add("peer-", "peer");
+  add("", "server", api::kClientCasKey);
+  add("peer-", "peer", api::kPeerCasKey);
   // Client certificates come from the same CA, but none of them names a member's host. Pod IPs
   // change and DNS lags behind, so they are not checked.
   args.push_back(Flag("peer-cert-allowed-hostname", hosts));
@@ -134,7 +137,7 @@ std::vector<std::string> ServerArguments(const plan::Desired& desired,
     args.push_back(Flag("auto-compaction-retention", config.auto_compaction->retention));
   }
   if (accepts_tls) {
-    AddTlsFlags(PeerHosts(desired, step), args);
+    AddTlsFlags(desired.cluster, PeerHosts(desired, step), args);
   }
   if (step.start != Start::kNew) args.push_back(Flag("quorate-forbid-bootstrap", "true"));
   if (step.start == Start::kRecover) args.push_back(Flag("force-new-cluster", "true"));

@@ -4,9 +4,11 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
 #include "operator/cluster/observe/etcd_responses.h"
 #include "operator/cluster/plan/view.h"
+#include "operator/pki/root_secret.h"
 
 namespace quorate::op::observe {
 namespace {
@@ -22,6 +24,10 @@ bool IsOurs(const plan::Desired& desired, const plan::Observed& observed, const 
   return std::ranges::any_of(observed.slots, [&](const plan::Slot& slot) {
     return api::HasPeerUrl(peer_urls, desired.cluster, slot.object.meta.name);
   });
+}
+
+bool AsksForUser(const std::string& error) {
+  return error.find("user name is empty") != std::string::npos;
 }
 
 ClusterId RecordedId(const plan::Desired& desired, const plan::Observed& observed) {
@@ -82,6 +88,10 @@ class ForeignMemberProbe {
     const auto leading = std::ranges::find_if(Servers(), [](const plan::OutsideServer& server) {
       return server.facts.leader.value != 0 && !server.facts.learner;
     });
+    if (Servers().empty() && AsksForUser(error) && !AuthenticationProblem().empty()) {
+      outside.problem = AuthenticationProblem();
+      return;
+    }
     if (leading == Servers().end()) {
       outside.problem =
           Servers().empty() ? "no member is responding: " + error : "its members have no leader";
@@ -89,9 +99,9 @@ class ForeignMemberProbe {
     }
     etcdclient::CallOptions options = options_;
     options.endpoint = leading->endpoint;
-    if (RecordedId(desired_, observed_).value == 0 && UsesAuthentication(options)) {
-      outside.problem =
-          "it has authentication enabled; disable it during the migration (etcdctl auth disable)";
+    if (RecordedId(desired_, observed_).value == 0 && !AuthenticationProblem().empty() &&
+        UsesAuthentication(options)) {
+      outside.problem = AuthenticationProblem();
       return;
     }
     const auto list = client_->MemberList(/*linearizable=*/true, options);
@@ -114,8 +124,24 @@ class ForeignMemberProbe {
     const auto status = client_->Call<etcdserverpb::AuthStatusResponse>(
         etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(), options);
     if (status.ok()) return status->enabled();
-    return status.error().code == Code::kPermissionDenied ||
-           status.error().message.find("user name is empty") != std::string::npos;
+    return status.error().code == Code::kPermissionDenied || AsksForUser(status.error().message);
+  }
+
+  // What the spec lacks to migrate a cluster that has authentication enabled; "": nothing. With TLS
+  // the operator's certificate must name root, which only auth.enabled guarantees.
+  std::string AuthenticationProblem() const {
+    const api::AuthSpec& auth = desired_.spec().auth;
+    const std::string enabled = "it has authentication enabled; ";
+    if (!auth.use_root_password.value_or(false)) {
+      return enabled + "put root's password into Secret " + pki::RootSecretName(desired_.name()) +
+             " under the key password, and set spec.auth.useRootPassword to true";
+    }
+    if (api::IsEncrypted(desired_.spec())) {
+      return auth.enabled ? "" : enabled + "set spec.auth.enabled to true";
+    }
+    // A learner refuses logins, and only Quorate's server reports its progress without one.
+    const bool runs_etcd = desired_.spec().server == api::ServerKind::kEtcd;
+    return runs_etcd ? enabled + "without TLS, that needs spec.server Quorate" : "";
   }
 
   // etcd derives the IDs of a new cluster from its members' URLs. So an etcd that was reinstalled
@@ -164,8 +190,9 @@ std::optional<bool> ListsForeignMembers(const plan::Desired& desired, const Conn
   for (const plan::Slot& slot : observed.slots) {
     if (!slot.server || !slot.pod) continue;
     const std::string& endpoint = slot.pod->endpoint;
-    const auto client =
-        connect({.endpoints = {endpoint}, .tls = cert_store.Access(desired.cluster)});
+    const auto options = cert_store.MemberOptions(desired.cluster, {endpoint});
+    if (!options.ok()) continue;
+    const auto client = connect(*options);
     if (!client.ok()) continue;
     const auto list = (*client)->MemberList(
         /*linearizable=*/false, {.endpoint = endpoint, .timeout = patience, .one_round = true});
@@ -212,12 +239,12 @@ void ObserveForeignMembers(const plan::Desired& desired, const Connector& connec
       });
   Urls urls = FirstUrls(desired, observed);
   if (only_ours || urls.empty()) return;
-  auto access = cert_store.ExternalClientTls(desired.cluster);
+  auto access = cert_store.ForeignMemberOptions(desired.cluster, std::move(urls));
   if (!access.ok()) {
     observed.outside.problem = access.error().message;
     return;
   }
-  auto client = connect({.endpoints = std::move(urls), .tls = *std::move(access)});
+  auto client = connect(*std::move(access));
   if (!client.ok()) {
     observed.outside.problem = client.error().message;
     return;

@@ -4,6 +4,7 @@
 #include <set>
 #include <utility>
 
+#include "foundation/base/etcd_errors.h"
 #include "foundation/etcdclient/handshake.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
@@ -334,8 +335,12 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
     observed.members_error = "no member pod is running";
     return;
   }
-  const auto access = cert_store_.Access(desired.cluster);
-  const auto client = ClientFor(desired.cluster, endpoints, access);
+  const auto access = cert_store_.MemberOptions(desired.cluster, endpoints);
+  if (!access.ok()) {
+    observed.members_error = access.error().message;
+    return;
+  }
+  const auto client = ClientFor(desired.cluster, *access);
   if (!client) {
     observed.members_error = "cannot create a client for the members";
     return;
@@ -354,6 +359,7 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
       if (model::UsesTls(desired.cluster) && etcdclient::IsHandshakeFailure(status.error())) {
         slot.tls_error = status.error().message;
       }
+      slot.refuses_login = status.error().message.ends_with(errors::kNotSupportedForLearner);
       continue;
     }
     slot.server = ServerFactsOf(*status);
@@ -381,21 +387,21 @@ void Observer::AskMembers(const plan::Desired& desired, kube::Reader& reader,
   for (const etcdserverpb::Member& member : list->members()) {
     observed.members->push_back(ListedMemberOf(member));
   }
-  observed.auth_problem =
-      authentication_.Observe(desired, *client, options, access ? access->certificate : "", reader,
-                              std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
+  observed.auth_problem = authentication_.Observe(
+      desired, *client, options, access->tls ? access->tls->certificate : "", reader,
+      std::chrono::floor<std::chrono::seconds>(clock_.WallNow()));
 }
 
-std::shared_ptr<etcdclient::Client> Observer::ClientFor(
-    const api::EtcdCluster& cluster, const std::vector<std::string>& endpoints,
-    const std::optional<etcdclient::TlsOptions>& access) {
+std::shared_ptr<etcdclient::Client> Observer::ClientFor(const api::EtcdCluster& cluster,
+                                                        const etcdclient::Options& access) {
   MutexLock lock(mutex_);
   Connection& connection = connections_[cluster.meta.uid];
-  const bool same =
-      connection.client && connection.client->endpoints() == endpoints && connection.tls == access;
+  const bool same = connection.client && connection.client->endpoints() == access.endpoints &&
+                    connection.tls == access.tls && connection.password == access.password;
   if (same) return connection.client;
-  auto made = connect_({.endpoints = endpoints, .tls = access});
-  connection.tls = access;
+  auto made = connect_(access);
+  connection.tls = access.tls;
+  connection.password = access.password;
   connection.client = made.ok() ? std::shared_ptr<etcdclient::Client>(*std::move(made)) : nullptr;
   return connection.client;
 }

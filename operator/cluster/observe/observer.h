@@ -56,12 +56,12 @@ class Observer {
  private:
   struct Connection {
     std::optional<etcdclient::TlsOptions> tls;
+    std::string password;
     std::shared_ptr<etcdclient::Client> client;
   };
 
-  std::shared_ptr<etcdclient::Client> ClientFor(
-      const api::EtcdCluster& cluster, const std::vector<std::string>& endpoints,
-      const std::optional<etcdclient::TlsOptions>& access);
+  std::shared_ptr<etcdclient::Client> ClientFor(const api::EtcdCluster& cluster,
+                                                const etcdclient::Options& access);
   Status ReadCertificates(const plan::Desired& desired, plan::Observed& observed);
   void AskMembers(const plan::Desired& desired, kube::Reader& reader, plan::Observed& observed);
   std::string FreshName(const std::string& cluster, const plan::Observed& observed);

@@ -11,6 +11,7 @@
 #include "operator/model/defaults_record.h"
 #include "operator/model/encryption.h"
 #include "operator/model/served_spec.h"
+#include "operator/model/trust.h"
 
 namespace quorate::op::plan {
 namespace {
@@ -101,6 +102,17 @@ void AddPod(Canon& canon, const api::PodSpec& pod) {
   canon.AddUnless("spec", more, api::RawObject(), more.json);
 }
 
+void AddTls(Canon& canon, const api::EtcdCluster& cluster) {
+  const api::Encryption phase = model::EncryptionOf(cluster);
+  if (phase == api::Encryption::kPlaintext) return;
+  canon.Add("tls", model::AcceptsBoth(phase) ? "both" : "members");
+  if (model::HasSeparateTrust(cluster)) canon.Add("trust", "separate");
+  if (model::IssuerSignsOnlyServer(cluster)) canon.Add("issuerScope", "Server");
+  if (cluster.spec.auth.client_certificate == api::ClientCertificatePolicy::kOptional) {
+    canon.Add("clientCertificate", "Optional");
+  }
+}
+
 // A change here restarts every member of every cluster. RevisionTest holds the expected digests. So
 // a new field of the spec is added only if it differs from its default.
 std::string RevisionOf(const Desired& desired, const std::string& image, Spelling spelling) {
@@ -119,9 +131,7 @@ std::string RevisionOf(const Desired& desired, const std::string& image, Spellin
   }
   AddScheduling(canon, spec.scheduling);
   AddPod(canon, spec.pod);
-  const api::Encryption phase = model::EncryptionOf(desired.cluster);
-  if (phase == api::Encryption::kTls) canon.Add("tls", "members");
-  if (model::AcceptsBoth(phase)) canon.Add("tls", "both");
+  AddTls(canon, desired.cluster);
   for (const api::LocalRef& secret : spec.image.pull_secrets) {
     canon.Add("pullSecret", secret.name);
   }

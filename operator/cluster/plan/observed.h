@@ -145,7 +145,8 @@ struct Slot {
   std::optional<PodFacts> pod;
   std::optional<VolumeFacts> volume;
   std::optional<ServerFacts> server;
-  std::string tls_error{};  // why the operator's TLS handshake with it failed; "": it did not
+  std::string tls_error{};     // why the operator's TLS handshake with it failed; "": it did not
+  bool refuses_login = false;  // as a learner does, when the operator needs a password
 
   bool operator==(const Slot&) const = default;
 };

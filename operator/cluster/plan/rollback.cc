@@ -5,6 +5,7 @@
 
 #include "foundation/base/exit_code.h"
 #include "operator/cluster/plan/evidence.h"
+#include "operator/cluster/plan/gate.h"
 #include "operator/cluster/plan/update.h"
 #include "operator/cluster/plan/update_approval.h"
 #include "operator/model/served_spec.h"
@@ -86,6 +87,13 @@ bool HasFailed(const View& view, const PodFacts& pod) {
   return age >= kServesWithin + SnapshotTime(view);
 }
 
+bool AwaitsApproval(const View& view) {
+  if (view.spec().update.policy == api::Automation::kAuto) return false;
+  return std::ranges::any_of(PausedDisruptions(view), [](const auto& paused) {
+    return paused.hold.wait_reason == api::WaitReason::kUpdateApproval;
+  });
+}
+
 }  // namespace
 
 const MemberView* FindFailedCanary(const View& view) {
@@ -117,6 +125,7 @@ api::UpdateStatus NextUpdate(const View& view) {
     record = {.served = record.served, .served_spec = record.served_spec};
   }
   record.expired_approval = NextExpiredApproval(view);
+  record.awaited_approval = AwaitsApproval(view) ? UpdateApprovalId(view) : "";
   record.pending_backup = PendingBackup(view.observed());
   record.tasks = AdmitTasks(view);
   if (IsServed(view)) {

@@ -51,15 +51,19 @@ bool IsUpdateApproved(const View& view, UpdateScope scope) {
   return !value.empty() && value != ExpiredId(view) && NamesUpdate(view, value, scope);
 }
 
-std::string UpdateApprovalCommand(const View& view) {
+std::string UpdateApprovalId(const View& view) {
   const bool volumes = std::ranges::any_of(view.members(), [&](const MemberView& member) {
     return NeededVolumeChange(view, member) == VolumeChange::kNewVolume ||
            NeedsNewPod(view, member);
   });
-  std::string id = FirstId(view, volumes ? UpdateScope::kVolumes : UpdateScope::kPods);
-  if (id == ExpiredId(view)) id = DigestId(id);
+  const std::string id = FirstId(view, volumes ? UpdateScope::kVolumes : UpdateScope::kPods);
+  return id == ExpiredId(view) ? DigestId(id) : id;
+}
+
+std::string UpdateApprovalCommand(const View& view) {
   return "kubectl -n " + view.desired().ns() + " annotate --overwrite etcdcluster " +
-         view.desired().name() + " " + std::string(api::kAnnotationUpdate) + "=" + id;
+         view.desired().name() + " " + std::string(api::kAnnotationUpdate) + "=" +
+         UpdateApprovalId(view);
 }
 
 std::string NextExpiredApproval(const View& view) {

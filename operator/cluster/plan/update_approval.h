@@ -24,7 +24,10 @@ enum class UpdateScope : std::uint8_t { kPods, kVolumes };
 // Always true with policy Auto.
 bool IsUpdateApproved(const View& view, UpdateScope scope);
 
-// The kubectl command that approves everything that is pending.
+// The value of the annotation that approves everything that is pending.
+std::string UpdateApprovalId(const View& view);
+
+// The kubectl command that sets it.
 std::string UpdateApprovalCommand(const View& view);
 
 // status.update.expiredApproval after a pass.

@@ -6,6 +6,7 @@
 #include "operator/api/names.h"
 #include "operator/cluster/plan/evidence.h"
 #include "operator/cluster/status/cluster_status.h"
+#include "operator/cluster/status/conditions.h"
 
 namespace quorate::op::status {
 
@@ -138,6 +139,10 @@ api::MemberStatus MakeMemberStatus(const plan::Desired& desired, const plan::Obs
     if (member.healthy) status.server_report.reset();
     status.server = ServerRecord(member, before.server);
     status.message = summary.reason;
+    Conditions conditions(before.conditions, status.observed_generation, now);
+    conditions.Set("Ready", status.ready, api::Word(status.phase.value_or(MemberPhase::kPlanned)),
+                   status.message);
+    status.conditions = conditions.Take();
     return status;
   }
   return {};

@@ -7,6 +7,7 @@
 #include "operator/api/names.h"
 #include "operator/kube/find_object.h"
 #include "operator/kube/secret.h"
+#include "operator/model/trust.h"
 #include "operator/model/urls.h"
 #include "operator/pki/root_secret.h"
 #include "operator/pki/secret_store.h"
@@ -61,6 +62,18 @@ std::string SourceOf(const api::TlsSpec& tls) {
       break;
   }
   return "";
+}
+
+// See UserSecret::certificate_source.
+std::string CertificateSourceOf(const api::EtcdCluster& cluster) {
+  const api::ClusterSpec& spec = cluster.spec;
+  if (model::OperatorSignsClients(cluster) || spec.tls.mode == api::TlsMode::kNone ||
+      spec.auth.client_certificate == api::ClientCertificatePolicy::kOptional) {
+    return "";
+  }
+  return spec.tls.mode == api::TlsMode::kSecrets
+             ? "the CA that you use"
+             : "the issuer in the EtcdCluster's spec.tls.issuerRef";
 }
 
 // With supplied certificates the operator has no CA to sign with. A certificate from its old CA
@@ -153,8 +166,10 @@ bool HasCredential(const api::EtcdUser& user, const Connection& connection) {
 
 Status StoreConnection(kube::Client& live, const api::EtcdUser& user, const MaybeSecret& before,
                        const Connection& connection) {
+  Json secret = access::WriteConnection(user, connection);
+  pki::AddRequestedFields(user.spec.connection_secret, secret);
   return pki::StoreSecret(
-      live, before, access::WriteConnection(user, connection),
+      live, before, secret,
       {.keys = {"tls.crt", "tls.key", "password"}, .annotations = {access::kAnnotationGenerated}});
 }
 
@@ -196,7 +211,7 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
     no_password = TRY(ReadPassword(live, user, supplied));
   const bool can_update_etcd = admin.etcd && !no_password;
   const MaybeObstacle no_certificate =
-      cluster.spec.tls.mode == api::TlsMode::kSelfSigned
+      model::OperatorSignsClients(cluster)
           ? TRY(EnsureCertificate(live, cluster,
                                   WantedOf(user, cluster, connection, can_update_etcd, now),
                                   admin.tls, connection))
@@ -224,11 +239,7 @@ Result<UserSecret> SyncUserSecret(kube::Client& live, io::Random& random, const 
     out.rotate =
         *connection.generated + std::chrono::ceil<std::chrono::seconds>(*user.spec.rotate_after);
   }
-  if (cluster.spec.tls.mode == api::TlsMode::kSecrets) {
-    out.certificate_source = "the CA that you use";
-  } else if (cluster.spec.tls.mode == api::TlsMode::kCertManager) {
-    out.certificate_source = "the issuer in the EtcdCluster's spec.tls.issuerRef";
-  }
+  out.certificate_source = CertificateSourceOf(cluster);
   return out;
 }
 

@@ -98,9 +98,7 @@ Json MakeArchivePod(const api::EtcdCluster& cluster, const api::EtcdBackupStore&
   act::AddStoreAccess(store.spec, pod["spec"], container);
   if (copy != nullptr) act::OfferSecondStore(copy->spec, std::nullopt, pod["spec"], container);
   AddTimelines(cluster, container);
-  if (model::UsesTls(cluster)) {
-    act::AddCertificates(cluster.meta.name, {"operator"}, pod["spec"], container);
-  }
+  act::AddRootAccess(cluster, pod["spec"], container);
   pod["spec"]["containers"] = Json::array({std::move(container)});
   act::AddPodTemplate(store.spec, pod);
   std::string settings = DumpJson(pod["spec"]) + store.status.secrets_version;

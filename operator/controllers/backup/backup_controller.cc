@@ -12,6 +12,7 @@
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/kstatus.h"
 #include "operator/controllers/outcome_record.h"
 #include "operator/controllers/read_object.h"
 #include "operator/model/encryption.h"
@@ -255,7 +256,7 @@ Result<std::string> BackupController::CreatePod(const api::EtcdBackup& backup,
     request.command.push_back(
         contract::Argument(contract::kRecoveredAtFlag, api::FormatTime(*recovered)));
   }
-  if (model::UsesTls(cluster)) request.encrypted_cluster = cluster.meta.name;
+  request.connects_to = cluster;
   Json pod = MakeBackupPod(backup, *sources.store, request);
   AddTimelines(cluster, pod["spec"]["containers"][0]);
   const auto returns_to = backup.meta.annotations.find(kAnnotationReturnsTo);
@@ -270,7 +271,8 @@ Status BackupController::WriteStatus(const api::EtcdBackup& backup,
                                      const api::BackupStatus& status) {
   api::EtcdBackup told = backup;
   told.status = status;
-  if (status != backup.status) {
+  SetKstatus(told);
+  if (told.status != backup.status) {
     if (!TRY(live_.ApplyStatus(resources::kEtcdBackups, api::StatusToJson(told)))) return {};
     Announce(backup, status);
   }

@@ -137,12 +137,14 @@ void AddPlaceOfMembers(const api::RawObject& spec, Json& placement) {
   api::MergePodSpec(placement, piece);
 }
 
-// The store as the command needs it. A new backup needs only its own key, and a copy or a deletion
-// none. So they go on when the program that has the keys fails, or an old key is gone.
+// The store as the command needs it. A new backup needs only its own key, and a copy, a deletion or
+// a listing none. So they go on when the program that has the keys fails, or an old key is gone.
 api::BackupStoreSpec StoreFor(const BackupPodRequest& request, api::BackupStoreSpec store) {
   const std::string command = request.command.empty() ? "" : request.command[0];
-  if (command == contract::kCopyCommand || command == contract::kDeleteCommand)
+  if (command == contract::kCopyCommand || command == contract::kDeleteCommand ||
+      command == contract::kCatalogCommand) {
     store.encryption.reset();
+  }
   if (command == contract::kSaveCommand && store.encryption && store.encryption->keys_from) {
     store.encryption->keys_from->old_keys.clear();
   }
@@ -201,9 +203,7 @@ Json MakeBackupPod(const api::EtcdBackup& backup, const api::EtcdBackupStore& st
   if (request.scratch_bytes > 0) LimitScratch(request.scratch_bytes, pod["spec"], container);
   if (request.placement.is_object()) pod["spec"].update(request.placement);
   act::AddStoreAccess(access, pod["spec"], container);
-  if (!request.encrypted_cluster.empty()) {
-    act::AddCertificates(request.encrypted_cluster, {"operator"}, pod["spec"], container);
-  }
+  if (request.connects_to) act::AddRootAccess(*request.connects_to, pod["spec"], container);
   pod["spec"]["containers"] = Json::array({std::move(container)});
   act::AddPodTemplate(store.spec, pod);
   return pod;

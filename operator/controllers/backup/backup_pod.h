@@ -13,6 +13,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -38,7 +39,7 @@ struct BackupPodRequest {
       0;                 // the room it needs on its node's disk, for /tmp; 0: next to none
   kube::Json placement;  // see PlacementOf(); if it is no object: anywhere
   api::UserIds user_ids = api::UserIds::kFixed;  // unless `placement` has them
-  std::string encrypted_cluster;                 // whose certificates the pod needs; "": none
+  std::optional<api::EtcdCluster> connects_to;   // whose members the pod calls, as root
 };
 
 // The fields of a pod's spec that let it run on the same nodes and with the same settings as the

@@ -10,6 +10,7 @@
 #include "operator/api/validate.h"
 #include "operator/cluster/status/conditions.h"
 #include "operator/controllers/backup/needed_backups.h"
+#include "operator/controllers/kstatus.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/outcome_record.h"
 #include "operator/controllers/read_object.h"
@@ -33,6 +34,7 @@ void SetHealthy(api::EtcdBackupSchedule& schedule, const Health& health, api::Ti
                                 now);
   conditions.Set("Healthy", health.status, health.reason, health.message);
   schedule.status.conditions = conditions.Take();
+  SetKstatus(schedule.status);
 }
 
 }  // namespace

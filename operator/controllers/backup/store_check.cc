@@ -74,24 +74,25 @@ std::string CheckPodName(const api::EtcdBackupStore& store) {
   return api::TruncatedName(store.meta.name + "-check", api::kObjectNameBytesMax);
 }
 
-Json MakeCheckPod(const api::EtcdBackupStore& store, const std::string& image,
-                  const Json& placement, api::UserIds user_ids) {
-  BackupPodRequest request;
-  request.name = CheckPodName(store);
-  request.image = image;
-  request.deadline = kDeadline;
-  request.placement = placement;
-  request.user_ids = user_ids;
-  request.command = {contract::kCheckCommand};
+Json MakeStorePod(const api::EtcdBackupStore& store, const BackupPodRequest& request) {
   api::EtcdBackup run;  // only its metadata goes into the pod, and is replaced below
   run.meta = store.meta;
   Json pod = MakeBackupPod(run, store, request);
   Json& meta = pod["metadata"];
   meta["labels"].erase(std::string(api::kLabelBackup));
-  meta["annotations"][kAnnotationGeneration] = std::to_string(store.meta.generation);
-  meta["annotations"][kAnnotationSecretsVersion] = store.status.secrets_version;
   meta["ownerReferences"] =
       Json::array({kube::OwnerReference(kube::resources::kEtcdBackupStores, api::ToJson(store))});
+  return pod;
+}
+
+Json MakeCheckPod(const api::EtcdBackupStore& store, BackupPodRequest where) {
+  where.name = CheckPodName(store);
+  where.deadline = kDeadline;
+  where.command = {contract::kCheckCommand};
+  Json pod = MakeStorePod(store, where);
+  Json& annotations = pod["metadata"]["annotations"];
+  annotations[kAnnotationGeneration] = std::to_string(store.meta.generation);
+  annotations[kAnnotationSecretsVersion] = store.status.secrets_version;
   return pod;
 }
 

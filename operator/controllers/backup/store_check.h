@@ -10,6 +10,7 @@
 
 #include "operator/api/etcd_backup_store.h"
 #include "operator/api/etcd_cluster.h"
+#include "operator/controllers/backup/backup_pod.h"
 #include "operator/kube/object.h"
 
 namespace quorate::op::controllers::backup {
@@ -29,10 +30,10 @@ struct StoreFindings {
   Finding clock;
 };
 
-// `placement` has the pod spec fields from PlacementOf(). If it is no object, the pod runs
-// anywhere.
-kube::Json MakeCheckPod(const api::EtcdBackupStore& store, const std::string& image,
-                        const kube::Json& placement, api::UserIds user_ids);
+// A pod of quoratectl that the store owns.
+kube::Json MakeStorePod(const api::EtcdBackupStore& store, const BackupPodRequest& request);
+// `where` has the image, the placement and the user IDs.
+kube::Json MakeCheckPod(const api::EtcdBackupStore& store, BackupPodRequest where);
 std::string CheckPodName(const api::EtcdBackupStore& store);
 // Whether the pod was created for the store's current spec and Secrets.
 bool IsCheckOf(const kube::Json& pod, const api::EtcdBackupStore& store);

@@ -14,7 +14,9 @@
 #include "operator/controllers/backup/backup_summary.h"
 #include "operator/controllers/backup/owned_pods.h"
 #include "operator/controllers/backup/store_keys.h"
+#include "operator/controllers/backup/store_listing.h"
 #include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/kstatus.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/read_object.h"
 
@@ -144,6 +146,7 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
   if (store.meta.deleted) return Requeue{};
   const api::BackupStoreStatus before = store.status;
   std::chrono::milliseconds wait = kLookAgain;
+  bool checking = false;
   StoreSecrets secrets;
   if (const auto trouble = TRY(FindTrouble(store, secrets))) {
     SetCondition(store, kReachable, *trouble, Now());
@@ -164,8 +167,11 @@ Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
     }
     const bool doubted = (runs_decide && summary.failing) || TRY(HasTroubledArchive(store));
     wait = TRY(Check(store, doubted));
+    checking = wait == kFollow && !IsChecked(store);
+    if (TRY(List(store))) wait = std::min(wait, kFollow);
   }
   SetReady(store, Now());
+  SetKstatusFromReady(store.status.conditions, checking);
   store.status.observed_generation = store.meta.generation;
   TRY(WriteStatus(store, before));
   return Requeue{wait};
@@ -231,17 +237,35 @@ Result<std::chrono::milliseconds> StoreController::Check(api::EtcdBackupStore& s
 
 // Runs where the first cluster of the namespace runs, because images may need its pull secrets and
 // nodes its tolerations.
-Result<std::chrono::milliseconds> StoreController::StartCheck(api::EtcdBackupStore& store) {
+Result<BackupPodRequest> StoreController::PodSettings(const api::EtcdBackupStore& store) {
   const auto clusters = TRY(
       ListObjects<api::EtcdCluster>(cached_, resources::kEtcdClusters, store.meta.namespace_name));
-  Json placement;
+  BackupPodRequest request;
+  request.image = default_repository_ + ":" + QUORATE_VERSION;
+  request.user_ids = default_ids_;
   if (!clusters.empty()) {
     const auto first = TRY(ReadClusterOfFleet(cached_, clusters.front()));
-    placement = PlacementOf(first.cluster, default_ids_);
+    request.placement = PlacementOf(first.cluster, default_ids_);
   }
-  const std::string image = default_repository_ + ":" + QUORATE_VERSION;
-  const auto made =
-      live_.Create(resources::kPods, MakeCheckPod(store, image, placement, default_ids_));
+  return request;
+}
+
+// Returns whether a request is open. The client finds a refusal by the request in the event.
+Result<bool> StoreController::List(const api::EtcdBackupStore& store) {
+  if (default_repository_.empty()) return false;
+  auto open = ServeListing(
+      live_, cached_, store, [&] { return PodSettings(store); }, Now());
+  if (open.ok() || !IsPodRefusal(open.error())) return open;
+  const auto request = store.meta.annotations.find(kAnnotationList);
+  if (request == store.meta.annotations.end()) return open;
+  events_.Record(api::ToJson(store), EventType::kWarning, "ListRefused", "List",
+                 "request " + request->second + ": " + open.error().message);
+  return false;
+}
+
+Result<std::chrono::milliseconds> StoreController::StartCheck(api::EtcdBackupStore& store) {
+  const BackupPodRequest settings = TRY(PodSettings(store));
+  const auto made = live_.Create(resources::kPods, MakeCheckPod(store, settings));
   if (made.ok() || kube::IsAlreadyExists(made.error())) return kFollow;
   const kube::Reason reason = kube::ReasonOf(made.error());
   if (reason != kube::Reason::kForbidden && reason != kube::Reason::kInvalid) return made.error();

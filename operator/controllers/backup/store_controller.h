@@ -6,7 +6,8 @@
 // every few minutes after a failure. Volumes are not checked in this way, because a pod could bind
 // or block them. Whatever happened last, a run or a check, decides the condition Reachable;
 // Writable and ClockInSync come from the check. Ready is True as long as no problem is known, so a
-// store that was never checked is usable.
+// store that was never checked is usable. It also serves requests to list the store
+// (store_listing.h).
 //
 // Ownership: borrows everything.
 // Thread: several workers, never two for one object.
@@ -50,6 +51,8 @@ class StoreController : public runtime::Reconciler {
   // what uses the store fails.
   Result<std::chrono::milliseconds> Check(api::EtcdBackupStore& store, bool doubted);
   Result<std::chrono::milliseconds> StartCheck(api::EtcdBackupStore& store);
+  Result<bool> List(const api::EtcdBackupStore& store);
+  Result<BackupPodRequest> PodSettings(const api::EtcdBackupStore& store);
   Status WriteStatus(const api::EtcdBackupStore& store, const api::BackupStoreStatus& before);
   api::Time Now() const;
 

@@ -17,6 +17,7 @@
 #include "operator/controllers/backup/owned_pods.h"
 #include "operator/controllers/backup/usable_store.h"
 #include "operator/controllers/fleet_membership.h"
+#include "operator/controllers/kstatus.h"
 #include "operator/controllers/listing.h"
 #include "operator/controllers/outcome_record.h"
 #include "operator/controllers/phases.h"
@@ -389,9 +390,10 @@ Status RestoreController::CreateInspectionCluster(const RestoreInput& input) {
 
 Status RestoreController::WriteStatus(const api::EtcdRestore& restore,
                                       const api::EtcdRestoreStatus& status) {
-  if (status == restore.status) return {};
   api::EtcdRestore updated = restore;
   updated.status = status;
+  SetKstatus(updated.status);
+  if (updated.status == restore.status) return {};
   const auto written = TRY(live_.ApplyStatus(resources::kEtcdRestores, api::StatusToJson(updated)));
   if (!written) return {};
   if (CompleteReasonOf(status) == kReasonInvalidApproval) {

@@ -64,7 +64,7 @@ Json MakeRestorePod(const RestoreInput& input, const api::EtcdBackupStore& store
   request.deadline = kStepDeadline;
   request.placement = backup::PlacementOf(cluster, default_ids);
   request.scratch_bytes = step.scratch_bytes;
-  if (keys && model::UsesTls(cluster)) request.encrypted_cluster = cluster.meta.name;
+  if (keys) request.connects_to = cluster;
   api::EtcdBackup run;  // only its metadata goes into the pod, and is replaced below
   run.meta = input.restore.meta;
   Json pod = backup::MakeBackupPod(run, store, request);

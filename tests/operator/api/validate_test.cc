@@ -176,6 +176,35 @@ void AppendClusterCases(std::vector<Violations>& out) {
       });
 }
 
+void AppendClientAccessCases(std::vector<Violations>& out) {
+  const auto of_secret = [](const ConnectionSecretSpec& secret) {
+    return OfCluster([&](ClusterSpec& s) { s.connection_secret = secret; });
+  };
+  Append(out, {
+                  OfCluster([](ClusterSpec& s) { s.tls.issuer_scope = IssuerScope::kServer; }),
+                  OfCluster([](ClusterSpec& s) {
+                    s.tls.mode = TlsMode::kCertManager;
+                    s.tls.issuer_ref = IssuerRef{"corp"};
+                    s.tls.private_key = PrivateKeySpec{KeyAlgorithm::kRsa, 256};
+                  }),
+                  OfCluster([](ClusterSpec& s) {
+                    s.version = "0.3.0";
+                    s.auth.client_certificate = ClientCertificatePolicy::kOptional;
+                  }),
+                  OfCluster([](ClusterSpec& s) {
+                    s.tls.mode = TlsMode::kNone;
+                    s.tls.client_ca = true;
+                  }),
+                  of_secret({.keys = {{"ca.crt", "tls.crt"}}}),
+                  of_secret({.keys = {{"../a", "tls.crt"}}}),
+                  of_secret({.keys = {{"user", "username"}}}),
+                  of_secret({.labels = {{"quorate.dev/cluster", "b"}}}),
+                  of_secret({.labels = {{"a", "b c"}}}),
+                  of_secret({.annotations = {{"quorate.dev/issued", "b"}}}),
+                  of_secret({.annotations = {{"a b", "c"}}}),
+              });
+}
+
 void AppendOtherCases(std::vector<Violations>& out) {
   Append(out, {
                   OfMemberChange([](MemberSpec& s) { s.cluster_name = "x"; }),
@@ -203,6 +232,7 @@ void CollectMessages(const Json& schema, std::set<std::string>& out) {
 TEST(ValidateTest, TheOperatorMakesExactlyTheChecksOfTheCrdRules) {
   std::vector<Violations> cases;
   AppendClusterCases(cases);
+  AppendClientAccessCases(cases);
   AppendOtherCases(cases);
   AppendAccessCases(cases);
   AppendStoreCases(cases);

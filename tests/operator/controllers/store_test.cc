@@ -59,6 +59,33 @@ TEST_F(StoreCheckTest, ANewOrChangedStoreIsCheckedOnce) {
   EXPECT_EQ(Names(resources::kPods), std::vector<std::string>{"s-check"});
 }
 
+TEST_F(StoreCheckTest, APodListsTheStoreWhileARequestIsOpen) {
+  const auto request = [&](const std::string& id) {
+    api_.Mutate(resources::kEtcdBackupStores, {"default", "s"},
+                [&](Json& store) { store["metadata"]["annotations"]["quorate.dev/list"] = id; });
+  };
+  const auto annotation = [&](const kube::Resource& resource, const std::string& name) {
+    return kube::Annotation(api_.Peek(resource, {"default", name}), "quorate.dev/list");
+  };
+  Check(true, kGood);
+  request("1");
+  Look();
+  EXPECT_NE(CommandOf("s-list").find(R"("backup","catalog","--store=)"), std::string::npos);
+  EndPod("s-list", true, R"({"ok":true})");
+  Look();
+  EXPECT_EQ(annotation(resources::kPods, "s-list"), "1") << "the client has yet to read its log";
+  request("2");
+  Look();
+  Look();
+  EXPECT_EQ(annotation(resources::kPods, "s-list"), "2");
+  EndPod("s-list", true, R"({"ok":true})");
+  clock_.Advance(std::chrono::minutes(16));
+  Look();
+  Look();
+  EXPECT_EQ(annotation(resources::kEtcdBackupStores, "s"), "");
+  EXPECT_TRUE(Names(resources::kPods).empty());
+}
+
 TEST_F(StoreCheckTest, AFailureIsReportedWithTheStoresErrorAndCheckedAgain) {
   Check(false, R"({"ok":false,"reason":"AccessDenied","message":"cannot write objects: 403"})");
   EXPECT_EQ(Of("Reachable") + " " + Of("Writable"), "True Checked False AccessDenied");

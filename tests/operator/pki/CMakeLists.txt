@@ -1,4 +1,5 @@
 quorate_test(operator_tls SOURCES certificate_store_test.cc renewal_test.cc secret_store_test.cc supplied_test.cc
+    client_access_test.cc issuer_scope_test.cc
   USES operator_pki operator_api operator_kube net etcdclient sim_kube sim io base
   LINKS vendor::json LABELS unit)
 quorate_test(operator_tls_live SOURCES live_rotation_test.cc

@@ -187,7 +187,8 @@ TEST_F(CertificateStoreTest, AChangeOfTheCaWaitsForTheLastMember) {
     return all;
   };
   const auto read = [&] {
-    told = {fingerprints("server.crt")[0], fingerprints("peer.crt")[0], fingerprints("ca.crt")};
+    told = {fingerprints("server.crt")[0], fingerprints("peer.crt")[0], fingerprints("ca.crt"),
+            fingerprints("ca.crt")};
   };
   const std::vector<RunningMember> members = {{"a-x", "https://10.0.0.1:2379"}};
   read();

@@ -57,6 +57,33 @@ TEST_F(OneTlsMemberTest, AClientNeedsACertificateOfTheCa) {
   EXPECT_EQ(list->members(0).peerurls(0), members_.PeerUrl("a"));
 }
 
+TEST_F(OneTlsMemberTest, APasswordReplacesTheCertificateOnlyWhileAuthenticationIsOn) {
+  Start({"--quorate-client-cert-optional", "--bcrypt-cost=4"});
+  const auto ctl = [&](bool with_certificate, const Names& words) {
+    const auto file = [&](const char* name) { return certificates_.folder().File(name); };
+    Names command = {Program("quoratectl"), "--endpoints=" + members_.Endpoint("a"),
+                     "--cacert=" + file("ca.pem"), "--command-timeout=2s"};
+    if (with_certificate) {
+      command.insert(command.end(),
+                     {"--cert=" + file("client.pem"), "--key=" + file("client.key")});
+    }
+    command.insert(command.end(), words.begin(), words.end());
+    const CommandResult done = RunCommand(command);
+    return done.out + done.err;
+  };
+  constexpr const char* kRefusal = "a client certificate is required until authentication";
+  EXPECT_THAT(ctl(false, {"put", "k", "v"}), HasSubstr(kRefusal));
+  EXPECT_THAT(ctl(false, {"user", "add", "root:mine"}), HasSubstr(kRefusal));
+  EXPECT_THAT(ctl(true, {"user", "add", "root:secret"}), HasSubstr("created"));
+  EXPECT_THAT(ctl(true, {"auth", "enable"}), HasSubstr("Authentication Enabled"));
+
+  EXPECT_EQ(ctl(false, {"--user=root:secret", "put", "k", "v"}), "OK\n");
+  EXPECT_THAT(ctl(false, {"get", "k"}), HasSubstr("user name is empty"));
+
+  EXPECT_THAT(ctl(false, {"--user=root:secret", "auth", "disable"}), HasSubstr("Disabled"));
+  EXPECT_THAT(ctl(false, {"get", "k"}), HasSubstr(kRefusal));
+}
+
 TEST_F(OneTlsMemberTest, StatusAndMetricsReportCertificateExpiry) {
   Start();
   const std::string status = members_.Http("a", "/quorate/status");

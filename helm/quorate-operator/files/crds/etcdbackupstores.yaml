@@ -17,6 +17,7 @@ spec:
       - etcdbs
     categories:
       - etcd
+      - quorate
   versions:
     - name: v1alpha1
       served: true

@@ -15,9 +15,11 @@ spec:
     singular: etcdcluster
     shortNames:
       - etcd
+      - etcdc
     categories:
       - all
       - etcd
+      - quorate
   versions:
     - name: v1alpha1
       served: true
@@ -191,6 +193,23 @@ spec:
                   message: >-
                     auth.enabled requires TLS for every client, because passwords would otherwise be sent in plaintext;
                     set tls.plaintextClients to WhileUsed or Refuse
+                - rule: >-
+                    !has(self.auth) || !has(self.auth.clientCertificate) || self.auth.clientCertificate != 'Optional'
+                    || has(self.auth.enabled) && self.auth.enabled && !self.version.matches('^0[.][012][.]')
+                    && (!has(self.server) || self.server != 'Etcd')
+                  message: >-
+                    auth.clientCertificate Optional requires auth.enabled, and server Quorate in version 0.3.0 or later;
+                    change those fields or remove it
+                - rule: >-
+                    !has(self.tls) || !has(self.tls.mode) || self.tls.mode != 'None'
+                    || !has(self.connectionSecret) && !(has(self.tls.clientCA) && self.tls.clientCA)
+                  message: connectionSecret and tls.clientCA require TLS; remove them, or remove tls.mode None
+                - rule: >-
+                    !has(self.connectionSecret) || !has(self.connectionSecret.keys)
+                    || self.connectionSecret.keys.all(key, !(self.connectionSecret.keys[key] in ['username', 'password']))
+                  message: >-
+                    the connection Secret of a cluster has no username or password; use the connectionSecret of an
+                    EtcdUser
                 - rule: >-
                     (has(self.server) && self.server == 'Etcd') || !has(self.config) || !has(self.config.extraArgs)
                     || self.config.extraArgs.all(name, name in ['auth-token', 'auth-token-ttl',
@@ -816,6 +835,8 @@ spec:
                     - rule: (has(self.mode) && self.mode == 'CertManager') == has(self.issuerRef)
                       fieldPath: .issuerRef
                       message: tls.issuerRef and tls.mode CertManager require each other; set both or neither
+                    - rule: has(self.issuerRef) || !has(self.issuerScope) && !has(self.privateKey)
+                      message: tls.issuerScope and tls.privateKey apply only to tls.mode CertManager; remove them
                     - rule: >-
                         !has(self.caDuration) || !has(self.certDuration)
                         || !self.caDuration.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$')
@@ -970,6 +991,45 @@ spec:
                           description: API group of the issuer.
                           maxLength: 253
                           default: cert-manager.io
+                    issuerScope:
+                      title: IssuerScope
+                      type: string
+                      description: >-
+                        With mode CertManager, which certificates the issuer signs. Server: only the one that members
+                        present to clients; members accept only peers and clients of the cluster's own CA. All: every
+                        certificate, so whoever can use the issuer can become root. If unset, Server applies to a cluster-wide
+                        issuer, unless an operator before 0.3.0 created the cluster.
+                      enum:
+                        - Server
+                        - All
+                    privateKey:
+                      title: PrivateKeySpec
+                      type: object
+                      description: With mode CertManager, the keys to request. If unset, they are ECDSA keys of 256 bits.
+                      required:
+                        - algorithm
+                      x-kubernetes-validations:
+                        - rule: >-
+                            !has(self.size) || self.size in (self.algorithm == 'RSA' ? [2048, 3072, 4096] : [256, 384, 521])
+                          message: tls.privateKey.size must be 2048, 3072 or 4096 for RSA, and 256, 384 or 521 for ECDSA
+                      properties:
+                        algorithm:
+                          title: KeyAlgorithm
+                          type: string
+                          description: The key algorithm. A Vault role accepts only RSA unless its key_type says otherwise.
+                          enum:
+                            - ECDSA  # cpp: name=kEcdsa
+                            - RSA  # cpp: name=kRsa
+                        size:
+                          type: integer
+                          format: int32
+                          description: The key size in bits. If unset, it is 256 for ECDSA and 2048 for RSA.
+                    clientCA:  # cpp: name=client_ca
+                      type: boolean
+                      description: >-
+                        Creates the Secret NAME-client-ca with a second CA and its key, for an application that issues its
+                        own client certificates, such as Kamaji. Members trust it for clients only. Whoever has the key can
+                        become root. A change restarts the members one at a time.
                 auth:
                   title: AuthSpec
                   type: object
@@ -982,6 +1042,86 @@ spec:
                       type: boolean
                       description: Requires clients to authenticate. TLS must be enabled.
                       default: false
+                    clientCertificate:
+                      title: ClientCertificatePolicy
+                      type: string
+                      description: >-
+                        With Optional, a client that logs in with a password needs no certificate. If unset, Required
+                        applies. A change restarts the members one at a time.
+                      enum:
+                        - Required
+                        - Optional
+                    useRootPassword:
+                      type: boolean
+                      description: >-
+                        The operator and the backup pods log in with the root password in the Secret NAME-root where they
+                        have no certificate for root: at the source of bootstrap.migrateFrom, and at members without TLS.
+                        Set it to migrate a cluster that has authentication enabled.
+                connectionSecret:
+                  title: ConnectionSecretSpec
+                  type: object
+                  description: >-
+                    Additional keys, labels and annotations of the Secret NAME-connection. Its standard keys always stay.
+                  properties:
+                    keys:
+                      type: object
+                      description: >-
+                        Maps each additional key to its content, such as etcd-client.crt: tls.crt. The content is a
+                        standard key of the Secret, or hostPort, which is the endpoint without a scheme.
+                      maxProperties: 16
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key, key.matches('^[.]?[-_A-Za-z0-9][-._A-Za-z0-9]{0,199}$')
+                            && !(key in ['endpoints', 'ca.crt', 'tls.crt', 'tls.key', 'username', 'password']))
+                          message: >-
+                            connectionSecret.keys must consist of letters, digits, dashes, dots and underscores, and
+                            cannot replace a standard key; choose another name
+                      additionalProperties:  # cpp: type=std::string
+                        type: string
+                        enum:
+                          - endpoints
+                          - hostPort
+                          - ca.crt
+                          - tls.crt
+                          - tls.key
+                          - username
+                          - password
+                    labels:
+                      type: object
+                      description: Additional labels of the Secret.
+                      maxProperties: 32
+                      x-kubernetes-validations:
+                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                          message: >-
+                            Secret labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator; choose
+                            another prefix
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                            && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                          message: >-
+                            Secret labels must be valid Kubernetes labels: up to 63 letters, digits, dashes, dots and
+                            underscores, with a letter or digit at both ends; correct the key or the value
+                      additionalProperties:
+                        type: string
+                        maxLength: 253
+                    annotations:
+                      type: object
+                      description: Additional annotations of the Secret, for example for a tool that copies Secrets.
+                      maxProperties: 32
+                      x-kubernetes-validations:
+                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                          message: >-
+                            Secret annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
+                            choose another prefix
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: >-
+                            Secret annotations must have valid Kubernetes keys, such as example.com/owner; correct the key
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                 bootstrap:
                   title: BootstrapSpec
                   type: object
@@ -1918,6 +2058,12 @@ spec:
                       type: string
                       format: date-time
                       description: When the update was abandoned.
+                    awaitedApproval:
+                      type: string
+                      description: >-
+                        While an update waits for approval, the value of the annotation quorate.dev/update that approves
+                        it.
+                      maxLength: 64
                     expiredApproval:
                       type: string
                       description: >-

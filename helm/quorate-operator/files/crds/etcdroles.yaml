@@ -17,6 +17,7 @@ spec:
       - etcdr
     categories:
       - etcd
+      - quorate
   versions:
     - name: v1alpha1
       served: true

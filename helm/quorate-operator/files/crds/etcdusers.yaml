@@ -17,6 +17,7 @@ spec:
       - etcdu
     categories:
       - etcd
+      - quorate
   versions:
     - name: v1alpha1
       served: true
@@ -135,7 +136,7 @@ spec:
                   type: object
                   description: >-
                     Authenticates the user with a client certificate instead of a password. The cluster's CA issues it
-                    for the user name. Requires tls.mode SelfSigned in the EtcdCluster.
+                    for the user name. Requires tls.mode SelfSigned or tls.issuerScope Server in the EtcdCluster.
                   properties:
                     duration:
                       type: string
@@ -149,6 +150,71 @@ spec:
                             self.matches('^([0-9]+(\\.[0-9]+)?(ms|s|m|h))+$') && duration(self) >= duration('1h')
                             && duration(self) <= duration('87600h')
                           message: clientCertificate.duration must be between 1h and 87600h; 90 days are 2160h
+                connectionSecret:
+                  title: ConnectionSecretSpec
+                  type: object
+                  description: >-
+                    Additional keys, labels and annotations of the Secret NAME-connection. Its standard keys always stay.
+                  properties:
+                    keys:
+                      type: object
+                      description: >-
+                        Maps each additional key to its content, such as etcd-client.crt: tls.crt. The content is a
+                        standard key of the Secret, or hostPort, which is the endpoint without a scheme.
+                      maxProperties: 16
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self.all(key, key.matches('^[.]?[-_A-Za-z0-9][-._A-Za-z0-9]{0,199}$')
+                            && !(key in ['endpoints', 'ca.crt', 'tls.crt', 'tls.key', 'username', 'password']))
+                          message: >-
+                            connectionSecret.keys must consist of letters, digits, dashes, dots and underscores, and
+                            cannot replace a standard key; choose another name
+                      additionalProperties:  # cpp: type=std::string
+                        type: string
+                        enum:
+                          - endpoints
+                          - hostPort
+                          - ca.crt
+                          - tls.crt
+                          - tls.key
+                          - username
+                          - password
+                    labels:
+                      type: object
+                      description: Additional labels of the Secret.
+                      maxProperties: 32
+                      x-kubernetes-validations:
+                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                          message: >-
+                            Secret labels under quorate.dev/ and app.kubernetes.io/ are reserved for the operator; choose
+                            another prefix
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^(([a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$')
+                            && self[key].matches('^([A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?)?$'))
+                          message: >-
+                            Secret labels must be valid Kubernetes labels: up to 63 letters, digits, dashes, dots and
+                            underscores, with a letter or digit at both ends; correct the key or the value
+                      additionalProperties:
+                        type: string
+                        maxLength: 253
+                    annotations:
+                      type: object
+                      description: Additional annotations of the Secret, for example for a tool that copies Secrets.
+                      maxProperties: 32
+                      x-kubernetes-validations:
+                        - rule: self.all(key, !key.startsWith('quorate.dev/') && !key.startsWith('app.kubernetes.io/'))
+                          message: >-
+                            Secret annotations under quorate.dev/ and app.kubernetes.io/ are reserved for the operator;
+                            choose another prefix
+                        - rule: >-
+                            self.all(key,
+                            key.matches('^(([A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?(\\.[A-Za-z0-9]([-A-Za-z0-9]*[A-Za-z0-9])?)*)/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                          message: >-
+                            Secret annotations must have valid Kubernetes keys, such as example.com/owner; correct the key
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
                 rotateAfter:
                   type: string
                   description: >-

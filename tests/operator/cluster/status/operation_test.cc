@@ -39,7 +39,8 @@ class OperationStatusTest : public testing::TestWithParam<int> {
       answer.certificates = {Fingerprints(secret, "server.crt").front(),
                              Fingerprints(secret, "peer.crt").front(),
                              Fingerprints(secret, "ca.crt")};
-      std::ranges::sort(answer.certificates.authorities);
+      std::ranges::sort(answer.certificates.peer_cas);
+      answer.certificates.client_cas = answer.certificates.peer_cas;
     };
   }
 

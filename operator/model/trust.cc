@@ -1,0 +1,32 @@
+#include "operator/model/trust.h"
+
+#include "operator/model/defaults_record.h"
+#include "operator/model/encryption.h"
+
+namespace quorate::op::model {
+
+// External issuers follow the naming of cert-manager: AWSPCAClusterIssuer, ClusterOriginIssuer.
+bool HasClusterWideIssuer(const api::TlsSpec& tls) {
+  return tls.issuer_ref && tls.issuer_ref->kind.find("Cluster") != std::string::npos;
+}
+
+bool IssuerSignsOnlyServer(const api::EtcdCluster& cluster) {
+  const api::TlsSpec& tls = cluster.spec.tls;
+  if (tls.mode != api::TlsMode::kCertManager) return false;
+  if (tls.issuer_scope) return *tls.issuer_scope == api::IssuerScope::kServer;
+  return HasClusterWideIssuer(tls) && HasThirdDefaults(cluster);
+}
+
+bool OperatorSignsClients(const api::EtcdCluster& cluster) {
+  return cluster.spec.tls.mode == api::TlsMode::kSelfSigned || IssuerSignsOnlyServer(cluster);
+}
+
+bool HasSeparateTrust(const api::EtcdCluster& cluster) {
+  return IssuerSignsOnlyServer(cluster) || cluster.spec.tls.client_ca.value_or(false);
+}
+
+bool LogsInAsRoot(const api::EtcdCluster& cluster) {
+  return cluster.spec.auth.use_root_password.value_or(false) && !UsesTls(cluster);
+}
+
+}  // namespace quorate::op::model
