@@ -1,0 +1,151 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"path"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/client-go/dynamic"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/clientcmd"
+)
+
+const apiVersion = "quorate.dev/v1alpha1"
+
+// resource names a collection of the Kubernetes API.
+type resource struct {
+	prefix, plural string
+	clusterScoped  bool
+}
+
+func quorateResource(plural string) resource {
+	return resource{prefix: "/apis/" + apiVersion, plural: plural}
+}
+
+var (
+	clusters   = quorateResource("etcdclusters")
+	backups    = quorateResource("etcdbackups")
+	stores     = quorateResource("etcdbackupstores")
+	restores   = quorateResource("etcdrestores")
+	tasks      = quorateResource("etcdtasks")
+	pods       = resource{prefix: "/api/v1", plural: "pods"}
+	secrets    = resource{prefix: "/api/v1", plural: "secrets"}
+	events     = resource{prefix: "/api/v1", plural: "events"}
+	namespaces = resource{prefix: "/api/v1", plural: "namespaces", clusterScoped: true}
+)
+
+// client calls the Kubernetes API in one namespace, or in all of them if namespace is empty.
+type client struct {
+	config    *rest.Config
+	rest      *rest.RESTClient
+	namespace string
+}
+
+func newClient(source clientcmd.ClientConfig) (*client, error) {
+	config, err := source.ClientConfig()
+	if err != nil {
+		return nil, err
+	}
+	namespace, _, err := source.Namespace()
+	if err != nil {
+		return nil, err
+	}
+	config.UserAgent = "kubectl-quorate/" + version
+	config.QPS, config.Burst = 50, 100
+	api, err := rest.UnversionedRESTClientFor(dynamic.ConfigFor(config))
+	if err != nil {
+		return nil, err
+	}
+	return &client{config: config, rest: api, namespace: namespace}, nil
+}
+
+func (c *client) in(namespace string) *client {
+	other := *c
+	other.namespace = namespace
+	return &other
+}
+
+// request addresses the collection. Request.Name, which validates its argument, selects one object.
+func (c *client) request(verb string, r resource) *rest.Request {
+	return c.rest.Verb(verb).AbsPath(r.prefix).NamespaceIfScoped(c.namespace, !r.clusterScoped && c.namespace != "").
+		Resource(r.plural)
+}
+
+func decode[T any](ctx context.Context, request *rest.Request) (*T, error) {
+	result := request.Do(ctx)
+	if err := result.Error(); err != nil {
+		return nil, explainMissingCRD(err, request)
+	}
+	body, _ := result.Raw()
+	var value T
+	if err := json.Unmarshal(body, &value); err != nil {
+		return nil, fmt.Errorf("decode %s: %w", request.URL().Path, err)
+	}
+	return &value, nil
+}
+
+// The API server answers a path that it does not know with plain text instead of a Status.
+func explainMissingCRD(err error, request *rest.Request) error {
+	if apierrors.IsNotFound(err) && apierrors.IsUnexpectedServerError(err) {
+		return fmt.Errorf("the API server does not serve %s; install or upgrade the operator with its CRDs",
+			path.Clean(request.URL().Path))
+	}
+	return err
+}
+
+func get[T any](ctx context.Context, c *client, r resource, name string) (*T, error) {
+	object, err := decode[T](ctx, c.request("GET", r).Name(name))
+	if apierrors.IsNotFound(err) {
+		return nil, fmt.Errorf("%w in namespace %s", err, c.namespace)
+	}
+	return object, err
+}
+
+// list returns the objects that match the label selector.
+func list[T any](ctx context.Context, c *client, r resource, selector string) ([]T, error) {
+	page, err := decode[struct{ Items []T }](ctx, c.request("GET", r).Param("labelSelector", selector))
+	if err != nil {
+		return nil, err
+	}
+	return page.Items, nil
+}
+
+// create returns the name of the new object. Unknown fields are errors, so that an older CRD cannot drop a setting.
+func (c *client) create(ctx context.Context, r resource, manifest map[string]any) (string, error) {
+	body, err := json.Marshal(manifest)
+	if err != nil {
+		return "", err
+	}
+	created, err := decode[object](ctx, c.request("POST", r).Param("fieldValidation", "Strict").
+		SetHeader("Content-Type", "application/json").Body(body))
+	if err != nil {
+		return "", err
+	}
+	return created.Metadata.Name, nil
+}
+
+// annotate sets an annotation, or removes it if value is nil. It fails if the object has been replaced by another.
+func (c *client) annotate(ctx context.Context, r resource, target object, key string, value any) error {
+	body, err := json.Marshal(map[string]any{"metadata": map[string]any{
+		"uid": target.Metadata.UID, "annotations": map[string]any{key: value}}})
+	if err != nil {
+		return err
+	}
+	_, err = decode[object](ctx, c.request("PATCH", r).Name(target.Metadata.Name).
+		SetHeader("Content-Type", string(types.MergePatchType)).Body(body))
+	return err
+}
+
+// newManifest describes an object for a cluster. Without a name, the API server generates one from the prefix.
+func newManifest(kind, name, prefix string, spec map[string]any) map[string]any {
+	metadata := map[string]any{"name": name}
+	if name == "" {
+		metadata = map[string]any{"generateName": prefix + "-"}
+	}
+	return map[string]any{"apiVersion": apiVersion, "kind": kind, "metadata": metadata, "spec": spec}
+}
+
+func localRef(name string) map[string]any { return map[string]any{"name": name} }

@@ -1,0 +1,184 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+func statusCommand(s *session) *cobra.Command {
+	var watch, allNamespaces bool
+	cmd := &cobra.Command{
+		Use:               "status [CLUSTER]",
+		Short:             "Show a cluster's members, operation, backups and certificates, or list the clusters",
+		Args:              arguments(0, 1),
+		ValidArgsFunction: s.completeFirst(clusters),
+	}
+	cmd.Flags().BoolVarP(&watch, "watch", "w", false, "Keep updating until Ctrl-C")
+	cmd.Flags().BoolVarP(&allNamespaces, "all-namespaces", "A", false, "List the clusters of all namespaces")
+	cmd.RunE = s.action(func(ctx context.Context, c *client, args []string) error {
+		if allNamespaces && len(args) > 0 {
+			return fmt.Errorf("--all-namespaces lists clusters; to show %s, name its namespace with -n", args[0])
+		}
+		if allNamespaces {
+			c = c.in("")
+		}
+		render := func() (string, error) {
+			if len(args) == 0 {
+				return renderClusters(ctx, c)
+			}
+			return renderCluster(ctx, c, args[0])
+		}
+		if watch {
+			return s.repeat(ctx, 2*pollInterval, render)
+		}
+		text, err := render()
+		fmt.Fprint(s.out, text)
+		return err
+	})
+	return cmd
+}
+
+func renderClusters(ctx context.Context, c *client) (string, error) {
+	all, err := list[cluster](ctx, c, clusters, "")
+	if err != nil {
+		return "", err
+	}
+	if len(all) == 0 {
+		return joinNonEmpty(" in namespace ", "No EtcdClusters found", c.namespace) + ".\n", nil
+	}
+	var out strings.Builder
+	rows := newTable(&out, "NAMESPACE", "CLUSTER", "READY", "VERSION", "STATUS", "LEADER", "LAST BACKUP", "MESSAGE")
+	for _, one := range all {
+		status, lastBackup := one.Status, ""
+		if !status.Backup.LastSuccessfulTime.IsZero() {
+			lastBackup = formatTime(status.Backup.LastSuccessfulTime, time.Now())
+		}
+		rows.row(one.Metadata.Namespace, one.Metadata.Name, status.Ready, status.CurrentVersion, status.Summary,
+			status.Leader, lastBackup, status.Message)
+	}
+	rows.flush()
+	return out.String(), nil
+}
+
+func renderCluster(ctx context.Context, c *client, name string) (string, error) {
+	found, err := get[cluster](ctx, c, clusters, name)
+	if err != nil {
+		return "", err
+	}
+	var out strings.Builder
+	// A user who may read only the cluster still gets its status.
+	pending, _ := findApprovals(ctx, c, name)
+	writeSummary(&out, found, pending, time.Now())
+	fmt.Fprintln(&out)
+	live, denied := readLiveMembers(ctx, c, found)
+	writeMembers(&out, found, live)
+	if denied {
+		fmt.Fprintln(&out, "\nLag and sizes need the permission to get pods/proxy in this namespace.")
+	}
+	return out.String(), nil
+}
+
+// The other conditions are warnings, which are present only while they are True.
+var routineConditions = []string{
+	"Ready", "Available", "Progressing", "Reconciling", "Degraded", "QuorumLost", "Stalled", "BackupHealthy"}
+
+func writeSummary(out io.Writer, c *cluster, pending []approval, now time.Time) {
+	status := c.Status
+	lines := newTable(out)
+	line := func(label, text string) {
+		if text != "" {
+			lines.row(label+":", text)
+		}
+	}
+	line("Cluster", c.Metadata.Namespace+"/"+c.Metadata.Name)
+	if status.ObservedGeneration != c.Metadata.Generation {
+		line("Note", "the operator has not seen the current spec yet")
+	}
+	line("Status", clusterProgress(c))
+	line("Members", joinNonEmpty(", leader ", suffix(status.Ready, " ready"), status.Leader))
+	line("Version", suffix(status.CurrentVersion, " ("+c.Spec.Server+")"))
+	line("Endpoint", joinNonEmpty(", Secret ", status.Endpoints.Client, status.Endpoints.SecretName))
+	if operation := status.Operation; operation != nil {
+		line("Operation", describeOperation(operation, now))
+	}
+	for _, one := range pending {
+		line("Approval", fmt.Sprintf("%s is waiting: %s", one.subject, one.command(c.Metadata.Namespace)))
+	}
+	line("Last backup", describeLastBackup(status.Backup, now))
+	line("Recovery window", describeRecoveryWindow(c, now))
+	line("Certificates", describeCertificates(c, now))
+	for _, condition := range status.Conditions {
+		isWarning := condition.Status == metav1.ConditionTrue && !slices.Contains(routineConditions, condition.Type)
+		if isWarning || (condition.Type == "BackupHealthy" && condition.Status == metav1.ConditionFalse) {
+			line("Warning", strings.Replace(condition.Type, "BackupHealthy", "Backups", 1)+": "+condition.Message)
+		}
+	}
+	lines.flush()
+}
+
+// suffix appends to a text unless it is empty.
+func suffix(text, end string) string {
+	if text == "" {
+		return ""
+	}
+	return text + end
+}
+
+func describeOperation(operation *clusterOperation, now time.Time) string {
+	text := operation.Type
+	if operation.Total > 0 {
+		text += fmt.Sprintf(" %d/%d", operation.Done, operation.Total)
+	}
+	if !operation.StartTime.IsZero() {
+		text += ", started " + formatTime(operation.StartTime, now)
+	}
+	return text
+}
+
+func describeLastBackup(b clusterBackups, now time.Time) string {
+	if b.LastSuccessfulName == "" {
+		return "none"
+	}
+	text := fmt.Sprintf("%s, revision %d, %s", b.LastSuccessfulName, b.LastSuccessfulRevision,
+		formatTime(b.LastSuccessfulTime, now))
+	switch b.LastVerifiedName {
+	case "":
+		return text + ", not verified"
+	case b.LastSuccessfulName:
+		return text + ", verified"
+	}
+	return text + "; last verified: " + b.LastVerifiedName
+}
+
+func describeRecoveryWindow(c *cluster, now time.Time) string {
+	b := c.Status.Backup
+	switch {
+	case !b.FirstRecoverableTime.IsZero() && !b.LatestRecoverableTime.IsZero():
+		return formatTime(b.FirstRecoverableTime, now) + " to " + formatTime(b.LatestRecoverableTime, now)
+	case c.Spec.Archive != nil:
+		return "none yet; the archive needs a base backup"
+	}
+	return "none; point-in-time recovery needs spec.archive"
+}
+
+func describeCertificates(c *cluster, now time.Time) string {
+	dates := c.Status.Certificates
+	if dates.Expires.IsZero() {
+		if c.Spec.TLS.Mode == "None" {
+			return "none; TLS is disabled"
+		}
+		return "not issued yet"
+	}
+	text := c.Spec.TLS.Mode + ", valid until " + formatTime(dates.Expires, now)
+	if !dates.CAExpires.IsZero() {
+		text += ", CA until " + formatTime(dates.CAExpires, now)
+	}
+	return text
+}
