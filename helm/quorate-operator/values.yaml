@@ -17,7 +17,8 @@ server:
   repository: ""
 
 # With "fixed", the operator, the members and the backup pods run as user and group 65532. With "assigned", the pods
-# specify no user and the platform assigns one, as OpenShift requires.
+# specify no user and the platform assigns one, as OpenShift requires. With "auto", the operator uses "assigned" on
+# OpenShift and "fixed" elsewhere.
 userIDs: fixed
 
 # The namespaces that the operator watches and gets RBAC permissions for. If the list is empty, it watches all of them.
@@ -84,6 +85,12 @@ metrics:
     provenAgeHours: 360
     # Alert if the latest restore point in a cluster's archive is older than this many minutes.
     archiveLagMinutes: 15
+    # Alert if the 99th percentile of a member's WAL fsync duration exceeds this many milliseconds.
+    fsyncMilliseconds: 500
+    # Alert if a member's certificate expires within this many hours. Keep it below a third of tls.certDuration.
+    certificateHours: 168
+    # The start of each alert's runbook_url: where your team reads the docs directory of Quorate's source tree.
+    docsURL: docs
 
 # Resource requests and limits for the operator's container.
 resources:

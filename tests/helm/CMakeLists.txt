@@ -1,5 +1,12 @@
-# The chart and the examples, by the real helm and kubectl, without a cluster.
-foreach(name chart kustomize monitoring olm plugin upgrade)
+# The charts and the examples, by the real helm and kubectl, without a cluster.
+foreach(name chart kustomize monitoring olm upgrade)
   add_test(NAME helm.${name} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/${name}.sh)
   set_tests_properties(helm.${name} PROPERTIES LABELS unit TIMEOUT 60 ENVIRONMENT "QUORATE_BIN=${PROJECT_BINARY_DIR}/bin")
 endforeach()
+
+# Without conda-forge, this one first compiles Helm 3.
+add_test(NAME helm.cluster_chart COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/cluster_chart.sh)
+set_tests_properties(helm.cluster_chart PROPERTIES LABELS "unit;extended" TIMEOUT 1200)
+
+add_test(NAME plugin COMMAND go -C ${PROJECT_SOURCE_DIR}/plugin test -trimpath -gcflags=all=-dwarf=false ./...)
+set_tests_properties(plugin PROPERTIES LABELS unit TIMEOUT 600 ENVIRONMENT "CGO_ENABLED=0;GOTOOLCHAIN=local")

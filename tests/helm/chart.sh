@@ -40,9 +40,16 @@ render --set userIDs=assigned >"$WORK/assigned"
 if grep -qE 'runAs(User|Group):' "$WORK/assigned"; then fail "userIDs=assigned names a user"; fi
 grep -q -- '--member-user-ids=assigned' "$WORK/assigned" || fail "userIDs=assigned does not reach the members"
 
+# The category and the short name "etcd" would hide OpenShift's own kind.
+"$HELM" template x "$CHART" >"$WORK/plain"
+"$HELM" template x "$CHART" --api-versions operator.openshift.io/v1 >"$WORK/openshift"
+[ "$(grep -cx '      - etcd' "$WORK/plain")" = 11 ] || fail "the name etcd is missing outside OpenShift"
+if grep -qx '      - etcd' "$WORK/openshift"; then fail "the name etcd is taken on OpenShift"; fi
+[ "$(grep -cx '      - quorate' "$WORK/openshift")" = 10 ] || fail "not every kind is in the category quorate"
+
 if grep -q 'PrometheusRule' "$WORK/fixed"; then fail "alerts are rendered by default"; fi
 render --set metrics.rules.enabled=true --set metrics.rules.labels.release=prometheus --set metrics.rules.backupAgeHours=50 >"$WORK/rules"
-[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 7 ] || fail "metrics.rules does not render seven alerts"
+[ "$(grep -c -- '- alert: Quorate' "$WORK/rules")" = 14 ] || fail "metrics.rules does not render 14 alerts"
 grep -q '    release: prometheus' "$WORK/rules" || fail "metrics.rules.labels do not reach the PrometheusRule"
 grep -q '> 180000$' "$WORK/rules" || fail "backupAgeHours does not reach its alert"
 grep -qF "'the archive of EtcdCluster {{ \$labels.namespace }}/{{ \$labels.name }} is behind'" "$WORK/rules" || fail "an alert names no cluster"

@@ -1,5 +1,6 @@
 {{- with .Values.metrics.rules }}
 {{- if .enabled }}
+{{- $docs := default "docs" .docsURL | trimSuffix "/" }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -19,6 +20,7 @@ spec:
       for: 1m
       labels: {severity: critical}
       annotations:
+        runbook_url: {{ printf "%s/troubleshoot/quorum-loss.md" $docs | quote }}
         summary: 'EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} has no quorum'
         description: Too few members respond to accept writes. kubectl describe shows which are down and what to do.
     - alert: QuorateClusterUnreachable
@@ -26,6 +28,7 @@ spec:
       for: 5m
       labels: {severity: critical}
       annotations:
+        runbook_url: {{ printf "%s/troubleshoot/certificate-errors.md" $docs | quote }}
         summary: 'the operator cannot connect to EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}}'
         description: TLS handshakes fail, so the operator cannot repair the cluster. kubectl describe shows the cause.
     - alert: QuorateBackupFailed
@@ -33,6 +36,7 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
+        runbook_url: {{ printf "%s/troubleshoot/backup-alerts.md#backups-fail" $docs | quote }}
         summary: 'backups of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} are failing or cannot be restored'
         description: The cluster's BackupHealthy condition shows the cause.
     - alert: QuorateBackupTooOld
@@ -44,6 +48,7 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
+        runbook_url: {{ printf "%s/troubleshoot/backup-alerts.md#the-newest-backup-is-too-old" $docs | quote }}
         summary: 'the newest backup of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is too old'
         description: >-
           It is {{`{{ $value | humanizeDuration }}`}} old. Check the EtcdBackupSchedule and its latest EtcdBackup.
@@ -55,6 +60,7 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
+        runbook_url: {{ printf "%s/troubleshoot/backup-alerts.md#no-recent-test-restore" $docs | quote }}
         summary: 'no backup of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} was verified recently'
         description: >-
           The last test restore was {{`{{ $value | humanizeDuration }}`}} ago.
@@ -66,6 +72,7 @@ spec:
       for: 5m
       labels: {severity: warning}
       annotations:
+        runbook_url: {{ printf "%s/troubleshoot/backup-alerts.md#the-archive-is-behind" $docs | quote }}
         summary: 'the archive of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} is behind'
         description: >-
           The latest restore point is {{`{{ $value | humanizeDuration }}`}} old.
@@ -75,7 +82,90 @@ spec:
       for: 15m
       labels: {severity: warning}
       annotations:
+        runbook_url: {{ printf "%s/troubleshoot/certificate-errors.md#with-the-operator" $docs | quote }}
         summary: 'certificates of EtcdCluster {{`{{ $labels.namespace }}/{{ $labels.name }}`}} expire soon or are missing'
         description: The cluster's CertificatesNeedAttention condition names them and says why they were not renewed.
+    - alert: QuorateOperatorDown
+      expr: >-
+        absent(quorate_operator_build_info)
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/operator-down.md" $docs | quote }}
+        summary: 'the Quorate operator is not running, or is not scraped'
+        description: >-
+          Clusters keep serving, but failed members are not replaced, no backups are taken, and the alerts above cannot fire.
+  # These use the members' own metrics, so they also work while the operator is down.
+  - name: quorate-members
+    rules:
+    - alert: QuorateDatabaseNearlyFull
+      expr: >-
+        max by (namespace, job) (etcd_mvcc_db_total_size_in_bytes{job=~"etcd/.+/.+"}
+        / (etcd_server_quota_backend_bytes{job=~"etcd/.+/.+"} > 0)) > 0.8
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/database-full.md" $docs | quote }}
+        summary: 'the database of {{`{{ $labels.job }}`}} is close to its quota'
+        description: >-
+          It has reached {{`{{ $value | humanizePercentage }}`}} of its quota.
+    - alert: QuorateDatabaseFull
+      expr: >-
+        max by (namespace, job) (etcd_mvcc_db_total_size_in_bytes{job=~"etcd/.+/.+"}
+        / (etcd_server_quota_backend_bytes{job=~"etcd/.+/.+"} > 0)) > 0.95
+      for: 1m
+      labels: {severity: critical}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/database-full.md" $docs | quote }}
+        summary: 'the database of {{`{{ $labels.job }}`}} is about to reject writes'
+        description: >-
+          It has reached {{`{{ $value | humanizePercentage }}`}} of its quota.
+    - alert: QuorateVolumeNearlyFull
+      # Needs the kubelets' metrics.
+      expr: >-
+        max by (namespace, persistentvolumeclaim) (kubelet_volume_stats_used_bytes / kubelet_volume_stats_capacity_bytes)
+        > 0.85 and on (namespace, persistentvolumeclaim)
+        label_replace(up{job=~"etcd/.+/.+"}, "persistentvolumeclaim", "$1-data", "pod", "(.+)")
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/database-full.md#with-the-operator" $docs | quote }}
+        summary: 'the volume {{`{{ $labels.namespace }}`}}/{{`{{ $labels.persistentvolumeclaim }}`}} is nearly full'
+        description: >-
+          {{`{{ $value | humanizePercentage }}`}} of it is used. Raise spec.storage.size.
+    - alert: QuorateSlowFsync
+      expr: >-
+        histogram_quantile(0.99, sum by (namespace, job, pod, le)
+        (rate(etcd_disk_wal_fsync_duration_seconds_bucket{job=~"etcd/.+/.+"}[5m])))
+        > {{ divf (default 500 .fsyncMilliseconds) 1000 }}
+      for: 10m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/slow-cluster.md#disk-cpu-and-network" $docs | quote }}
+        summary: 'the disk of {{`{{ $labels.pod }}`}} in {{`{{ $labels.job }}`}} is slow'
+        description: >-
+          The 99th percentile of its WAL fsync duration is {{`{{ $value | humanizeDuration }}`}}. Writes wait for it.
+    - alert: QuorateFrequentLeaderChanges
+      # A rolling update changes the leader once or twice.
+      expr: >-
+        max by (namespace, job) (increase(etcd_server_leader_changes_seen_total{job=~"etcd/.+/.+"}[15m])) > 4
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/slow-cluster.md#disk-cpu-and-network" $docs | quote }}
+        summary: 'the leader of {{`{{ $labels.job }}`}} keeps changing'
+        description: >-
+          It has changed about {{`{{ $value | printf "%.0f" }}`}} times in 15 minutes. Look for a slow disk, CPU throttling or packet loss.
+    - alert: QuorateCertificateExpiresSoon
+      expr: >-
+        min by (namespace, job) (quorate_tls_certificate_expiry_time_seconds{job=~"etcd/.+/.+"}) - time()
+        < {{ mul (default 168 .certificateHours) 3600 }}
+      for: 15m
+      labels: {severity: critical}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/certificate-errors.md#with-the-operator" $docs | quote }}
+        summary: 'a certificate of {{`{{ $labels.job }}`}} expires soon'
+        description: >-
+          A member uses a certificate that expires in {{`{{ $value | humanizeDuration }}`}}, and it has not been renewed.
 {{- end }}
 {{- end }}

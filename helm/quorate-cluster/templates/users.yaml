@@ -1,0 +1,41 @@
+{{- $cluster := include "quorate-cluster.name" . }}
+{{- if and .Values.users (eq (include "quorate-cluster.spec" . | fromYaml | dig "tls" "mode" "") "None") }}
+{{- fail "users need TLS, because passwords would otherwise be sent in plaintext; remove tls.mode None" }}
+{{- end }}
+{{- range $user, $settings := .Values.users }}
+{{- $name := printf "%s-%s" $cluster $user }}
+{{- $roles := list }}
+{{- if $settings.root }}{{ $roles = append $roles "root" }}{{ end }}
+{{- if or $settings.readWrite $settings.readOnly }}
+{{- $roles = append $roles $name }}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdRole
+metadata:
+  {{- include "quorate-cluster.metadata" (list $ $name) | nindent 2 }}
+spec:
+  clusterRef: {name: {{ quote $cluster }}}
+  permissions:
+  {{- range $settings.readWrite }}
+  - {type: ReadWrite, prefix: {{ toJson . }}}
+  {{- end }}
+  {{- range $settings.readOnly }}
+  - {type: Read, prefix: {{ toJson . }}}
+  {{- end }}
+{{- end }}
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdUser
+metadata:
+  {{- include "quorate-cluster.metadata" (list $ $name) | nindent 2 }}
+spec:
+  clusterRef: {name: {{ quote $cluster }}}
+  name: {{ quote $user }}
+  roles: {{ toJson $roles }}
+  {{- if $settings.clientCertificate }}
+  clientCertificate: {}
+  {{- end }}
+  {{- with pick $settings "passwordSecretRef" "connectionSecret" }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- end }}

@@ -1,0 +1,59 @@
+# The name of the EtcdCluster. If it is empty, it is the release's name. In a subchart it is RELEASE-etcd, or
+# RELEASE-ALIAS if the dependency has an alias. Changing it creates another cluster.
+fullnameOverride: ""
+
+# The number of members. 0 hibernates the cluster.
+replicas: 3
+# The version of the members. If it is empty, the chart's appVersion is used, so a newer chart updates the members.
+version: ""
+
+storage:
+  # The size of each member's volume. It can grow, but not shrink.
+  size: 8Gi
+  # The StorageClass of the volumes. If it is empty, the default class is used.
+  storageClassName: ""
+
+# The members' resource requests and limits, as in spec.resources.
+resources: {}
+# TLS settings, as in spec.tls. By default the operator issues all certificates. {mode: None} disables TLS.
+tls: {}
+
+auth:
+  # Require clients to authenticate. Until then, users and their permissions restrict nobody.
+  enabled: false
+  # With Optional, a client that has a password needs no certificate.
+  clientCertificate: Required
+
+# The users, by name. Each gets the Secret CLUSTER-USER-connection. A user can have readWrite and readOnly (lists of key
+# prefixes), root (full access), clientCertificate (true replaces the password), passwordSecretRef and connectionSecret.
+users: {}
+
+backup:
+  # The spec of an EtcdBackupStore to create, such as {s3: {bucket: backups, credentialsSecretRef: {name: s3}}}.
+  # Backups are enabled if this or existingStore is set.
+  store: {}
+  # The name of an existing EtcdBackupStore.
+  existingStore: ""
+  # When to take backups, as a cron expression. If it is empty, there is no schedule.
+  schedule: "0 3 * * *"
+  # The time zone of the schedule.
+  timeZone: UTC
+  # Which backups to keep, as in an EtcdBackupSchedule. If it is empty, 7 daily and 4 weekly backups are kept.
+  retention: {}
+  # How backups are verified. Restore runs a test restore of every seventh backup.
+  verification: Restore
+  # Archive every change, for point-in-time recovery.
+  archive: false
+  # A backup in the store to create the cluster from, such as NAMESPACE/NAME/latest. It is read only at creation.
+  restoreFrom: ""
+
+# Any other fields of the EtcdCluster's spec. They take precedence over the values above.
+spec: {}
+# Additional labels of all objects of the release.
+commonLabels: {}
+# Additional annotations of all objects of the release.
+commonAnnotations: {}
+
+test:
+  # The image repository of the pod that helm test runs.
+  repository: quorate.dev/quorate

@@ -1,0 +1,66 @@
+#!/usr/bin/env bash
+# Checks both charts with Helm 3 and 4, and the chart of a cluster: its names, use as a subchart, and what it rejects.
+set -euo pipefail
+ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+PARTS=$("$ROOT/deploy/local/parts.sh" tools gojq helm3)
+CHART=$ROOT/helm/quorate-cluster
+WORK=$(mktemp -d)
+trap 'rm -rf "$WORK"' EXIT
+
+fail() { printf '%s: %s\n' "${HELM##*/}" "$*" >&2; exit 1; }
+render() { "$HELM" template --kube-version 1.30.0 --namespace db "$@"; }
+query() { "$PARTS/gojq" --yaml-input -c -r "select(. != null) | $1"; }
+expect() { [ "$2" = "$3" ] || fail "$1: expected '$2', got '$3'"; }
+rejects() {  # rejects PATTERN ARGUMENT...
+  local pattern=$1
+  shift
+  if render orders "$CHART" "$@" >"$WORK/out" 2>&1; then fail "$* was accepted"; fi
+  grep -q -- "$pattern" "$WORK/out" || fail "$*: $(cat "$WORK/out")"
+}
+
+mkdir -p "$WORK/shop/charts"
+cp -r "$CHART" "$WORK/shop/charts/"
+cat >"$WORK/shop/Chart.yaml" <<YAML
+apiVersion: v2
+name: shop
+version: 1.0.0
+dependencies:
+- {name: quorate-cluster, version: ">=0.0.0-0", alias: etcd, condition: etcd.enabled}
+- {name: quorate-cluster, version: ">=0.0.0-0", alias: events}
+YAML
+cat >"$WORK/values.yaml" <<'YAML'
+replicas: 0
+users:
+  app: {readWrite: ["/a: {{ b }} # \"c\"/"], readOnly: ["007"]}
+  "123": {root: true, clientCertificate: true}
+backup: {existingStore: offsite, archive: true, retention: {keepLast: 3}}
+spec: {storage: {reclaim: {onDelete: Delete}}}
+YAML
+
+for HELM in "$PARTS/helm3" "$PARTS/helm"; do
+  for chart in "$CHART" "$ROOT/helm/quorate-operator"; do
+    "$HELM" lint "$chart" --strict --kube-version 1.30.0 >"$WORK/out" || fail "$(cat "$WORK/out")"
+    render x "$chart" >"$WORK/${chart##*/}.${HELM##*/}"
+  done
+  names() { query 'select(.kind == "EtcdCluster").metadata.name' | sort | paste -sd' '; }
+  expect "the name" orders "$(render orders "$CHART" | names)"
+  expect "the names in a parent chart" "a-etcd a-events" "$(render a "$WORK/shop" --set global.team=x | names)"
+  expect "a disabled subchart" a-events "$(render a "$WORK/shop" --set etcd.enabled=false | names)"
+
+  render orders "$CHART" -f "$WORK/values.yaml" >"$WORK/all.yaml"
+  expect "the spec" '[0,{"reclaim":{"onDelete":"Delete"},"size":"8Gi"},"offsite"]' \
+    "$(query 'select(.kind == "EtcdCluster").spec | [.replicas, .storage, .archive.storeRef.name]' <"$WORK/all.yaml")"
+  expect "prefixes stay text" '["/a: {{ b }} # \"c\"/","007"]' \
+    "$(query 'select(.kind == "EtcdRole") | [.spec.permissions[].prefix]' <"$WORK/all.yaml")"
+  expect "a retention replaces the default" '{"keepLast":3}' \
+    "$(query 'select(.kind == "EtcdBackupSchedule").spec.retention' <"$WORK/all.yaml")"
+
+  rejects replicaCount --set replicaCount=3
+  rejects root --set users.root.root=true
+  rejects 'need TLS' --set users.app.root=true --set tls.mode=None
+  rejects 'need backup.store' --set backup.archive=true
+  rejects 'mutually exclusive' --set backup.existingStore=a --set backup.store.s3.bucket=b
+done
+for chart in quorate-cluster quorate-operator; do
+  diff <(query . <"$WORK/$chart.helm3") <(query . <"$WORK/$chart.helm") >&2 || fail "Helm 3 and 4 render $chart differently"
+done
