@@ -19,34 +19,39 @@ RUN echo 'quorate:x:65532:65532:Quorate:/nonexistent:/usr/sbin/nologin' >> /etc/
  && ln -s quorate-server /usr/local/bin/etcd \
  && ln -s quoratectl /usr/local/bin/etcdctl \
  && ln -s quoratectl /usr/local/bin/etcdutl
-
-# build: compiles in the image; only its results go on.
-FROM ${BASE} AS build
-COPY deploy/packages.sh /src/deploy/packages.sh
-RUN apt-get update -q && /src/deploy/packages.sh build
-COPY . /src
-RUN cd /src && cmake --preset release \
- && cmake --build --preset release --target quorate-server quoratectl quorate-operator \
- && strip build/release/bin/quorate-server build/release/bin/quoratectl build/release/bin/quorate-operator
-
-# prebuilt: the programs come from BIN in the build context.
-FROM runtime AS prebuilt
-ARG BIN=build/release/bin
-COPY ${BIN}/quorate-server ${BIN}/quoratectl ${BIN}/quorate-operator /usr/local/bin/
-RUN ! ldd /usr/local/bin/quorate-* /usr/local/bin/quoratectl 2>&1 | grep 'not found'
-USER 65532:65532
 EXPOSE 2379 2380
 LABEL org.opencontainers.image.title=quorate \
       org.opencontainers.image.description="etcd-compatible server and its Kubernetes operator" \
       org.opencontainers.image.licenses=Apache-2.0
 CMD ["/usr/local/bin/quorate-server"]
+
+# context: copies the programs from BIN in the build context. Docker's legacy builder runs every stage before the one that
+# it is asked for, so this one must not fail in a clean clone.
+FROM ${BASE} AS context
+ARG BIN=build/release/bin
+COPY . /context
+RUN mkdir /programs && cd /context \
+ && if [ -e "$BIN/quorate-server" ]; then cp "$BIN/quorate-server" "$BIN/quoratectl" "$BIN/quorate-operator" /programs/; \
+    else echo "$BIN has no programs, so the target prebuilt is not usable"; fi
+
+# prebuilt: the image with those programs.
+FROM runtime AS prebuilt
+COPY --from=context /programs/ /usr/local/bin/
+RUN ! ldd /usr/local/bin/quorate* 2>&1 | grep 'not found'
+USER 65532:65532
+
+# build: compiles in the image; only its results go on. A compiler needs 2 GB, so JOBS follows the memory by default.
+FROM ${BASE} AS build
+COPY deploy/packages.sh /src/deploy/packages.sh
+RUN apt-get update -q && /src/deploy/packages.sh build
+COPY . /src
+ARG JOBS=""
+RUN cd /src && cmake --preset release \
+ && jobs=${JOBS:-$(ROOT=/src bash -c '. deploy/lib/build.sh && build_jobs')} && echo "compiling with $jobs jobs" \
+ && cmake --build --preset release --parallel "$jobs" --target quorate-server quoratectl quorate-operator \
+ && strip build/release/bin/quorate-server build/release/bin/quoratectl build/release/bin/quorate-operator
 
 FROM runtime
 COPY --from=build /src/build/release/bin/quorate-server /src/build/release/bin/quoratectl \
      /src/build/release/bin/quorate-operator /usr/local/bin/
 USER 65532:65532
-EXPOSE 2379 2380
-LABEL org.opencontainers.image.title=quorate \
-      org.opencontainers.image.description="etcd-compatible server and its Kubernetes operator" \
-      org.opencontainers.image.licenses=Apache-2.0
-CMD ["/usr/local/bin/quorate-server"]

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # image.sh: builds the container image from compiled programs and loads it into the local cluster.
 #
-# Usage: deploy/image.sh [--tag REFERENCE] [--bin DIR] [--output FILE.tar] [--load NAME | --no-load]
+# Usage: deploy/image.sh [--tag REFERENCE] [--arch ARCH] [--bin DIR] [--output FILE.tar] [--load NAME | --no-load]
 #        deploy/image.sh --base
 #
 #   --tag      image name (default quorate.dev/quorate:VERSION, with the version in CMakeLists.txt)
+#   --arch     amd64 or arm64 (default: that of this machine). On amd64, the image for arm64 is built with qemu
 #   --bin      directory with quorate-server, quoratectl and quorate-operator (default build/release/bin)
 #   --output   path of the image archive (default: in the image cache)
 #   --load     local cluster to load the image into (default: default); --no-load only writes the archive
@@ -19,6 +20,8 @@ HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 ROOT=$(cd "$HERE/.." && pwd)
 # shellcheck source=lib/output.sh
 . "$HERE/lib/output.sh"
+# shellcheck source=lib/debian.sh
+. "$HERE/lib/debian.sh"
 
 CACHE=${QUORATE_CACHE:-$HOME/.cache/quorate}
 IMAGES=$CACHE/images
@@ -30,6 +33,9 @@ PROGRAMS=(quorate-server quoratectl quorate-operator)
 CLUSTER=default
 OUTPUT=""
 MAKE=build
+NATIVE=$(dpkg --print-architecture 2>/dev/null || echo amd64)
+ARCH=$NATIVE
+STRIP="strip"
 
 usage() { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; }
 
@@ -47,23 +53,22 @@ logged() {
 
 make_base() {
   buildah_here inspect --type image "$BASE" >/dev/null 2>&1 && return 0
-  if timeout 20 env STORAGE_DRIVER=vfs buildah --root "$IMAGES/store" --runroot "$IMAGES/run" pull -q "$BASE" >/dev/null 2>&1; then
+  if timeout 20 env STORAGE_DRIVER=vfs buildah --root "$IMAGES/store" --runroot "$IMAGES/run" pull -q --arch "$ARCH" "$BASE" >/dev/null 2>&1; then
     say "base image: pulled $BASE"
     return 0
   fi
   say "base image: no registry is reachable; creating a minimal Debian with debootstrap (once, about a minute)"
   local tree=$IMAGES/debian container archives
   rm -rf "$tree"
-  # From the archives that this machine's apt uses, security updates included.
-  archives=$(apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(CODENAME)' | awk '$1 == "Debian" {print "deb", $2, $3, "main"}' | sort -u)
-  logged "debootstrap" debootstrap --variant=minbase bookworm "$tree" "$(awk '$3 == "bookworm" {print $2; exit}' <<<"$archives")"
+  archives=$(debian_archives)
+  logged "debootstrap" debootstrap --arch="$ARCH" --variant=minbase bookworm "$tree" "$(awk '$3 == "bookworm" {print $2; exit}' <<<"$archives")"
   [ -z "$archives" ] || printf '%s\n' "$archives" >"$tree/etc/apt/sources.list"
   rm -rf "$tree"/var/cache/apt/* "$tree"/var/lib/apt/lists/* "$tree"/usr/share/{doc,man,locale,info}/* "$tree"/var/log/*
   printf 'path-exclude /usr/share/%s/*\n' doc man locale info >"$tree/etc/dpkg/dpkg.cfg.d/slim"
   rm -f "$tree/etc/resolv.conf" "$tree/etc/hostname"
   container=$(buildah_here from scratch)
   logged "buildah add" buildah_here add "$container" "$tree" /
-  buildah_here config --cmd bash "$container"
+  buildah_here config --arch "$ARCH" --cmd bash "$container"
   logged "buildah commit" buildah_here commit --rm "$container" "$BASE"
   rm -rf "$tree"
   say "base image: created"
@@ -76,7 +81,7 @@ stage() {
   mkdir -p "$IMAGES/context/bin"
   for program in "${PROGRAMS[@]}"; do
     [ -x "$BIN/$program" ] || die "$BIN/$program does not exist; build it first: cmake --preset release && ninja -C build/release"
-    strip -o "$IMAGES/context/bin/$program" "$BIN/$program" 2>/dev/null || cp "$BIN/$program" "$IMAGES/context/bin/"
+    "$STRIP" -o "$IMAGES/context/bin/$program" "$BIN/$program" 2>/dev/null || cp "$BIN/$program" "$IMAGES/context/bin/"
   done
   cp "$ROOT/Dockerfile" "$IMAGES/context/"
 }
@@ -90,7 +95,7 @@ build() {
   fi
   stage
   make_base
-  logged "building the image" buildah_here bud --pull-never --layers --target prebuilt --build-arg BIN=bin -t "$TAG" -f "$IMAGES/context/Dockerfile" "$IMAGES/context"
+  logged "building the image" buildah_here bud --arch "$ARCH" --pull-never --layers --target prebuilt --build-arg BIN=bin -t "$TAG" -f "$IMAGES/context/Dockerfile" "$IMAGES/context"
   rm -f "$OUTPUT" "$OUTPUT.key"
   logged "writing the image archive" buildah_here push "$TAG" "docker-archive:$OUTPUT:$TAG"
   buildah_here rmi --prune --force >/dev/null 2>&1 || true  # last time's image; layers of this one stay
@@ -112,6 +117,7 @@ main() {
   while [ $# -gt 0 ]; do
     case $1 in
       --tag) TAG=${2:?}; shift ;;
+      --arch) ARCH=${2:?}; shift ;;
       --bin) BIN=$(cd "${2:?}" && pwd); shift ;;
       --output) OUTPUT=$(realpath -m "${2:?}"); shift ;;
       --load) CLUSTER=${2:?}; shift ;;
@@ -124,6 +130,11 @@ main() {
   done
   [ "$(id -u)" = 0 ] || die "building the image needs root; with docker or podman, run: docker build --target prebuilt -t $TAG ."
   command -v buildah debootstrap >/dev/null || die "buildah or debootstrap is missing; install the packages first: deploy/packages.sh cluster"
+  if [ "$ARCH" != "$NATIVE" ]; then
+    [ "$NATIVE/$ARCH" = amd64/arm64 ] || die "an image for $ARCH cannot be built on $NATIVE"
+    enable_arm64_emulation
+    IMAGES+=-$ARCH STRIP=aarch64-linux-gnu-strip
+  fi
   mkdir -p "$IMAGES"
   : "${OUTPUT:=$IMAGES/$(basename "${TAG//:/-}").tar}"
   exec 7>"$IMAGES/.lock"

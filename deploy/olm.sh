@@ -5,8 +5,8 @@
 #
 # Writes manifests/, metadata/ and bundle.Dockerfile into DIRECTORY. Build and push that image, then run:
 #   operator-sdk run bundle IMAGE
-# The bundle's operator watches all namespaces and lets the platform assign user IDs. The bundle has no admission
-# policy for deletionProtection. Needs helm: deploy/local/parts.sh tools.
+# The bundle's operator watches all namespaces and detects whether the platform assigns user IDs. The bundle has no
+# admission policy for deletionProtection. Needs helm: deploy/local/parts.sh tools.
 set -euo pipefail
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 HELM=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts/helm
@@ -25,9 +25,10 @@ mkdir -p "$OUT/manifests" "$OUT/metadata"
 cp -r "$ROOT/helm/quorate-operator" "$WORK/chart"
 cp "$ROOT/deploy/olm/csv.tpl" "$WORK/chart/templates/csv.yaml"
 "$HELM" template quorate-operator "$WORK/chart" --namespace placeholder --show-only templates/csv.yaml \
-  --set userIDs=assigned ${2:+--set image.repository="$2"} | sed '/^# Source: /d; /helm.sh\/chart: /d; /managed-by: Helm/d' \
+  --set userIDs=auto ${2:+--set image.repository="$2"} | sed '/^# Source: /d; /helm.sh\/chart: /d; /managed-by: Helm/d' \
   >"$OUT/manifests/quorate-operator.clusterserviceversion.yaml"
-cp "$ROOT"/crds/etcd*.yaml "$OUT/manifests/"
+# A bundle cannot adapt to its platform, and on OpenShift "etcd" must keep meaning OpenShift's own kind.
+for crd in "$ROOT"/crds/etcd*.yaml; do sed '/^      - etcd$/d' "$crd" >"$OUT/manifests/${crd##*/}"; done
 
 labels=(
   'operators.operatorframework.io.bundle.mediatype.v1=registry+v1'

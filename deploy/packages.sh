@@ -8,19 +8,24 @@
 # tests    programs that only the tests call
 # lint     clang-tidy and shellcheck, for tests/tidy/lint.py
 # fuzz     the lint group, and clang with libFuzzer and sanitizer runtimes, for tests/fuzz/run and the lint preset
+# release  what deploy/release.sh needs besides build and cluster: a compiler and an emulator for arm64, and skopeo
+# postgresql  PostgreSQL, for the test with Patroni
 # --check  installs nothing; lists the missing packages and exits 1 if there are any
+# --libraries  installs nothing; lists the libraries of the build group, which a cross build needs for its target
 #
 # Needs root on Debian 12, unless everything is installed already. A program that is installed in another way, such as
 # Docker's containerd, is left alone: an entry PACKAGE=PROGRAM is also satisfied by the program.
 set -euo pipefail
 
+LIBRARIES=(
+  libprotobuf-dev libgrpc++-dev libnghttp2-dev libboost-dev libssl-dev librocksdb-dev libcpprest-dev
+  libcctz-dev libpugixml-dev nlohmann-json3-dev libyaml-cpp-dev libcurl4-openssl-dev libspdlog-dev libfmt-dev
+  prometheus-cpp-dev libcli11-dev libjemalloc-dev liblz4-dev libzstd-dev zlib1g-dev libgtest-dev libgmock-dev libmimalloc-dev
+)
 PACKAGES_build=(
   build-essential pkg-config=pkg-config cmake=cmake ninja-build=ninja ccache=ccache mold=mold git=git file=file ca-certificates
   protobuf-compiler=protoc protobuf-compiler-grpc=grpc_cpp_plugin
-  libprotobuf-dev libgrpc++-dev libnghttp2-dev libboost-dev libssl-dev librocksdb-dev libcpprest-dev
-  libcctz-dev libpugixml-dev python3 python3-yaml
-  nlohmann-json3-dev libyaml-cpp-dev libcurl4-openssl-dev libspdlog-dev libfmt-dev prometheus-cpp-dev
-  libcli11-dev libjemalloc-dev liblz4-dev libzstd-dev zlib1g-dev libgtest-dev libgmock-dev libmimalloc-dev
+  python3 python3-yaml "${LIBRARIES[@]}"
   clang-format=clang-format
 )
 PACKAGES_cluster=(
@@ -29,6 +34,8 @@ PACKAGES_cluster=(
   buildah=buildah debootstrap=debootstrap jq=jq curl=curl python3=python3 ca-certificates
 )
 PACKAGES_tests=(zstd bc=bc python3-pip=pip3 tzdata)
+PACKAGES_release=(g++-aarch64-linux-gnu qemu-user-static mmdebstrap=mmdebstrap skopeo=skopeo)
+PACKAGES_postgresql=(postgresql-15)
 PACKAGES_lint=(clang-22=clang++-22 clang-tidy-22=clang-tidy-22 shellcheck=shellcheck)
 PACKAGES_fuzz=("${PACKAGES_lint[@]}" clang-16=clang++-16 libclang-rt-16-dev llvm-16=llvm-symbolizer-16
   clang-tidy-16=clang-tidy-16)
@@ -68,9 +75,10 @@ main() {
   while [ $# -gt 0 ]; do
     case $1 in
       --check) check=yes ;;
+      --libraries) printf '%s\n' "${LIBRARIES[@]}"; return 0 ;;
       -h | --help) usage; return 0 ;;
-      build | cluster | tests | lint | fuzz) groups+=("$1") ;;
-      *) die "unknown group '$1'; the groups are: build cluster tests lint fuzz" ;;
+      build | cluster | tests | lint | fuzz | release | postgresql) groups+=("$1") ;;
+      *) die "unknown group '$1'; the groups are: build cluster tests lint fuzz release postgresql" ;;
     esac
     shift
   done

@@ -19,7 +19,7 @@
 #
 # Clusters with different names (default: default) can run at the same time. A cluster's state is in
 # ${QUORATE_STATE:-/var/lib/quorate-local}/NAME. parts.sh provides kube-apiserver, kubelet, etcd, CoreDNS and the other
-# programs. Needs root on Linux.
+# programs. QUORATE_KUBERNETES can name a directory with another version of Kubernetes. Needs root on Linux.
 set -euo pipefail
 
 HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
@@ -33,6 +33,7 @@ done
 
 STATE_ROOT=${QUORATE_STATE:-/var/lib/quorate-local}
 PARTS=${QUORATE_CACHE:-$HOME/.cache/quorate}/parts
+KUBERNETES=${QUORATE_KUBERNETES:-$PARTS}
 NAME=default
 NODES=""
 STORAGE=""

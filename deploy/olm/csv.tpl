@@ -10,6 +10,8 @@ metadata:
   name: {{ .Chart.Name }}.v{{ .Chart.AppVersion }}
   namespace: placeholder
   annotations:
+    alm-examples: {{ list (dict "apiVersion" "quorate.dev/v1alpha1" "kind" "EtcdCluster" "metadata" (dict "name" "demo")
+      "spec" (dict "replicas" 3 "version" .Chart.AppVersion)) | toJson | quote }}
     capabilities: Auto Pilot
     categories: Database
     containerImage: {{ include "quorate.image" . }}

@@ -3,6 +3,11 @@
 #include <array>
 #include <cstring>
 
+#if defined(__aarch64__)
+#include <arm_acle.h>
+#include <sys/auxv.h>
+#endif
+
 namespace quorate {
 namespace {
 
@@ -40,6 +45,17 @@ __attribute__((target("sse4.2"))) std::uint32_t Hardware(std::uint32_t crc, Byte
   }
   return narrow;
 }
+#elif defined(__aarch64__)
+__attribute__((target("+crc"))) std::uint32_t Hardware(std::uint32_t crc, Bytes bytes) {
+  while (bytes.size() >= 8) {
+    std::uint64_t word = 0;
+    std::memcpy(&word, bytes.data(), 8);
+    crc = __crc32cd(crc, word);
+    bytes = bytes.subspan(8);
+  }
+  for (const std::byte b : bytes) crc = __crc32cb(crc, std::to_integer<std::uint8_t>(b));
+  return crc;
+}
 #endif
 
 using Engine = std::uint32_t (*)(std::uint32_t, Bytes);
@@ -47,6 +63,8 @@ using Engine = std::uint32_t (*)(std::uint32_t, Bytes);
 Engine ChooseEngine() {
 #if defined(__x86_64__)
   if (__builtin_cpu_supports("sse4.2") != 0) return Hardware;
+#elif defined(__aarch64__)
+  if ((getauxval(AT_HWCAP) & HWCAP_CRC32) != 0) return Hardware;
 #endif
   return Portable;
 }

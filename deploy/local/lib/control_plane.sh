@@ -1,5 +1,5 @@
 # control_plane.sh: storage, API server, controllers, scheduler, DNS, and the cluster's own objects.
-# Sourced. REQUIRES: STATE, PKI, PARTS, STORAGE, the addresses of network.sh, process.sh.
+# Sourced. REQUIRES: STATE, PKI, PARTS, KUBERNETES, STORAGE, the addresses of network.sh, process.sh.
 
 api() { curl -sS --max-time 10 --cacert "$PKI/ca.crt" --cert "$PKI/admin.crt" --key "$PKI/admin.key" "$@"; }
 api_ready() { [ "$(api -o /dev/null -w '%{http_code}' "$API_URL/readyz")" = 200 ]; }
@@ -32,7 +32,7 @@ start_storage() {
 }
 
 start_api() {
-  start_inside kube-apiserver "$PARTS/kube-apiserver" \
+  start_inside kube-apiserver "$KUBERNETES/kube-apiserver" \
     --etcd-servers=http://127.0.0.1:2379 --bind-address="$CONTROL_IP" --secure-port=6443 --advertise-address="$CONTROL_IP" \
     --tls-cert-file="$PKI/apiserver.crt" --tls-private-key-file="$PKI/apiserver.key" --client-ca-file="$PKI/ca.crt" \
     --service-account-issuer=https://kubernetes.default.svc --service-account-key-file="$PKI/sa.pub" \
@@ -44,12 +44,12 @@ start_api() {
 }
 
 start_controllers() {
-  start_inside kube-controller-manager "$PARTS/kube-controller-manager" \
+  start_inside kube-controller-manager "$KUBERNETES/kube-controller-manager" \
     --kubeconfig="$PKI/controllers.kubeconfig" --bind-address=127.0.0.1 --leader-elect=false \
     --kube-api-qps=200 --kube-api-burst=300 --node-monitor-grace-period=20s \
     --service-account-private-key-file="$PKI/sa.key" --root-ca-file="$PKI/ca.crt" --use-service-account-credentials=true \
     --cluster-signing-cert-file="$PKI/ca.crt" --cluster-signing-key-file="$PKI/ca.key"
-  start_inside kube-scheduler "$PARTS/kube-scheduler" \
+  start_inside kube-scheduler "$KUBERNETES/kube-scheduler" \
     --kubeconfig="$PKI/scheduler.kubeconfig" --bind-address=127.0.0.1 --leader-elect=false
 }
 

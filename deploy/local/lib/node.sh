@@ -1,5 +1,5 @@
 # node.sh: a node: one containerd and one kubelet, with folders, address and pod network of its own.
-# Sourced. REQUIRES: STATE, NODES, PKI, PARTS, the addresses of network.sh, process.sh, control_plane.sh.
+# Sourced. REQUIRES: STATE, NODES, PKI, PARTS, KUBERNETES, the addresses of network.sh, process.sh, control_plane.sh.
 
 PAUSE_IMAGE=docker.io/quorate-local/pause:1
 
@@ -53,6 +53,8 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
     runtime_type = "io.containerd.runc.v2"
     [plugins."io.containerd.grpc.v1.cri".containerd.runtimes.runc.options]
       Root = "$dir/runc"
+  [plugins."io.containerd.grpc.v1.cri".registry]
+    config_path = "$STATE/registries"
   [plugins."io.containerd.grpc.v1.cri".cni]
     bin_dir = "/usr/lib/cni"
     conf_dir = "$dir/cni"
@@ -111,7 +113,7 @@ start_containerd() {
 start_kubelet() {
   local k=$1
   write_kubelet_config "$k"
-  start_inside "kubelet-node$k" "$PARTS/kubelet" --config="$STATE/node$k/kubelet.yaml" --kubeconfig="$PKI/node$k.kubeconfig" \
+  start_inside "kubelet-node$k" "$KUBERNETES/kubelet" --config="$STATE/node$k/kubelet.yaml" --kubeconfig="$PKI/node$k.kubeconfig" \
     --hostname-override="node$k" --node-ip="$(node_ip "$k")" --root-dir="$STATE/node$k/kubelet" --cert-dir="$STATE/node$k/kubelet/pki"
 }
 
@@ -123,7 +125,7 @@ import_pause() {
 
 # One kube-proxy serves all nodes: they share the namespace's packet rules.
 start_proxy() {
-  start_inside kube-proxy "$PARTS/kube-proxy" --kubeconfig="$PKI/proxy.kubeconfig" --hostname-override=node1 \
+  start_inside kube-proxy "$KUBERNETES/kube-proxy" --kubeconfig="$PKI/proxy.kubeconfig" --hostname-override=node1 \
     --proxy-mode=iptables --cluster-cidr="$CLUSTER_CIDR" --conntrack-max-per-core=0 --conntrack-tcp-timeout-established=0 \
     --conntrack-tcp-timeout-close-wait=0 --bind-address=127.0.0.1 --healthz-bind-address=127.0.0.1:10256 \
     --metrics-bind-address=127.0.0.1:10249

@@ -1,0 +1,63 @@
+# For a tag vX.Y.Z: runs the tests, pushes the signed image and charts to this repository's owner on ghcr.io, and drafts a
+# GitHub release with the files. Both jobs run in Debian 12. They are privileged, because they build images and run a
+# Kubernetes.
+name: release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged --volume /var/lib/quorate-local
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: {node-version: 20, package-manager-cache: false}
+      - name: Run the tests
+        run: |
+          git config --global --add safe.directory "$PWD"
+          git fetch --quiet --unshallow
+          tests/run.sh
+
+  release:
+    needs: test
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    permissions:
+      contents: write
+      packages: write
+      id-token: write  # for keyless signing
+    container:
+      image: golang:1.26-bookworm
+      options: --privileged
+    env:
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with: {node-version: 20, package-manager-cache: false}
+      - name: Check that the tag is the version
+        run: grep -F "project(quorate VERSION ${GITHUB_REF_NAME#v} " CMakeLists.txt
+      - name: Log in to the registry
+        run: |
+          deploy/packages.sh release
+          apt-get install -y --no-install-recommends gh
+          skopeo login --authfile ~/.docker/config.json --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
+      - name: Test the arm64 programs
+        run: tests/release/arm64.sh
+      - name: Build, push and sign
+        run: deploy/release.sh --push "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}" --project-url "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+      - name: Draft the release
+        run: gh release create "$GITHUB_REF_NAME" dist/* --repo "$GITHUB_REPOSITORY" --draft --notes-file docs/operate/upgrading.md

@@ -1,0 +1,11 @@
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdCluster
+metadata:
+  name: orders
+spec:
+  replicas: 3
+  version: 0.3.0
+  storage: {size: 1Gi}
+  auth: {enabled: true}
+  # Add this once the cluster has formed. After a prune, it then resumes on its volumes.
+  # bootstrap: {adopt: true}

@@ -1,0 +1,19 @@
+# shellcheck shell=bash
+# debian.sh: what is needed to create a Debian file system for an image or a cross build. Sourced.
+# REQUIRES: output.sh.
+
+# debian_archives: prints the Debian archives that this machine's apt uses, in the format of sources.list.
+debian_archives() {
+  # shellcheck disable=SC2016  # apt expands these
+  apt-get indextargets --format '$(ORIGIN) $(REPO_URI) $(CODENAME)' | awk '$1 == "Debian" {print "deb", $2, $3, "main"}' | sort -u
+}
+
+# enable_arm64_emulation: lets the kernel run arm64 programs with qemu. On a machine with systemd, installing
+# qemu-user-static has done that already.
+enable_arm64_emulation() {
+  local handlers=/proc/sys/fs/binfmt_misc
+  [ -e "$handlers/register" ] || mount -t binfmt_misc binfmt_misc "$handlers" ||
+    die "this kernel cannot run arm64 programs (binfmt_misc); build the arm64 image on another machine"
+  [ -e "$handlers/qemu-aarch64" ] || cat /usr/lib/binfmt.d/qemu-aarch64.conf >"$handlers/register" ||
+    die "cannot register qemu for arm64 programs; install it first: deploy/packages.sh release"
+}

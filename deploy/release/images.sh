@@ -1,0 +1,41 @@
+# shellcheck shell=bash
+# images.sh: makes the multi-architecture image of a release, and an SBOM for each architecture. Sourced by release.sh.
+
+image_archive() { echo "quorate-$VERSION.oci.tar"; }
+sbom_file() { echo "quorate-$VERSION-$1.spdx.json"; }
+
+# scan SOURCE NAME: prints an SPDX document.
+scan() {
+  SYFT_CHECK_FOR_APP_UPDATE=false SYFT_FILE_METADATA_SELECTION=none SYFT_RELATIONSHIPS_PACKAGE_FILE_OWNERSHIP=false \
+    "$PARTS/syft" scan --quiet "$1" --source-name "$2" --source-version "$VERSION" --output spdx-json
+}
+
+# A scanner finds the image's shared libraries, but not RocksDB, gRPC and the others that are linked into the programs.
+# So it also scans a package database that has only those, and the SBOM lists them as statically linked.
+write_sbom() {
+  local arch=$1 embedded=$WORK/embedded-$1
+  mkdir -p "$embedded/var/lib/dpkg" "$embedded/etc"
+  cp /etc/os-release "$embedded/etc/"
+  embedded_packages | xargs dpkg-query --status | sed "s/^Architecture: amd64/Architecture: $arch/" >"$embedded/var/lib/dpkg/status"
+  scan "dir:$embedded" embedded >"$WORK/embedded.json"
+  scan "docker-archive:$WORK/image-$arch.tar" "$IMAGE" |
+    jq --slurpfile embedded "$WORK/embedded.json" '
+      [$embedded[0].packages[] | select(.SPDXID | startswith("SPDXRef-Package-deb-"))] as $linked
+      | (.relationships[] | select(.relationshipType == "DESCRIBES") | .relatedSpdxElement) as $image
+      | .packages += $linked
+      | .relationships += [$linked[] | {spdxElementId: $image, relationshipType: "STATIC_LINK", relatedSpdxElement: .SPDXID}]' \
+      >"$OUT/$(sbom_file "$arch")"
+}
+
+package_images() {
+  local arch manifests=(env STORAGE_DRIVER=vfs buildah --root "$WORK/store" --runroot "$WORK/run" manifest)
+  quietly "creating the image index" "${manifests[@]}" create release
+  for arch in "${ARCHITECTURES[@]}"; do
+    "$ROOT/deploy/image.sh" --arch "$arch" --bin "$(build_directory "$arch")/bin" --output "$WORK/image-$arch.tar" --no-load
+    quietly "converting the image" skopeo copy --format oci "docker-archive:$WORK/image-$arch.tar" "oci:$WORK/oci-$arch:$VERSION"
+    quietly "adding the image" "${manifests[@]}" add release "oci:$WORK/oci-$arch:$VERSION"
+    say "SBOM for $arch"
+    write_sbom "$arch"
+  done
+  quietly "writing the image archive" "${manifests[@]}" push --all --format oci release "oci-archive:$OUT/$(image_archive):$VERSION"
+}

@@ -1,0 +1,41 @@
+# shellcheck shell=bash
+# programs.sh: compiles the programs of a release, and makes their Debian packages. Sourced by release.sh.
+
+PROGRAMS=(quorate-server quoratectl quorate-operator)
+
+# quietly WHAT COMMAND...: shows the command's output only if it fails.
+quietly() {
+  local what=$1
+  shift
+  "$@" >"$WORK/last.log" 2>&1 || { show_log "$WORK/last.log" 25; die "$what failed; see above"; }
+}
+
+build_directory() { if [ "$1" = amd64 ]; then echo "$ROOT/build/release"; else echo "$ROOT/build/$1"; fi; }
+
+# The programs for amd64 are always built: the packages and the SBOM of a cross build take their dependencies from them.
+build_programs() {
+  build "${PROGRAMS[@]}"
+  [[ " ${ARCHITECTURES[*]} " != *" arm64 "* ]] || "$ROOT/deploy/arm64.sh" "${PROGRAMS[@]}"
+}
+
+# dpkg-shlibdeps knows only the libraries that are installed. Debian has the same ones for both architectures.
+package_debs() {
+  local arch program options=(-D CPACK_DEBIAN_PACKAGE_SHLIBDEPS=OFF -D CPACK_DEBIAN_PACKAGE_ARCHITECTURE=arm64)
+  say "Debian packages"
+  quietly cpack cpack --config "$ROOT/build/release/CPackConfig.cmake" -B "$WORK/debs-amd64"
+  for program in "${PROGRAMS[@]}"; do
+    options+=(-D "CPACK_DEBIAN_${program^^}_PACKAGE_DEPENDS=$(dpkg-deb --field "$WORK/debs-amd64/${program}_"*.deb Depends)")
+  done
+  for arch in "${ARCHITECTURES[@]}"; do
+    [ "$arch" = amd64 ] || quietly cpack cpack --config "$ROOT/build/$arch/CPackConfig.cmake" -B "$WORK/debs-$arch" "${options[@]}"
+    cp "$WORK/debs-$arch"/*.deb "$OUT/"
+  done
+}
+
+# Prints the Debian packages whose code is inside the programs: static archives, and libraries that are only headers.
+embedded_packages() {
+  {
+    ninja -C "$ROOT/build/release" -t commands -s "${PROGRAMS[@]/#/bin/}" | grep -oE '/usr/[^ ]+\.a\b' | sort -u
+    printf '/usr/include/%s\n' boost/asio.hpp nlohmann/json.hpp CLI/CLI.hpp
+  } | xargs dpkg-query --search | cut -d: -f1 | sort -u
+}

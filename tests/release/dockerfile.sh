@@ -1,0 +1,48 @@
+#!/usr/bin/env bash
+# Builds the Dockerfile from a clean clone of HEAD with Docker's legacy builder, in a container with 5 GB of memory.
+# The daemon is Debian 12's. It runs from a temporary directory, and leaves the host's network and any other Docker alone.
+set -euo pipefail
+ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
+IMAGES=${QUORATE_CACHE:-$HOME/.cache/quorate}/images
+BASE=docker.io/library/debian:bookworm-slim
+WORK=$(mktemp -d)
+
+fail() { printf 'dockerfile: %s\n' "$*" >&2; exit 1; }
+clean_up() {
+  [ -z "${DAEMON:-}" ] || kill "$DAEMON" 2>/dev/null
+  [ -z "${RUNTIME:-}" ] || { wait "$DAEMON" || true; kill "$RUNTIME"; }
+  wait
+  cut -d' ' -f2 /proc/self/mounts | { grep "^$WORK/" || true; } | sort -r | xargs -r umount
+  rm -rf "$WORK"
+}
+trap clean_up EXIT
+
+"$ROOT/deploy/packages.sh" cluster >&2
+"$ROOT/deploy/image.sh" --base
+cd "$WORK"
+apt-get download -q docker.io 2>/dev/null
+dpkg-deb --extract docker.io_*.deb docker
+export PATH=$WORK/docker/usr/sbin:$WORK/docker/usr/bin:$PATH DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
+export DOCKER_BUILDKIT=0
+
+printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]\n' >containerd.toml
+containerd --config containerd.toml --root "$WORK/containerd" --state "$WORK/containerd-state" \
+  --address "$WORK/containerd.sock" 2>containerd.log &
+RUNTIME=$!
+printf '{"deprecated-key-path": "%s/key.json"}\n' "$WORK" >daemon.json
+dockerd --config-file daemon.json --host "$DOCKER_HOST" --containerd "$WORK/containerd.sock" --data-root "$WORK/data" \
+  --exec-root "$WORK/exec" --pidfile "$WORK/docker.pid" --bridge none --iptables=false --ip-forward=false --ip-masq=false \
+  --oom-score-adjust 0 2>docker.log &
+DAEMON=$!
+timeout 120 sh -c 'until docker version >/dev/null 2>&1; do sleep 0.5; done' || { tail docker.log >&2; fail "dockerd does not start"; }
+
+STORAGE_DRIVER=vfs buildah --root "$IMAGES/store" --runroot "$IMAGES/run" push --quiet "$BASE" "docker-archive:base.tar:$BASE"
+docker load --quiet --input base.tar
+git clone --quiet "$ROOT" clone
+docker build --network host --memory 5g --tag quorate clone | tee build.log | { grep -E '^Step |jobs$' || true; } ||
+  { tail -30 build.log >&2; fail "docker build"; }
+grep -qE '^compiling with [12] jobs' build.log || fail "the number of jobs does not follow the memory limit"
+for program in etcd quorate-operator; do docker run --rm --network none quorate "$program" --version; done
+docker run --rm --network none quorate etcdctl version
+[ "$(docker run --rm --network none quorate id -u)" = 65532 ] || fail "the image does not run as user 65532"
+echo "dockerfile: passed"

@@ -1,0 +1,22 @@
+#!/usr/bin/env bash
+# actionlint checks the GitHub Actions workflow, and the scripts that it calls exist. release.sh rejects bad arguments at once.
+set -euo pipefail
+cd "$(dirname "${BASH_SOURCE[0]}")/../.."
+
+fail() { printf 'workflow: %s\n' "$*" >&2; exit 1; }
+rejects() {  # rejects PATTERN ARGUMENT...
+  local pattern=$1 output
+  shift
+  if output=$(deploy/release.sh "$@" 2>&1); then fail "release.sh accepted $*"; fi
+  grep -q -- "$pattern" <<<"$output" || fail "release.sh $*: $output"
+}
+
+"$(deploy/local/parts.sh actionlint)/actionlint" .github/workflows/*.yaml
+while read -r script; do
+  [ -x "$script" ] || fail "$script does not exist"
+done < <(grep -ohE '\b(deploy|tests)/[a-z0-9/]+\.sh' .github/workflows/*.yaml)
+
+rejects 'without a scheme' --push https://registry.example.com
+rejects 'unknown architecture' --arch=amd64,s390x
+rejects 'only to --push' --key cosign.key
+rejects 'has files, but no release' --output docs
