@@ -13,7 +13,7 @@
 #   --slow         the tests that take hours: sanitizers, all mutants, etcd's test suite, upgrades and long runs.
 #                  --list shows the parts. PART is the name of one, or of a group such as "e2e".
 #
-# Needs root on Debian 12, Go 1.25 or newer, and Node.js. The last line of the output is the summary. The log is
+# Needs root on Debian 12, Go 1.26 or newer, and Node.js. The last line of the output is the summary. The log is
 # build/release/tests.log; each slow part has its own in build/release/slow. See also tests/README.md.
 set -euo pipefail
 
@@ -76,6 +76,7 @@ prepare() {
   local packages=(build cluster tests lint) parts=(azurite kubernetes etcd minio gcs tools) targets=(default_tier)
   [ "$TIER" = default ] || packages+=(fuzz) targets=()
   [ -z "$E2E" ] || parts=(azurite kubernetes coredns etcd minio gcs gojq tools)
+  [ "$TIER" = default ] || parts+=(helm3 promtool actionlint)
   need_go_and_node
   mkdir -p "$BUILD"
   PHASES=$BUILD/tests.phases
@@ -86,6 +87,7 @@ prepare() {
   step "build"
   [ -z "$E2E" ] || prepare_base_image
   build "${targets[@]}"
+  "$ROOT/deploy/plugin.sh"
   step "etcd, Kubernetes and object stores"
   finish_parts
   PHASES=$PHASES "$ROOT/deploy/local/parts.sh" "${parts[@]}" >/dev/null

@@ -25,7 +25,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
 BIN=${QUORATE_BIN:-$ROOT/build/release/bin}
 cd "$ROOT"
 mapfile -t MANUAL < <(find docs -name '*.md' | sort)
-mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md "${MANUAL[@]}" {server,operator,ctl}/README.md)
+mapfile -t PAGES < <(grep -L '^<!-- Generated' README.md CONTRIBUTING.md SECURITY.md "${MANUAL[@]}" {server,operator,ctl}/README.md)
 DIFFERENCES=docs/reference/differences.md
 CHECKS=(paths flags options tables words places points commands figures manifests width try secure)
 FOUND=0
@@ -56,6 +56,7 @@ paths() {
       [[ $word =~ ^[A-Za-z0-9_.][A-Za-z0-9_./-]*$ ]] || continue
       case $word in
         build/* | member/* | quorate.dev/* | Maintenance/*) continue ;;  # made by a build or a member; names of APIs
+        pods/* | ghcr.io/* | cert-manager.io/*) continue ;;              # names of APIs and registries
         NAMESPACE/* | db/* | old/*) continue ;;                          # locations in a backup store
         FORMAT.md | .cc) continue ;;                                     # any of them
         */*) ;;
@@ -127,9 +128,10 @@ options() {
       create-namespace | set | reuse-values | take-ownership | server-side | format | now) continue ;;  # helm's, kubectl's, aws', systemctl's
       wait | for | overwrite | previous | sort-by | type) continue ;;                                 # helm's, kubectl's
       delete-emptydir-data | ignore-daemonsets | from-literal) continue ;;                            # kubectl's
+      build-arg | archive | manifest | as | authfile | bundle | check | insecure-ignore-tlog) continue ;;  # docker's, krew's, cosign's and others'
       secret-id | query | output | ciphertext-blob | secret) continue ;;                              # aws', gcloud's
     esac
-    grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh deploy/kubectl-quorate \
+    grep -qrE --exclude="*.md" -- "(--|\")$option\b" server/config server/tcp_proxy operator/config ctl backup/contract deploy/quickstart.sh plugin deploy/release.sh deploy/image.sh \
       deploy/local/cluster.sh docs/build.sh docs/generate_reference.py tests/mutants/run tests/run.sh tests/bench tests/chaos tests/conformance/starts tests/tidy tests/sanitizers/run || complain "no program knows --$option: $(grep -lF -- "--$option" "${PAGES[@]}" | tr '\n' ' ')"
   done
 }

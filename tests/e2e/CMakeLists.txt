@@ -63,6 +63,13 @@ quorate_e2e_test(network TIMEOUT 600 COST 102 OPERATOR shares)
 quorate_e2e_test(versions TIMEOUT 900 COST 112 OPERATOR shares)
 quorate_e2e_test(broken_version TIMEOUT 900 COST 111 OPERATOR shares)
 quorate_e2e_test(storage TIMEOUT 1800 COST 113 OPERATOR shares)
+quorate_e2e_test(plugin TIMEOUT 1800 COST 204 OPERATOR shares)
+quorate_e2e_test(cluster_chart TIMEOUT 1200 COST 117 OPERATOR shares)
+quorate_e2e_test(gitops TIMEOUT 1800 COST 118 OPERATOR shares)
+quorate_e2e_test(cert_manager TIMEOUT 1800 COST 202 OPERATOR shares)
+quorate_e2e_test(applications TIMEOUT 1800 COST 119 OPERATOR shares)
+quorate_e2e_test(migration_auth TIMEOUT 1200 COST 149 OPERATOR shares)
+quorate_e2e_test(prometheus TIMEOUT 1200 COST 120 OPERATOR shares)
 quorate_e2e_test(quickstart TIMEOUT 900 COST 247 OPERATOR stops)
 quorate_e2e_test(chart TIMEOUT 900 COST 248 OPERATOR stops)
 quorate_e2e_test(operator_killed TIMEOUT 2400 COST 246 OPERATOR stops)
@@ -72,7 +79,8 @@ quorate_e2e_test(local_cluster TIMEOUT 900 COST 198 LOCKS second_cluster)
 quorate_e2e_test(no_collisions TIMEOUT 900 COST 197)
 
 # The long ones: tests/run.sh --slow e2e
-foreach(case large_restore random_operations many_clusters operator_timings upgrade upgrade_0_2 nodes second_store)
+foreach(case large_restore random_operations many_clusters operator_timings upgrade upgrade_0_2 nodes second_store release olm
+    patroni)
   add_test(NAME e2e.${case} COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${case})
   set_tests_properties(e2e.${case} PROPERTIES LABELS slow TIMEOUT 7200 FIXTURES_REQUIRED local_cluster
     ENVIRONMENT "${case_environment}")

@@ -45,6 +45,23 @@ wait_for() {
 expect_equal() { [ "$2" = "$3" ] || fail "$1: expected '$2', got '$3'"; }
 expect_match() { grep -qiE -- "$2" <<<"$3" || fail "$1: expected to match /$2/, got: $3"; }
 
+# refuses WHAT PATTERN COMMAND...: the command fails, and says this.
+refuses() {
+  local what=$1 pattern=$2 text
+  shift 2
+  if text=$("$@" 2>&1); then fail "$what was allowed"; fi
+  expect_match "$what" "$pattern" "$text"
+}
+
+# load_program NAME: loads a program of parts.sh into the nodes, as the image quorate.dev/test-NAME:1.
+load_program() {
+  [ "$PARTS/$1.tar" -nt "$PARTS/$1" ] || "$ROOT/deploy/local/pack-image.sh" "quorate.dev/test-$1:1" "$PARTS/$1.tar" "$PARTS/$1"
+  "$CLUSTER" load-image "$PARTS/$1.tar" --name "${OWN:-$STAGE}" >/dev/null
+}
+
+secret_value() { look "secrets/$1" ".data[\"$2\"] // \"\" | @base64d"; }  # secret_value NAME KEY
+quorate() { PATH=$QUORATE_BIN:$PATH "$PARTS/kubectl" quorate -n "$NS" "$@"; }  # the kubectl plugin
+
 # --- clusters ---
 
 # apply_cluster NAME REPLICAS [EXTRA_SPEC_JSON]

@@ -2,11 +2,12 @@
 # run.sh: runs one end-to-end test on a real Kubernetes, or starts and deletes the stage. The stage is the local
 # Kubernetes, with the operator installed, that the tests share.
 #
-# Usage: tests/e2e/run.sh setup | cleanup | NAME     NAME is a file in tests/e2e/cases, without .sh
+# Usage: tests/e2e/run.sh setup | cleanup | down | NAME     NAME is a file in tests/e2e/cases, without .sh
 #
 #   setup     starts the local cluster "e2e-..." with two nodes, loads the image and installs the operator with Helm.
 #             QUORATE_E2E_STAGE=NAME selects another stage, for tests that would disturb the others
 #   cleanup   deletes the stage and fails if anything of it is left on this machine; QUORATE_E2E_KEEP=1 keeps it
+#   down      deletes only the selected stage
 #   NAME      runs the test on the stage. After a failure, the logs are in ${QUORATE_E2E_LOGS:-build/release/e2e}/NAME.
 set -euo pipefail
 
@@ -72,6 +73,7 @@ setup() {
   "$ROOT/deploy/packages.sh" cluster tests
   [ -n "$(stage_clusters)" ] || host_state >"$E2E/host.txt"
   "$ROOT/deploy/local/parts.sh" tools gojq pause etcd kubernetes coredns minio >/dev/null
+  "$ROOT/deploy/plugin.sh" "$QUORATE_BIN"
   "$CLUSTER" up --name $STAGE --nodes 2 --storage quorate
   [ -s "$PARTS/minio.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-minio:1 "$PARTS/minio.tar" "$PARTS/minio"
   "$CLUSTER" load-image "$PARTS/minio.tar" --name $STAGE
@@ -163,6 +165,7 @@ main() {
   case $case_name in
     setup) setup; return ;;
     cleanup) cleanup; return ;;
+    down) "$CLUSTER" down --name "$STAGE"; return ;;
     -h | --help) sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//'; return ;;
   esac
   script=$HERE/cases/$case_name.sh

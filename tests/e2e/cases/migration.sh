@@ -1,46 +1,7 @@
 # A StatefulSet of real etcd is migrated into an EtcdCluster while a client writes. Then the old members are removed.
-[ -s "$PARTS/etcd.tar" ] || "$ROOT/deploy/local/pack-image.sh" quorate.dev/test-etcd:1 "$PARTS/etcd.tar" "$PARTS/etcd"
-"$CLUSTER" load-image "$PARTS/etcd.tar" --name "$STAGE" >/dev/null
-kn apply -f - >/dev/null <<YAML
-apiVersion: v1
-kind: Service
-metadata: {name: old}
-spec: {clusterIP: None, publishNotReadyAddresses: true, selector: {app: old}, ports: [{name: client, port: 2379}, {name: peer, port: 2380}]}
----
-apiVersion: apps/v1
-kind: StatefulSet
-metadata: {name: old}
-spec:
-  serviceName: old
-  replicas: 3
-  podManagementPolicy: Parallel
-  selector: {matchLabels: {app: old}}
-  template:
-    metadata: {labels: {app: old}}
-    spec:
-      securityContext: {runAsNonRoot: true, runAsUser: 65532, runAsGroup: 65532, fsGroup: 65532, seccompProfile: {type: RuntimeDefault}}
-      terminationGracePeriodSeconds: 2
-      containers:
-      - name: etcd
-        image: quorate.dev/test-etcd:1
-        imagePullPolicy: Never
-        env: [{name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}]
-        args:
-        - --name=\$(POD)
-        - --data-dir=/data/etcd
-        - --listen-client-urls=http://0.0.0.0:2379
-        - --advertise-client-urls=http://\$(POD).old.$NS.svc:2379
-        - --listen-peer-urls=http://0.0.0.0:2380
-        - --initial-advertise-peer-urls=http://\$(POD).old.$NS.svc:2380
-        - --initial-cluster=old-0=http://old-0.old.$NS.svc:2380,old-1=http://old-1.old.$NS.svc:2380,old-2=http://old-2.old.$NS.svc:2380
-        resources: {requests: {cpu: 100m}}  # without it, the other tests leave them no CPU
-        readinessProbe: {httpGet: {path: /health, port: 2379}, periodSeconds: 1}
-        volumeMounts: [{name: data, mountPath: /data}]
-        securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-      volumes: [{name: data, emptyDir: {}}]
-YAML
-wait_for "three members of etcd serve" 60 rolled_out statefulsets/old
-old() { "$PARTS/etcdctl" --endpoints="http://$(kn get pod old-0 -o jsonpath='{.status.podIP}'):2379" --command-timeout=60s "$@"; }
+# shellcheck source=../old_etcd.sh
+. "$HERE/old_etcd.sh"
+start_old_etcd
 for i in $(seq 1 20); do old put "kept/$i" "$i" >/dev/null; done
 id=$(old member list -w json --hex | jq -r .header.cluster_id)
 

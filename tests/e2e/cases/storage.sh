@@ -63,8 +63,8 @@ expect_equal "the pod, which was not restarted" "$uid" "$(look "pods/$pod" .meta
 
 tell "--- it fills up completely, and accepts writes again after it is expanded"
 kn exec "$pod" -- sh -c 'cat /dev/zero >>/var/lib/quorate/something-else' >/dev/null 2>&1 || true
-refuses() { [[ $(ectl small put a b 2>&1) == *"database space exceeded"* ]]; }
-wait_for "writes are refused" 20 refuses
+rejects_writes() { [[ $(ectl small put a b 2>&1) == *"database space exceeded"* ]]; }
+wait_for "writes are refused" 20 rejects_writes
 kn patch etcdcluster small --type=merge -p '{"spec": {"storage": {"size": "1Gi", "autoGrow": {"limit": "2Gi"}}}}' >/dev/null
 takes() { ectl small put a b; }
 wait_for "writes are accepted" 30 takes

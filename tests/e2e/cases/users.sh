@@ -16,12 +16,6 @@ at() {
 }
 as() { local user=$1; shift; at "$user" "$user:$(secret "$user-connection" password)" "$@"; }
 as_root() { at demo "root:$(secret demo-root password)" "$@"; }
-is_refused() {  # is_refused WHAT PATTERN COMMAND...
-  local what=$1 pattern=$2 text
-  shift 2
-  if text=$("$@" 2>&1); then fail "$what was allowed"; fi
-  expect_match "$what" "$pattern" "$text"
-}
 
 apply_cluster demo 3
 declare_access EtcdRole writer '{"permissions": [{"type": "ReadWrite", "prefix": "writer"}]}'
@@ -38,7 +32,7 @@ tell "--- authentication is enabled, and clients need a user"
 kn patch etcdcluster demo --type=merge -p '{"spec": {"auth": {"enabled": true}}}' >/dev/null
 is_closed() { ! ectl demo get x; }
 wait_for "a client without a user is refused" 30 is_closed
-is_refused "a certificate without a user" 'user name is empty|permission denied' ectl demo get x
+refuses "a certificate without a user" 'user name is empty|permission denied' ectl demo get x
 as_root user list >/dev/null || fail "the password in the Secret demo-root is rejected"
 
 tell "--- a pod mounts the Secret of its user, as in deploy/examples/user.yaml"
@@ -47,14 +41,14 @@ wait_for "the user of the example is Ready" 30 is_kept etcdusers/orders
 as orders put /orders/1 new >/dev/null
 succeeded() { [ "$(look pods/orders .status.phase)" = Succeeded ]; }
 wait_for "the pod has read its keys" 60 succeeded
-is_refused "a key outside the role's range" 'permission denied' as orders put /other x
-is_refused "reading all keys" 'permission denied' as orders get --prefix ''
-is_refused "the list of users" 'permission denied' as orders user list
+refuses "a key outside the role's range" 'permission denied' as orders put /other x
+refuses "reading all keys" 'permission denied' as orders get --prefix ''
+refuses "the list of users" 'permission denied' as orders user list
 
 tell "--- the role's permission is replaced with etcdctl"
 as_root role revoke-permission orders /orders/ --prefix >/dev/null
 as_root role grant-permission orders readwrite /other >/dev/null
-is_refused "a key of the application" 'permission denied' as orders put /orders/2 new
+refuses "a key of the application" 'permission denied' as orders put /orders/2 new
 
 tell "--- meanwhile, passwords change: a generated one that is too old, and one in a Secret of your own"
 old_password=$(secret orders-connection password)
@@ -62,18 +56,18 @@ kn annotate secret orders-connection --overwrite quorate.dev/password-generated=
 kn patch etcduser orders --type=merge -p '{"spec": {"rotateAfter": "720h"}}' >/dev/null
 has_another() { [ "$(secret orders-connection password)" != "$old_password" ] && as orders endpoint status; }
 wait_for "the Secret has a new password, and the cluster accepts it" 30 has_another
-is_refused "the old password" 'authentication failed' at orders "orders:$old_password" get /orders/1
+refuses "the old password" 'authentication failed' at orders "orders:$old_password" get /orders/1
 wait_for "the guest has the password of the Secret" 60 at guest guest:first endpoint status
 kn patch secret own -p '{"stringData": {"password": "second"}}' >/dev/null
 wait_for "the guest has the new password of the Secret" 60 at guest guest:second endpoint status
-is_refused "the guest's old password" 'authentication failed' at guest guest:first get /orders/1
+refuses "the guest's old password" 'authentication failed' at guest guest:first get /orders/1
 
 wait_for "the role has the permissions of its EtcdRole again" 60 as orders put /orders/2 new
-is_refused "the permission that was granted with etcdctl" 'permission denied' as orders put /other x
+refuses "the permission that was granted with etcdctl" 'permission denied' as orders put /other x
 
 tell "--- a deleted user loses access immediately"
 kn delete etcduser guest --timeout=30s >/dev/null || fail "the user is not deleted"
-is_refused "the deleted user" 'authentication failed' at guest guest:second get /orders/1
+refuses "the deleted user" 'authentication failed' at guest guest:second get /orders/1
 
 tell "--- authentication is disabled again"
 kn patch etcdcluster demo --type=merge -p '{"spec": {"auth": {"enabled": false}}}' >/dev/null

@@ -1,0 +1,119 @@
+# Input for `promtool test rules`; see alerts.sh. Each test compares all firing alerts, so the healthy clusters in it
+# show that an alert does not fire without cause.
+rule_files: [rules.yaml]
+evaluation_interval: 1m
+tests:
+  - name: conditions
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="lost", condition="QuorumLost"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="unreachable", condition="QuorumLost"}', values: -1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="blip", condition="QuorumLost"}', values: 0+0x18 1 0+0x40}
+      - {series: 'quorate_operator_cluster_condition{name="failing", condition="BackupHealthy"}', values: 0+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="fine", condition="BackupHealthy"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="expiring", condition="CertificatesNeedAttention"}', values: 1+0x60}
+      - {series: 'quorate_operator_cluster_condition{name="fine", condition="CertificatesNeedAttention"}', values: 0+0x60}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 0m
+        exp_samples: []
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="QuorateQuorumLost", name="lost"}', value: 1}
+          - {labels: '{alertname="QuorateClusterUnreachable", name="unreachable"}', value: 1}
+          - {labels: '{alertname="QuorateBackupFailed", name="failing"}', value: 1}
+          - {labels: '{alertname="QuorateCertificatesNeedAttention", name="expiring"}', value: 1}
+  - name: ages of backups, counted from the time 0 of the test
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x60}
+      - {series: 'quorate_operator_backup_scheduled{name="old"}', values: 1+0x60}
+      - {series: 'quorate_operator_backup_last_success_timestamp_seconds{name="old"}', values: -100000+0x60}
+      - {series: 'quorate_operator_backup_last_verified_timestamp_seconds{name="old"}', values: -1300000+0x60}
+      - {series: 'quorate_operator_archive_latest_recoverable_timestamp_seconds{name="old"}', values: 0+0x60}
+      - {series: 'quorate_operator_backup_scheduled{name="fine"}', values: 1+0x60}
+      - {series: 'quorate_operator_backup_last_success_timestamp_seconds{name="fine"}', values: -80000+0x60}
+      - {series: 'quorate_operator_backup_last_verified_timestamp_seconds{name="fine"}', values: -600000+0x60}
+      - {series: 'quorate_operator_archive_latest_recoverable_timestamp_seconds{name="fine"}', values: 0+60x60}
+      - {series: 'quorate_operator_backup_last_success_timestamp_seconds{name="unscheduled"}', values: -100000+0x60}
+    promql_expr_test:
+      - expr: count by (alertname, name) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupTooOld", name="old"}', value: 1}
+          - {labels: '{alertname="QuorateBackupNotProven", name="old"}', value: 1}
+          - {labels: '{alertname="QuorateArchiveBehind", name="old"}', value: 1}
+  - name: the operator disappears
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x10 stale}
+    promql_expr_test:
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples: []
+      - expr: count by (alertname, severity) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="QuorateOperatorDown", severity="warning"}', value: 1}
+  - name: database size
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x60}
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="etcd/db/growing", namespace="db", pod="growing-1"}', values: 85+0x20 99+0x20}
+      - {series: 'etcd_server_quota_backend_bytes{job="etcd/db/growing", namespace="db", pod="growing-1"}', values: 100+0x60}
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="etcd/db/fine", namespace="db", pod="fine-1"}', values: 50+0x60}
+      - {series: 'etcd_server_quota_backend_bytes{job="etcd/db/fine", namespace="db", pod="fine-1"}', values: 100+0x60}
+      - {series: 'etcd_mvcc_db_total_size_in_bytes{job="etcd/db/unlimited", namespace="db", pod="unlimited-1"}', values: 50+0x60}
+      - {series: 'etcd_server_quota_backend_bytes{job="etcd/db/unlimited", namespace="db", pod="unlimited-1"}', values: 0+0x60}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="QuorateDatabaseNearlyFull", job="etcd/db/growing"}', value: 1}
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="QuorateDatabaseNearlyFull", job="etcd/db/growing"}', value: 1}
+          - {labels: '{alertname="QuorateDatabaseFull", job="etcd/db/growing"}', value: 1}
+  - name: volumes
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x60}
+      - {series: 'up{job="etcd/db/full", namespace="db", pod="full-1"}', values: 1+0x60}
+      - {series: 'up{job="etcd/db/fine", namespace="db", pod="fine-1"}', values: 1+0x60}
+      - {series: 'kubelet_volume_stats_used_bytes{namespace="db", persistentvolumeclaim="full-1-data"}', values: 90+0x60}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="db", persistentvolumeclaim="full-1-data"}', values: 100+0x60}
+      - {series: 'kubelet_volume_stats_used_bytes{namespace="db", persistentvolumeclaim="fine-1-data"}', values: 50+0x60}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="db", persistentvolumeclaim="fine-1-data"}', values: 100+0x60}
+      - {series: 'kubelet_volume_stats_used_bytes{namespace="db", persistentvolumeclaim="other"}', values: 99+0x60}
+      - {series: 'kubelet_volume_stats_capacity_bytes{namespace="db", persistentvolumeclaim="other"}', values: 100+0x60}
+    promql_expr_test:
+      - expr: count by (alertname, persistentvolumeclaim) (ALERTS{alertstate="firing"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="QuorateVolumeNearlyFull", persistentvolumeclaim="full-1-data"}', value: 1}
+  - name: fsync, leader changes and certificates
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/slow", namespace="db", pod="slow-1", le="0.008"}', values: 0+90x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/slow", namespace="db", pod="slow-1", le="0.512"}', values: 0+90x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/slow", namespace="db", pod="slow-1", le="1.024"}', values: 0+100x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/slow", namespace="db", pod="slow-1", le="+Inf"}', values: 0+100x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/fine", namespace="db", pod="fine-1", le="0.008"}', values: 0+100x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/fine", namespace="db", pod="fine-1", le="0.512"}', values: 0+100x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/fine", namespace="db", pod="fine-1", le="1.024"}', values: 0+100x60}
+      - {series: 'etcd_disk_wal_fsync_duration_seconds_bucket{job="etcd/db/fine", namespace="db", pod="fine-1", le="+Inf"}', values: 0+100x60}
+      - {series: 'etcd_server_leader_changes_seen_total{job="etcd/db/unstable", namespace="db", pod="unstable-1"}', values: 0+1x60}
+      - {series: 'etcd_server_leader_changes_seen_total{job="etcd/db/fine", namespace="db", pod="fine-1"}', values: 1+0x15 2 3+0x40}
+      - {series: 'quorate_tls_certificate_expiry_time_seconds{job="etcd/db/expiring", namespace="db", pod="expiring-1"}', values: 86400+0x60}
+      - {series: 'quorate_tls_certificate_expiry_time_seconds{job="etcd/db/fine", namespace="db", pod="fine-1"}', values: 2592000+0x60}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 25m
+        exp_samples:
+          - {labels: '{alertname="QuorateSlowFsync", job="etcd/db/slow"}', value: 1}
+          - {labels: '{alertname="QuorateFrequentLeaderChanges", job="etcd/db/unstable"}', value: 1}
+          - {labels: '{alertname="QuorateCertificateExpiresSoon", job="etcd/db/expiring"}', value: 1}

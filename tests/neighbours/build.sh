@@ -1,0 +1,14 @@
+#!/usr/bin/env bash
+# build.sh: builds one of this directory's Go programs, and prints its path.
+#
+# Usage: tests/neighbours/build.sh gitops | olm-validate | cert-manager
+set -euo pipefail
+HERE=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
+OUT=${QUORATE_CACHE:-$HOME/.cache/quorate}/neighbours
+[ -e "$HERE/${1:-}/main.go" ] || { sed -n '2,/^set -/p' "$0" | sed '$d; s/^# \{0,1\}//' >&2; exit 2; }
+
+mkdir -p "$OUT"
+# The programs share most of their packages, so two builds at once would compile them twice.
+CGO_ENABLED=0 GOTOOLCHAIN=local GOGC=400 GOMAXPROCS=2 flock "$OUT" \
+  go -C "$HERE" build -trimpath -buildvcs=false -gcflags=all=-dwarf=false -ldflags='-s -w' -o "$OUT/" "./$1" >&2
+echo "$OUT/$1"
