@@ -1,14 +1,13 @@
-"""The page of the Helm values: defaults and descriptions from values.yaml, types from values.schema.json."""
+"""The pages of the Helm values: defaults and descriptions from values.yaml, types from values.schema.json."""
 
 import json
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
+from pathlib import Path
 from typing import Any
 
 from .page import ROOT, SourceError, code, code_list, from_plain_text, render, table
-
-CHART = ROOT / "helm/quorate-operator"
 
 
 @dataclass
@@ -18,11 +17,11 @@ class Value:
     comment: str
 
 
-def read_values() -> Iterator[Value]:
+def read_values(chart: Path) -> Iterator[Value]:
     """Reads the file line by line, because YAML parsers drop comments."""
     path: list[str] = []
     comment: list[str] = []
-    for line in (CHART / "values.yaml").read_text().splitlines():
+    for line in (chart / "values.yaml").read_text().splitlines():
         if line.lstrip().startswith("#"):
             comment.append(line.lstrip(" #"))
             continue
@@ -44,16 +43,25 @@ def type_of(schema: dict[str, Any], path: list[str]) -> str:
     return code_list(node["enum"]) if "enum" in node else str(node.get("type", ""))
 
 
-def values_page() -> str:
-    schema = json.loads((CHART / "values.schema.json").read_text())
+def values_page(chart: Path, title: str, see_also: str) -> str:
+    schema = json.loads((chart / "values.schema.json").read_text())
     rows = [
         (code(".".join(value.path)), type_of(schema, value.path), code(value.default), from_plain_text(value.comment))
-        for value in read_values()
+        for value in read_values(chart)
         if value.default or value.comment
     ]
-    introduction = """
-        These are the values of the chart `helm/quorate-operator`. Set them with `--set` or a values file; the chart
-        rejects unknown keys. See also [Installation](../operate/installation.md).
+    introduction = f"""
+        These are the values of the chart `helm/{chart.name}`. Set them with `--set` or a values file; the chart
+        rejects unknown keys. See also {see_also}.
     """
     parts = [table(("Value", "Type", "Default", "Description"), rows)]
-    return render("Helm values", "the chart's values.yaml and values.schema.json", introduction, parts)
+    return render(title, "the chart's values.yaml and values.schema.json", introduction, parts)
+
+
+def operator_page() -> str:
+    return values_page(ROOT / "helm/quorate-operator", "Helm values", "[Installation](../operate/installation.md)")
+
+
+def cluster_page() -> str:
+    see_also = "[Helm chart for a cluster](../operate/cluster-chart.md)"
+    return values_page(ROOT / "helm/quorate-cluster", "Values of the cluster chart", see_also)

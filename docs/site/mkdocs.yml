@@ -63,6 +63,9 @@ nav:
   - Operate:
       - operate/index.md
       - Installation: operate/installation.md
+      - Building a release: operate/releases.md
+      - Helm chart for a cluster: operate/cluster-chart.md
+      - Replacing Bitnami's chart: operate/bitnami.md
       - Upgrading the operator: operate/upgrading.md
       - Cluster status: operate/status.md
       - kubectl plugin: operate/kubectl-plugin.md
@@ -87,6 +90,15 @@ nav:
       - Deleting a cluster: operate/deletion.md
       - Running upstream etcd: operate/etcd-images.md
       - Migrating from etcd: operate/migration.md
+  - Applications:
+      - applications/index.md
+      - kube-apiserver: applications/kube-apiserver.md
+      - Kamaji: applications/kamaji.md
+      - HyperShift: applications/hypershift.md
+      - vcluster: applications/vcluster.md
+      - Apache APISIX: applications/apisix.md
+      - Milvus: applications/milvus.md
+      - Patroni: applications/patroni.md
   - Backup and restore:
       - backup/index.md
       - Storage backends: backup/storage-backends.md
@@ -113,6 +125,8 @@ nav:
       - Recover from volumes: troubleshoot/recover-from-volumes.md
       - Deleted cluster: troubleshoot/deleted-cluster.md
       - Deleted namespace: troubleshoot/deleted-namespace.md
+      - Recover into a new Kubernetes: troubleshoot/new-kubernetes.md
+      - Backup alerts: troubleshoot/backup-alerts.md
       - Data corruption: troubleshoot/data-corruption.md
       - The cluster is slow: troubleshoot/slow-cluster.md
       - Database or disk full: troubleshoot/database-full.md
@@ -137,6 +151,7 @@ nav:
       - reference/events.md
       - Annotations and labels: reference/annotations.md
       - reference/helm-values.md
+      - reference/cluster-chart-values.md
       - reference/operator-flags.md
       - reference/server-flags.md
       - reference/quoratectl.md
