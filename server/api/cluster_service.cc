@@ -193,7 +193,10 @@ void Promote(const Context& context, CallPtr call,
   if (context.node->leader() == context.identity.member) {
     return PromoteHere(context, id, std::move(reply));
   }
-  context.environment->AskLeader("/members/promote/" + std::to_string(request.id()), "",
+  // If the leader is a member of etcd, it checks the caller's permission again.
+  const std::string token(
+      context.tokens->enabled() ? CredentialsOf(context, *call).token.value_or("") : "");
+  context.environment->AskLeader("/members/promote/" + std::to_string(request.id()), "", token,
                                  [&context, call](Result<std::string> body) {
                                    if (!body.ok()) return call->Fail(std::move(body).error());
                                    const auto members = membership::ParseMembers(*body);

@@ -98,8 +98,9 @@ class Environment {
 
   // POSTs to a path of the leader's peer port ("/leases"). Gives `done` the body of a 200 answer,
   // or the error that another status code stands for. `done` may be called on any thread.
+  // `token` is the caller's auth token, or empty.
   using Answered = std::function<void(Result<std::string>)>;
-  virtual void AskLeader(std::string path, std::string body, Answered done) = 0;
+  virtual void AskLeader(std::string path, std::string body, std::string token, Answered done) = 0;
 
   // Sends a consistent snapshot of the store, taken when a background thread is free for this sink.
   // Call on the raft+apply loop.

@@ -156,7 +156,7 @@ void AskLeaderForTimeToLive(const Context& context, CallPtr call,
   leasepb::LeaseInternalRequest internal;
   *internal.mutable_leasetimetoliverequest() = request;
   context.environment->AskLeader(
-      "/leases/internal", internal.SerializeAsString(),
+      "/leases/internal", internal.SerializeAsString(), /*token=*/"",
       [&context, call, id = request.id(), caller](Result<std::string> body) {
         if (body.ok()) {
           return context.OnLoop([call, body = std::move(*body), caller](const State& state) {
@@ -328,7 +328,7 @@ class KeepAlives : public std::enable_shared_from_this<KeepAlives> {
     LeaseKeepAliveRequest request;
     request.set_id(id.value);
     context.environment->AskLeader(
-        "/leases", request.SerializeAsString(),
+        "/leases", request.SerializeAsString(), /*token=*/"",
         [&context, self = shared_from_this(), response](Result<std::string> body) {
           context.OnLoop([self, response, body = std::move(body)](const State& state) mutable {
             self->Relay(state, std::move(response), body);

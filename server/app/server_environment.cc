@@ -42,9 +42,10 @@ ServerEnvironment::ServerEnvironment(const Parts& parts)
                  return leader->peer_urls;
                },
                .post =
-                   [peers = parts.peers](auto urls, auto path, auto body, auto done) {
-                     peers->PostTo(std::move(urls), std::move(path), std::move(body),
-                                   std::move(done), {.bytes_max = kLeaderAnswerBytesMax});
+                   [peers = parts.peers](auto urls, auto request, auto done) {
+                     peers->PostTo(std::move(urls), std::move(request.path),
+                                   std::move(request.body), std::move(done),
+                                   {.bytes_max = kLeaderAnswerBytesMax}, request.token);
                    },
                .stopped = [driver = parts.driver] { return driver->inbox().closed(); },
                .patience = parts.request_timeout}) {}
@@ -101,8 +102,9 @@ std::vector<api::PeerTraffic> ServerEnvironment::traffic() const {
   return all;
 }
 
-void ServerEnvironment::AskLeader(std::string path, std::string body, Answered done) {
-  leader_.Ask(std::move(path), std::move(body), std::move(done));
+void ServerEnvironment::AskLeader(std::string path, std::string body, std::string token,
+                                  Answered done) {
+  leader_.Ask({std::move(path), std::move(body), std::move(token)}, std::move(done));
 }
 
 void ServerEnvironment::StreamSnapshot(std::shared_ptr<api::SnapshotSink> receiver) {

@@ -50,7 +50,7 @@ class ServerEnvironment final : public api::Environment {
   storage::Sizes sizes() const override { return parts_.machine->sizes(); }
   int open_views() const override { return parts_.machine->open_views(); }
   std::vector<api::PeerTraffic> traffic() const override;
-  void AskLeader(std::string path, std::string body, Answered done) override;
+  void AskLeader(std::string path, std::string body, std::string token, Answered done) override;
   void StreamSnapshot(std::shared_ptr<api::SnapshotSink> receiver) override;
   void HashContent(std::function<void(Result<std::uint32_t>)> done) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;

@@ -19,8 +19,7 @@ bool IsAnswer(const Result<std::string>& result) {
 // On the loop. One timer serves all pending requests: during an election there may be thousands.
 struct LeaderClient::State : std::enable_shared_from_this<State> {
   struct PendingRequest {
-    std::string path;
-    std::string body;
+    Request request;
     Answered done;
     std::chrono::steady_clock::time_point deadline;
   };
@@ -37,7 +36,7 @@ struct LeaderClient::State : std::enable_shared_from_this<State> {
     }
     if (late) return request.done(errors::TimedOut());
     auto asked = std::make_shared<PendingRequest>(std::move(request));
-    parts.post(std::move(*urls), asked->path, asked->body,
+    parts.post(std::move(*urls), asked->request,
                [self = shared_from_this(), asked](Result<std::string> answer) {
                  if (IsAnswer(answer)) return asked->done(std::move(answer));
                  self->parts.loop->Post([self, asked] { self->Wait(std::move(*asked)); });
@@ -59,11 +58,11 @@ struct LeaderClient::State : std::enable_shared_from_this<State> {
 
 LeaderClient::LeaderClient(Parts parts) : state_(std::make_shared<State>(std::move(parts))) {}
 
-void LeaderClient::Ask(std::string path, std::string body, Answered done) {
-  State::PendingRequest request{std::move(path), std::move(body), std::move(done),
+void LeaderClient::Ask(Request request, Answered done) {
+  State::PendingRequest pending{std::move(request), std::move(done),
                                 net::EventLoop::Now() + state_->parts.patience};
   state_->parts.loop->Dispatch(
-      [state = state_, asked = std::make_shared<State::PendingRequest>(std::move(request))] {
+      [state = state_, asked = std::make_shared<State::PendingRequest>(std::move(pending))] {
         state->Ask(std::move(*asked));
       });
 }

@@ -28,18 +28,22 @@ namespace quorate::server::peerclient {
 class LeaderClient {
  public:
   using Answered = std::function<void(Result<std::string>)>;
+  struct Request {
+    std::string path;
+    std::string body;
+    std::string token;  // the caller's auth token, or empty
+  };
   struct Parts {
     net::EventLoop* loop = nullptr;
     std::function<std::optional<std::vector<std::string>>()> leader_urls;  // nullopt: no leader
-    std::function<void(std::vector<std::string> urls, std::string path, std::string body, Answered)>
-        post;
+    std::function<void(std::vector<std::string> urls, Request, Answered)> post;
     std::function<bool()> stopped;
     std::chrono::nanoseconds patience = std::chrono::seconds(7);
   };
 
   explicit LeaderClient(Parts parts);
 
-  void Ask(std::string path, std::string body, Answered done);
+  void Ask(Request request, Answered done);
 
  private:
   struct State;

@@ -183,9 +183,11 @@ void PeerClient::AskVersion(std::vector<std::string> peer_urls,
 }
 
 void PeerClient::PostTo(std::vector<std::string> peer_urls, std::string path, std::string body,
-                        std::function<void(Result<std::string>)> done, AnswerLimits limits) {
-  Ask(std::move(peer_urls), MakeRequest("POST", std::move(path), std::move(body)), std::move(done),
-      limits);
+                        std::function<void(Result<std::string>)> done, AnswerLimits limits,
+                        const std::string& token) {
+  http::HttpRequest request = MakeRequest("POST", std::move(path), std::move(body));
+  if (!token.empty()) request.headers.Set("Authorization", token);
+  Ask(std::move(peer_urls), std::move(request), std::move(done), limits);
 }
 
 void PeerClient::GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,

@@ -42,9 +42,10 @@ class PeerClient {
 
   // POSTs to the first URL that answers. Returns the body for status 200. Other statuses become
   // errors with the body's text: 404 NotFound, 412 FailedPrecondition, 408 Unavailable, else
-  // Unknown.
+  // Unknown. A token is sent in the header Authorization.
   void PostTo(std::vector<std::string> peer_urls, std::string path, std::string body,
-              std::function<void(Result<std::string>)> done, AnswerLimits limits = {});
+              std::function<void(Result<std::string>)> done, AnswerLimits limits = {},
+              const std::string& token = "");
 
   // The same with GET. It has a body too, because etcd asks for /members/hashkv that way.
   void GetFrom(std::vector<std::string> peer_urls, std::string path, std::string body,

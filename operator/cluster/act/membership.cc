@@ -58,15 +58,20 @@ Status IsLeaving(const Context& context, const std::string& name) {
 }
 
 // Moves leadership away from a member that the operator did not add.
-Status MoveLeaderFromOutside(const Context& context, const plan::MoveLeader& step) {
+const plan::OutsideServer* ForeignLeader(const Context& context) {
   for (const plan::OutsideServer& server : context.observed.outside.servers) {
-    if (server.facts.leader != server.facts.id) continue;
-    const auto etcd = TRY(context.Outside({server.endpoint}));
-    const auto moved = etcd->MoveLeader(server.endpoint, step.to_id, context.Call());
-    if (!moved.ok()) return Refused(moved.error(), "move leadership to " + step.to);
-    return {};
+    if (server.facts.leader == server.facts.id) return &server;
   }
-  return OutOfDate("member " + step.from + " is not running");
+  return nullptr;
+}
+
+Status MoveLeaderFromOutside(const Context& context, const plan::MoveLeader& step) {
+  const plan::OutsideServer* leader = ForeignLeader(context);
+  if (leader == nullptr) return OutOfDate("member " + step.from + " is not running");
+  const auto etcd = TRY(context.Outside({leader->endpoint}));
+  const auto moved = etcd->MoveLeader(leader->endpoint, step.to_id, context.Call());
+  if (!moved.ok()) return Refused(moved.error(), "move leadership to " + step.to);
+  return {};
 }
 
 }  // namespace
@@ -110,7 +115,9 @@ Status Do(const Context& context, const plan::MemberPromote& step) {
   const auto slot = TRY(context.LiveSlot(step.slot));
   if (!slot || slot->spec.leave)
     return OutOfDate("member " + step.slot + " has no EtcdMember or is being removed");
-  const auto etcd = TRY(context.Etcd());
+  // etcd's leader authenticates a forwarded promotion again, and a certificate cannot be forwarded.
+  const plan::OutsideServer* leader = ForeignLeader(context);
+  const auto etcd = TRY(leader != nullptr ? context.Outside({leader->endpoint}) : context.Etcd());
   const MemberListResponse list = TRY(context.LiveMembers(*etcd));
   const Member* member = FindById(list, step.id);
   if (member == nullptr) return OutOfDate("member " + step.slot + " is not in the member list");

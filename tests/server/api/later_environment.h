@@ -19,7 +19,7 @@ class LaterEnvironment final : public Environment {
   ProcessFacts process() const override { return {}; }
   storage::Sizes sizes() const override { return {}; }
   std::vector<PeerTraffic> traffic() const override { return {}; }
-  void AskLeader(std::string, std::string, Answered done) override {
+  void AskLeader(std::string, std::string, std::string, Answered done) override {
     leader_answer = std::move(done);
   }
   void StreamSnapshot(std::shared_ptr<SnapshotSink>) override {}

@@ -28,14 +28,15 @@ class LeaderClientTest : public testing::Test {
           return std::vector<std::string>{"http://" + std::to_string(leader_)};
         },
         .post =
-            [this](const std::vector<std::string>& urls, const std::string& path,
-                   const std::string& body, const peerclient::LeaderClient::Answered& done) {
-              done(answer(urls[0], path + body));
+            [this](const std::vector<std::string>& urls,
+                   const peerclient::LeaderClient::Request& request,
+                   const peerclient::LeaderClient::Answered& done) {
+              done(answer(urls[0], request.path + request.body));
             },
         .stopped = [this] { return stopped_.load(); },
         .patience = patience});
     auto told = std::make_shared<std::promise<Result<std::string>>>();
-    client_->Ask("/leases", "7",
+    client_->Ask({"/leases", "7", ""},
                  [told](Result<std::string> result) { told->set_value(std::move(result)); });
     return told->get_future();
   }

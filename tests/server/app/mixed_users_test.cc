@@ -57,6 +57,22 @@ void MakeUsers(etcdclient::Client& client) {
   Do<AuthEnableResponse>(client, etcdclient::kAuthEnable, AuthEnableRequest());
 }
 
+TEST(MixedUsersTest, APromotionThatIsForwardedToEtcdCarriesTheCallersToken) {
+  ASSERT_NE(Part("etcd"), "") << kNoEtcd;
+  EtcdServer etcd(Part("etcd"), {"--bcrypt-cost=4"});
+  ASSERT_TRUE(etcd.AwaitHealthy()) << etcd.Log();
+  Members members({"q"});
+  const MemberId voter = Join(etcd, members);
+  ASSERT_NE(voter, MemberId{});
+  MakeUsers(*members.Connect({"q"}));
+  const auto root = etcdclient::MakeClient(
+                        {.endpoints = {members.Endpoint("q")}, .user = "root", .password = "pw"})
+                        .value();
+  const auto promoted = root->MemberPromote(voter);
+  ASSERT_FALSE(promoted.ok());
+  EXPECT_EQ(promoted.error().message, "etcdserver: can only promote a learner member");
+}
+
 // etcd and Quorate apply each other's log entries, and a token is the same string on both.
 TEST(MixedUsersTest, BothKnowTheSameUsersAndEachOthersTokens) {
   ASSERT_NE(Part("etcd"), "") << kNoEtcd;

@@ -59,7 +59,8 @@ std::int64_t MemberApi::unix_seconds() const {
 
 // Of the services here only the promotion of a learner asks the leader. If the leader exits before
 // it responds, the client waits for its own timeout.
-void MemberApi::AskLeader(std::string path, std::string /*body*/, Answered done) {
+void MemberApi::AskLeader(std::string path, std::string /*body*/, std::string /*token*/,
+                          Answered done) {
   constexpr std::string_view kPromote = "/members/promote/";
   CHECK(path.starts_with(kPromote));
   const MemberId learner{std::stoull(path.substr(kPromote.size()))};

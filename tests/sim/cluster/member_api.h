@@ -35,7 +35,7 @@ class MemberApi final : public server::api::Environment {
   server::api::ProcessFacts process() const override { return {}; }
   server::storage::Sizes sizes() const override { return member_.machine().sizes(); }
   std::vector<server::api::PeerTraffic> traffic() const override { return {}; }
-  void AskLeader(std::string path, std::string body, Answered done) override;
+  void AskLeader(std::string path, std::string body, std::string token, Answered done) override;
   void StreamSnapshot(std::shared_ptr<server::api::SnapshotSink> sink) override;
   void HashContent(std::function<void(Result<std::uint32_t>)> done) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;
