@@ -25,6 +25,7 @@ dpkg-deb --extract docker.io_*.deb docker
 export PATH=$WORK/docker/usr/sbin:$WORK/docker/usr/bin:$PATH DOCKER_HOST=unix://$WORK/docker.sock DOCKER_CONFIG=$WORK/client
 export DOCKER_BUILDKIT=0
 
+mkdir client && echo "{}" >client/config.json
 printf 'version = 2\ndisabled_plugins = ["io.containerd.grpc.v1.cri", "io.containerd.internal.v1.opt"]\n' >containerd.toml
 containerd --config containerd.toml --root "$WORK/containerd" --state "$WORK/containerd-state" \
   --address "$WORK/containerd.sock" 2>containerd.log &

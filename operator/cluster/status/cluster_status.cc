@@ -406,13 +406,14 @@ void SetAll(const View& view, const plan::Plan& plan, const Findings& found,
           found.complaint.empty() ? "all members are healthy" : found.complaint);
   SetBackup(backups, out);
   SetWarnings(view, out);
-  // kstatus expects that Reconciling and Stalled exist only while they are true.
-  if (found.progressing) {
+  // kstatus expects that Reconciling and Stalled exist only while they are true, and never both.
+  const bool stalled = NeedsPerson(plan) && !view.spec().paused;
+  if (found.progressing && !stalled) {
     out.Set("Reconciling", true, work, found.sentence);
   } else {
     out.Remove("Reconciling");
   }
-  if (NeedsPerson(plan) && !view.spec().paused) {
+  if (stalled) {
     out.Set("Stalled", true, "PersonNeeded", found.sentence);
   } else {
     out.Remove("Stalled");

@@ -97,5 +97,6 @@ apply_credentials
 expect_match "backups without an EtcdBackup" "^$TEST_NS/c/.* -$" "$(quorate backups)"
 refuses "a cluster that has no backups here" "it has backups in $TEST_NS/c/" quorate restore c
 K -n "$TEST_NS" get etcdcluster c -o json | jq 'del(.spec.archive)' | quorate restore c --path "$TEST_NS/c" -f - --timeout 10m
+wait_for "root has the password of the new Secret" 10 value c
 expect_equal "the restored value" last "$(value c)"
 kn delete etcdcluster c >/dev/null

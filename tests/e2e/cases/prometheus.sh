@@ -39,7 +39,7 @@ URL=http://$(listen_address)
 
 start_minio
 apply_store store
-apply_cluster c 3 '{"archive": {"storeRef": {"name": "store"}}}'
+apply_cluster c 3 '{"archive": {"storeRef": {"name": "store"}, "interval": "1s"}, "config": {"extraArgs": {"metrics": "extensive"}}}'
 kn apply -f - >/dev/null <<<'{"apiVersion": "quorate.dev/v1alpha1", "kind": "EtcdBackupSchedule", "metadata": {"name": "s"},
   "spec": {"clusterRef": {"name": "c"}, "storeRef": {"name": "store"}, "schedule": "0 3 1 1 *"}}'
 wait_ready c 3 120
