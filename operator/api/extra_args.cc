@@ -114,6 +114,7 @@ constexpr auto kServerFlags = std::to_array<ServerFlag>({
     {"peer-trusted-ca-file", FlagType::kText, kTls},
     {"pre-vote", FlagType::kBool},
     {"quorate-cache-bytes", FlagType::kNumber},
+    {"quorate-client-cert-optional", FlagType::kBool, "spec.auth.clientCertificate"},
     {"quorate-discovery-service", FlagType::kBool},
     {"quorate-disk-reserve-bytes", FlagType::kNumber},
     {"quorate-expected-cluster-id", FlagType::kText, kOperator},

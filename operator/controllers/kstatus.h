@@ -18,7 +18,7 @@ namespace quorate::op::controllers {
 // A backup is in progress until it has passed the verification that its spec asks for.
 void SetKstatus(api::EtcdBackup& backup);
 void SetKstatus(api::EtcdRestoreStatus& status);
-// Like a CronJob, a schedule does not fail with its runs.
+// A schedule does not fail when one of its backups does.
 void SetKstatus(api::BackupScheduleStatus& status);
 // For an object with the condition Ready. While `verifying`, Ready describes an earlier spec.
 void SetKstatusFromReady(std::vector<api::Condition>& conditions, bool verifying = false);

@@ -5,7 +5,7 @@
 
 namespace quorate::op::model {
 
-// External issuers follow the naming of cert-manager: AWSPCAClusterIssuer, ClusterOriginIssuer.
+// External issuers name their cluster-wide kinds like cert-manager's ClusterIssuer.
 bool HasClusterWideIssuer(const api::TlsSpec& tls) {
   return tls.issuer_ref && tls.issuer_ref->kind.find("Cluster") != std::string::npos;
 }

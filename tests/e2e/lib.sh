@@ -3,7 +3,8 @@
 # A test runs in its own namespace ($NS). The expect_* functions fail it immediately and print the actual value;
 # wait_for polls until a command succeeds. Nothing sleeps for a guess.
 
-K() { "$PARTS/kubectl" --kubeconfig "$KUBECONFIG" "$@"; }
+# kubectl caches discovery by address, and the local clusters reuse addresses.
+K() { "$PARTS/kubectl" --kubeconfig "$KUBECONFIG" --cache-dir "${KUBECONFIG%/*}/kubectl-cache" "$@"; }
 kn() { K -n "$NS" "$@"; }
 jq() { "$PARTS/gojq" "$@"; }  # Debian's jq needs 40 ms to begin, and the tests call it thousands of times
 

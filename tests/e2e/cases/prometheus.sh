@@ -2,6 +2,8 @@
 # the dashboard returns data, and every metric that an alert needs exists.
 # shellcheck shell=bash source=../s3.sh
 . "$HERE/s3.sh"
+# shellcheck source=../disasters.sh
+. "$HERE/disasters.sh"
 "$ROOT/deploy/local/parts.sh" prometheus >/dev/null
 CHART=$ROOT/helm/quorate-operator
 tidy_up() { [ -z "${PROMETHEUS:-}" ] || kill "$PROMETHEUS" 2>/dev/null || true; }
@@ -45,7 +47,7 @@ kn apply -f - >/dev/null <<<'{"apiVersion": "quorate.dev/v1alpha1", "kind": "Etc
 wait_ready c 3 120
 wait_for "Prometheus scrapes three members" 60 has_data "count(up{job=\"etcd/$NS/c\"} == 1) == 3"
 start_writer c
-quorate backup c --verify Restore --timeout 5m
+follow troubleshoot/backup-alerts -e 's/ orders\b/ c/'
 
 has_data_after_a_failed_request() {
   ectl c get key --rev 999999999 || true

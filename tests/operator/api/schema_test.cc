@@ -119,9 +119,10 @@ void ExpectSameFields() {
   FieldTypes schema;
   ListSchema(SchemaOf(crd)["properties"]["spec"], "spec", schema);
   ListSchema(SchemaOf(crd)["properties"]["status"], "status", schema);
-  // Words of Kubernetes' own that pass through untouched.
+  // Words of Kubernetes' own that pass through untouched, and the names of a Secret's keys.
   for (const char* path :
-       {"spec.scheduling.tolerations[].operator", "spec.scheduling.tolerations[].effect"}) {
+       {"spec.scheduling.tolerations[].operator", "spec.scheduling.tolerations[].effect",
+        "spec.connectionSecret.keys{}"}) {
     if (schema.contains(path)) schema[path] = "string";
   }
   EXPECT_EQ(TypesOfKind<T>(), schema);

@@ -134,9 +134,9 @@ TEST_F(ForeignMembersTest, AMissingSecretIsNamed) {
   EXPECT_THAT(etcd_.asked, IsEmpty());
 }
 
-TEST_F(ForeignMembersTest, AnEtcdWithUsersIsNotJoined) {
+TEST_F(ForeignMembersTest, AnEtcdWithUsersIsNotJoinedWithoutCredentials) {
   etcd_.authenticates = true;
-  EXPECT_THAT(Observe().problem, HasSubstr("etcdctl auth disable"));
+  EXPECT_THAT(Observe().problem, HasSubstr("set spec.auth.useRootPassword"));
 }
 
 TEST_F(ForeignMembersTest, AnotherClusterAtTheSameAddressIsNotTrusted) {
