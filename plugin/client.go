@@ -29,6 +29,7 @@ var (
 	clusters   = quorateResource("etcdclusters")
 	backups    = quorateResource("etcdbackups")
 	stores     = quorateResource("etcdbackupstores")
+	schedules  = quorateResource("etcdbackupschedules")
 	restores   = quorateResource("etcdrestores")
 	tasks      = quorateResource("etcdtasks")
 	pods       = resource{prefix: "/api/v1", plural: "pods"}

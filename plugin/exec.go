@@ -130,6 +130,10 @@ func etcdctlCommand(s *session) *cobra.Command {
 			fmt.Fprintf(s.err, "%s has authentication enabled. To use the password in Secret %[1]s-root, add --root after %[1]s.\n",
 				args[0])
 		}
+		if err != nil && ctx.Err() == nil && root && !found.needsLogin() {
+			fmt.Fprintf(s.err, "--root had no effect, because the spec does not enable authentication. If restored data has it on, "+
+				"run:\n  %s\n", enableAuthCommand(c.namespace, args[0]))
+		}
 		return err
 	})
 	return cmd

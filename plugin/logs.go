@@ -85,7 +85,7 @@ func findLogSources(ctx context.Context, c *client, name string, members []strin
 	var sources []logSource
 	for _, pod := range all {
 		if len(members) == 0 || slices.Contains(members, pod.Name) {
-			sources = append(sources, logSource{pod: pod, container: serverContainer})
+			sources = append(sources, logSource{pod: pod, container: currentContainer(pod)})
 		}
 	}
 	if !operator {
@@ -96,6 +96,19 @@ func findLogSources(ctx context.Context, c *client, name string, members []strin
 		sources = append(sources, logSource{pod, "operator", strconv.Quote(c.namespace + "/" + name)})
 	}
 	return sources, err
+}
+
+// currentContainer returns the server, or the init container that it is waiting for, such as a failing restore.
+func currentContainer(pod corev1.Pod) string {
+	if pod.Status.Phase != corev1.PodPending {
+		return serverContainer
+	}
+	for _, status := range pod.Status.InitContainerStatuses {
+		if !status.Ready {
+			return status.Name
+		}
+	}
+	return serverContainer
 }
 
 // readLog calls emit for each line that is newer than after.

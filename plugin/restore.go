@@ -105,10 +105,17 @@ func (s *session) findSource(ctx context.Context, c *client, name string, existi
 		}
 		if point.path == "" {
 			point.path = c.namespace + "/" + name
+			if existing != nil {
+				point.ownFolder = point.path + "/" + string(existing.Metadata.UID)
+			}
 		}
 		writeProblems(s.err, whole.below(point.path))
 		if point, err = resolveRestorePoint(whole, from.Metadata.Name, point); err != nil {
 			return source, err
+		}
+		if point.key != "" && from.Spec.Encryption == nil {
+			return source, fmt.Errorf("the backup is encrypted with key %s; add spec.encryption to EtcdBackupStore %s", point.key,
+				from.Metadata.Name)
 		}
 		source.fields["storeRef"], source.fields["path"] = localRef(from.Metadata.Name), point.path
 		source.operatorVersion = whole.version

@@ -54,10 +54,18 @@ func (s *session) restoreNew(ctx context.Context, c *client, from string, existi
 		return err
 	}
 	fmt.Fprintf(s.out, "etcdcluster/%s created from %s\n", name, printable(source.description))
+	if enabled, _, _ := unstructured.NestedBool(manifest.Object, "spec", "auth", "enabled"); !enabled {
+		fmt.Fprintf(s.err, "Users and the authentication setting are those of the last full backup. If the cluster had "+
+			"authentication, run:\n  %s\n", enableAuthCommand(c.namespace, name))
+	}
 	if !o.wait {
 		return nil
 	}
 	return s.followCluster(ctx, c, name, o.timeout)
+}
+
+func enableAuthCommand(namespace, name string) string {
+	return fmt.Sprintf(`kubectl -n %s patch etcdcluster %s --type merge -p '{"spec": {"auth": {"enabled": true}}}'`, namespace, name)
 }
 
 // setBootstrap keeps only adopt: false. With adopt: true, old PVCs would silently take the place of the backup.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -15,6 +16,8 @@ type restorePoint struct {
 	revision    int64
 	sizeBytes   int64 // of the largest backup that it may use, or 0 if that is unknown
 	description string
+	ownFolder   string // where the existing cluster writes its backups, if the user has named no path
+	key         string // that the backup is encrypted with, if it is known
 }
 
 func foldersOf(ranges []recoveryRange) []string {
@@ -43,7 +46,7 @@ func resolveRestorePoint(whole catalog, storeName string, asked restorePoint) (r
 			return point, fmt.Errorf("%s cannot be restored: %s", one.Location, one.Problem)
 		}
 		if one.Location == point.path {
-			point.description = fmt.Sprintf("%s, taken at %s", one.Location, one.Created)
+			point.description, point.key = fmt.Sprintf("%s, taken at %s", one.Location, one.Created), one.Key
 			return point, nil
 		}
 	}
@@ -52,35 +55,58 @@ func resolveRestorePoint(whole catalog, storeName string, asked restorePoint) (r
 		return point, nil
 	}
 	folders := foldersOf(part.Ranges)
+	if len(whole.Ranges) == 0 {
+		return point, fmt.Errorf("EtcdBackupStore %s has no backups; check its bucket and prefix", storeName)
+	}
 	if len(folders) == 0 {
 		return point, fmt.Errorf("%s; choose one with --path", noBackupsIn(whole, storeName, folder))
 	}
+	isExact := point.time != "" || point.revision != 0
+	if own := point.ownFolder; isExact && slices.Contains(folders, own) && checkIsCovered(point, part.below(own).Ranges) == nil {
+		folders, part = []string{own}, part.below(own)
+	}
 	if len(folders) > 1 {
-		// The newest is often an empty cluster that a GitOps tool has created after the disaster.
-		text := "several clusters have had backups in " + folder + "; choose one:"
-		for _, one := range folders {
-			newest := newestRange(part.below(one).Ranges)
-			text += fmt.Sprintf("\n  --path %s   (revision %d at %s)", one, newest.LastRevision, newest.Until.Format(time.RFC3339))
-		}
-		return point, fmt.Errorf("%s", text)
+		return point, askForFolder(part, folder, point.ownFolder)
 	}
 	if onlyBackups {
 		point.description = "the newest backup in " + folders[0]
 		return point, nil
 	}
 	point.path = folders[0]
-	if point.time != "" || point.revision != 0 {
+	if isExact {
 		point.description = point.path
 		return point, checkIsCovered(point, part.Ranges)
 	}
 	newest := newestRange(part.Ranges)
 	point.path = newest.LastBackup
 	point.description = fmt.Sprintf("%s, revision %d at %s", newest.Folder, newest.LastRevision, newest.Until.Format(time.RFC3339))
-	isBackup := func(one storedBackup) bool { return one.Location == point.path && one.Revision == newest.LastRevision }
-	if !slices.ContainsFunc(part.Backups, isBackup) {
-		point.revision = newest.LastRevision
+	point.revision = newest.LastRevision
+	for _, one := range part.Backups {
+		if one.Location != point.path {
+			continue
+		}
+		if point.key = one.Key; one.Revision == newest.LastRevision {
+			point.revision = 0 // the archive has nothing after the backup
+		}
 	}
 	return point, nil
+}
+
+// askForFolder does not choose the newest, which is often an empty cluster that a GitOps tool has created after the disaster.
+func askForFolder(part catalog, parent, own string) error {
+	var newest []recoveryRange
+	for _, folder := range foldersOf(part.Ranges) {
+		newest = append(newest, newestRange(part.below(folder).Ranges))
+	}
+	slices.SortFunc(newest, func(a, b recoveryRange) int { return a.Until.Compare(b.Until) })
+	text := "several clusters have had backups in " + parent + "; choose one:"
+	for _, one := range newest {
+		text += fmt.Sprintf("\n  --path %s   (revision %d at %s)", one.Folder, one.LastRevision, one.Until.Format(time.RFC3339))
+		if one.Folder == own {
+			text += ", the current cluster"
+		}
+	}
+	return errors.New(text)
 }
 
 // checkIsCovered catches a restore point before or after everything in the store. The operator checks the rest.

@@ -75,7 +75,8 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 	var out strings.Builder
 	// A user who may read only the cluster still gets its status.
 	pending, _ := findApprovals(ctx, c, name)
-	writeSummary(&out, found, pending, time.Now())
+	allSchedules, _ := list[schedule](ctx, c, schedules, "")
+	writeSummary(&out, found, pending, allSchedules, time.Now())
 	fmt.Fprintln(&out)
 	live, denied := readLiveMembers(ctx, c, found)
 	writeMembers(&out, found, live)
@@ -89,7 +90,7 @@ func renderCluster(ctx context.Context, c *client, name string) (string, error) 
 var routineConditions = []string{
 	"Ready", "Available", "Progressing", "Reconciling", "Degraded", "QuorumLost", "Stalled", "BackupHealthy"}
 
-func writeSummary(out io.Writer, c *cluster, pending []approval, now time.Time) {
+func writeSummary(out io.Writer, c *cluster, pending []approval, allSchedules []schedule, now time.Time) {
 	status := c.Status
 	lines := newTable(out)
 	line := func(label, text string) {
@@ -118,6 +119,11 @@ func writeSummary(out io.Writer, c *cluster, pending []approval, now time.Time) 
 		isWarning := condition.Status == metav1.ConditionTrue && !slices.Contains(routineConditions, condition.Type)
 		if isWarning || (condition.Type == "BackupHealthy" && condition.Status == metav1.ConditionFalse) {
 			line("Warning", strings.Replace(condition.Type, "BackupHealthy", "Backups", 1)+": "+condition.Message)
+		}
+	}
+	for _, one := range allSchedules {
+		if stalled := one.Status.Conditions.find("Stalled"); stalled != nil && one.Spec.ClusterRef.Name == c.Metadata.Name {
+			line("Warning", "EtcdBackupSchedule "+one.Metadata.Name+" takes no backups: "+stalled.Message)
 		}
 	}
 	lines.flush()

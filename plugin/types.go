@@ -100,5 +100,12 @@ type task struct {
 
 type store struct {
 	object
+	Spec   struct{ Encryption *struct{} }
+	Status struct{ Conditions conditions }
+}
+
+type schedule struct {
+	object
+	Spec   struct{ ClusterRef reference }
 	Status struct{ Conditions conditions }
 }

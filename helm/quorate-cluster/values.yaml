@@ -44,7 +44,8 @@ backup:
   verification: Restore
   # Archive every change, for point-in-time recovery.
   archive: false
-  # A backup in the store to create the cluster from, such as NAMESPACE/NAME/latest. It is read only at creation.
+  # A backup in the store to create the cluster from, without the writes archived after it. It is read only at creation.
+  # NAMESPACE/NAME/latest is the newest backup of any cluster that had this name; `kubectl quorate backups` lists all.
   restoreFrom: ""
 
 # Any other fields of the EtcdCluster's spec. They take precedence over the values above.

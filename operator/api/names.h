@@ -50,6 +50,7 @@ inline constexpr std::string_view kAnnotationEncrypted = "quorate.dev/encrypted"
 // or existing.
 inline constexpr std::string_view kAnnotationRevision = "quorate.dev/revision";
 inline constexpr std::string_view kAnnotationStart = "quorate.dev/start";
+inline constexpr std::string_view kAnnotationStoreDigest = "quorate.dev/store-digest";
 // On a pod, and on the volume of its member: "Etcd" if etcd itself runs there. Otherwise it is
 // Quorate's server, and there is no such annotation.
 inline constexpr std::string_view kAnnotationServer = "quorate.dev/server";

@@ -56,7 +56,9 @@ for HELM in "$PARTS/helm3" "$PARTS/helm"; do
     "$(query 'select(.kind == "EtcdBackupSchedule").spec.retention' <"$WORK/all.yaml")"
 
   rejects replicaCount --set replicaCount=3
-  rejects root --set users.root.root=true
+  rejects 'root is reserved' --set users.root.root=true
+  rejects schedule --set backup.schedule=nightly
+  rejects 'needs auth.enabled' --set auth.clientCertificate=Optional
   rejects 'need TLS' --set users.app.root=true --set tls.mode=None
   rejects 'need backup.store' --set backup.archive=true
   rejects 'mutually exclusive' --set backup.existingStore=a --set backup.store.s3.bucket=b

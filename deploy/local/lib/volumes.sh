@@ -76,7 +76,7 @@ FOR_VOLUMES='
 follow() {
   local call
   while :; do
-    api -N "$API_URL$1?watch=true&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true" |
+    api -N "$API_URL$1?watch=true&resourceVersion=0" |
       jq -r --unbuffered --arg provisioner "$PROVISIONER" '
         select(.type == "ADDED" or .type == "MODIFIED") | .object | select(.metadata.deletionTimestamp | not) | '"$2"' | join("\t")' |
       while IFS=$'\t' read -r -a call; do "${call[@]}"; done

@@ -56,5 +56,9 @@ annotations:
 {{- with .Values.backup.restoreFrom }}
 {{- $_ := set $spec "bootstrap" (dict "restore" (dict "storeRef" (dict "name" $store) "path" .)) }}
 {{- end }}
-{{- mergeOverwrite $spec (deepCopy .Values.spec) | toYaml }}
+{{- $spec = mergeOverwrite $spec (deepCopy .Values.spec) }}
+{{- if and (eq ($spec.auth.clientCertificate | toString) "Optional") (not $spec.auth.enabled) }}
+{{- fail "auth.clientCertificate Optional needs auth.enabled; enable it, or set clientCertificate to Required" }}
+{{- end }}
+{{- toYaml $spec }}
 {{- end }}

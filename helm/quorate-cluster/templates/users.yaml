@@ -3,6 +3,9 @@
 {{- fail "users need TLS, because passwords would otherwise be sent in plaintext; remove tls.mode None" }}
 {{- end }}
 {{- range $user, $settings := .Values.users }}
+{{- if has $user (list "root" "application") }}
+{{- fail (printf "the user name %s is reserved; choose another one" $user) }}
+{{- end }}
 {{- $name := printf "%s-%s" $cluster $user }}
 {{- $roles := list }}
 {{- if $settings.root }}{{ $roles = append $roles "root" }}{{ end }}

@@ -287,6 +287,7 @@ Json MakeMemberPod(const Context& context, const plan::CreatePod& step,
   }
   pod["spec"] = PodSpec(desired, step, PredecessorOf(context.observed, step.slot));
   if (store) {
+    annotations[std::string(api::kAnnotationStoreDigest)] = context.observed.restore.store_digest;
     Json restore = RestoreContainer(context, step, *store, pod["spec"]);
     if (second) {
       const auto patience =

@@ -208,6 +208,7 @@ plan::PodFacts PodFactsOf(const Json& pod) {
   facts.role = kube::Label(pod, api::kLabelRole);
   facts.problem = ProblemOf(pod);
   if (facts.starts_new) {
+    facts.store_digest = kube::Annotation(pod, api::kAnnotationStoreDigest);
     const Json report = RestoreReportOf(pod);
     facts.restored_copy = kube::Text(report, backup_contract::Pointer(backup_contract::kCopyField));
     facts.restored_backup = RestorePointIn(report);

@@ -4,7 +4,9 @@
 #include <string>
 #include <utility>
 
+#include "foundation/base/json_text.h"
 #include "operator/api/json.h"
+#include "operator/api/truncated_name.h"
 #include "operator/api/validate.h"
 #include "operator/kube/api_error.h"
 #include "operator/kube/resource.h"
@@ -93,6 +95,10 @@ Result<plan::RestoreSource> FindRestoreSource(const api::RestoreSpec& named, con
   source.revision = named.revision;
   if (!source.problem.empty()) return source;
   TRY(ChooseStore(ns, reader, source));
+  if (const auto store = reader.Get(resources::kEtcdBackupStores, {ns, source.store_name});
+      store.ok()) {
+    source.store_digest = api::ShortHash(DumpJson(store->value("spec", kube::Json())));
+  }
   return source;
 }
 

@@ -64,6 +64,7 @@ struct PodFacts {
   std::string authorities;       // digest of the CAs that it read when it started
   // The address of the second store from which its data was restored; "": of the first, or none.
   std::string restored_copy;
+  std::string store_digest;     // RestoreSource::store_digest when it was created; "": none
   std::string restored_backup;  // the backup that it restored, as a phrase; "": none, or not known
 
   bool operator==(const PodFacts&) const = default;
@@ -155,6 +156,7 @@ struct Slot {
 struct RestoreSource {
   std::string problem;  // sentence; "": it can be used
   std::string store_name;
+  std::string store_digest;              // of that store's spec
   std::string path;                      // folder below the store's prefix
   std::optional<api::PreciseTime> time;  // restore to this time
   std::int64_t revision = 0;             // or to this revision; 0: all that the backup has

@@ -60,9 +60,13 @@ std::string PlanOfUndo(const RestoreInput& input, const model::Incarnation& inca
 }
 
 // A source without a time or a revision is the backup alone, however far its archive continues.
-std::string DescribeOmittedArchive(const RestoreInput& input) {
+std::string DescribeOmissions(const RestoreInput& input) {
   const api::RestoreSpec& source = *input.restore.spec.source;
-  if (source.time || source.revision != 0) return "";
+  if (source.time || source.revision != 0) {
+    if (!input.cluster->spec.auth.enabled) return "";
+    return " Users and roles are not archived: they are restored as of the last full backup before "
+           "that point.";
+  }
   // The operator has chosen the end of the archive itself, if there was anything after the backup.
   if (input.restore.meta.annotations.contains(std::string(api::kAnnotationTotalLoss))) return "";
   const bool is_own = source.backup_ref && !input.source.foreign;
@@ -82,7 +86,7 @@ std::string PlanOf(const RestoreInput& input) {
     text += " The newest revision on record is " + std::to_string(newest) +
             "; the cluster may be further ahead.";
   }
-  text += DescribeOmittedArchive(input);
+  text += DescribeOmissions(input);
   const std::string current = model::RecordedClusterId(*input.cluster);
   if (current.empty()) {
     text += " The cluster is not serving any data, so no safety backup is taken.";
@@ -222,9 +226,10 @@ RestoreDecision DecideNext(const RestoreInput& input) {
   if (model::IsDone(incarnation, restore.meta.uid)) return ReportProgress(input, incarnation);
   const auto order = model::OrderOf(*input.cluster);
   if (order && order->restore == restore.meta.uid) {
-    return SetPhase(
-        input, RestorePhase::kRestoring,
-        DescribeCluster(input) + " is stopping its members: " + input.cluster->status.message);
+    const std::string& progress = input.cluster->status.message;
+    return SetPhase(input, RestorePhase::kRestoring,
+                    DescribeCluster(input) + " is stopping its members" +
+                        (progress.empty() ? "" : ": " + progress));
   }
   if (restore.status.phase == RestorePhase::kRestoring) {
     return FailRestore(input, "Withdrawn",

@@ -96,7 +96,13 @@ refuses "a store without its Secret" 's3-credentials' quorate backups
 apply_credentials
 expect_match "backups without an EtcdBackup" "^$TEST_NS/c/.* -$" "$(quorate backups)"
 refuses "a cluster that has no backups here" "it has backups in $TEST_NS/c/" quorate restore c
-K -n "$TEST_NS" get etcdcluster c -o json | jq 'del(.spec.archive)' | quorate restore c --path "$TEST_NS/c" -f - --timeout 10m
+K -n "$TEST_NS" get etcdcluster c -o json | jq 'del(.spec.archive)' | quorate restore c --path "$TEST_NS/c" -f - --dry-run >"$LOGS/c.yaml"
+kn patch etcdbackupstore store --type merge -p '{"spec": {"s3": {"prefix": "wrong"}}}' >/dev/null
+kn create -f "$LOGS/c.yaml" >/dev/null
+restore_has_failed() { quorate logs c | grep -i error; }
+wait_for "logs shows why the restore fails" 120 restore_has_failed
+kn patch etcdbackupstore store --type merge -p '{"spec": {"s3": {"prefix": "stories"}}}' >/dev/null
+wait_ready c 1 120
 wait_for "root has the password of the new Secret" 10 value c
 expect_equal "the restored value" last "$(value c)"
 kn delete etcdcluster c >/dev/null

@@ -8,7 +8,7 @@ state=${KUBECONFIG%/*} subnet=$(cat "${KUBECONFIG%/*}/subnet")
 REGISTRY=10.$subnet.0.1:5000 USER_DIR=$(mktemp -d) DIST=$USER_DIR/dist
 tidy_up() {
   [ -z "${REGISTRY_PID:-}" ] || kill "$REGISTRY_PID"
-  rm -rf "$USER_DIR"
+  cd "$ROOT" && rm -rf "$USER_DIR"
 }
 cd "$USER_DIR" || exit
 

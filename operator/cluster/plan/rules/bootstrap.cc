@@ -130,6 +130,12 @@ Verdict GiveRoom(const View& view, const MemberView& seed) {
                      seed.name + " cannot start, and the spec requests a larger volume"));
 }
 
+// The pod has the store's settings in its spec, so restarting its container repeats the failure.
+bool FailsWithOldStore(const View& view, const PodFacts& pod) {
+  return !pod.problem.empty() && !pod.terminating && !pod.store_digest.empty() &&
+         pod.store_digest != view.observed().restore.store_digest;
+}
+
 std::string SourceOfSeed(const PodFacts& pod) {
   const std::string& backup = pod.restored_backup;
   if (pod.restored_copy.empty()) return backup.empty() ? "" : " from backup " + backup;
@@ -174,6 +180,11 @@ Verdict StartSeed(const View& view, const MemberView& seed) {
   }
   if (pod->phase == PodPhase::kFailed && !pod->terminating) {
     return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name, "its pod failed: " + pod->problem,
+                          {"CreatePod " + name});
+  }
+  if (FailsWithOldStore(view, *pod)) {
+    return kBootstrap.Act(DeletePod{pod->name, pod->uid}, name,
+                          name + " cannot start, and its backup store has changed",
                           {"CreatePod " + name});
   }
   // The operator speaks as spec.tls asks now, and a pod from before may refuse that.

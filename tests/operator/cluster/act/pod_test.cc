@@ -62,7 +62,7 @@ TEST_F(PodTest, ServesUnderAStableNameWithItsOwnVolume) {
 
 TEST_F(PodTest, PassesThePodSecurityProfileRestricted) {
   desired_.cluster.spec.bootstrap.emplace().restore.emplace();
-  observed_.restore = {"", "s", "db/a/u/1"};
+  observed_.restore = {.store_name = "s", .path = "db/a/u/1"};
   api::EtcdBackupStore store;
   store.spec.pvc.emplace(api::PvcStoreSpec{"backups", "x"});
   plan::CreatePod step = Existing();
@@ -98,7 +98,7 @@ TEST_F(PodTest, ALimitBelowTheUsualRequestIsTheRequest) {
 
 // The restore waited for ever when the first store was lost.
 TEST_F(PodTest, ARestoreMayReadTheCopyInTheSecondStore) {
-  observed_.restore = {"", "s", "db/a/u/1"};
+  observed_.restore = {.store_name = "s", .path = "db/a/u/1"};
   api::EtcdBackupStore store;
   store.spec.s3.emplace().bucket = "backups";
   api::EtcdBackupStore far;
@@ -125,7 +125,7 @@ TEST_F(PodTest, ARestoreMayReadTheCopyInTheSecondStore) {
 }
 
 TEST_F(PodTest, ARestoreFetchesIntoTheMembersOwnVolumeUnderANewIdentity) {
-  observed_.restore = {"", "s", "db/a/u/20261121T030000Z-7"};
+  observed_.restore = {.store_name = "s", .path = "db/a/u/20261121T030000Z-7"};
   api::EtcdBackupStore store;
   store.spec.s3.emplace().bucket = "backups";
   plan::CreatePod step = Existing();
@@ -143,7 +143,7 @@ TEST_F(PodTest, ARestoreFetchesIntoTheMembersOwnVolumeUnderANewIdentity) {
 }
 
 TEST_F(PodTest, OnlyTheRestoreContainerGetsTheStoresProxy) {
-  observed_.restore = {"", "s", "db/a/u/20261121T030000Z-7"};
+  observed_.restore = {.store_name = "s", .path = "db/a/u/20261121T030000Z-7"};
   api::EtcdBackupStore store;
   store.spec.s3.emplace().bucket = "backups";
   store.spec.pod.spec.json = R"({"containers":[{"name":"quoratectl","env":[
@@ -382,7 +382,7 @@ TEST(StoreAccessTest, AProgramPrintsEachKeyIntoMemory) {
 }
 
 TEST_F(PodTest, ARestoreWaitsForTheKeysOfAProgram) {
-  observed_.restore = {"", "s", "db/a/u/1"};
+  observed_.restore = {.store_name = "s", .path = "db/a/u/1"};
   api::EtcdBackupStore store;
   store.spec = StoreWithKeyProgram();
   plan::CreatePod step = Existing();

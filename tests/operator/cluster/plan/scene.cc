@@ -284,6 +284,8 @@ class Scene {
       slot_.server.reset();
     } else if (word == "pod-stuck") {
       slot_.pod->problem = value;
+    } else if (word == "store-digest") {
+      slot_.pod->store_digest = value;
     } else if (word == "on") {
       slot_.pod->node = value;
     } else if (word == "ready-for") {
