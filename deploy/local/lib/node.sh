@@ -62,7 +62,9 @@ TOML
 }
 
 write_kubelet_config() {
-  local k=$1 dir=$STATE/node$1 taints=""
+  local k=$1 dir=$STATE/node$1 taints="" gates=""
+  # In-place resizing crashes these kubelets if pods have no cgroup. Later ones cannot disable it.
+  [[ $("$KUBERNETES/kubelet" --version) != *v1.3[34].* ]] || gates="InPlacePodVerticalScaling: false"
   ((k <= NODES)) || taints="{key: quorate.dev/guest, effect: NoSchedule}"
   : >"$STATE/resolv.conf"
   cat >"$dir/kubelet.yaml" <<YAML
@@ -71,7 +73,7 @@ kind: KubeletConfiguration
 failCgroupV1: false
 cgroupDriver: cgroupfs
 cgroupsPerQOS: false
-featureGates: {InPlacePodVerticalScaling: false}
+featureGates: {$gates}
 enforceNodeAllocatable: []
 failSwapOn: false
 localStorageCapacityIsolation: false
