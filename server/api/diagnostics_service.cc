@@ -9,6 +9,7 @@
 #include "foundation/base/log.h"
 #include "foundation/base/strings.h"
 #include "proto/diagnostics.pb.h"
+#include "server/api/caller_identity.h"
 #include "server/api/gate.h"
 #include "server/api/key_space.h"
 #include "server/load/key_prefix.h"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# lint-python-go.sh: runs ruff on new Python, mypy on new Python outside tests/, and go vet on every Go module.
+# lint-python-go.sh: runs ruff on new Python, mypy on new Python outside tests/, and go vet on the Go modules.
 #
 # Usage: tests/tidy/lint-python-go.sh
 #
@@ -25,7 +25,8 @@ run_tool() {
 
 mapfile -t python < <({ git ls-files '*.py'; git grep -Il '^#!.*python'; } | sort -u | grep -vxFf <(printf '%s\n' "${EXEMPT[@]}"))
 mapfile -t typed < <(printf '%s\n' "${python[@]}" | sed '/^tests\//d')
-mapfile -t modules < <(git ls-files '*go.mod')
+# tests/neighbours takes minutes to compile, so the extended tier checks it (neighbours.vet).
+mapfile -t modules < <(git ls-files '*go.mod' ':!tests/neighbours')
 
 run_tool $RUFF check --no-cache "${python[@]}"
 [ ${#typed[@]} = 0 ] || run_tool $MYPY --strict --scripts-are-modules --cache-dir=/dev/null "${typed[@]}"

@@ -14,8 +14,8 @@ commit() {
     def orders: {clusterRef: {name: "orders"}};'"$1"' | .[].metadata.namespace = $ns' "$GIT" >"$GIT.new"
   mv "$GIT.new" "$GIT"
 }
-flux() { jq '.[]' "$GIT" | "$GITOPS" sync "$LOGS/inventory" "${1:-10m}" 2>&1 | tee -a "$LOGS/flux.txt"; }
-synced() { flux >"$LOGS/last.txt" || { cat "$LOGS/last.txt" >&2; fail "Flux has not synced $1"; }; tell "Flux has synced $1"; }
+flux() { jq '.[]' "$GIT" | "$GITOPS" sync "$LOGS/inventory" "$1" 2>&1 | tee -a "$LOGS/flux.txt"; }
+synced() { flux 10m >"$LOGS/last.txt" || { cat "$LOGS/last.txt" >&2; fail "Flux has not synced $1"; }; tell "Flux has synced $1"; }
 history_of() { awk -v name="$1" '$1 == name { print $2 "/" $3 }' "$VERDICTS" | uniq | paste -sd' '; }
 has_history() { history_of "$1" | grep -E "$2"; }
 judged() { wait_for "$1: $2" 60 has_history "$1" "$2"; }  # judged KIND/NAME PATTERN

@@ -5,7 +5,8 @@ exec </dev/null
 root() { quorate etcdctl c --root "$@"; }
 value() { quorate etcdctl "$1" --root get key --print-value-only; }
 complete() { PATH=$QUORATE_BIN:$PATH "$PARTS/kubectl" __complete quorate -n "$NS" "$@" 2>/dev/null; }
-tidy_up() { [ -z "${FOLLOWERS:-}" ] || kill "${FOLLOWERS[@]}" 2>/dev/null || true; }
+stop_followers() { [ -z "${FOLLOWERS:-}" ] || kill "${FOLLOWERS[@]}" 2>/dev/null || true; }
+tidy_up() { stop_followers; }
 
 start_minio
 apply_store store
@@ -58,7 +59,7 @@ wait_for "approve lists the update" 30 is_waiting
 refuses "approve without a terminal" 'approve etcdcluster/c --yes' quorate approve c
 quorate approve c --yes --timeout 10m
 expect_equal "updated pods" 3 "$(object "pods?labelSelector=$(members_of c)" | grep -o 'snapshot-count=20000' | wc -l)"
-tidy_up
+stop_followers
 expect_match "status --watch" '^Operation: +Update [0-3]/3' "$(cat "$LOGS/watch.txt")"
 expect_match "the operator's log" "quorate-operator-.*\"$NS/c\"" "$(quorate logs c --operator)"
 
