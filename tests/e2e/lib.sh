@@ -198,3 +198,15 @@ collect_logs() {
   show_log "$dir/operator.log" 6
   printf 'everything that was collected: %s\n' "$dir" >&2
 }
+
+# issue SECRET COMMON_NAME SUBJECT_ALTERNATIVE_NAMES: a Secret and $LOGS/SECRET.{crt,key}, from the CA $LOGS/ca.crt.
+issue() {
+  local ca=$LOGS/ca file=$LOGS/$1
+  [ -e "$ca.crt" ] || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj /CN=company \
+    -keyout "$ca.key" -out "$ca.crt" 2>/dev/null
+  openssl req -x509 -CA "$ca.crt" -CAkey "$ca.key" -extensions usr_cert -newkey ec -pkeyopt ec_paramgen_curve:P-256 \
+    -nodes -days 9 -subj "/CN=$2" -addext "subjectAltName=$3" -keyout "$file.key" -out "$file.crt" 2>"$file.txt" ||
+    fail "$(cat "$file.txt")"
+  kn create secret generic "$1" --from-file="$ca.crt" --from-file="tls.crt=$file.crt" --from-file="tls.key=$file.key" \
+    --dry-run=client -o json | kn apply --server-side -f - >/dev/null
+}

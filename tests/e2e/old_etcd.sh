@@ -1,7 +1,16 @@
 # shellcheck shell=bash
 # old_etcd.sh: a StatefulSet "old" of three members of real etcd, as the source of a migration. Sourced by the cases.
 
+# start_old_etcd [https]: with https, the members use the certificate in the Secret "old", and require one from every caller.
 start_old_etcd() {
+  local scheme=${1:-http} tls="" side
+  OLD_SCHEME=$scheme
+  [ "$scheme" = http ] || for side in "" peer-; do
+    printf -v tls '%s\n        - --%s' "$tls" "${side}client-cert-auth"
+    printf -v tls '%s\n        - --%s' "$tls" "${side}trusted-ca-file=/tls/ca.crt"
+    printf -v tls '%s\n        - --%s' "$tls" "${side}cert-file=/tls/tls.crt"
+    printf -v tls '%s\n        - --%s' "$tls" "${side}key-file=/tls/tls.key"
+  done
   load_program etcd
   kn apply -f - >/dev/null <<YAML
 apiVersion: v1
@@ -30,17 +39,18 @@ spec:
         args:
         - --name=\$(POD)
         - --data-dir=/data/etcd
-        - --listen-client-urls=http://0.0.0.0:2379
-        - --advertise-client-urls=http://\$(POD).old.$NS.svc:2379
-        - --listen-peer-urls=http://0.0.0.0:2380
-        - --initial-advertise-peer-urls=http://\$(POD).old.$NS.svc:2380
-        - --initial-cluster=old-0=http://old-0.old.$NS.svc:2380,old-1=http://old-1.old.$NS.svc:2380,old-2=http://old-2.old.$NS.svc:2380
+        - --listen-client-urls=$scheme://0.0.0.0:2379
+        - --advertise-client-urls=$scheme://\$(POD).old.$NS.svc:2379
+        - --listen-peer-urls=$scheme://0.0.0.0:2380
+        - --initial-advertise-peer-urls=$scheme://\$(POD).old.$NS.svc:2380
+        - --initial-cluster=old-0=$scheme://old-0.old.$NS.svc:2380,old-1=$scheme://old-1.old.$NS.svc:2380,old-2=$scheme://old-2.old.$NS.svc:2380
+        - --listen-metrics-urls=http://0.0.0.0:2381$tls
         resources: {requests: {cpu: 100m}}  # without it, the other tests leave them no CPU
-        readinessProbe: {httpGet: {path: /health, port: 2379}, periodSeconds: 1}
-        volumeMounts: [{name: data, mountPath: /data}]
+        readinessProbe: {httpGet: {path: /health, port: 2381}, periodSeconds: 1}
+        volumeMounts: [{name: data, mountPath: /data}, {name: tls, mountPath: /tls}]
         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-      volumes: [{name: data, emptyDir: {}}]
+      volumes: [{name: data, emptyDir: {}}, {name: tls, secret: {secretName: old, optional: true}}]
 YAML
   wait_for "three members of etcd serve" 60 rolled_out statefulsets/old
 }
-old() { "$PARTS/etcdctl" --endpoints="http://$(kn get pod old-0 -o jsonpath='{.status.podIP}'):2379" --command-timeout=60s "$@"; }
+old() { "$PARTS/etcdctl" --endpoints="$OLD_SCHEME://$(kn get pod old-0 -o jsonpath='{.status.podIP}'):2379" --command-timeout=60s "$@"; }

@@ -5,17 +5,6 @@ is_missing() { status_of c .status.message | grep "$1 does not exist"; }
 wait_for "the status names the Secret that is missing" 30 is_missing server
 
 tell "--- a company's CA signs them"
-ca=$LOGS/ca
-openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 30 -subj /CN=company \
-  -keyout "$ca.key" -out "$ca.crt" 2>/dev/null
-issue() {  # issue SECRET COMMON_NAME SUBJECT_ALTERNATIVE_NAMES
-  local file=$LOGS/$1
-  openssl req -x509 -CA "$ca.crt" -CAkey "$ca.key" -extensions usr_cert -newkey ec -pkeyopt ec_paramgen_curve:P-256 \
-    -nodes -days 9 -subj "/CN=$2" -addext "subjectAltName=$3" -keyout "$file.key" -out "$file.crt" 2>"$file.txt" ||
-    fail "$(cat "$file.txt")"
-  kn create secret generic "$1" --from-file="$ca.crt" --from-file="tls.crt=$file.crt" --from-file="tls.key=$file.key" \
-    --dry-run=client -o json | kn apply --server-side -f - >/dev/null
-}
 members="DNS:*.c-peer.$NS.svc"
 service=$(look services/c-client .spec.clusterIP)
 issue_all() {
