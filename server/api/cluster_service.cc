@@ -186,6 +186,20 @@ void PromoteHere(const Context& context, MemberId id, Done answer, int polls_lef
   context.node->ProposeConfChange(std::move(change), std::move(done));
 }
 
+// Between peers, etcd words this error differently than for clients.
+constexpr const char* kPeerNotLearner = "membership: can only promote a learner member";
+
+Error ToClientError(Error from_leader) {
+  if (from_leader.code == Code::kNotFound) return errors::MemberNotFound();
+  if (from_leader.message == kPeerNotLearner) return errors::NotLearner();
+  return from_leader;
+}
+
+Error ToPeerError(Error error) {
+  if (error.message == errors::NotLearner().message) error.message = kPeerNotLearner;
+  return error;
+}
+
 void Promote(const Context& context, CallPtr call,
              const etcdserverpb::MemberPromoteRequest& request) {
   const MemberId id{request.id()};
@@ -198,7 +212,8 @@ void Promote(const Context& context, CallPtr call,
       context.tokens->enabled() ? CredentialsOf(context, *call).token.value_or("") : "");
   context.environment->AskLeader("/members/promote/" + std::to_string(request.id()), "", token,
                                  [&context, call](Result<std::string> body) {
-                                   if (!body.ok()) return call->Fail(std::move(body).error());
+                                   if (!body.ok())
+                                     return call->Fail(ToClientError(std::move(body).error()));
                                    const auto members = membership::ParseMembers(*body);
                                    if (!members.ok()) return call->Fail(errors::TimedOut());
                                    etcdserverpb::MemberPromoteResponse response;
@@ -266,7 +281,7 @@ void AnswerPeerPromote(const Context& context, MemberId member,
                        std::function<void(Result<std::string>)> done) {
   if (context.node->leader() != context.identity.member) return done(errors::NotLeader());
   PromoteHere(context, member, [&context, done = std::move(done)](Status status) {
-    if (!status.ok()) return done(std::move(status).error());
+    if (!status.ok()) return done(ToPeerError(std::move(status).error()));
     done(membership::ToJson(context.cluster->roster()->List()));
   });
 }

@@ -57,7 +57,7 @@ void MakeUsers(etcdclient::Client& client) {
   Do<AuthEnableResponse>(client, etcdclient::kAuthEnable, AuthEnableRequest());
 }
 
-TEST(MixedUsersTest, APromotionThatIsForwardedToEtcdCarriesTheCallersToken) {
+TEST(MixedUsersTest, AForwardedPromotionKeepsTheCallersTokenAndTheLeadersError) {
   ASSERT_NE(Part("etcd"), "") << kNoEtcd;
   EtcdServer etcd(Part("etcd"), {"--bcrypt-cost=4"});
   ASSERT_TRUE(etcd.AwaitHealthy()) << etcd.Log();
@@ -68,9 +68,20 @@ TEST(MixedUsersTest, APromotionThatIsForwardedToEtcdCarriesTheCallersToken) {
   const auto root = etcdclient::MakeClient(
                         {.endpoints = {members.Endpoint("q")}, .user = "root", .password = "pw"})
                         .value();
-  const auto promoted = root->MemberPromote(voter);
-  ASSERT_FALSE(promoted.ok());
-  EXPECT_EQ(promoted.error().message, "etcdserver: can only promote a learner member");
+  const auto expect_refusals = [&](const std::string& follower) {
+    root->SetEndpoints({follower});
+    const auto error_of = [&](MemberId id) {
+      const auto promoted = root->MemberPromote(id);
+      return promoted.ok() ? std::string() : promoted.error().message;
+    };
+    EXPECT_EQ(error_of(voter), "etcdserver: can only promote a learner member") << follower;
+    EXPECT_EQ(error_of(MemberId{1}), "etcdserver: member not found") << follower;
+  };
+  const std::string theirs = "http://" + etcd.endpoint();
+  expect_refusals(members.Endpoint("q"));
+  root->SetEndpoints({theirs});
+  ASSERT_TRUE(root->MoveLeader(theirs, voter).ok());
+  expect_refusals(theirs);
 }
 
 // etcd and Quorate apply each other's log entries, and a token is the same string on both.
