@@ -111,7 +111,7 @@ TEST_F(PeerPromoteTest, ALearnerIsPromotedOnceItIsThereAndHasNineTenths) {
   EXPECT_EQ(Promote(2, 89, true), not_ready);
   EXPECT_EQ(Promote(2, 100, false), not_ready);
   EXPECT_EQ(Promote(2, 90, true), "");
-  EXPECT_EQ(Promote(1, 100, true), "etcdserver: can only promote a learner member");
+  EXPECT_EQ(Promote(1, 100, true), "membership: can only promote a learner member");
   EXPECT_EQ(Promote(7, 100, true), "etcdserver: member not found");
 }
 
