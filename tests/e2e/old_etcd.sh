@@ -54,3 +54,4 @@ YAML
   wait_for "three members of etcd serve" 60 rolled_out statefulsets/old
 }
 old() { "$PARTS/etcdctl" --endpoints="$OLD_SCHEME://$(kn get pod old-0 -o jsonpath='{.status.podIP}'):2379" --command-timeout=60s "$@"; }
+says() { status_of c .status.message | grep -E "$1"; }

@@ -57,7 +57,7 @@ Status IsLeaving(const Context& context, const std::string& name) {
   return {};
 }
 
-// Moves leadership away from a member that the operator did not add.
+// The leader, if it is a member that the operator did not add.
 const plan::OutsideServer* ForeignLeader(const Context& context) {
   for (const plan::OutsideServer& server : context.observed.outside.servers) {
     if (server.facts.leader == server.facts.id) return &server;
@@ -65,6 +65,7 @@ const plan::OutsideServer* ForeignLeader(const Context& context) {
   return nullptr;
 }
 
+// Moves leadership away from a member that the operator did not add.
 Status MoveLeaderFromOutside(const Context& context, const plan::MoveLeader& step) {
   const plan::OutsideServer* leader = ForeignLeader(context);
   if (leader == nullptr) return OutOfDate("member " + step.from + " is not running");

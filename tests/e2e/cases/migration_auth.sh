@@ -4,7 +4,6 @@
 . "$HERE/old_etcd.sh"
 # shellcheck source=../s3.sh
 . "$HERE/s3.sh"
-says() { status_of c .status.message | grep -E "$1"; }
 
 start_old_etcd
 old user add root:old-password >/dev/null

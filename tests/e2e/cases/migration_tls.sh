@@ -1,7 +1,6 @@
 # An etcd with mutual TLS and authentication is migrated. Its users keep their passwords, and authentication is never off.
 # shellcheck shell=bash source=../old_etcd.sh
 . "$HERE/old_etcd.sh"
-says() { status_of c .status.message | grep -E "$1"; }
 names() { echo "DNS:*.$1.$NS.svc,DNS:*.$1.$NS.svc.cluster.local"; }
 
 issue old old "$(names old)"
