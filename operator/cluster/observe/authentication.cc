@@ -1,5 +1,8 @@
 #include "operator/cluster/observe/authentication.h"
 
+#include <algorithm>
+
+#include "foundation/base/etcd_errors.h"
 #include "operator/model/restore_record.h"
 #include "operator/pki/root_secret.h"
 
@@ -15,6 +18,31 @@ std::string WhyAuthenticationIsOff(const api::EtcdCluster& cluster, const std::s
   const auto root = pki::ReadRootSecret(reader, cluster);
   if (!root.ok()) return root.error().message;
   return root->problem.empty() ? "the operator is enabling it" : root->problem;
+}
+
+bool IsReady(const api::EtcdCluster& cluster) {
+  return std::ranges::any_of(cluster.status.conditions, [](const api::Condition& condition) {
+    return condition.type == "Ready" && condition.status == api::ConditionStatus::kTrue;
+  });
+}
+
+// Why root cannot log in with the password in its Secret; "": it can.
+std::string RootLoginProblem(const api::EtcdCluster& cluster, etcdclient::Client& etcd,
+                             const etcdclient::CallOptions& options, kube::Reader& reader) {
+  const auto root = pki::ReadRootSecret(reader, cluster);
+  if (!root.ok()) return root.error().message;
+  if (!root->problem.empty()) return root->problem;
+  const std::string secret = "Secret " + pki::RootSecretName(cluster.meta.name);
+  if (!root->stored) return "the operator is creating " + secret;
+  etcdserverpb::AuthenticateRequest request;
+  request.set_name("root");
+  request.set_password(root->password);
+  const auto login =
+      etcd.Call<etcdserverpb::AuthenticateResponse>(etcdclient::kAuthenticate, request, options);
+  // etcd cannot give a password to a user that was created without one.
+  if (login.ok() || login.error().message == errors::NoPasswordUser().message) return "";
+  if (login.error().message != errors::AuthFailed().message) return login.error().message;
+  return "the operator is setting the password from " + secret;
 }
 
 }  // namespace
@@ -38,6 +66,11 @@ std::string AuthenticationCheck::Observe(const plan::Desired& desired, etcdclien
   const auto status = etcd.Call<etcdserverpb::AuthStatusResponse>(
       etcdclient::kAuthStatus, etcdserverpb::AuthStatusRequest(), options);
   if (status.ok() ? status->enabled() : status.error().code == Code::kPermissionDenied) {
+    // An operator that is not root cannot set the password.
+    if (status.ok() && !was_on && !IsReady(desired.cluster)) {
+      const std::string problem = RootLoginProblem(desired.cluster, etcd, options, reader);
+      if (!problem.empty()) return "root cannot log in yet: " + problem;
+    }
     MutexLock lock(mutex_);
     confirmed_[desired.uid()] = {cluster_id, now};
     return "";

@@ -1,5 +1,8 @@
 // AuthenticationCheck: whether the members enforce the authentication that the spec asks for.
 //
+// Restored data comes with authentication enabled and with root's old password. So before a cluster
+// becomes Ready with new data, root must also be able to log in with the password in its Secret.
+//
 // An AuthStatus request writes an entry to the Raft log, so a positive result is cached for a
 // minute.
 //

@@ -104,6 +104,5 @@ restore_has_failed() { quorate logs c | grep -i error; }
 wait_for "logs shows why the restore fails" 120 restore_has_failed
 kn patch etcdbackupstore store --type merge -p '{"spec": {"s3": {"prefix": "stories"}}}' >/dev/null
 wait_ready c 1 120
-wait_for "root has the password of the new Secret" 10 value c
 expect_equal "the restored value" last "$(value c)"
 kn delete etcdcluster c >/dev/null

@@ -4,6 +4,7 @@
 
 #include <set>
 
+#include "operator/access/accounts.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/cluster/observe/former_clients.h"
@@ -84,7 +85,7 @@ class EncryptedClusterTest : public testing::Test {
       1, 3, api::TlsMode::kSelfSigned,
       [this](etcdclient::Options options) -> Result<std::unique_ptr<etcdclient::Client>> {
         return std::unique_ptr<etcdclient::Client>(std::make_unique<RejectedClient>(
-            cluster_.etcd.Connect(std::move(options.endpoints)), rejecting_));
+            cluster_.etcd.Connect(std::move(options.endpoints), access::kRoot), rejecting_));
       }};
 };
 
@@ -158,6 +159,32 @@ TEST_F(EncryptedClusterTest, IsNotReadyWithoutTheAuthenticationThatItAsksFor) {
   EXPECT_THAT(Condition("Ready"), StartsWith("False AuthenticationNotEnabled"));
   EXPECT_THAT(Condition("Ready"), HasSubstr("Secret a-root has no value for the key password"));
   EXPECT_THAT(Condition("Available"), StartsWith("True"));
+}
+
+// As after a restore: the data has authentication enabled, and the root password of its source.
+TEST_F(EncryptedClusterTest, BecomesReadyOnlyWhenRootCanLogIn) {
+  cluster_.ChangeSpec([](Json& spec) { spec["auth"]["enabled"] = true; });
+  Run(3);
+  const auto etcd = cluster_.etcd.Connect({"https://a-client.db.svc:2379"}, access::kRoot);
+  access::Accounts accounts(*etcd);
+  access::Account root{.name = access::kRoot, .roles = {access::kRoot}, .password = "old"};
+  ASSERT_TRUE(accounts.EnsureUser(root, true).ok());
+  ASSERT_TRUE(accounts.SetAuthEnabled(true).ok());
+  Run(3);
+  EXPECT_THAT(Condition("Ready"), StartsWith("False AuthenticationNotEnabled"));
+  EXPECT_THAT(Condition("Ready"), HasSubstr("the operator is creating Secret a-root"));
+
+  root.password = "new";
+  Json secret = kube::MakeObject(resources::kSecrets, {"db", "a-root"});
+  secret["stringData"] = {{"password", *root.password}};
+  cluster_.api.Put(resources::kSecrets, secret);
+  Run(3);
+  EXPECT_THAT(Condition("Ready"), StartsWith("False AuthenticationNotEnabled"));
+  EXPECT_THAT(Condition("Ready"), HasSubstr("is setting the password from Secret a-root"));
+
+  ASSERT_TRUE(accounts.EnsureUser(root, true).ok());
+  Run(3);
+  EXPECT_THAT(Condition("Ready"), StartsWith("True"));
 }
 
 TEST_F(EncryptedClusterTest, ADefectIsAWarningAndTheClusterStaysReady) {
