@@ -84,6 +84,25 @@ const Bucket* Reader::Find(std::string_view name) const {
   return found == buckets_.end() ? nullptr : &*found;
 }
 
+Result<LastPath> Reader::ReadLastPath(const Bucket& bucket) {
+  LastPath path;
+  Cursor cursor(*this, bucket);
+  TRY(cursor.Start());
+  while (!cursor.levels_.back().leaf) {
+    Cursor::Level& branch = cursor.levels_.back();
+    if (branch.count == 0) return Damaged("empty branch", branch.id);
+    std::vector<LastPath::Child>& children = path.branches.emplace_back();
+    while (branch.next + 1 < branch.count) children.push_back(TRY(cursor.SkipChild(branch)));
+    TRY(cursor.Descend(branch));
+  }
+  const std::uint64_t leaf = cursor.levels_.back().id;
+  while (TRY(cursor.Next())) {
+    path.leaf.push_back({std::string(cursor.key()), std::string(cursor.value())});
+  }
+  if (path.leaf.empty() && !path.branches.empty()) return Damaged("empty leaf", leaf);
+  return path;
+}
+
 // The second meta page follows directly on the first, and only the first tells the size of a page.
 // If the first is damaged, try every page size that bbolt can have used.
 Status Reader::ReadMetas() {
@@ -111,6 +130,8 @@ Status Reader::ReadMetas() {
   page_bytes_ = best.page_bytes;
   root_page_ = best.root_page;
   pages_ = best.pages;
+  // bbolt's first change to a file has the transaction id 2.
+  is_from_writer_ = best.transaction < 2 && page_bytes_ == kPageBytes;
   if (pages_ > file_bytes_ / page_bytes_) {
     return Error{Code::kDataLoss, path_ + ": file size too small: " + std::to_string(file_bytes_) +
                                       " bytes for " + std::to_string(pages_) + " pages of " +
@@ -194,6 +215,18 @@ Status Cursor::Descend(Level& branch) {
   const auto child = ReadLittleEndian<std::uint64_t>(branch.page, element + 8);
   if (++visited_ > reader_.pages_) return reader_.Damaged("pages form a cycle", branch.id);
   return Push(TRY(reader_.ReadPage(child)), child);
+}
+
+Result<LastPath::Child> Cursor::SkipChild(Level& branch) const {
+  const std::size_t element = kPageHeaderBytes + kElementBytes * branch.next++;
+  const auto position = ReadLittleEndian<std::uint32_t>(branch.page, element);
+  const auto key_size = ReadLittleEndian<std::uint32_t>(branch.page, element + 4);
+  std::string_view key;
+  if (!Slice(branch.page, element + position, key_size, key)) {
+    return reader_.Damaged("element reaches outside its page", branch.id);
+  }
+  return LastPath::Child{std::string(key),
+                         ReadLittleEndian<std::uint64_t>(branch.page, element + 8)};
 }
 
 Status Cursor::Take(Level& leaf) {

@@ -19,6 +19,7 @@
 
 #include "foundation/base/result.h"
 #include "foundation/io/disk.h"
+#include "server/bolt/last_path.h"
 
 namespace quorate::server::bolt {
 
@@ -36,7 +37,10 @@ class Reader {
   const std::vector<Bucket>& buckets() const { return buckets_; }
   // nullptr when there is no bucket of that name.
   const Bucket* Find(std::string_view name) const;
+  Result<LastPath> ReadLastPath(const Bucket& bucket);
 
+  // Whether the file is as Writer left it. Files of bbolt may consist mostly of free pages.
+  bool is_from_writer() const { return is_from_writer_; }
   std::uint64_t page_bytes() const { return page_bytes_; }
   std::uint64_t database_bytes() const { return pages_ * page_bytes_; }
   // Includes bytes after the database, such as a snapshot's checksum.
@@ -58,6 +62,7 @@ class Reader {
   std::uint64_t page_bytes_ = 0;
   std::uint64_t pages_ = 0;  // the ids in use are below this
   std::uint64_t root_page_ = 0;
+  bool is_from_writer_ = false;
   std::vector<Bucket> buckets_;
 };
 
@@ -87,6 +92,8 @@ class Cursor {
   Status Start();
   Status Push(std::string page, std::uint64_t id);
   Status Descend(Level& branch);
+  // Returns the branch's next child, and skips it.
+  Result<LastPath::Child> SkipChild(Level& branch) const;
   Status Take(Level& leaf);
 
   Reader& reader_;

@@ -92,6 +92,17 @@ Status Writer::BeginBucket(std::string_view name) {
   return {};
 }
 
+void Writer::Continue(const LastPath& path) {
+  CHECK(in_bucket_ && last_key_.empty());
+  for (const LastPath::Row& row : path.leaf) bucket_.levels[0].Add(0, row.key, row.value);
+  for (auto branch = path.branches.rbegin(); branch != path.branches.rend(); ++branch) {
+    Page& page = bucket_.levels.emplace_back();
+    for (const LastPath::Child& child : *branch) page.Add(0, child.first_key, {}, child.page);
+  }
+  bucket_.emitted = !path.branches.empty();
+  if (!path.leaf.empty()) last_key_ = path.leaf.back().key;
+}
+
 Status Writer::Put(std::string_view key, std::string_view value) {
   CHECK(in_bucket_ && last_key_ < key);
   if (key.size() > kKeyBytesMax || value.size() > kValueBytesMax) {
@@ -221,6 +232,21 @@ std::uint64_t PagesAtMost(const BucketExtent& bucket) {
   return pages;
 }
 
+Result<Layout> WriteFrom(io::File& file, std::uint64_t offset,
+                         const std::function<Status(Writer&)>& fill) {
+  const auto append = [&](Bytes bytes) -> Status {
+    TRY(file.WriteAt(offset, bytes));
+    offset += bytes.size();
+    return {};
+  };
+  Writer writer(append, offset / kPageBytes);
+  TRY(fill(writer));
+  const Layout layout = TRY(writer.Finish());
+  TRY(file.WriteAt(0, AsBytes(MetaPages(layout))));
+  TRY(file.Sync());
+  return layout;
+}
+
 }  // namespace
 
 Layout RoomFor(std::span<const BucketExtent> buckets) {
@@ -265,17 +291,15 @@ std::string MetaPages(const Layout& layout) {
 Result<Layout> WriteFile(io::Disk& disk, std::string_view path,
                          const std::function<Status(Writer&)>& fill) {
   const auto file = TRY(disk.Open(path, io::OpenMode::kTruncate));
-  std::uint64_t offset = 2 * kPageBytes;
-  Writer writer([&](Bytes bytes) -> Status {
-    TRY(file->WriteAt(offset, bytes));
-    offset += bytes.size();
-    return {};
-  });
-  TRY(fill(writer));
-  const Layout layout = TRY(writer.Finish());
-  TRY(file->WriteAt(0, AsBytes(MetaPages(layout))));
-  TRY(file->Sync());
-  return layout;
+  return WriteFrom(*file, 2 * kPageBytes, fill);
+}
+
+Result<Layout> ExtendFile(io::Disk& disk, std::string_view path, std::uint64_t kept_bytes,
+                          const std::function<Status(Writer&)>& fill) {
+  CHECK(kept_bytes >= 2 * kPageBytes && kept_bytes % kPageBytes == 0);
+  const auto file = TRY(disk.Open(path, io::OpenMode::kReadWrite));
+  TRY(file->Truncate(kept_bytes));
+  return WriteFrom(*file, kept_bytes, fill);
 }
 
 }  // namespace quorate::server::bolt

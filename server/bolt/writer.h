@@ -29,17 +29,22 @@
 #include "foundation/base/result.h"
 #include "foundation/io/disk.h"
 #include "server/bolt/format.h"
+#include "server/bolt/last_path.h"
 
 namespace quorate::server::bolt {
 
-// Sink: writes the next bytes of the file. The first call continues at page 2.
+// Sink: writes the next bytes of the file. The first call continues at the writer's first page.
 using Sink = std::function<Status(Bytes)>;
 
 class Writer {
  public:
-  explicit Writer(Sink sink) : sink_(std::move(sink)) {}
+  explicit Writer(Sink sink, std::uint64_t first_page = 2)
+      : sink_(std::move(sink)), next_page_(first_page) {}
 
   Status BeginBucket(std::string_view name);
+  // Gives the bucket all rows of an existing one, by writing only its last path again.
+  // REQUIRES: the bucket was just begun, and the existing one lies before the first page.
+  void Continue(const LastPath& path);
   // REQUIRES: a bucket was begun; key is not empty.
   Status Put(std::string_view key, std::string_view value);
   // Ends the file directly after its rows. REQUIRES: neither this nor FinishAs was called before.
@@ -88,7 +93,7 @@ class Writer {
 
   Sink sink_;
   std::string pending_;  // pages that are not written to the sink yet
-  std::uint64_t next_page_ = 2;
+  std::uint64_t next_page_;
   Tree bucket_;
   Page root_;  // one leaf of any length, because buckets are few
   std::string bucket_name_;
@@ -114,5 +119,11 @@ std::string MetaPages(const Layout& layout);
 // Writes and syncs a whole file; `fill` writes the buckets. The caller must sync the directory.
 Result<Layout> WriteFile(io::Disk& disk, std::string_view path,
                          const std::function<Status(Writer&)>& fill);
+
+// Like WriteFile, but keeps the first `kept_bytes` of an existing file, so that `fill` can continue
+// its buckets. The others are lost. A Reader of the file stays usable. A crash may destroy the
+// file. REQUIRES: the file has pages of kPageBytes, and kept_bytes is the size of its database.
+Result<Layout> ExtendFile(io::Disk& disk, std::string_view path, std::uint64_t kept_bytes,
+                          const std::function<Status(Writer&)>& fill);
 
 }  // namespace quorate::server::bolt

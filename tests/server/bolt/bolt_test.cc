@@ -79,6 +79,35 @@ TEST_F(BoltTest, ASmallBucketLiesInsideTheRootPage) {
             "6131");
 }
 
+// The sizes give an inline bucket, one leaf, and trees of two and three levels, with last pages
+// that are nearly empty and that are full.
+TEST_F(BoltTest, ExtendingABucketWritesOnlyItsLastPath) {
+  for (const int rows : {0, 1, 3, 4, 5, 8, 9, 607, 608, 609, 612, 613, 616, 617, 1300}) {
+    for (const int added : {0, 1, 9}) {
+      SCOPED_TRACE(std::to_string(rows) + " + " + std::to_string(added));
+      Buckets before = Many(rows, 990);
+      before["key"];
+      before["old"]["a"] = std::string(9000, 'o');
+      const Layout old = Write(before);
+      const auto reader = *Reader::Open(disk_, "db");
+      ASSERT_TRUE(reader->is_from_writer());
+      Buckets after = Many(rows + added, 990);
+      const auto extended = ExtendFile(disk_, "db", old.bytes(), [&](Writer& writer) -> Status {
+        TRY(writer.BeginBucket("key"));
+        writer.Continue(TRY(reader->ReadLastPath(*reader->Find("key"))));
+        for (const auto& [key, value] : after["key"]) {
+          if (!before["key"].contains(key)) TRY(writer.Put(key, value));
+        }
+        return Fill({{"new", {{"b", "2"}}}}, writer);
+      });
+      ASSERT_TRUE(extended.ok()) << extended.error().message;
+      after["new"]["b"] = "2";
+      EXPECT_TRUE(*ReadAll(disk_, "db") == after);
+      EXPECT_LE(extended->pages, old.pages + 8);
+    }
+  }
+}
+
 TEST_F(BoltTest, ReadsBackWhatItWrote) {
   ExpectRoundTrip({});
   ExpectRoundTrip({{"alarm", {}}, {"key", {{"a", ""}}}, {"meta", {{"x", "y"}, {"z", ""}}}});
