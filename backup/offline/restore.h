@@ -40,6 +40,9 @@ struct RestoreOptions {
   std::uint64_t bump_revision = 0;  // raises the next revision by this number; needs mark_compacted
   bool mark_compacted = false;      // ends watches of older revisions with an error
   LaterHistory* later = nullptr;    // borrowed; null: the snapshot is restored as it is
+  // The file may be moved into the data directory instead of being copied. It must be on the same
+  // file system, and known to be sound, because most of it is then not read.
+  bool may_move_file = false;
 };
 
 struct Restored {

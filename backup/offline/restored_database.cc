@@ -54,11 +54,20 @@ std::string BigEndian(std::uint64_t number) {
   return bytes;
 }
 
+Result<server::mvcc::DecodedRow> DecodeHistoryRow(std::string_view key) {
+  const auto row = server::mvcc::DecodeRowName(key);
+  if (!row) return Error{Code::kDataLoss, "malformed revision " + ToHex(key) + " in snapshot"};
+  return *row;
+}
+
 // Rewrite: reads the old database once and writes the new one.
 class Rewrite {
  public:
-  Rewrite(server::bolt::Reader& source, const DatabaseChanges& changes, server::bolt::Writer& out)
-      : source_(source), changes_(changes), out_(out) {}
+  enum class History { kCopy, kKeep };  // kKeep: `out` extends the source's own file
+
+  Rewrite(server::bolt::Reader& source, const DatabaseChanges& changes, History history,
+          server::bolt::Writer& out)
+      : source_(source), changes_(changes), history_(history), out_(out) {}
 
   Result<Revisions> Run() {
     std::set<std::string> names;
@@ -79,7 +88,7 @@ class Rewrite {
     if (name == "members_removed") return {};
     if (name == "members") return WriteMembers();
     if (name == "meta") return WriteMeta();
-    if (name == "key") return WriteHistory();
+    if (name == "key") return history_ == History::kKeep ? KeepHistory() : WriteHistory();
     if (name == "lease" && changes_.later != nullptr) return WriteLeases();
     return ForEach(name, [&](std::string_view key, std::string_view value) -> Status {
       if (name == "alarm" && IsNoSpace(key)) return {};
@@ -126,6 +135,15 @@ class Rewrite {
     return {};
   }
 
+  Status KeepHistory() {
+    const server::bolt::LastPath path = TRY(source_.ReadLastPath(*source_.Find("key")));
+    if (!path.leaf.empty()) {
+      revisions_.latest = TRY(DecodeHistoryRow(path.leaf.back().key)).id.main.value;
+    }
+    out_.Continue(path);
+    return Bump();
+  }
+
   Status WriteHistory() {
     const std::int64_t last = changes_.later == nullptr ? std::numeric_limits<std::int64_t>::max()
                                                         : changes_.later->last();
@@ -141,18 +159,18 @@ class Rewrite {
       newest_changes_ = TRY(NewestChanges::Read(*changes_.later));
     }
     ContinuityCheck continuity;
-    TRY(ForEach("key", [&](std::string_view key, std::string_view value) -> Status {
-      const auto row = server::mvcc::DecodeRowName(key);
-      if (!row) return Error{Code::kDataLoss, "malformed revision " + ToHex(key) + " in snapshot"};
-      if (row->id.main.value > last) return {};
+    const auto copy = [&](std::string_view key, std::string_view value) -> Status {
+      const auto row = TRY(DecodeHistoryRow(key));
+      if (row.id.main.value > last) return {};
       if (changes_.later != nullptr) {
-        continuity.AddFromSnapshot({row->id.main.value, row->id.sub, row->tombstone, value});
+        continuity.AddFromSnapshot({row.id.main.value, row.id.sub, row.tombstone, value});
         NoteLease(value);
       }
-      revisions_.latest = row->id.main.value;
-      if (newest_changes_.Outdates(value, row->id.main.value)) return {};
+      revisions_.latest = row.id.main.value;
+      if (newest_changes_.Outdates(value, row.id.main.value)) return {};
       return out_.Put(key, value);
-    }));
+    };
+    TRY(ForEach("key", copy));
     if (changes_.later != nullptr) TRY(WriteLaterHistory(continuity, compacted));
     return Bump();
   }
@@ -230,11 +248,18 @@ class Rewrite {
 
   server::bolt::Reader& source_;
   const DatabaseChanges& changes_;
+  const History history_;
   server::bolt::Writer& out_;
   Revisions revisions_;
   NewestChanges newest_changes_;                                  // empty: every change is kept
   std::map<std::string, std::int64_t, std::less<>> leased_keys_;  // only with a later history
 };
+
+Result<std::unique_ptr<server::bolt::Reader>> OpenDatabase(io::Disk& disk, std::string_view path) {
+  auto reader = TRY(server::bolt::Reader::Open(disk, path));
+  if (reader->Find("key") != nullptr) return reader;
+  return Error{Code::kDataLoss, std::string(path) + ": not a database of etcd"};
+}
 
 }  // namespace
 
@@ -271,16 +296,31 @@ Status CheckDigest(io::Disk& disk, std::string_view path) {
 
 Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
                                         const DatabaseChanges& changes) {
-  const auto reader = TRY(server::bolt::Reader::Open(disk, from));
-  if (reader->Find("key") == nullptr) {
-    return Error{Code::kDataLoss, std::string(from) + ": not a database of etcd"};
-  }
+  const auto reader = TRY(OpenDatabase(disk, from));
   Revisions revisions;
   const auto fill = [&](server::bolt::Writer& writer) -> Status {
-    revisions = TRY(Rewrite(*reader, changes, writer).Run());
+    revisions = TRY(Rewrite(*reader, changes, Rewrite::History::kCopy, writer).Run());
     return {};
   };
   TRY(server::bolt::WriteFile(disk, to, fill));
+  return revisions;
+}
+
+Result<Revisions> MoveRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
+                                       const DatabaseChanges& changes) {
+  const auto reader = TRY(OpenDatabase(disk, from));
+  // A later history is checked against every row. A copy of etcd's file loses its free pages, which
+  // would count against the quota of a restored etcd.
+  if (changes.later != nullptr || !reader->is_from_writer()) {
+    return WriteRestoredDatabase(disk, from, to, changes);
+  }
+  TRY(disk.Rename(from, to));
+  Revisions revisions;
+  const auto fill = [&](server::bolt::Writer& writer) -> Status {
+    revisions = TRY(Rewrite(*reader, changes, Rewrite::History::kKeep, writer).Run());
+    return {};
+  };
+  TRY(server::bolt::ExtendFile(disk, to, reader->database_bytes(), fill));
   return revisions;
 }
 

@@ -26,6 +26,15 @@ void Attribute(const Error& error, snapshot::Stage& stage) {
   }
 }
 
+// Fetch has checked the file's SHA-256. A plain file may have got that from Fetch itself, so only
+// the copying of its rows can show that it is sound.
+Result<offline::Restored> RestoreFetched(const snapshot::Entry& entry, io::Disk& disk,
+                                         const std::string& path, offline::RestoreOptions options) {
+  options.skip_hash_check = true;
+  options.may_move_file = !entry.plain;
+  return offline::RestoreSnapshot(disk, path, options);
+}
+
 // Compares the file's HashKV with the member's hash for the same compact revision, if there is one.
 Result<std::optional<std::uint32_t>> CompareHash(objectstore::ObjectStore& store,
                                                  const snapshot::Entry& entry, io::Disk& disk,
@@ -49,7 +58,7 @@ Result<VerifyResult> RestoreAndCompare(objectstore::ObjectStore& store,
   offline::RestoreOptions options;
   options.later = later;
   options.data_directory = io::JoinPath(folder, "data");
-  const auto restored = TRY(offline::RestoreSnapshot(disk, snapshot, options));
+  const auto restored = TRY(RestoreFetched(entry, disk, snapshot, options));
   VerifyResult result;
   result.restored = true;
   result.revision = restored.revision;
@@ -106,9 +115,9 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
   TRY(CheckDiskSpace(disk, directory, entry));
   TRY(snapshot::Fetch(store, entry, disk, snapshot, watcher, stage));
   stage = snapshot::Stage::kDisk;
-  auto restored = offline::RestoreSnapshot(disk, snapshot, options);
+  auto restored = RestoreFetched(entry, disk, snapshot, options);
   if (!restored.ok()) Attribute(restored.error(), stage);
-  const Status removed = disk.Remove(snapshot);
+  const Status removed = io::RemoveTree(disk, snapshot);
   if (!restored.ok() && entry.plain && restored.error().code == Code::kDataLoss) {
     return Error{Code::kDataLoss, "snapshot file " + store.AddressOf(entry.location) +
                                       " is damaged: " + restored.error().message};

@@ -34,7 +34,8 @@ class RestoreEtcdTest : public testing::Test {
     if (Part("etcd").empty()) FAIL() << test::kNoEtcd;
     test::EtcdServer etcd(Part("etcd"));
     ASSERT_TRUE(etcd.AwaitHealthy()) << etcd.Log();
-    for (int i = 0; i < 25; ++i) Ctl(etcd.endpoint(), {"put", "key" + std::to_string(i % 20), "v"});
+    for (int i = 0; i < 25; ++i)
+      Ctl(etcd.endpoint(), {"put", "key" + std::to_string(i % 20), std::string(1000, 'v')});
     Ctl(etcd.endpoint(), {"del", "key3"});
     Ctl(etcd.endpoint(), {"snapshot", "save", saved_});
   }
@@ -96,6 +97,39 @@ TEST_F(RestoreEtcdTest, OurRestoreDiffersFromEtcdutlsOnlyInTheStaleConfState) {
   our_log.erase(our_log.find_last_not_of('\0') + 1);
   their_log.erase(their_log.find_last_not_of('\0') + 1);
   EXPECT_EQ(ToHex(our_log), ToHex(their_log));
+}
+
+// etcdutl's status checks the file's pages, and etcd's compaction at its start changes them.
+TEST_F(RestoreEtcdTest, EtcdAcceptsAFileThatWasExtended) {
+  RestoreOptions options;
+  options.may_move_file = true;
+  options.data_directory = scratch_.path() + "/copied";
+  ASSERT_TRUE(RestoreSnapshot(disk_, saved_, options).ok());
+  EXPECT_TRUE(*io::Exists(disk_, saved_)) << "etcd's own file is copied";
+  const std::string ours = options.data_directory + "/member/snap/db";
+
+  const int client = test::FreePort();
+  const int peer = test::FreePort();
+  options.initial_cluster = "default=" + Url(peer);
+  options.initial_advertise_peer_urls = Url(peer);
+  options.data_directory = scratch_.path() + "/moved";
+  options.skip_hash_check = true;
+  options.bump_revision = 1000;
+  options.mark_compacted = true;
+  ASSERT_TRUE(RestoreSnapshot(disk_, ours, options).ok());
+  EXPECT_FALSE(*io::Exists(disk_, ours));
+  const std::string moved = options.data_directory + "/member/snap/db";
+  EXPECT_EQ(OurStatus(moved), TheirStatus(moved));
+
+  const auto etcd = Start(Part("etcd"), options.data_directory, "default", client, peer);
+  ASSERT_TRUE(test::WaitFor(
+      [&] { return test::HttpGet(client, "/health").find("true") != std::string::npos; },
+      std::chrono::seconds(30)));
+  const std::string endpoint = "127.0.0.1:" + std::to_string(client);
+  EXPECT_EQ(Ctl(endpoint, {"del", "key", "--prefix"}), "19\n");
+  Ctl(endpoint, {"put", "after", "restore"});
+  Ctl(endpoint, {"compaction", "--physical", "1029"});
+  EXPECT_EQ(Ctl(endpoint, {"get", "after", "--print-value-only"}), "restore\n");
 }
 
 // The same versions and errors as etcdutl's migrate, and directories that etcd accepts.

@@ -133,6 +133,31 @@ TEST_F(RestoreTest, ABumpMovesTheRevisionAndSchedulesTheCompaction) {
   EXPECT_EQ(rows.at("meta").at("scheduledCompactRev"), Row(1007));
 }
 
+TEST_F(RestoreTest, AMovedFileHasTheSameRowsAsACopy) {
+  for (const std::uint64_t revisions : {0U, 3U, 2000U}) {
+    for (const std::uint64_t bump : {0U, 1000U}) {
+      SCOPED_TRACE(std::to_string(revisions) + " revisions, bump " + std::to_string(bump));
+      Buckets saved = {{"key", {}}, {"lease", {{"12345678", std::string(9000, 'l')}}}};
+      for (std::uint64_t i = 0; i < revisions; ++i) saved["key"][Row(i + 2)].assign(700, 'v');
+      Save(saved);
+      options_.bump_revision = bump;
+      options_.mark_compacted = bump > 0;
+      options_.may_move_file = false;
+      const Restored copied = *Restore();
+      const Buckets rows = ReadDatabase();
+      ASSERT_TRUE(io::RemoveTree(disk_, "data").ok());
+
+      options_.may_move_file = true;
+      const Restored moved = *Restore();
+      disk_.Crash();
+      EXPECT_EQ(moved.revision, copied.revision);
+      EXPECT_EQ(moved.revision_bumped, copied.revision_bumped);
+      EXPECT_TRUE(ReadDatabase() == rows);
+      ASSERT_TRUE(io::RemoveTree(disk_, "data").ok());
+    }
+  }
+}
+
 TEST_F(RestoreTest, ABumpThatWouldWrapIsRefused) {
   options_.bump_revision = ~std::uint64_t{0};
   options_.mark_compacted = true;
