@@ -11,8 +11,6 @@ namespace {
 
 using storage::Family;
 
-constexpr std::size_t kRevisionBytes = 17;  // of a row's name, without the 't' of a tombstone
-
 Result<Revision> ReadMark(const storage::Reader& reader, std::string_view row) {
   std::string value;
   if (!TRY(reader.Get(Family::kMeta, row, &value))) return Revision{-1};
@@ -34,10 +32,16 @@ Status TakeCheckpoint(const storage::Reader& reader, Restored* restored) {
   return {};
 }
 
-Status TakeRow(std::string_view name, std::string_view value, Restored* restored) {
+}  // namespace
+
+Status RestoreRow(std::string_view name, std::string_view value, Restored* restored) {
   const auto row = DecodeRowName(name);
   Record record;
   if (!row || !Decode(value, &record)) return DamagedStore("row " + ToHex(name));
+  // A put and a tombstone at one revision have different names.
+  if (std::exchange(restored->last_row, row->id) == row->id) {
+    return DamagedStore("second row of a revision, " + ToHex(name));
+  }
   restored->revision = std::max(restored->revision, row->id.main);
   ++restored->rows;
   restored->bytes += value.size();
@@ -57,8 +61,6 @@ Status TakeRow(std::string_view name, std::string_view value, Restored* restored
   return {};
 }
 
-}  // namespace
-
 Error DamagedStore(std::string_view what) {
   return {Code::kDataLoss, "revision store: " + std::string(what)};
 }
@@ -75,14 +77,8 @@ Result<Restored> Restore(const storage::Reader& reader) {
   std::string from;
   if (restored.checkpoint) from = RowName({restored.checkpoint->begin + 1, 0}, false).text();
   const auto cursor = reader.Scan(Family::kRev, from, "");
-  std::string last;
-  for (; cursor->Valid(); cursor->Next()) {
-    // The names of a put and a tombstone at one revision differ only after the revision's bytes.
-    const std::string_view revision = cursor->key().substr(0, kRevisionBytes);
-    if (revision == last) return DamagedStore("second row of a revision, " + ToHex(cursor->key()));
-    last = revision;
-    TRY(TakeRow(cursor->key(), cursor->value(), &restored));
-  }
+  for (; cursor->Valid(); cursor->Next())
+    TRY(RestoreRow(cursor->key(), cursor->value(), &restored));
   TRY(cursor->status());
   restored.revision = std::max(restored.revision, restored.compact_revision);
   return restored;

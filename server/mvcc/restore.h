@@ -31,10 +31,14 @@ struct Restored {
   Revision finished_compact_revision{-1};    // -1: never
   std::optional<CheckpointHead> checkpoint;  // from which the index was loaded
   std::string refused;                       // why an existing checkpoint was not used
+  std::optional<RevisionId> last_row;        // of the history
   std::uint64_t rows = 0;                    // how many rows of the history were read
   std::uint64_t bytes = 0;                   // in those rows
 };
 
 Result<Restored> Restore(const storage::Reader& reader);
+
+// Adds a row of the history to the index. REQUIRES: rows come in ascending order.
+Status RestoreRow(std::string_view name, std::string_view value, Restored* restored);
 
 }  // namespace quorate::server::mvcc

@@ -1,4 +1,4 @@
 quorate_library(snapshot
   SOURCES conf_state.cc content_hash.cc export.cc file_stream.cc import.cc snap_file.cc
-  USES base io storage raft wire bolt
+  USES base io storage mvcc raft wire bolt
   LINKS vendor::json)

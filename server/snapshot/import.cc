@@ -8,6 +8,7 @@
 #include "foundation/base/json_text.h"
 #include "foundation/base/site.h"
 #include "server/bolt/reader.h"
+#include "server/mvcc/restore.h"
 #include "server/snapshot/buckets.h"
 #include "server/snapshot/conf_state.h"
 #include "server/snapshot/snap_file.h"
@@ -23,12 +24,15 @@ constexpr Term kRestoredTerm{1};
 // a target it only checks the rows.
 class Copier {
  public:
-  Copier(bolt::Reader& source, storage::Backend* target) : source_(source), target_(target) {}
+  Copier(bolt::Reader& source, storage::Backend* target) : source_(source), target_(target) {
+    if (target_ != nullptr) history_.index = std::make_unique<mvcc::KeyIndex>();
+  }
 
   Status Run(const std::optional<raft::ConfState>& known) {
     for (const bolt::Bucket& bucket : source_.buckets()) TRY(CopyBucket(bucket));
     imported_.conf_state = known ? *known : ConfStateOfFile();
     if (target_ == nullptr) return {};
+    TRY(WriteIndexCheckpoint());
     batch_.Put(storage::Family::kMeta, storage::kConfState, ToJson(imported_.conf_state));
     TRY(target_->Commit(batch_, imported_.position));
     return target_->Flush(storage::Backend::Wait::kYes);
@@ -54,10 +58,30 @@ class Copier {
       key_.assign(rows->prefix);
       key_ += cursor.key();
       batch_.Put(rows->family, key_, cursor.value());
-      if (batch_.bytes() < kBatchBytes) continue;
-      TRY(target_->Commit(batch_, storage::LogPosition{}));
-      batch_.Clear();
+      if (rows->family == storage::Family::kRev) AddToIndex(cursor.key(), cursor.value());
+      TRY(CommitIfFull());
     }
+    return {};
+  }
+
+  Status CommitIfFull() {
+    if (batch_.bytes() < kBatchBytes) return {};
+    TRY(target_->Commit(batch_, storage::LogPosition{}));
+    batch_.Clear();
+    return {};
+  }
+
+  // This thread builds the key index while the store's threads compress the rows, and a checkpoint
+  // of it saves the member from reading them all again. If a row cannot be indexed, there is no
+  // checkpoint, and the member reports that row when it reads the history.
+  void AddToIndex(std::string_view name, std::string_view record) {
+    if (history_.index && !mvcc::RestoreRow(name, record, &history_).ok()) history_.index.reset();
+  }
+
+  Status WriteIndexCheckpoint() {
+    if (!history_.index) return {};
+    mvcc::CheckpointWalk walk(std::nullopt, history_.revision);
+    while (!walk.Step(*history_.index, SIZE_MAX, &batch_)) TRY(CommitIfFull());
     return {};
   }
 
@@ -129,6 +153,7 @@ class Copier {
   storage::Batch batch_;
   std::string key_;
   Imported imported_;
+  mvcc::Restored history_;                     // without an index, no checkpoint is written
   std::optional<raft::ConfState> conf_state_;  // of the meta bucket
   raft::ConfState derived_;                    // of the members bucket
 };

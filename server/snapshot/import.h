@@ -28,7 +28,7 @@ struct Imported {
   std::vector<std::string> ignored;  // unknown buckets; worth a line in the log
 };
 
-// Copies the file into an empty store, durably.
+// Copies the file into an empty store, durably, and adds a checkpoint of the key index.
 //   known: the members as of the file's position, from the log or from the message that came with
 //     the file. Without them the meta bucket counts if it has the same members as the members
 //     bucket, and otherwise the members bucket counts: `etcdutl snapshot restore` leaves the old

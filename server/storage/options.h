@@ -23,6 +23,8 @@ struct Options {
   int background_jobs_max = 2;
   // A compaction is stopped when it would leave less than this free on the disk.
   std::uint64_t disk_kept_bytes = std::uint64_t{16} << 20;
+  // An import writes as fast as it can, so the engine would warn of write stalls all the time.
+  bool log_warnings = true;
 };
 
 Status Validate(const Options& options);

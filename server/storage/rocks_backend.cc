@@ -437,7 +437,9 @@ Result<std::unique_ptr<Backend>> RocksBackend::NewIncoming() {
   std::error_code failed;
   fs::remove_all(path, failed);
   TRY(Moved(failed, "remove " + path));
-  return OpenRocksBackend(path, options_);
+  Options options = options_;
+  options.log_warnings = false;
+  return OpenRocksBackend(path, options);
 }
 
 Status RocksBackend::Adopt(std::unique_ptr<Backend> incoming) {

@@ -80,7 +80,8 @@ class Silent final : public rocksdb::Logger {
 // the disk was full, and its checks would then end the process.
 class Spoken final : public rocksdb::Logger {
  public:
-  Spoken() : rocksdb::Logger(rocksdb::WARN_LEVEL) {}
+  explicit Spoken(bool warnings)
+      : rocksdb::Logger(warnings ? rocksdb::WARN_LEVEL : rocksdb::ERROR_LEVEL) {}
   void Logv(const char*, va_list) override {}  // headers, without a level
   void Logv(const rocksdb::InfoLogLevel level, const char* format, va_list arguments) override {
     if (level < GetInfoLogLevel() || level == rocksdb::HEADER_LEVEL) return;
@@ -199,7 +200,7 @@ Result<std::unique_ptr<RocksEngine>> RocksEngine::Open(const std::string& path,
   if (failed) return Error{Code::kInternal, "create " + path + ": " + failed.message()};
 
   rocksdb::DBOptions database = MakeDatabaseOptions(options);
-  database.info_log = std::make_shared<Spoken>();
+  database.info_log = std::make_shared<Spoken>(options.log_warnings);
   auto write_gate = std::make_shared<WriteGate>();
   auto compaction_space = std::make_shared<CompactionSpace>(path, options.disk_kept_bytes);
   std::unique_ptr<rocksdb::Env> env = rocksdb::NewCompositeEnv(MakeFileSystem(compaction_space));

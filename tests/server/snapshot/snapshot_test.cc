@@ -5,7 +5,9 @@
 
 #include "foundation/base/crc32c.h"
 #include "foundation/base/digest.h"
+#include "foundation/base/fields.h"
 #include "server/bolt/reader.h"
+#include "server/mvcc/restore.h"
 #include "server/snapshot/buckets.h"
 #include "server/snapshot/conf_state.h"
 #include "server/snapshot/content_hash.h"
@@ -93,6 +95,59 @@ class SnapshotTest : public testing::Test {
   std::shared_ptr<storage::MemoryStorage> memory_ = std::make_shared<storage::MemoryStorage>();
   storage::MemoryBackend store_{memory_};
 };
+
+std::string KeyValue(const std::string& key, std::int64_t version) {
+  std::string record;
+  fields::AppendText(record, 1, key);
+  fields::AppendUnlessZero(record, 2, version == 0 ? 0 : 2);
+  fields::AppendUnlessZero(record, 4, version);
+  return record;
+}
+
+// Each key with its revisions.
+std::vector<std::string> Describe(const mvcc::KeyIndex& index) {
+  std::vector<std::string> keys;
+  index.VisitRows("", [&](const mvcc::IndexRow& row) {
+    std::string& text = keys.emplace_back(row.key);
+    for (const mvcc::Stamp stamp : row.history) text += " " + std::to_string(stamp.main().value);
+    text += " " + std::to_string(row.latest.main().value) + " v" + std::to_string(row.version);
+    return true;
+  });
+  return keys;
+}
+
+TEST_F(SnapshotTest, AnImportedStoreOpensWithoutReadingItsHistory) {
+  Rows rows = EtcdRows();
+  rows["key"].clear();
+  for (std::uint64_t i = 0; i < 30'000; ++i) {  // enough for several chunks
+    const bool deleted = i >= 20'000 && i % 3 == 0;
+    const std::string key = ToHex(Sha256::Of(Number(i % 20'000)));
+    rows["key"][RevisionRow(i + 2, deleted)] = KeyValue(key, deleted ? 0 : i < 20'000 ? 1 : 2);
+  }
+  WriteDatabase(rows);
+  ASSERT_TRUE(TakeOver().ok());
+  const mvcc::Restored loaded = mvcc::Restore(store_).value();
+  ASSERT_TRUE(loaded.checkpoint.has_value()) << loaded.refused;
+  EXPECT_GT(loaded.checkpoint->chunks, 4U);
+  EXPECT_EQ(loaded.rows, 0U);
+
+  storage::Batch batch;
+  batch.Delete(Family::kIndex, "head");
+  ASSERT_TRUE(store_.Commit(batch, store_.position()).ok());
+  const mvcc::Restored read = mvcc::Restore(store_).value();
+  EXPECT_EQ(read.rows, 30'000U);
+  EXPECT_EQ(loaded.revision, read.revision);
+  EXPECT_EQ(loaded.index->history_bytes(), read.index->history_bytes());
+  EXPECT_TRUE(Describe(*loaded.index) == Describe(*read.index));
+}
+
+TEST_F(SnapshotTest, AnImportDoesNotHideADamagedRecordBehindACheckpoint) {
+  Rows rows = EtcdRows();
+  rows["key"] = {{RevisionRow(2), "\x0a\x7f"}, {RevisionRow(3), KeyValue("a", 1)}};
+  WriteDatabase(rows);
+  ASSERT_TRUE(TakeOver().ok());
+  EXPECT_EQ(mvcc::Restore(store_).error().code, Code::kDataLoss);
+}
 
 TEST_F(SnapshotTest, EveryBucketComesInAndGoesOutUnchanged) {
   WriteDatabase(EtcdRows());
