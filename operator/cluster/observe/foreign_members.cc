@@ -88,8 +88,9 @@ class ForeignMemberProbe {
     const auto leading = std::ranges::find_if(Servers(), [](const plan::OutsideServer& server) {
       return server.facts.leader.value != 0 && !server.facts.learner;
     });
-    if (Servers().empty() && AsksForUser(error) && !AuthenticationProblem().empty()) {
-      outside.problem = AuthenticationProblem();
+    const std::string auth_problem = AuthenticationProblem();
+    if (Servers().empty() && AsksForUser(error) && !auth_problem.empty()) {
+      outside.problem = auth_problem;
       return;
     }
     if (leading == Servers().end()) {
@@ -99,9 +100,9 @@ class ForeignMemberProbe {
     }
     etcdclient::CallOptions options = options_;
     options.endpoint = leading->endpoint;
-    if (RecordedId(desired_, observed_).value == 0 && !AuthenticationProblem().empty() &&
+    if (RecordedId(desired_, observed_).value == 0 && !auth_problem.empty() &&
         UsesAuthentication(options)) {
-      outside.problem = AuthenticationProblem();
+      outside.problem = auth_problem;
       return;
     }
     const auto list = client_->MemberList(/*linearizable=*/true, options);
