@@ -1,10 +1,12 @@
 """The group large: a database of --gb gigabytes under the Kubernetes mix."""
+import contextlib
 import shutil
 import signal
 import threading
 import time
 from argparse import Namespace
 from collections.abc import Callable
+from pathlib import Path
 from typing import Self
 
 from members import Cluster, disk_bytes
@@ -20,7 +22,7 @@ ROW_BYTES = 3000
 ETCD_DATABASE = 1.6  # also its snapshot
 QUORATE_DATABASE = 0.6
 QUORATE_BACKUP = 0.14
-QUORATE_RESTORE = 2.0  # the downloaded snapshot, and the restored one
+QUORATE_RESTORE = 2.0  # the free space that a restore requires
 LOG_GB = 1.0  # of a member, whatever its size
 
 
@@ -99,6 +101,15 @@ def large_rows(args: Namespace) -> list[Row]:
     ]
 
 
+def fill_page_cache(folder: Path) -> None:
+    """The kernel may have evicted the files of a long load, but not those of a short one."""
+    buffer = bytearray(1 << 20)
+    for path in folder.rglob("*"):
+        with contextlib.suppress(FileNotFoundError, IsADirectoryError), path.open("rb", buffering=0) as file:
+            while file.readinto(buffer):
+                pass
+
+
 def backup_and_restore(run: Run, c: Cluster) -> Values:
     """Uses each server's own tools. The member's data is deleted between the two steps."""
     member, store = c.members[0], c.folder / "backup"
@@ -169,6 +180,7 @@ def large(run: Run) -> Values:
         member.kill()
         out["restart"] = c.restart(member)
         client.announce("list, backup and restore")
+        fill_page_cache(c.folder / member.name)
         out["list_cpu"], out["list"] = client.list_pods(1, "--page", 10000)
         with DiskPeak(lambda: c.stored_bytes() + disk_bytes(c.folder / "backup")) as disk:
             out |= backup_and_restore(run, c)
