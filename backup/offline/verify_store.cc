@@ -134,6 +134,10 @@ class StoreCheck {
   // Checks one change. The changes come in the order in which they were made.
   void CheckRow(std::string_view name, std::string_view value) {
     const auto row = server::mvcc::DecodeRowName(name);
+    // A restore with --bump-revision leaves an empty row at the revision that it marks compacted.
+    if (row && !row->tombstone && value.empty() && row->id.main.value <= facts_.compact_revision) {
+      return CheckPlace(row->id);
+    }
     server::mvcc::Record record;
     if (!row || !server::mvcc::Decode(value, &record) || record.key.empty())
       return Complain("history", "the row " + ToHex(name) + " is not a change");

@@ -121,6 +121,16 @@ TEST_F(VerifyStoreTest, ASoundStoreIsSound) {
   EXPECT_EQ(facts_.members.size(), 2U);
 }
 
+TEST_F(VerifyStoreTest, AnEmptyRowIsSoundOnlyAsTheMarkOfABumpedRevision) {
+  rows.batch.Put(Family::kRev, Rows::Name(1006, false), "");
+  EXPECT_EQ(Judge(), "history");
+  rows.Compacted(1006);
+  rows.Put(1007, "a", "5", 2, 3);
+  EXPECT_EQ(Judge(), "");
+  EXPECT_EQ(facts_.revision, 1007);
+  EXPECT_EQ(facts_.keys, 2U);
+}
+
 // A checkpoint of this index, taken when the store was at its last revision.
 void Checkpoint(const server::mvcc::KeyIndex& index, server::storage::Batch& batch) {
   server::mvcc::CheckpointWalk walk(std::nullopt, Revision{6});
