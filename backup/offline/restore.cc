@@ -58,7 +58,7 @@ Result<Plan> MakePlan(const RestoreOptions& options) {
 Status CheckDirectories(io::Disk& disk, const Restored& restored) {
   auto names = disk.List(restored.data_directory);
   if (names.ok()) {
-    std::erase(*names, std::string("member") + kUnfinished);
+    std::erase(*names, server::snapshot::kRestoringMemberName);
     std::erase(*names, kFetchedSnapshotName);
     std::erase(*names, "lost+found");
   }
@@ -126,7 +126,8 @@ Result<Restored> RestoreSnapshot(io::Disk& disk, std::string_view path,
   const Restored& restored = plan.restored;
   TRY(CheckDirectories(disk, restored));
   if (!options.skip_hash_check) TRY(CheckDigest(disk, path));
-  const std::string building = io::JoinPath(restored.data_directory, "member") + kUnfinished;
+  const std::string building =
+      io::JoinPath(restored.data_directory, server::snapshot::kRestoringMemberName);
   const Status built = BuildMember(disk, path, options, plan, building);
   if (built.ok()) return std::move(plan.restored);
   // Half a member is of no use to anybody, and it may have filled the disk.

@@ -22,12 +22,12 @@
 #include "backup/offline/later_history.h"
 #include "foundation/io/disk.h"
 #include "server/membership/member.h"
+#include "server/snapshot/restore_files.h"
 
 namespace quorate::backup::offline {
 
-// A file with this name may exist in the data directory: it is the snapshot that a backup was
-// downloaded to.
-inline constexpr const char* kFetchedSnapshotName = "backup.fetched";
+// A file with this name may exist in the data directory.
+using server::snapshot::kFetchedSnapshotName;
 
 struct RestoreOptions {
   std::string name = "default";

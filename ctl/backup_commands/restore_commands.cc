@@ -154,8 +154,8 @@ cli::Command RestoreBackupCommand(const std::shared_ptr<BackupFlags>& flags) {
       std::string(kLocation) +
       "\n"
       "The restored cluster gets new cluster and member IDs; use a new --initial-cluster-token. A\n"
-      "damaged backup is refused and leaves nothing behind; an interrupted restore can be "
-      "repeated.\n"
+      "damaged backup is refused and leaves no files behind. An interrupted restore can be\n"
+      "repeated; until then, the server refuses to start in that directory.\n"
       "For point-in-time recovery with --revision or --time, LOCATION may be the folder of a\n"
       "cluster's backups. The newest backup before that point is restored, and the later changes\n"
       "are replayed from the archive.";

@@ -49,6 +49,7 @@ Status CommitWholeLog(io::Disk& disk, const std::string& directory, wal::Content
 
 Outcome CheckDirectory(const config::Options& options, io::Disk& disk, const boot::AskMembers& ask,
                        const membership::LookUp& look_up) {
+  if (auto unfinished = TRY(boot::RefuseUnfinishedRestore(options, disk))) return unfinished;
   const std::string member = options.data_dir + "/member";
   if (TRY(io::Exists(disk, member + "/store"))) {
     return std::optional(guard::ExitReason{ExitCode::kDataUnusable,

@@ -10,6 +10,7 @@
 #include "server/guard/ownership.h"
 #include "server/raft/core.h"
 #include "server/snapshot/import.h"
+#include "server/snapshot/restore_files.h"
 #include "server/statemachine/incoming.h"
 #include "server/statemachine/replay.h"
 #include "server/storage/rocks_backend.h"
@@ -44,6 +45,8 @@ class Booting {
 
  private:
   Result<Step> Go() {
+    // This comes before Lock, which creates the directory that the restore has to create.
+    if (Step step = TRY(RefuseUnfinishedRestore(options_, disk_))) return step;
     if (Step step = TRY(Lock())) return step;
     boot_.incarnation_log =
         TRY(guard::IncarnationLog::Open(disk_, MemberDirectory(options_) + "/recollection.json"));
@@ -247,6 +250,20 @@ guard::ExitReason ToExitReason(const Error& error) {
     default:
       return {ExitCode::kStartFailed, error.message};
   }
+}
+
+Result<std::optional<guard::ExitReason>> RefuseUnfinishedRestore(const config::Options& options,
+                                                                 io::Disk& disk) {
+  if (TRY(io::Exists(disk, MemberDirectory(options)))) return Step();
+  for (const char* name : {snapshot::kFetchedSnapshotName, snapshot::kRestoringMemberName}) {
+    const std::string path = io::JoinPath(options.data_dir, name);
+    if (!TRY(io::Exists(disk, path))) continue;
+    return Step(guard::ExitReason{ExitCode::kDataUnusable,
+                                  "a restore into " + options.data_dir +
+                                      " has not finished; run it again, or delete " + path +
+                                      " to start without the restored data"});
+  }
+  return Step();
 }
 
 }  // namespace quorate::server::boot

@@ -63,4 +63,9 @@ std::string SnapshotDirectory(const config::Options& options);
 // Which exit an error of disk, log or store stands for.
 guard::ExitReason ToExitReason(const Error& error);
 
+// Refuses a directory in which a restore is running or was interrupted. It has no member yet, so a
+// start would bootstrap an empty cluster.
+Result<std::optional<guard::ExitReason>> RefuseUnfinishedRestore(const config::Options& options,
+                                                                 io::Disk& disk);
+
 }  // namespace quorate::server::boot

@@ -194,6 +194,17 @@ TEST(GuardsTest, DamageInTheMiddleOfTheLogStopsTheMember) {
   EXPECT_THAT(members.Log("a"), HasSubstr("crc mismatch"));
 }
 
+TEST(GuardsTest, AnInterruptedRestoreIsNotANewMember) {
+  for (const std::string leftover : {"/backup.fetched", "/member.restoring"}) {
+    Members members({"a"});
+    std::filesystem::create_directories(members.DataDirectory("a") + leftover);
+    EXPECT_EQ(members.Run("a", {"a"}), kDataUnusable);
+    EXPECT_THAT(members.Log("a"), HasSubstr("has not finished; run it again"));
+    EXPECT_FALSE(std::filesystem::exists(members.DataDirectory("a") + "/member"))
+        << "the next restore would refuse the directory";
+  }
+}
+
 TEST(GuardsTest, AStoreWithoutItsLogIsNotANewMember) {
   Members members({"a"});
   members.Start("a", {"a"});
