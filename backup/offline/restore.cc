@@ -99,8 +99,8 @@ Status BuildMember(io::Disk& disk, std::string_view path, const RestoreOptions& 
   TRY(disk.MakeDirectories(building + "/snap"));
   const DatabaseChanges changes{restored.members,      plan.conf_state, plan.last, kTerm,
                                 options.bump_revision, options.later};
-  const auto make = options.may_move_file ? MoveRestoredDatabase : WriteRestoredDatabase;
-  const Revisions revisions = TRY(make(disk, path, building + "/snap/db", changes));
+  const Revisions revisions =
+      TRY(WriteRestoredDatabase(disk, path, building + "/snap/db", changes, options.may_move_file));
   restored.revision = revisions.latest;
   restored.revision_bumped = revisions.bumped;
   TRY(disk.SyncDirectory(building + "/snap"));

@@ -255,12 +255,6 @@ class Rewrite {
   std::map<std::string, std::int64_t, std::less<>> leased_keys_;  // only with a later history
 };
 
-Result<std::unique_ptr<server::bolt::Reader>> OpenDatabase(io::Disk& disk, std::string_view path) {
-  auto reader = TRY(server::bolt::Reader::Open(disk, path));
-  if (reader->Find("key") != nullptr) return reader;
-  return Error{Code::kDataLoss, std::string(path) + ": not a database of etcd"};
-}
-
 }  // namespace
 
 bool HasDigest(std::uint64_t file_bytes) {
@@ -295,32 +289,26 @@ Status CheckDigest(io::Disk& disk, std::string_view path) {
 }
 
 Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
-                                        const DatabaseChanges& changes) {
-  const auto reader = TRY(OpenDatabase(disk, from));
-  Revisions revisions;
-  const auto fill = [&](server::bolt::Writer& writer) -> Status {
-    revisions = TRY(Rewrite(*reader, changes, Rewrite::History::kCopy, writer).Run());
-    return {};
-  };
-  TRY(server::bolt::WriteFile(disk, to, fill));
-  return revisions;
-}
-
-Result<Revisions> MoveRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
-                                       const DatabaseChanges& changes) {
-  const auto reader = TRY(OpenDatabase(disk, from));
+                                        const DatabaseChanges& changes, bool may_move_file) {
+  const auto reader = TRY(server::bolt::Reader::Open(disk, from));
+  if (reader->Find("key") == nullptr) {
+    return Error{Code::kDataLoss, std::string(from) + ": not a database of etcd"};
+  }
   // A later history is checked against every row. A copy of etcd's file loses its free pages, which
   // would count against the quota of a restored etcd.
-  if (changes.later != nullptr || !reader->is_from_writer()) {
-    return WriteRestoredDatabase(disk, from, to, changes);
-  }
-  TRY(disk.Rename(from, to));
+  const bool moves = may_move_file && changes.later == nullptr && reader->is_from_writer();
+  const auto history = moves ? Rewrite::History::kKeep : Rewrite::History::kCopy;
   Revisions revisions;
   const auto fill = [&](server::bolt::Writer& writer) -> Status {
-    revisions = TRY(Rewrite(*reader, changes, Rewrite::History::kKeep, writer).Run());
+    revisions = TRY(Rewrite(*reader, changes, history, writer).Run());
     return {};
   };
-  TRY(server::bolt::ExtendFile(disk, to, reader->database_bytes(), fill));
+  if (moves) {
+    TRY(disk.Rename(from, to));
+    TRY(server::bolt::ExtendFile(disk, to, reader->database_bytes(), fill));
+  } else {
+    TRY(server::bolt::WriteFile(disk, to, fill));
+  }
   return revisions;
 }
 

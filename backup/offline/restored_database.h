@@ -32,11 +32,9 @@ Status CheckDigest(io::Disk& disk, std::string_view path);
 bool HasDigest(std::uint64_t file_bytes);
 
 // Copies the database at `from` into a new file `to` with the changes, and syncs it.
+// may_move_file: where it can, it renames the file and appends the changes, so that its time does
+// not depend on the size of the history. `from` may then be gone, also after an error.
 Result<Revisions> WriteRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
-                                        const DatabaseChanges& changes);
-// Gives the same rows. Where it can, it renames the file and appends the changes, so that its time
-// does not depend on the size of the history. `from` may be gone afterwards, also after an error.
-Result<Revisions> MoveRestoredDatabase(io::Disk& disk, std::string_view from, std::string_view to,
-                                       const DatabaseChanges& changes);
+                                        const DatabaseChanges& changes, bool may_move_file);
 
 }  // namespace quorate::backup::offline

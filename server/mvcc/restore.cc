@@ -38,7 +38,7 @@ Status RestoreRow(std::string_view name, std::string_view value, Restored* resto
   const auto row = DecodeRowName(name);
   Record record;
   if (!row || !Decode(value, &record)) return DamagedStore("row " + ToHex(name));
-  // A put and a tombstone at one revision have different names.
+  // Row names are unique, but a put and a tombstone at one revision have different names.
   if (std::exchange(restored->last_row, row->id) == row->id) {
     return DamagedStore("second row of a revision, " + ToHex(name));
   }
