@@ -271,6 +271,18 @@ RestorePlan AvoidMissingKeys(StoreContents contents, const RestorePlan& first,
   return plan;
 }
 
+// No plan uses a damaged backup, which may be why none reaches the target.
+Error WithDamagedBase(const Error& refusal, const StoreContents& contents,
+                      const RestoreTarget& target) {
+  if (refusal.code != Code::kNotFound) return refusal;
+  for (const snapshot::Entry& entry : contents.entries) {
+    if (entry.problem.empty() || !CouldBeBase(entry, refusal, target)) continue;
+    return {refusal.code,
+            refusal.message + "; backup " + entry.location + " is damaged: " + entry.problem};
+  }
+  return refusal;
+}
+
 Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::string& folder,
                                  const RestoreTarget& target, snapshot::Stage& stage,
                                  const KeyCheck& is_usable) {
@@ -281,7 +293,8 @@ Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::str
   }
   stage = snapshot::Stage::kBackup;
   if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
-  if (!plan.ok() || !is_usable) return plan;
+  if (!plan.ok()) return WithDamagedBase(plan.error(), contents, target);
+  if (!is_usable) return plan;
   return AvoidMissingKeys(std::move(contents), *plan, target, is_usable);
 }
 

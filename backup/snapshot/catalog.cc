@@ -208,7 +208,7 @@ Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& fol
     latest->doubt += "; the newer backup " + entry.location + " is damaged: " + entry.problem;
   }
   stage = Stage::kBackup;
-  if (!latest) return NoBackupBelow(store, folder);
+  if (!latest) return bad.empty() ? NoBackupBelow(store, folder) : ErrorOf(bad.back());
   const Entry* const earlier = EarlierCluster(latest->manifest, good);
   if (earlier == nullptr) return *std::move(latest);
   return Error{

@@ -70,6 +70,15 @@ TEST_F(StoreErrorsTest, LatestReportsThatItSkipsADamagedManifest) {
   EXPECT_THAT(snapshot::Find(world_.store, "latest")->doubt, HasSubstr(newer_ + " is damaged"));
 }
 
+TEST_F(StoreErrorsTest, ReportsTheDamageIfNoIntactBackupIsLeft) {
+  world_.bucket.objects[older_ + "/manifest.json"] = "{";
+  EXPECT_THAT(world_.Restore({.revision = 2}).message, HasSubstr(older_ + " is damaged"));
+  world_.bucket.objects[newer_ + "/manifest.json"] = "{";
+  EXPECT_EQ(Found("latest"), "BackupDamaged");
+  EXPECT_THAT(snapshot::Find(world_.store, "latest").error().message, HasSubstr(newer_));
+  EXPECT_EQ(Found("elsewhere/latest"), "BackupNotFound");
+}
+
 TEST_F(StoreErrorsTest, AnErrorOfASegmentKeepsItsReason) {
   EXPECT_EQ(VerifyFailureReason(), "");
   FailReads("/0000", Code::kUnavailable);
