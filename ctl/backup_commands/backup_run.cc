@@ -3,10 +3,21 @@
 #include <ostream>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
 
 namespace quorate::ctl::backup_commands {
+namespace {
 
 using backup::snapshot::Stage;
+
+// etcd gives this error the code of an invalid argument, so only its text identifies it.
+Error ExplainMissingUser(const Error& error) {
+  if (!error.message.ends_with(errors::kUserNameEmpty)) return error;
+  return {Code::kUnauthenticated,
+          error.message + "; the cluster has authentication enabled, so add --user"};
+}
+
+}  // namespace
 
 Result<std::unique_ptr<backup::objectstore::ObjectStore>> BackupRun::OpenStore() {
   TRY(session_.Settle());
@@ -88,7 +99,8 @@ Result<backup::codec::RateLimiter> BackupRun::UploadLimiter() {
   return backup::codec::RateLimiter(limit, session_.clock(), session_.doors().interrupted);
 }
 
-cli::Exit BackupRun::Failed(const Error& error) {
+cli::Exit BackupRun::Failed(const Error& cause) {
+  const Error error = stage == Stage::kCluster ? ExplainMissingUser(cause) : cause;
   std::string text = backup::snapshot::ReasonOf(stage, error.code) + ": " + error.message;
   const Status written = WriteReport(backup::snapshot::FailureReport(stage, error));
   if (!written.ok()) text += " (and " + written.error().message + ")";

@@ -66,7 +66,7 @@ class BackupRun {
 
   backup::codec::Keys Keys() const { return {session_.disk(), flags_.keys}; }
 
-  cli::Exit Failed(const Error& error);
+  cli::Exit Failed(const Error& cause);
   cli::Exit Done(const std::string& report);
 
   backup::snapshot::Stage stage = backup::snapshot::Stage::kArguments;

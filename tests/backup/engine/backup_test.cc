@@ -220,6 +220,15 @@ TEST_F(BackupTest, ASnapshotFileOfEtcdctlIsRestoredWithoutAManifest) {
   EXPECT_EQ(Backup({"verify", "old/etcd.db.gz"}).exit, 0);
 }
 
+TEST_F(BackupTest, AMissingUserIsReportedAsAccessDenied) {
+  Etcdctl({"user", "add", "root:secret"});
+  Etcdctl({"auth", "enable"});
+  EXPECT_THAT(Backup({"save"}).err, testing::AllOf(testing::HasSubstr("ClusterAccessDenied: "),
+                                                   testing::HasSubstr("add --user")));
+  EXPECT_THAT(Report(), testing::HasSubstr("\"reason\":\"ClusterAccessDenied\""));
+  EXPECT_EQ(Backup({"save", "--user=root:secret"}).exit, 0);
+}
+
 TEST_F(BackupTest, AFailureNamesWhoFailed) {
   EXPECT_EQ(Backup({"save"}, "wrong").exit, 1);
   EXPECT_THAT(Report(), testing::HasSubstr("\"reason\":\"AccessDenied\""));
