@@ -71,7 +71,7 @@ bool Applier::Prepare(const raft::Entry& entry) {
     auto next = std::make_unique<Prepared>(entry);
     const bool readable = Decode(next->entry.data.view(), &next->request).ok();
     if (!readable || next->request.field != RequestField::kTxn) return true;
-    next->request.path = &next->path.emplace(next->request.message->txn(), state_.store);
+    next->request.path = &next->path.emplace(*next->request.txn, state_.store);
     prepared_ = std::move(next);
   }
   mvcc::ReadBudget budget(first ? mvcc::ReadBudget::kFirstSlice : mvcc::ReadBudget::kSlice);

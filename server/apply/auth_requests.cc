@@ -79,6 +79,7 @@ Status CheckCaller(const Request& request, const State& state) {
         .key = request.put.key, .lease = request.put.lease, .prev_kv = request.put.prev_kv};
     return auth::CheckPut(state.auth_store, caller, put, lease_keys);
   }
+  if (request.txn) return auth::CheckTxn(state.auth_store, caller, *request.txn, lease_keys);
   return auth::CheckEntry(state.auth_store, caller, *request.message, lease_keys);
 }
 

@@ -32,7 +32,7 @@ bool Grows(const Request& request) {
     case RequestField::kPut:
       return true;
     case RequestField::kTxn:
-      return TxnCost(request.message->txn()) > 0;
+      return TxnCost(*request.txn) > 0;
     case RequestField::kLeaseGrant:
       return true;
     default:
@@ -46,7 +46,7 @@ std::size_t ResponseBytesMax(const Request& request, const State& state) {
 
 Result<Reply> DispatchTxn(const Request& request, State& state) {
   if (request.path != nullptr) return Txn(*request.path, state, ResponseBytesMax(request, state));
-  TxnPath path(request.message->txn(), state.store);
+  TxnPath path(*request.txn, state.store);
   return Txn(path, state, ResponseBytesMax(request, state));
 }
 
@@ -113,7 +113,8 @@ Result<Reply> Dispatch(const Request& request, State& state) {
 
 Status Decode(std::string_view entry, Request* request) {
   request->header = HeaderOf(entry);
-  if (FieldOf(entry) == RequestField::kV2) {
+  const RequestField field = FieldOf(entry);
+  if (field == RequestField::kV2) {
     request->message = TRY(TranslateV2(entry));
     request->field = request->message->has_cluster_version_set()
                          ? RequestField::kClusterVersionSet
@@ -127,10 +128,13 @@ Status Decode(std::string_view entry, Request* request) {
     request->put = *put;
     return {};
   }
-  if (!ParseEntry(entry, &request->message.emplace())) {
+  const bool parsed = field == RequestField::kTxn
+                          ? ParseEntry(*MessageOf(entry, field), &request->txn.emplace())
+                          : ParseEntry(entry, &request->message.emplace());
+  if (!parsed) {
     return Unsupported("an entry that is not a request (" + ToHex(entry.substr(0, 16)) + "...)");
   }
-  request->field = FieldOf(entry);
+  request->field = field;
   return {};
 }
 

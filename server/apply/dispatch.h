@@ -25,9 +25,10 @@ struct Request {
   RequestField field = RequestField::kNone;
   LogIndex index;
   bool awaited = false;  // a client waits at this member; otherwise the reply may be incomplete
-  // A put is read in place, because puts are the most frequent requests. Any other request is in
-  // `message`, which a put does not have.
+  // Puts and transactions are the most frequent requests, so they are read without the large
+  // InternalRaftRequest. Only the other requests have `message`.
   PutView put;
+  std::optional<etcdserverpb::TxnRequest> txn;
   std::optional<etcdserverpb::InternalRaftRequest> message;
   TxnPath* path = nullptr;  // of a transaction, if its compares have been evaluated in advance
 };

@@ -1,9 +1,9 @@
 #include "server/apply/request.h"
 
 #include <google/protobuf/io/coded_stream.h>
+#include <google/protobuf/message_lite.h>
 
 #include "foundation/base/fields.h"
-#include "proto/raft_internal.pb.h"
 
 namespace quorate::server::apply {
 namespace {
@@ -72,7 +72,7 @@ std::optional<std::string_view> MessageOf(std::string_view request, RequestField
   return std::nullopt;
 }
 
-bool ParseEntry(std::string_view bytes, etcdserverpb::InternalRaftRequest* request) {
+bool ParseEntry(std::string_view bytes, google::protobuf::MessageLite* message) {
   // Protobuf's own limit is 100. A transaction that the api accepted at that depth is one level
   // deeper inside an entry, and etcd may have accepted a deeper one still. If it were refused here,
   // every member would stop.
@@ -80,7 +80,7 @@ bool ParseEntry(std::string_view bytes, etcdserverpb::InternalRaftRequest* reque
   google::protobuf::io::CodedInputStream stream(reinterpret_cast<const std::uint8_t*>(bytes.data()),
                                                 static_cast<int>(bytes.size()));
   stream.SetRecursionLimit(kDepthMax);
-  return request->ParseFromCodedStream(&stream) && stream.ConsumedEntireMessage();
+  return message->ParseFromCodedStream(&stream) && stream.ConsumedEntireMessage();
 }
 
 std::optional<PutView> DecodePut(std::string_view bytes) {

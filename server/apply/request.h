@@ -17,9 +17,9 @@
 #include "foundation/base/ids.h"
 #include "server/auth/caller.h"
 
-namespace etcdserverpb {
-class InternalRaftRequest;
-}  // namespace etcdserverpb
+namespace google::protobuf {
+class MessageLite;
+}  // namespace google::protobuf
 
 namespace quorate::server::apply {
 
@@ -78,9 +78,9 @@ RequestField FieldOf(std::string_view request);
 // The message in `field`; nullopt when the request holds another one.
 std::optional<std::string_view> MessageOf(std::string_view request, RequestField field);
 
-// Parses the whole request, for entries that the functions above are not made for. Returns false
-// when the bytes are not such a request.
-bool ParseEntry(std::string_view bytes, etcdserverpb::InternalRaftRequest* request);
+// Parses a whole entry, or the message in it, where the functions above are not enough. Returns
+// false when the bytes are not such a message.
+bool ParseEntry(std::string_view bytes, google::protobuf::MessageLite* message);
 
 // PutRequest as views into its bytes.
 struct PutView {

@@ -45,7 +45,7 @@ struct PutFacts {
 Status CheckPut(const AuthStore& auth_store, const Caller& caller, const PutFacts& put,
                 const LeaseKeys& lease_keys);
 
-// For a transaction that is a read.
+// For a transaction that is a read, or whose entry was read without an InternalRaftRequest.
 Status CheckTxn(const AuthStore& auth_store, const Caller& caller,
                 const etcdserverpb::TxnRequest& request, const LeaseKeys& lease_keys);
 
