@@ -4,12 +4,12 @@
 #include <signal.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
+#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <algorithm>
 #include <array>
 #include <future>
-#include <limits>
 #include <span>
 
 #include "foundation/base/check.h"
@@ -123,15 +123,18 @@ std::chrono::steady_clock::time_point EventLoop::Now() {
 EventLoop::Impl::Impl(std::string thread_name)
     : name(std::move(thread_name)),
       epoll(epoll_create1(EPOLL_CLOEXEC)),
-      wake(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
-  CHECK(epoll >= 0 && wake >= 0);
+      wake(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
+      alarm(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)) {
+  CHECK(epoll >= 0 && wake >= 0 && alarm >= 0);
   epoll_event event{};
   event.events = EPOLLIN | EPOLLET;
   event.data.u64 = kWakeNumber;
   CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, wake, &event) == 0);
+  CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, alarm, &event) == 0);
 }
 
 EventLoop::Impl::~Impl() {
+  close(alarm);
   close(wake);
   close(epoll);
 }
@@ -153,20 +156,17 @@ void EventLoop::Impl::WakeIfAsleep() {
 }
 
 bool EventLoop::Impl::RunBorrowed(const Task& task) {
-  TimePoint wakes_at;
   {
     const MutexLock lock(mutex);
-    if (!waits_until.has_value() || borrowed || !posted.empty()) return false;
+    if (!waiting || borrowed || !posted.empty()) return false;
     borrowed = true;
-    wakes_at = *waits_until;
   }
   const std::thread::id owner = thread_id.exchange(std::this_thread::get_id());
   task();
   RunTurnEnd();
   thread_id = owner;
-  if (!turn_end.empty() || (!timers.empty() && timers.begin()->first.first < wakes_at)) {
-    WakeIfAsleep();
-  }
+  if (!timers.empty()) SetAlarmBy(timers.begin()->first.first);
+  if (!turn_end.empty()) WakeIfAsleep();
   const MutexLock lock(mutex);
   borrowed = false;
   returned.notify_one();
@@ -187,7 +187,7 @@ bool EventLoop::Impl::InLoop() const {
 
 void EventLoop::Impl::Run() {
   while (!stopping) {
-    Wait(Patience());
+    Wait(PrepareToSleep());
     RunReady();
   }
 }
@@ -198,40 +198,53 @@ void EventLoop::Impl::RunReady() {
   RunTurnEnd();
 }
 
-// How long Wait may take: until the next timer, rounded up to milliseconds so that the loop never
-// wakes too early. -1: no limit.
-int EventLoop::Impl::Patience() {
-  if (!turn_end.empty()) return 0;
-  int patience = -1;
+bool EventLoop::Impl::PrepareToSleep() {
+  if (!turn_end.empty()) return false;
+  const TimePoint now = Now();
+  if (alarm_at <= now) alarm_at = TimePoint::max();
   if (!timers.empty()) {
-    const auto left =
-        std::chrono::ceil<std::chrono::milliseconds>(timers.begin()->first.first - Now()).count();
-    if (left <= 0) return 0;
-    patience = static_cast<int>(std::min<std::int64_t>(left, std::numeric_limits<int>::max()));
+    const TimePoint due = timers.begin()->first.first;
+    if (due <= now) return false;
+    SetAlarmBy(due);
   }
   asleep = true;
-  MutexLock lock(mutex);
-  if (!posted.empty()) return 0;
-  waits_until = timers.empty() ? TimePoint::max() : timers.begin()->first.first;
-  return patience;
+  const MutexLock lock(mutex);
+  if (!posted.empty()) return false;
+  waiting = true;
+  return true;
+}
+
+// A timeout of epoll_wait would make the kernel start and cancel a timer in every turn. The alarm
+// stays set across turns, even if its timer is cancelled. Timers of one millisecond share it.
+void EventLoop::Impl::SetAlarmBy(TimePoint due) {
+  if (due >= alarm_at) return;
+  // Zero would turn the alarm off.
+  const auto at = std::max(std::chrono::ceil<std::chrono::milliseconds>(due.time_since_epoch()),
+                           std::chrono::milliseconds(1));
+  if (TimePoint(at) == alarm_at) return;
+  alarm_at = TimePoint(at);
+  const auto seconds = std::chrono::floor<std::chrono::seconds>(at);
+  const itimerspec setting{
+      .it_value = {seconds.count(), std::chrono::nanoseconds(at - seconds).count()}};
+  CHECK(timerfd_settime(alarm, TFD_TIMER_ABSTIME, &setting, nullptr) == 0);
 }
 
 void EventLoop::Impl::EndWaiting() {
   asleep = false;
   const MutexLock lock(mutex);
-  waits_until.reset();
+  waiting = false;
   while (borrowed) returned.wait(mutex);
 }
 
-void EventLoop::Impl::Wait(int milliseconds) {
+void EventLoop::Impl::Wait(bool sleep) {
   std::array<epoll_event, kEventsPerWait> events;
-  const int count = epoll_wait(epoll, events.data(), kEventsPerWait, milliseconds);
+  const int count = epoll_wait(epoll, events.data(), kEventsPerWait, sleep ? -1 : 0);
   CHECK(count >= 0 || errno == EINTR);
   EndWaiting();
   for (const epoll_event& event :
        std::span(events).first(static_cast<std::size_t>(std::max(count, 0)))) {
     const auto found = watchers.find(event.data.u64);
-    // The wake-up event, or a socket that an earlier handler of this turn has closed.
+    // A wake-up, the alarm, or a socket that an earlier handler of this turn has closed.
     if (found == watchers.end()) continue;
     Readiness ready;
     ready.ended = (event.events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0;

@@ -19,7 +19,6 @@
 #include <cstdint>
 #include <map>
 #include <memory>
-#include <optional>
 #include <string>
 #include <thread>
 #include <unordered_map>
@@ -71,7 +70,7 @@ struct EventLoop::Impl {
   bool stopped QUORATE_GUARDED_BY(mutex) = false;
   // Set while the loop's thread waits for events, and touches nothing else. Meanwhile another
   // thread may borrow the loop for one turn.
-  std::optional<TimePoint> waits_until QUORATE_GUARDED_BY(mutex);
+  bool waiting QUORATE_GUARDED_BY(mutex) = false;
   bool borrowed QUORATE_GUARDED_BY(mutex) = false;
   Condition returned;
   std::atomic<bool> running{false};
@@ -100,7 +99,9 @@ struct EventLoop::Impl {
   Resolver resolver;
 
   const int epoll;
-  const int wake;  // an eventfd; need not be read, because edge-triggered epoll reports each write
+  const int wake;   // an eventfd; need not be read, because edge-triggered epoll reports each write
+  const int alarm;  // a timerfd, which need not be read either
+  TimePoint alarm_at = TimePoint::max();  // when it expires; max: never
   // The keys are numbers that are never used again. So if a socket is closed in this turn, the
   // kernel's remaining events for it find no watcher.
   std::unordered_map<std::uint64_t, Watcher*> watchers;
@@ -120,8 +121,9 @@ struct EventLoop::Impl {
   bool RunBorrowed(const Task& task);  // false: the loop is not free, and nothing was run
 
   void Run();
-  int Patience();  // how long to wait, in milliseconds; 0: there is work to do
-  void Wait(int milliseconds);
+  bool PrepareToSleep();  // false: there is work to do
+  void SetAlarmBy(TimePoint due);
+  void Wait(bool sleep);
   void EndWaiting();
   void RunReady();
   void RunTimers();

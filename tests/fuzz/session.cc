@@ -34,7 +34,7 @@ void Session::Run(const std::function<void(std::shared_ptr<net::Connection>)>& a
 void Session::Settle() {
   // A turn that posts the next one for ever would hang here, and be found.
   net::EventLoop::Impl& parts = *loop_.impl();
-  while (parts.Patience() == 0) parts.RunReady();
+  while (!parts.PrepareToSleep()) parts.RunReady();
 }
 
 }  // namespace quorate::fuzz

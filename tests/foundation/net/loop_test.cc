@@ -146,6 +146,29 @@ TEST(TimerTest, FiresOnceAndNeverAfterCancel) {
   });
 }
 
+// The loop's alarm may still be set for a later timer, or for an earlier one that was cancelled.
+TEST(TimerTest, FiresWhateverTimersTheLoopHasWaitedFor) {
+  using std::chrono::milliseconds;
+  RunningLoop running("loop");
+  Timer distant(running.loop);
+  Timer cancelled(running.loop);
+  Timer timer(running.loop);
+  running.loop.RunSync([&] { distant.Set(std::chrono::hours(1), [] {}); });
+  for (int round = 0; round < 20; ++round) {
+    std::promise<void> fired;
+    running.loop.RunSync([&] { cancelled.Set(milliseconds(round % 4), [] {}); });
+    const auto begin = EventLoop::Now();
+    running.loop.RunSync([&] {
+      cancelled.Cancel();
+      timer.Set(milliseconds(2), [&] { fired.set_value(); });
+    });
+    EXPECT_EQ(fired.get_future().wait_for(std::chrono::seconds(30)), std::future_status::ready);
+    EXPECT_GE(EventLoop::Now() - begin, milliseconds(2));
+    running.loop.RunSync([&] { timer.Cancel(); });
+  }
+  running.loop.RunSync([&] { distant.Cancel(); });
+}
+
 TEST(EndpointTest, ReadsTheUrlsThatEtcdTakes) {
   const Endpoint v4 = ParseUrl("http://10.0.0.1:2379").value();
   EXPECT_EQ(v4.host, "10.0.0.1");
