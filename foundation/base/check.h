@@ -4,7 +4,7 @@
 #pragma once
 
 namespace quorate::internal {
-[[noreturn]] void CheckFailed(const char* condition, const char* file, int line);
+[[noreturn, gnu::cold]] void CheckFailed(const char* condition, const char* file, int line);
 }  // namespace quorate::internal
 
 #define CHECK(condition)              \

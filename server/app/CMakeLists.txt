@@ -5,3 +5,4 @@ quorate_library(app
     listeners peerclient duties etcd2 gateway)
 
 quorate_program(quorate-server SOURCES main.cc USES app proto tcp_proxy LINKS vendor::jemalloc)
+quorate_link_with_lto(quorate-server)

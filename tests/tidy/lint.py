@@ -30,6 +30,7 @@ CACHE = Path(os.environ.get("QUORATE_CACHE", Path.home() / ".cache" / "quorate")
 CLANG_TIDY = "clang-tidy-22"  # from this version on it passes over the headers of the system: three times as fast
 CLANG = "clang++-22"  # makes precompiled headers, which only the same version of clang-tidy can read
 LARGE_HEADERS = ("gmock/gmock.h", "gtest/gtest.h", "nlohmann/json.hpp", "proto/rpc.pb.h")
+GCC_ONLY = ("-W", "-ffold-", "-flto", "-ffat-lto-objects")  # prefixes of flags that clang does not get
 CPP = ("*.cc", "*.h")
 CODE = re.compile(r"""(?:"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])'|(?!//).)*""")  # a line up to its comment
 
@@ -97,7 +98,7 @@ def clang_commands() -> dict[str, dict[str, object]]:
     folder.mkdir(exist_ok=True)
     commands: dict[str, dict[str, object]] = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
-        words = [word for word in shlex.split(entry["command"]) if not word.startswith(("-W", "-ffold-"))]
+        words = [word for word in shlex.split(entry["command"]) if not word.startswith(GCC_ONLY)]
         output = words.index("-o")
         del words[output : output + 2]
         precompiled = next((i for i, word in enumerate(words) if word.endswith("/cmake_pch.hxx")), None)
