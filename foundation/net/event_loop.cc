@@ -4,7 +4,6 @@
 #include <signal.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
-#include <sys/timerfd.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -123,18 +122,16 @@ std::chrono::steady_clock::time_point EventLoop::Now() {
 EventLoop::Impl::Impl(std::string thread_name)
     : name(std::move(thread_name)),
       epoll(epoll_create1(EPOLL_CLOEXEC)),
-      wake(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)),
-      alarm(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC)) {
-  CHECK(epoll >= 0 && wake >= 0 && alarm >= 0);
+      wake(eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC)) {
+  CHECK(epoll >= 0 && wake >= 0);
   epoll_event event{};
   event.events = EPOLLIN | EPOLLET;
   event.data.u64 = kWakeNumber;
   CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, wake, &event) == 0);
-  CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, alarm, &event) == 0);
+  CHECK(epoll_ctl(epoll, EPOLL_CTL_ADD, wakeup_timer.descriptor(), &event) == 0);
 }
 
 EventLoop::Impl::~Impl() {
-  close(alarm);
   close(wake);
   close(epoll);
 }
@@ -165,7 +162,7 @@ bool EventLoop::Impl::RunBorrowed(const Task& task) {
   task();
   RunTurnEnd();
   thread_id = owner;
-  if (!timers.empty()) SetAlarmBy(timers.begin()->first.first);
+  if (!timers.empty()) wakeup_timer.ExpireBy(timers.begin()->first.first);
   if (!turn_end.empty()) WakeIfAsleep();
   const MutexLock lock(mutex);
   borrowed = false;
@@ -201,32 +198,17 @@ void EventLoop::Impl::RunReady() {
 bool EventLoop::Impl::PrepareToSleep() {
   if (!turn_end.empty()) return false;
   const TimePoint now = Now();
-  if (alarm_at <= now) alarm_at = TimePoint::max();
+  wakeup_timer.NoteTime(now);
   if (!timers.empty()) {
     const TimePoint due = timers.begin()->first.first;
     if (due <= now) return false;
-    SetAlarmBy(due);
+    wakeup_timer.ExpireBy(due);
   }
   asleep = true;
   const MutexLock lock(mutex);
   if (!posted.empty()) return false;
   waiting = true;
   return true;
-}
-
-// A timeout of epoll_wait would make the kernel start and cancel a timer in every turn. The alarm
-// stays set across turns, even if its timer is cancelled. Timers of one millisecond share it.
-void EventLoop::Impl::SetAlarmBy(TimePoint due) {
-  if (due >= alarm_at) return;
-  // Zero would turn the alarm off.
-  const auto at = std::max(std::chrono::ceil<std::chrono::milliseconds>(due.time_since_epoch()),
-                           std::chrono::milliseconds(1));
-  if (TimePoint(at) == alarm_at) return;
-  alarm_at = TimePoint(at);
-  const auto seconds = std::chrono::floor<std::chrono::seconds>(at);
-  const itimerspec setting{
-      .it_value = {seconds.count(), std::chrono::nanoseconds(at - seconds).count()}};
-  CHECK(timerfd_settime(alarm, TFD_TIMER_ABSTIME, &setting, nullptr) == 0);
 }
 
 void EventLoop::Impl::EndWaiting() {
@@ -244,7 +226,7 @@ void EventLoop::Impl::Wait(bool sleep) {
   for (const epoll_event& event :
        std::span(events).first(static_cast<std::size_t>(std::max(count, 0)))) {
     const auto found = watchers.find(event.data.u64);
-    // A wake-up, the alarm, or a socket that an earlier handler of this turn has closed.
+    // A wake-up, or a socket that an earlier handler of this turn has closed.
     if (found == watchers.end()) continue;
     Readiness ready;
     ready.ended = (event.events & (EPOLLRDHUP | EPOLLHUP | EPOLLERR)) != 0;

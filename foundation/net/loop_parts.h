@@ -29,6 +29,7 @@
 #include "foundation/base/wake_batch.h"
 #include "foundation/net/event_loop.h"
 #include "foundation/net/resolver.h"
+#include "foundation/net/wakeup_timer.h"
 
 namespace quorate::net {
 
@@ -99,9 +100,8 @@ struct EventLoop::Impl {
   Resolver resolver;
 
   const int epoll;
-  const int wake;   // an eventfd; need not be read, because edge-triggered epoll reports each write
-  const int alarm;  // a timerfd, which need not be read either
-  TimePoint alarm_at = TimePoint::max();  // when it expires; max: never
+  const int wake;  // an eventfd; need not be read, because edge-triggered epoll reports each write
+  WakeupTimer wakeup_timer;
   // The keys are numbers that are never used again. So if a socket is closed in this turn, the
   // kernel's remaining events for it find no watcher.
   std::unordered_map<std::uint64_t, Watcher*> watchers;
@@ -122,7 +122,6 @@ struct EventLoop::Impl {
 
   void Run();
   bool PrepareToSleep();  // false: there is work to do
-  void SetAlarmBy(TimePoint due);
   void Wait(bool sleep);
   void EndWaiting();
   void RunReady();

@@ -146,7 +146,7 @@ TEST(TimerTest, FiresOnceAndNeverAfterCancel) {
   });
 }
 
-// The loop's alarm may still be set for a later timer, or for an earlier one that was cancelled.
+// The WakeupTimer may still be set for a later timer, or for an earlier one that was cancelled.
 TEST(TimerTest, FiresWhateverTimersTheLoopHasWaitedFor) {
   using std::chrono::milliseconds;
   RunningLoop running("loop");
