@@ -122,27 +122,27 @@ func (l *listing) look(ctx context.Context) (progress, error) {
 	return progress{text: "Listing EtcdBackupStore " + l.storeName, err: l.whyNoPod(ctx, current, request)}, nil
 }
 
+// whyNoPod returns nil while the pod may still come.
 func (l *listing) whyNoPod(ctx context.Context, current *store, request string) error {
-	reachable := current.Status.Conditions.find("Reachable")
-	unusable := reachable != nil && reachable.Status == metav1.ConditionFalse &&
-		(reachable.Reason == "CredentialsMissing" || reachable.Reason == "InvalidSpec")
-	// The request makes the operator read the Secrets again, which takes it a moment.
-	if unusable && l.emptyLooks > 3 {
-		return fmt.Errorf("EtcdBackupStore %s cannot be used: %s", l.storeName, reachable.Message)
-	}
 	refusals, err := decode[corev1.EventList](ctx, l.client.request("GET", events).Param("fieldSelector", "reason=ListRefused"))
 	if err == nil {
 		for _, event := range refusals.Items {
 			if cause, found := strings.CutPrefix(event.Message, "request "+request+": "); found {
-				return errors.New("the pod that lists the store was rejected: " + cause)
+				return errors.New(cause)
 			}
 		}
 	}
-	if l.emptyLooks > listingStartLooks {
-		return fmt.Errorf("the operator has not started to list %s; check that it runs, watches namespace %s, and has "+
-			"version 0.3.0 or later", l.storeName, l.client.namespace)
+	if l.emptyLooks <= listingStartLooks {
+		return nil
 	}
-	return nil
+	// Events are rate-limited, and the user may not be allowed to read them.
+	reachable := current.Status.Conditions.find("Reachable")
+	if reachable != nil && reachable.Status == metav1.ConditionFalse &&
+		(reachable.Reason == "CredentialsMissing" || reachable.Reason == "InvalidSpec") {
+		return fmt.Errorf("EtcdBackupStore %s cannot be used: %s", l.storeName, reachable.Message)
+	}
+	return fmt.Errorf("the operator has not started to list %s; check that it runs, watches namespace %s, and has "+
+		"version 0.3.0 or later", l.storeName, l.client.namespace)
 }
 
 // readPod goes by the container and not by the pod's phase, because an injected sidecar keeps the pod running.

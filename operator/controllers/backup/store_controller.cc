@@ -136,20 +136,24 @@ StoreController::StoreController(kube::Client& live, kube::Reader& cached, io::C
       throttle_(clock) {}
 
 Result<Requeue> StoreController::Reconcile(const kube::ObjectRef& ref) {
-  // Every change of a backup in the store comes here, and the pass looks at all of them.
-  if (const auto rest = throttle_.RemainingDelay(ref)) return Requeue{rest};
-  const ReconcileThrottle::Timer lap(throttle_, ref);
   auto read =
       TRY(ReadObject<api::EtcdBackupStore>(cached_, events_, resources::kEtcdBackupStores, ref));
   if (!read) return Requeue{};
   api::EtcdBackupStore& store = *read;
   if (store.meta.deleted) return Requeue{};
+  // Every change of a backup in the store comes here, and the pass looks at all of them. A listing
+  // is not delayed, because a user waits for it.
+  const auto delay = throttle_.RemainingDelay(ref);
+  if (delay && ListingRequest(store).empty()) return Requeue{delay};
+  const ReconcileThrottle::Timer lap(throttle_, ref);
   const api::BackupStoreStatus before = store.status;
   std::chrono::milliseconds wait = kLookAgain;
   bool checking = false;
   StoreSecrets secrets;
   if (const auto trouble = TRY(FindTrouble(store, secrets))) {
     SetCondition(store, kReachable, *trouble, Now());
+    RefuseListing(events_, store,
+                  "EtcdBackupStore " + store.meta.name + " cannot be used: " + trouble->message);
     if (store.status.last_checked) {  // what a check said before does not hold any more
       const Finding unknown{ConditionStatus::kUnknown, trouble->reason, "not checked"};
       SetFindings(store, {trouble, unknown, unknown}, Now());
@@ -250,16 +254,15 @@ Result<BackupPodRequest> StoreController::PodSettings(const api::EtcdBackupStore
   return request;
 }
 
-// Returns whether a request is open. The client finds a refusal by the request in the event.
+// Returns whether a request is open.
 Result<bool> StoreController::List(const api::EtcdBackupStore& store) {
   if (default_repository_.empty()) return false;
   auto open = ServeListing(
       live_, cached_, store, [&] { return PodSettings(store); }, Now());
   if (open.ok() || !IsPodRefusal(open.error())) return open;
-  const auto request = store.meta.annotations.find(kAnnotationList);
-  if (request == store.meta.annotations.end()) return open;
-  events_.Record(api::ToJson(store), EventType::kWarning, "ListRefused", "List",
-                 "request " + request->second + ": " + open.error().message);
+  if (ListingRequest(store).empty()) return open;
+  RefuseListing(events_, store,
+                "the pod that lists the store was rejected: " + open.error().message);
   return false;
 }
 

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "backup/contract/contract.h"
+#include "operator/api/json.h"
 #include "operator/api/truncated_name.h"
 #include "operator/controllers/backup/owned_pods.h"
 #include "operator/controllers/backup/store_check.h"
@@ -23,11 +24,23 @@ Status WithdrawListing(kube::Client& live, const api::EtcdBackupStore& store) {
 
 }  // namespace
 
+std::string ListingRequest(const api::EtcdBackupStore& store) {
+  const auto found = store.meta.annotations.find(kAnnotationList);
+  return found == store.meta.annotations.end() ? "" : found->second;
+}
+
+void RefuseListing(runtime::EventRecorder& events, const api::EtcdBackupStore& store,
+                   const std::string& reason) {
+  const std::string request = ListingRequest(store);
+  if (request.empty()) return;
+  events.Record(api::ToJson(store), runtime::EventType::kWarning, "ListRefused", "List",
+                "request " + request + ": " + reason);
+}
+
 Result<bool> ServeListing(kube::Client& live, kube::Reader& cached,
                           const api::EtcdBackupStore& store,
                           const std::function<Result<BackupPodRequest>()>& where, api::Time now) {
-  const auto found = store.meta.annotations.find(kAnnotationList);
-  const std::string request = found == store.meta.annotations.end() ? "" : found->second;
+  const std::string request = ListingRequest(store);
   const std::string name = api::TruncatedName(store.meta.name + "-list", api::kObjectNameBytesMax);
   const auto pod =
       TRY(kube::FindObject(cached, kube::resources::kPods, {store.meta.namespace_name, name}));

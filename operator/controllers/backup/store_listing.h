@@ -6,19 +6,31 @@
 // log and removes the annotation, and the operator deletes the pod. If the client is gone, the
 // operator removes the annotation itself.
 //
+// A refusal is a ListRefused event that names the request. The client cannot go by the store's
+// conditions, because they may be older than its request: Secrets are not watched.
+//
 // Thread: several workers, never two for one store.
 // Errors: those of Kubernetes, including the refusal of the pod.
 #pragma once
 
 #include <functional>
+#include <string>
 
 #include "operator/api/etcd_backup_store.h"
 #include "operator/controllers/backup/backup_pod.h"
 #include "operator/kube/client.h"
+#include "operator/runtime/events.h"
 
 namespace quorate::op::controllers::backup {
 
 inline constexpr const char* kAnnotationList = "quorate.dev/list";
+
+// The ID of the open request; empty if there is none.
+std::string ListingRequest(const api::EtcdBackupStore& store);
+
+// Tells the client of the open request, if there is one, why it gets no listing.
+void RefuseListing(runtime::EventRecorder& events, const api::EtcdBackupStore& store,
+                   const std::string& reason);
 
 // Returns whether a request is still open. `where` gives the image and the placement of the pod.
 Result<bool> ServeListing(kube::Client& live, kube::Reader& cached,

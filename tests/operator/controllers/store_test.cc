@@ -38,6 +38,10 @@ class StoreCheckTest : public BackupTest {
       store["metadata"]["generation"] = store["metadata"].value("generation", 1) + 1;
     });
   }
+  void RequestListing(const std::string& id) {
+    api_.Mutate(resources::kEtcdBackupStores, {"default", "s"},
+                [&](Json& store) { store["metadata"]["annotations"]["quorate.dev/list"] = id; });
+  }
 
   backup::StoreController checked_{client_, client_, clock_, events_, "registry/quorate"};
 };
@@ -60,21 +64,17 @@ TEST_F(StoreCheckTest, ANewOrChangedStoreIsCheckedOnce) {
 }
 
 TEST_F(StoreCheckTest, APodListsTheStoreWhileARequestIsOpen) {
-  const auto request = [&](const std::string& id) {
-    api_.Mutate(resources::kEtcdBackupStores, {"default", "s"},
-                [&](Json& store) { store["metadata"]["annotations"]["quorate.dev/list"] = id; });
-  };
   const auto annotation = [&](const kube::Resource& resource, const std::string& name) {
     return kube::Annotation(api_.Peek(resource, {"default", name}), "quorate.dev/list");
   };
   Check(true, kGood);
-  request("1");
+  RequestListing("1");
   Look();
   EXPECT_NE(CommandOf("s-list").find(R"("backup","catalog","--store=)"), std::string::npos);
   EndPod("s-list", true, R"({"ok":true})");
   Look();
   EXPECT_EQ(annotation(resources::kPods, "s-list"), "1") << "the client has yet to read its log";
-  request("2");
+  RequestListing("2");
   Look();
   Look();
   EXPECT_EQ(annotation(resources::kPods, "s-list"), "2");
@@ -84,6 +84,48 @@ TEST_F(StoreCheckTest, APodListsTheStoreWhileARequestIsOpen) {
   Look();
   EXPECT_EQ(annotation(resources::kEtcdBackupStores, "s"), "");
   EXPECT_TRUE(Names(resources::kPods).empty());
+}
+
+TEST_F(StoreCheckTest, ARefusedListingNamesItsRequest) {
+  api_.Remove(resources::kSecrets, {"default", "keys"});
+  Look();
+  EXPECT_EQ(NotesOf("ListRefused"), "");
+  RequestListing("1");
+  Look();
+  EXPECT_EQ(NotesOf("ListRefused"),
+            "request 1: EtcdBackupStore s cannot be used: Secret keys does not exist; create it "
+            "with key AWS_ACCESS_KEY_ID\n");
+}
+
+TEST_F(StoreCheckTest, AListingIsRefusedIfItsPodIsRejected) {
+  RefusePods(true);
+  RequestListing("1");
+  Look();
+  EXPECT_TRUE(
+      NotesOf("ListRefused").starts_with("request 1: the pod that lists the store was rejected: "));
+}
+
+// Makes every reconcile seem slow, as a busy API server does.
+class SlowClock final : public io::Clock {
+ public:
+  explicit SlowClock(sim::Clock& clock) : clock_(clock) {}
+  Instant Now() const override { return clock_.Now(); }
+  std::chrono::system_clock::time_point WallNow() const override {
+    clock_.Advance(std::chrono::milliseconds(100));
+    return clock_.WallNow();
+  }
+
+ private:
+  sim::Clock& clock_;
+};
+
+TEST_F(StoreCheckTest, ASlowReconcileDoesNotDelayAListing) {
+  SlowClock slow(clock_);
+  backup::StoreController controller(client_, client_, slow, events_, "registry/quorate");
+  ASSERT_TRUE(controller.Reconcile({"default", "s"}).ok());
+  RequestListing("1");
+  ASSERT_TRUE(controller.Reconcile({"default", "s"}).ok());
+  EXPECT_NE(CommandOf("s-list"), "");
 }
 
 TEST_F(StoreCheckTest, AFailureIsReportedWithTheStoresErrorAndCheckedAgain) {
