@@ -5,6 +5,7 @@
 #include <cstring>
 #include <memory>
 #include <optional>
+#include <span>
 #include <vector>
 
 #include "foundation/base/check.h"
@@ -71,7 +72,7 @@ struct H2Callbacks {
   }
   static int FrameReceived(nghttp2_session*, const nghttp2_frame* frame, void* user) {
     Connection(user).OnFrame(*frame);
-    return 0;
+    return Connection(user).failed_ ? NGHTTP2_ERR_CALLBACK_FAILURE : 0;
   }
   static int DataReceived(nghttp2_session* session, std::uint8_t, std::int32_t id,
                           const std::uint8_t* data, std::size_t size, void* user) {
@@ -131,11 +132,13 @@ H2Connection::H2Connection(const ServerOptions& options, std::shared_ptr<const R
       keepalive_(options_.keepalive_interval, options_.keepalive_timeout, net::EventLoop::Now()),
       client_pings_(options_.keepalive_min_time, net::EventLoop::Now()),
       keepalive_timer_(context_->loop),
+      bdp_ping_timer_(context_->loop),
       output_timer_(context_->loop) {
   static nghttp2_session_callbacks* const callbacks = H2Callbacks::Make();
   nghttp2_option* limits = nullptr;
   nghttp2_option_new(&limits);
   nghttp2_option_set_no_auto_window_update(limits, 1);
+  nghttp2_option_set_no_auto_ping_ack(limits, 1);
   nghttp2_option_set_no_closed_streams(limits, 1);
   nghttp2_option_set_stream_reset_rate_limit(limits, options_.resets_burst,
                                              options_.resets_per_second);
@@ -195,6 +198,7 @@ void H2Connection::OnClosed(const Error&) {
   const auto self = shared_from_this();
   failed_ = true;
   keepalive_timer_.Cancel();
+  bdp_ping_timer_.Cancel();
   output_timer_.Cancel();
   while (!streams_.empty()) CloseStream(*streams_.first());
   if (const auto closed = std::exchange(closed_, nullptr)) closed();
@@ -293,6 +297,11 @@ void H2Connection::OnPing(bool is_answer, const std::uint8_t* data) {
     if (std::memcmp(data, kDrainPing.data(), kDrainPing.size()) == 0) FinishDrain();
     return;
   }
+  if (bdp_ping_.Defer(std::span<const std::uint8_t, 8>(data, 8))) {
+    bdp_ping_timer_.Set(BdpPing::kDelayMax, [this] { AcknowledgeBdpPing(); });
+  } else {
+    AcknowledgePing(data);
+  }
   if (client_pings_.Allow(net::EventLoop::Now(), !streams_.empty())) return;
   static constexpr std::string_view kText = "too_many_pings";
   nghttp2_submit_goaway(
@@ -306,9 +315,23 @@ void H2Connection::OnPing(bool is_answer, const std::uint8_t* data) {
   });
 }
 
+void H2Connection::AcknowledgePing(const std::uint8_t* data) {
+  // nghttp2 limits the number of acknowledgements that wait to be written.
+  const int error = nghttp2_submit_ping(session_, NGHTTP2_FLAG_ACK, data);
+  if (error != 0) FailConnection(NGHTTP2_ENHANCE_YOUR_CALM, nghttp2_strerror(error));
+}
+
+void H2Connection::AcknowledgeBdpPing() {
+  bdp_ping_.Acknowledged();
+  bdp_ping_timer_.Cancel();
+  AcknowledgePing(BdpPing::kPayload.data());
+  Pump();
+}
+
 void H2Connection::OnFrameSent(const nghttp2_frame& frame) {
   if (frame.hd.type != NGHTTP2_HEADERS && frame.hd.type != NGHTTP2_DATA) return;
   client_pings_.DataSent();
+  if (frame.hd.type == NGHTTP2_DATA && bdp_ping_.DataSent(frame.hd.length)) AcknowledgeBdpPing();
   if ((frame.hd.flags & NGHTTP2_FLAG_END_STREAM) == 0) return;
   const H2Stream* stream = H2Callbacks::StreamOf(session_, frame.hd.stream_id);
   // The answer is complete, so tell a client that is still sending to stop.

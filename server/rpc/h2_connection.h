@@ -5,7 +5,7 @@
 // streams, where it can be counted.
 //
 // It carries out what its parts decide: Keepalive (is the client still there?), PingLimit (does it
-// ping too often?) and UnreadOutput (does it read its answers?).
+// ping too often?), BdpPing (may this ping wait?) and UnreadOutput (does it read its answers?).
 //
 // Ownership: the server's table holds it until the transport is closed.
 // Thread: its loop.
@@ -22,6 +22,7 @@
 
 #include "foundation/net/connection.h"
 #include "server/rpc/answer_budget.h"
+#include "server/rpc/bdp_ping.h"
 #include "server/rpc/h2_stream.h"
 #include "server/rpc/keepalive.h"
 #include "server/rpc/loop_context.h"
@@ -87,6 +88,8 @@ class H2Connection final : public net::ConnectionHandler,
   void CloseStream(H2Stream& stream);
   void OnFrame(const nghttp2_frame& frame);
   void OnPing(bool is_answer, const std::uint8_t* data);
+  void AcknowledgePing(const std::uint8_t* data);
+  void AcknowledgeBdpPing();
   void OnFrameSent(const nghttp2_frame& frame);
   ssize_t ReadSource(H2Stream& stream, std::size_t length, std::uint32_t* flags);
   void SendData(H2Stream& stream, const std::uint8_t* frame_header, std::size_t length);
@@ -118,7 +121,9 @@ class H2Connection final : public net::ConnectionHandler,
 
   Keepalive keepalive_;
   PingLimit client_pings_;
+  BdpPing bdp_ping_;
   net::Timer keepalive_timer_;
+  net::Timer bdp_ping_timer_;
   net::Timer output_timer_;  // runs while the client's reading is watched
 };
 

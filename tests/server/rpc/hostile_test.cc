@@ -22,18 +22,6 @@ void ExpectStillServing(const RpcHarness& harness) {
   EXPECT_EQ(peer.Call("/test.Echo/Unary", "alive").message, "alive");
 }
 
-// A call with a body of this size, as frames.
-std::string CallBytes(std::uint32_t id, std::size_t size) {
-  const auto prefix = MakePrefix(size);
-  const std::string message = std::string(prefix.data(), prefix.size()) + std::string(size, 'x');
-  std::string bytes = OpenStream(id, "/test.Echo/Unary");
-  for (std::size_t at = 0; at < message.size(); at += 16000) {
-    const bool last = at + 16000 >= message.size();
-    bytes += Frame(kData, last ? 0x1 : 0, id, message.substr(at, 16000));
-  }
-  return bytes;
-}
-
 TEST(HostileTest, GarbageEndsTheConnectionOnly) {
   RpcHarness harness;
   std::mt19937 random(1);  // NOLINT: the same garbage each time

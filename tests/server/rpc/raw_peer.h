@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "server/rpc/grpc_wire.h"
 #include "tests/server/rpc/harness.h"
 
 namespace quorate::server::rpc {
@@ -50,6 +51,18 @@ inline std::string HeaderBlock(const std::string& path, const std::string& autho
 
 inline std::string OpenStream(std::uint32_t id, const std::string& path) {
   return Frame(kHeaders, 0x4, id, HeaderBlock(path));
+}
+
+// A call with a body of this size, as frames.
+inline std::string CallBytes(std::uint32_t id, std::size_t size) {
+  const auto prefix = MakePrefix(size);
+  const std::string message = std::string(prefix.data(), prefix.size()) + std::string(size, 'x');
+  std::string bytes = OpenStream(id, "/test.Echo/Unary");
+  for (std::size_t at = 0; at < message.size(); at += 16000) {
+    const bool last = at + 16000 >= message.size();
+    bytes += Frame(kData, last ? 0x1 : 0, id, message.substr(at, 16000));
+  }
+  return bytes;
 }
 
 // A plain socket; writes give up when the server has closed.
