@@ -277,8 +277,7 @@ Error WithDamagedBase(const Error& refusal, const StoreContents& contents,
   if (refusal.code != Code::kNotFound) return refusal;
   for (const snapshot::Entry& entry : contents.entries) {
     if (entry.problem.empty() || !CouldBeBase(entry, refusal, target)) continue;
-    return {refusal.code,
-            refusal.message + "; backup " + entry.location + " is damaged: " + entry.problem};
+    return {refusal.code, refusal.message + "; " + snapshot::DamageOf(entry).message};
   }
   return refusal;
 }

@@ -208,7 +208,7 @@ Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& fol
     latest->doubt += "; the newer backup " + entry.location + " is damaged: " + entry.problem;
   }
   stage = Stage::kBackup;
-  if (!latest) return bad.empty() ? NoBackupBelow(store, folder) : ErrorOf(bad.back());
+  if (!latest) return bad.empty() ? NoBackupBelow(store, folder) : DamageOf(bad.back());
   const Entry* const earlier = EarlierCluster(latest->manifest, good);
   if (earlier == nullptr) return *std::move(latest);
   return Error{
@@ -245,6 +245,11 @@ std::int64_t RevisionInName(std::string_view location) {
 
 Error ErrorOf(const Entry& entry) {
   return {entry.problem_code, "backup " + entry.location + ": " + entry.problem};
+}
+
+Error DamageOf(const Entry& entry) {
+  return {entry.problem_code, "backup " + entry.location + " is damaged: " + entry.problem +
+                                  "; use another backup, or a copy in another store"};
 }
 
 Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder) {

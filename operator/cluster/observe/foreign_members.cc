@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "foundation/base/etcd_errors.h"
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/names.h"
 #include "operator/cluster/observe/etcd_responses.h"
@@ -27,7 +28,7 @@ bool IsOurs(const plan::Desired& desired, const plan::Observed& observed, const 
 }
 
 bool AsksForUser(const std::string& error) {
-  return error.find("user name is empty") != std::string::npos;
+  return error.find(errors::kUserNameEmpty) != std::string::npos;
 }
 
 ClusterId RecordedId(const plan::Desired& desired, const plan::Observed& observed) {

@@ -75,7 +75,8 @@ TEST_F(StoreErrorsTest, ReportsTheDamageIfNoIntactBackupIsLeft) {
   EXPECT_THAT(world_.Restore({.revision = 2}).message, HasSubstr(older_ + " is damaged"));
   world_.bucket.objects[newer_ + "/manifest.json"] = "{";
   EXPECT_EQ(Found("latest"), "BackupDamaged");
-  EXPECT_THAT(snapshot::Find(world_.store, "latest").error().message, HasSubstr(newer_));
+  EXPECT_THAT(snapshot::Find(world_.store, "latest").error().message,
+              testing::AllOf(HasSubstr(newer_ + " is damaged"), HasSubstr("use another backup")));
   EXPECT_EQ(Found("elsewhere/latest"), "BackupNotFound");
 }
 
