@@ -272,12 +272,13 @@ RestorePlan AvoidMissingKeys(StoreContents contents, const RestorePlan& first,
 }
 
 // No plan uses a damaged backup, which may be why none reaches the target.
-Error WithDamagedBase(const Error& refusal, const StoreContents& contents,
-                      const RestoreTarget& target) {
+Error WithDamagedBase(const Error& refusal, const objectstore::ObjectStore& store,
+                      const StoreContents& contents, const RestoreTarget& target) {
   if (refusal.code != Code::kNotFound) return refusal;
   for (const snapshot::Entry& entry : contents.entries) {
     if (entry.problem.empty() || !CouldBeBase(entry, refusal, target)) continue;
-    return {refusal.code, refusal.message + "; " + snapshot::DamageOf(entry).message};
+    const Error damage = snapshot::DamagedBackup(store, entry, entry.problem);
+    return {refusal.code, refusal.message + "; " + damage.message};
   }
   return refusal;
 }
@@ -292,7 +293,7 @@ Result<RestorePlan> PlanInFolder(objectstore::ObjectStore& store, const std::str
   }
   stage = snapshot::Stage::kBackup;
   if (contents.entries.empty()) return snapshot::NoBackupBelow(store, folder);
-  if (!plan.ok()) return WithDamagedBase(plan.error(), contents, target);
+  if (!plan.ok()) return WithDamagedBase(plan.error(), store, contents, target);
   if (!is_usable) return plan;
   return AvoidMissingKeys(std::move(contents), *plan, target, is_usable);
 }

@@ -9,11 +9,7 @@
 namespace quorate::backup::restore {
 namespace {
 
-Error DamagedBackup(objectstore::ObjectStore& store, const snapshot::Entry& entry,
-                    const std::string& why) {
-  return {Code::kDataLoss, "backup " + store.AddressOf(entry.location) + " is damaged: " + why +
-                               "; use another backup"};
-}
+using snapshot::DamagedBackup;
 
 // Only these errors of a restore are about the backup or the arguments. Others keep their stage,
 // which is the disk, or what the archive has set.
@@ -119,8 +115,7 @@ Result<RestoreResult> Restore(objectstore::ObjectStore& store, const snapshot::E
   if (!restored.ok()) Attribute(restored.error(), stage);
   const Status removed = io::RemoveTree(disk, snapshot);
   if (!restored.ok() && entry.plain && restored.error().code == Code::kDataLoss) {
-    return Error{Code::kDataLoss, "snapshot file " + store.AddressOf(entry.location) +
-                                      " is damaged: " + restored.error().message};
+    return DamagedBackup(store, entry, restored.error().message);
   }
   if (!restored.ok()) return std::move(restored).error();
   TRY(Status(removed));

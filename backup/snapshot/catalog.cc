@@ -208,7 +208,8 @@ Result<Entry> FindLatest(objectstore::ObjectStore& store, const std::string& fol
     latest->doubt += "; the newer backup " + entry.location + " is damaged: " + entry.problem;
   }
   stage = Stage::kBackup;
-  if (!latest) return bad.empty() ? NoBackupBelow(store, folder) : DamageOf(bad.back());
+  if (!latest && bad.empty()) return NoBackupBelow(store, folder);
+  if (!latest) return DamagedBackup(store, bad.back(), bad.back().problem);
   const Entry* const earlier = EarlierCluster(latest->manifest, good);
   if (earlier == nullptr) return *std::move(latest);
   return Error{
@@ -247,9 +248,11 @@ Error ErrorOf(const Entry& entry) {
   return {entry.problem_code, "backup " + entry.location + ": " + entry.problem};
 }
 
-Error DamageOf(const Entry& entry) {
-  return {entry.problem_code, "backup " + entry.location + " is damaged: " + entry.problem +
-                                  "; use another backup, or a copy in another store"};
+Error DamagedBackup(const objectstore::ObjectStore& store, const Entry& entry,
+                    const std::string& why) {
+  return {Code::kDataLoss, (entry.plain ? "snapshot file " : "backup ") +
+                               store.AddressOf(entry.location) + " is damaged: " + why +
+                               "; use another backup"};
 }
 
 Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder) {

@@ -55,8 +55,9 @@ std::int64_t RevisionInName(std::string_view location);
 
 // The entry's problem, with its code. REQUIRES: it has one.
 Error ErrorOf(const Entry& entry);
-// The same with advice, for a damaged backup that a restore needs.
-Error DamageOf(const Entry& entry);
+// kDataLoss with the backup's address and advice, for a backup that a restore needs.
+Error DamagedBackup(const objectstore::ObjectStore& store, const Entry& entry,
+                    const std::string& why);
 Error NoBackupBelow(const objectstore::ObjectStore& store, const std::string& folder);
 
 // BackupCollector: makes entries of the objects of a listing.

@@ -162,9 +162,7 @@ Status FetchInto(objectstore::ObjectStore& store, const Entry& entry, io::File& 
     good = entry.plain ? CheckPlain(snapshot, stage) : CheckDatabase(entry.manifest, snapshot);
   }
   if (!good.ok() && stage == Stage::kBackup) {
-    return Error{Code::kDataLoss,
-                 (entry.plain ? "snapshot file " : "backup ") + store.AddressOf(entry.location) +
-                     " is damaged: " + good.error().message + "; use another backup"};
+    return DamagedBackup(store, entry, good.error().message);
   }
   TRY(Status(good));
   stage = Stage::kDisk;
