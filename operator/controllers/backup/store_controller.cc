@@ -262,7 +262,8 @@ Result<bool> StoreController::List(const api::EtcdBackupStore& store) {
   if (open.ok() || !IsPodRefusal(open.error())) return open;
   if (ListingRequest(store).empty()) return open;
   RefuseListing(events_, store,
-                "the pod that lists the store was rejected: " + open.error().message);
+                "the pod that lists the store was rejected: " + open.error().message +
+                    "; fix the namespace's quota or policy, or the store's pod settings");
   return false;
 }
 

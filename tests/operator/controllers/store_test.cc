@@ -103,6 +103,7 @@ TEST_F(StoreCheckTest, AListingIsRefusedIfItsPodIsRejected) {
   Look();
   EXPECT_TRUE(
       NotesOf("ListRefused").starts_with("request 1: the pod that lists the store was rejected: "));
+  EXPECT_TRUE(NotesOf("ListRefused").ends_with("quota or policy, or the store's pod settings\n"));
 }
 
 // Makes every reconcile seem slow, as a busy API server does.
