@@ -182,4 +182,5 @@ nav:
       - internals/consistency-checks.md
       - internals/raft.md
       - internals/benchmarks.md
+      - internals/performance-decisions.md
       - internals/glossary.md
