@@ -10,6 +10,7 @@ from members import Failed
 
 from report.page import write_section
 from report.results import summarize
+from report.tables import tables
 
 PAGE = "before\n<!-- compare: mix -->\nold\n<!-- compare: end -->\nafter\n"
 
@@ -53,6 +54,12 @@ class PageTest(unittest.TestCase):
         self.assertIn("| MiB | - | 3,000 | - |  | at most 2,048 MISSED |", text)
         self.assertNotIn("behind", text)
         self.assertNotIn(".svg", text)
+
+    def test_a_comparison_with_another_build_does_not_name_etcd_or_its_targets(self) -> None:
+        result = summarize(Row("a", "CPU, s", 2.5), [{"etcd": {"a": 3}, "quorate": {"a": 2}}])
+        heading, _, line, _ = tables([result], baseline="old")
+        self.assertEqual(heading, "| median | old | Quorate | old / Quorate | 95 % |")
+        self.assertEqual(line, "| CPU, s | 3.00 | 2.00 | 1.50 | 1.50 - 1.50 |")
 
     def test_the_chart_has_a_bar_for_each_chosen_row_even_with_extreme_ratios(self) -> None:
         text = self.write((Row("a", "a < b, s", chart=True), 1, 0), (Row("b", "b, s", chart=True), 0, 1),

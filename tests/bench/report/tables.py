@@ -4,19 +4,20 @@ from collections.abc import Sequence
 from report.results import Estimate, Result, figure
 
 Table = list[list[str]]  # the first line has the headings
+ETCD = "etcd"
 
 
 def median(estimate: Estimate | None) -> str:
     return figure(estimate.median) if estimate else "-"
 
 
-def list_table(results: Sequence[Result]) -> Table:
-    table = [["median", "etcd", "Quorate", "etcd / Quorate", "95 %", "target"]]
+def list_table(results: Sequence[Result], baseline: str) -> Table:
+    table = [["median", baseline, "Quorate", f"{baseline} / Quorate", "95 %", "target"]]
     for result in results:
         ratio = f"**{median(result.ratio)} behind**" if result.behind else median(result.ratio)
         interval = f"{figure(result.ratio.low)} - {figure(result.ratio.high)}" if result.ratio else ""
         table.append([result.row.title, median(result.etcd), median(result.quorate), ratio, interval, result.verdict])
-    return table
+    return table if baseline == ETCD else [line[:-1] for line in table]  # the targets are set against etcd
 
 
 def grid_tables(results: Sequence[Result]) -> dict[str, Table]:
@@ -41,10 +42,10 @@ def markdown(table: Table, aligned: bool) -> list[str]:
     return [lines[0], rule, *lines[1:], ""]
 
 
-def tables(results: Sequence[Result], aligned: bool = False) -> list[str]:
-    """Returns lines of Markdown. With `aligned`, the columns line up in a terminal."""
+def tables(results: Sequence[Result], aligned: bool = False, baseline: str = ETCD) -> list[str]:
+    """Returns lines of Markdown. With `aligned`, the columns line up in a terminal. `baseline` names the other side."""
     listed = [result for result in results if not result.row.cell]
-    lines = markdown(list_table(listed), aligned) if listed else []
+    lines = markdown(list_table(listed, baseline), aligned) if listed else []
     for caption, table in grid_tables(results).items():
-        lines += [f"{caption} (etcd / Quorate; bold where Quorate is behind):", "", *markdown(table, aligned)]
+        lines += [f"{caption} ({baseline} / Quorate; bold where Quorate is behind):", "", *markdown(table, aligned)]
     return lines
