@@ -42,8 +42,14 @@ ended() { ! kill -0 "$(cat "$DATA/m$1.pid")" 2>/dev/null; }
 await() { for _ in $(seq 200); do ! "$@" >/dev/null 2>&1 || return 0; sleep 0.1; done; fail "not within 20 s: $*"; }
 end() { kill -9 "$(cat "$DATA/m$1.pid")" && await ended "$1"; }
 key() { quoratectl --dial-timeout="${PATIENCE:-10s}" --command-timeout="${PATIENCE:-10s}" "$@"; }
-# Waits for all members: two can commit a write while the third is still starting and has no data to damage.
-three() { local n; for n in 1 2 3; do start $n; done; key put greeting hello; await members 3; }
+# Reads from each member: two can commit a write while the third is still starting and has no data to damage. The member
+# list does not show that, because it calls every initial member started.
+three() {
+  local n
+  for n in 1 2 3; do start $n; done
+  key put greeting hello
+  for n in 1 2 3; do ETCDCTL_ENDPOINTS=http://$NET.$n:$CLIENT greets; done
+}
 greets() { [ "$(key get greeting --print-value-only)" = hello ] || fail "the key is not there"; }
 members() { [ "$(quoratectl member list | grep -c "started.*false$")" = "$1" ]; }
 
