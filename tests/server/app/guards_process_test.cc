@@ -187,7 +187,12 @@ TEST(GuardsTest, DamageInTheMiddleOfTheLogStopsTheMember) {
       members.DataDirectory("a") + "/member/wal/0000000000000000-0000000000000000.wal";
   {
     std::fstream file(log, std::ios::in | std::ios::out | std::ios::binary);
-    file.seekp(2000);
+    // A byte of a value, because damage to a record's framing is reported as a malformed record.
+    std::string head(4096, '\0');
+    file.read(head.data(), static_cast<std::streamsize>(head.size()));
+    const std::size_t value = head.find(std::string(100, 'v'), 2000);
+    ASSERT_NE(value, std::string::npos);
+    file.seekp(static_cast<std::streamoff>(value));
     file.put('\xee');
   }
   EXPECT_EQ(members.Run("a", {"a"}), kDataUnusable);
