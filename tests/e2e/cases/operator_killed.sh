@@ -7,8 +7,10 @@ tell "seed $SEED, $KILLS kills (to repeat: QUORATE_E2E_SEED=$SEED)"
 # Every start of the operator delays the test. With the default request it gets a few percent of a core on a busy machine.
 K -n quorate-system set resources deployment quorate-operator --requests=cpu=500m >/dev/null
 killer=""
+# Asks the shell, not `kill -0`: once the job has ended, another process may get its pid.
+is_killing() { [ -n "$killer" ] && grep -qx "$killer" <<<"$(jobs -pr)"; }
 tidy_up() {
-  ! kill "$killer" 2>/dev/null || cat "$LOGS/kills.txt"
+  ! is_killing || { kill "$killer" 2>/dev/null || true; cat "$LOGS/kills.txt"; }
   K -n quorate-system rollout undo deployment/quorate-operator >/dev/null 2>&1 || true
 }
 has_one_pod() { operator_ready && [ "$(NS=quorate-system look 'pods?labelSelector=app.kubernetes.io%2Fcomponent%3Doperator' '.items | length')" = 1 ]; }
@@ -46,7 +48,7 @@ wait_ready c 1 180
 id=$(cluster_id c)
 start_writer c
 round=0
-while kill -0 $killer 2>/dev/null; do
+while is_killing; do
   round=$((round + 1))
   scale c 3
   wait_ready c 3 300
@@ -58,13 +60,12 @@ while kill -0 $killer 2>/dev/null; do
   replaced() { ! live_members c | grep " $old$" >/dev/null; }
   wait_for "it was removed" 300 replaced
   wait_ready c 3 300
-  ((round == 1)) || kill -0 $killer 2>/dev/null || break
+  ((round == 1)) || is_killing || break
   scale c 5
   wait_ready c 5 300
   scale c 3
   wait_ready c 3 300
 done
-wait $killer
 expect_equal "kills" "$KILLS" "$(kills)"
 wait_for "the operator is back" 60 operator_ready
 wait_ready c 3 120
