@@ -97,8 +97,9 @@ break_data_corruption() {
   end 3
   dd if=/dev/zero of="$(ls "$DATA"/m3/member/wal/*.wal | head -1)" bs=1 seek=600 count=100 conv=notrunc 2>/dev/null
   start 3
+  # The log comes first: until the member has started, its pid file names the process that was killed.
+  await grep -q '"exit":11' "$DATA/m3.log"
   await ended 3
-  grep -q '"exit":11' "$DATA/m3.log"
 }
 verify_data_corruption() { greets; }
 
