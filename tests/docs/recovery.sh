@@ -48,6 +48,7 @@ three() {
   local n
   for n in 1 2 3; do start $n; done
   key put greeting hello
+  await members 3
   for n in 1 2 3; do ETCDCTL_ENDPOINTS=http://$NET.$n:$CLIENT greets; done
 }
 greets() { [ "$(key get greeting --print-value-only)" = hello ] || fail "the key is not there"; }

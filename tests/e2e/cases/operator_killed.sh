@@ -66,6 +66,7 @@ while is_killing; do
   scale c 3
   wait_ready c 3 300
 done
+wait $killer
 expect_equal "kills" "$KILLS" "$(kills)"
 wait_for "the operator is back" 60 operator_ready
 wait_ready c 3 120
