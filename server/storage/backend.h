@@ -61,7 +61,8 @@ class Reader {
   virtual Status ReadMany(Family family, std::span<const std::string_view> keys,
                           const VisitValue& visit) const;
   // Rows of [begin, end); an empty end means to the last row. The cursor sees the state of the
-  // moment of the call and must not outlive the reader.
+  // moment of the call and must not outlive the reader. In a family with range deletions, only
+  // a view's cursor still sees the rows that are deleted after the call.
   virtual std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
                                        std::string_view end) const = 0;
   // An upper bound of what a scan of the whole family finds. Quick, because no row is read.

@@ -1,5 +1,7 @@
 #include "server/storage/batch.h"
 
+#include "foundation/base/check.h"
+
 namespace quorate::server::storage {
 namespace {
 constexpr std::size_t kKeptBytesMax = std::size_t{4} << 20;
@@ -20,6 +22,7 @@ void Batch::Clear() {
 }
 
 void Batch::Append(Family family, Kind kind, std::string_view key, std::string_view value) {
+  CHECK(kind != Kind::kDeleteRange || HasRangeDeletions(family));
   ops_.push_back({family, kind, static_cast<std::uint32_t>(key.size()),
                   static_cast<std::uint32_t>(value.size()), buffer_.size()});
   buffer_.append(key);

@@ -36,7 +36,7 @@ class Batch {
     Append(family, Kind::kPut, key, value);
   }
   void Delete(Family family, std::string_view key) { Append(family, Kind::kDelete, key, {}); }
-  // Deletes [begin, end). REQUIRES: begin < end.
+  // Deletes [begin, end). REQUIRES: begin < end, HasRangeDeletions(family).
   void DeleteRange(Family family, std::string_view begin, std::string_view end) {
     Append(family, Kind::kDeleteRange, begin, end);
   }

@@ -14,73 +14,13 @@
 #include "foundation/base/check.h"
 #include "server/storage/held_writes.h"
 #include "server/storage/reclaimer.h"
+#include "server/storage/rocks_cursor.h"
 #include "server/storage/rocks_engine.h"
 
 namespace quorate::server::storage {
 namespace {
 
 namespace fs = std::filesystem;
-
-constexpr std::size_t kReadAheadBytes = std::size_t{256} << 10;
-constexpr std::size_t kBytesPerIterator = std::size_t{4} << 20;
-
-// An iterator keeps all files that the store had when it was made, including those that the engine
-// has rewritten since. So a cursor with a snapshot, which may be read for hours, renews its own.
-class RocksCursor final : public Cursor {
- public:
-  RocksCursor(const RocksEngine& engine, Family family, std::string_view begin,
-              std::string_view end, const rocksdb::Snapshot* snapshot)
-      : engine_(engine), family_(family), end_(end), upper_(end_) {
-    options_.snapshot = snapshot;
-    options_.fill_cache = false;
-    // A scan of the whole family reads ahead, which saves a system call for each block.
-    if (begin.empty() && end.empty()) options_.readahead_size = kReadAheadBytes;
-    if (!end_.empty()) options_.iterate_upper_bound = &upper_;
-    Open(begin);
-  }
-  bool Valid() const override { return iterator_->Valid(); }
-  void Next() override {
-    bytes_read_ += key().size() + value().size();
-    iterator_->Next();
-    if (options_.snapshot != nullptr && bytes_read_ >= kBytesPerIterator && Valid()) {
-      Open(std::string(key()));
-    }
-  }
-  std::string_view key() const override { return iterator_->key().ToStringView(); }
-  std::string_view value() const override { return iterator_->value().ToStringView(); }
-  Status status() const override {
-    const rocksdb::Status status = iterator_->status();
-    if (status.ok()) return {};
-    return ToError(status, "read storage");
-  }
-
- private:
-  void Open(std::string_view begin) {
-    iterator_.reset(engine_.db().NewIterator(options_, engine_.handle(family_)));
-    iterator_->Seek({begin.data(), begin.size()});
-    bytes_read_ = 0;
-  }
-
-  const RocksEngine& engine_;
-  const Family family_;
-  const std::string end_;
-  const rocksdb::Slice upper_;
-  rocksdb::ReadOptions options_;
-  std::unique_ptr<rocksdb::Iterator> iterator_;
-  std::size_t bytes_read_ = 0;  // through iterator_
-};
-
-Result<bool> Read(const RocksEngine& engine, Family family, std::string_view key,
-                  const rocksdb::Snapshot* snapshot, std::string* value) {
-  const rocksdb::ReadOptions options = engine.LookupOptions(snapshot);
-  rocksdb::PinnableSlice found;
-  const rocksdb::Status status =
-      engine.db().Get(options, engine.handle(family), {key.data(), key.size()}, &found);
-  if (status.IsNotFound()) return false;
-  if (!status.ok()) return ToError(status, "read storage");
-  value->assign(found.data(), found.size());
-  return true;
-}
 
 // Rows that were written one after another are cheaper to scan than to look up. Visits the first
 // keys as long as each is the next row, and returns their number. A lookup reports any read error.
@@ -90,10 +30,9 @@ Result<std::size_t> ReadAdjacent(const RocksEngine& engine, Family family,
                                  const Reader::VisitValue& visit) {
   constexpr std::size_t kKeysMin = 16;  // fewer do not pay for an iterator
   std::size_t read = 0;
-  if (keys.size() < kKeysMin || !std::ranges::is_sorted(keys)) return read;
-  rocksdb::ReadOptions options;
-  options.snapshot = snapshot;
-  options.fill_cache = false;
+  if (keys.size() < kKeysMin || HasRangeDeletions(family) || !std::ranges::is_sorted(keys))
+    return read;
+  rocksdb::ReadOptions options = MakeIteratorOptions(snapshot);
   options.max_skippable_internal_keys = kKeysMin;  // any number of deleted rows may follow
   const std::unique_ptr<rocksdb::Iterator> row(
       engine.db().NewIterator(options, engine.handle(family)));
@@ -167,7 +106,7 @@ class RocksView final : public Reader {
   RocksView& operator=(const RocksView&) = delete;
 
   Result<bool> Get(Family family, std::string_view key, std::string* value) const override {
-    return Read(*engine_, family, key, snapshot_, value);
+    return engine_->Get(family, key, snapshot_, value);
   }
   Status ReadMany(Family family, std::span<const std::string_view> keys,
                   const VisitValue& visit) const override {
@@ -175,7 +114,7 @@ class RocksView final : public Reader {
   }
   std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
                                std::string_view end) const override {
-    return std::make_unique<RocksCursor>(*engine_, family, begin, end, snapshot_);
+    return MakeRocksCursor(*engine_, family, begin, end, snapshot_);
   }
   Result<Extent> AtMost(Family family) const override { return ReadExtent(*engine_, family); }
 
@@ -217,11 +156,11 @@ class RocksFiles final : public Reader {
   explicit RocksFiles(std::unique_ptr<RocksEngine> engine) : engine_(std::move(engine)) {}
 
   Result<bool> Get(Family family, std::string_view key, std::string* value) const override {
-    return Read(*engine_, family, key, nullptr, value);
+    return engine_->Get(family, key, nullptr, value);
   }
   std::unique_ptr<Cursor> Scan(Family family, std::string_view begin,
                                std::string_view end) const override {
-    return std::make_unique<RocksCursor>(*engine_, family, begin, end, nullptr);
+    return MakeRocksCursor(*engine_, family, begin, end, nullptr);
   }
   Result<Extent> AtMost(Family family) const override { return ReadExtent(*engine_, family); }
 
@@ -237,7 +176,7 @@ class RocksBackend final : public Backend {
 
   Result<bool> Get(Family family, std::string_view key, std::string* value) const override {
     TRY(held_->Release());
-    return Read(*engine_, family, key, nullptr, value);
+    return engine_->Get(family, key, nullptr, value);
   }
   Status ReadMany(Family family, std::span<const std::string_view> keys,
                   const VisitValue& visit) const override {
@@ -249,7 +188,7 @@ class RocksBackend final : public Backend {
     if (Status released = held_->Release(); !released.ok()) {
       return std::make_unique<FailedCursor>(std::move(released));
     }
-    return std::make_unique<RocksCursor>(*engine_, family, begin, end, nullptr);
+    return MakeRocksCursor(*engine_, family, begin, end, nullptr);
   }
   Result<Extent> AtMost(Family family) const override {
     TRY(held_->Release());

@@ -266,6 +266,16 @@ rocksdb::ReadOptions RocksEngine::LookupOptions(const rocksdb::Snapshot* snapsho
   return options;
 }
 
+Result<bool> RocksEngine::Get(Family family, std::string_view key,
+                              const rocksdb::Snapshot* snapshot, std::string* value) const {
+  rocksdb::PinnableSlice found;
+  const rocksdb::Status status = db_->Get(LookupOptions(snapshot), handle(family), key, &found);
+  if (status.IsNotFound()) return false;
+  if (!status.ok()) return ToError(status, "read storage");
+  if (value != nullptr) value->assign(found.data(), found.size());
+  return true;
+}
+
 std::unique_ptr<RocksEngine> RocksEngine::Own(rocksdb::DB* db,
                                               std::vector<rocksdb::ColumnFamilyHandle*> handles) {
   std::unique_ptr<RocksEngine> engine(new RocksEngine);

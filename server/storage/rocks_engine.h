@@ -88,6 +88,9 @@ class RocksEngine {
   rocksdb::Status RunFlushing(const std::function<rocksdb::Status()>& call);
   // The options for reading rows by their keys. snapshot: null reads the current state.
   rocksdb::ReadOptions LookupOptions(const rocksdb::Snapshot* snapshot) const;
+  // Looks up one row. `value` may be null.
+  Result<bool> Get(Family family, std::string_view key, const rocksdb::Snapshot* snapshot,
+                   std::string* value) const;
 
  private:
   RocksEngine() = default;

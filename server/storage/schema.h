@@ -40,6 +40,11 @@ constexpr std::size_t Slot(Family family) {
   return static_cast<std::size_t>(family);
 }
 
+// Scans of such a family are slower; rocks_cursor.h says why.
+constexpr bool HasRangeDeletions(Family family) {
+  return family == Family::kIndex;
+}
+
 // Rows of kMeta. The backend itself writes the first two, with every commit.
 inline constexpr std::string_view kConsistentIndex = "consistent_index";  // 8 bytes, big-endian
 inline constexpr std::string_view kTerm = "term";                         // 8 bytes, big-endian

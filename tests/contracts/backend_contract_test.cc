@@ -152,10 +152,31 @@ TEST_P(BackendContract, AppliesTheOperationsOfABatchInOrder) {
   batch.Put(Family::kRev, "b", "2");
   batch.Put(Family::kRev, "c", "1");
   batch.Put(Family::kRev, "d", "1");
-  batch.DeleteRange(Family::kRev, "c", "d");
+  batch.Delete(Family::kRev, "c");
   std::memcpy(batch.PutInPlace(Family::kRev, "e", 3), "xyz", 3);
   Commit(batch, 1);
   EXPECT_EQ(Rows(*store_, "", ""), "b=2 d=1 e=xyz ");
+}
+
+TEST_P(BackendContract, ARangeDeletionHidesOnlyTheRowsWrittenBeforeIt) {
+  const auto keys = [](const Reader& reader) {
+    std::string all;
+    for (auto row = reader.Scan(Family::kIndex, "", ""); row->Valid(); row->Next())
+      all += row->key();
+    return all;
+  };
+  Batch batch;
+  for (const char* key : {"a", "b", "c", "d"}) batch.Put(Family::kIndex, key, "1");
+  Commit(batch, 1);
+  const auto before = store_->NewView();
+  batch.Clear();
+  batch.DeleteRange(Family::kIndex, "a", "d");
+  batch.Put(Family::kIndex, "b", "2");
+  Commit(batch, 2);
+  EXPECT_EQ(keys(*store_), "bd");
+  ASSERT_TRUE(store_->Flush(Backend::Wait::kYes).ok());
+  EXPECT_EQ(keys(*store_), "bd");
+  EXPECT_EQ(keys(*before), "abcd");
 }
 
 TEST_P(BackendContract, ScansHalfOpenRangesInByteOrder) {
