@@ -9,6 +9,7 @@
 
 #include "foundation/base/json_text.h"
 #include "operator/api/names.h"
+#include "operator/api/pod_shape.h"
 
 namespace quorate::op::api {
 namespace {
@@ -63,6 +64,7 @@ class OverrideFilter {
  public:
   OverrideFilter(const RawObject& spec, std::string path) : path_(std::move(path)) {
     json_ = spec.json.empty() ? Json::object() : ParseJson(spec.json);
+    malformed_ = CheckPodShape(json_, path_);
   }
 
   Json& json() { return json_; }
@@ -93,6 +95,10 @@ class OverrideFilter {
   }
 
   PodOverrides Take() {
+    // A wrong type in a field that was removed does no harm.
+    if (!malformed_.empty() && !CheckPodShape(json_, path_).empty()) {
+      return {.usable = {}, .refused = std::move(malformed_)};
+    }
     PodOverrides overrides;
     if (!json_.empty()) overrides.usable.json = DumpJson(json_);
     overrides.refused = std::move(refused_);
@@ -108,6 +114,7 @@ class OverrideFilter {
   Json json_;
   const std::string path_;
   std::vector<Violation> refused_;
+  std::vector<Violation> malformed_;  // with the list indexes that the user wrote
 };
 
 Json* OwnContainer(Json& spec, std::string_view name) {

@@ -1,8 +1,9 @@
 // PodOverrides: the partial pod spec that a user adds to the pods that the operator creates.
 //
 // The fields that a pod needs in order to work (its name, command and data) cannot be overridden.
-// They are removed, and `refused` lists them with what to do instead. A mistake in the overrides
-// therefore never blocks a repair.
+// They are removed, and `refused` lists them with what to do instead. Such a mistake therefore
+// never blocks a repair. Overrides with a wrong shape (pod_shape.h) are not usable at all, and make
+// the object invalid.
 //
 // Thread: pure functions.
 // Source: patchStrategy and patchMergeKey in k8s.io/api/core/v1/types.go.

@@ -12,6 +12,8 @@ namespace {
 using Json = nlohmann::json;
 
 constexpr const char* kLastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+// Longer than the path of any field or label. It limits the recursion into free-form values.
+constexpr std::size_t kPathBytesMax = 512;
 
 // Returns the value of a key in a JSON object, or null if there is none.
 const Json& MemberAt(const Json& object, const char* key) {
@@ -22,7 +24,7 @@ const Json& MemberAt(const Json& object, const char* key) {
 
 // Adds the paths of all values in a manifest that are not objects.
 void AddValuePaths(const Json& object, const std::string& prefix, std::vector<std::string>& paths) {
-  if (!object.is_object()) return;
+  if (!object.is_object() || prefix.size() > kPathBytesMax) return;
   for (const auto& [field, value] : object.items()) {
     if (value.is_object()) {
       AddValuePaths(value, prefix + field + ".", paths);
@@ -35,7 +37,7 @@ void AddValuePaths(const Json& object, const std::string& prefix, std::vector<st
 // Adds the paths of the leaves of a FieldsV1 tree, whose keys are "f:" and the field's name.
 void AddManagedPaths(const Json& fields, const std::string& prefix,
                      std::vector<std::string>& paths) {
-  if (!fields.is_object()) return;
+  if (!fields.is_object() || prefix.size() > kPathBytesMax) return;
   for (const auto& [key, inner] : fields.items()) {
     if (!key.starts_with("f:")) continue;
     const std::string path = prefix + key.substr(2);

@@ -5,6 +5,7 @@
 
 #include "foundation/base/check.h"
 #include "foundation/base/log.h"
+#include "operator/runtime/contain.h"
 
 namespace quorate::op::runtime {
 
@@ -16,6 +17,17 @@ struct ControlLoops::Source {
   std::vector<std::pair<Controller*, Map>> targets;
   std::vector<std::unique_ptr<Reflector>> reflectors;
   bool is_needed = true;  // before any controller begins
+
+  void Enqueue(const kube::Json& changed) const {
+    const kube::ObjectRef source = kube::RefOf(changed);
+    for (const auto& target : targets) {
+      const auto refs =
+          Contain(target.first->name(), source,
+                  [&]() -> Result<std::vector<kube::ObjectRef>> { return target.second(changed); });
+      if (!refs.ok()) continue;
+      for (const kube::ObjectRef& ref : *refs) target.first->queue().Add(ref);
+    }
+  }
 };
 
 // Postpones the objects of a namespace that is not served.
@@ -77,14 +89,9 @@ void ControlLoops::Watch(const kube::Resource& resource, const std::string& labe
     options.resource = resource;
     options.ns = ns;
     options.label_selector = label_selector;
-    source->reflectors.push_back(
-        std::make_unique<Reflector>(client_, clock_, random_, std::move(options), store,
-                                    [raw = source.get()](const Change& change) {
-                                      for (const auto& [target, names] : raw->targets) {
-                                        for (const kube::ObjectRef& ref : names(change.object()))
-                                          target->queue().Add(ref);
-                                      }
-                                    }));
+    source->reflectors.push_back(std::make_unique<Reflector>(
+        client_, clock_, random_, std::move(options), store,
+        [raw = source.get()](const Change& change) { raw->Enqueue(change.object()); }));
     if (!ns.empty()) namespaces_.Add(ns, *source->reflectors.back());
   }
   sources_.push_back(std::move(source));

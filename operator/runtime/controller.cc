@@ -4,6 +4,7 @@
 
 #include "foundation/base/log.h"
 #include "operator/kube/api_error.h"
+#include "operator/runtime/contain.h"
 
 namespace quorate::op::runtime {
 
@@ -20,7 +21,7 @@ bool Controller::ProcessOne(std::chrono::milliseconds patience) {
   if (!ref) return false;
   metrics_.QueueWait(name_, queue_.last_wait());
   const auto began = clock_.Now();
-  const auto result = reconciler_.Reconcile(*ref);
+  const auto result = Contain(name_, *ref, [&] { return reconciler_.Reconcile(*ref); });
   const auto took = clock_.Now() - began;
   if (!result.ok()) {
     // A conflict means that somebody else wrote the object. That is normal, and the retry reads the

@@ -66,7 +66,8 @@ void AddVariables(const Json& variables, const std::vector<std::string>& paths, 
     if (!has_own) add({{"name", first["name"]}, {"value", ""}});
   }
   for (Json variable : variables) {
-    if (variable.contains("value")) variable["value"] = Moved(variable["value"], paths);
+    if (variable.contains("value"))
+      variable["value"] = Moved(kube::Text(variable, "/value"), paths);
     add(std::move(variable));
   }
   for (Json& variable : added) container["env"].push_back(std::move(variable));

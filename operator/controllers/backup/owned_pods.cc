@@ -7,6 +7,7 @@
 #include "operator/api/cluster_defaults.h"
 #include "operator/api/json.h"
 #include "operator/api/names.h"
+#include "operator/api/pod_shape.h"
 #include "operator/controllers/fleet_membership.h"
 #include "operator/kube/find_object.h"
 
@@ -89,7 +90,8 @@ Result<BackupPodRequest> OwnedPods::MakeStoredBackupRequest(const api::EtcdBacku
   if (!kube::IsNotFound(object.error())) return object.error();
   request.image = AnnotationOf(backup, kAnnotationImage);
   if (request.image.empty()) request.image = default_repository_ + ":" + QUORATE_VERSION;
-  request.placement = ParseJson(AnnotationOf(backup, kAnnotationPlacement));
+  Json placement = ParseJson(AnnotationOf(backup, kAnnotationPlacement));
+  if (api::CheckPodShape(placement, "").empty()) request.placement = std::move(placement);
   return request;
 }
 

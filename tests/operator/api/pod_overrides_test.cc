@@ -77,6 +77,17 @@ TEST(MemberPodOverridesTest, ValidFieldsAreUsedDespiteInvalidOnes) {
                 "env":[{"name":"TZ","value":"UTC"},{"name":"ETCDCTL_API","value":"3"}]}]})"));
 }
 
+TEST(MemberPodOverridesTest, AWrongTypeMakesThemUnusableUnlessItsFieldIsIgnored) {
+  const PodOverrides wrong = MemberPodOverrides({R"({"containers":[{"name":"server",
+      "env":[{"name":"ETCD_NAME"},{"name":"PORT","value":80}]}]})"});
+  EXPECT_EQ(wrong.usable.json, "");
+  EXPECT_EQ(Describe(wrong.refused),
+            "spec.pod.spec.containers[0].env[1].value: must be a string, not a number; quote it");
+  const PodOverrides ignored =
+      MemberPodOverrides({R"({"containers":[{"name":"server","args":1}]})"});
+  EXPECT_EQ(ignored.usable.json, R"({"containers":[{"name":"server"}]})");
+}
+
 TEST(StorePodOverridesTest, RejectsAContainerThatWouldPreventCompletion) {
   const PodOverrides overrides = StorePodOverrides(
       {R"({"containers":[{"name":"proxy","image":"p"},{"name":"quoratectl","env":[]}],

@@ -11,7 +11,11 @@ quorate_test(operator_scenarios APART
   LINKS vendor::json vendor::mimalloc LABELS sim TIMEOUT 900 COST 100
   EXTENDED "Shard/SeedsTest.*:ScenariosTest.*")
 quorate_short_test(operator_seeds operator_scenarios_test ARGUMENTS --gtest_filter=*Seeds* ENVIRONMENT QUORATE_SEEDS=160 LABELS sim)
-# Apart from them, because it asks the C library's malloc how much memory a cluster needs.
+quorate_test(operator_malformed SOURCES malformed_test.cc USES scene operator_app base
+  LINKS vendor::json vendor::mimalloc LABELS sim extended TIMEOUT 300)
+add_test(NAME seeds.malformed_objects COMMAND operator_malformed_test)
+set_tests_properties(seeds.malformed_objects PROPERTIES LABELS slow TIMEOUT 1800 ENVIRONMENT QUORATE_RUNS=100000)
+# A separate program, because it asks the C library's malloc how much memory a cluster needs.
 quorate_test(operator_many SOURCES many_clusters_test.cc USES scene operator_app LINKS vendor::json LABELS sim extended COST 50)
 quorate_test(operator_real APART SOURCES real_apiserver_test.cc
   USES operator_kube io base test_peers LINKS vendor::json LABELS contract TIMEOUT 180)

@@ -70,6 +70,40 @@ TEST(ControlLoopsTest, PumpProcessesAllWorkAndThenIsIdle) {
   EXPECT_EQ(api.reads(), reads) << "a settled world costs nothing";
 }
 
+TEST(ControlLoopsTest, AnExceptionFailsOnlyItsOwnObjectWhichIsRetried) {
+  class Thrower final : public Copier {
+   public:
+    using Copier::Copier;
+    Result<Requeue> Reconcile(const ObjectRef& ref) override {
+      if (ref.name == bad) Json::array()["key"] = 1;
+      return Copier::Reconcile(ref);
+    }
+    std::string bad = "a";
+  };
+  sim::Clock clock;
+  sim::Prng random(1);
+  sim::KubeApi api(clock, 1);
+  kube::Client client(api, clock, {});
+  Metrics metrics;
+  ControlLoops loops(client, clock, random, metrics, nullptr, {});
+  Thrower thrower(client);
+  Controller& controller = loops.AddController("copy", thrower);
+  loops.Watch(resources::kConfigMaps, "", controller,
+              [](const Json& object) { return Itself(object.at("absent")); });
+  loops.Watch(resources::kConfigMaps, "", controller, Itself);
+  PutMap(api, "a");
+  PutMap(api, "b");
+  EXPECT_TRUE(loops.Pump());
+  EXPECT_EQ(OutOf(api, "a"), "");
+  EXPECT_EQ(OutOf(api, "b"), "b");
+  EXPECT_NE(metrics.Render().find(R"(reconcile_errors_total{controller="copy"} 1)"),
+            std::string::npos);
+  thrower.bad.clear();
+  clock.Advance(std::chrono::minutes(1));
+  EXPECT_TRUE(loops.Pump());
+  EXPECT_EQ(OutOf(api, "a"), "a");
+}
+
 // An operator that is newer than the CustomResourceDefinitions still reconciles its clusters.
 TEST(ControlLoopsTest, AMissingCrdBlocksOnlyItsOwnController) {
   sim::Clock clock;
