@@ -34,6 +34,8 @@ std::string WritePodParts(const api::ClusterSpec& spec) {
   for (const char* name : kParts) {
     if (all.contains(name)) parts[name] = all[name];
   }
+  // ToJson leaves out an empty map, and an absent one would be read as the default requests.
+  if (spec.resources.requests.empty()) parts["resources"]["requests"] = Json::object();
   std::string text = DumpJson(parts);
   return text.size() <= kTextBytesMax ? text : "";
 }

@@ -92,11 +92,19 @@ std::optional<api::EtcdBackupStore> FindSecondStore(const Context& context,
   return std::move(second).value();
 }
 
+// A pod made from a record with another revision would be deleted as outdated, and so would each of
+// its successors. The empty record stands for the current spec.
+std::string RecordOfCurrentSpec(const plan::Desired& desired) {
+  const std::string parts = model::WritePodParts(desired.spec());
+  const auto recorded = plan::WithPodParts(desired, parts);
+  return recorded && recorded->revision == desired.revision ? parts : "";
+}
+
 // Writes onto the EtcdMember which spec this pod and all later ones are made from.
 Status RecordPodSpec(const Context& context, const api::EtcdMember& slot,
                      const plan::CreatePod& step) {
   std::string parts = plan::PodPartsFor(context.desired, context.observed, step);
-  if (parts.empty()) parts = model::WritePodParts(context.desired.spec());
+  if (parts.empty()) parts = RecordOfCurrentSpec(context.desired);
   const std::string key(plan::kAnnotationPodSpec);
   const auto recorded = slot.meta.annotations.find(key);
   if (recorded != slot.meta.annotations.end() && recorded->second == parts) return {};

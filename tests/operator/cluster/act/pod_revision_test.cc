@@ -11,11 +11,17 @@
 #include <type_traits>
 #include <vector>
 
+#include "foundation/base/json_text.h"
 #include "operator/api/fields.h"
+#include "operator/api/json.h"
 #include "operator/api/names.h"
 #include "operator/cluster/act/member_pod.h"
+#include "operator/model/served_spec.h"
+#include "tests/operator/cluster/act/operated_cluster.h"
 #include "tests/sim/clock.h"
 #include "tests/sim/kube_api.h"
+#include "tests/sim/prng.h"
+#include "tests/support/env_number.h"
 
 namespace quorate::op::act {
 namespace {
@@ -178,6 +184,67 @@ TEST_F(PodRevisionTest, EveryEditOfAFullyPopulatedSpecChangesTheRevisionToo) {
     if (edit.field().empty()) break;
   }
   EXPECT_GT(EditEach(spec), 20);
+}
+
+// Removes some values, and replaces some with the empty value of their type.
+void ThinOut(kube::Json& value, sim::Prng& random) {
+  if (!value.is_structured()) return;
+  for (auto item = value.begin(); item != value.end();) {
+    if (random.Chance(item->is_structured() ? 150 : 20)) *item = kube::Json(item->type());
+    ThinOut(*item, random);
+    item = random.Chance(150) ? value.erase(item) : std::next(item);
+  }
+}
+
+Result<api::EtcdCluster> RandomCluster(std::uint64_t seed) {
+  sim::Prng random(seed);
+  api::EtcdCluster edited;
+  for (int i = 0; i < 12; ++i) {
+    Edit edit(static_cast<int>(random.Below(70)));
+    Fields(edit, edited.spec);
+  }
+  edited.meta.name = "a";
+  edited.meta.annotations[std::string(api::kAnnotationDefaults)] = random.Chance(500) ? "1" : "3";
+  kube::Json object = api::ToJson(edited);
+  ThinOut(object["spec"], random);
+  object["spec"]["version"] = kube::Text(object, "/spec/server") == "Etcd" ? "3.6.14" : "0.3.0";
+  return api::FromJson<api::EtcdCluster>(object);
+}
+
+// The record of a spec with `requests: {}` was read back with the default requests. Every pod made
+// from it was outdated at once, and was deleted again.
+TEST_F(PodRevisionTest, WritingAndReadingARandomSpecKeepsItsRevision) {
+  const std::uint64_t first = test::EnvNumber("QUORATE_SEED", 1);
+  const std::uint64_t runs = test::EnvNumber("QUORATE_RUNS", 2000);
+  std::uint64_t valid = 0;
+  for (std::uint64_t seed = first; seed < first + runs; ++seed) {
+    const auto cluster = RandomCluster(seed);
+    if (!cluster.ok()) continue;
+    const auto desired = plan::MakeDesired(*cluster, "quorate");
+    if (!desired.ok()) continue;
+    ++valid;
+    const std::string parts = model::WritePodParts(desired->spec());
+    ASSERT_EQ(plan::WithPodParts(*desired, parts).value_or(plan::Desired()).revision,
+              desired->revision)
+        << parts << "\n"
+        << test::ReplayHint(seed);
+  }
+  EXPECT_GE(valid, runs / 20) << "too few random specs are valid";
+}
+
+TEST_F(PodRevisionTest, EmptyRequestsRestartEachMemberOnce) {
+  OperatedCluster cluster(1);
+  ASSERT_TRUE(cluster.Converge()) << cluster.Trouble();
+  cluster.steps.clear();
+  cluster.ChangeSpec(
+      [](kube::Json& spec) { spec["resources"] = ParseJson(R"({"limits":{},"requests":{}})"); });
+  for (int i = 0; i < 150; ++i) cluster.Pass();
+  EXPECT_TRUE(cluster.IsReady()) << cluster.Trouble();
+  const auto deletes = [](const std::string& step) { return step.starts_with("DeletePod"); };
+  EXPECT_EQ(std::ranges::count_if(cluster.steps, deletes), 3);
+  for (const std::string& name : cluster.MemberNames()) {
+    EXPECT_TRUE(cluster.Pod(name)["spec"]["containers"][0]["resources"]["requests"].empty());
+  }
 }
 
 }  // namespace
