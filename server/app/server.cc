@@ -21,6 +21,7 @@
 #include "server/app/process_services.h"
 #include "server/app/room_options.h"
 #include "server/boot/boot.h"
+#include "server/boot/damage_marker.h"
 #include "server/duties/periodic_tasks.h"
 #include "server/duties/publication.h"
 #include "server/duties/reserve_monitor.h"
@@ -170,6 +171,8 @@ std::optional<guard::ExitReason> Server::Impl::OpenState(boot::Boot& boot) {
   auto made = MakeTokens(options, disk, clock, random);
   if (!made.ok()) return guard::ExitReason{ExitCode::kBadConfiguration, made.error().message};
   tokens = std::move(*made);
+  const Status intact = boot::DamageMarker(disk, options.data_dir).VerifyIfMarked(*boot.backend);
+  if (!intact.ok()) return boot::ToExitReason(intact.error());
   auto machine_options = MakeMachineOptions(options, {boot.cluster, boot.self});
   machine_options.observer = &observer;
   auto opened = statemachine::Machine::Open(machine_options, std::move(boot.backend), clock,
@@ -221,7 +224,8 @@ std::optional<guard::ExitReason> Server::Impl::OpenNode(boot::Boot& boot) {
   parts.on_exit = [this](node::Exit exit, const std::string& text) {
     const guard::ExitReason reason{exit, text};
     if (exit == node::Exit::kDataRolledBack) guard::RecordVerdictOrLog(*incarnation_log, reason);
-    termination.End(reason);
+    const boot::DamageMarker marker(disk, options.data_dir);
+    termination.End(marker.RecordDamage(machine->backend()).value_or(reason));
   };
   auto opened = node::Driver::Open(std::move(parts), NodeOptions(options));
   if (!opened.ok()) return boot::ToExitReason(opened.error());

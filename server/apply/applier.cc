@@ -169,6 +169,7 @@ void Applier::SetConfState(std::string_view json) {
 }
 
 Status Applier::Commit() {
+  TRY(state_.fatal);  // the position is past an entry that was not applied
   if (state_.batch.empty() && position_ == backend_.position()) return {};
   TRY(backend_.Commit(state_.batch, position_));
   state_.batch.Clear();

@@ -7,6 +7,15 @@
 #include "server/apply/txn.h"
 
 namespace quorate::server::apply {
+namespace {
+
+// Every member refuses a bad request alike. But the others have applied an entry for which only
+// this member could not read a row, so it must not go on to the next one.
+bool IsReadFailure(const Error& error) {
+  return error.code == Code::kDataLoss || error.code == Code::kInternal;
+}
+
+}  // namespace
 
 // In all of these, every member makes the change. The quota and the response limit are this
 // member's own settings, so they may only turn the response into an error.
@@ -17,7 +26,7 @@ Result<Reply> Put(const PutView& request, State& state) {
   Result<std::string> fields = ApplyPut(request, txn, state.lessor);
   const Revision revision = txn.End();
   if (!fields.ok()) {
-    if (fields.error().code == Code::kDataLoss) return state.Fail(fields.error());
+    if (IsReadFailure(fields.error())) return state.Fail(fields.error());
     return std::move(fields).error();
   }
   if (!fits) return errors::NoSpace();
@@ -35,7 +44,7 @@ Result<Reply> Txn(TxnPath& path, State& state, std::size_t response_bytes_max) {
   const bool fits = state.quota.Admits(TxnCost(path.request()));
   Result<Reply> reply = ApplyTxn(path, state.store, state.lessor, response_bytes_max);
   if (!reply.ok()) {
-    if (reply.error().code == Code::kDataLoss) return state.Fail(reply.error());
+    if (IsReadFailure(reply.error())) return state.Fail(reply.error());
     return reply;
   }
   if (!fits) return errors::NoSpace();

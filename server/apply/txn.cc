@@ -199,7 +199,8 @@ Result<Reply> ApplyTxn(TxnPath& path, mvcc::Store& store, const mvcc::LeaseBook&
   if (ran.ok()) return reply;
   // Some of the operations were carried out, so this member's state differs from that of the
   // others.
-  return Error{Code::kDataLoss, "transaction failed midway: " + ran.error().message};
+  const Code code = ran.error().code == Code::kInternal ? Code::kInternal : Code::kDataLoss;
+  return Error{code, "transaction failed midway: " + ran.error().message};
 }
 
 Status DescribeReadTxn(const TxnPath& path, mvcc::Store& store, ResponseTask& response) {

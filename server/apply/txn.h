@@ -27,8 +27,8 @@ namespace quorate::server::apply {
 // Evaluates what remains of the path's compares, and carries out its operations. REQUIRES: the
 // store has not changed since the path was begun. Errors: compacted or future revision of a range;
 // lease not found; key not found for ignore_value
-//   or ignore_lease. After these nothing has changed. kDataLoss: the store failed, and the process
-//   must stop.
+//   or ignore_lease. After these nothing has changed. kDataLoss, kInternal: the store failed, and
+//   the process must stop.
 Result<Reply> ApplyTxn(TxnPath& path, mvcc::Store& store, const mvcc::LeaseBook& leases,
                        std::size_t response_bytes_max);
 

@@ -35,7 +35,7 @@ CompareTask::CompareTask(Store& store, const Compare& compare, const ReadView& v
 
 Result<bool> CompareTask::Step(ReadBudget& budget) {
   RecordReader reader(store_, budget, [this](std::string_view bytes) -> Status {
-    const Record record = TRY(DecodeStored(bytes));
+    const Record record = TRY(store_.DecodeStored(bytes));
     holds_ = holds_ && HoldsFor(record);
     return {};
   });

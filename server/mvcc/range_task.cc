@@ -151,7 +151,7 @@ Result<bool> RangeTask::ScanIntoRanking(ReadBudget& budget) {
   std::vector<Ranking::Row> unread;  // rows that wait for their values
   std::size_t next = 0;
   RecordReader reader(store_, budget, [&](std::string_view bytes) -> Status {
-    const Record record = TRY(DecodeStored(bytes));
+    const Record record = TRY(store_.DecodeStored(bytes));
     ranking_->Offer(unread[next++], record.value, budget);
     return CheckSize(ranking_->value_bytes());
   });

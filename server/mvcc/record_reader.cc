@@ -5,17 +5,11 @@
 
 namespace quorate::server::mvcc {
 
-Result<Record> DecodeStored(std::string_view bytes) {
-  Record record;
-  if (!Decode(bytes, &record)) return DamagedStore("a record cannot be decoded");
-  return record;
-}
-
 Status RecordReader::Complete(Store& store, ReadBudget& budget, KeyState* key) {
   if (key->complete) return {};
   const std::string_view bytes = TRY(store.View(key->stamp.id(), &store.scratch_));
   budget.SpendOnRecord(bytes.size());
-  const Record record = TRY(DecodeStored(bytes));
+  const Record record = TRY(store.DecodeStored(bytes));
   key->create_revision = record.create_revision;
   key->version = record.version;
   key->lease = record.lease;

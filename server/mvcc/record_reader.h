@@ -61,7 +61,4 @@ inline Record WithoutValue(const KeyState& key) {
   return {key.key(), key.create_revision, key.stamp.main(), key.version, {}, key.lease};
 }
 
-// Errors: kDataLoss when the bytes are not a KeyValue.
-Result<Record> DecodeStored(std::string_view bytes);
-
 }  // namespace quorate::server::mvcc

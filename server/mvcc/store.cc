@@ -111,12 +111,18 @@ Status Store::ReadRecord(RevisionId id, std::string* record) {
   return {};
 }
 
+Result<Record> Store::DecodeStored(std::string_view bytes) const {
+  Record record;
+  if (Decode(bytes, &record)) return record;
+  return parts_.backend->Report(DamagedStore("a record cannot be decoded"));
+}
+
 Result<std::string_view> Store::View(RevisionId id, std::string* scratch) {
   if (const auto pending = FindPending(id)) return *pending;
   if (const auto cached = cache_.Find(id)) return *cached;
   const RowName name(id, false);
   if (!TRY(parts_.backend->Get(Family::kRev, name.text(), scratch))) {
-    return DamagedStore("row " + ToHex(name.text()) + " is missing");
+    return parts_.backend->Report(DamagedStore("row " + ToHex(name.text()) + " is missing"));
   }
   cache_.Add(id, *scratch);
   return std::string_view(*scratch);

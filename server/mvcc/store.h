@@ -102,6 +102,8 @@ class Store {
   Result<std::optional<std::string>> Get(std::string_view key, Revision at);
   // KeyValue bytes of one change that still exists.
   Status ReadRecord(RevisionId id, std::string* record);
+  // Errors: kDataLoss, which the backend records, when the bytes are not a KeyValue.
+  Result<Record> DecodeStored(std::string_view bytes) const;
   // The index's facts on the key's latest record; nullopt when the key does not exist.
   std::optional<LatestRecord> Latest(std::string_view key) const { return index_->Latest(key); }
   // Calls visit(key, stamp) for each key of the range at `at`, in order, until it returns false.

@@ -530,6 +530,11 @@ void Driver::FailWentBack(LogIndex acknowledged) {
 }
 
 void Driver::Fail(const Error& error) {
+  // Errors such as EMFILE and EPERM say nothing about the data.
+  if (error.code == Code::kInternal || error.code == Code::kPermissionDenied) {
+    return Fail(Exit::kStartFailed,
+                error.message + "; fix the cause and start this member again: no data was lost");
+  }
   if (error.code != Code::kResourceExhausted) return Fail(Exit::kDataUnusable, error.message);
   Fail(Exit::kDiskFull,
        error.message +

@@ -52,6 +52,7 @@ Result<std::unique_ptr<Machine>> Machine::Open(const MachineOptions& options,
                                                auth::Tokens& tokens) {
   std::unique_ptr<Machine> machine(new Machine(options, std::move(backend), clock, services));
   TRY(machine->OpenParts(tokens));
+  TRY(machine->backend().health());
   return machine;
 }
 
@@ -198,6 +199,7 @@ Status Machine::Swap(const raft::SnapshotMetadata& snapshot, Incoming& incoming)
 }
 
 Status Machine::Close() {
+  TRY(backend_->health());
   // If applying failed, the store has changes that will never be committed, so no checkpoint is
   // taken.
   const bool wanted = store_->checkpointing() || store_->checkpoint_worthwhile();
@@ -242,6 +244,7 @@ void Machine::ExpireLeases() {
 }
 
 Result<bool> Machine::Work(std::vector<node::Outcome>& finished) {
+  TRY(backend_->health());
   if (hub_->catch_up_due()) {
     TRY(hub_->CatchUp(QUORATE_SITE("app.catch_up_one_row") ? 1 : kCatchUpRows));
   }

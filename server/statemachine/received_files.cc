@@ -6,6 +6,7 @@
 #include "foundation/base/log.h"
 #include "server/snapshot/conf_state.h"
 #include "server/snapshot/snap_file.h"
+#include "server/statemachine/verify_database.h"
 
 namespace quorate::server::statemachine {
 namespace {
@@ -20,17 +21,6 @@ Result<std::uint64_t> ReadMetaNumber(const storage::Reader& database, std::strin
   const std::string value = TRY(ReadMetaRow(database, row));
   if (value.size() == sizeof(std::uint64_t)) return ReadBigEndian64(value);
   return Error{Code::kDataLoss, "the received database has a malformed row " + std::string(row)};
-}
-
-// The checksums of the stream cover the transfer. A file that was damaged on the sender's disk only
-// fails the database's own checksums, and must not spread to another member.
-Status ReadEveryRow(const storage::Reader& database) {
-  for (const storage::Family family : storage::kFamilies) {
-    const auto cursor = database.Scan(family, "", "");
-    while (cursor->Valid()) cursor->Next();
-    TRY(cursor->status());
-  }
-  return {};
 }
 
 }  // namespace
@@ -59,7 +49,12 @@ Status ReceivedFiles::Write(std::string_view bytes) {
 
 Result<raft::SnapshotMetadata> ReceivedFiles::Finish() {
   TRY(unpacker_.Finish());
-  raft::SnapshotMetadata metadata = TRY(Verify());
+  Result<raft::SnapshotMetadata> verified = Verify();
+  if (!verified.ok() && verified.error().code == Code::kDataLoss) {
+    return Annotate(verified.error(),
+                    "the files arrived intact, so the damage is probably on the sender's disk");
+  }
+  raft::SnapshotMetadata metadata = TRY(std::move(verified));
   const std::string path =
       io::JoinPath(directory_, snapshot::ReceivedDirectoryName(metadata.index));
   // An earlier transfer of the same index has the same content, and may be being installed.
@@ -70,7 +65,9 @@ Result<raft::SnapshotMetadata> ReceivedFiles::Finish() {
 
 Result<raft::SnapshotMetadata> ReceivedFiles::Verify() const {
   const std::unique_ptr<storage::Reader> database = TRY(open_(partial_));
-  TRY(ReadEveryRow(*database));
+  // The checksums of the stream cover the transfer. A file that was damaged on the sender's disk
+  // only fails the database's own checksums, and must not spread to another member.
+  TRY(VerifyDatabase(*database));
   raft::SnapshotMetadata held;
   held.index = LogIndex{TRY(ReadMetaNumber(*database, storage::kConsistentIndex))};
   if (held.index == announced_.index) return announced_;

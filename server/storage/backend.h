@@ -7,7 +7,8 @@
 // tests/contracts/backend_contract_test.cc.
 //
 // Errors: a failed Commit or Flush, or a read of damaged bytes, is final: health() keeps the first
-// error, and the process must stop (exit code 11, or 13 when the disk is full).
+// error, and the process must stop. kDataLoss means damage: a checksum error, a missing file or
+// row, or EIO. Any other error of a read, such as EMFILE, fails only that read.
 // Thread: Commit, Get, Scan, Flush, Checkpoint, Reclaim and Adopt belong to one thread
 // (raft+apply). A view, its cursors, and FlushedIndex(), disk_bytes(), health() and NewIncoming()
 // may be used from any thread. The store that NewIncoming returned belongs to its caller until it
@@ -67,6 +68,9 @@ class Reader {
                                        std::string_view end) const = 0;
   // An upper bound of what a scan of the whole family finds. Quick, because no row is read.
   virtual Result<Extent> AtMost(Family family) const = 0;
+  // For an error that the caller has found in the rows. The store treats it as one of its own
+  // reads' errors: kDataLoss becomes its health(). Returns the error.
+  virtual Error Report(Error error) const { return error; }
 };
 
 Error MissingRow(std::string_view key);  // kDataLoss

@@ -59,8 +59,8 @@ Status ReadInBatches(const RocksEngine& engine, Family family,
     engine.db().MultiGet(options, engine.handle(family), rows, slices.data(), found.data(),
                          statuses.data());
     for (std::size_t i = 0; i < rows; ++i) {
-      if (statuses[i].IsNotFound()) return MissingRow(keys[i]);
-      if (!statuses[i].ok()) return ToError(statuses[i], "read storage");
+      if (statuses[i].IsNotFound()) return engine.Report(MissingRow(keys[i]));
+      if (!statuses[i].ok()) return engine.Report(ToError(statuses[i], "read storage"));
       TRY(visit(found[i].ToStringView()));
       found[i].Reset();
     }
@@ -87,7 +87,7 @@ Result<Extent> ReadExtent(const RocksEngine& engine, Family family) {
   extent.bytes = number(Properties::kCurSizeAllMemTables);
   rocksdb::TablePropertiesCollection files;
   const rocksdb::Status status = engine.db().GetPropertiesOfAllTables(handle, &files);
-  if (!status.ok()) return ToError(status, "read storage");
+  if (!status.ok()) return engine.Report(ToError(status, "read storage"));
   for (const auto& [name, file] : files) {
     extent.rows += file->num_entries;
     extent.rows_gone += file->num_deletions;
@@ -117,6 +117,7 @@ class RocksView final : public Reader {
     return MakeRocksCursor(*engine_, family, begin, end, snapshot_);
   }
   Result<Extent> AtMost(Family family) const override { return ReadExtent(*engine_, family); }
+  Error Report(Error error) const override { return engine_->Report(std::move(error)); }
 
  private:
   const std::shared_ptr<RocksEngine> engine_;
@@ -194,6 +195,7 @@ class RocksBackend final : public Backend {
     TRY(held_->Release());
     return ReadExtent(*engine_, family);
   }
+  Error Report(Error error) const override { return engine_->Report(std::move(error)); }
   Status Commit(const Batch& batch, LogPosition position) override;
   LogPosition position() const override { return position_; }
   LogIndex FlushedIndex() const override { return progress_->flushed_index(); }

@@ -53,7 +53,8 @@ class RocksCursor final : public Cursor {
       if (!exists.ok()) status_ = exists.error();
       if (!exists.ok() || *exists) return;
     }
-    if (!iterator_->status().ok()) status_ = ToError(iterator_->status(), "read storage");
+    if (!iterator_->status().ok())
+      status_ = engine_.Report(ToError(iterator_->status(), "read storage"));
   }
 
   const RocksEngine& engine_;

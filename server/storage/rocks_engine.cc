@@ -5,6 +5,7 @@
 #include <rocksdb/listener.h>
 
 #include <algorithm>
+#include <cerrno>
 #include <cstdarg>
 #include <cstdio>
 #include <filesystem>
@@ -20,6 +21,11 @@ namespace {
 constexpr std::uint64_t kMarkEvery = 1024;            // log indexes between two marks
 constexpr std::uint64_t kSmallRowBytes = 512;         // on disk, after compression
 constexpr const char* kUnusedRow = "quorate/unused";  // of kMeta; never put
+
+// RocksDB keeps an errno only as the end of its message.
+bool HasErrno(const rocksdb::Status& status, int number) {
+  return status.IsIOError() && status.ToString().ends_with(std::generic_category().message(number));
+}
 
 class Listener final : public rocksdb::EventListener {
  public:
@@ -52,6 +58,11 @@ class Listener final : public rocksdb::EventListener {
       compaction_space_->Stopped();
       log::Warn("not enough disk space to compact the database; retrying when more is free");
       *status = rocksdb::Status::OK();  // no data is lost
+      return;
+    }
+    if (reason == rocksdb::BackgroundErrorReason::kCompaction &&
+        (HasErrno(*status, EMFILE) || HasErrno(*status, ENFILE))) {
+      *status = rocksdb::Status::OK();  // the engine logs it, and tries again after a second
       return;
     }
     progress_->Failed(ToError(*status, "storage background work"));
@@ -131,7 +142,8 @@ bool IsHeldElsewhere(const rocksdb::Status& status) {
 Error ToError(const rocksdb::Status& status, std::string_view context) {
   Code code = Code::kInternal;
   const std::string text = status.ToString();
-  if (status.IsCorruption()) code = Code::kDataLoss;
+  const bool lost_table = text.ends_with(".sst: " + std::generic_category().message(ENOENT));
+  if (status.IsCorruption() || HasErrno(status, EIO) || lost_table) code = Code::kDataLoss;
   if (status.IsNoSpace()) code = Code::kResourceExhausted;
   return Annotate(Error{code, text}, context);
 }
@@ -266,12 +278,19 @@ rocksdb::ReadOptions RocksEngine::LookupOptions(const rocksdb::Snapshot* snapsho
   return options;
 }
 
+Error RocksEngine::Report(Error error) const {
+  if (error.code == Code::kDataLoss && progress_ != nullptr) progress_->Failed(error);
+  // To the callers of a read, this code would mean that their request is too large.
+  if (error.code == Code::kResourceExhausted) error.code = Code::kInternal;
+  return error;
+}
+
 Result<bool> RocksEngine::Get(Family family, std::string_view key,
                               const rocksdb::Snapshot* snapshot, std::string* value) const {
   rocksdb::PinnableSlice found;
   const rocksdb::Status status = db_->Get(LookupOptions(snapshot), handle(family), key, &found);
   if (status.IsNotFound()) return false;
-  if (!status.ok()) return ToError(status, "read storage");
+  if (!status.ok()) return Report(ToError(status, "read storage"));
   if (value != nullptr) value->assign(found.data(), found.size());
   return true;
 }

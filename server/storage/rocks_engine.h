@@ -88,6 +88,8 @@ class RocksEngine {
   rocksdb::Status RunFlushing(const std::function<rocksdb::Status()>& call);
   // The options for reading rows by their keys. snapshot: null reads the current state.
   rocksdb::ReadOptions LookupOptions(const rocksdb::Snapshot* snapshot) const;
+  // See Reader::Report. Every error of a read passes through here.
+  Error Report(Error error) const;
   // Looks up one row. `value` may be null.
   Result<bool> Get(Family family, std::string_view key, const rocksdb::Snapshot* snapshot,
                    std::string* value) const;
@@ -99,7 +101,7 @@ class RocksEngine {
 
   std::shared_ptr<CompactionSpace> compaction_space_;  // null after OpenReadOnly
   std::shared_ptr<WriteGate> write_gate_;              // null after OpenReadOnly
-  std::shared_ptr<const FlushProgress> progress_;      // null after OpenReadOnly
+  std::shared_ptr<FlushProgress> progress_;            // null after OpenReadOnly
   std::size_t block_cache_bytes_ = 0;
   std::unique_ptr<rocksdb::Env> env_;  // the database's; null: the default one
   std::unique_ptr<rocksdb::DB> db_;

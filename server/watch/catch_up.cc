@@ -141,10 +141,7 @@ bool Hub::Enough(const Round& round) const {
 }
 
 Status Hub::MatchRow(Round& round, const mvcc::DecodedRow& row, std::string_view bytes) {
-  mvcc::Record record;
-  if (!mvcc::Decode(bytes, &record)) {
-    return Error{Code::kDataLoss, "revision store: a record cannot be decoded"};
-  }
+  const mvcc::Record record = TRY(store_.DecodeStored(bytes));
   round.read_bytes += bytes.size();
   matched_.clear();
   round.matcher.Match(record.key, matched_);
@@ -157,7 +154,7 @@ Status Hub::MatchRow(Round& round, const mvcc::DecodedRow& row, std::string_view
     if (event == nullptr) {
       std::string previous;
       const bool creates = !row.tombstone && record.create_revision == revision;
-      if (watcher->prev_kv && !creates) previous = PreviousOf(record.key, revision);
+      if (watcher->prev_kv && !creates) previous = TRY(PreviousOf(record.key, revision));
       std::string deletion;
       if (row.tombstone) deletion = mvcc::Encode({record.key, {}, revision, 0, {}, {}});
       event = EncodeEvent(row.tombstone, row.tombstone ? deletion : bytes, previous);

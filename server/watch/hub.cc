@@ -157,6 +157,7 @@ void Hub::OnChanges(Revision revision, std::span<const mvcc::Change> changes) {
   revision_ = revision;
   if (synced_.empty()) return;
   touched_.clear();
+  bool unreadable = false;  // some previous value
   for (const mvcc::Change& change : changes) {
     matched_.clear();
     synced_.Match(change.key, matched_);
@@ -166,18 +167,19 @@ void Hub::OnChanges(Revision revision, std::span<const mvcc::Change> changes) {
       if (watcher->next > revision || !watcher->Wants(change.deleted)) continue;
       EventBytes& event = watcher->prev_kv ? with_previous : plain;
       if (event == nullptr) {
-        std::string previous;
+        Result<std::string> previous = std::string();
         const bool creates = change.previous.main == Revision{};
         if (watcher->prev_kv && !creates) previous = PreviousOf(change.key, revision);
-        event = EncodeEvent(change.deleted, change.record, previous);
+        unreadable = unreadable || !previous.ok();
+        if (previous.ok()) event = EncodeEvent(change.deleted, change.record, *previous);
       }
       if (watcher->events.empty()) touched_.push_back(watcher);
       watcher->events.push_back(event);
     }
   }
   for (Watcher* watcher : touched_) {
-    // Only the simulator sets `forced`: the watcher then lags although its stream has room.
-    const bool forced = QUORATE_SITE("watch.falls_behind");
+    // The watcher lags although its stream has room; catching up repeats the failed read.
+    const bool forced = (unreadable && watcher->prev_kv) || QUORATE_SITE("watch.falls_behind");
     if (!forced && Deliver(*watcher, revision)) continue;
     // The stream is full: the watcher waits for Resume, then reads this revision from the history.
     watcher->events.clear();
@@ -186,11 +188,10 @@ void Hub::OnChanges(Revision revision, std::span<const mvcc::Change> changes) {
   }
 }
 
-std::string Hub::PreviousOf(std::string_view key, Revision revision) {
+Result<std::string> Hub::PreviousOf(std::string_view key, Revision revision) {
   // When that revision is compacted, the event has no previous value.
-  auto previous = store_.Get(key, revision - 1);
-  if (!previous.ok() || !*previous) return {};
-  return std::move(**previous);
+  if (revision <= store_.compact_revision()) return std::string();
+  return TRY(store_.Get(key, revision - 1)).value_or("");
 }
 
 bool Hub::Deliver(Watcher& watcher, Revision revision) {

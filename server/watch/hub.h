@@ -182,7 +182,7 @@ class Hub final : public mvcc::ChangeListener {
   bool Deliver(Watcher& watcher, Revision revision);
   void CancelCompacted(Watcher& watcher);
   void Forget(Watcher& watcher);
-  std::string PreviousOf(std::string_view key, Revision revision);
+  Result<std::string> PreviousOf(std::string_view key, Revision revision);
   bool Synced(const Stream& stream) const;
   static Place PlaceOf(const Watcher& watcher) { return {watcher.next, watcher.lagging_since}; }
   void TakeOutFinished();

@@ -64,6 +64,26 @@ TEST_P(RocksDamageTest, AScanFailsWhicheverBlockIsDamaged) {
   EXPECT_EQ(CountRows(*Open()).value(), kFiles * kRowsPerFile);
 }
 
+TEST_P(RocksDamageTest, EveryKindOfReadRecordsTheDamage) {
+  test::FlipBit(files_[1], 100);
+  const std::vector<std::string_view> keys = {"09", "10"};
+  std::string value;
+  const std::vector<std::function<bool(const Reader&)>> reads = {
+      [](const Reader& reader) { return CountRows(reader).ok(); },
+      [&](const Reader& reader) { return reader.Get(GetParam(), "10", &value).ok(); },
+      [&](const Reader& reader) {
+        return reader.ReadMany(GetParam(), keys, [](std::string_view) { return Status(); }).ok();
+      }};
+  for (const auto& read : reads) {
+    const auto store = Open();
+    ASSERT_TRUE(store->health().ok());
+    const auto view = store->NewView();
+    EXPECT_FALSE(read(*view));
+    ASSERT_FALSE(store->health().ok());
+    EXPECT_EQ(store->health().error().code, Code::kDataLoss);
+  }
+}
+
 INSTANTIATE_TEST_SUITE_P(Families, RocksDamageTest,
                          testing::Values(Family::kRev, Family::kLease, Family::kIndex));
 
