@@ -14,7 +14,10 @@ HashTask::HashTask(Store& store, Revision at)
   CHECK(store_.settled());
   hash_ = {Crc32c(0, AsBytes(kHashedBucket)), at, store_.compact_revision_, store_.revision_};
   view_ = store_.parts_.backend->NewView();
-  cursor_ = view_->Scan(storage::Family::kRev, "", RowName({at + 1, 0}, false).text());
+  // The count covers all rows, so the scan also passes those after the hashed revision.
+  cursor_ = std::make_unique<HistoryCursor>(
+      *view_, HistoryCursor::Options{.compact_revision = hash_.compact_revision,
+                                     .count = store_.CountNow()});
 }
 
 void HashTask::FindKeptKey(StepBudget& budget) {
@@ -36,11 +39,11 @@ Result<bool> HashTask::Step(StepBudget budget) {
   FindKeptKey(budget);
   const bool no_row_removed = store_.compact_revision_ == finished_compaction_;
   for (; cursor_->Valid() && !budget.spent(); cursor_->Next()) {
-    const auto row = DecodeRowName(cursor_->key());
+    const DecodedRow* const row = &cursor_->row();
     const std::string_view value = cursor_->value();
-    Record record;
-    if (!row || !Decode(value, &record)) return DamagedStore("row " + ToHex(cursor_->key()));
     budget.Charge(1, value.size());
+    if (row->id.main > hash_.revision) continue;
+    const Record record = TRY(store_.DecodeStored(value));
     if (no_row_removed) store_.digests_.AddStored(cursor_->key(), *row, value);
     // The hash must not depend on how far compaction has got. So a row at or below the compact
     // revision counts only if it is the newest of its key at the hashed revision and that key

@@ -16,6 +16,7 @@
 
 #include "foundation/base/ids.h"
 #include "foundation/base/result.h"
+#include "server/mvcc/history_cursor.h"
 #include "server/mvcc/read_view.h"
 #include "server/mvcc/step_budget.h"
 #include "server/storage/backend.h"
@@ -55,7 +56,7 @@ class HashTask {
   bool keep_empty_ = true;  // no key exists at the hashed revision: etcd then counts every row
   std::optional<std::string> unsearched_ = std::string();  // the key where FindKeptKey continues
   std::unique_ptr<storage::Reader> view_;
-  std::unique_ptr<storage::Cursor> cursor_;
+  std::unique_ptr<HistoryCursor> cursor_;
 };
 
 }  // namespace quorate::server::mvcc

@@ -49,6 +49,7 @@ Status Store::CompactStep(StepBudget budget) {
   const auto delete_row = [this](std::string_view key, RevisionId id, bool tombstone) {
     parts_.batch->Delete(Family::kRev, RowName(id, tombstone).text());
     ++counts_.compacted;
+    --count_.totals.rows;
     const bool unknown =
         (checkpoint_ && id.main > checkpoint_->begin) || (walk_ && id.main > walk_->head().begin);
     if (tombstone && unknown) NoteDropped(id, key, parts_.batch);
@@ -87,8 +88,28 @@ bool Store::CheckpointStep(std::size_t keys_max) {
   return true;
 }
 
-void Store::NoteWritten(RevisionId id, bool tombstone, std::string_view record) {
-  digests_.Add(id, tombstone, record);
+// During a compaction, only the rows of existing keys are sure to stay. After a restart, the index
+// may even list rows that the compaction has already removed.
+HistoryCount Store::CountNow() const {
+  HistoryCount count{revision_, compact_revision_, count_.totals};
+  if (finished_compact_revision_ < compact_revision_) count.totals.rows = count.totals.keys;
+  return count;
+}
+
+bool Store::RenewCount(std::int64_t lag_max) {
+  const auto& stored = count_.stored;
+  const bool is_recent = stored && stored->compact_revision == compact_revision_ &&
+                         count_.finished_compaction == finished_compact_revision_ &&
+                         revision_.value - stored->revision.value <= lag_max;
+  if (is_recent || revision_ == Revision{1}) return false;
+  PutHistoryCount(count_.stored.emplace(CountNow()), parts_.batch);
+  count_.finished_compaction = finished_compact_revision_;
+  return true;
+}
+
+void Store::NoteWritten(const Written& change, std::string_view record) {
+  digests_.Add(change.id, change.deleted, record);
+  count_.totals.Add(change.id, change.deleted, change.previous);
   ++changes_since_checkpoint_;
   bytes_since_checkpoint_ += record.size();
 }

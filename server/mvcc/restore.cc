@@ -4,20 +4,11 @@
 #include <utility>
 
 #include "foundation/base/bytes.h"
+#include "server/mvcc/history_cursor.h"
 #include "server/mvcc/record.h"
 
 namespace quorate::server::mvcc {
 namespace {
-
-using storage::Family;
-
-Result<Revision> ReadMark(const storage::Reader& reader, std::string_view row) {
-  std::string value;
-  if (!TRY(reader.Get(Family::kMeta, row, &value))) return Revision{-1};
-  const auto decoded = DecodeRowName(value);
-  if (!decoded) return DamagedStore("row " + std::string(row));
-  return decoded->id.main;
-}
 
 Status TakeCheckpoint(const storage::Reader& reader, Restored* restored) {
   const auto head = TRY(ReadCheckpointHead(reader));
@@ -30,6 +21,38 @@ Status TakeCheckpoint(const storage::Reader& reader, Restored* restored) {
   restored->checkpoint = head;
   restored->revision = std::max(restored->revision, head->begin);
   return {};
+}
+
+// Reads the history after the checkpoint, or all of it, and compares the index with the count.
+Status TakeHistory(const storage::Reader& reader, Restored* restored) {
+  const auto& count = restored->count;
+  HistoryCursor cursor(
+      reader, {.begin = restored->checkpoint ? restored->checkpoint->begin + 1 : Revision{},
+               .compact_revision = restored->compact_revision,
+               .count = count});
+  for (; cursor.Valid(); cursor.Next()) TRY(RestoreRow(cursor.key(), cursor.value(), restored));
+  TRY(cursor.status());
+  restored->revision = std::max(restored->revision, restored->compact_revision);
+  restored->totals = CountHistory(*restored->index, restored->revision);
+  if (!count) return {};
+  const HistoryTotals found = count->revision == restored->revision
+                                  ? restored->totals
+                                  : CountHistory(*restored->index, count->revision);
+  if (found.keys == count->totals.keys && found.mod_revisions == count->totals.mod_revisions)
+    return {};
+  return DamagedStore("the " + std::to_string(found.keys) + " keys found at revision " +
+                      std::to_string(count->revision.value) + " are not the " +
+                      std::to_string(count->totals.keys) + " that the key index counted");
+}
+
+// A state with an empty index.
+Result<Restored> ReadMarks(const storage::Reader& reader) {
+  Restored restored;
+  restored.compact_revision = TRY(ReadCompactionMark(reader, storage::kScheduledCompact));
+  restored.finished_compact_revision = TRY(ReadCompactionMark(reader, storage::kFinishedCompact));
+  restored.count = TRY(ReadHistoryCount(reader, restored.compact_revision));
+  restored.index = std::make_unique<KeyIndex>();
+  return restored;
 }
 
 }  // namespace
@@ -66,21 +89,14 @@ Error DamagedStore(std::string_view what) {
 }
 
 Result<Restored> Restore(const storage::Reader& reader) {
-  Restored restored;
-  restored.compact_revision = TRY(ReadMark(reader, storage::kScheduledCompact));
-  restored.finished_compact_revision = TRY(ReadMark(reader, storage::kFinishedCompact));
-  restored.index = std::make_unique<KeyIndex>();
-  if (Status taken = TakeCheckpoint(reader, &restored); !taken.ok()) {
+  Restored restored = TRY(ReadMarks(reader));
+  Status taken = TakeCheckpoint(reader, &restored);
+  if (taken.ok() && restored.checkpoint) taken = TakeHistory(reader, &restored);
+  if (!taken.ok()) {
+    restored = TRY(ReadMarks(reader));
     restored.refused = taken.error().message;
-    restored.index = std::make_unique<KeyIndex>();
   }
-  std::string from;
-  if (restored.checkpoint) from = RowName({restored.checkpoint->begin + 1, 0}, false).text();
-  const auto cursor = reader.Scan(Family::kRev, from, "");
-  for (; cursor->Valid(); cursor->Next())
-    TRY(RestoreRow(cursor->key(), cursor->value(), &restored));
-  TRY(cursor->status());
-  restored.revision = std::max(restored.revision, restored.compact_revision);
+  if (!restored.checkpoint) TRY(TakeHistory(reader, &restored));
   return restored;
 }
 

@@ -5,7 +5,8 @@
 // it takes the result. So Restore may run beside a living store, over the backend that will replace
 // that store's own.
 //
-// Errors: kDataLoss for a row of the history that cannot be decoded.
+// Errors: kDataLoss for a row of the history that cannot be decoded, and for a history that
+//   disagrees with its count (history_count.h).
 // Thread: any that may read the backend.
 #pragma once
 
@@ -16,6 +17,7 @@
 #include <string_view>
 
 #include "foundation/base/result.h"
+#include "server/mvcc/history_count.h"
 #include "server/mvcc/index_checkpoint.h"
 #include "server/mvcc/key_index.h"
 #include "server/storage/backend.h"
@@ -30,6 +32,8 @@ struct Restored {
   Revision compact_revision{-1};             // as requested; -1: never
   Revision finished_compact_revision{-1};    // -1: never
   std::optional<CheckpointHead> checkpoint;  // from which the index was loaded
+  std::optional<HistoryCount> count;         // as stored
+  HistoryTotals totals;                      // of the index
   std::string refused;                       // why an existing checkpoint was not used
   std::optional<RevisionId> last_row;        // of the history
   std::uint64_t rows = 0;                    // how many rows of the history were read

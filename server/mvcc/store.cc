@@ -53,6 +53,7 @@ void Store::Take(Restored restored) {
   compact_revision_ = restored.compact_revision;
   finished_compact_revision_ = restored.finished_compact_revision;
   digests_ = RowDigests(revision_);
+  count_ = {restored.totals, restored.count, finished_compact_revision_};
   compaction_.reset();
   compaction_hashes_ = CompactionHashes();
   checkpoint_ = restored.checkpoint;
@@ -136,9 +137,14 @@ std::optional<std::string_view> Store::FindPending(RevisionId id) const {
   return parts_.batch->value(parts_.batch->ops()[found->op]);
 }
 
-std::unique_ptr<storage::Cursor> Store::History(Revision from, Revision to) const {
-  return parts_.backend->Scan(Family::kRev, RowName({from, 0}, false).text(),
-                              RowName({to, 0}, false).text());
+std::unique_ptr<HistoryCursor> Store::History(Revision from, Revision to) const {
+  // Of a count, a scan of a part uses only the revision.
+  return std::make_unique<HistoryCursor>(
+      *parts_.backend,
+      HistoryCursor::Options{.begin = std::max(from, Revision{1}),
+                             .end = to,
+                             .compact_revision = compact_revision_,
+                             .count = HistoryCount{committed_revision_, compact_revision_, {}}});
 }
 
 void Store::Committed() {

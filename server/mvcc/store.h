@@ -33,6 +33,7 @@
 #include "server/mvcc/compaction_hashes.h"
 #include "server/mvcc/counts.h"
 #include "server/mvcc/hash_task.h"
+#include "server/mvcc/history_cursor.h"
 #include "server/mvcc/index_checkpoint.h"
 #include "server/mvcc/key_index.h"
 #include "server/mvcc/lease_book.h"
@@ -119,7 +120,7 @@ class Store {
   }
 
   // Rows [from, to) of the history in order, but none after committed_revision().
-  std::unique_ptr<storage::Cursor> History(Revision from, Revision to) const;
+  std::unique_ptr<HistoryCursor> History(Revision from, Revision to) const;
   // The newest revision that the backend holds.
   Revision committed_revision() const { return committed_revision_; }
 
@@ -140,6 +141,10 @@ class Store {
   // Puts the next keys, at most keys_max, into the batch; begins a checkpoint if none is under way.
   // Returns true when the checkpoint is complete with this batch.
   bool CheckpointStep(std::size_t keys_max);
+
+  // Puts the count of the history into the batch, unless the stored one is valid and at most
+  // lag_max revisions old. Returns whether it did.
+  bool RenewCount(std::int64_t lag_max);
 
   // HashKV at `at` (0: the present) of the rows as they are now; see compaction_hashes.h.
   Result<std::unique_ptr<HashTask>> StartHash(Revision at);
@@ -174,7 +179,8 @@ class Store {
   std::optional<std::string_view> FindPending(RevisionId id) const;
   void MoveLease(std::string_view key, LeaseId from, LeaseId to);
   bool HeldBack() const;  // whether a task reads rows that compaction would remove
-  void NoteWritten(RevisionId id, bool tombstone, std::string_view record);
+  void NoteWritten(const Written& change, std::string_view record);
+  HistoryCount CountNow() const;
 
   const Parts parts_;
   ChangeListener* listener_ = nullptr;
@@ -188,6 +194,11 @@ class Store {
   Revision compact_revision_{-1};
   Revision finished_compact_revision_{-1};
   RowDigests digests_;
+  struct {
+    HistoryTotals totals;  // of the index
+    std::optional<HistoryCount> stored;
+    Revision finished_compaction;  // when it was stored
+  } count_;
   std::optional<Compaction> compaction_;  // under way; a later one may be waiting for it
   CompactionHashes compaction_hashes_;
   std::optional<CheckpointHead> checkpoint_;  // the newest complete one

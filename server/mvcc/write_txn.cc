@@ -42,7 +42,7 @@ void WriteTxn::Put(std::string_view key, std::string_view value, LeaseId lease) 
   store_.cache_.Add(id, {place, bytes});
   store_.pending_.push_back({id, op});
   store_.writing_.push_back({id, false, op, written.previous});
-  store_.NoteWritten(id, false, {place, bytes});
+  store_.NoteWritten(store_.writing_.back(), {place, bytes});
   store_.MoveLease(key, written.previous_lease, lease);
 }
 
@@ -69,7 +69,7 @@ void WriteTxn::Delete(std::string_view key) {
   EncodeTo(record, place);
   store_.cache_.NoteReplaced(written.previous);
   store_.writing_.push_back({id, true, op, written.previous});
-  store_.NoteWritten(id, true, batch.value(batch.ops()[op]));
+  store_.NoteWritten(store_.writing_.back(), batch.value(batch.ops()[op]));
   store_.MoveLease(key, written.previous_lease, {});
 }
 

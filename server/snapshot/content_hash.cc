@@ -2,6 +2,7 @@
 
 #include "foundation/base/bytes.h"
 #include "foundation/base/crc32c.h"
+#include "server/mvcc/history_cursor.h"
 #include "server/snapshot/buckets.h"
 
 namespace quorate::server::snapshot {
@@ -21,7 +22,7 @@ Result<bool> ContentHash::Step(std::size_t rows_max, std::size_t bytes_max) {
     const BucketRows& rows = kBuckets[bucket_];
     if (cursor_ == nullptr) {
       hash_ = Crc32c(hash_, AsBytes(rows.bucket));
-      cursor_ = view_->Scan(rows.family, rows.begin, rows.end);
+      cursor_ = TRY(mvcc::ScanChecked(*view_, rows.family, rows.begin, rows.end));
     }
     for (; cursor_->Valid(); cursor_->Next()) {
       if (rows_max == 0 || bytes >= bytes_max) return false;

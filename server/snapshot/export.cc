@@ -5,6 +5,7 @@
 
 #include "foundation/base/digest.h"
 #include "server/bolt/format.h"
+#include "server/mvcc/history_cursor.h"
 #include "server/snapshot/buckets.h"
 
 namespace quorate::server::snapshot {
@@ -49,7 +50,7 @@ Result<bolt::BucketExtent> Count(const storage::Reader& view, const BucketRows& 
     extent.key_bytes_max = storage::kStorageVersion.size();
     extent.bytes = storage::kStorageVersion.size() + kStorageVersionValue.size();
   }
-  const auto cursor = view.Scan(rows.family, rows.begin, rows.end);
+  const auto cursor = TRY(mvcc::ScanChecked(view, rows.family, rows.begin, rows.end));
   for (; cursor->Valid(); cursor->Next()) {
     const std::size_t key_bytes = cursor->key().size() - rows.prefix.size();
     if (key_bytes > bolt::kKeyBytesMax && rows.family == storage::Family::kAuth) {
@@ -92,7 +93,7 @@ Result<bool> Exporter::Step() {
   if (cursor_ == nullptr) {
     if (bucket_ == 0) TRY(sink_(AsBytes(bolt::MetaPages(layout_))));
     TRY(writer_.BeginBucket(rows.bucket));
-    cursor_ = view_.Scan(rows.family, rows.begin, rows.end);
+    cursor_ = TRY(mvcc::ScanChecked(view_, rows.family, rows.begin, rows.end));
   }
   if (rows.family == storage::Family::kMeta) TRY(PutMeta(writer_, *cursor_));
   for (std::size_t bytes = 0; cursor_->Valid(); cursor_->Next()) {

@@ -30,6 +30,8 @@ constexpr auto kCompactionStepTime = std::chrono::microseconds(500);
 constexpr std::size_t kCheckpointKeys = 2000;
 // How often the machine checks whether to give space back to the disk.
 constexpr auto kSpaceLook = std::chrono::milliseconds(20);
+// The stored count of the history may lag so many revisions. A scan checks those for gaps.
+constexpr std::int64_t kCountLagMax = 256;
 // A store that has not changed for this long is idle.
 constexpr auto kIdle = std::chrono::seconds(2);
 
@@ -207,7 +209,12 @@ Status Machine::Close() {
     while (!TRY(applier_->CheckpointStep(kCheckpointKeys))) {
     }
   }
+  TRY(RenewCount(0));
   return backend_->Flush(storage::Backend::Wait::kYes);
+}
+
+Status Machine::RenewCount(std::int64_t lag_max) {
+  return store_->settled() && store_->RenewCount(lag_max) ? Commit() : Status();
 }
 
 node::PeerUrls Machine::Peers() const {
@@ -249,6 +256,7 @@ Result<bool> Machine::Work(std::vector<node::Outcome>& finished) {
     TRY(hub_->CatchUp(QUORATE_SITE("app.catch_up_one_row") ? 1 : kCatchUpRows));
   }
   TRY(Compact(finished));
+  TRY(RenewCount(kCountLagMax));
   TRY(applier_->ContinueResponses(finished));
   if (flush_owed_) TRY(StartFlush());
   GiveSpaceBack(clock_.Now());

@@ -143,6 +143,7 @@ class Machine final : public node::StateMachine {
   Status Swap(const raft::SnapshotMetadata& snapshot, Incoming& incoming);
   Status Compact(std::vector<node::Outcome>& finished);
   Status Checkpoint(io::Clock::Instant now);
+  Status RenewCount(std::int64_t lag_max);
   void GiveSpaceBack(io::Clock::Instant now);
   void ExpireLeases();
   void ReportCompactionStep(io::Clock::Instant began, std::uint64_t removed_revisions);

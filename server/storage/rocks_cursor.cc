@@ -1,5 +1,6 @@
 #include "server/storage/rocks_cursor.h"
 
+#include <set>
 #include <string>
 
 namespace quorate::server::storage {
@@ -22,11 +23,13 @@ class RocksCursor final : public Cursor {
     // A scan of the whole family reads ahead, which saves a system call for each block.
     if (begin.empty() && end.empty()) options_.readahead_size = kReadAheadBytes;
     if (!end_.empty()) options_.iterate_upper_bound = &upper_;
+    if (family != Family::kRev) status_ = ExpectFileBounds(begin);
     Open(begin);
     SettleOnRow();
   }
   bool Valid() const override { return status_.ok() && iterator_->Valid(); }
   void Next() override {
+    if (!expected_.empty() && key() == *expected_.begin()) expected_.erase(expected_.begin());
     bytes_read_ += key().size() + value().size();
     iterator_->Next();
     if (options_.snapshot != nullptr && bytes_read_ >= kBytesPerIterator && Valid()) {
@@ -39,6 +42,20 @@ class RocksCursor final : public Cursor {
   Status status() const override { return status_; }
 
  private:
+  Status ExpectFileBounds(std::string_view begin) {
+    rocksdb::ColumnFamilyMetaData family;
+    engine_.db().GetColumnFamilyMetaData(engine_.handle(family_), &family);
+    for (const auto& level : family.levels) {
+      for (const auto& file : level.files) {
+        for (const std::string& bound : {file.smallestkey, file.largestkey}) {
+          if (bound < begin || (!end_.empty() && bound >= end_)) continue;
+          if (TRY(engine_.Get(family_, bound, options_.snapshot, nullptr))) expected_.insert(bound);
+        }
+      }
+    }
+    return {};
+  }
+
   void Open(std::string_view begin) {
     iterator_.reset(engine_.db().NewIterator(options_, engine_.handle(family_)));
     iterator_->Seek({begin.data(), begin.size()});
@@ -53,8 +70,11 @@ class RocksCursor final : public Cursor {
       if (!exists.ok()) status_ = exists.error();
       if (!exists.ok() || *exists) return;
     }
-    if (!iterator_->status().ok())
+    if (!iterator_->status().ok()) {
       status_ = engine_.Report(ToError(iterator_->status(), "read storage"));
+    } else if (!expected_.empty()) {
+      status_ = engine_.Report(MissingRow(*expected_.begin()));
+    }
   }
 
   const RocksEngine& engine_;
@@ -63,7 +83,8 @@ class RocksCursor final : public Cursor {
   const rocksdb::Slice upper_;
   rocksdb::ReadOptions options_;
   std::unique_ptr<rocksdb::Iterator> iterator_;
-  std::size_t bytes_read_ = 0;  // through iterator_
+  std::size_t bytes_read_ = 0;      // through iterator_
+  std::set<std::string> expected_;  // rows that the scan has yet to pass
   Status status_;
 };
 

@@ -5,6 +5,9 @@
 // So no iterator here honors them. In a family that has range deletions, a lookup of each row tells
 // whether the row still exists.
 //
+// As a second guard, a scan must pass the first and the last key of every file, if a lookup finds
+// them. The history has too many files for that, and better evidence: see mvcc/history_cursor.h.
+//
 // Only this library includes this, because it shows the vendor's types.
 //
 // Ownership: a cursor borrows the engine and the snapshot.

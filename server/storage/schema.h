@@ -53,6 +53,9 @@ inline constexpr std::string_view kScheduledCompact = "scheduledCompactRev";
 inline constexpr std::string_view kFinishedCompact = "finishedCompactRev";
 inline constexpr std::string_view kStorageVersion = "storageVersion";  // "3.6.0"
 
+// Rows of kIndex that are not part of the checkpoint.
+inline constexpr std::string_view kHistoryCount = "totals";
+
 // Rows of kAuth and the prefixes of the other buckets that share a family.
 inline constexpr std::string_view kAuthEnabled = "authEnabled";
 inline constexpr std::string_view kAuthRevision = "authRevision";

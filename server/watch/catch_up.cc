@@ -3,7 +3,6 @@
 #include <iterator>
 #include <utility>
 
-#include "foundation/base/bytes.h"
 #include "foundation/base/check.h"
 #include "server/mvcc/record.h"
 #include "server/watch/hub.h"
@@ -26,7 +25,8 @@ struct Hub::Round {
   std::vector<Watcher*> watchers;  // those that have lagged for longest come first
   Matcher matcher;
   Revision from;
-  Revision upto;  // all revisions up to here have been read completely
+  Revision upto;     // all revisions up to here have been read completely
+  Revision gap_end;  // the history lacks the revisions between `upto` and this one; 0: no gap
   std::size_t read_bytes = 0;
   std::size_t sent_bytes = 0;  // to all streams together
 };
@@ -61,7 +61,17 @@ Status Hub::CatchUp(std::size_t rows_max) {
   TRY(ScanHistory(round, rows_max));
   sweep_next_ = std::min(round.upto + 1, end);
   FinishRound(round);
+  CancelAtGap(round);
   return {};
+}
+
+// A restore of an incomplete backup leaves gaps. Their events are gone as if they were compacted,
+// and that answer makes a client read the keys again.
+void Hub::CancelAtGap(const Round& round) {
+  auto at = reading_.lower_bound({round.upto + 1, 0});
+  while (at != reading_.end() && at->first.first < round.gap_end) {
+    CancelCompacted(*(at++)->second, round.gap_end);
+  }
 }
 
 // Takes out the watchers that need no round: those whose next revision is not written yet are
@@ -71,7 +81,7 @@ void Hub::TakeOutFinished() {
     StopLagging(*reading_.rbegin()->second);
   }
   while (!reading_.empty() && reading_.begin()->first.first < store_.compact_revision()) {
-    CancelCompacted(*reading_.begin()->second);
+    CancelCompacted(*reading_.begin()->second, store_.compact_revision());
   }
 }
 
@@ -103,12 +113,12 @@ void Hub::ChooseWatchers(Round& round, Revision end) const {
   }
 }
 
-void Hub::CancelCompacted(Watcher& watcher) {
+void Hub::CancelCompacted(Watcher& watcher, Revision compact_revision) {
   Stream& stream = *FindStream(watcher.stream);
   Response response;
   response.watch_id = watcher.id;
   response.canceled = true;
-  response.compact_revision = store_.compact_revision();
+  response.compact_revision = compact_revision;
   Forget(watcher);
   stream.watchers.erase(response.watch_id);
   stream.compacted.insert(response.watch_id);
@@ -119,8 +129,12 @@ Status Hub::ScanHistory(Round& round, std::size_t rows_max) {
   const auto cursor = store_.History(round.from, store_.revision() + 1);
   Revision reading = round.from - 1;
   for (; cursor->Valid(); cursor->Next()) {
-    const auto row = mvcc::DecodeRowName(cursor->key());
-    if (!row) return Error{Code::kDataLoss, "revision store: row " + ToHex(cursor->key())};
+    const mvcc::DecodedRow* const row = &cursor->row();
+    if (row->id.main - 1 > std::max({reading, store_.compact_revision(), Revision{1}})) {
+      round.upto = reading;
+      round.gap_end = row->id.main;
+      return {};
+    }
     // All events of a revision must go into one response, so stop only between revisions.
     if (row->id.main != reading) {
       if (rows_max == 0 || Enough(round)) {

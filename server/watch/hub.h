@@ -180,7 +180,7 @@ class Hub final : public mvcc::ChangeListener {
   void Hold(Watcher& watcher);
   // Returns true when the stream took the watcher's events.
   bool Deliver(Watcher& watcher, Revision revision);
-  void CancelCompacted(Watcher& watcher);
+  void CancelCompacted(Watcher& watcher, Revision compact_revision);
   void Forget(Watcher& watcher);
   Result<std::string> PreviousOf(std::string_view key, Revision revision);
   bool Synced(const Stream& stream) const;
@@ -188,6 +188,7 @@ class Hub final : public mvcc::ChangeListener {
   void TakeOutFinished();
   Revision NextRoundFrom();
   void ChooseWatchers(Round& round, Revision end) const;
+  void CancelAtGap(const Round& round);
   Status ScanHistory(Round& round, std::size_t rows_max);
   bool Enough(const Round& round) const;
   Status MatchRow(Round& round, const mvcc::DecodedRow& row, std::string_view bytes);

@@ -40,6 +40,8 @@ class DivergenceTest : public testing::Test {
     server::storage::Batch batch;
     if (remove) {
       batch.Delete(server::storage::Family::kRev, newest);
+      // With the count, the member would not even start.
+      batch.Delete(server::storage::Family::kIndex, server::storage::kHistoryCount);
     } else {
       value.back() = static_cast<char>(value.back() ^ 1);
       batch.Put(server::storage::Family::kRev, newest, value);

@@ -317,7 +317,7 @@ TEST_F(MachineTest, WhoWatchesHearsWhatAReceivedSnapshotBrings) {
     std::size_t events = 0;
   };
   Taking taking;
-  PutMany(3);
+  PutMany(7);  // the snapshot brings the next revision
   machine_->hub().Create(machine_->hub().Open(taking), {.key = "received"});
   raft::Snapshot snapshot;
   snapshot.metadata.index = LogIndex{50};

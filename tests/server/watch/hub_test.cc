@@ -116,6 +116,26 @@ TEST_F(HubTest, CompactedHistoryCancelsAndItsVeryRevisionDoesNot) {
   EXPECT_EQ(hub_->watcher_count(), 1U);
 }
 
+TEST_F(HubTest, AWatcherIsCanceledAtAGapInTheHistoryAndNeverSkipsIt) {
+  for (const char* value : {"2", "3", "4"}) Put("a", value);
+  batch_.Delete(storage::Family::kRev, mvcc::RowName({Revision{3}, 0}, false).text());
+  Commit();
+  hub_->Create(stream_, {.key = "a", .start_revision = 2});
+  hub_->Create(stream_, {.key = "a", .start_revision = 4});
+  CatchUp();
+  EXPECT_THAT(Heard(), ElementsAre("w0 created @4", "w1 created @4", "w0 @4 put a=2:2",
+                                   "w0 canceled @0 compacted 4", "w1 @4 put a=4:4"));
+}
+
+TEST_F(HubTest, CatchingUpFailsIfTheHistoryEndsEarly) {
+  for (const char* value : {"2", "3"}) Put("a", value);
+  batch_.Delete(storage::Family::kRev, mvcc::RowName({Revision{3}, 0}, false).text());
+  Commit();
+  hub_->Create(stream_, {.key = "a", .start_revision = 2});
+  EXPECT_FALSE(hub_->CatchUp(100).ok());
+  EXPECT_THAT(Heard(), ElementsAre("w0 created @3"));
+}
+
 TEST_F(HubTest, RefusesWhatEtcdRefuses) {
   hub_->Create(stream_, {.key = "b", .range_end = "a"});
   hub_->Create(stream_, {.key = "b", .range_end = "b"});
