@@ -164,26 +164,47 @@ Status CheckPromotion(const Context& context, MemberId id) {
   return {};
 }
 
-// Must run on the leader. A learner serves before its progress shows in the node's status, which is
-// renewed once a heartbeat. So it gets a moment to show that it is ready.
-void PromoteHere(const Context& context, MemberId id, Done answer, int polls_left = kReadyPolls) {
-  Status allowed = CheckPromotion(context, id);
-  if (!allowed.ok() && allowed.error() == errors::LearnerNotReady() && polls_left > 0) {
-    return context.environment->After(kReadyPoll,
-                                      [&context, id, answer = std::move(answer), polls_left] {
-                                        PromoteHere(context, id, answer, polls_left - 1);
-                                      });
-  }
-  Done done = [&context, answer = std::move(answer)](Status status) {
-    context.usage.promotions.Count(status.ok());
-    answer(std::move(status));
+// A learner serves before its progress shows in the node's status, which is renewed once a
+// heartbeat. So it gets a moment to show that it is ready, and to compare its data.
+void AwaitPromotable(const Context& context, MemberId id, const Done& done, int polls_left) {
+  const auto not_ready = [&context, id, done, polls_left] {
+    if (polls_left == 0) return done(errors::LearnerNotReady());
+    context.environment->After(kReadyPoll, [&context, id, done, polls_left] {
+      AwaitPromotable(context, id, done, polls_left - 1);
+    });
   };
-  if (!allowed.ok()) return done(std::move(allowed));
+  const Status allowed = CheckPromotion(context, id);
+  if (!allowed.ok())
+    return allowed.error() == errors::LearnerNotReady() ? not_ready() : done(allowed);
+  const auto roster = context.cluster->roster();
+  const Member* learner = roster->Find(id);
+  if (learner == nullptr) return done(errors::MemberNotFound());
+  context.environment->CheckCompared(*learner, [done, not_ready](const Status& compared) {
+    if (compared.ok()) return done({});
+    if (compared.error().code == Code::kFailedPrecondition) return not_ready();
+    done(errors::LearnerNotReady());
+  });
+}
+
+void ProposePromotion(const Context& context, MemberId id, Done done) {
   raft::ConfChange change = MakeChange(context, raft::ConfChangeType::kAddNode, id);
   Member member;
   member.id = id;
   change.context = ContextOf(std::move(member), true);
   context.node->ProposeConfChange(std::move(change), std::move(done));
+}
+
+// Must run on the leader.
+void PromoteHere(const Context& context, MemberId id, Done answer) {
+  const Done done = [&context, answer = std::move(answer)](Status status) {
+    context.usage.promotions.Count(status.ok());
+    answer(std::move(status));
+  };
+  const auto propose = [&context, id, done](const Status& allowed) {
+    if (!allowed.ok()) return done(allowed);
+    ProposePromotion(context, id, done);
+  };
+  AwaitPromotable(context, id, propose, kReadyPolls);
 }
 
 // Between peers, etcd words this error differently than for clients.

@@ -102,6 +102,13 @@ class Environment {
   using Answered = std::function<void(Result<std::string>)>;
   virtual void AskLeader(std::string path, std::string body, std::string token, Answered done) = 0;
 
+  // Asks a learner whether its data has been compared (guard/corruption_check.h). Errors:
+  // kFailedPrecondition: not yet. Any thread, also for `done`.
+  virtual void CheckCompared(const membership::Member& /*learner*/,
+                             const std::function<void(const Status&)>& done) {
+    done({});
+  }
+
   // Sends a consistent snapshot of the store, taken when a background thread is free for this sink.
   // Call on the raft+apply loop.
   virtual void StreamSnapshot(std::shared_ptr<SnapshotSink> sink) = 0;

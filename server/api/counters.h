@@ -61,6 +61,7 @@ struct GuardCounters {
   std::atomic<std::uint64_t> state_hashes_unknown{0};  // windows that some member could not compare
   std::atomic<std::uint64_t> hash_checks_equal{0};     // HashKV equal on every member
   std::atomic<std::uint64_t> hash_checks_unknown{0};   // some member gave no comparable HashKV
+  std::atomic<std::uint64_t> hash_checks_failed{0};    // given up after the last attempt
   std::atomic<std::uint64_t> divergences{0};           // differences found
 };
 

@@ -90,6 +90,9 @@ void CollectGuards(const GuardCounters& counters, Exposition& out) {
   out.Counter("quorate_hash_check_unknown_total",
               "Number of HashKV checks in which a member returned no comparable hash.",
               Number(counters.hash_checks_unknown.load()));
+  out.Counter("quorate_hash_check_failed_total",
+              "Number of HashKV checks that could not be completed in any attempt.",
+              Number(counters.hash_checks_failed.load()));
   out.Counter("quorate_divergence_total", "Number of hash mismatches found between members.",
               Number(counters.divergences.load()));
 }

@@ -41,6 +41,7 @@ class CountingObserver final : public node::Observer,
   void StateHashUnknown() override { ++counters_.guards.state_hashes_unknown; }
   void HashCheckEqual() override { ++counters_.guards.hash_checks_equal; }
   void HashCheckUnknown() override { ++counters_.guards.hash_checks_unknown; }
+  void HashCheckFailed() override { ++counters_.guards.hash_checks_failed; }
   void Diverged() override { ++counters_.guards.divergences; }
 
  private:

@@ -107,6 +107,16 @@ void ServerEnvironment::AskLeader(std::string path, std::string body, std::strin
   leader_.Ask({std::move(path), std::move(body), std::move(token)}, std::move(done));
 }
 
+// etcd and earlier releases do not know the path.
+void ServerEnvironment::CheckCompared(const membership::Member& learner,
+                                      const std::function<void(const Status&)>& done) {
+  parts_.peers->PostTo(learner.peer_urls, "/quorate/compared", "{}",
+                       [done](const Result<std::string>& answer) {
+                         if (answer.ok() || answer.error().code == Code::kNotFound) return done({});
+                         done(answer.error());
+                       });
+}
+
 void ServerEnvironment::StreamSnapshot(std::shared_ptr<api::SnapshotSink> receiver) {
   parts_.client_snapshots->Stream(std::move(receiver));
 }

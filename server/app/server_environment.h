@@ -51,6 +51,8 @@ class ServerEnvironment final : public api::Environment {
   int open_views() const override { return parts_.machine->open_views(); }
   std::vector<api::PeerTraffic> traffic() const override;
   void AskLeader(std::string path, std::string body, std::string token, Answered done) override;
+  void CheckCompared(const membership::Member& learner,
+                     const std::function<void(const Status&)>& done) override;
   void StreamSnapshot(std::shared_ptr<api::SnapshotSink> receiver) override;
   void HashContent(std::function<void(Result<std::uint32_t>)> done) override;
   void After(std::chrono::nanoseconds delay, std::function<void()> task) override;

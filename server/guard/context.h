@@ -57,6 +57,7 @@ struct Context {
   MemberId self;
   node::Node* node;
   apply::Applier* applier;             // loop only
+  mvcc::Store* store;                  // loop only
   const membership::Cluster* cluster;  // roster() from any thread
   IncarnationLog* incarnation_log;
   Observer* observer;

@@ -4,6 +4,7 @@
 #include <nlohmann/json.hpp>
 #include <utility>
 
+#include "foundation/base/bytes.h"
 #include "foundation/base/json_text.h"
 #include "foundation/base/log.h"
 #include "server/guard/peer_json.h"
@@ -14,17 +15,18 @@ namespace {
 using Json = nlohmann::ordered_json;
 
 // The other members may still be starting, or this member may still be catching up.
-constexpr auto kInitialInterval = std::chrono::seconds(2);
-constexpr int kInitialAttempts = 15;
+constexpr auto kAttemptInterval = std::chrono::seconds(2);
+constexpr int kAttemptsMax = 15;
+constexpr int kAttemptsBeforePromotion = 3;
 // Every member reads its whole database for a comparison, so one counts as a further attempt for
 // each such amount of data. Even the largest database is compared twice.
 constexpr std::uint64_t kBytesPerAttempt = std::uint64_t{256} << 20;
-constexpr std::uint64_t kFurtherAttemptsMax = kInitialAttempts / 2;
+constexpr std::uint64_t kFurtherAttemptsMax = kAttemptsMax / 2;
 
 }  // namespace
 
 void CorruptionCheck::Start() {
-  if (options_.initial) Later(kInitialInterval, &CorruptionCheck::Initial);
+  Later(kAttemptInterval, &CorruptionCheck::Poll);
   if (options_.periodic.count() > 0) Later(options_.periodic, &CorruptionCheck::Periodic);
   if (options_.compacted) Later(options_.compacted_interval, &CorruptionCheck::Compacted);
 }
@@ -43,34 +45,73 @@ bool CorruptionCheck::Leads() const {
   return context_.node->leader() == context_.self;
 }
 
-void CorruptionCheck::Initial() {
-  if (context_.cluster->roster()->members.size() <= 1) return;
-  const auto again = [this] {
-    if (++initial_attempts_ >= kInitialAttempts) return;
-    Later(kInitialInterval, &CorruptionCheck::Initial);
-  };
-  if (context_.node->leader() == MemberId{}) return again();
-  log::Info("starting initial corruption check");
-  const std::uint64_t bytes = context_.applier->quota().used();
-  initial_attempts_ += static_cast<int>(std::min(bytes / kBytesPerAttempt, kFurtherAttemptsMax));
-  Run([this, again](bool complete) {
-    if (!complete) return again();
-    log::Info("initial corruption checking passed; no corruption");
-  });
+void CorruptionCheck::Poll() {
+  Later(kAttemptInterval, &CorruptionCheck::Poll);
+  Attempt();
 }
 
 void CorruptionCheck::Periodic() {
   Later(options_.periodic, &CorruptionCheck::Periodic);
-  if (!Leads()) return;
-  // After this read the store holds a committed revision, which every other member has or soon
-  // gets.
-  context_.node->Read(node::Consistency::kLinearizable,
-                      [this, alive = std::weak_ptr<int>(alive_)](const Status& status) {
-                        if (alive.expired() || !status.ok()) return;
-                        Run([](bool complete) {
-                          if (complete) log::Info("finished peer corruption check");
-                        });
-                      });
+  if (!Leads() && !context_.store->is_unconfirmed_copy()) return;
+  if (!pending_) pending_ = Pending{.initial = false};
+  Attempt();
+}
+
+void CorruptionCheck::AnswerCompared(Environment::Answered done) {
+  const Error not_yet{Code::kFailedPrecondition, "its snapshot has not matched the other members"};
+  if (context_.node->status().installing_snapshot) return done(not_yet);
+  // The status may be a heartbeat old, but a read always waits for an installation.
+  auto answer = [this, not_yet, done = std::move(done),
+                 alive = std::weak_ptr<int>(alive_)](const Status& status) {
+    if (alive.expired() || !status.ok()) return done(not_yet);
+    if (context_.store->is_unconfirmed_copy()) {
+      Attempt();
+      const bool awaited =
+          reloads_ != context_.store->reloads() ||
+          (pending_ && pending_->initial && pending_->attempts < kAttemptsBeforePromotion);
+      if (awaited || differs_) return done(not_yet);
+    }
+    done(std::string("{}"));
+  };
+  context_.node->Read(node::Consistency::kSerializable, std::move(answer));
+}
+
+void CorruptionCheck::Attempt() {
+  const auto roster = context_.cluster->roster();
+  // A new member is not in its own list before its snapshot or log has arrived.
+  if (running_ || roster->Find(context_.self) == nullptr) return;
+  if (std::exchange(reloads_, context_.store->reloads()) != context_.store->reloads()) {
+    const bool wanted = options_.initial && roster->members.size() > 1;
+    if (wanted || context_.store->is_unconfirmed_copy()) pending_ = Pending{.initial = true};
+    differs_ = false;
+  }
+  if (!pending_ || context_.node->leader() == MemberId{}) return;
+  if (pending_->initial) log::Info("starting initial corruption check");
+  running_ = true;
+  Run([this](const Status& outcome) { EndAttempt(outcome); });
+}
+
+void CorruptionCheck::EndAttempt(const Status& outcome) {
+  running_ = false;
+  if (!pending_ || reloads_ != context_.store->reloads()) return;  // it compared the old content
+  if (outcome.ok()) {
+    differs_ = false;
+    context_.store->ConfirmCopy();
+    if (pending_->initial) {
+      log::Info("initial corruption checking passed; no corruption");
+    } else {
+      log::Info("finished peer corruption check");
+    }
+    return pending_.reset();
+  }
+  if (outcome.error().code == Code::kDataLoss) differs_ = true;
+  const std::uint64_t bytes = context_.applier->quota().used();
+  pending_->attempts +=
+      1 + static_cast<int>(std::min(bytes / kBytesPerAttempt, kFurtherAttemptsMax));
+  if (pending_->attempts < kAttemptsMax) return;
+  pending_.reset();
+  context_.observer->HashCheckFailed();
+  log::Warn("failed to complete the corruption check", {{"error", outcome.error().message}});
 }
 
 void CorruptionCheck::Compacted() {
@@ -79,7 +120,8 @@ void CorruptionCheck::Compacted() {
   const auto& kept = context_.applier->compaction_hashes().kept();
   if (kept.empty() || kept.back().revision <= compacted_checked_) return;
   const auto& newest = kept.back();
-  AskOthers(newest, [this, revision = newest.revision](bool complete) {
+  AskOthers(newest, false, [this, revision = newest.revision](const Status& outcome) {
+    const bool complete = outcome.ok();
     log::Info("finished compaction hash check", {{"revision", revision}, {"complete", complete}});
     if (!complete) return;
     compacted_checked_ = revision;
@@ -88,23 +130,28 @@ void CorruptionCheck::Compacted() {
 }
 
 void CorruptionCheck::Run(Done done) {
-  context_.node->Post([this, done = std::move(done), alive = std::weak_ptr<int>(alive_)] {
+  auto hash = [this, done = std::move(done),
+               alive = std::weak_ptr<int>(alive_)](const Status& readable) {
     if (alive.expired()) return;
+    if (!readable.ok()) return done(readable);
     context_.environment->ComputeHashKv(Revision{}, [this, done, alive](const Result<HashKv>& own) {
       if (alive.expired()) return;
-      if (!own.ok()) return done(false);
-      AskOthers(*own, done);
+      if (own.ok()) return AskOthers(*own, true, done);
+      log::Warn("failed to hash this member's data", {{"error", own.error().message}});
+      done(own.error());
     });
-  });
+  };
+  context_.node->Read(node::Consistency::kSerializable, std::move(hash));
 }
 
-void CorruptionCheck::AskOthers(const HashKv& own, Done done) {
+void CorruptionCheck::AskOthers(const HashKv& own, bool stored_rows, Done done) {
   auto round = std::make_shared<Round>();
   round->own = own;
   round->answers[context_.self] = own.hash;
+  if (context_.store->is_unconfirmed_copy()) round->copies.insert(context_.self);
   round->waiting = 1;  // this function
   round->done = std::move(done);
-  const Json query = {{"revision", own.revision.value}};
+  const Json query = {{"revision", own.revision.value}, {"stored", stored_rows}};
   const auto roster = context_.cluster->roster();
   for (const auto& [id, member] : roster->members) {
     if (id == context_.self) continue;
@@ -127,8 +174,11 @@ void CorruptionCheck::Take(Round& round, MemberId member, const Result<std::stri
       (theirs->hash_revision == 0 || theirs->hash_revision == round.own.revision.value);
   if (comparable) {
     round.answers[member] = theirs->hash;
+    if (theirs->is_unconfirmed_copy) round.copies.insert(member);
   } else {
-    ++round.unknown;
+    round.complete = Error{Code::kUnavailable, "member " + ToHex(member.value) + ": " +
+                                                   (theirs.ok() ? "it has another compact revision"
+                                                                : theirs.error().message)};
     context_.observer->HashCheckUnknown();
   }
 }
@@ -139,16 +189,18 @@ void CorruptionCheck::Finish(Round& round) {
   for (const auto& [id, member] : roster->members) {
     if (!member.is_learner) voters.insert(id);
   }
-  const MajorityVote vote = CountVotes(round.answers, voters);
-  const bool complete = round.unknown == 0;
-  const bool equal = vote.kind == MajorityVote::Kind::kEqual;
-  // Without a majority, a member that has not answered yet may decide the next check.
-  if (!equal && (complete || vote.kind == MajorityVote::Kind::kMinority)) {
-    return response_.Execute({HashQuery::Kind::kHashKv, round.own.revision.value}, round.answers,
-                             vote);
+  const MajorityVote vote = CountVotes(round.answers, voters, round.copies);
+  if (vote.kind == MajorityVote::Kind::kEqual) {
+    if (round.complete.ok()) context_.observer->HashCheckEqual();
+    return round.done(round.complete);
   }
-  if (equal && complete) context_.observer->HashCheckEqual();
-  round.done(equal && complete);
+  // Without a majority, a member that has not answered yet may decide the next check.
+  if (round.complete.ok() || vote.kind == MajorityVote::Kind::kMinority) {
+    response_.Execute({HashQuery::Kind::kHashKv, round.own.revision.value}, round.answers, vote);
+  }
+  const bool is_right = vote.kind == MajorityVote::Kind::kMinority && vote.right == round.own.hash;
+  if (is_right) return round.done(Error{Code::kUnavailable, "another member has diverged"});
+  round.done(Error{Code::kDataLoss, "the members have different hashes"});
 }
 
 }  // namespace quorate::server::guard

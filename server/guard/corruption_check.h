@@ -1,6 +1,6 @@
 // CorruptionCheck: etcd's three HashKV comparisons between members, all enabled by default.
 //
-//   initial    once, soon after the start, by every member, while serving
+//   initial    by every member, while serving: soon after the start, and after each snapshot
 //   periodic   by the leader, every --corrupt-check-time
 //   compacted  by the leader, every --compact-hash-check-time: the hashes that members took at
 //              their last compaction, which cover history that has since been removed
@@ -8,7 +8,11 @@
 // A member takes its own hash in slices, asks the others for theirs at the same revision with
 // etcd's GET /members/hashkv, and compares the hashes that were taken with the same compacted
 // revision. Any other response (already compacted, revision not reached yet, unreachable) is
-// counted as unknown. DivergenceResponse acts on a difference.
+// counted as unknown, and the check is repeated a few times before it counts as failed.
+// DivergenceResponse acts on a difference.
+//
+// A member that has installed a snapshot has no vote until its hash has matched every member's. It
+// runs the initial and the periodic check until then, whatever its options and role.
 //
 // Ownership: borrows the context and the response.
 // Thread: the peer loop, which is the raft+apply loop.
@@ -18,6 +22,8 @@
 #include <chrono>
 #include <map>
 #include <memory>
+#include <optional>
+#include <set>
 #include <string>
 
 #include "server/guard/context.h"
@@ -41,34 +47,51 @@ class CorruptionCheck {
   void Start();
   void Stop();
 
+  // POST /quorate/compared: fails while this member is a copy whose comparison is pending or has
+  // found a difference. A comparison that cannot run does not hold up a promotion for long.
+  void AnswerCompared(Environment::Answered done);
+
  private:
+  // Ok: equal on every member. kDataLoss: they differ. Otherwise why it is unknown.
+  using Done = std::function<void(const Status&)>;
   // One comparison, and the answers so far.
   struct Round {
     HashKv own;
     std::map<MemberId, std::uint64_t> answers;
+    std::set<MemberId> copies;
     std::size_t waiting = 0;
-    std::size_t unknown = 0;
-    std::function<void(bool complete)> done;
+    Status complete;  // why some member gave no comparable hash
+    Done done;
   };
-  using Done = std::function<void(bool complete)>;
+  // A check of the stored rows that has not ended yet.
+  struct Pending {
+    bool initial = false;
+    int attempts = 0;  // that have failed
+  };
 
   // Runs a check after a delay, unless Stop() comes first.
   void Later(std::chrono::nanoseconds delay, void (CorruptionCheck::*check)());
-  void Initial();
+  void Poll();
   void Periodic();
   void Compacted();
   bool Leads() const;
+  // Begins the next attempt of the pending check, if one can begin now.
+  void Attempt();
+  void EndAttempt(const Status& outcome);
   // Compares at the current revision.
   void Run(Done done);
-  void AskOthers(const HashKv& own, Done done);
+  void AskOthers(const HashKv& own, bool stored_rows, Done done);
   void Take(Round& round, MemberId member, const Result<std::string>& answer);
   void Finish(Round& round);
 
   const Context& context_;
   DivergenceResponse& response_;
   const CorruptionCheckOptions options_;
-  int initial_attempts_ = 0;
-  Revision compacted_checked_;  // the newest compaction that was equal on every member
+  std::optional<Pending> pending_;
+  bool running_ = false;
+  bool differs_ = false;                  // in the last comparison that had a result
+  std::optional<std::uint64_t> reloads_;  // of the store, when its content was last found to be new
+  Revision compacted_checked_;            // the newest compaction that was equal on every member
   std::shared_ptr<int> alive_ = std::make_shared<int>(0);
 };
 

@@ -44,6 +44,7 @@ void Guard::Answer(const std::string& path, const std::string& body,
     return context_.node->Post(
         [this, body, done = std::move(done)] { done(state_check_.Answer(body)); });
   }
+  if (path == "/quorate/compared") return corruption_check_.AnswerCompared(std::move(done));
   if (path == "/quorate/verdict") {
     return context_.node->Post([this, body, done = std::move(done)]() mutable {
       response_.Answer(body, [done = std::move(done)](const Status& status) {

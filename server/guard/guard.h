@@ -9,8 +9,9 @@
 //
 //   POST /quorate/hello     {"member","incarnation","nonce","last","term"} -> what is known of it
 //   POST /quorate/state     {"from","acknowledged":{id:{"index","term"}}}
-//                           -> {"applied","windows":{index:hash}}
+//                           -> {"applied","windows":{index:hash},"copy"}
 //   POST /quorate/verdict   {"kind","at","hash","majority"} -> 200: that is true, and it stops
+//   POST /quorate/compared  -> 200: this learner may be promoted; 412: not before a comparison
 //
 // Numbers are JSON numbers, and IDs and hashes are hexadecimal strings.
 //

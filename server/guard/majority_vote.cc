@@ -5,9 +5,11 @@
 namespace quorate::server::guard {
 
 MajorityVote CountVotes(const std::map<MemberId, std::uint64_t>& answers,
-                        const std::set<MemberId>& voters) {
+                        const std::set<MemberId>& voters, const std::set<MemberId>& copies) {
   std::map<std::uint64_t, std::size_t> votes;  // voters per value; 0 if only learners hold it
-  for (const auto& [member, value] : answers) votes[value] += voters.contains(member) ? 1U : 0U;
+  for (const auto& [member, value] : answers) {
+    votes[value] += voters.contains(member) && !copies.contains(member) ? 1U : 0U;
+  }
   MajorityVote vote;
   if (votes.size() <= 1) return vote;
   vote.kind = MajorityVote::Kind::kUndecided;

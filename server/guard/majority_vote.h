@@ -2,7 +2,8 @@
 //
 // A value that a majority of all voters hold is correct: the cluster continues with it, and a
 // member that holds another value has diverged. A member that did not answer supports no value.
-// Without such a majority it cannot be known which value is right.
+// Without such a majority it cannot be known which value is right. Nor does an unconfirmed
+// copy of another member's data support a value: it would repeat that member's fault.
 //
 // Thread: any; pure.
 #pragma once
@@ -25,6 +26,6 @@ struct MajorityVote {
 };
 
 MajorityVote CountVotes(const std::map<MemberId, std::uint64_t>& answers,
-                        const std::set<MemberId>& voters);
+                        const std::set<MemberId>& voters, const std::set<MemberId>& copies = {});
 
 }  // namespace quorate::server::guard

@@ -22,6 +22,8 @@ class Observer {
   virtual void HashCheckEqual() = 0;
   // A member gave no comparable HashKV.
   virtual void HashCheckUnknown() = 0;
+  // A HashKV check was given up after its last attempt.
+  virtual void HashCheckFailed() = 0;
   // The hashes of members differ.
   virtual void Diverged() = 0;
 };

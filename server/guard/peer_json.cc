@@ -38,7 +38,17 @@ std::string ReadText(const Message& object, const char* name) {
   return found != object.end() && found->is_string() ? found->get<std::string>() : std::string();
 }
 
+bool ReadFlag(const Message& object, const char* name) {
+  const auto found = object.find(name);
+  return found != object.end() && *found == true;
+}
+
 }  // namespace
+
+bool AsksForStoredRows(std::string_view json) {
+  const Result<Message> object = ParseMessage(json);
+  return object.ok() && ReadFlag(*object, "stored");
+}
 
 Result<Revision> ParseHashKvRequest(std::string_view json) {
   const Message object = TRY(ParseMessage(json));
@@ -51,7 +61,8 @@ Result<HashKvAnswer> ParseHashKvAnswer(std::string_view json) {
   if (hash == object.end() || !hash->is_number_unsigned()) return Malformed();
   const std::int64_t compact_revision = TRY(ReadNumber(object, "compact_revision"));
   const std::int64_t hash_revision = TRY(ReadNumber(object, "hash_revision"));
-  return HashKvAnswer{hash->get<std::uint64_t>(), compact_revision, hash_revision};
+  return HashKvAnswer{hash->get<std::uint64_t>(), compact_revision, hash_revision,
+                      ReadFlag(object, "copy")};
 }
 
 Result<std::map<MemberId, MemberRecord>> ParseStateRequest(std::string_view json) {
@@ -72,6 +83,7 @@ Result<std::map<MemberId, MemberRecord>> ParseStateRequest(std::string_view json
 Result<StateAnswer> ParseStateAnswer(std::string_view json) {
   const Message object = TRY(ParseMessage(json));
   StateAnswer answer;
+  answer.is_unconfirmed_copy = ReadFlag(object, "copy");
   answer.applied = LogIndex{static_cast<std::uint64_t>(TRY(ReadNumber(object, "applied")))};
   const auto windows = object.find("windows");
   if (windows == object.end() || !windows->is_object()) return Malformed();

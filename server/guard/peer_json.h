@@ -21,11 +21,14 @@ namespace quorate::server::guard {
 
 // GET /members/hashkv: the requested revision.
 Result<Revision> ParseHashKvRequest(std::string_view json);
+// Whether it asks for the hash of the stored rows, even if a compaction has left one.
+bool AsksForStoredRows(std::string_view json);
 
 struct HashKvAnswer {
   std::uint64_t hash = 0;
   std::int64_t compact_revision = 0;
   std::int64_t hash_revision = 0;  // 0: not given
+  bool is_unconfirmed_copy = false;
 };
 Result<HashKvAnswer> ParseHashKvAnswer(std::string_view json);
 
@@ -35,6 +38,7 @@ Result<std::map<MemberId, MemberRecord>> ParseStateRequest(std::string_view json
 struct StateAnswer {
   LogIndex applied;
   std::map<LogIndex, std::uint64_t> windows;  // hash by the window's last index
+  bool is_unconfirmed_copy = false;
 };
 Result<StateAnswer> ParseStateAnswer(std::string_view json);
 

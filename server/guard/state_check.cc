@@ -52,7 +52,9 @@ void StateCheck::Lead(const node::RaftStatus& status) {
   const auto roster = context_.cluster->roster();
   const MemberId self = context_.self;
   for (const auto& window : context_.applier->state_hash().windows()) {
-    if (window.end > retired_) windows_[window.end].answers[self] = window.hash;
+    if (window.end <= retired_) continue;
+    windows_[window.end].answers[self] = window.hash;
+    if (context_.store->is_unconfirmed_copy()) windows_[window.end].copies.insert(self);
   }
   const bool tell = ticks_ % kTicksBetweenAcknowledgements == 0 && status.committed > sent_commit_;
   if (tell) sent_commit_ = status.committed;
@@ -107,7 +109,8 @@ Result<std::string> StateCheck::Answer(std::string_view body) {
     windows[std::to_string(window.end.value)] = ToHex(window.hash);
   }
   const Json answer = {{"applied", context_.applier->position().index.value},
-                       {"windows", std::move(windows)}};
+                       {"windows", std::move(windows)},
+                       {"copy", context_.store->is_unconfirmed_copy()}};
   return DumpJson(answer);
 }
 
@@ -118,6 +121,7 @@ void StateCheck::Take(MemberId member, const std::string& answer) {
     const auto found = theirs->windows.find(end);
     if (found != theirs->windows.end()) {
       compared.answers[member] = found->second;
+      if (theirs->is_unconfirmed_copy) compared.copies.insert(member);
     } else if (theirs->applied >= end) {
       compared.unknown.insert(member);
     }
@@ -144,7 +148,7 @@ void StateCheck::VoteOnWindows() {
   }
   for (auto& [end, compared] : windows_) {
     if (compared.judged) continue;
-    const MajorityVote vote = CountVotes(compared.answers, voters);
+    const MajorityVote vote = CountVotes(compared.answers, voters, compared.copies);
     if (vote.kind == MajorityVote::Kind::kEqual) continue;
     const bool more = compared.answers.size() + compared.unknown.size() < roster->members.size();
     if (vote.kind == MajorityVote::Kind::kUndecided && more) continue;

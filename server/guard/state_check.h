@@ -39,6 +39,7 @@ class StateCheck {
   struct Compared {
     std::map<MemberId, std::uint64_t> answers;
     std::set<MemberId> unknown;  // members that can never answer for it
+    std::set<MemberId> copies;   // members that answered as unconfirmed copies
     bool judged = false;         // a difference was acted on
   };
 

@@ -136,19 +136,24 @@ void AnswerHashKv(const api::Context& context, const ExchangePtr& exchange) {
   exchange->ReadBody(kBodyBytesMax, [&context, exchange](const Result<std::string>& body) {
     const auto at = guard::ParseHashKvRequest(body.ok() ? *body : "");
     if (!at.ok()) return RespondText(context, exchange, 400, at.error().message);
-    context.OnLoop([&context, exchange, at = *at](const api::State& state) {
-      api::ComputeHashKv(state, at, [&context, exchange](const Result<api::HashKv>& hash) {
-        if (!hash.ok()) return RespondText(context, exchange, 400, hash.error().message);
-        const nlohmann::ordered_json answer = {{"header",
-                                                {{"cluster_id", context.identity.cluster.value},
-                                                 {"member_id", context.identity.member.value},
-                                                 {"revision", hash->current.value},
-                                                 {"raft_term", context.node->term().value}}},
-                                               {"hash", hash->hash},
-                                               {"compact_revision", hash->compact_revision.value},
-                                               {"hash_revision", hash->revision.value}};
-        Respond(context, exchange, http::HttpResponse::Json(200, DumpJson(answer)));
-      });
+    const bool stored = guard::AsksForStoredRows(*body);
+    context.OnLoop([&context, exchange, at = *at, stored](const api::State& state) {
+      const Revision hashed = stored && at == state.store->revision() ? Revision{} : at;
+      const bool copy = state.store->is_unconfirmed_copy();
+      api::ComputeHashKv(
+          state, hashed, [&context, exchange, copy](const Result<api::HashKv>& hash) {
+            if (!hash.ok()) return RespondText(context, exchange, 400, hash.error().message);
+            nlohmann::ordered_json answer = {{"header",
+                                              {{"cluster_id", context.identity.cluster.value},
+                                               {"member_id", context.identity.member.value},
+                                               {"revision", hash->current.value},
+                                               {"raft_term", context.node->term().value}}},
+                                             {"hash", hash->hash},
+                                             {"compact_revision", hash->compact_revision.value},
+                                             {"hash_revision", hash->revision.value}};
+            if (copy) answer["copy"] = true;
+            Respond(context, exchange, http::HttpResponse::Json(200, DumpJson(answer)));
+          });
     });
   });
 }

@@ -51,6 +51,9 @@ Result<Restored> ReadMarks(const storage::Reader& reader) {
   restored.compact_revision = TRY(ReadCompactionMark(reader, storage::kScheduledCompact));
   restored.finished_compact_revision = TRY(ReadCompactionMark(reader, storage::kFinishedCompact));
   restored.count = TRY(ReadHistoryCount(reader, restored.compact_revision));
+  std::string empty;
+  restored.is_unconfirmed_copy =
+      TRY(reader.Get(storage::Family::kIndex, storage::kUnconfirmedCopy, &empty));
   restored.index = std::make_unique<KeyIndex>();
   return restored;
 }

@@ -34,6 +34,7 @@ struct Restored {
   std::optional<CheckpointHead> checkpoint;  // from which the index was loaded
   std::optional<HistoryCount> count;         // as stored
   HistoryTotals totals;                      // of the index
+  bool is_unconfirmed_copy = false;          // see Store
   std::string refused;                       // why an existing checkpoint was not used
   std::optional<RevisionId> last_row;        // of the history
   std::uint64_t rows = 0;                    // how many rows of the history were read

@@ -30,6 +30,7 @@ std::unique_ptr<KeyIndex> Store::Reload(Restored restored) {
   std::unique_ptr<KeyIndex> former = std::move(index_);
   cache_ = RecordCache(parts_.cache_bytes);
   Take(std::move(restored));
+  ++origin_.reloads;
   return former;
 }
 
@@ -54,6 +55,7 @@ void Store::Take(Restored restored) {
   finished_compact_revision_ = restored.finished_compact_revision;
   digests_ = RowDigests(revision_);
   count_ = {restored.totals, restored.count, finished_compact_revision_};
+  origin_.is_unconfirmed_copy = restored.is_unconfirmed_copy;
   compaction_.reset();
   compaction_hashes_ = CompactionHashes();
   checkpoint_ = restored.checkpoint;
@@ -145,6 +147,12 @@ std::unique_ptr<HistoryCursor> Store::History(Revision from, Revision to) const 
                              .end = to,
                              .compact_revision = compact_revision_,
                              .count = HistoryCount{committed_revision_, compact_revision_, {}}});
+}
+
+void Store::ConfirmCopy() {
+  if (!std::exchange(origin_.is_unconfirmed_copy, false)) return;
+  parts_.batch->Delete(Family::kIndex, storage::kUnconfirmedCopy);
+  count_.stored.reset();  // its renewal commits the batch, also in an idle cluster
 }
 
 void Store::Committed() {

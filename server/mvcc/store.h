@@ -149,6 +149,11 @@ class Store {
   // HashKV at `at` (0: the present) of the rows as they are now; see compaction_hashes.h.
   Result<std::unique_ptr<HashTask>> StartHash(Revision at);
 
+  // Whether the content came as another member's snapshot, and has not matched all members since.
+  bool is_unconfirmed_copy() const { return origin_.is_unconfirmed_copy; }
+  void ConfirmCopy();  // durable with the next commit and flush
+  std::uint64_t reloads() const { return origin_.reloads; }
+
   // Must be called when the backend has committed the batch.
   void Committed();
   bool settled() const { return pending_.empty() && !in_txn_; }  // no change is uncommitted
@@ -169,6 +174,15 @@ class Store {
     bool deleted;
     std::size_t op;  // place in the batch
     RevisionId previous;
+  };
+  struct Count {
+    HistoryTotals totals;  // of the index
+    std::optional<HistoryCount> stored;
+    Revision finished_compaction;  // when it was stored
+  };
+  struct Origin {
+    bool is_unconfirmed_copy = false;
+    std::uint64_t reloads = 0;
   };
 
   explicit Store(const Parts& parts) : parts_(parts), cache_(parts.cache_bytes) {}
@@ -194,11 +208,8 @@ class Store {
   Revision compact_revision_{-1};
   Revision finished_compact_revision_{-1};
   RowDigests digests_;
-  struct {
-    HistoryTotals totals;  // of the index
-    std::optional<HistoryCount> stored;
-    Revision finished_compaction;  // when it was stored
-  } count_;
+  Count count_;
+  Origin origin_;
   std::optional<Compaction> compaction_;  // under way; a later one may be waiting for it
   CompactionHashes compaction_hashes_;
   std::optional<CheckpointHead> checkpoint_;  // the newest complete one

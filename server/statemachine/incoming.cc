@@ -16,6 +16,7 @@ Result<Incoming> ReadIncoming(io::Disk& disk, const std::string& directory,
     incoming.backend = TRY(backend.NewIncoming());
     TRY(snapshot::ReadDatabase(disk, path, *incoming.backend, snapshot.conf_state, snapshot.index));
   }
+  TRY(MarkAsCopy(*incoming.backend));
   incoming.restored = TRY(mvcc::Restore(*incoming.backend));
   log::Info("read a received snapshot",
             {{"index", incoming.backend->position().index}, {"format", files ? "files" : "bbolt"}});
@@ -32,6 +33,13 @@ Result<std::unique_ptr<storage::Backend>> OpenReceivedFiles(io::Disk& disk,
   if (opened->position().index == index) return opened;
   return Error{Code::kDataLoss,
                path + " ends at index " + std::to_string(opened->position().index.value)};
+}
+
+Status MarkAsCopy(storage::Backend& received) {
+  storage::Batch batch;
+  batch.Put(storage::Family::kIndex, storage::kUnconfirmedCopy, "");
+  TRY(received.Commit(batch, received.position()));
+  return received.Flush(storage::Backend::Wait::kYes);
 }
 
 void RemoveReceived(io::Disk& disk, const std::string& directory, LogIndex last) {

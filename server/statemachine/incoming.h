@@ -35,4 +35,7 @@ void RemoveReceived(io::Disk& disk, const std::string& directory, LogIndex last)
 // is running.
 Status RemovePartial(io::Disk& disk, const std::string& directory);
 
+// Records durably that the database came from another member; see mvcc::Store::is_unconfirmed_copy.
+Status MarkAsCopy(storage::Backend& received);
+
 }  // namespace quorate::server::statemachine

@@ -25,8 +25,12 @@ Status AdoptReceived(io::Disk& disk, const std::string& directory, const wal::Sn
   log::Info("installing a snapshot that was received before the last stop",
             {{"index", mark.index}});
   QUORATE_CRASH_SITE("app.received_before_import");
-  if (files != nullptr) return backend.Adopt(std::move(files));
+  if (files != nullptr) {
+    TRY(MarkAsCopy(*files));
+    return backend.Adopt(std::move(files));
+  }
   TRY(snapshot::ImportDatabase(disk, path, backend, mark.conf_state, mark.index));
+  TRY(MarkAsCopy(backend));
   QUORATE_CRASH_SITE("app.received_after_import");
   return disk.Remove(path);
 }

@@ -55,6 +55,7 @@ inline constexpr std::string_view kStorageVersion = "storageVersion";  // "3.6.0
 
 // Rows of kIndex that are not part of the checkpoint.
 inline constexpr std::string_view kHistoryCount = "totals";
+inline constexpr std::string_view kUnconfirmedCopy = "unconfirmed";  // empty
 
 // Rows of kAuth and the prefixes of the other buckets that share a family.
 inline constexpr std::string_view kAuthEnabled = "authEnabled";

@@ -117,3 +117,14 @@ tests:
           - {labels: '{alertname="QuorateSlowFsync", job="etcd/db/slow"}', value: 1}
           - {labels: '{alertname="QuorateFrequentLeaderChanges", job="etcd/db/unstable"}', value: 1}
           - {labels: '{alertname="QuorateCertificateExpiresSoon", job="etcd/db/expiring"}', value: 1}
+  - name: corruption checks
+    interval: 1m
+    input_series:
+      - {series: 'quorate_operator_build_info', values: 1+0x200}
+      - {series: 'quorate_hash_check_failed_total{job="etcd/db/failing", namespace="db", pod="failing-1"}', values: 0+0x80 1+0x59 2+0x59}
+      - {series: 'quorate_hash_check_failed_total{job="etcd/db/once", namespace="db", pod="once-1"}', values: 0+0x80 1+0x119}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 160m
+        exp_samples:
+          - {labels: '{alertname="QuorateCorruptionCheckFailing", job="etcd/db/failing"}', value: 1}

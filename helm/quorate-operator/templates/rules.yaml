@@ -156,6 +156,17 @@ spec:
         summary: 'the leader of {{`{{ $labels.job }}`}} keeps changing'
         description: >-
           It has changed about {{`{{ $value | printf "%.0f" }}`}} times in 15 minutes. Look for a slow disk, CPU throttling or packet loss.
+    - alert: QuorateCorruptionCheckFailing
+      # The check runs every hour. One failure is normal while a member is being replaced.
+      expr: >-
+        max by (namespace, job) (increase(quorate_hash_check_failed_total{job=~"etcd/.+/.+"}[150m])) > 1.5
+      for: 5m
+      labels: {severity: warning}
+      annotations:
+        runbook_url: {{ printf "%s/troubleshoot/data-corruption.md#the-corruption-check-fails" $docs | quote }}
+        summary: 'the members of {{`{{ $labels.job }}`}} cannot compare their data'
+        description: >-
+          Damage could go unnoticed. Search the members' logs for "failed to complete the corruption check".
     - alert: QuorateCertificateExpiresSoon
       expr: >-
         min by (namespace, job) (quorate_tls_certificate_expiry_time_seconds{job=~"etcd/.+/.+"}) - time()

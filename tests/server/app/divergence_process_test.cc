@@ -56,6 +56,10 @@ class DivergenceTest : public testing::Test {
                           std::chrono::seconds(20)));
     }
   }
+  bool AwaitLog(const std::string& name, const std::string& text) {
+    return WaitFor([&] { return members_.Log(name).find(text) != std::string::npos; },
+                   std::chrono::seconds(30));
+  }
   bool AwaitMetric(const std::string& name, const std::string& line) {
     return WaitFor([&] { return members_.Metrics(name).find(line) != std::string::npos; },
                    std::chrono::seconds(30));
@@ -122,6 +126,78 @@ TEST_F(DivergenceTest, ThePeriodicCheckFindsItFromTheLeader) {
   Tamper(victim, false);
   members_.Start(victim, kAll, flags);
   EXPECT_EQ(members_.AwaitEnd(victim), kDataUnusable) << members_.Log(victim);
+}
+
+// The leader "a" has other data than "b", and "c" is down and will need a snapshot.
+class CopiedDivergenceTest : public DivergenceTest {
+ protected:
+  void SetUp() override {
+    flags_.insert(flags_.end(), {"--snapshot-count=10", "--snapshot-catchup-entries=2"});
+    Start(flags_);
+    ASSERT_EQ(Put(*members_.Connect({"a"}), "tampered", "v"), "");
+    members_.Terminate("a");
+    Tamper("a", false);
+    members_.Start("a", kAll, flags_);
+    ASSERT_TRUE(members_.AwaitHealthy("a"));
+    members_.Terminate("c");
+    Write({"a"}, 1);
+    const auto client = members_.Connect({"a", "b"});
+    if (members_.AwaitLeader({"a", "b"}) == "b") {
+      const MemberId a{client->StatusOf(members_.Endpoint("a"))->header().member_id()};
+      ASSERT_TRUE(client->MoveLeader(members_.Endpoint("b"), a).ok());
+    }
+    Write({"a"}, 100);
+    ASSERT_EQ(members_.AwaitLeader({"a", "b"}), "a");
+  }
+
+  std::vector<std::string> flags_ = kNoHashKv;
+};
+
+// The leader and its copy outvoted the only member with the right data, which then exited.
+TEST_F(CopiedDivergenceTest, ACopyIsNoSecondWitnessAlsoAfterRestarts) {
+  members_.Start("c", kAll, flags_);
+  ASSERT_TRUE(AwaitLog("c", "no majority agrees")) << members_.Log("c");
+  for (const char* name : {"c", "b"}) {
+    ASSERT_TRUE(members_.Running(name)) << members_.Log(name);
+    members_.Kill(name);
+    members_.Start(name, kAll);
+  }
+  EXPECT_TRUE(AwaitLog("b", "no majority agrees")) << members_.Log("b");
+  EXPECT_TRUE(members_.Running("b"));
+}
+
+TEST_F(CopiedDivergenceTest, ALearnerWhoseSnapshotDiffersFromAVoterIsNotPromoted) {
+  const auto client = members_.Connect({"a"});
+  const auto list = client->MemberList(true);
+  for (const auto& member : list->members()) {
+    if (member.name() != "c") continue;
+    ASSERT_TRUE(WaitFor([&] { return client->MemberRemove(MemberId{member.id()}).ok(); }));
+  }
+  members_.LoseData("c");
+  MemberId learner;
+  ASSERT_TRUE(WaitFor(
+      [&] {
+        const auto added = client->MemberAdd({members_.PeerUrl("c")}, true);
+        if (added.ok()) learner = MemberId{added->member().id()};
+        return added.ok();
+      },
+      std::chrono::seconds(30)));
+  members_.Start("c", kAll, {"--initial-cluster-state=existing"});
+  EXPECT_FALSE(client->MemberPromote(learner).ok());
+  ASSERT_TRUE(AwaitLog("c", "no majority agrees")) << members_.Log("c");
+  const auto promoted = client->MemberPromote(learner);
+  ASSERT_FALSE(promoted.ok());
+  EXPECT_THAT(promoted.error().message, HasSubstr("in sync with leader"));
+  EXPECT_TRUE(members_.Running("b"));
+}
+
+TEST_F(DivergenceTest, ACheckThatCannotRunIsLoggedAndCounted) {
+  Start({"--corrupt-check-time=100ms"});
+  const std::string leader = members_.AwaitLeader(kAll);
+  members_.Kill(leader == "a" ? "b" : "a");
+  EXPECT_TRUE(AwaitLog(leader, "failed to complete the corruption check"));
+  EXPECT_THAT(members_.Metrics(leader),
+              testing::ContainsRegex("\nquorate_hash_check_failed_total [1-9]"));
 }
 
 TEST_F(DivergenceTest, WithoutAMajorityEverybodyStopsWriting) {
