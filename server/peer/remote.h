@@ -14,6 +14,7 @@
 #include "foundation/io/clock.h"
 #include "server/peer/pipeline.h"
 #include "server/peer/prober.h"
+#include "server/peer/snapshot_sender.h"
 #include "server/peer/stream_reader.h"
 #include "server/peer/stream_writer.h"
 #include "server/peer/traffic.h"
@@ -29,7 +30,11 @@ class Remote {
   // Where to send the next snapshot; "" if no URL is known. After a failure it is the member's next
   // URL, because the first one may not be reachable from here.
   std::string snapshot_url() const;
-  void NoteFailedSnapshot() { ++failed_snapshots_; }
+  bool may_send_files() const { return last_snapshot_ != SnapshotResult::kFilesFailed; }
+  void NoteSnapshot(SnapshotResult result) {
+    last_snapshot_ = result;
+    if (result == SnapshotResult::kFailed) ++failed_snapshots_;
+  }
 
   // False: neither a stream nor a request took the message; raft should know.
   bool Send(const raft::Message& message);
@@ -58,6 +63,7 @@ class Remote {
   Events& events_;
   std::vector<std::string> urls_;
   std::size_t failed_snapshots_ = 0;
+  SnapshotResult last_snapshot_ = SnapshotResult::kDelivered;
   const std::shared_ptr<Traffic> traffic_ = std::make_shared<Traffic>();
   Prober prober_;
   StreamWriter append_writer_;

@@ -163,7 +163,8 @@ class Reception : public std::enable_shared_from_this<Reception> {
     writing_ = false;
     if (!status.ok()) {
       log::Warn("failed to save database snapshot", {{"error", status.error().message}});
-      return Refuse(500, "failed to save snapshot: " + status.error().message);
+      const bool full = status.error().code == Code::kResourceExhausted;
+      return Refuse(full ? 507 : 500, "failed to save snapshot: " + status.error().message);
     }
     if (!last) {
       if (ended_ || buffer_.size() >= kWriteBytes) Write();

@@ -32,12 +32,13 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
     net::Endpoint endpoint;
     raft::Message message;
     std::shared_ptr<SnapshotBody> body;
-    std::function<void(bool)> done;
+    std::function<void(SnapshotResult)> done;
   };
   explicit Transfer(Parts parts) : parts_(std::move(parts)) {}
 
-  void Start() {
-    if (parts_.options.file_format.empty() || !parts_.body->has_files()) return Prepare(false);
+  void Start(bool may_send_files) {
+    if (!may_send_files || parts_.options.file_format.empty() || !parts_.body->has_files())
+      return Prepare(false);
     http::HttpRequest probe;
     probe.target = "/raft/probing";
     parts_.client.Fetch(parts_.endpoint, std::move(probe), parts_.options.read_timeout,
@@ -53,7 +54,7 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
       return Prepare(answer->headers.Get(kFileFormatHeader) == parts_.options.file_format);
     }
     Warn("failed to send database snapshot", answer.error().message);
-    Finish(false);
+    Finish(SnapshotResult::kFailed);
   }
 
   // Runs `work` with the body on a background thread, and `then` with its result on the loop.
@@ -70,15 +71,27 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
   }
 
   void Prepare(bool files) {
+    files_ = files;
     const bool accepted = WithBody(
         [files](SnapshotBody& body) { return files ? body.PrepareFiles() : body.Prepare(); },
-        [files](Transfer& self, const Result<std::uint64_t>& size) {
-          if (size.ok()) return self.Post(files, *size);
-          self.Warn("failed to prepare a database snapshot; nothing was sent",
-                    size.error().message);
-          self.FailAfterPause();
-        });
-    if (!accepted) Finish(false);
+        [](Transfer& self, const Result<std::uint64_t>& size) { self.Prepared(size); });
+    if (!accepted) return Finish(SnapshotResult::kFailed);
+    if (!files) return;
+    // RocksDB 7.8 can miss a wake-up while it takes a checkpoint, and then waits for the next
+    // flush.
+    timer_.emplace(parts_.loop);
+    timer_->Set(parts_.options.snapshot_stall_timeout, [self = shared_from_this()] {
+      self->Prepared(Error{Code::kDeadlineExceeded, "the checkpoint takes too long"});
+    });
+  }
+
+  void Prepared(const Result<std::uint64_t>& size) {
+    if (parts_.body == nullptr) return;  // it was given up
+    timer_.reset();
+    if (size.ok()) return Post(files_, *size);
+    Warn("failed to prepare a database snapshot; nothing was sent", size.error().message);
+    body_failed_ = true;
+    FailAfterPause();
   }
 
   void Post(bool files, std::uint64_t size) {
@@ -150,6 +163,7 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
   void HavePiece(Result<std::string> piece) {
     reading_ = false;
     if (call_ == nullptr) return;
+    body_failed_ = !piece.ok();
     if (!piece.ok()) return GiveUp(piece.error().message);
     sent_ += piece->size();
     if (piece->empty() ? sent_ != size_ : sent_ > size_) {
@@ -170,7 +184,7 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
     timer_.reset();
     if (status.ok() && status_ == 204) {
       log::Info("sent database snapshot", {{"remote-peer-id", ToHex(parts_.message.to.value)}});
-      return Finish(true);
+      return Finish(SnapshotResult::kDelivered);
     }
     // The call is also cancelled when this member stops, and then no timer must stay behind.
     const bool stopped =
@@ -179,7 +193,7 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
       failure_ = status.ok() ? "status " + std::to_string(status_) : status.error().message;
     }
     Warn("failed to send database snapshot", failure_);
-    if (stopped) return Finish(false);
+    if (stopped) return Finish(SnapshotResult::kFailed);
     FailAfterPause();
   }
 
@@ -192,25 +206,30 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
     parts_.background([body = std::move(parts_.body)]() mutable { body.reset(); });
   }
 
-  void Finish(bool delivered) {
+  void Finish(SnapshotResult result) {
     ReleaseBody();
-    parts_.done(delivered);
+    parts_.done(result);
   }
 
   void FailAfterPause() {
     ReleaseBody();
     auto timer = std::make_shared<net::Timer>(parts_.loop);
-    timer->Set(kPauseAfterFailure, [timer, done = std::move(parts_.done)] { done(false); });
+    const bool files_failed = files_ && (body_failed_ || status_ == 500);
+    const auto result = files_failed ? SnapshotResult::kFilesFailed : SnapshotResult::kFailed;
+    timer->Set(kPauseAfterFailure,
+               [timer, result, done = std::move(parts_.done)] { done(result); });
   }
 
   Parts parts_;  // `client` and `options` may be gone once a call has failed
   std::shared_ptr<http::HttpCall> call_;
-  std::optional<net::Timer> timer_;  // while the call runs
+  std::optional<net::Timer> timer_;  // while the checkpoint is taken or the call runs
   std::chrono::milliseconds stall_timeout_{};
   std::uint64_t size_ = 0;
   std::uint64_t sent_ = 0;
   int status_ = 0;
   std::string failure_;  // the receiver's answer, or why this member gave up
+  bool files_ = false;
+  bool body_failed_ = false;
   bool reading_ = false;
   bool finished_ = false;
 };
@@ -220,12 +239,12 @@ class Transfer : public std::enable_shared_from_this<Transfer> {
 void SendSnapshot(net::EventLoop& loop, http::HttpClient& client, const Options& options,
                   const Background& background, const std::string& url,
                   const raft::Message& message, std::shared_ptr<SnapshotBody> body,
-                  std::function<void(bool)> done) {
+                  bool may_send_files, std::function<void(SnapshotResult)> done) {
   const auto endpoint = net::ParseUrl(url);
-  if (!endpoint.ok()) return done(false);
+  if (!endpoint.ok()) return done(SnapshotResult::kFailed);
   std::make_shared<Transfer>(Transfer::Parts{loop, client, options, background, *endpoint, message,
                                              std::move(body), std::move(done)})
-      ->Start();
+      ->Start(may_send_files);
 }
 
 }  // namespace quorate::server::peer

@@ -11,6 +11,7 @@
 // Source: server/snapshot/FORMAT.md.
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
@@ -21,9 +22,17 @@
 
 namespace quorate::server::peer {
 
+enum class SnapshotResult : std::uint8_t {
+  kDelivered,
+  kFailed,
+  // The files could not be linked or read, or the receiver refused them. A bbolt file needs no
+  // links, and making it shows the sender whether its own rows are damaged.
+  kFilesFailed,
+};
+
 void SendSnapshot(net::EventLoop& loop, http::HttpClient& client, const Options& options,
                   const Background& background, const std::string& url,
                   const raft::Message& message, std::shared_ptr<SnapshotBody> body,
-                  std::function<void(bool delivered)> done);
+                  bool may_send_files, std::function<void(SnapshotResult)> done);
 
 }  // namespace quorate::server::peer

@@ -136,13 +136,14 @@ void Transport::SendSnapshot(raft::Message message, std::shared_ptr<SnapshotBody
     if (alive.expired()) return done(false);
     Remote* remote = Find(message.to);
     if (remote == nullptr) return done(false);
-    const auto finished = [this, alive, to = message.to, done = std::move(done)](bool delivered) {
-      Remote* target = delivered || alive.expired() ? nullptr : Find(to);
-      if (target != nullptr) target->NoteFailedSnapshot();
-      done(delivered);
+    const auto finished = [this, alive, to = message.to,
+                           done = std::move(done)](SnapshotResult result) {
+      Remote* target = alive.expired() ? nullptr : Find(to);
+      if (target != nullptr) target->NoteSnapshot(result);
+      done(result == SnapshotResult::kDelivered);
     };
     peer::SendSnapshot(*parts_.loop, *client_, options_, parts_.background, remote->snapshot_url(),
-                       message, std::move(body), finished);
+                       message, std::move(body), remote->may_send_files(), finished);
   });
 }
 

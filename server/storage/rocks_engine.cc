@@ -100,6 +100,8 @@ class Spoken final : public rocksdb::Logger {
     std::vsnprintf(text, sizeof text, format, arguments);
     std::string_view line = text;
     while (line.ends_with('\n')) line.remove_suffix(1);
+    // Every checkpoint pauses the deletion of files twice, and the engine warns of its own nesting.
+    if (line.find("] File Deletions ") != std::string_view::npos) return;
     log::Warn("storage engine", {{"says", line}});
   }
 };
