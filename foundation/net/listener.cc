@@ -150,7 +150,9 @@ struct Listener::Impl final : std::enable_shared_from_this<Listener::Impl>, Watc
   bool accept_posted = false;
   std::atomic<std::size_t> next_home{0};  // of `loops`, for connections that move there
   std::atomic<bool> stopped{false};
-  std::atomic<std::size_t> open{0};
+  const std::shared_ptr<std::atomic<std::size_t>> open =
+      options.open_connections ? options.open_connections
+                               : std::make_shared<std::atomic<std::size_t>>(0);
 };
 
 Result<std::unique_ptr<Listener>> Listener::Bind(std::vector<EventLoop*> loops,
@@ -206,12 +208,14 @@ void Listener::Impl::OnReady(Readiness) {
   AcceptSome();
 }
 
-// When the limit for open connections is reached, new ones wait in the kernel. When one closes,
-// MakeGuard's guard calls this function again.
+// When the limit for open connections is reached, new ones wait in the kernel. The connection
+// that closes next may be another listener's, so this polls.
 void Listener::Impl::AcceptSome() {
   for (int i = 0; i < kAcceptsPerTurn; ++i) {
     if (!acceptor.has_value()) return;
-    if (options.connections_max > 0 && open >= options.connections_max) return;
+    if (options.connections_max > 0 && *open >= options.connections_max) {
+      return retry.Set(std::chrono::milliseconds(10), [this] { AcceptSome(); });
+    }
     const int descriptor =
         accept4(acceptor->socket(), nullptr, nullptr, SOCK_NONBLOCK | SOCK_CLOEXEC);
     if (descriptor >= 0) {
@@ -235,17 +239,10 @@ void Listener::Impl::AcceptLater() {
   });
 }
 
-// Counts an open connection while the guard exists. When the guard goes away, accepting continues
-// if it had stopped at the limit.
+// Counts an open connection while the guard exists.
 std::shared_ptr<void> Listener::Impl::MakeGuard() {
-  ++open;
-  return {static_cast<void*>(this), [weak = weak_from_this()](void*) {
-            const std::shared_ptr<Impl> self = weak.lock();
-            if (self == nullptr) return;
-            --self->open;
-            if (self->options.connections_max == 0) return;
-            self->loops.front()->Post([self] { self->AcceptSome(); });
-          }};
+  ++*open;
+  return {static_cast<void*>(this), [count = open](void*) { --*count; }};
 }
 
 void Listener::Impl::Take(int descriptor) {

@@ -9,6 +9,7 @@
 // Thread: any.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstddef>
 #include <functional>
@@ -35,6 +36,8 @@ struct ListenOptions {
   // How many connections may be open at a time; further ones wait in the kernel's backlog. 0: no
   // limit.
   std::size_t connections_max = 0;
+  // The count that the limit applies to, for listeners that share one. Null: this listener's own.
+  std::shared_ptr<std::atomic<std::size_t>> open_connections;
   std::chrono::milliseconds handshake_timeout = std::chrono::seconds(10);
   // Loops for the TLS handshakes, in turn. A connection moves to its own loop afterwards, so that a
   // flood of handshakes does not delay what that loop does. Empty: handshakes run there too.

@@ -16,17 +16,13 @@ namespace {
 constexpr std::size_t kFrameOverhead = 512 * 1024;
 // Other members try again to connect every 100 ms (peer/stream_reader.cc), and so do etcd's.
 constexpr auto kFounderListens = std::chrono::milliseconds(150);
-// For the log, the store and the peers. etcd reserves the same number.
-constexpr std::uint64_t kReservedFiles = 150;
 // A time that no clock of ours overflows with.
 constexpr std::uint64_t kTokenTtlMax = 1'000'000'000;  // seconds: 30 years
 
-// How many connections one listener keeps open: the file descriptors of the process, minus those
-// that the member needs for itself.
+// How many connections all listeners together keep open.
 Result<std::size_t> ConnectionsMax() {
-  const std::uint64_t files = process::ReadProcessFacts().open_files_max;
-  const std::uint64_t reserved = kReservedFiles + boot::DatabaseFiles(files);
-  if (files > reserved) return static_cast<std::size_t>(files - reserved);
+  const std::uint64_t files = boot::ConnectionFiles(process::ReadProcessFacts().open_files_max);
+  if (files > 0) return static_cast<std::size_t>(files);
   return Error{Code::kFailedPrecondition,
                "file descriptor limit of etcd process is too low, and should be set higher than "
                "150 (ulimit -n)"};
@@ -163,6 +159,7 @@ Result<listeners::Ports::Options> PortOptions(const config::Options& options,
                                               const listeners::MemberTls& tls) {
   net::ListenOptions listen;
   listen.connections_max = TRY(ConnectionsMax());
+  listen.open_connections = std::make_shared<std::atomic<std::size_t>>(0);
   listen.reuse_port = options.reuse_port;
   listeners::Ports::Options ports;
   ports.peer_urls = options.listen_peer_urls;
@@ -176,6 +173,8 @@ Result<listeners::Ports::Options> PortOptions(const config::Options& options,
   ports.clients = listen;
   ports.clients.tls = tls.clients;
   ports.clients.on_rejected = duties::LogRejections("client");
+  // Clients leave an eighth to the peers, and to the probes at the metrics port.
+  ports.clients.connections_max -= listen.connections_max / 8;
   ports.rpc = RpcOptions(options);
   ports.cors = options.cors;
   ports.hosts = options.host_whitelist;

@@ -141,7 +141,7 @@ class Booting {
   Status OpenStore() {
     const StorageBudget budget = ReadStorageBudget(options_);
     const storage::Options store{.block_cache_bytes = budget.block_cache_bytes,
-                                 .keep_all_files_open = budget.keep_all_files_open};
+                                 .open_files_max = budget.open_files_max};
     log::Info("opening the database", {{"block-cache-bytes", budget.block_cache_bytes},
                                        {"record-cache-bytes", budget.record_cache_bytes}});
     boot_.backend = TRY(storage::OpenRocksBackend(StorePath(), store));

@@ -15,11 +15,27 @@ constexpr std::uint64_t kCacheBytesMax = kMebibyte << 20U;
 // The record cache allocates its hash table at the start, and is freed in one turn of the loop.
 constexpr std::uint64_t kRecordCacheBytesMax = 2048 * kMebibyte;
 constexpr std::uint64_t kOpenFilesForAllMin = 16384;
+// For the WAL, event loops and outgoing connections, as in etcd.
+constexpr std::uint64_t kReservedFiles = 150;
+
+std::uint64_t SharedFiles(std::uint64_t open_files_max) {
+  return open_files_max - std::min(open_files_max, kReservedFiles);
+}
+
+std::uint64_t DatabaseFiles(std::uint64_t open_files_max) {
+  return SharedFiles(open_files_max) / 4;
+}
+
+// Two databases are open while a snapshot is installed.
+int OpenFilesPerDatabase(std::uint64_t open_files_max) {
+  if (open_files_max >= kOpenFilesForAllMin) return 0;
+  return std::max(1, static_cast<int>(DatabaseFiles(open_files_max) / 2));
+}
 
 }  // namespace
 
-std::uint64_t DatabaseFiles(std::uint64_t open_files_max) {
-  return open_files_max >= kOpenFilesForAllMin ? open_files_max / 4 : 0;
+std::uint64_t ConnectionFiles(std::uint64_t open_files_max) {
+  return SharedFiles(open_files_max) - DatabaseFiles(open_files_max);
 }
 
 StorageBudget MakeStorageBudget(std::uint64_t cache_bytes,
@@ -32,7 +48,7 @@ StorageBudget MakeStorageBudget(std::uint64_t cache_bytes,
   const std::uint64_t records = std::min(cache_bytes / 4 * 3, kRecordCacheBytesMax);
   return {.block_cache_bytes = cache_bytes - records,
           .record_cache_bytes = records,
-          .keep_all_files_open = DatabaseFiles(open_files_max) > 0};
+          .open_files_max = OpenFilesPerDatabase(open_files_max)};
 }
 
 StorageBudget ReadStorageBudget(const config::Options& options) {

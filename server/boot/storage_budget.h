@@ -17,12 +17,11 @@ namespace quorate::server::boot {
 struct StorageBudget {
   std::size_t block_cache_bytes = 0;
   std::size_t record_cache_bytes = 0;
-  bool keep_all_files_open = false;
+  int open_files_max = 0;  // see storage::Options
 };
 
-// How many descriptors connections must leave to the database, so that it can keep all its files
-// open. 0: the limit is too low for that.
-std::uint64_t DatabaseFiles(std::uint64_t open_files_max);
+// How many descriptors are left for the connections of all listeners together.
+std::uint64_t ConnectionFiles(std::uint64_t open_files_max);
 
 // cache_bytes: --quorate-cache-bytes.
 StorageBudget MakeStorageBudget(std::uint64_t cache_bytes,

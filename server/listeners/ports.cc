@@ -1,6 +1,7 @@
 #include "server/listeners/ports.h"
 
 #include <algorithm>
+#include <numeric>
 #include <thread>
 #include <utility>
 
@@ -104,7 +105,11 @@ Result<std::unique_ptr<Ports>> Ports::Bind(const Options& options) {
   };
   ports->client_listeners_ = TRY(listen(options.client_urls));
   ports->client_http_listeners_ = TRY(listen(options.client_http_urls));
-  ports->metrics_listeners_ = TRY(listen(options.metrics_urls));
+  net::ListenOptions for_metrics = options.clients;
+  for_metrics.connections_max =
+      std::midpoint(options.clients.connections_max, options.peers.connections_max);
+  const auto metrics = TRY(Addresses(options.metrics_urls, for_metrics));
+  ports->metrics_listeners_ = TRY(Listen(metrics, loops));
   ports->peer_loop_.Start();
   for (net::EventLoop* loop : loops) loop->Start();
   return ports;

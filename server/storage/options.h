@@ -16,9 +16,9 @@ struct Options {
   int write_buffers_max = 6;
   // Uncompressed blocks of flushed files. [1 MiB, 1 TiB]
   std::size_t block_cache_bytes = std::size_t{32} << 20;
-  // Whether the database may use a descriptor for each of its files, about 100 per GB. Otherwise it
-  // uses 512, and returns the space of deleted rows later.
-  bool keep_all_files_open = true;
+  // How many of its files, about 100 per GB, the database keeps open; 0: all. With a limit, it
+  // returns the space of deleted rows later. RocksDB raises a limit to 20.
+  int open_files_max = 0;
   // How many flushes and compactions run at a time, on threads of the engine. [1, 64]
   int background_jobs_max = 2;
   // A compaction is stopped when it would leave less than this free on the disk.

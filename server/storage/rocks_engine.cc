@@ -242,7 +242,7 @@ Result<std::unique_ptr<RocksEngine>> RocksEngine::Open(const std::string& path,
 }
 
 Result<std::unique_ptr<RocksEngine>> RocksEngine::OpenReadOnly(const std::string& path) {
-  const Options options{.keep_all_files_open = false};
+  const Options options{.open_files_max = 20};
   const auto families = MakeFamilies(options, [] { return std::uint64_t{0}; });
   rocksdb::DBOptions database = MakeDatabaseOptions(options);
   database.create_if_missing = false;

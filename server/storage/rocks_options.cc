@@ -121,8 +121,9 @@ rocksdb::DBOptions MakeDatabaseOptions(const Options& options) {
   database.enable_write_thread_adaptive_yield = false;
   // With a limit, RocksDB counts the tombstones of at most 20 new files at a time, and never those
   // of the others.
-  database.max_open_files = options.keep_all_files_open ? -1 : 512;
-  database.skip_stats_update_on_db_open = !options.keep_all_files_open;
+  database.max_open_files = options.open_files_max == 0 ? -1 : options.open_files_max;
+  database.skip_stats_update_on_db_open = options.open_files_max != 0;
+  database.table_cache_numshardbits = 2;  // each shard rounds its share of the limit up
   // Objects that were written together are listed together, which the kernel's readahead detects.
   database.advise_random_on_open = false;
   database.max_file_opening_threads = 4;

@@ -31,10 +31,18 @@ TEST(StorageBudgetTest, TheFlagOverridesTheLimitWithinTheValidRange) {
 }
 
 TEST(StorageBudgetTest, AllFilesStayOpenOnlyUnderAHighLimit) {
-  EXPECT_FALSE(MakeStorageBudget(0, std::nullopt, 4096).keep_all_files_open);
-  EXPECT_EQ(DatabaseFiles(4096), 0U);
-  EXPECT_TRUE(MakeStorageBudget(0, std::nullopt, 65536).keep_all_files_open);
-  EXPECT_EQ(DatabaseFiles(65536), 16384U);
+  EXPECT_GT(MakeStorageBudget(0, std::nullopt, 4096).open_files_max, 0);
+  EXPECT_EQ(MakeStorageBudget(0, std::nullopt, 65536).open_files_max, 0);
+  EXPECT_GE(65536 - ConnectionFiles(65536), 16384U);
+}
+
+TEST(StorageBudgetTest, ConnectionsLeaveEnoughDescriptorsForTwoDatabases) {
+  for (const std::uint64_t limit : {256U, 1024U, 16383U}) {
+    const int database = MakeStorageBudget(0, std::nullopt, limit).open_files_max;
+    EXPECT_LE(ConnectionFiles(limit) + 2 * static_cast<std::uint64_t>(database) + 150, limit);
+  }
+  EXPECT_EQ(ConnectionFiles(150), 0U);
+  EXPECT_EQ(ConnectionFiles(151), 1U);
 }
 
 class MemoryLimitTest : public testing::Test {
