@@ -16,6 +16,6 @@ foreach(folder
     operator/api operator/kube operator/runtime operator/cluster/plan operator/cluster/status operator/backup_plan operator/pki operator/access operator/cluster/observe
     operator/cluster/act operator/controllers operator/app operator/whole
     backup/objectstore backup/offline ctl/output backup/engine ctl/commands
-    install docs bench conformance clients chaos e2e fuzz helm neighbours release samples tiers)
+    install docs bench conformance clients chaos storage_faults e2e fuzz helm neighbours release samples tiers)
   add_subdirectory(${folder})
 endforeach()

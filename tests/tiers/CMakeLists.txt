@@ -43,6 +43,7 @@ quorate_slow_test(seeds.starts $<TARGET_FILE:quorate-starts> --starts 2000 --job
 quorate_slow_test(chaos.long tests/chaos/run --minutes 20 --members 0 --seed commit)
 quorate_slow_test(chaos.delays tests/chaos/run --delays --minutes 20 --pause-ms 50 --seed commit)
 quorate_slow_test(chaos.kill_all tests/chaos/run --kill-all 200)
+quorate_slow_test(storage_faults.all python3 -B tests/storage_faults/sweep.py)
 
 quorate_slow_test(fuzz.long tests/fuzz/run --seconds 60)
 
